@@ -56,6 +56,7 @@ public static class DashboardServiceCollectionExtensions
         .AddScoped<Browser>()
         .AddScoped<Curl>()
         .AddScoped<Clock>()
+        .AddScoped<KeyDeletion>()
         .AddScoped<MudLocalizer, LibraryWords>()
         .AddLocalizationInterceptor(provider => new DefaultLocalizationInterceptor(provider.GetRequiredService<ILoggerFactory>(), provider.GetRequiredService<MudLocalizer>())
         {

@@ -31,6 +31,10 @@ public sealed class OtherRegions(
             .DistinctBy(item => (item.Region, item.Topic, Id: IsCommon(item) ? item.Subject : Format.Id(item.Id)))
             .OrderByDescending(item => item.At);
 
+    /// <summary>What each region that is shown tells; null unless the topic is live in all of them.</summary>
+    public IReadOnlyList<LiveStore>? Current(string topic) =>
+        (All.IsEmpty ? [own] : All) is var scopes && scopes.All(each => each.Live.Freshness(topic).Kind == FreshnessKind.Live) ? [.. scopes.Select(each => each.Live.Store)] : null;
+
     /// <summary>Begins to follow them, if all are shown.</summary>
     public void Start()
     {

@@ -13,6 +13,9 @@ public sealed record QuorumPreflight(
         : HealthyAfter < Voters ? Severity.Warning
         : Severity.Healthy;
 
+    /// <summary>The consequence in a few words, for a table.</summary>
+    public string Verdict(Text text) => text[!WritesGoOn ? "Preflight.Stop" : LosesLeader ? "Preflight.Election" : "Preflight.GoOn"];
+
     /// <summary>The consequence in one sentence.</summary>
     public string Words(Text text)
     {

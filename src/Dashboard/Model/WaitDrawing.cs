@@ -2,7 +2,8 @@ namespace Quorate.Dashboard.Model;
 
 /// <param name="X">Of the middle, as <paramref name="Y"/>.</param>
 /// <param name="Lock">A lock that it holds and others wait for.</param>
-public sealed record WaitCard(string Owner, double X, double Y, bool IsVictim, string? Lock);
+/// <param name="Alike">Further owners that wait for just the same, and have no card of their own.</param>
+public sealed record WaitCard(string Owner, double X, double Y, bool IsVictim, string? Lock, int Alike = 0);
 
 /// <param name="Kind">CSS class: <c>waits</c>, <c>cycle</c> or <c>refused</c>.</param>
 /// <param name="Place">Of the middle of the label, beside the line.</param>
@@ -22,6 +23,9 @@ public sealed partial record WaitDrawing(double Width, double Height, IReadOnlyL
     /// <summary>More than these nobody can follow.</summary>
     public const int MaxCards = 40;
 
+    /// <summary>More owners than these that wait for the same share one card.</summary>
+    private const int MaxAlike = 2;
+
     private const double Gap = 190;
     private const double RowHeight = 68;
     private const double Margin = 4;
@@ -32,24 +36,46 @@ public sealed partial record WaitDrawing(double Width, double Height, IReadOnlyL
     /// <summary>From the line to the middle of its label.</summary>
     private const double LabelAside = 11;
 
-    /// <summary>In columns: who waits for nobody at the right, everybody else to the left of whom they wait for.</summary>
+    /// <summary>Trees below each other, the most awaited first: who waits for nobody at the right, everybody else to the left of whom they wait for.</summary>
     public static WaitDrawing Of(WaitGraph graph)
     {
         var edges = Drawn(graph.Edges);
         var depths = Depths(graph.Nodes.Select(node => node.Owner), edges);
-        var shown = graph.Nodes.OrderBy(node => depths[node.Owner]).ThenBy(node => node.Owner, StringComparer.Ordinal).Take(MaxCards).ToList();
-        var columns = shown.Select(node => depths[node.Owner]).DefaultIfEmpty().Max() + 1;
-        var rows = shown.GroupBy(node => depths[node.Owner]).Select(column => column.Count()).DefaultIfEmpty().Max();
-        var width = (columns * CardWidth) + ((columns - 1) * Gap) + (2 * Margin);
-        var height = (rows * RowHeight) - (RowHeight - CardHeight) + (2 * Margin);
-        var cards = shown.GroupBy(node => depths[node.Owner]).SelectMany(column =>
+        var waiters = edges.OrderBy(edge => edge.Since).ToLookup(edge => edge.Holder, edge => edge.Waiter);
+        var wants = edges.ToLookup(edge => edge.Waiter, edge => edge.Lock);
+        var unplaced = graph.Nodes.ToDictionary(node => node.Owner);
+        var (placed, rows) = (new List<WaitCard>(), 0);
+        foreach (var root in graph.Nodes.OrderBy(node => depths[node.Owner]).ThenByDescending(node => waiters[node.Owner].Count()))
         {
-            var top = (height - (column.Count() * RowHeight) + (RowHeight - CardHeight)) / 2;
-            var x = width - Margin - (CardWidth / 2) - (column.Key * (CardWidth + Gap));
-            return column.Select((node, row) => new WaitCard(
-                node.Owner, x, top + (row * RowHeight) + (CardHeight / 2), false, node.Holds is [var held, ..] ? held : null));
-        }).ToList();
-        return new WaitDrawing(width, height, cards, Between(cards, edges, _ => "waits"), graph.Nodes.Count - shown.Count);
+            Place([root.Owner]);
+        }
+
+        var width = (placed.Select(card => depths[card.Owner]).DefaultIfEmpty().Max() * (CardWidth + Gap)) + CardWidth + (2 * Margin);
+        var cards = placed.ConvertAll(card => card with { X = width - Margin - (CardWidth / 2) - (depths[card.Owner] * (CardWidth + Gap)) });
+        return new WaitDrawing(width, ((rows - 1) * RowHeight) + CardHeight + (2 * Margin), cards, Between(cards, edges, _ => "waits"), unplaced.Count);
+
+        // One card for these owners, in the middle of the rows that those take who wait for it.
+        void Place(List<string> owners)
+        {
+            if (placed.Count == MaxCards || !unplaced.TryGetValue(owners[0], out var node))
+            {
+                return;
+            }
+
+            var (index, top) = (placed.Count, rows);
+            owners.ForEach(owner => unplaced.Remove(owner));
+            placed.Add(new WaitCard(node.Owner, 0, 0, false, node.Holds is [var held, ..] ? held : null, owners.Count - 1));
+            foreach (var alike in waiters[node.Owner].Distinct().GroupBy(owner => (waiters.Contains(owner) ? owner : null, string.Join('\0', wants[owner]))))
+            {
+                foreach (var card in alike.Chunk(alike.Count() > MaxAlike ? alike.Count() : 1))
+                {
+                    Place([.. card]);
+                }
+            }
+
+            rows = Math.Max(rows, top + 1);
+            placed[index] = placed[index] with { Y = Margin + (CardHeight / 2) + (RowHeight * (top + rows - 1) / 2) };
+        }
     }
 
     /// <summary>Round in a circle, the victim first.</summary>

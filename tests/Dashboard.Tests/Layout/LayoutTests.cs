@@ -186,10 +186,20 @@ public class LayoutTests : ConsoleContext
         var layout = Frame();
 
         Assert.Equal(
-            ["locks", "elections", "queues", "kv", "documents", "conflicts", "blobs", "events", "cache", "counters", "limits", "barriers"],
+            ["locks", "queues", "kv", "documents", "blobs", "events", "cache"],
             layout.FindAll("[data-testid=pages] a").Select(page => page.GetAttribute("data-testid")!["nav-".Length..]));
         Assert.Equal("true", Find(layout, "nav-data").GetAttribute("aria-current"));
         Assert.Equal("page", Find(layout, "nav-queues").GetAttribute("aria-current"));
+    }
+
+    [Fact]
+    public void Menu_PagesThatShareATab_StandBelowIt()
+    {
+        Services.GetRequiredService<NavigationManager>().NavigateTo("/elections");
+        var layout = Frame();
+
+        Assert.Equal(["/locks", "/elections", "/limits", "/barriers"], layout.FindAll("[data-testid=tab-pages] a").Select(page => page.GetAttribute("href")));
+        Assert.Equal(("true", "page"), (Find(layout, "nav-locks").GetAttribute("aria-current"), Find(layout, "nav-elections").GetAttribute("aria-current")));
     }
 
     [Fact]

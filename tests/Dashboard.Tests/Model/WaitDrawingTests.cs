@@ -52,7 +52,7 @@ public class WaitDrawingTests
     [Fact]
     public void Graph_MoreOwnersThanFit_SaysHowManyAreLeft()
     {
-        var drawing = WaitDrawing.Of(Graph([.. Enumerable.Range(0, 60).Select(i => new WaitEdge($"w{i:00}", "a", "1", "exclusive", Now))]));
+        var drawing = WaitDrawing.Of(Graph([.. Enumerable.Range(0, 60).Select(i => new WaitEdge($"w{i:00}", "a", $"{i}", "exclusive", Now))]));
 
         Assert.Equal((WaitDrawing.MaxCards, 21), (drawing.Cards.Count, drawing.Left));
         Assert.Equal(WaitDrawing.MaxCards - 1, drawing.Arrows.Count);
@@ -87,6 +87,20 @@ public class WaitDrawingTests
         new WaitEdge("e", "c", "3", "exclusive", Now),
         new WaitEdge("f", "e", "4", "exclusive", Now),
         new WaitEdge("x", "y", "5", "exclusive", Now))).Narrow(20));
+
+    [Fact]
+    public void Graph_ManyWhoWaitForTheSame_ShareACardBesideTheirHolder()
+    {
+        var drawing = WaitDrawing.Of(Graph(
+        [
+            new WaitEdge("alone", "a", "1", "exclusive", Now),
+            .. Enumerable.Range(0, 12).Select(i => new WaitEdge($"w{i}", "b", "2", "exclusive", Now.AddSeconds(-i))),
+        ]));
+
+        Assert.Equal([("b", 0), ("w11", 11), ("a", 0), ("alone", 0)], drawing.Cards.Select(card => (card.Owner, card.Alike)));
+        Assert.All(drawing.Arrows, arrow => Assert.Equal(arrow.Start.Y, arrow.End.Y));
+        Assert.Equal((2, 0), (drawing.Arrows.Count, drawing.Left));
+    }
 
     [Theory]
     [InlineData(2)]

@@ -27,6 +27,18 @@ public class CountersPageTests : ConsoleContext
     }
 
     [Fact]
+    public void Headline_CountsAllWhateverIsFiltered_AndSaysNothingThatCannotBeReadAnyMore()
+    {
+        Gateway.List(Routes.Counters, () => (CounterView[])[new("seats", 7, 12, At), new("tickets", -1, 13, At)]);
+        var page = Open<CountersPage>("/counters?filter=tick");
+        Eventually(page, () => Assert.Equal("2 counters are kept", Find(page, "headline").TextContent));
+
+        Gateway.Forget(Routes.Counters);
+
+        Eventually(page, () => Assert.Equal("Counters", Find(page, "headline").TextContent));
+    }
+
+    [Fact]
     public void List_ThatCannotBeRead_SaysWhy()
     {
         var page = Open<CountersPage>("/counters");

@@ -232,12 +232,36 @@ public class KeyValuePageTests : ConsoleContext
 
         Press(page, "keys-delete");
         Assert.Contains("a (1\u202fB) is gone for every client", Find(page, "confirm-consequences").TextContent);
-        Type(page, "confirm-input", "3");
         Submit(page, "confirm-dialog");
 
         Eventually(page, () => Assert.NotEmpty(Find(page, "confirm-error").TextContent));
         Assert.Equal(["DELETE /api/v1/kv/a", "DELETE /api/v1/kv/b", "DELETE /api/v1/kv/c"], Gateway.Requests.Select(request => request.Asked).Where(asked => asked.StartsWith("DELETE")));
         Assert.Contains("1 row picked", Find(page, "picked").TextContent);
+    }
+
+    [Fact]
+    public void Keys_DeletedTogether_ComeBackWholeUnlessWrittenAnew()
+    {
+        Gateway.Answer("GET", "/api/v1/kv/large", Examples.Key("large", "4711"));
+        var page = Show("/kv", Examples.Key("a"), Examples.Key("large") with { Value = null, Truncated = true });
+        var notices = Render<MudBlazor.MudSnackbarProvider>();
+        foreach (var key in new[] { "a", "large" })
+        {
+            Gateway.Answer("DELETE", Routes.Key(key), new DeleteKeyResponse(key, 6));
+            Act(page, "pick", box => box.Change(true), box => box.GetAttribute("data-key") == key);
+        }
+
+        Gateway.Refuse("PUT", "/api/v1/kv/a", FakeGateway.Problem(412, ErrorCodes.RevisionMismatch));
+        Gateway.Answer("PUT", "/api/v1/kv/large", new { key = "large", revision = 9 });
+        Press(page, "keys-delete");
+        Submit(page, "confirm-dialog");
+        Eventually(notices, () => Assert.Contains("Deleted: 2 keys", notices.Markup));
+
+        _ = notices.InvokeAsync(() => notices.FindAll("button").First(button => button.TextContent.Contains("Take it back")).Click());
+
+        Eventually(notices, () => Assert.Contains("Restored: large", notices.Markup));
+        Assert.Contains("a is not restored", notices.Markup);
+        Assert.Contains("4711", Gateway.Requests.Single(request => request.Asked == "PUT /api/v1/kv/large").Body);
     }
 
     [Fact]

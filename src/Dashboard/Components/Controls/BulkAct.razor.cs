@@ -29,6 +29,10 @@ public partial class BulkAct<TRow>
     [Parameter, EditorRequired]
     public required string TestId { get; set; }
 
+    /// <summary>Called after the last row; null: it cannot be undone, and the number of rows has to be typed.</summary>
+    [Parameter]
+    public Action? OfferUndo { get; set; }
+
     private async Task ActAsync(string? reason)
     {
         ExceptionDispatchInfo? first = null;
@@ -49,6 +53,7 @@ public partial class BulkAct<TRow>
             }
         }
 
+        OfferUndo?.Invoke();
         first?.Throw();
     }
 }

@@ -55,6 +55,7 @@ public sealed class Column<TRow> : TemplateColumn<Held<TRow>>
         Resizable = true;
         DragAndDropEnabled = !Table.IsFirst(this);
         CellClass = $"{(Numeric ? "n " : "")}{(Secondary ? "secondary" : "")}";
+        CellClassFunc = row => Numeric && By(row.Value) is 0 or 0L or 0d ? "zero" : "";
         HeaderClass = $"{CellClass} column-{Id}";
         InitialSortDirection = Numeric ? SortDirection.Descending : SortDirection.Ascending;
         if (Model.SortOrder.Parse(Table.Sort) is { } order && order.Column == Id)

@@ -10,7 +10,7 @@ namespace Quorate.Dashboard.Components.Controls;
 /// </summary>
 public partial class DataTable<TRow>(Browser browser, NavigationManager navigation, TimeProvider time, Ticker ticker, ShownRegion region) : IDisposable
 {
-    /// <summary>Up to here all rows are drawn, and become cards on a phone.</summary>
+    /// <summary>Up to here all rows are drawn.</summary>
     public const int LongTable = 150;
 
     private const string SortField = "sort";

@@ -36,6 +36,7 @@ public partial class WaitDiagram(Browser browser)
 
     private string NoteOf(WaitCard card) =>
         card.IsVictim ? Text["Waits.Victim"]
+        : card.Alike > 0 ? Text["Waits.Alike", Format.Number(card.Alike)]
         : card.Lock is { } held ? Short(Text["Waits.Holds", held], NoteLength)
         : Text["Waits.Waits"];
 

@@ -38,12 +38,15 @@ public sealed class MenuPageAttribute(MenuGroup group, int place, string icon, s
     /// <summary>What the address says of the view; null: the page as it opens.</summary>
     public string? View { get; init; }
 
+    /// <summary>The path of the page whose tab this one shares; null: it has its own.</summary>
+    public string? Under { get; init; }
+
     /// <summary>Whether the page shows all regions when none is chosen.</summary>
     public bool AllRegions { get; init; }
 }
 
 /// <summary>A page with a <see cref="MenuPageAttribute"/>.</summary>
-internal sealed record MenuPage(MenuGroup Group, string Path, string? View, string Icon, string Title, bool AllRegions)
+internal sealed record MenuPage(MenuGroup Group, string Path, string? View, string Icon, string Title, bool AllRegions, string? Under)
 {
     /// <summary>In the order of the menu.</summary>
     public static IReadOnlyList<MenuPage> All { get; } =
@@ -51,10 +54,13 @@ internal sealed record MenuPage(MenuGroup Group, string Path, string? View, stri
         .. from type in typeof(MenuPage).Assembly.GetTypes()
            from page in type.GetCustomAttributes<MenuPageAttribute>()
            orderby page.Group, page.Place, type.Name
-           select new MenuPage(page.Group, type.GetCustomAttribute<RouteAttribute>()!.Template, page.View, page.Icon, page.Title, page.AllRegions),
+           select new MenuPage(page.Group, type.GetCustomAttribute<RouteAttribute>()!.Template, page.View, page.Icon, page.Title, page.AllRegions, page.Under),
     ];
 
     public string Address => Addresses.With(Path, ("view", View));
+
+    /// <summary>The address of the tab that leads to it.</summary>
+    public string Tab => Under ?? Address;
 
     public string TestId => $"nav-{(Path == Addresses.Overview ? "overview" : View ?? Path[1..])}";
 

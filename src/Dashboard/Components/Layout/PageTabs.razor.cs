@@ -9,7 +9,9 @@ public partial class PageTabs(ShownRegion shown, OtherRegions others)
 
     protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Problems, Topics.Lag];
 
-    private MenuPage? Current => MenuPage.At(Address);
+    private MenuPage? Current { get; set; }
 
-    private IReadOnlyList<MenuPage> Pages => Current is { Group: var group } ? [.. MenuPage.All.Where(page => page.Group == group)] : [];
+    private ILookup<string, MenuPage> Tabs => MenuPage.All.Where(page => page.Group == Current?.Group).ToLookup(page => page.Tab);
+
+    protected override void OnParametersSet() => Current = MenuPage.At(Address);
 }

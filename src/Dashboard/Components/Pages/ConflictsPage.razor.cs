@@ -59,6 +59,14 @@ public partial class ConflictsPage
         };
     }
 
+    /// <summary>Without suggestions a name can still be typed.</summary>
+    private async Task<IEnumerable<string>> CollectionsAsync(string? typed, CancellationToken cancellation)
+    {
+        Page<CollectionView>? found = null;
+        await Failures.OfAsync(async () => found = await Client.ListCollectionsAsync(typed, cancellation: cancellation), Text);
+        return found?.Items.Select(collection => collection.Name) ?? [];
+    }
+
     private string? Any(string? value) => string.IsNullOrEmpty(value) ? Text["Conflicts.Any"] : null;
 
     private void Go(ConflictFilter filter) => Navigation.NavigateTo(AddressOf(filter, View), replace: true);

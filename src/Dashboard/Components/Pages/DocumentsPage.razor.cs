@@ -36,6 +36,11 @@ public partial class DocumentsPage
 
     private string DocumentExample => Curl.Write("PUT", Routes.Document(Collection!, "alice"), """{"value":{"city":"Oslo"}}""");
 
+    /// <summary>Every region gets every document, so one is asked.</summary>
+    private async Task<string?> HeadlineAsync() => await Client.ListCollectionsAsync(limit: 1000) is { NextCursor: null, Items: { Count: > 0 } all }
+        ? Text.Count("Documents.Headline", all.Sum(collection => collection.Documents), Format.Bytes(all.Sum(collection => collection.Bytes)))
+        : null;
+
     /// <summary>The system's own stand at the end.</summary>
     private async Task<Page<CollectionView>> ReadCollectionsAsync(string? cursor)
     {

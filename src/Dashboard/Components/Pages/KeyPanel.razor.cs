@@ -1,7 +1,7 @@
 namespace Quorate.Dashboard.Components.Pages;
 
 /// <summary>One key: its value, edited with compare-and-set; what others write meanwhile never replaces what is being typed.</summary>
-public partial class KeyPanel(TimeProvider time, MudBlazor.ISnackbar snackbar)
+public partial class KeyPanel(TimeProvider time, KeyDeletion deletion)
 {
     private KeyEditor? _editor;
     private KeyChanges? _seen;
@@ -193,28 +193,7 @@ public partial class KeyPanel(TimeProvider time, MudBlazor.ISnackbar snackbar)
 
     private async Task DeleteAsync(string? reason)
     {
-        var deleted = _editor!.Base!;
-        var (left, at) = (await RemainingTtlMsAsync(_editor), time.GetTimestamp());
-        await Client.DeleteKeyAsync(deleted.Key, _editor.ExpectedRevision, reason);
-        snackbar.Add(Text["Kv.DeletedNote", deleted.Key], MudBlazor.Severity.Normal, note =>
-        {
-            note.Action = Text["Kv.TakeBack"];
-            note.OnClick = _ => TakeBackAsync(deleted, left - (long)time.GetElapsedTime(at).TotalMilliseconds);
-        });
-    }
-
-    /// <summary>Only while nobody has written the key anew. It lives no longer than it would have.</summary>
-    /// <param name="ttlMs">What it had left; null: it does not end.</param>
-    private async Task TakeBackAsync(KeyView deleted, long? ttlMs)
-    {
-        try
-        {
-            await Client.PutKeyAsync(deleted.Key, deleted.Value, ifRevision: 0, ttlMs is { } left ? Math.Max(1, left) : null, sessionId: deleted.SessionId);
-            snackbar.Add(Text["Kv.TakenBack", deleted.Key]);
-        }
-        catch (Exception exception) when (Failures.IsExpected(exception))
-        {
-            snackbar.Add(Failures.Describe(exception, Text));
-        }
+        await deletion.DeleteAsync(Client, _editor!.Base!, reason);
+        deletion.OfferUndo();
     }
 }

@@ -1,7 +1,7 @@
 namespace Quorate.Dashboard.Components.Pages;
 
 /// <summary>Keys under a prefix, and one of them beside the list.</summary>
-public partial class KeyValuePage
+public partial class KeyValuePage(KeyDeletion deletion)
 {
     private KeyChanges _changes = KeyChanges.None;
     private IReadOnlyList<KeyView> _written = [];

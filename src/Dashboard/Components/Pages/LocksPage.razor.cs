@@ -24,7 +24,7 @@ public partial class LocksPage
 
     private IEnumerable<Choice> Views =>
     [
-        new(LocksView, Text["Locks.Title"], Addresses.Locks),
+        new(LocksView, Text["Conflicts.List"], Addresses.Locks),
         new(WaitsView, Text["Waits.Title"], Addresses.With(Addresses.Locks, ("view", WaitsView))),
     ];
 
@@ -45,4 +45,8 @@ public partial class LocksPage
     private static string StateIcon(LockRow row) => row.Waiters > 0 ? "waiting" : row.Owner is null ? "unknown" : "lock";
 
     private void GoWaits(long? deadlock) => Navigation.Change(("deadlock", deadlock?.ToString(CultureInfo.InvariantCulture)));
+
+    private Task<string?> HeadlineAsync() => Headlines.OfListAsync(
+        Client.In(Shown.Listed).ListLocksAsync(limit: 1, sort: "-waiters"), Text, "Locks.Headline",
+        most => most.Waiters.Count > 0 ? Text.Count("Locks.Awaited", most.Waiters.Count, most.Name) : null);
 }

@@ -27,4 +27,8 @@ public partial class QueuesPage(Ticker ticker)
         QueueMood.Stuck => "waiting",
         _ => row.Severity.IconName(),
     };
+
+    private Task<string?> HeadlineAsync() => Headlines.OfListAsync(
+        Client.In(Shown.Listed).ListQueuesAsync(limit: 1, sort: "-ready"), Text, "Queues.Headline",
+        deepest => deepest.Ready > 0 ? Text.Count("Queues.Deepest", deepest.Ready, deepest.Name) : null);
 }

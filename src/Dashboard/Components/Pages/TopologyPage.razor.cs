@@ -36,7 +36,9 @@ public partial class TopologyPage(OtherRegions others)
 
     /// <summary>Whether it is safe to stop it, for whoever does so on its machine; null for a node that does not run.</summary>
     private QuorumPreflight? IfStopped(NodeView node) =>
-        View is { } view && node.Health is not (NodeHealths.Stopped or NodeHealths.Unreachable) ? QuorumPreflight.Of(view, node, FaultActions.Stop) : null;
+        node.Health is not (NodeHealths.Stopped or NodeHealths.Unreachable) && Clusters.FirstOrDefault(cluster => cluster.Nodes.Any(each => (each.Region, each.Id) == (node.Region, node.Id))) is { } view
+            ? QuorumPreflight.Of(view, node, FaultActions.Stop)
+            : null;
 
     private void Select(string? node, string? region = null)
     {

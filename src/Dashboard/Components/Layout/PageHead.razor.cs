@@ -1,0 +1,63 @@
+namespace Quorate.Dashboard.Components.Layout;
+
+/// <summary>The headline answers the page's question. While the answer is unknown or stale, it is the page's name.</summary>
+public partial class PageHead(Ticker ticker, TimeProvider time, OtherRegions regions) : IDisposable
+{
+    private static readonly TimeSpan AskInterval = TimeSpan.FromSeconds(3);
+
+    private Throttle? _asking;
+    private string? _asked;
+
+    [Parameter, EditorRequired]
+    public required string Title { get; set; }
+
+    [Parameter, EditorRequired]
+    public required string Explanation { get; set; }
+
+    /// <summary>The live topic that the page shows.</summary>
+    [Parameter]
+    public string? Topic { get; set; }
+
+    /// <summary>The answer, from what the regions that are shown tell in <see cref="Topic"/>.</summary>
+    [Parameter]
+    public Func<IReadOnlyList<LiveStore>, Text, string?>? Answer { get; set; }
+
+    /// <summary>Asks the gateway for the answer; called every few seconds.</summary>
+    [Parameter]
+    public Func<Task<string?>>? Ask { get; set; }
+
+    /// <summary>What can be done or chosen for the whole page.</summary>
+    [Parameter]
+    public RenderFragment? ChildContent { get; set; }
+
+    private string Headline => _asked ?? (Answer is not null && regions.Current(Topic!) is { } stores ? Answer(stores, Text) : null) ?? Title;
+
+    public void Dispose()
+    {
+        ticker.Ticked -= OnTicked;
+        _asking?.Dispose();
+    }
+
+    protected override void OnAfterRender(bool firstRender)
+    {
+        if (firstRender)
+        {
+            _asking = new Throttle(time, AskInterval, _ => RefreshAsync());
+            ticker.Ticked += OnTicked;
+            OnTicked();
+        }
+    }
+
+    private void OnTicked() => _ = Ask is null ? InvokeAsync(StateHasChanged) : InvokeAsync(_asking!.AskAsync);
+
+    /// <summary>Why it failed is said by the list below, which asks the same.</summary>
+    private async Task RefreshAsync()
+    {
+        if (await Failures.OfAsync(async () => _asked = await Ask!(), Text) is not null)
+        {
+            _asked = null;
+        }
+
+        StateHasChanged();
+    }
+}

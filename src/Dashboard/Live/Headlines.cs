@@ -1,0 +1,52 @@
+namespace Quorate.Dashboard.Live;
+
+/// <summary>What pages answer in one line, over all regions that are shown; null where there is nothing to say.</summary>
+internal static class Headlines
+{
+    /// <summary>How long a list is.</summary>
+    /// <param name="first">Its first page.</param>
+    /// <param name="notable">What is said instead when the first item matters more.</param>
+    public static async Task<string?> OfListAsync<T>(Task<Page<T>> first, Text text, string key, Func<T, string?>? notable = null) =>
+        await first is { Missing: null, Total: { } total, Items: [var item, ..] } ? notable?.Invoke(item) ?? text.Count(key, total) : null;
+
+    public static string? Nodes(IReadOnlyList<LiveStore> regions, Text text)
+    {
+        var clusters = regions.Select(region => region.Topology).OfType<Topology>().ToList();
+        var nodes = clusters.SelectMany(cluster => cluster.Nodes).ToList();
+        return clusters.Exists(cluster => !cluster.HasQuorum) ? WithoutQuorum(regions, text)
+            : nodes.Count(node => node.Health != NodeHealths.Healthy) is > 0 and var unwell ? text.Count("Topology.Unwell", unwell, nodes.Count)
+            : text.Count(clusters.TrueForAll(cluster => cluster.FaultTolerance > 0) ? "Topology.Tolerant" : "Topology.Fragile", nodes.Count);
+    }
+
+    public static string? Leaders(IReadOnlyList<LiveStore> regions, Text text) =>
+        regions.Any(region => region.Topology?.Leader is null) ? WithoutQuorum(regions, text)
+        : regions is [{ Topology: { } only }] ? text["Leaders.Leads", only.Leader, Format.Number(only.Term)]
+        : text["Leaders.Everywhere"];
+
+    public static string? Followers(IReadOnlyList<LiveStore> regions, Text text) =>
+        regions.SelectMany(region => region.Sync?.Followers ?? []).ToList() is { Count: > 0 } followers
+            ? text["Replication.Headline", followers.Count(follower => follower.State == FollowerStates.InSync), followers.Count]
+            : null;
+
+    public static string? Regions(IReadOnlyList<LiveStore> regions, Text text) =>
+        regions[0].Regions?.Links.MaxBy(link => link.LagSeconds) is not { } worst ? null
+        : worst.LagSeconds >= 1 ? text["Regions.Headline", worst.To, Format.Seconds(worst.LagSeconds), worst.From]
+        : text["Regions.NoLag"];
+
+    /// <summary>Every region has the whole ledger.</summary>
+    public static string? Conflicts(IReadOnlyList<LiveStore> regions, Text text) =>
+        regions.Max(region => region.OpenConflicts) is > 0 and var open ? text.Count("Conflicts.Headline", open) : text["Conflicts.NoneOpen"];
+
+    /// <summary>Every region gets every blob.</summary>
+    public static string? Blobs(IReadOnlyList<LiveStore> regions, Text text) =>
+        regions.Select(region => region.Blobs).MaxBy(status => status?.Blobs) is { Blobs: > 0 } most ? text.Count("Blobs.Headline", most.Blobs, Format.Bytes(most.Bytes)) : null;
+
+    public static string? Cache(IReadOnlyList<LiveStore> regions, Text text) =>
+        regions.Sum(region => region.Cache?.Total.Reads) is > 0 and var reads
+            ? text["Cache.Headline", CacheCharts.Percent(100 * regions.Sum(region => region.Cache?.Total.Reads * region.Cache?.Total.HitRate) / reads)]
+            : null;
+
+    private static string WithoutQuorum(IReadOnlyList<LiveStore> regions, Text text) => regions.Count == 1
+        ? text["Quorum.None"]
+        : text["Quorum.StoppedIn", string.Join(text["Quorum.Comma"], regions.Where(region => region.Topology?.HasQuorum is not true).Select(region => region.Region))];
+}
