@@ -70,12 +70,17 @@ internal static class QuorateApi
     {
         var options = app.Services.GetRequiredService<IOptions<GatewayOptions>>().Value;
         var api = app.MapGroup("").AnswersHead().AnswersForRegions().WithMetadata(new RequestSizeLimitAttribute(options.MaxPayloadBytes));
+        var sources = ((IEndpointRouteBuilder)app).DataSources;
+        var group = sources.Last();
         Heartbeat.Describe(api);
         foreach (var feature in app.Services.GetServices<FeatureRoutes>())
         {
             feature.Map(api);
         }
 
+        // A group compiles all its handlers again for each who asks for its endpoints: routing, authorization, the description of the API.
+        sources.Remove(group);
+        sources.Add(new DefaultEndpointDataSource(group.Endpoints));
         app.MapQuorateOpenApi();
         return app;
     }
