@@ -1,4 +1,5 @@
 using Quorate.Gateway.Live;
+using Quorate.Gateway.Metrics;
 
 namespace Quorate.Gateway.Cache;
 
@@ -20,21 +21,19 @@ internal sealed class CacheWatch(CacheService cache, ChangeFeed feed, TimeProvid
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1), time);
-        var (before, at) = (cache.Reads, time.GetTimestamp());
-        while (await timer.WaitForNextTickAsync(stoppingToken))
+        var before = cache.Reads;
+        await foreach (var seconds in time.EachSecondAsync(stoppingToken))
         {
-            var stats = cache.Stats();
-            var seconds = time.GetElapsedTime(at).TotalSeconds;
+            var (reads, stats) = (cache.Reads, cache.Stats());
             feed.Publish(new CacheSample(
                 time.GetUtcNow(),
-                (stats.Total.Local - before.Local) / seconds,
-                (stats.Total.Cluster - before.Cluster) / seconds,
-                (stats.Total.Redis - before.Redis) / seconds,
-                (stats.Total.Misses - before.Misses) / seconds,
+                (reads.Local - before.Local) / seconds,
+                (reads.Cluster - before.Cluster) / seconds,
+                (reads.Redis - before.Redis) / seconds,
+                (reads.Misses - before.Misses) / seconds,
                 stats.Local.Bytes,
                 stats.Cluster.Bytes));
-            (before, at) = (stats.Total, time.GetTimestamp());
+            before = reads;
             await cache.RefreshRedisAsync(stoppingToken);
         }
     }

@@ -1,4 +1,5 @@
 using Quorate.Gateway.Live;
+using Quorate.Gateway.Metrics;
 using Quorate.Node.Hosting;
 
 namespace Quorate.Gateway.Cluster;
@@ -8,14 +9,12 @@ public sealed class MetricsSampler(ClusterClient cluster, ChangeFeed feed, TimeP
 {
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1), time);
-        var (commands, reads, at) = (cluster.Commands, cluster.Reads, time.GetTimestamp());
-        while (await timer.WaitForNextTickAsync(stoppingToken))
+        var (commands, reads) = (cluster.Commands, cluster.Reads);
+        await foreach (var seconds in time.EachSecondAsync(stoppingToken))
         {
-            var seconds = time.GetElapsedTime(at).TotalSeconds;
             var (nowCommands, nowReads) = (cluster.Commands, cluster.Reads);
             feed.Publish(Sample((nowCommands - commands) / seconds, (nowReads - reads) / seconds));
-            (commands, reads, at) = (nowCommands, nowReads, time.GetTimestamp());
+            (commands, reads) = (nowCommands, nowReads);
         }
     }
 
