@@ -35,6 +35,12 @@ public sealed partial class QuorateClient
         GetAsync<Page<QueueMessageView>>(
             WithQuery($"{Routes.Queue(name)}/messages", ("state", state), ("limit", Text(limit)), ("cursor", cursor)), cancellation);
 
+    /// <summary>A message with its whole body; it is not consumed.</summary>
+    /// <param name="state">One of <see cref="MessageStates"/>.</param>
+    /// <exception cref="QuorateException"><c>not_found</c>.</exception>
+    public Task<QueueMessageView> GetMessageAsync(string name, long message, string state, CancellationToken cancellation = default) =>
+        GetAsync<QueueMessageView>(WithQuery($"{Routes.Queue(name)}/messages/{Text(message)}", ("state", state)), cancellation);
+
     /// <summary>Takes messages, waiting for the first at most <see cref="DequeueRequest.WaitMs"/>.</summary>
     public Task<DequeueResponse> DequeueAsync(string name, DequeueRequest request, CancellationToken cancellation = default) =>
         PostAsync<DequeueResponse>($"{Routes.Queue(name)}/dequeue", request, cancellation);

@@ -21,6 +21,19 @@ internal static class Failures
         }
     }
 
+    /// <summary>What is read; null when it is not there, or no longer.</summary>
+    public static async Task<T?> UnlessGoneAsync<T>(this Task<T> read)
+    {
+        try
+        {
+            return await read;
+        }
+        catch (QuorateException gone) when (gone.Problem.Status == 404)
+        {
+            return default;
+        }
+    }
+
     public static string Describe(Exception exception, Text text) => exception switch
     {
         QuorateException { Code: ErrorCodes.NoQuorum } => text["Failure.NoQuorum"],

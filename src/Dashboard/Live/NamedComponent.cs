@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace Quorate.Dashboard.Live;
 
 /// <summary>
@@ -66,15 +64,11 @@ public abstract class NamedComponent<TView> : LiveComponent
         var name = Name;
         try
         {
-            var view = await ReadAsync();
+            var view = await ReadAsync().UnlessGoneAsync();
             if (name == Name)
             {
                 (View, Known, Failure) = (view, true, null);
             }
-        }
-        catch (QuorateException gone) when (gone.Problem.Status == (int)HttpStatusCode.NotFound)
-        {
-            (View, Known, Failure) = (null, true, null);
         }
         catch (Exception exception) when (Failures.IsExpected(exception))
         {

@@ -11,6 +11,7 @@ internal static class QueueMessageEndpoints
     {
         queue.MapCommand(HttpMethods.Post, "/messages", EnqueueMessages, QueueProblems.QueueNotFound, QueueProblems.QueueFull);
         queue.MapQuery("/messages", BrowseMessages, QueueProblems.QueueNotFound);
+        queue.MapQuery("/messages/{message}", GetMessage, ApiProblems.NotFound);
         queue.MapCommand(HttpMethods.Post, "/dequeue", DequeueMessages, Settling);
         queue.MapCommand(HttpMethods.Post, "/ack", AckMessages, Settling);
         queue.MapCommand(HttpMethods.Post, "/nack", NackMessages, Settling);
@@ -28,10 +29,16 @@ internal static class QueueMessageEndpoints
         return Query.Page(
             page,
             replicated => replicated.Queues.Get(name.Value)?.Browse(state.Value, after),
-            (item, calendar) => QueueViews.Of(item, state.Value, calendar),
+            (item, calendar) => QueueViews.Of(item, state.Value, preview: true, calendar),
             item => BrowseCursor.Of(BrowsePosition.Of(item, state.Value)),
             missing: new QueueResult.NotFound());
     }
+
+    /// <summary>Shows the message with this id and its whole body, without consuming it.</summary>
+    private static Query<QueueMessageView> GetMessage(SegmentName name, NumberSegment message, MessageStateQuery state) => Query.Of(
+        replicated => replicated.Queues.Get(name.Value)?.Find(state.Value, message.Value),
+        (found, calendar) => QueueViews.Of(found, state.Value, preview: false, calendar),
+        new ProblemResult(ApiProblems.NotFound, "There is no such message in this state of this queue. It may have moved on."));
 
     /// <summary>
     /// Takes messages, waiting for the first if asked to. Each has a receipt; without an ack before its visibility timeout ends it is

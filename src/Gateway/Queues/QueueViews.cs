@@ -42,9 +42,10 @@ internal static class QueueViews
         settings.Overflow == QueueOverflow.DropOldest ? QueueOverflows.DropOldest : QueueOverflows.Reject,
         settings.DedupWindowMs);
 
-    public static QueueMessageView Of(QueueMessage message, MessageState state, LeaseCalendar calendar)
+    /// <param name="preview">Leaves a large body out.</param>
+    public static QueueMessageView Of(QueueMessage message, MessageState state, bool preview, LeaseCalendar calendar)
     {
-        var truncated = message.Body.Length > PageQuery.PreviewBytes;
+        var truncated = preview && message.Body.Length > PageQuery.PreviewBytes;
         return new QueueMessageView(
             message.Id,
             Of(state),

@@ -18,6 +18,23 @@ public class KeyValuePageTests : ConsoleContext
     }
 
     [Fact]
+    public void Export_ValuesThatTheListLeavesOut_AreInTheFile()
+    {
+        var receive = JSInterop.SetupModule("./_content/Quorate.Dashboard/dashboard.js").Setup<string>("receive", _ => true);
+        var large = Examples.Key("large") with { Value = null, Truncated = true };
+        var page = Show("/kv", large with { Key = "gone" }, large);
+        Gateway.Answer("GET", "/api/v1/kv/large", Examples.Key("large", "12345"));
+        Gateway.Refuse("GET", "/api/v1/kv/gone", FakeGateway.Problem(404, ErrorCodes.KeyNotFound));
+
+        Menu(page, "table-export");
+        Press(page, "export-csv");
+
+        Eventually(page, () => Assert.Single(receive.Invocations));
+        using var file = new StreamReader(((Microsoft.JSInterop.DotNetStreamReference)receive.Invocations.Single().Arguments[0]!).Stream);
+        Assert.StartsWith("large,12345,", Assert.Single(file.ReadToEnd().Trim().Split("\r\n").Skip(1)));
+    }
+
+    [Fact]
     public void Page_KeyWritten_AppearsWithoutReload()
     {
         var page = Show("/kv", Examples.Key("a"));

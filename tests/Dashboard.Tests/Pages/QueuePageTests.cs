@@ -60,6 +60,17 @@ public class QueuePageTests : ConsoleContext
     }
 
     [Fact]
+    public void Message_BeyondTheFirstPage_IsReadByItsId()
+    {
+        Messages("dead", Examples.Message(9, "1"));
+        Gateway.Answer("GET", "/api/v1/queues/orders/messages/7000?state=dead", Examples.Message(7000, "42"));
+
+        var page = Show("/queues/detail?queue=orders&view=dead&message=7000", Examples.Queue("orders", dead: 5000));
+
+        Eventually(page, () => Assert.Equal("42", Find(page, "queue-message-body").TextContent));
+    }
+
+    [Fact]
     public void Redrive_OneMessage_SendsItsIdAndAsksForNoName()
     {
         Messages("dead", Examples.Message(9, "1"));
@@ -153,8 +164,14 @@ public class QueuePageTests : ConsoleContext
         return page;
     }
 
-    private void Messages(string state, params QueueMessageView[] messages) =>
+    private void Messages(string state, params QueueMessageView[] messages)
+    {
         Gateway.Answer("GET", $"/api/v1/queues/orders/messages?state={state}&limit=50", new Page<QueueMessageView>(messages, null));
+        foreach (var message in messages)
+        {
+            Gateway.Answer("GET", $"/api/v1/queues/orders/messages/{message.Id}?state={state}", message);
+        }
+    }
 
     private FakeGateway.Request Request(string action) => Gateway.Requests.Single(request => request.Asked == $"POST /api/v1/queues/orders/{action}");
 }

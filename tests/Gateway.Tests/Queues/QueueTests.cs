@@ -31,6 +31,21 @@ public sealed class QueueTests(ClusterFixture cluster)
         Assert.Contains((await cluster.Api.GetAsync($"{Routes.Queues}?prefix=jobs%2F&limit=1000")).Ok()["items"].EnumerateArray(), item => item.GetProperty("name").GetString() == _name);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(60_000)]
+    public async Task Message_ByItsId_IsWhole_AlsoAfterItWentToTheEnd(int delayMs)
+    {
+        var body = new string('x', 5000);
+        await PutAsync();
+        await SendAsync($$"""{"body":"{{body}}","priority":3,"delayMs":{{delayMs}}}""");
+        (await cluster.Api.PostAsync($"{Path}/requeue", """{"state":"delayed"}""")).Ok();
+        var path = $"{Path}/messages/{(await cluster.Api.GetAsync($"{Path}/messages")).Ok()["items"][0].GetProperty("id")}";
+
+        Assert.Equal(body, (await cluster.Api.GetAsync(path)).Ok()["body"].GetString());
+        (await cluster.Api.GetAsync($"{path}?state=dead")).Problem(HttpStatusCode.NotFound, ErrorCodes.NotFound);
+    }
+
     [Fact]
     public async Task Rates_OfAQueueThatIsNew_CountWhatCameBeforeAnybodyLooked()
     {

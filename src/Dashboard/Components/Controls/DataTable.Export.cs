@@ -12,6 +12,10 @@ public partial class DataTable<TRow>
     private long _exported;
     private long? _toExport;
 
+    /// <summary>Reads what lists leave out of a row, such as a large value. A row that has gone meanwhile is not exported.</summary>
+    [Parameter]
+    public Func<TRow, CancellationToken, Task<TRow>> Whole { get; set; } = (row, _) => Task.FromResult(row);
+
     private string ExportLabel => _toExport is { } all ? Text["Table.ExportedOf", Format.Number(_exported), Format.Number(all)] : Text["Table.Exported", Format.Number(_exported)];
 
     private async Task ExportAsync(TableFormat format)
@@ -43,7 +47,10 @@ public partial class DataTable<TRow>
         {
             foreach (var row in page.Items)
             {
-                yield return [.. columns.Select(column => column.ValueOf(row))];
+                if (await Whole(row, cancellation).UnlessGoneAsync() is { } whole)
+                {
+                    yield return [.. columns.Select(column => column.ValueOf(whole))];
+                }
             }
 
             (_exported, _toExport) = (_exported + page.Items.Count, _toExport ?? page.Total);

@@ -68,6 +68,9 @@ public partial class DocumentsPage
         Go(key);
     }
 
+    private async Task<DocumentView> WholeAsync(DocumentView row, CancellationToken cancellation) =>
+        row.Truncated ? await Client.In(Shown.IsOpen ? row.Region : Scope.Id).GetDocumentAsync(row.Collection, row.Key, cancellation) with { Region = row.Region } : row;
+
     private void Begin()
     {
         (_created, _creations) = (null, _creations + 1);

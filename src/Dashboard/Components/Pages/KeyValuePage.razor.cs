@@ -38,6 +38,9 @@ public partial class KeyValuePage(KeyDeletion deletion)
     /// <summary>What is created stays in the panel where it was: more may have been typed there by now.</summary>
     private object? PanelKey => KeyName is null || KeyName == _created ? _creations : KeyName;
 
+    private async Task<KeyView> WholeAsync(KeyView row, CancellationToken cancellation) =>
+        row.Truncated ? await Client.In(row.Region).GetKeyAsync(row.Key, cancellation) with { Region = row.Region } : row;
+
     private void Created(string key)
     {
         _created = key;

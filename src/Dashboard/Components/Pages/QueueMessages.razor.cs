@@ -8,7 +8,9 @@ public partial class QueueMessages(TimeProvider time)
     private const int PageSize = 50;
 
     private DataTable<QueueMessageView> _table = default!;
-    private IReadOnlyList<QueueMessageView> _messages = [];
+    private (long? Message, QueueCounts Counters, long Count)? _asked;
+    private QueueMessageView? _chosen;
+    private string? _failure;
     private DateTimeOffset? _readAt;
 
     [Parameter, EditorRequired]
@@ -24,8 +26,6 @@ public partial class QueueMessages(TimeProvider time)
 
     private bool CanRequeue => State is MessageStates.Delayed or MessageStates.InFlight;
 
-    private QueueMessageView? Chosen => Message is { } id ? _messages.FirstOrDefault(message => message.Id == id) : null;
-
     private long Count => State switch
     {
         MessageStates.Ready => View.Ready,
@@ -40,12 +40,27 @@ public partial class QueueMessages(TimeProvider time)
             ? """{"messages":[{"body":{"order":17},"delayMs":60000}]}"""
             : """{"messages":[{"body":{"order":17},"priority":5}]}""");
 
-    private Task ReloadAsync() => _table.ReloadAsync();
+    protected override Task OnParametersSetAsync() => RendererInfo.IsInteractive && _asked != (Message, View.Counters, Count) ? ReadChosenAsync() : Task.CompletedTask;
+
+    private Task ReloadAsync() => Task.WhenAll(_table.ReloadAsync(), ReadChosenAsync());
+
+    private async Task ReadChosenAsync() => _failure = await Failures.OfAsync(
+        async () =>
+        {
+            var id = Message;
+            _asked = (id, View.Counters, Count);
+            var found = id is null ? null : await Client.GetMessageAsync(View.Name, id.Value, State).UnlessGoneAsync();
+            _chosen = id == Message ? found : _chosen;
+        },
+        Text);
+
+    private async Task<QueueMessageView> WholeAsync(QueueMessageView row, CancellationToken cancellation) =>
+        row.Truncated ? await Client.GetMessageAsync(View.Name, row.Id, State, cancellation) : row;
 
     private async Task<Page<QueueMessageView>> ReadAsync(string? cursor)
     {
         var page = await Client.BrowseQueueAsync(View.Name, State, PageSize, cursor);
-        (_messages, _readAt) = (cursor is null ? page.Items : [.. _messages, .. page.Items], time.GetUtcNow());
+        _readAt = time.GetUtcNow();
         StateHasChanged();
         return page;
     }

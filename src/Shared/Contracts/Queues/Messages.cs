@@ -91,7 +91,7 @@ public sealed record MoveResponse(int Moved, long Remaining);
 
 /// <summary>A message as seen without consuming it.</summary>
 /// <param name="State">One of <see cref="MessageStates"/>.</param>
-/// <param name="Body">Null when it is larger than 4 KiB (see <paramref name="Truncated"/>).</param>
+/// <param name="Body">Null in lists when it is larger than 4 KiB (see <paramref name="Truncated"/>).</param>
 /// <param name="Size">Bytes of the body as UTF-8 JSON.</param>
 /// <param name="Since">Since when it is in this state.</param>
 /// <param name="DueAt">When its delay or its visibility timeout ends; null when it is ready or dead.</param>

@@ -143,6 +143,26 @@ public sealed partial class MessageQueue
         return (after is { } last ? ById(state).From(last.Number + 1) : ById(state).All()).Select(pair => pair.Value);
     }
 
+    /// <summary>A message by its id; null when it is not in this state.</summary>
+    public QueueMessage? Find(MessageState state, long id)
+    {
+        if (state != MessageState.Ready)
+        {
+            return ById(state).TryGet(id, out var message) ? message : null;
+        }
+
+        for (var rank = 0; rank <= QueueMessage.MaxPriority; rank++)
+        {
+            if (_ready.TryGet((rank, id), out var message) && message.Id == id)
+            {
+                return message;
+            }
+        }
+
+        // One that went to the end no longer stands at its id. Only operators ask, which is not worth an index that every enqueue pays for.
+        return Browse(state).FirstOrDefault(message => message.Id == id);
+    }
+
     /// <summary>By name. The queue must not change meanwhile.</summary>
     public IEnumerable<QueueConsumer> Consumers() => _consumers.All().Select(pair => pair.Value);
 
