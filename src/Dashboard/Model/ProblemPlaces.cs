@@ -9,7 +9,7 @@ public static class ProblemPlaces
         ProblemKinds.NoQuorum or ProblemKinds.NoSpareVoter or ProblemKinds.NodeAway or ProblemKinds.NodeTooSmall or ProblemKinds.ClockOff
             or ProblemKinds.DiskFull or ProblemKinds.DiskLow or ProblemKinds.DiskSlow or ProblemKinds.QuotaFull or ProblemKinds.QuotaNear => Addresses.Topology,
         ProblemKinds.LeadersLost => Addresses.Leaders,
-        ProblemKinds.QueueUnattended or ProblemKinds.QueueBehind or ProblemKinds.DeadLetters => Addresses.Queues,
+        ProblemKinds.QueueFull or ProblemKinds.QueueAbandoned or ProblemKinds.QueueUnattended or ProblemKinds.QueueBehind or ProblemKinds.DeadLetters => Addresses.Queues,
         ProblemKinds.LockAwaited => Addresses.Locks,
         ProblemKinds.RegionAway or ProblemKinds.RegionBehind or ProblemKinds.DeletionsHeld or ProblemKinds.FollowerAway or ProblemKinds.FollowerBehind => Addresses.Replication,
         ProblemKinds.ConflictsOpen => Addresses.Conflicts,

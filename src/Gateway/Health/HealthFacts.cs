@@ -1,8 +1,10 @@
+using Quorate.Core.StateMachine.Locks;
+
 namespace Quorate.Gateway.Health;
 
 /// <summary>What the rules judge, as it is at one moment.</summary>
 /// <param name="LeadersLost">When leaders were elected lately because the one before had gone, oldest first.</param>
-/// <param name="Queues">Those with messages that are ready or dead.</param>
+/// <param name="Queues">Those with messages that are ready, delayed or dead.</param>
 /// <param name="Locks">Those that somebody waits for.</param>
 internal sealed record HealthFacts(
     DateTimeOffset Now,
@@ -25,8 +27,32 @@ internal sealed record ApprovalFacts(string Account, string Request);
 
 /// <param name="OldestAt">When the oldest message came in that is next; null when none is ready.</param>
 /// <param name="LastTakenAt">When a consumer asked for messages last; now while one waits, null when none ever did.</param>
-internal sealed record QueueFacts(string Name, long Ready, long Dead, DateTimeOffset? OldestAt, DateTimeOffset? LastTakenAt);
+/// <param name="Fill">Part of the nearer limit at which it refuses messages; 0 when it never does.</param>
+internal sealed record QueueFacts(string Name, long Ready, long Dead, DateTimeOffset? OldestAt, DateTimeOffset? LastTakenAt, double Fill = 0);
 
 /// <param name="Since">Since when the first waits.</param>
 /// <param name="Holder">One of those who hold it; null when nobody does.</param>
-internal sealed record LockFacts(string Name, int Waiters, DateTimeOffset Since, string? Holder);
+/// <param name="UsualWait">Null when too few have waited for it lately to tell.</param>
+internal sealed record LockFacts(string Name, int Waiters, DateTimeOffset Since, string? Holder, TimeSpan? UsualWait = null)
+{
+    private const int EnoughWaits = 3;
+
+    /// <summary>The median of the waits that ended with a grant: one bad hour does not become the measure of the next.</summary>
+    public static TimeSpan? UsualWaitIn(ReadOnlySpan<LockTransition> history)
+    {
+        var (waiting, waits) = (new Dictionary<string, long>(), new List<long>());
+        foreach (var step in history)
+        {
+            if (step.Kind == LockTransitionKind.Waiting)
+            {
+                waiting[step.Owner] = step.Time.UnixMs;
+            }
+            else if (waiting.Remove(step.Owner, out var since) && step.Kind == LockTransitionKind.Granted)
+            {
+                waits.Add(step.Time.UnixMs - since);
+            }
+        }
+
+        return waits.Count < EnoughWaits ? null : TimeSpan.FromMilliseconds(waits.Order().ElementAt(waits.Count / 2));
+    }
+}

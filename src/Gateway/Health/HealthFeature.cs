@@ -32,7 +32,7 @@ internal static class HealthFeature
     /// <summary>Where the subject of a problem is something that not everybody may read.</summary>
     private static string? AreaOf(string kind) => kind switch
     {
-        ProblemKinds.QueueUnattended or ProblemKinds.QueueBehind or ProblemKinds.DeadLetters => AccessAreas.Queues,
+        ProblemKinds.QueueFull or ProblemKinds.QueueAbandoned or ProblemKinds.QueueUnattended or ProblemKinds.QueueBehind or ProblemKinds.DeadLetters => AccessAreas.Queues,
         ProblemKinds.LockAwaited => AccessAreas.Locks,
         ProblemKinds.DeletionsHeld or ProblemKinds.ConflictsOpen => AccessAreas.Documents,
         _ => null,

@@ -65,7 +65,7 @@ internal sealed class HealthMonitor(
 
         var now = time.GetUtcNow();
         _queues = Scan<MessageQueue, QueueFacts>((state, after) => state.Queues.Range("", after), queue => queue.Name, (queue, state) => Of(queue, now, state));
-        _locks = cluster.Peek(state => state.Locks.Waiters) == 0 ? [] : Scan<LockState, LockFacts>((state, after) => state.Locks.Range("", after), item => item.Name, (item, _) => Of(item));
+        _locks = cluster.Peek(state => state.Locks.Waiters) == 0 ? [] : Scan<LockState, LockFacts>((state, after) => state.Locks.Range("", after), item => item.Name, Of);
         var ended = time.GetTimestamp();
         _scanAt = ended + ((ended - began) * Share);
     }
@@ -113,7 +113,7 @@ internal sealed class HealthMonitor(
         }
     }
 
-    private static QueueFacts? Of(MessageQueue queue, DateTimeOffset now, ClusterState state) => queue.Ready == 0 && queue.Dead == 0
+    private static QueueFacts? Of(MessageQueue queue, DateTimeOffset now, ClusterState state) => queue.Length == 0 && queue.Dead == 0
         ? null
         : new QueueFacts(
             queue.Name,
@@ -122,9 +122,20 @@ internal sealed class HealthMonitor(
             Times.Of(queue.OldestEnqueuedAt),
             queue.Waiting > 0 ? now
                 : queue.Consumers().Select(consumer => (LeaseTime?)consumer.LastSeen).Max() is { } last ? Times.Of(last, state.Calendar)
-                : null);
+                : null,
+            FillOf(queue));
 
-    private static LockFacts? Of(LockState item) => item.Waits.Count == 0
+    /// <summary>One that drops its oldest messages is meant to be full.</summary>
+    private static double FillOf(MessageQueue queue) => queue.Settings is { Overflow: QueueOverflow.Reject } limits
+        ? Math.Max((double)queue.Length / limits.MaxLength ?? 0, (double)queue.Bytes / limits.MaxBytes ?? 0)
+        : 0;
+
+    private static LockFacts? Of(LockState item, ClusterState state) => item.Waits.Count == 0
         ? null
-        : new LockFacts(item.Name, item.Waits.Count, Times.Of(item.Waits.Min(wait => wait.Since)), item.Holds is [var first, ..] ? first.Owner : null);
+        : new LockFacts(
+            item.Name,
+            item.Waits.Count,
+            Times.Of(item.Waits.Min(wait => wait.Since)),
+            item.Holds is [var first, ..] ? first.Owner : null,
+            state.Locks.History(item.Name) is { } history ? LockFacts.UsualWaitIn(history.Transitions) : null);
 }

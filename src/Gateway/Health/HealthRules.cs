@@ -17,6 +17,13 @@ internal static class HealthRules
     private const int ManyLeadersLost = 3;
 
     private const double SlowFsyncMs = 100;
+    private const double NearlyFull = 0.9;
+
+    /// <summary>Messages without a consumer from which on they threaten the quota that everybody shares.</summary>
+    private const long HugeBacklog = 100_000;
+
+    /// <summary>So many times the usual wait for a lock is too long.</summary>
+    private const int TimesTheUsual = 3;
 
     public static readonly TimeSpan Recently = TimeSpan.FromMinutes(10);
 
@@ -25,6 +32,7 @@ internal static class HealthRules
     /// <summary>Longer than an election or a restart takes.</summary>
     private static readonly TimeSpan Restart = TimeSpan.FromSeconds(5);
 
+    private static readonly TimeSpan TenSeconds = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan HalfAMinute = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan AMinute = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan FiveMinutes = TimeSpan.FromMinutes(5);
@@ -37,6 +45,10 @@ internal static class HealthRules
             "Delete what is not needed, or give every node more memory."),
         new(ProblemKinds.DiskFull, ProblemSeverities.Critical, AtOnce, facts => Disks(facts, DiskStates.Full, "full, and takes no new entries"),
             "Free space in its data directory; the node goes on by itself."),
+        new(ProblemKinds.QueueFull, ProblemSeverities.Critical, TenSeconds, FullQueues,
+            "Start more consumers, raise its limits, or purge it."),
+        new(ProblemKinds.QueueAbandoned, ProblemSeverities.Critical, AMinute, facts => UnattendedQueues(facts).Where(found => found.Value >= HugeBacklog),
+            "Start a consumer, or purge the queue, before it uses up the quota."),
         new(ProblemKinds.NoSpareVoter, ProblemSeverities.Warning, Restart, NoSpareVoter,
             "Bring the missing voter back, or add another."),
         new(ProblemKinds.NodeAway, ProblemSeverities.Warning, Restart, NodesAway,
@@ -51,11 +63,11 @@ internal static class HealthRules
             "Give it as much memory as the others have."),
         new(ProblemKinds.ClockOff, ProblemSeverities.Warning, Restart, WrongClocks,
             "Set its time service right. Leases do not suffer from it."),
-        new(ProblemKinds.QueueUnattended, ProblemSeverities.Warning, AMinute, UnattendedQueues,
+        new(ProblemKinds.QueueUnattended, ProblemSeverities.Warning, AMinute, facts => UnattendedQueues(facts).Where(found => found.Value < HugeBacklog),
             "Start a consumer, or purge the queue."),
         new(ProblemKinds.QueueBehind, ProblemSeverities.Warning, FiveMinutes, QueuesBehind,
             "Start more consumers, or see what keeps them."),
-        new(ProblemKinds.LockAwaited, ProblemSeverities.Warning, HalfAMinute, AwaitedLocks,
+        new(ProblemKinds.LockAwaited, ProblemSeverities.Warning, TenSeconds, AwaitedLocks,
             "See whether the holder still works; the lock can be taken from it by force."),
         new(ProblemKinds.DeadLetters, ProblemSeverities.Warning, AtOnce, DeadLetters,
             "Look at one, mend the cause, then redrive them."),
@@ -133,6 +145,12 @@ internal static class HealthRules
         from node in facts.Topology.State.TooSmall
         select new Finding(node, $"{node} has too little memory for the replicated state, and does not become a voter.");
 
+    private static IEnumerable<Finding> FullQueues(HealthFacts facts) =>
+        from queue in facts.Queues
+        where queue.Fill >= NearlyFull
+        let percent = Math.Round(100 * queue.Fill)
+        select new Finding(queue.Name, Invariant($"'{queue.Name}' is at {percent} % of its limit: messages that do not fit are refused."), percent);
+
     private static IEnumerable<Finding> UnattendedQueues(HealthFacts facts) =>
         from queue in facts.Queues
         where IsUnattended(queue, facts.Now)
@@ -156,6 +174,7 @@ internal static class HealthRules
 
     private static IEnumerable<Finding> AwaitedLocks(HealthFacts facts) =>
         from item in facts.Locks
+        where facts.Now - item.Since >= (item.UsualWait * TimesTheUsual ?? HalfAMinute)
         select new Finding(
             item.Name,
             $"{Waits(item.Waiters, "client")} for the lock '{item.Name}'{(item.Holder is null ? "" : $", which {item.Holder} holds")}.",

@@ -1,4 +1,6 @@
+using Quorate.Core.Clocks;
 using Quorate.Core.Raft;
+using Quorate.Core.StateMachine.Locks;
 using Quorate.Gateway.Cluster;
 using Quorate.Gateway.Health;
 using Quorate.Node.Hosting;
@@ -59,12 +61,40 @@ public sealed class HealthRulesTests
         var queue = new QueueFacts("orders", Ready: 232_000, Dead: 0, OldestAt: Now.AddHours(-3), LastTakenAt: null);
 
         var problem = Assert.Single(Judge(Well with { Queues = [queue] }));
-        Assert.Equal((ProblemKinds.QueueUnattended, "orders", 232_000.0, Now.AddHours(-3)), (problem.Kind, problem.Subject, problem.Value, problem.Since));
+        Assert.Equal((ProblemKinds.QueueAbandoned, "orders", 232_000.0, Now.AddHours(-3)), (problem.Kind, problem.Subject, problem.Value, problem.Since));
         Assert.Equal("Nobody takes messages from 'orders', where 232,000 messages wait.", problem.Message);
 
+        Assert.Equal(ProblemKinds.QueueUnattended, Assert.Single(Judge(Well with { Queues = [queue with { Ready = 99_999 }] })).Kind);
         Assert.Empty(Judge(Well with { Queues = [queue with { OldestAt = Now.AddSeconds(-59) }] }));
         Assert.Equal(ProblemKinds.QueueBehind, Assert.Single(Judge(Well with { Queues = [queue with { LastTakenAt = Now }] })).Kind);
         Assert.Empty(Judge(Well with { Queues = [queue with { LastTakenAt = Now, OldestAt = Now.AddMinutes(-4) }] }));
+    }
+
+    [Theory]
+    [InlineData(0.89, null)]
+    [InlineData(0.9, ProblemSeverities.Critical)]
+    public void Queue_ThatStaysNearItsLimit_IsCritical(double fill, string? severity)
+    {
+        var (judge, facts) = (new HealthJudge(), Well with { Queues = [new QueueFacts("orders", 900, 0, Now, Now, fill)] });
+
+        Assert.Empty(judge.Judge(facts).Items);
+        Assert.Equal(severity, judge.Judge(facts with { Now = Now.AddSeconds(10) }).Items.SingleOrDefault()?.Severity);
+    }
+
+    [Theory]
+    [InlineData(30, new[] { 60, 60 })]
+    [InlineData(10, new[] { 1, 3000, 1 })]
+    [InlineData(180, new[] { 70, 50, 60 })]
+    public void Lock_IsAProblem_WhenAwaitedLongerThanUsual(int fromSeconds, int[] earlierWaits)
+    {
+        var usual = LockFacts.UsualWaitIn([.. earlierWaits.SelectMany(seconds => (LockTransition[])[
+            Step(LockTransitionKind.Waiting, 0), Step(LockTransitionKind.Granted, seconds), Step(LockTransitionKind.Waiting, 4000), Step(LockTransitionKind.GaveUp, 9000)])]);
+
+        Assert.Empty(After(fromSeconds - 1));
+        Assert.Single(After(fromSeconds));
+
+        IReadOnlyList<HealthProblem> After(int seconds) => Judge(Well with { Locks = [new LockFacts("report", 1, Now.AddSeconds(-seconds), "a", usual)] });
+        static LockTransition Step(LockTransitionKind kind, int second) => new(0, new HlcTimestamp(second * 1000L << 16), kind, "b", LockMode.Exclusive, 0);
     }
 
     [Fact]

@@ -52,6 +52,12 @@ public static class ProblemKinds
     /// <summary>A node's disk has no room for new entries. Value: free bytes.</summary>
     public const string DiskFull = "disk_full";
 
+    /// <summary>A queue that refuses what does not fit is at nine tenths of a limit or more. Value: percent of the limit.</summary>
+    public const string QueueFull = "queue_full";
+
+    /// <summary>Nobody takes the messages of a queue, and they are 100,000 or more. Value: messages that wait.</summary>
+    public const string QueueAbandoned = "queue_abandoned";
+
     /// <summary>One more failure of a voter stops writes. Value: voters that are healthy.</summary>
     public const string NoSpareVoter = "no_spare_voter";
 
@@ -85,7 +91,7 @@ public static class ProblemKinds
     /// <summary>Messages that could not be processed. Value: how many.</summary>
     public const string DeadLetters = "dead_letters";
 
-    /// <summary>Somebody waits for a lock for over 30 seconds. Value: how many wait. Detail: who holds it.</summary>
+    /// <summary>Somebody waits for a lock much longer than is usual there. Value: how many wait. Detail: who holds it.</summary>
     public const string LockAwaited = "lock_awaited";
 
     /// <summary>A region has no connection to the coordinator; its changes wait. Value: changes that wait. Detail: the error.</summary>
