@@ -54,7 +54,10 @@ public sealed class Text
         : null;
 
     /// <summary>All that an event tells: in the words of the gateway where there are no others.</summary>
-    public string Details(EventView item) => Format.Name((Language == Chinese ? ChineseSentences.Translate(item.Message) : null) ?? item.Message);
+    public string Details(EventView item) => Said(item.Message);
+
+    /// <summary>A sentence of the gateway, translated where it is known.</summary>
+    public string Said(string sentence) => Format.Name((Language == Chinese ? ChineseSentences.Translate(sentence) : null) ?? sentence);
 
     /// <summary>What stands at a chart when this happened; null: it explains nothing there.</summary>
     public string? Mark(EventView item) => _words.GetString($"Mark.{item.Topic}", CultureInfo.InvariantCulture) is { } words

@@ -156,8 +156,10 @@ public sealed class Members(ClusterClient cluster, ITopologySource topology, ISe
         if (after.Voters.Count == 0)
         {
             yield return $"{id} is the last voter: without it there is no cluster.";
+            yield break;
         }
-        else if (after.FaultTolerance < 0)
+
+        if (after.FaultTolerance < 0)
         {
             yield return $"A quorum would be lacking: {after.Majority} of {after.Voters.Count} voters must be healthy, and fewer are.";
         }

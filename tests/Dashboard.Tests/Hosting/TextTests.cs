@@ -44,6 +44,7 @@ public partial class TextTests
     [InlineData("n2 leads term 7 (the leader was not heard from), 412 ms after the last sign of a leader.", "n2 领导任期 7（没有收到领导者的消息），距离上次收到领导者消息 412 毫秒。")]
     [InlineData("orders/7 was taken from a, b by an operator: the till is gone.", "操作员从 a, b 收回了 orders/7：the till is gone。")]
     [InlineData("Deadlock broken: b was refused x; a waits for b at x, b waits for a at y.", "死锁已解除：b 未能获得 x；a 等待 b，位于 x, b 等待 a，位于 y。")]
+    [InlineData("n1 is the last voter: without it there is no cluster.", "n1 是最后一个投票节点：没有它就没有集群。")]
     [InlineData("Something new happened.", "Something new happened.")]
     public void Details_InChinese_AreTranslatedWhereTheSentenceIsKnown(string message, string expected) =>
         Assert.Equal(expected, new Text { Language = Text.Chinese }.Details(new EventView(1, default, "system.x", "info", null, message)));

@@ -27,6 +27,16 @@ public sealed class MembersTests
     }
 
     [Fact]
+    public async Task Remove_TheLastVoter_HasOneReasonAgainstIt()
+    {
+        await using var cluster = await ClusterFixture.StartAsync("--Cluster:Embedded:Nodes=1");
+
+        var change = (await cluster.Api.DeleteAsync($"{Routes.Member("n1")}?dryRun=true")).Ok();
+
+        Assert.Equal("n1 is the last voter: without it there is no cluster.", Assert.Single(change["warnings"].EnumerateArray()).GetString());
+    }
+
+    [Fact]
     public async Task Add_AtTheAddressOfAnother_IsRefused()
     {
         await using var cluster = await ClusterFixture.StartAsync();
