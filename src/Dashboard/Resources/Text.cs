@@ -40,6 +40,10 @@ public sealed class Text
     /// <param name="problem">One of <see cref="SignInProblems"/>; null where it is none.</param>
     public string? SignInProblem(string? problem) => _words.GetString($"SignIn.Wrong.{problem}", CultureInfo.InvariantCulture);
 
+    /// <summary>Why the gateway refused: the words for its code, where there are any, around the detail that it gave.</summary>
+    public string Refusal(string code, string detail) =>
+        $"{string.Format(CultureInfo.InvariantCulture, _words.GetString($"Refusal.{code}", CultureInfo.InvariantCulture) ?? "{0}", Said(detail))} ({code})";
+
     /// <summary>The cause of a problem. In English the gateway says it, also of kinds that this console does not know.</summary>
     public string Of(HealthProblem problem) => _words.GetString($"Problem.{problem.Kind}", CultureInfo.InvariantCulture) is { } words
         ? string.Format(CultureInfo.InvariantCulture, words, Format.Name(problem.Subject ?? ""), Format.Number((long?)problem.Value), problem.Detail)

@@ -12,12 +12,23 @@ public partial class TextTests
     private static readonly Dictionary<string, string> Chinese = Read("Strings.zh.resx");
 
     [Fact]
-    public void Languages_Keys_AreTheSame() => Assert.Equal(English.Keys.Order(), Chinese.Keys.Where(key => !IsSaidByTheGateway(key) && !key.StartsWith("Mud.", StringComparison.Ordinal)).Order());
+    public void Languages_Keys_AreTheSame() => Assert.Equal(
+        English.Keys.Where(key => !IsSaidByTheGateway(key)).Order(), Chinese.Keys.Where(key => !IsSaidByTheGateway(key) && !key.StartsWith("Mud.", StringComparison.Ordinal)).Order());
 
     [Fact]
     public void Problems_OfEachKind_HaveChineseWords() => Assert.Equal(
         typeof(ProblemKinds).GetFields().SelectMany(kind => (string[])[$"Problem.{kind.GetRawConstantValue()}", $"Advice.{kind.GetRawConstantValue()}"]).Order(),
         Chinese.Keys.Where(key => key.Split('.')[0] is "Problem" or "Advice").Order());
+
+    [Fact]
+    public void Refusals_OfEachCode_HaveChineseWords() => Assert.Equal(
+        typeof(ErrorCodes).GetFields().Select(code => $"Refusal.{code.GetRawConstantValue()}").Order(), Chinese.Keys.Where(key => key.Split('.')[0] is "Refusal").Order());
+
+    [Theory]
+    [InlineData(Text.English, ErrorCodes.InvalidArgument, "Not {so}. (invalid_argument)")]
+    [InlineData(Text.Chinese, ErrorCodes.InvalidArgument, "参数无效。详情：Not {so}. (invalid_argument)")]
+    [InlineData(Text.Chinese, "newer", "Not {so}. (newer)")]
+    public void Refusal_KeepsDetailAndCode(string language, string code, string expected) => Assert.Equal(expected, new Text { Language = language }.Refusal(code, "Not {so}."));
 
     [Fact]
     public void Events_OfEachTopic_HaveChineseWords()
@@ -80,7 +91,7 @@ public partial class TextTests
     public void Word_UnknownValue_IsShownAsItIs() => Assert.Equal("warlord", new Text().Word("Role", "warlord"));
 
     /// <summary>In English.</summary>
-    private static bool IsSaidByTheGateway(string key) => key.Split('.')[0] is "Problem" or "Advice" or "Event" or "Said";
+    private static bool IsSaidByTheGateway(string key) => key.Split('.')[0] is "Problem" or "Advice" or "Event" or "Said" or "Refusal";
 
     /// <summary>Read through <see cref="Text.Word"/>.</summary>
     private static bool IsContractValue(string key) => key.Split('.')[0] is "Role" or "Health" or "Link" or "Mode" or "Cause" or "Member";
