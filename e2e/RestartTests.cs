@@ -72,6 +72,34 @@ public sealed class RestartTests(Chromium browser)
     }
 
     [BrowserFact]
+    public async Task Gateway_startedAgain_formsAreAsTheyWereLeft()
+    {
+        await using var gateway = await Gateway.StartAsync();
+        await using var rules = await browser.OpenAsync(gateway, "/events?view=routing");
+        await rules.TestId("event-rule-add").ClickAsync();
+        await rules.TestId("event-rule-pattern").FillAsync("order.#");
+        await rules.TestId("event-rule-target").FillAsync("audit");
+        await Expect(rules.TestId("event-routing-save")).ToBeEnabledAsync();
+        await using var queue = await browser.OpenAsync(gateway, "/queues");
+        await queue.TestId("queue-create").ClickAsync();
+        await queue.TestId("queue-form-name").FillAsync("mail");
+        await queue.TestId("queue-form-MaxLength").FillAsync("500");
+        Tab[] tabs = [rules, queue];
+
+        await gateway.KillAsync();
+        await Task.WhenAll(tabs.Select(tab => Expect(tab.TestId("reconnect-modal")).ToBeVisibleAsync()));
+        await gateway.RestartAsync();
+        await Task.WhenAll(tabs.Select(tab => Expect(tab.TestId("reconnect-modal")).ToBeHiddenAsync(new() { Timeout = ComesBackMs })));
+        await Task.WhenAll(tabs.Select(tab => tab.ExpectLiveAsync()));
+
+        await Expect(rules.TestId("event-rule-pattern")).ToHaveValueAsync("order.#");
+        await Expect(rules.TestId("event-routing-save")).ToBeEnabledAsync();
+        await queue.TestId("queue-create").ClickAsync();
+        await queue.ConfirmAsync();
+        Assert.Equal(500, (await gateway.Client.GetQueueAsync("mail")).Configuration.MaxLength);
+    }
+
+    [BrowserFact]
     public async Task Gateway_startedAgain_whatWasTypedStaysUnlessSomebodyWroteMeanwhile()
     {
         await using var gateway = await Gateway.StartAsync();

@@ -63,7 +63,7 @@ let isDown = false;
 
 function keep() {
   for (const field of isDown ? document.querySelectorAll('[data-base]') : []) {
-    if (typed.get(field) === field.value) stored.set(field.dataset.base, field.value);
+    if (field.type === 'hidden' || typed.get(field) === field.value) stored.set(field.dataset.base, field.value);
   }
   try {
     if (stored.size) sessionStorage.setItem(storedAs, JSON.stringify([...stored]));

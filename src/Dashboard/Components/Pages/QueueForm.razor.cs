@@ -26,6 +26,8 @@ public partial class QueueForm
     private QueueConfiguration Configuration => new(
         (int?)Number(Deliveries), Number(Visibility), Number(Length), Number(Bytes), _overflow, Number(Dedup));
 
+    private string Base(string field) => $"{field} of queue {View?.Name}@{View?.Configuration}";
+
     private void Begin()
     {
         var known = View?.Configuration;
