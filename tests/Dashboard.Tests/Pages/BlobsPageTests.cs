@@ -35,6 +35,10 @@ public class BlobsPageTests : ConsoleContext
     }
 
     [Fact]
+    public void Transfer_WithANameThatTurnsTextAround_ShowsItForWhatItIs() =>
+        Assert.DoesNotContain('\u202e', Find(Show(Status(Upload(MiB, 5) with { Id = "a\u202efdp.exe" })), "blob-transfer").TextContent);
+
+    [Fact]
     public void Transfer_OfUnknownSize_HasABarWithoutAnEnd()
     {
         var page = Show(Status(Upload(2 * MiB, 5) with { Size = null }));
