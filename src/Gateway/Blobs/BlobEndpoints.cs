@@ -32,7 +32,7 @@ internal static class BlobEndpoints
     public static void Map(IEndpointRouteBuilder routes)
     {
         var blobs = routes.MapGroup("").WithTags("Blobs").Needs(AccessAreas.Blobs);
-        blobs.MapOperation(HttpMethods.Get, Routes.BlobTransfers, GetBlobTransfers);
+        blobs.MapOperation(HttpMethods.Get, Routes.BlobTransfers, GetBlobTransfers).NeedsPartOf(AccessAreas.Blobs);
         blobs.MapQuery(Routes.Blobs, ListBlobs);
 
         var blob = blobs.MapGroup(Routes.Blobs + "/{id}");
@@ -54,7 +54,7 @@ internal static class BlobEndpoints
     }
 
     /// <summary>Shows what is on its way in a region: uploads of its whole cluster, blobs that arrive from other regions, downloads from this gateway, and what each node has on its disk.</summary>
-    private static Ok<BlobStatus> GetBlobTransfers(RegionBlobs blobs, BlobMonitor monitor) => TypedResults.Ok(monitor.Current(blobs));
+    private static Ok<BlobStatus> GetBlobTransfers(RegionBlobs blobs, BlobMonitor monitor, HttpContext context) => TypedResults.Ok(context.Rights().Narrow(monitor.Current(blobs)));
 
     /// <summary>Lists blobs by id.</summary>
     private static Query<Page<BlobView>> ListBlobs(TableQuery<BlobManifest, BlobsTable> query) =>

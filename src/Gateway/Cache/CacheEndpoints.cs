@@ -10,14 +10,14 @@ internal static class CacheEndpoints
     public static void Map(IEndpointRouteBuilder routes)
     {
         var cache = routes.MapGroup("").WithTags("Cache").Needs(AccessAreas.Cache);
-        cache.MapOperation(HttpMethods.Get, Routes.CacheStats, GetCacheStats);
+        cache.MapOperation(HttpMethods.Get, Routes.CacheStats, GetCacheStats).NeedsPartOf(AccessAreas.Cache);
         cache.MapQuery(Routes.Cache + "/{key}", GetCached, CacheProblems.CacheMiss).AnswersWithETag();
         cache.MapCommand(HttpMethods.Put, Routes.Cache + "/{key}", PutCached, ApiProblems.RevisionMismatch).AnswersWithETag();
         cache.MapCommand(HttpMethods.Delete, Routes.Cache + "/{key}", DeleteCached, ApiProblems.RevisionMismatch);
     }
 
     /// <summary>Tells how the cache does: hits by layer and by prefix, what the layers hold, and how it stands with Redis.</summary>
-    private static Ok<CacheStats> GetCacheStats(CacheService cache) => TypedResults.Ok(cache.Stats());
+    private static Ok<CacheStats> GetCacheStats(CacheService cache, HttpContext context) => TypedResults.Ok(context.Rights().Narrow(cache.Stats()));
 
     /// <summary>Reads a value: from this gateway's memory, the cluster, or Redis.</summary>
     private static async Task<Results<CacheResult, ProblemResult>> GetCached(SegmentName key, FreshHeader fresh, CacheService cache, CancellationToken cancel) =>

@@ -11,9 +11,9 @@ internal static class MemberEndpoints
     public static void Map(IEndpointRouteBuilder routes)
     {
         var members = routes.MapGroup("").WithTags("Cluster").Needs(AccessAreas.Cluster);
-        members.MapOperation(HttpMethods.Get, Routes.Members, ListMembers);
+        members.MapOperation(HttpMethods.Get, Routes.Members, ListMembers).Needs(AccessAreas.Members);
         members.MapCommand(HttpMethods.Post, Routes.Members, AddMember, ClusterProblems.NodeExists, ClusterProblems.NodeAddressTaken).Needs(AccessAreas.Everything, AccessLevels.Manage);
-        members.MapCommand(HttpMethods.Delete, Routes.Members + "/{id}", RemoveMember, ClusterProblems.NodeNotFound, ClusterProblems.UnsafeChange).Needs(AccessAreas.Cluster, AccessLevels.Manage);
+        members.MapCommand(HttpMethods.Delete, Routes.Members + "/{id}", RemoveMember, ClusterProblems.NodeNotFound, ClusterProblems.UnsafeChange).Needs(AccessAreas.Members, AccessLevels.Manage);
         members.MapCommand(HttpMethods.Get, Routes.Consistency, CheckConsistency).WithMetadata(new ActsOnRead());
     }
 

@@ -21,7 +21,7 @@ internal static class CollectionEndpoints
         var collections = MapReads(routes);
         collections.MapCommand(
             HttpMethods.Post, "", CreateCollection,
-            ApiProblems.OutboxFull, DocumentProblems.CollectionExists, ApiProblems.LimitReached, ApiProblems.ReadOnly);
+            ApiProblems.OutboxFull, DocumentProblems.CollectionExists, ApiProblems.LimitReached, ApiProblems.ReadOnly).NeedsPartOf(AccessAreas.Documents);
         collections.MapCommand(
             HttpMethods.Delete, "/{collection}", DropCollection,
             ApiProblems.OutboxFull, DocumentProblems.CollectionNotFound, ApiProblems.ReadOnly).Needs(AccessAreas.Documents, AccessLevels.Manage);
@@ -33,7 +33,7 @@ internal static class CollectionEndpoints
     {
         var after = page.AfterName;
         var items = await documents.ReadAsync(
-            state => Listed(state, documents.Follower, prefix.Value, after).Take(page.Limit + 1).ToList(), cancel);
+            state => prefix.Parts.SelectMany(part => Listed(state, documents.Follower, part, after)).Take(page.Limit + 1).ToList(), cancel);
         return page.Answer(items, item => item, item => Cursor.Of(item.Name), isOfRegions: true);
     }
 
@@ -50,10 +50,11 @@ internal static class CollectionEndpoints
     }
 
     /// <summary>Creates a collection. One that exists with the same strategy is answered as it is.</summary>
-    private static ExecuteAs<Results<Created<CollectionView>, Ok<CollectionView>>> CreateCollection(CreateCollectionRequest request, ClusterClient cluster)
+    private static ExecuteAs<Results<Created<CollectionView>, Ok<CollectionView>>> CreateCollection(CreateCollectionRequest request, ClusterClient cluster, HttpContext context)
     {
         var command = DocumentRequests.ToCommand(request);
         DocumentRequests.RequireWritable(command.Collection);
+        context.Rights().Require(AccessAreas.Documents, AccessLevels.Write, command.Collection);
         return Execute.As(command, (DocumentResult.CollectionReady ready, LeaseCalendar _) => Made(command, ready.Created, cluster));
     }
 

@@ -35,8 +35,8 @@ internal static class DocumentEndpoints
     {
         var name = collection.Value;
         var read = await documents.ReadAsync(
-            state => SystemDocuments.Exists(name) ? query.Read(after => new SystemDocuments(state, documents.Follower).Range(name, query.Prefix, after))
-                : state.Documents.Get(name) is { } found ? query.Read(after => found.Range(query.Prefix, after).Select(document => new ListedDocument(document)))
+            state => SystemDocuments.Exists(name) ? query.Read((prefix, after) => new SystemDocuments(state, documents.Follower).Range(name, prefix, after))
+                : state.Documents.Get(name) is { } found ? query.Read((prefix, after) => found.Range(prefix, after).Select(document => new ListedDocument(document)))
                 : null,
             cancel);
         if (read is null)

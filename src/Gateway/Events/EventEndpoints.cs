@@ -15,9 +15,9 @@ internal static class EventEndpoints
         var events = routes.MapGroup("").WithTags("Events").Needs(AccessAreas.Events);
         events.MapQuery(Routes.Events, ListEvents).NeedsPartOf(AccessAreas.Events);
         events.MapCommand(HttpMethods.Post, Routes.Events + "/{topic}", PublishEvent);
-        events.MapQuery(Routes.EventStatistics, GetEventStatistics);
-        events.MapQuery(Routes.EventRouting, GetEventRouting);
-        events.MapCommand(HttpMethods.Put, Routes.EventRouting, PutEventRouting, ApiProblems.RevisionMismatch).Needs(AccessAreas.Events, AccessLevels.Manage);
+        events.MapQuery(Routes.EventStatistics, GetEventStatistics).NeedsPartOf(AccessAreas.Events);
+        events.MapQuery(Routes.EventRouting, GetEventRouting).NeedsPartOf(AccessAreas.Events);
+        events.MapCommand(HttpMethods.Put, Routes.EventRouting, PutEventRouting, ApiProblems.RevisionMismatch).NeedsPartOf(AccessAreas.Events, AccessLevels.Manage);
     }
 
     /// <summary>Lists the events that are kept, oldest first: a replay from any of them.</summary>
@@ -49,7 +49,7 @@ internal static class EventEndpoints
     }
 
     /// <summary>Counts what went over the bus, in the cluster and at this gateway.</summary>
-    private static Query<EventStatistics> GetEventStatistics(EventBus bus, TimeProvider time)
+    private static Query<EventStatistics> GetEventStatistics(EventBus bus, TimeProvider time, HttpContext context)
     {
         var since = HlcTimestamp.FromUnixMs(time.GetUtcNow().ToUnixTimeMilliseconds() - RateMs);
         return Query.Of(state => new EventStatistics(
@@ -64,17 +64,18 @@ internal static class EventEndpoints
             bus.Published,
             bus.Delivered,
             bus.Subscribers,
-            [.. state.Events.Topics().OrderByDescending(topic => topic.Published).Take(ShownTopics).Select(EventViews.Of)]));
+            [.. state.Events.Topics().Where(topic => context.Rights().Reads(AccessAreas.Events, topic.Topic)).OrderByDescending(topic => topic.Published).Take(ShownTopics).Select(EventViews.Of)]));
     }
 
     /// <summary>Shows the routing rules.</summary>
-    private static Query<EventRoutingView> GetEventRouting() => Query.Of(state => EventViews.Of(state.Events.Routing));
+    private static Query<EventRoutingView> GetEventRouting(HttpContext context) => Query.Of(state => EventViews.Of(RoutingRights.Visible(state.Events.Routing, context.Rights())));
 
     /// <summary>Replaces the routing rules, if need be only when they have an expected version.</summary>
-    private static Execute<EventRoutingView> PutEventRouting(RouteEventsRequest request, Precondition precondition)
+    private static Execute<EventRoutingView> PutEventRouting(RouteEventsRequest request, Precondition precondition, ClusterClient cluster, HttpContext context)
     {
         // There are always rules, if only none.
         var command = EventRequests.ToCommand(request, precondition.Expected == KvTable.AnyRevision ? null : precondition.Expected);
-        return Execute.Command(command, (CommandResult.EventRouted routed) => EventViews.Of(new EventRouting(routed.Version, command.Rules)));
+        command = RoutingRights.Confine(command, cluster.Peek(state => state.Events.Routing), context.Rights());
+        return Execute.Command(command, (CommandResult.EventRouted routed) => EventViews.Of(RoutingRights.Visible(new EventRouting(routed.Version, command.Rules), context.Rights())));
     }
 }

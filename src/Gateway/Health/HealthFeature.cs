@@ -17,26 +17,7 @@ internal static class HealthFeature
         .AddInstruments<ProblemMeter>();
 
     /// <summary>Lists what an operator has to do something about, the worst first. The answer needs no quorum.</summary>
-    private static Ok<ProblemsView> ListProblems(HealthMonitor monitor, HttpContext context)
-    {
-        var (all, rights) = (monitor.Current, context.Rights());
-        var items = all.Items.Where(problem => AreaOf(problem.Kind) is not { } area || rights.Allows(area, AccessLevels.Read, problem.Subject)).ToList();
-        return TypedResults.Ok(all with
-        {
-            Items = items,
-            Counts = [.. all.Counts.Select(count => AreaOf(count.Kind) is { } area && !rights.Allows(area, AccessLevels.Read, null) ? count with { Count = items.Count(item => item.Kind == count.Kind) } : count)
-                .Where(count => count.Count > 0)],
-        });
-    }
-
-    /// <summary>Where the subject of a problem is something that not everybody may read.</summary>
-    private static string? AreaOf(string kind) => kind switch
-    {
-        ProblemKinds.QueueFull or ProblemKinds.QueueAbandoned or ProblemKinds.QueueUnattended or ProblemKinds.QueueBehind or ProblemKinds.DeadLetters => AccessAreas.Queues,
-        ProblemKinds.LockAwaited => AccessAreas.Locks,
-        ProblemKinds.DeletionsHeld or ProblemKinds.ConflictsOpen => AccessAreas.Documents,
-        _ => null,
-    };
+    private static Ok<ProblemsView> ListProblems(HealthMonitor monitor, HttpContext context) => TypedResults.Ok(context.Rights().Narrow(monitor.Current));
 
     private sealed class ProblemMeter(HealthMonitor monitor) : IInstruments
     {

@@ -23,7 +23,10 @@ internal static class KvEndpoints
 
     /// <summary>Lists the folders directly below a prefix: what keys begin with, up to their next slash.</summary>
     private static Query<Page<KeyFolderView>> ListKeyFolders(PageQuery page, PrefixQuery prefix) => Query.ByName(
-        page, (state, after) => state.Kv.Folders(prefix.Value, after), (folder, _) => new KeyFolderView(folder), folder => folder);
+        page,
+        (state, after) => state.Kv.Folders(prefix.Asked, after).Where(folder => prefix.Parts.Any(part => folder.StartsWith(part, StringComparison.Ordinal) || part.StartsWith(folder, StringComparison.Ordinal))),
+        (folder, _) => new KeyFolderView(folder),
+        folder => folder);
 
     /// <summary>Reads a key. The revision is also the ETag.</summary>
     private static QueryAs<KeyResult> GetKey(SegmentName key) =>

@@ -22,7 +22,7 @@ public interface ITopic
 /// <summary>A topic of things with names, of which a subscriber may get a part.</summary>
 public interface INamedTopic : ITopic
 {
-    /// <summary>The part whose names begin with one of the prefixes.</summary>
+    /// <summary>The part whose names begin with one of the prefixes, of which none is within another.</summary>
     ITopic Within(IReadOnlyList<string> prefixes);
 }
 

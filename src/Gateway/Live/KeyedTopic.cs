@@ -56,7 +56,7 @@ public abstract class KeyedTopic<TItem, TView>(string name, ClusterClient cluste
 
     public TopicRead? Since(long version) => Since(version, Whole);
 
-    public ITopic Within(IReadOnlyList<string> prefixes) => new Part(this, [.. prefixes.Where(prefix => !prefixes.Any(other => other != prefix && prefix.StartsWith(other, StringComparison.Ordinal))).Distinct()]);
+    public virtual ITopic Within(IReadOnlyList<string> prefixes) => new Part(this, [.. prefixes]);
 
     private TopicRead Snapshot(string[] prefixes) => cluster.Peek(state => new TopicRead(_version, Everything(state, prefixes), IsDelta: false));
 

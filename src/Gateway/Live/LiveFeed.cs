@@ -39,7 +39,7 @@ public sealed class LiveFeed(ChangeFeed feed, LiveTopics all)
                         yield return Message(topic, read.Version, LiveKinds.Missed, new Missed(missed, "the subscriber was away or too slow"));
                     }
 
-                    yield return Message(topic, read.Version, read.IsDelta ? LiveKinds.Delta : LiveKinds.Snapshot, read.Payload);
+                    yield return Message(topic, read.Version, read.IsDelta ? LiveKinds.Delta : LiveKinds.Snapshot, rights.NarrowPayload(read.Payload));
                     seen[topic.Name] = read.Version;
                     more |= read.HasMore;
                 }

@@ -19,20 +19,13 @@ public sealed class LiveTopics(ChangeFeed feed, IEnumerable<ITopicFamily> famili
 {
     private readonly ITopicFamily[] _families = [.. families];
 
-    /// <summary>Whether somebody may read what a topic tells, or a part of it.</summary>
-    internal static bool MayRead(Rights rights, string name) => PartOf(rights, name).Count > 0 || name switch
+    /// <summary>Whether somebody may read what a topic tells, or a part of it. A topic that says nothing here is for nobody.</summary>
+    internal static bool MayRead(Rights rights, string name) => name switch
     {
-        _ when name.StartsWith(Topics.KvWatch, StringComparison.Ordinal) => rights.Allows(AccessAreas.Keys, AccessLevels.Read, name[Topics.KvWatch.Length..]),
-        _ when name.StartsWith(Topics.Bus, StringComparison.Ordinal) => rights.Allows(AccessAreas.Events, AccessLevels.Read, name[Topics.Bus.Length..].Split('*', '#')[0]),
-        Topics.Locks => rights.Allows(AccessAreas.Locks, AccessLevels.Read, null),
-        Topics.Queues => rights.Allows(AccessAreas.Queues, AccessLevels.Read, null),
-        Topics.Kv => rights.Allows(AccessAreas.Keys, AccessLevels.Read, null),
-        Topics.Cache => rights.Allows(AccessAreas.Cache, AccessLevels.Read, null),
-        Topics.Elections => rights.Allows(AccessAreas.Elections, AccessLevels.Read, null),
-        Topics.Conflicts => rights.Allows(AccessAreas.Documents, AccessLevels.Read, null),
-        Topics.Events => rights.Allows(AccessAreas.Data, AccessLevels.Read, null),
-        Topics.Blobs => rights.Allows(AccessAreas.Blobs, AccessLevels.Read, null),
-        _ => rights.Allows(AccessAreas.Cluster, AccessLevels.Read, null),
+        _ when name.StartsWith(Topics.KvWatch, StringComparison.Ordinal) => rights.Reads(AccessAreas.Keys, name[Topics.KvWatch.Length..]),
+        _ when name.StartsWith(Topics.Bus, StringComparison.Ordinal) => rights.PartsOf(AccessAreas.Events, AccessLevels.Read, name[Topics.Bus.Length..].Split('*', '#')[0]).Count > 0,
+        Topics.Topology or Topics.Leaders or Topics.Metrics or Topics.Lag or Topics.Problems or Topics.Events => rights.Reads(AccessAreas.Cluster, null),
+        _ => PartsOf(rights, name).Count > 0,
     };
 
     public bool Exists(string name) => FamilyOf(name) is { } family ? family.Accepts(name[family.Prefix.Length..]) : feed.Find(name) is not null;
@@ -42,7 +35,7 @@ public sealed class LiveTopics(ChangeFeed feed, IEnumerable<ITopicFamily> famili
     internal ITopic Open(string name, Rights rights) =>
         !Exists(name) ? throw new ArgumentException($"There is no topic '{name}'.", nameof(name))
         : FamilyOf(name) is { } family ? family.Open(name, name[family.Prefix.Length..])
-        : PartOf(rights, name) is { Count: > 0 } prefixes ? ((INamedTopic)feed.Find(name)!).Within(prefixes)
+        : feed.Find(name) is INamedTopic named && PartsOf(rights, name) is [not "", ..] parts ? named.Within(parts)
         : feed.Find(name)!;
 
     /// <summary>
@@ -66,14 +59,18 @@ public sealed class LiveTopics(ChangeFeed feed, IEnumerable<ITopicFamily> famili
         }
     }
 
-    /// <summary>What names begin with that somebody may read who may not read all; none otherwise.</summary>
-    private static IReadOnlyList<string> PartOf(Rights rights, string name) => name switch
+    private static IReadOnlyList<string> PartsOf(Rights rights, string name) => AreaOf(name) is { } area ? rights.PartsOf(area, AccessLevels.Read) : [];
+
+    private static string? AreaOf(string name) => name switch
     {
-        Topics.Locks => rights.PrefixesOf(AccessAreas.Locks, AccessLevels.Read),
-        Topics.Queues => rights.PrefixesOf(AccessAreas.Queues, AccessLevels.Read),
-        Topics.Kv => rights.PrefixesOf(AccessAreas.Keys, AccessLevels.Read),
-        Topics.Elections => rights.PrefixesOf(AccessAreas.Elections, AccessLevels.Read),
-        _ => [],
+        Topics.Locks => AccessAreas.Locks,
+        Topics.Queues => AccessAreas.Queues,
+        Topics.Kv => AccessAreas.Keys,
+        Topics.Elections => AccessAreas.Elections,
+        Topics.Cache => AccessAreas.Cache,
+        Topics.Blobs => AccessAreas.Blobs,
+        Topics.Conflicts => AccessAreas.Documents,
+        _ => null,
     };
 
     private ITopicFamily? FamilyOf(string name) => Array.Find(_families, family => name.StartsWith(family.Prefix, StringComparison.Ordinal));

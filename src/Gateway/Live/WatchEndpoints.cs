@@ -18,13 +18,15 @@ internal static class WatchEndpoints
     {
         var watches = routes.MapGroup("").WithTags("Watches").Needs(AccessAreas.Cluster);
         watches.MapOperation(HttpMethods.Get, Routes.WatchKeys, WatchKeys, ApiProblems.InvalidArgument).WithMetadata(new LivePayloadDoc(typeof(KvWatchPayload))).Needs(AccessAreas.Keys);
-        watches.MapOperation(HttpMethods.Get, Routes.WatchEvents, WatchEvents, ApiProblems.InvalidArgument).WithMetadata(PatternDoc, new LivePayloadDoc(typeof(BusPayload))).Needs(AccessAreas.Events);
+        watches.MapOperation(HttpMethods.Get, Routes.WatchEvents, WatchEvents, ApiProblems.InvalidArgument).WithMetadata(PatternDoc, new LivePayloadDoc(typeof(BusPayload))).NeedsPartOf(AccessAreas.Events);
         watches.MapOperation(HttpMethods.Get, Routes.WatchLocks, WatchLocks, ApiProblems.InvalidArgument).WithMetadata(new LivePayloadDoc(typeof(LocksPayload))).NeedsPartOf(AccessAreas.Locks);
         watches.MapOperation(HttpMethods.Get, Routes.WatchCluster, WatchCluster, ApiProblems.InvalidArgument).WithMetadata(new LivePayloadDoc(typeof(Topology)));
     }
 
     /// <summary>Follows the keys with a prefix: what they hold, then every single change in order.</summary>
-    private static EventStream<LiveMessage> WatchKeys(PrefixQuery prefix, ResumePoint after, LiveFeed feed, HttpContext context) => Follow(context, feed, Topics.KvWatch + prefix.Value, after);
+    private static EventStream<LiveMessage> WatchKeys(PrefixQuery prefix, ResumePoint after, LiveFeed feed, HttpContext context) => prefix.Parts is [var only]
+        ? Follow(context, feed, Topics.KvWatch + only, after)
+        : throw new InvalidArgumentException(PrefixQuery.Field, $"A watch follows one prefix: '{PrefixQuery.Field}' must begin with one of {string.Join(", ", prefix.Parts)}.");
 
     /// <summary>Follows published events: the newest, then each that is published, in order.</summary>
     private static EventStream<LiveMessage> WatchEvents(HttpRequest request, ResumePoint after, LiveFeed feed, LiveTopics topics, HttpContext context)

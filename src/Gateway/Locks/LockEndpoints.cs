@@ -13,9 +13,9 @@ internal static class LockEndpoints
         var locks = routes.MapGroup("").WithTags("Locks").Needs(AccessAreas.Locks);
         locks.MapQuery(Routes.Locks, ListLocks);
         locks.MapQuery(Routes.WaitGraph, GetWaitGraph).NeedsPartOf(AccessAreas.Locks);
-        locks.MapCommand(HttpMethods.Post, Routes.AcquireLocks, AcquireLocks, NotGranted);
-        locks.MapCommand(HttpMethods.Post, Routes.RenewLocks, RenewLocks);
-        locks.MapCommand(HttpMethods.Post, Routes.ReleaseLocks, ReleaseLocks);
+        locks.MapCommand(HttpMethods.Post, Routes.AcquireLocks, AcquireLocks, NotGranted).NeedsPartOf(AccessAreas.Locks);
+        locks.MapCommand(HttpMethods.Post, Routes.RenewLocks, RenewLocks).NeedsPartOf(AccessAreas.Locks);
+        locks.MapCommand(HttpMethods.Post, Routes.ReleaseLocks, ReleaseLocks).NeedsPartOf(AccessAreas.Locks);
 
         var named = locks.MapGroup(Routes.Locks + "/{name}");
         named.MapQuery("", GetLock, LockProblems.LockNotFound);
@@ -75,19 +75,30 @@ internal static class LockEndpoints
             new ForceReleaseLockResponse(name.Value, [.. forced.Released.Select(hold => LockViews.Of(hold, calendar))]));
 
     /// <summary>Takes up to 64 locks together or none of them. While it waits it holds nothing.</summary>
-    private static Execute<AcquireLocksResponse> AcquireLocks(AcquireLocksRequest request) => Execute.Command(
-        LockRequests.ToCommand(request),
+    private static Execute<AcquireLocksResponse> AcquireLocks(AcquireLocksRequest request, HttpContext context) => Execute.Command(
+        Permitted(LockRequests.ToCommand(request), request.Locks.Select(part => part.Name), context),
         (CommandResult.LocksGranted granted, LeaseCalendar calendar) =>
             new AcquireLocksResponse(request.Owner, [.. granted.Holds.Select(each => LockViews.Of(each.Lock, each.Hold, calendar))]));
 
     /// <summary>Lets up to 64 grants live longer, each by itself.</summary>
-    private static Execute<HeldLocksResponse> RenewLocks(HeldLocksRequest request) => Each(request, LockRequests.ToRenewals(request));
+    private static Execute<HeldLocksResponse> RenewLocks(HeldLocksRequest request, HttpContext context) => Each(request, LockRequests.ToRenewals(request), context);
 
     /// <summary>Gives up to 64 locks back, each by itself.</summary>
-    private static Execute<HeldLocksResponse> ReleaseLocks(HeldLocksRequest request) => Each(request, LockRequests.ToReleases(request));
+    private static Execute<HeldLocksResponse> ReleaseLocks(HeldLocksRequest request, HttpContext context) => Each(request, LockRequests.ToReleases(request), context);
 
-    private static Execute<HeldLocksResponse> Each(HeldLocksRequest request, Batch commands) => Execute.Command(
-        commands,
+    private static Execute<HeldLocksResponse> Each(HeldLocksRequest request, Batch commands, HttpContext context) => Execute.Command(
+        Permitted(commands, request.Locks.Select(part => part.Name), context),
         (CommandResult.Batched batched, LeaseCalendar calendar) =>
             new HeldLocksResponse(request.Owner, [.. request.Locks.Zip(batched.Results, (part, result) => LockViews.Of(part, result, calendar))]));
+
+    /// <exception cref="RefusedRequestException">The caller may not use one of the locks.</exception>
+    private static Command Permitted(Command command, IEnumerable<string> locks, HttpContext context)
+    {
+        foreach (var name in locks)
+        {
+            context.Rights().Require(AccessAreas.Locks, AccessLevels.Write, name);
+        }
+
+        return command;
+    }
 }

@@ -49,13 +49,7 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
 
         context.Items[typeof(Caller)] = caller;
         context.Items[typeof(Owner)] = caller.Owner;
-        if (context.Request.Headers.ContainsKey(Headers.SessionId) && !caller.Rights.Allows(AccessAreas.Sessions, AccessLevels.Write, null))
-        {
-            await AccessProblems.Forbidden(AccessAreas.Sessions, AccessLevels.Write, null).ExecuteAsync(context);
-            return;
-        }
-
-        if (isApi && Refuse(context, endpoint, need, caller.Rights) is { } refused)
+        if (isApi && (Refuse(context, endpoint, need, caller.Rights) ?? Refuse(context.Request.Headers, caller.Rights)) is { } refused)
         {
             await refused.ExecuteAsync(context);
             return;
@@ -151,29 +145,24 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
             return null;
         }
 
-        var prefixes = rights.PrefixesOf(need.Area!, level);
-        if (need.IsInPart && prefixes.Count > 0)
+        if (need.IsInPart && rights.PartsOf(need.Area!, level).Count > 0)
         {
             return null;
-        }
-
-        if (name is not null || prefixes.Count == 0 || !endpoint.HasPrefix())
-        {
-            return AccessProblems.Forbidden(need.Area!, level, name);
         }
 
         var asked = context.Request.Query[PrefixQuery.Field].ToString();
-        if (prefixes.Any(prefix => asked.StartsWith(prefix, StringComparison.Ordinal)))
+        if (name is null && endpoint.HasPrefix() && rights.PartsOf(need.Area!, level, asked) is { Count: > 0 } parts)
         {
+            context.Items[typeof(PrefixQuery)] = new PrefixQuery(asked, parts);
             return null;
         }
 
-        if (prefixes is not [var only] || !only.StartsWith(asked, StringComparison.Ordinal))
-        {
-            return AccessProblems.Forbidden(need.Area!, level, asked);
-        }
-
-        context.Request.QueryString = QueryString.Create(context.Request.Query.Where(pair => pair.Key != PrefixQuery.Field)).Add(PrefixQuery.Field, only);
-        return null;
+        return AccessProblems.Forbidden(need.Area!, level, name);
     }
+
+    /// <summary>The headers of a write can use a session, and tell how a lock stands.</summary>
+    private static ProblemResult? Refuse(IHeaderDictionary headers, Rights rights) =>
+        headers.ContainsKey(Headers.SessionId) && rights.PartsOf(AccessAreas.Sessions, AccessLevels.Write).Count == 0 ? AccessProblems.Forbidden(AccessAreas.Sessions, AccessLevels.Write, null)
+        : FencingHeader.Read(headers) is { } fence && !rights.Reads(AccessAreas.Locks, fence.Lock) ? AccessProblems.Forbidden(AccessAreas.Locks, AccessLevels.Read, fence.Lock)
+        : null;
 }

@@ -14,7 +14,7 @@ internal static class AccessProblems
 
     /// <param name="name">What it is about; null: all of the area.</param>
     public static ProblemResult Forbidden(string area, string level, string? name) => new ProblemResult(
-        NotAllowed, $"This needs the right to {level} {(area == AccessAreas.Everything ? "everything" : name is null ? $"all {area}" : $"'{name}' in {area}")}. Ask whoever manages access for a role that has it.")
+        NotAllowed, $"This needs the right to {level} {(AccessGrant.IsEverything(area, name) ? "everything" : name is null ? $"all {area}" : $"'{name}' in {area}")}. Ask whoever manages access for a role that has it.")
         .With("area", area).With("level", level);
 }
 

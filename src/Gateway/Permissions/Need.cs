@@ -23,25 +23,28 @@ internal sealed record Need(string? Area, string? Level = null, string Within = 
 
 internal static class NeedExtensions
 {
+    private static readonly EndpointProblems Refusals = new([AccessProblems.Unauthorized, AccessProblems.NotAllowed, ApiProblems.Overloaded]);
+
     /// <summary>Says what a route, or each of a group, needs. The last word counts.</summary>
     /// <param name="level">As in <see cref="Need"/>.</param>
     /// <param name="within">As in <see cref="Need"/>.</param>
     /// <param name="byName">As in <see cref="Need"/>.</param>
     public static T Needs<T>(this T routes, string area, string? level = null, string within = "", bool byName = true)
-        where T : IEndpointConventionBuilder => routes.WithMetadata(new Need(area, level, within, byName), new EndpointProblems([AccessProblems.Unauthorized, AccessProblems.NotAllowed, ApiProblems.Overloaded]));
+        where T : IEndpointConventionBuilder => routes.WithMetadata(new Need(area, level, within, byName), Refusals);
 
-    /// <summary>Whoever may read anything of the area may ask this, and gets what he may read: the handler sees to that.</summary>
-    public static T NeedsPartOf<T>(this T routes, string area)
-        where T : IEndpointConventionBuilder => routes.WithMetadata(new Need(area) { IsInPart = true });
+    /// <summary>Whoever may do so with any name of the area may ask this. The handler checks the names in the request, and answers with what he may read.</summary>
+    /// <param name="level">As in <see cref="Need"/>.</param>
+    public static T NeedsPartOf<T>(this T routes, string area, string? level = null)
+        where T : IEndpointConventionBuilder => routes.WithMetadata(new Need(area, level, IsByName: false) { IsInPart = true }, Refusals);
 
     /// <summary>Whoever is signed in may ask this. What it may do is looked at further on.</summary>
     public static T NeedsAccount<T>(this T routes)
-        where T : IEndpointConventionBuilder => routes.WithMetadata(new Need(""), new EndpointProblems([AccessProblems.Unauthorized, AccessProblems.NotAllowed, ApiProblems.Overloaded]));
+        where T : IEndpointConventionBuilder => routes.WithMetadata(new Need(""), Refusals);
 
     /// <summary>Everybody may ask this.</summary>
     public static T NeedsNothing<T>(this T routes)
         where T : IEndpointConventionBuilder => routes.WithMetadata(new Need(null));
 
     /// <summary>Whether the list can be narrowed to a prefix.</summary>
-    internal static bool HasPrefix(this Endpoint endpoint) => endpoint.Metadata.OfType<ParameterDoc>().Any(parameter => parameter.Name == PrefixQuery.Field);
+    internal static bool HasPrefix(this Endpoint endpoint) => endpoint.Metadata.Contains(PrefixQuery.Doc);
 }

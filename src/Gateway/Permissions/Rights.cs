@@ -18,7 +18,7 @@ internal sealed class Rights(string? account, IReadOnlyList<string> roles, IRead
         ["operator"] = [new(AccessAreas.Data, AccessLevels.Manage), new(AccessAreas.Cluster, AccessLevels.Manage)],
         ["developer"] = [new(AccessAreas.Data, AccessLevels.Write), new(AccessAreas.Cluster, AccessLevels.Read)],
         ["viewer"] = [new(AccessAreas.Data, AccessLevels.Read), new(AccessAreas.Cluster, AccessLevels.Read)],
-        ["metrics"] = [new(AccessAreas.Cluster, AccessLevels.Read)],
+        ["metrics"] = [new(AccessAreas.Cluster, AccessLevels.Read), new(AccessAreas.Metrics, AccessLevels.Read)],
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
     public IdentityView View => new(account, roles, grants);
@@ -29,23 +29,32 @@ internal sealed class Rights(string? account, IReadOnlyList<string> roles, IRead
 
     public static RoleView? RoleOf(string name, AccessTable table) =>
         BuiltIn.TryGetValue(name, out var grants) ? new RoleView(name, grants, BuiltIn: true)
+        : RoleView.OfDeveloper(name) is { } developer ? developer
         : table.Get(AccessKind.Role, name) is { } role ? new RoleView(name, [.. role.Values.Select(Parse)], BuiltIn: false)
         : null;
 
     public static IEnumerable<RoleView> RolesOf(AccessTable table) =>
         BuiltIn.Keys.Order(StringComparer.Ordinal).Concat(table.All(AccessKind.Role).Select(role => role.Name)).Select(name => RoleOf(name, table)!);
 
-    public static bool IsBuiltIn(string role) => BuiltIn.ContainsKey(role);
+    public static bool IsBuiltIn(string role) => BuiltIn.ContainsKey(role) || RoleView.OfDeveloper(role) is not null;
 
     /// <summary>A grant as the replicated state keeps it.</summary>
     public static string Text(AccessGrant grant) => $"{grant.Area}:{grant.Level}:{grant.Prefix}";
 
     /// <param name="name">What it is about; null: all of the area.</param>
-    public bool Allows(string area, string level, string? name) => grants.Any(grant => grant.Covers(area, level) && (name ?? "").StartsWith(grant.Prefix, StringComparison.Ordinal));
+    public bool Allows(string area, string level, string? name) => grants.Any(grant => grant.Allows(area, level, name));
 
-    /// <summary>What names must begin with in an area of which only parts may be used; none when all or nothing may.</summary>
-    public IReadOnlyList<string> PrefixesOf(string area, string level) =>
-        Allows(area, level, null) ? [] : [.. grants.Where(grant => grant.Covers(area, level)).Select(grant => grant.Prefix)];
+    /// <summary>Of the names that begin with a text, what those begin with that may be used: in order, and none within another. Empty when none may.</summary>
+    public IReadOnlyList<string> PartsOf(string area, string level, string asked = "")
+    {
+        if (Allows(area, level, asked))
+        {
+            return [asked];
+        }
+
+        var parts = grants.Select(grant => grant.Prefix).Where(prefix => prefix.StartsWith(asked, StringComparison.Ordinal) && Allows(area, level, prefix)).ToHashSet();
+        return [.. parts.Where(part => !parts.Any(other => other != part && part.StartsWith(other, StringComparison.Ordinal))).Order(StringComparer.Ordinal)];
+    }
 
     private static AccessGrant Parse(string text) => text.Split(':', 3) is [var area, var level, var prefix] ? new(area, level, prefix) : new("", "");
 }

@@ -11,7 +11,7 @@ internal static class ConflictEndpoints
 {
     public static void Map(IEndpointRouteBuilder routes)
     {
-        var conflicts = routes.MapGroup("").WithTags("Conflicts").Needs(AccessAreas.Documents, byName: false);
+        var conflicts = routes.MapGroup("").WithTags("Conflicts").NeedsPartOf(AccessAreas.Documents);
         conflicts.MapQuery(Routes.Conflicts, ListConflicts);
         conflicts.MapQuery(Routes.Conflicts + "/{id}", GetConflict, RegionProblems.ConflictNotFound);
         conflicts.MapCommand(
@@ -24,33 +24,33 @@ internal static class ConflictEndpoints
     }
 
     /// <summary>Lists conflicts, newest first, with values of up to 4 KiB.</summary>
-    private static Query<Page<ConflictView>> ListConflicts(ConflictQuery query, PageQuery page) => Query.Page(
+    private static Query<Page<ConflictView>> ListConflicts(ConflictQuery query, PageQuery page, HttpContext context) => Query.Page(
         page,
-        state => query.Find(state.Regions.Conflicts, page.Cursor).Select(conflict => new Found(conflict, ConflictViews.Of(state, conflict, preview: true))),
+        state => query.Find(state.Regions.Conflicts, page.Cursor).Where(May(context, AccessLevels.Read)).Select(conflict => new Found(conflict, ConflictViews.Of(state, conflict, preview: true))),
         (found, _) => found.View,
         found => ConflictQuery.CursorOf(found.Conflict),
         isOfRegions: true,
         isDown: true);
 
     /// <summary>Shows a conflict with every version, and what was done about it.</summary>
-    private static Query<ConflictView> GetConflict(SegmentName id) => Query.Of(
-        state => state.Regions.Conflicts.Get(id.Value) is { } conflict ? ConflictViews.Of(state, conflict) : null,
+    private static Query<ConflictView> GetConflict(SegmentName id, HttpContext context) => Query.Of(
+        state => state.Regions.Conflicts.Get(id.Value) is { } conflict && May(context, AccessLevels.Read)(conflict) ? ConflictViews.Of(state, conflict) : null,
         new RegionResult.ConflictNotFound());
 
     /// <summary>Settles a conflict: takes a version, writes another value, or lets all live on. It can be decided otherwise later.</summary>
     private static Execute<ResolveConflictResponse> ResolveConflict(SegmentName id, ResolveConflictBody body) =>
-        Settle(ConflictRequests.ToCommand(id.Value, body.Request));
+        Settle(id.Value, ConflictRequests.ToCommand(id.Value, body.Request));
 
     /// <summary>Takes the last decision back, as long as nothing was written since.</summary>
-    private static Execute<ResolveConflictResponse> UndoConflict(SegmentName id) => Settle(new ConflictUndo(id.Value));
+    private static Execute<ResolveConflictResponse> UndoConflict(SegmentName id) => Settle(id.Value, new ConflictUndo(id.Value));
 
     /// <summary>Settles all conflicts that a filter finds; a dry run says what would become of them.</summary>
     private static async Task<Results<Ok<ResolveConflictsResponse>, Refusal>> ResolveConflicts(
-        ResolveConflictsRequest request, DryRunQuery dryRun, ClusterClient cluster, WriteHeaders headers, ResultViews results, CancellationToken cancel)
+        ResolveConflictsRequest request, DryRunQuery dryRun, ClusterClient cluster, WriteHeaders headers, ResultViews results, HttpContext context, CancellationToken cancel)
     {
         var (choice, query, max) = (ConflictRequests.Choice(request.Strategy, request.Region), ConflictRequests.ToQuery(request), ConflictRequests.MaxOf(request));
         var found = await cluster.ReadAsync(
-            state => query.Find(state.Regions.Conflicts, after: null).Take(max + 1).Select(conflict => BulkResolution.PlanOf(state, conflict, choice)).ToList(),
+            state => query.Find(state.Regions.Conflicts, after: null).Where(May(context, AccessLevels.Write)).Take(max + 1).Select(conflict => BulkResolution.PlanOf(state, conflict, choice)).ToList(),
             cancel);
         var steps = found.Take(max).ToList();
         if (dryRun.Value || steps.Count == 0)
@@ -71,9 +71,20 @@ internal static class ConflictEndpoints
         return TypedResults.Ok(new ResolveConflictsResponse(DryRun: false, items.Count, items.Count(item => item.Error is null), found.Count > max, items));
     }
 
-    private static Execute<ResolveConflictResponse> Settle(Command command) => Execute.Command(
-        command,
-        (RegionResult.ConflictSettled settled) => new ResolveConflictResponse(settled.Id, ConflictViews.Of(settled.Status), settled.Rev));
+    private static Func<Conflict, bool> May(HttpContext context, string level)
+    {
+        var rights = context.Rights();
+        return conflict => rights.AllowsDocument(level, conflict.Collection, conflict.Key);
+    }
+
+    private static Execute<ResolveConflictResponse> Settle(string id, Command command) => Execute.By(
+        async (cluster, headers, context) => await cluster.ReadAsync(state => state.Regions.Conflicts.Get(id), context.RequestAborted) switch
+        {
+            null => new RegionResult.ConflictNotFound(),
+            var conflict when May(context, AccessLevels.Write)(conflict) => await cluster.ExecuteAsync(command, headers, context),
+            _ => throw new RefusedRequestException(AccessProblems.Forbidden(AccessAreas.Documents, AccessLevels.Write, null)),
+        },
+        (RegionResult.ConflictSettled settled, LeaseCalendar _) => new ResolveConflictResponse(settled.Id, ConflictViews.Of(settled.Status), settled.Rev));
 
     private sealed record Found(Conflict Conflict, ConflictView View);
 }

@@ -14,6 +14,9 @@ internal sealed class ConflictTopic(ClusterClient cluster) : KeyedTopic<Conflict
 
     private static readonly ConflictQuery Any = new(null, null, null, null, null);
 
+    /// <summary>An id does not tell whose a conflict is: what is sent is narrowed instead.</summary>
+    public override ITopic Within(IReadOnlyList<string> prefixes) => this;
+
     protected override string? KeyOf(StateEvent change) => (change as StateEvent.ConflictChanged)?.Id;
 
     protected override IEnumerable<Conflict> All(ClusterState state, string prefix) => Any.Find(state.Regions.Conflicts, after: null).Take(Shown);

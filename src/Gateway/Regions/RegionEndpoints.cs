@@ -28,8 +28,8 @@ internal static class RegionEndpoints
     private static Ok<RegionsView> GetRegions(RegionMonitor monitor) => TypedResults.Ok(monitor.Current);
 
     /// <summary>Shows the changes of a region that wait to be sent, in the order of sending.</summary>
-    private static Query<SyncQueueView> GetSyncQueue(Region region, SyncQueueQuery query, PageQuery page) =>
-        Query.Of(state => SyncQueueViews.Of(region.Id, state, query, page));
+    private static Query<SyncQueueView> GetSyncQueue(Region region, SyncQueueQuery query, PageQuery page, HttpContext context) =>
+        Query.Of(state => SyncQueueViews.Of(region.Id, state, query, page, context.Rights()));
 
     /// <summary>Has changes that were refused so often that they wait for an operator tried again.</summary>
     private static async Task<Results<Ok<RetrySyncQueueResponse>, Refusal>> RetrySyncQueue(
@@ -54,8 +54,8 @@ internal static class RegionEndpoints
     }
 
     /// <summary>Lists collections of which other regions want to delete so much that it waits for an operator.</summary>
-    private static Query<Page<DeletionGuardView>> ListDeletionGuards(Region region) =>
-        Query.Of(state => new Page<DeletionGuardView>(DeletionGuardViews.Of(region.Id, state), null));
+    private static Query<Page<DeletionGuardView>> ListDeletionGuards(Region region, HttpContext context) =>
+        Query.Of(state => new Page<DeletionGuardView>([.. DeletionGuardViews.Of(region.Id, state).Where(guard => context.Rights().AllowsDocument(AccessLevels.Read, guard.Collection, null))], null));
 
     /// <summary>Carries out the deletions that wait, or refuses them: the documents then come back in the regions that deleted them.</summary>
     private static async Task<Results<Ok<DeletionGuardResponse>, Refusal>> DecideDeletionGuard(

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Quorate.Core.StateMachine.Regions;
 using Quorate.Core.StateMachine.Regions.Exchange;
+using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Regions;
 
@@ -12,11 +13,13 @@ internal static class SyncQueueViews
     /// <summary>In the order in which changes leave.</summary>
     private static readonly OutboxState[] States = [OutboxState.InFlight, OutboxState.Pending, OutboxState.Retrying, OutboxState.Parked];
 
-    public static SyncQueueView Of(string region, ClusterState state, SyncQueueQuery query, PageQuery page)
+    public static SyncQueueView Of(string region, ClusterState state, SyncQueueQuery query, PageQuery page, Rights rights)
     {
         var outbox = state.Outbox;
         var items = page.Cut(
-            [.. Items(outbox, query, page.AfterNumber).Take(page.Limit + 1)], item => Of(item, state.Calendar), item => Cursor.Of(item.Id));
+            [.. Items(outbox, query, page.AfterNumber).Where(item => rights.AllowsDocument(AccessLevels.Read, item.Change.Collection, item.Change.Key)).Take(page.Limit + 1)],
+            item => Of(item, state.Calendar),
+            item => Cursor.Of(item.Id));
         return new SyncQueueView(
             Region: region,
             Size: outbox.Count,

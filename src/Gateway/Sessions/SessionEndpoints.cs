@@ -15,8 +15,8 @@ internal static class SessionEndpoints
     public static void Map(IEndpointRouteBuilder routes)
     {
         routes.MapQuery(Routes.Clients, ListClients).WithTags("Sessions").Needs(AccessAreas.Cluster);
-        var sessions = routes.MapGroup(Routes.Sessions).WithTags("Sessions").Needs(AccessAreas.Sessions);
-        sessions.MapQuery("", ListSessions);
+        var sessions = routes.MapGroup(Routes.Sessions).WithTags("Sessions").NeedsPartOf(AccessAreas.Sessions);
+        sessions.MapQuery("", ListSessions).Needs(AccessAreas.Sessions);
         sessions.MapCommand(HttpMethods.Post, "", OpenSession).WithMetadata(new ResponseHeaderDoc(HeaderNames.Location, "Path of the session."));
         sessions.MapQuery("/{id}", GetSession, ApiProblems.SessionNotFound);
         sessions.MapCommand(HttpMethods.Delete, "/{id}", CloseSession);
@@ -48,10 +48,14 @@ internal static class SessionEndpoints
     }
 
     /// <summary>Shows a session.</summary>
-    private static Query<SessionView> GetSession(SegmentName id)
+    private static Query<SessionView> GetSession(SegmentName id, HttpContext context)
     {
         var number = SessionIds.Parse(id.Value);
-        return Query.Of(state => state.Sessions.Get(number), SessionViews.Of, new CommandResult.SessionUnknown(number));
+        var whose = context.Rights().Reads(AccessAreas.Sessions, null) ? "" : Owner.Of(context)!.Suffix;
+        return Query.Of(
+            state => state.Sessions.Get(number) is { } session && (session.Name ?? "").EndsWith(whose, StringComparison.Ordinal) ? session : null,
+            SessionViews.Of,
+            new CommandResult.SessionUnknown(number));
     }
 
     /// <summary>Keeps a session open for its time to live from now.</summary>

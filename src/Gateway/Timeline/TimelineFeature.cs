@@ -13,12 +13,12 @@ internal static class TimelineFeature
     public static IServiceCollection AddTimeline(this IServiceCollection services) => services
         .AddSingleton(provider => ActivatorUtilities.CreateInstance<TimelineStore>(provider, provider.GetRequiredService<ClusterOptions>().DataDirectory))
         .AddHostedService(provider => provider.GetRequiredService<TimelineStore>())
-        .AddRoutes(routes => routes.MapOperation(HttpMethods.Get, Routes.Timeline, GetTimeline, ApiProblems.InvalidArgument).WithTags("Cluster").Needs(AccessAreas.Data));
+        .AddRoutes(routes => routes.MapOperation(HttpMethods.Get, Routes.Timeline, GetTimeline, ApiProblems.InvalidArgument).WithTags("Cluster").Needs(AccessAreas.Cluster));
 
     /// <summary>Lists what happened, newest first: the last 10,000 entries that this gateway knows of. The answer needs no quorum.</summary>
-    private static Ok<TimelineView> GetTimeline(PageQuery page, TimelineQuery query, TimelineStore timeline, TimeProvider time)
+    private static Ok<TimelineView> GetTimeline(PageQuery page, TimelineQuery query, TimelineStore timeline, TimeProvider time, HttpContext context)
     {
-        var all = timeline.All();
+        var all = timeline.All().Where(context.Rights().Sees).ToList();
         var found = all.Where(query.Matches).ToList();
         var behind = page.AfterNumber is { } after ? found.Where(entry => entry.Id < after) : found;
         var items = page.Cut([.. behind.Take(page.Limit + 1)], entry => entry, entry => Cursor.Of(entry.Id));

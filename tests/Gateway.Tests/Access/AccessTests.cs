@@ -4,7 +4,6 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Connections;
-using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.SignalR.Client;
 using Microsoft.Extensions.Configuration;
@@ -37,35 +36,6 @@ public sealed class AccessTests : IAsyncLifetime
     {
         _clients.ForEach(client => client.Dispose());
         await _cluster.DisposeAsync();
-    }
-
-    /// <summary>Generated from the declarations, so that no route can be forgotten.</summary>
-    [Fact]
-    public async Task Routes_OfEachRole_AnswerThoseWhoMayAskAndNobodyElse()
-    {
-        var routes = _cluster.Endpoints.OfType<RouteEndpoint>().Where(route => Path(route) is var path && (path.StartsWith("/api", StringComparison.Ordinal) || path.StartsWith("/_api", StringComparison.Ordinal) || path == "/metrics")).ToList();
-        Assert.True(routes.Count > 90);
-        Assert.DoesNotContain(routes, route => route.Metadata.GetMetadata<Need>() is null);
-        using var stranger = Http(null);
-        foreach (var route in routes.Where(route => route.Metadata.GetMetadata<Need>()!.Area is not null))
-        {
-            Assert.Equal(HttpStatusCode.Unauthorized, await AskAsync(stranger, route));
-        }
-
-        foreach (var role in (await _admin.ListRolesAsync()).Items)
-        {
-            using var http = Http(await TokenAsync(role.Name, role.Name));
-            foreach (var route in routes)
-            {
-                var need = route.Metadata.GetMetadata<Need>()!;
-                var level = need.Level ?? (MethodOf(route) is "GET" or "HEAD" ? AccessLevels.Read : AccessLevels.Write);
-                var may = string.IsNullOrEmpty(need.Area) || new Rights("", [], role.Grants).Allows(need.Area, level, null);
-                if (!may || (MethodOf(route) == "GET" && !Path(route).Contains(":watch", StringComparison.Ordinal) && !Path(route).Contains("backup", StringComparison.Ordinal)))
-                {
-                    Assert.True(await AskAsync(http, route) == HttpStatusCode.Forbidden == !may, $"{role.Name}: {MethodOf(route)} {Path(route)}");
-                }
-            }
-        }
     }
 
     [Fact]
@@ -267,22 +237,6 @@ public sealed class AccessTests : IAsyncLifetime
         Assert.Equal("/sign-in?wrong=token", (await second.GetAsync(link)).Headers.Location?.OriginalString);
         await browser.PostAsync(Routes.SignOut, null);
         Assert.Equal(HttpStatusCode.Redirect, (await browser.GetAsync("/locks")).StatusCode);
-    }
-
-    private static string Path(RouteEndpoint route) => "/" + string.Join('/', route.RoutePattern.PathSegments.Select(segment => string.Concat(segment.Parts.Select(part => part switch
-    {
-        Microsoft.AspNetCore.Routing.Patterns.RoutePatternLiteralPart literal => literal.Content,
-        Microsoft.AspNetCore.Routing.Patterns.RoutePatternSeparatorPart separator => separator.Content,
-        _ => "1",
-    }))));
-
-    private static string MethodOf(RouteEndpoint route) => route.Metadata.GetMetadata<IHttpMethodMetadata>()!.HttpMethods[0];
-
-    private static async Task<HttpStatusCode> AskAsync(HttpClient http, RouteEndpoint route)
-    {
-        using var request = new HttpRequestMessage(new HttpMethod(MethodOf(route)), Path(route));
-        using var answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
-        return answer.StatusCode;
     }
 
     private static async Task AssertForbiddenAsync(Func<Task> act) => Assert.Equal(ErrorCodes.Forbidden, (await Assert.ThrowsAsync<QuorateException>(act)).Code);

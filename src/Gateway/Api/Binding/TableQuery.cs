@@ -29,7 +29,7 @@ internal interface ITable<TItem>
 /// as clients do who read all there is, causes no more than his page costs.
 /// </remarks>
 /// <param name="Sort">The name or a figure, with a hyphen before it from the last or highest down.</param>
-internal sealed record TableQuery<TItem, TTable>(PageQuery Page, string Prefix, string Search, string Sort, int Offset) : IBindable<TableQuery<TItem, TTable>>
+internal sealed record TableQuery<TItem, TTable>(PageQuery Page, PrefixQuery Prefix, string Search, string Sort, int Offset) : IBindable<TableQuery<TItem, TTable>>
     where TTable : ITable<TItem>
 {
     private const string SearchField = "search";
@@ -63,7 +63,7 @@ internal sealed record TableQuery<TItem, TTable>(PageQuery Page, string Prefix, 
             throw new InvalidArgumentException(PageQuery.OffsetField, $"'{PageQuery.OffsetField}' must be a number from 0 to {int.MaxValue}, but is '{offset}'.");
         }
 
-        var prefix = TTable.HasPrefix ? (await PrefixQuery.BindAsync(context, parameter))!.Value : "";
+        var prefix = TTable.HasPrefix ? (await PrefixQuery.BindAsync(context, parameter))! : PrefixQuery.All;
         return new TableQuery<TItem, TTable>(PageQuery.Read(context), prefix, search, sort, skipped);
     }
 
@@ -88,16 +88,17 @@ internal sealed record TableQuery<TItem, TTable>(PageQuery Page, string Prefix, 
     public Query<Page<TView>> Answer<TView>(Func<ClusterState, string, string?, IEnumerable<TItem>> list, Func<TItem, LeaseCalendar, TView> view) => new(
         async (client, cancel) =>
         {
-            var (items, total) = Order(await client.ReadAsync(state => Read(after => list(state, Prefix, after)), cancel));
+            var (items, total) = Order(await client.ReadAsync(state => Read((prefix, after) => list(state, prefix, after)), cancel));
             return Page.Answer(items, item => view(item, client.Calendar), CursorOf, isOfRegions: true, total, IsDown);
         });
 
     /// <summary>Takes what the page is made of. Called while the state does not change.</summary>
     /// <param name="list">As that of <see cref="Answer"/>.</param>
-    public List<TItem> Read(Func<string?, IEnumerable<TItem>> list) =>
-        !GoesOnByName ? [.. list(null)]
-        : Search.Length > 0 ? [.. list(Page.AfterName)]
-        : [.. list(Page.AfterName).Take((int)Math.Min((long)Offset + Page.Limit + 1, int.MaxValue))];
+    public List<TItem> Read(Func<string, string?, IEnumerable<TItem>> list)
+    {
+        var items = Prefix.Parts.SelectMany(prefix => list(prefix, GoesOnByName ? Page.AfterName : null));
+        return [.. GoesOnByName && Search.Length == 0 ? items.Take((int)Math.Min((long)Offset + Page.Limit + 1, int.MaxValue)) : items];
+    }
 
     /// <summary>The page, with one item more if there are as many, and how many there are on all pages, where they were counted.</summary>
     public (List<TItem> Items, long? Total) Order(List<TItem> read)

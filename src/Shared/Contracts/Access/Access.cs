@@ -78,7 +78,7 @@ public static partial class AccessAreas
     /// <summary>Everything there is, and what gives a copy of it: backups, joining nodes and followers.</summary>
     public const string Everything = "*";
 
-    /// <summary>What clients keep and share: all areas but <see cref="Cluster"/>, <see cref="Access"/> and <see cref="Audit"/>.</summary>
+    /// <summary>What clients keep and share: all areas but <see cref="Cluster"/>, <see cref="Members"/>, <see cref="Metrics"/>, <see cref="Access"/> and <see cref="Audit"/>.</summary>
     public const string Data = "data";
 
     public const string Keys = "keys";
@@ -98,6 +98,12 @@ public static partial class AccessAreas
 
     /// <summary>Nodes, members, regions, followers, problems and metrics.</summary>
     public const string Cluster = "cluster";
+
+    /// <summary>Which nodes belong to the cluster: a part of <see cref="Cluster"/>.</summary>
+    public const string Members = "members";
+
+    /// <summary>Measurements of things by name, such as the depth of a queue, without what is in them.</summary>
+    public const string Metrics = "metrics";
 
     /// <summary>Accounts, roles and tokens.</summary>
     public const string Access = "access";
@@ -125,13 +131,36 @@ public static class AccessLevels
 public sealed record AccessGrant(string Area, string Level, string Prefix = "")
 {
     /// <summary>Whether it allows as much in an area, at least for names with its prefix.</summary>
-    public bool Covers(string area, string level) =>
-        (Area == area || Area == AccessAreas.Everything || (Area == AccessAreas.Data && area is not (AccessAreas.Everything or AccessAreas.Cluster or AccessAreas.Access or AccessAreas.Audit)))
-        && AccessLevels.All.IndexOf(Level) >= AccessLevels.All.IndexOf(level);
+    public bool Covers(string area, string level) => AccessLevels.All.IndexOf(Level) >= AccessLevels.All.IndexOf(level) && Area switch
+    {
+        AccessAreas.Everything => true,
+        AccessAreas.Data => area is not (AccessAreas.Everything or AccessAreas.Cluster or AccessAreas.Members or AccessAreas.Metrics or AccessAreas.Access or AccessAreas.Audit),
+        AccessAreas.Cluster => area is AccessAreas.Cluster or AccessAreas.Members,
+        _ => area == Area,
+    };
+
+    /// <summary>Whether it allows as much with one thing.</summary>
+    /// <param name="name">Null or empty: with all of the area.</param>
+    public bool Allows(string area, string level, string? name) => IsEverything(area, name)
+        ? Covers(AccessAreas.Everything, level) && Prefix.Length == 0
+        : Covers(area, level) && (name ?? "").StartsWith(Prefix, StringComparison.Ordinal);
+
+    /// <summary>Whether a thing tells of everything else, as the system's own collections do.</summary>
+    public static bool IsEverything(string? area, string? name) =>
+        area == AccessAreas.Everything || (area == AccessAreas.Documents && name?.StartsWith("_system/", StringComparison.Ordinal) == true);
 }
 
 /// <param name="BuiltIn">It is there from the first start, and stays as it is.</param>
-public sealed record RoleView(string Name, IReadOnlyList<AccessGrant> Grants, bool BuiltIn);
+public sealed record RoleView(string Name, IReadOnlyList<AccessGrant> Grants, bool BuiltIn)
+{
+    /// <summary>With a prefix behind it, the name of a built-in role: <c>developer:orders/</c>.</summary>
+    public const string DeveloperOf = "developer:";
+
+    /// <summary>The role that writes all data with one prefix, shared state included; null when the name is none of these.</summary>
+    public static RoleView? OfDeveloper(string name) => name.StartsWith(DeveloperOf, StringComparison.Ordinal) && name[DeveloperOf.Length..] is { Length: > 0 } prefix
+        ? new(name, [new(AccessAreas.Data, AccessLevels.Write, prefix), new(AccessAreas.Keys, AccessLevels.Write, $"_state/{prefix}"), new(AccessAreas.Cluster, AccessLevels.Read)], BuiltIn: true)
+        : null;
+}
 
 /// <param name="Grants">They add up; what no grant allows is refused.</param>
 /// <example>{ "grants": [{ "area": "locks", "level": "write", "prefix": "orders/" }] }</example>

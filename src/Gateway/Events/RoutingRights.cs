@@ -1,0 +1,41 @@
+using Quorate.Core.StateMachine.Events;
+using Quorate.Gateway.Permissions;
+
+namespace Quorate.Gateway.Events;
+
+/// <summary>A rule acts with the rights of its author: he manages every topic that it can match, and may publish where it forwards to.</summary>
+internal static class RoutingRights
+{
+    public static EventRouting Visible(EventRouting routing, Rights rights) =>
+        new(routing.Version, [.. routing.Rules.Where(rule => Allows(rights, rule, AccessLevels.Read, AccessLevels.Read))]);
+
+    /// <summary>Whoever manages some topics replaces his own rules; those of others stay, before his.</summary>
+    /// <exception cref="RefusedRequestException">A new rule is about topics of others.</exception>
+    /// <exception cref="InvalidArgumentException">Together they are too many.</exception>
+    public static EventRoute Confine(EventRoute asked, EventRouting current, Rights rights)
+    {
+        if (rights.Allows(AccessAreas.Events, AccessLevels.Manage, null))
+        {
+            return asked;
+        }
+
+        var others = current.Rules.Where(rule => !Allows(rights, rule, AccessLevels.Manage, AccessLevels.Write)).ToList();
+        var own = asked.Rules.Where(rule => !others.Contains(rule)).ToList();
+        foreach (var rule in own)
+        {
+            rights.Require(AccessAreas.Events, AccessLevels.Manage, CommonPrefix(rule));
+            rights.Require(AccessAreas.Events, AccessLevels.Write, rule.Target ?? CommonPrefix(rule));
+        }
+
+        // Never a later version than that which was merged: rules of others could be lost.
+        return others.Count + own.Count <= EventRouting.MaxRules
+            ? new EventRoute([.. others, .. own], Math.Min(asked.Expected ?? current.Version, current.Version))
+            : throw new InvalidArgumentException("rules", $"There are at most {EventRouting.MaxRules} rules, and others have {others.Count}.");
+    }
+
+    private static bool Allows(Rights rights, RoutingRule rule, string ofSource, string ofTarget) =>
+        rights.Allows(AccessAreas.Events, ofSource, CommonPrefix(rule)) && (rule.Target is null || rights.Allows(AccessAreas.Events, ofTarget, rule.Target));
+
+    /// <summary>What all topics begin with that the rule matches; <c>orders.#</c> matches <c>orders</c> too.</summary>
+    private static string CommonPrefix(RoutingRule rule) => rule.Pattern.Split([".#", ".**", "#", "*"], StringSplitOptions.None)[0];
+}

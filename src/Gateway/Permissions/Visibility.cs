@@ -1,0 +1,57 @@
+using Quorate.Core.StateMachine.Replication;
+
+namespace Quorate.Gateway.Permissions;
+
+/// <summary>What somebody sees of answers that are made once for everybody, and name things of many owners. The same holds over REST and in the live feed.</summary>
+internal static class Visibility
+{
+    /// <param name="name">Null: all of the area.</param>
+    public static bool Reads(this Rights rights, string area, string? name) => rights.Allows(area, AccessLevels.Read, name);
+
+    /// <summary>The manifest of a blob is a document, and belongs to whom the blob does.</summary>
+    public static bool AllowsDocument(this Rights rights, string level, string collection, string? key) =>
+        collection == SyncEntry.BlobCollection ? rights.Allows(AccessAreas.Blobs, level, key) : rights.Allows(AccessAreas.Documents, level, collection);
+
+    /// <summary>A message that names more than its subject is for those who read the whole area.</summary>
+    public static bool Sees(this Rights rights, EventView entry) => entry.Kind switch
+    {
+        "lock" => rights.Reads(AccessAreas.Locks, entry.Topic == "system.lock.deadlock" ? null : entry.Subject),
+        "queue" => rights.Reads(AccessAreas.Queues, entry.Subject),
+        "election" => rights.Reads(AccessAreas.Elections, entry.Subject),
+        "session" => rights.Reads(AccessAreas.Sessions, null),
+        "conflict" or "brake" => rights.Reads(AccessAreas.Documents, null),
+        _ => rights.Reads(AccessAreas.Cluster, null),
+    };
+
+    public static CacheStats Narrow(this Rights rights, CacheStats stats) => stats with { Prefixes = [.. stats.Prefixes.Where(each => rights.Reads(AccessAreas.Cache, each.Prefix))] };
+
+    public static BlobStatus Narrow(this Rights rights, BlobStatus status) => status with { Items = [.. status.Items.Where(transfer => rights.Reads(AccessAreas.Blobs, transfer.Id))] };
+
+    public static ProblemsView Narrow(this Rights rights, ProblemsView all)
+    {
+        var items = all.Items.Where(problem => rights.Reads(AreaOf(problem.Kind), problem.Subject)).ToList();
+        var counts = all.Counts.Select(count => rights.Reads(AreaOf(count.Kind), null) ? count : count with { Count = items.Count(item => (item.Kind, item.Severity) == (count.Kind, count.Severity)) });
+        return all with { Items = items, Counts = [.. counts.Where(count => count.Count > 0)] };
+    }
+
+    /// <summary>Of a message of the live feed. Topics of things with names are narrowed where they are read.</summary>
+    public static object NarrowPayload(this Rights rights, object payload) => payload switch
+    {
+        ProblemsView problems => rights.Narrow(problems),
+        BlobStatus blobs => rights.Narrow(blobs),
+        CachePayload cache => cache with { Stats = rights.Narrow(cache.Stats) },
+        EventsPayload events => new EventsPayload([.. events.Items.Where(rights.Sees)]),
+        BusPayload bus => new BusPayload([.. bus.Events.Where(item => rights.Reads(AccessAreas.Events, item.Topic))]),
+        ConflictsPayload conflicts => conflicts with { Items = [.. conflicts.Items.Where(conflict => rights.AllowsDocument(AccessLevels.Read, conflict.Collection, conflict.Key))] },
+        _ => payload,
+    };
+
+    /// <summary>What the subject of a problem is a name in.</summary>
+    public static string AreaOf(string kind) => kind switch
+    {
+        ProblemKinds.QueueFull or ProblemKinds.QueueAbandoned or ProblemKinds.QueueUnattended or ProblemKinds.QueueBehind or ProblemKinds.DeadLetters => AccessAreas.Queues,
+        ProblemKinds.LockAwaited => AccessAreas.Locks,
+        ProblemKinds.DeletionsHeld or ProblemKinds.ConflictsOpen => AccessAreas.Documents,
+        _ => AccessAreas.Cluster,
+    };
+}

@@ -1,0 +1,118 @@
+using System.Net;
+using System.Reflection;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.AspNetCore.Routing.Patterns;
+using Quorate.Gateway.Permissions;
+
+namespace Quorate.Gateway.Tests.Access;
+
+/// <summary>Each role asks everything that is declared. What comes of it is the table in the manual, so that nothing is added or opened unseen.</summary>
+[Collection(nameof(PermissionCluster))]
+public sealed class MatrixTests(PermissionCluster cluster)
+{
+    /// <summary>Every name in a request is "1": the first of these developers owns it, the second does not.</summary>
+    private static readonly string[] Roles = ["metrics", "viewer", "developer:1", "developer:2", "developer", "operator", "admin"];
+
+    private static readonly Dictionary<string, string> Conditions = new()
+    {
+        ["Key"] = """{"key":"1","exists":true}""",
+        ["Lock"] = """{"lock":"1","held":true}""",
+        ["Queue"] = """{"queue":"1","length":1}""",
+        ["Election"] = """{"election":"1","leader":"a"}""",
+        ["Collection"] = """{"collection":"1","key":"2","exists":true}""",
+        ["Counter"] = """{"counter":"1","value":1}""",
+    };
+
+    [Fact]
+    public async Task Roles_AtEachRouteTopicAndPartOfATransaction_MayWhatTheManualSays()
+    {
+        using var http = new HttpClient { BaseAddress = cluster.Gateway.Address };
+        var tokens = await Task.WhenAll(Roles.Select(role => cluster.TokenAsync(role)));
+        var table = new StringBuilder();
+        var routes = cluster.Gateway.Endpoints.OfType<RouteEndpoint>().Where(route => PathOf(route).Split('/')[1] is "api" or "_api" or "metrics");
+        foreach (var route in routes.OrderBy(route => $"{route.RoutePattern.RawText!.TrimEnd('/')} {MethodOf(route)}", StringComparer.Ordinal))
+        {
+            var need = Assert.IsType<Need>(route.Metadata.GetMetadata<Need>());
+            Assert.Equal(HttpStatusCode.Unauthorized, await AskAsync(null, MethodOf(route), PathOf(route)));
+            await RowAsync(
+                $"`{MethodOf(route)} {route.RoutePattern.RawText!.TrimEnd('/')}`",
+                need.Area is "" ? "an account" : $"`{need.Area}` {need.Level ?? (MethodOf(route) is "GET" or "HEAD" ? AccessLevels.Read : AccessLevels.Write)}{(need.IsInPart ? ", by name" : "")}",
+                token => MayAsync(token, MethodOf(route), PathOf(route)));
+        }
+
+        foreach (var topic in Topics.All.Concat([Topics.KvWatch + "1", Topics.Bus + "1"]))
+        {
+            await RowAsync($"topic `{topic}`", "", async token => await cluster.SnapshotAsync(token, topic) is not null);
+        }
+
+        foreach (var type in typeof(Operation).GetCustomAttributes<JsonDerivedTypeAttribute>().Select(derived => derived.DerivedType).OrderBy(type => type.Name, StringComparer.Ordinal))
+        {
+            var part = JsonSerializer.Serialize(Sample(type), type, ContractJson.Options);
+            await RowAsync($"operation `{type.Name}`", "", async token =>
+            {
+                var may = await MayAsync(token, "POST", Routes.Batch, $$"""{"operations":[{{part}}]}""");
+                foreach (var branch in (string[])["then", "else"])
+                {
+                    // Some operations are for batches alone, whoever asks.
+                    var status = await AskAsync(token, "POST", Routes.Transactions, $$"""{"{{branch}}":[{{part}}]}""");
+                    Assert.True(status == HttpStatusCode.BadRequest || may == (status != HttpStatusCode.Forbidden), part);
+                }
+
+                return may;
+            });
+        }
+
+        foreach (var name in typeof(TransactionCompare).GetProperties().Where(member => member.IsDefined(typeof(NameAttribute))).Select(member => member.Name))
+        {
+            await RowAsync($"condition on `{name}`", "", token => MayAsync(token, "POST", Routes.Transactions, $$"""{"compare":[{{Conditions[name]}}],"then":[]}"""));
+        }
+
+        var manual = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "PERMISSIONS.md"));
+        var (found, file) = (manual[..(manual.LastIndexOf("---|\n", StringComparison.Ordinal) + "---|\n".Length)] + table, Path.Combine(AppContext.BaseDirectory, "PERMISSIONS.found.md"));
+        await File.WriteAllTextAsync(file, found);
+        Assert.True(manual == found, $"Who may do what has changed. If it is meant so, copy {file} to docs/PERMISSIONS.md.");
+
+        async Task RowAsync(string what, string needs, Func<string, Task<bool>> may)
+        {
+            var answers = await Task.WhenAll(tokens.Select(may));
+            Assert.True(answers[^1], $"Nobody may use {what}.");
+            table.Append($"| {what} | {needs} | {string.Join(" | ", answers.Select(allowed => allowed ? "yes" : "–"))} |\n");
+        }
+
+        async Task<bool> MayAsync(string token, string method, string path, string? body = null) => await AskAsync(token, method, path, body) is not (HttpStatusCode.Forbidden or HttpStatusCode.Unauthorized);
+
+        async Task<HttpStatusCode> AskAsync(string? token, string method, string path, string? body = null)
+        {
+            using var request = new HttpRequestMessage(new HttpMethod(method), path) { Content = body is null ? null : ApiClient.Json(body) };
+            request.Headers.Authorization = token is null ? null : new("Bearer", token);
+            if (body is null)
+            {
+                // A write that is allowed ends at this, before it has done anything.
+                request.Headers.TryAddWithoutValidation("If-Match", "no revision");
+            }
+
+            using var answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+            return answer.StatusCode;
+        }
+    }
+
+    private static string PathOf(RouteEndpoint route) => "/" + string.Join('/', route.RoutePattern.PathSegments.Select(segment => string.Concat(segment.Parts.Select(part => part switch
+    {
+        RoutePatternLiteralPart literal => literal.Content,
+        RoutePatternSeparatorPart separator => separator.Content,
+        _ => "1",
+    }))));
+
+    private static string MethodOf(RouteEndpoint route) => route.Metadata.GetMetadata<IHttpMethodMetadata>()!.HttpMethods[0];
+
+    private static object Sample(Type type) =>
+        type == typeof(string) ? "1"
+        : type == typeof(long) ? 1L
+        : type == typeof(JsonElement) ? JsonElement.Parse("1")
+        : type == typeof(IReadOnlyList<string>) ? new[] { "1-1" }
+        : type == typeof(IReadOnlyList<NewQueueMessage>) ? new[] { new NewQueueMessage(JsonElement.Parse("1")) }
+        : Activator.CreateInstance(type, [.. type.GetConstructors()[0].GetParameters().Select(member => member.HasDefaultValue ? member.DefaultValue : Sample(member.ParameterType))])!;
+}
