@@ -3,9 +3,13 @@ namespace Quorate.EndToEnd.Harness;
 /// <summary>A headless Chromium, as the system has it; <c>CHROMIUM_PATH</c> names another.</summary>
 public sealed class Chromium : IAsyncLifetime
 {
+    /// <summary>A name of somebody else that leads to this machine.</summary>
+    internal const string ReboundHost = "rebound.test";
+
     private static readonly string[] Arguments =
     [
         "--no-sandbox", "--disable-gpu", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--disable-quic",
+        $"--host-resolver-rules=MAP {ReboundHost} 127.0.0.1",
     ];
 
     private static readonly string[] Places =
@@ -51,10 +55,10 @@ public sealed class Chromium : IAsyncLifetime
     }
 
     /// <summary>Opens a page of the console in a profile of its own and waits until it is live.</summary>
-    internal async Task<Tab> OpenAsync(Gateway gateway, string path, Look? look = null)
+    internal async Task<Tab> OpenAsync(Gateway gateway, string path, Look? look = null, string? asToken = null)
     {
         var tab = await OpenBlankAsync(gateway.Address, look);
-        if (gateway.Token is { } token && !path.StartsWith(Routes.SignIn, StringComparison.Ordinal))
+        if ((asToken ?? gateway.Token) is { } token && !path.StartsWith(Routes.SignIn, StringComparison.Ordinal))
         {
             var requests = tab.Page.Context.APIRequest;
             await requests.PostAsync(Routes.SignIn, new APIRequestContextOptions { Form = requests.CreateFormData().Set("token", token) });

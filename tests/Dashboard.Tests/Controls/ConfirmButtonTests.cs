@@ -93,6 +93,7 @@ public class ConfirmButtonTests : ConsoleContext
         var button = Framed<ConfirmButton>(builder =>
         {
             builder.OpenComponent<ConfirmButton>(0);
+            builder.AddComponentParameter(1, nameof(ConfirmButton.Needs), Dashboard.Model.Permission.Account);
             builder.AddComponentParameter(1, nameof(ConfirmButton.Heading), "Stop");
             builder.AddComponentParameter(2, nameof(ConfirmButton.Action), "Stop");
             builder.AddComponentParameter(3, nameof(ConfirmButton.TypeToConfirm), typed);

@@ -7,7 +7,7 @@ namespace Quorate.Dashboard.Tests.Hosting;
 /// <summary>Every word the pages ask for exists, in both languages, with the same holes.</summary>
 public partial class TextTests
 {
-    private static readonly string Source = FindSource();
+    internal static readonly string Source = FindSource();
     private static readonly Dictionary<string, string> English = Read("Strings.resx");
     private static readonly Dictionary<string, string> Chinese = Read("Strings.zh.resx");
 

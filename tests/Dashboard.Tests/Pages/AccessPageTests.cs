@@ -59,6 +59,37 @@ public class AccessPageTests : ConsoleContext
     }
 
     [Fact]
+    public void Role_ThatIsEdited_IsPreviewedAndSaved()
+    {
+        var role = new RoleView("orders", Deployment.Grants, BuiltIn: false);
+        Gateway.Answer("GET", Routes.Roles, new Page<RoleView>([role], null));
+        Gateway.Answer("PUT", Routes.Role("orders"), role);
+        var page = Open<RolesPage>("/roles");
+
+        Press(page, "role-edit");
+        Type(page, "grant-prefix", "shop/");
+        Eventually(page, () => Assert.Contains("shop/…", Find(page, "rights").TextContent));
+        Submit(page, "confirm-dialog");
+
+        Eventually(page, () => Assert.Contains(Gateway.Requests, request => request.Body == """{"grants":[{"area":"keys","level":"write","prefix":"shop/"}]}"""));
+    }
+
+    [Fact]
+    public void Account_MadeDeveloperOfAPrefix_KeepsItsOtherRoles()
+    {
+        Gateway.Answer("GET", Routes.Roles, new Page<RoleView>([], null));
+        Gateway.Answer("PUT", Routes.Account("deployment"), Deployment);
+        var page = Open<AccessPage>("/access?account=deployment");
+
+        Press(page, "account-roles");
+        Type(page, "account-prefix", "sh");
+        Type(page, "account-prefix", "shop/");
+        Submit(page, "confirm-dialog");
+
+        Eventually(page, () => Assert.Contains(Gateway.Requests, request => request.Body == """{"roles":["orders","developer:shop/"]}"""));
+    }
+
+    [Fact]
     public void Person_ThatIsInvited_GetsALinkOfThisConsole()
     {
         Gateway.Answer("POST", "/api/v1/access/accounts/deployment/invitations", new InviteResponse("/sign-in/invitation/code", At));

@@ -3,12 +3,15 @@ using System.Runtime.ExceptionServices;
 namespace Quorate.Dashboard.Components.Controls;
 
 /// <summary>Does the same to every picked row, after it has said what becomes of each. What fails stays picked.</summary>
-public partial class BulkAct<TRow>
+public partial class BulkAct<TRow>(CurrentUser user)
 {
     private const int MaxShown = 10;
 
     [Parameter, EditorRequired]
     public required PickedRows<TRow> Picked { get; set; }
+
+    [Parameter, EditorRequired]
+    public required Func<TRow, Permission> Needs { get; set; }
 
     /// <summary>The verb on the button.</summary>
     [Parameter, EditorRequired]
@@ -32,6 +35,8 @@ public partial class BulkAct<TRow>
     /// <summary>Called after the last row; null: it cannot be undone, and the number of rows has to be typed.</summary>
     [Parameter]
     public Action? OfferUndo { get; set; }
+
+    private Permission Lacking => Picked.Rows.Select(Needs).FirstOrDefault(needed => !user.May(needed), Permission.Account);
 
     private async Task ActAsync(string? reason)
     {

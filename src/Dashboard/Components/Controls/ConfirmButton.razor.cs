@@ -6,7 +6,7 @@ namespace Quorate.Dashboard.Components.Controls;
 /// A button that says what will happen and asks before it does so: for the target's name where that cannot be undone, and for a reason. It also shows the
 /// command that does the same.
 /// </summary>
-public partial class ConfirmButton(ShownRegion region) : IDisposable
+public partial class ConfirmButton : IDisposable
 {
     private const int MaxReasonLength = 200;
 
@@ -21,6 +21,9 @@ public partial class ConfirmButton(ShownRegion region) : IDisposable
 
     [Parameter, EditorRequired]
     public required string Heading { get; set; }
+
+    [Parameter, EditorRequired]
+    public required Permission Needs { get; set; }
 
     /// <summary>What the dialog's button says: the verb of the action.</summary>
     [Parameter, EditorRequired]
@@ -62,7 +65,7 @@ public partial class ConfirmButton(ShownRegion region) : IDisposable
     [Parameter]
     public bool Primary { get; set; }
 
-    /// <summary>Whether it makes something in the region that is shown: while all are, one is to be chosen first.</summary>
+    /// <summary>As <see cref="ActButton.InRegion"/>.</summary>
     [Parameter]
     public bool InRegion { get; set; }
 
@@ -80,13 +83,6 @@ public partial class ConfirmButton(ShownRegion region) : IDisposable
     /// <summary>Attributes of the button.</summary>
     [Parameter(CaptureUnmatchedValues = true)]
     public Dictionary<string, object>? Attributes { get; set; }
-
-    [CascadingParameter]
-    private RegionScope Scope { get; set; } = default!;
-
-    private bool MustChoose => InRegion && region.IsOpen && Scope.Id is null;
-
-    private Dictionary<string, object> Choosing => new(Attributes ?? []) { ["disabled"] = true, ["title"] = Text["Region.ChooseFirst"] };
 
     private string? Reason => string.IsNullOrWhiteSpace(_reason) ? null : _reason.Trim();
 

@@ -4,7 +4,8 @@ using Microsoft.Extensions.Options;
 namespace Quorate.Dashboard.Components.Layout;
 
 /// <summary>The frame of every page; begins to follow the cluster once the circuit stands.</summary>
-public partial class MainLayout(LiveState live, Ticker ticker, Clock clock, Browser browser, NavigationManager navigation, ShownRegion region, OtherRegions others, IOptions<DashboardOptions> options) : IDisposable
+public partial class MainLayout(
+    LiveState live, CurrentUser user, Ticker ticker, Clock clock, Browser browser, NavigationManager navigation, ShownRegion region, OtherRegions others, IOptions<DashboardOptions> options) : IDisposable
 {
     private bool _ready;
     private IDisposable? _moving;
@@ -27,6 +28,7 @@ public partial class MainLayout(LiveState live, Ticker ticker, Clock clock, Brow
         live.Start();
         _moving = navigation.RegisterLocationChangingHandler(KeepRegion);
         ticker.Start();
+        await user.StartAsync();
         clock.UseZone(await browser.TimeZoneAsync());
         _ready = true;
         StateHasChanged();
