@@ -26,7 +26,8 @@ public sealed class RefoundingTests : IDisposable
         }
 
         _cluster.Nodes.Skip(1).ToList().ForEach(node => node.Stop());
-        Assert.Equal(ExitCode.Fine, RefoundCommand.Run(_cluster.DataOf(survivor), TextWriter.Null));
+        Assert.Equal(ExitCode.Fine, RefoundCommand.Run(_cluster.DataOf(survivor), TextWriter.Null, "two disks lost"));
+        Assert.Contains("two disks lost", File.ReadAllText(Path.Combine(_cluster.DataOf(survivor), LocalActs.FileName)));
 
         survivor.Start();
 

@@ -107,8 +107,9 @@ public sealed class ExitCodeTests : IDisposable
         var backup = WriteSnapshot(_data.Sub("old"));
         var target = _data.Sub("new");
 
-        Assert.Equal(0, NodeProcess.Run(out _, out var errors, "restore", "--from", backup, "--data", target));
+        Assert.Equal(0, NodeProcess.Run(out _, out var errors, "restore", "--from", backup, "--data", target, "--reason", "drill"));
 
+        Assert.Matches($"\"user\":\"{Environment.UserName}\".*\"act\":\"restore\",\"reason\":\"drill\"", File.ReadAllText(Path.Combine(target, "acts.jsonl")));
         Assert.Equal("", errors);
         Assert.Equal(0, NodeProcess.Run(out var output, out _, "verify", "--data", target));
         Assert.Contains("checksums right", output);

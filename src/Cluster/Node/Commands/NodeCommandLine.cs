@@ -40,6 +40,8 @@ internal static class NodeCommandLine
         Required = true,
     };
 
+    private static readonly Option<string> Reason = new("--reason") { Description = $"Why. It is kept in {LocalActs.FileName} of the data directory, with who and when.", HelpName = "TEXT" };
+
     private static readonly Option<string> CertsOut = new("--out")
     {
         Description = "Directory for the authority, and one below it for each certificate. An authority that is there is used again.",
@@ -108,15 +110,17 @@ internal static class NodeCommandLine
         {
             RestoreFrom,
             RestoreData,
+            Reason,
         };
-        restore.SetAction(parsed => RestoreCommand.Run(parsed.GetRequiredValue(RestoreFrom), parsed.GetRequiredValue(RestoreData), Console.Out));
+        restore.SetAction(parsed => RestoreCommand.Run(parsed.GetRequiredValue(RestoreFrom), parsed.GetRequiredValue(RestoreData), Console.Out, parsed.GetValue(Reason)));
         var refound = new Command(
             "refound",
             "For a cluster that lost a majority of its voters' disks: founds a new one from the data directory of a node that is left. Run it on one node only, while it is stopped.")
         {
             RefoundData,
+            Reason,
         };
-        refound.SetAction(parsed => RefoundCommand.Run(parsed.GetRequiredValue(RefoundData), Console.Out));
+        refound.SetAction(parsed => RefoundCommand.Run(parsed.GetRequiredValue(RefoundData), Console.Out, parsed.GetValue(Reason)));
         var certs = new Command("certs", "Makes certificates for --tls and for the gateway's settings, and an authority that signs them.") { CertsOut, CertsDays };
         Array.ForEach(CertsFor, each => certs.Add(each.Names));
         certs.SetAction(parsed => MakeCertificates(

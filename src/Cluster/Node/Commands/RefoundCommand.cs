@@ -10,7 +10,7 @@ internal static class RefoundCommand
 {
     /// <exception cref="DataDirectoryException">It is no data directory of a node.</exception>
     /// <exception cref="StorageException">The node runs, or its directory cannot be used.</exception>
-    public static int Run(string directory, TextWriter output)
+    public static int Run(string directory, TextWriter output, string? reason = null)
     {
         var layout = new DataLayout(directory);
         if (!Directory.Exists(layout.Log))
@@ -26,6 +26,7 @@ internal static class RefoundCommand
         }
 
         var identity = (DirectoryIdentity.Read(directory) ?? new DirectoryIdentity("", "")).Refounded();
+        LocalActs.Record(directory, "refound", reason);
         identity.Save(directory);
         output.WriteLine($"cluster {identity.Cluster} begins with {Path.GetFullPath(directory)}, which has entries up to {log.Recovered.LastIndex}");
         output.WriteLine("Start this node. Empty the directories of the others, then start them: they join.");

@@ -14,7 +14,7 @@ internal static class RestoreCommand
 
     /// <exception cref="DataDirectoryException">The directory is not empty or cannot be written.</exception>
     /// <exception cref="StorageException">The disk refuses.</exception>
-    public static int Run(string from, string directory, TextWriter output)
+    public static int Run(string from, string directory, TextWriter output, string? reason = null)
     {
         if (!File.Exists(from))
         {
@@ -28,14 +28,14 @@ internal static class RestoreCommand
 
         if (!BackupArchive.IsOne(from))
         {
-            return Restore(from, directory, output);
+            return Restore(from, directory, output, reason);
         }
 
         var snapshot = Path.GetFullPath(directory).TrimEnd(Path.DirectorySeparatorChar) + ".snapshot";
         try
         {
             BackupArchive.ExtractSnapshot(from, snapshot);
-            if (Restore(snapshot, directory, output) is not ExitCode.Fine and var failed)
+            if (Restore(snapshot, directory, output, reason) is not ExitCode.Fine and var failed)
             {
                 return failed;
             }
@@ -49,7 +49,7 @@ internal static class RestoreCommand
         return ExitCode.Fine;
     }
 
-    private static int Restore(string from, string directory, TextWriter output)
+    private static int Restore(string from, string directory, TextWriter output, string? reason)
     {
         var backup = SnapshotCheck.Of(from);
         if (backup.Damage is not null)
@@ -61,6 +61,7 @@ internal static class RestoreCommand
         var layout = new DataLayout(directory);
         var identity = new DirectoryIdentity("", DirectoryIdentity.Draw()).Refounded();
         identity.Save(directory);
+        LocalActs.Record(directory, "restore", reason);
         WriteLog(layout, meta);
         CopySnapshot(layout, meta, from);
         output.WriteLine($"restored entry {meta.Index} of term {meta.Term} into {Path.GetFullPath(directory)}, as cluster {identity.Cluster}");
