@@ -2,6 +2,7 @@
 #
 #   dotnet publish src/Cluster/Node -t:PublishContainer -p:ContainerRepository=quorate/node
 #   dotnet publish src/Gateway -t:PublishContainer -p:ContainerRepository=quorate/gateway
+#   export QUORATE_SECRET=$(openssl rand -hex 32)
 #   docker-compose up
 #
 # The containers share the host's network and keep to its loopback address, as long as there are no certificates. The console is on http://localhost:5080;
@@ -12,7 +13,7 @@ x-node: &node
   network_mode: host
   restart: unless-stopped
   environment:
-    QUORATE_SECRET: ${QUORATE_SECRET:-a-secret-for-this-machine}
+    QUORATE_SECRET: ${QUORATE_SECRET:?set it to a long random text}
 
 x-peers: &peers n1=127.0.0.1:7001,n2=127.0.0.1:7002,n3=127.0.0.1:7003
 
@@ -36,7 +37,7 @@ services:
     depends_on: [n1, n2, n3]
     environment:
       Cluster__Members: *peers
-      Cluster__Secret: ${QUORATE_SECRET:-a-secret-for-this-machine}
+      Cluster__Secret: ${QUORATE_SECRET:?set it to a long random text}
       Cluster__DataDirectory: /data
       urls: http://localhost:5080
     volumes: [gateway:/data]
