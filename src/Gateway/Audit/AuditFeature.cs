@@ -40,9 +40,14 @@ internal static class AuditFeature
         return app;
     }
 
-    private static Task Note(HttpContext context, SignedIn? shown, string action)
+    /// <summary>Notes that somebody came or went. Anybody can sign out who never came.</summary>
+    private static Task Note(HttpContext context, SignedIn? shown, string operation)
     {
-        AuditWatch.Note(context, shown, action);
+        if (shown is not null)
+        {
+            context.RequestServices.GetRequiredService<AuditReporter>().Note(AuditContexts.OfSignIn(context, shown, operation), AuditReporter.Done, null);
+        }
+
         return Task.CompletedTask;
     }
 

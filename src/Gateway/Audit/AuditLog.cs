@@ -7,7 +7,7 @@ namespace Quorate.Gateway.Audit;
 /// <summary>
 /// Entries as lines of JSON in the files of a directory, the oldest files going when they are too many. Behind each group of entries that was written together stands a
 /// seal: the SHA-256 of the seal before and of all lines since. A file begins with the last seal of the file before, so that nothing can be changed or taken out unseen but
-/// by whoever writes the whole chain anew.
+/// by whoever writes the whole chain anew. A chain does not show that its ends were cut off: a file beside the directory says where they are.
 /// </summary>
 /// <remarks>Not thread-safe but for reading.</remarks>
 internal sealed class AuditLog : IDisposable
@@ -20,13 +20,17 @@ internal sealed class AuditLog : IDisposable
 
     private readonly string _directory;
     private readonly long _maxBytes;
+    private readonly string _anchor;
     private FileStream? _file;
+
+    /// <summary>The number of the oldest file that has to be there; 0: there was none yet.</summary>
+    private long _first;
 
     /// <param name="maxBytes">What all files may take.</param>
     /// <exception cref="IOException">The newest file cannot be read.</exception>
     public AuditLog(string directory, long maxBytes)
     {
-        (_directory, _maxBytes) = (directory, maxBytes);
+        (_directory, _maxBytes, _anchor) = (directory, maxBytes, directory + ".ends.json");
         DurableFile.CreateDirectory(directory);
         foreach (var newest in Files().AsEnumerable().Reverse())
         {
@@ -37,11 +41,20 @@ internal sealed class AuditLog : IDisposable
                 file.SetLength(end);
                 file.Seek(0, SeekOrigin.End);
                 _file = file;
-                return;
+                break;
             }
 
             file.Dispose();
             File.Delete(newest);
+        }
+
+        var ends = Parse<Ends>(Read(_anchor));
+        _first = ends?.First ?? Files().Select(FirstOf).FirstOrDefault();
+        if (ends?.Last is { } last && last.Entry > Last.Entry)
+        {
+            // It goes on where it should end, in a new file, so that the gap stays to be seen.
+            _file?.Dispose();
+            (_file, Last) = (null, last);
         }
     }
 
@@ -53,7 +66,8 @@ internal sealed class AuditLog : IDisposable
     /// <exception cref="IOException">The disk does not take them. They can be written later.</exception>
     public void Append(IReadOnlyList<AuditEntry> entries, IReadOnlyDictionary<string, long> positions)
     {
-        if (_file is null || _file.Length >= FileBytes)
+        // A file that has seals alone goes on: the next would get its name.
+        if (_file is null || (_file.Length >= FileBytes && Last.Entry >= FirstOf(_file.Name)))
         {
             Begin(entries is [var first, ..] ? first.Id : Last.Entry + 1);
         }
@@ -83,6 +97,14 @@ internal sealed class AuditLog : IDisposable
         Last = seal;
     }
 
+    /// <summary>Makes what is written durable, and notes for the next start where it begins and ends.</summary>
+    /// <exception cref="IOException">The disk does not take it.</exception>
+    public void Anchor()
+    {
+        _file?.Flush(flushToDisk: true);
+        DurableFile.Replace(_anchor, JsonSerializer.SerializeToUtf8Bytes(new Ends(_first, Last), ContractJson.Options));
+    }
+
     /// <summary>Entries with lower ids, newest first.</summary>
     /// <param name="from">Older ones are not wanted; some may come all the same.</param>
     /// <param name="texts">What occurs in the line of each entry that is wanted, as JSON writes it; the others need not be parsed.</param>
@@ -103,6 +125,8 @@ internal sealed class AuditLog : IDisposable
     /// <summary>Reads everything, and follows the chain.</summary>
     public AuditVerification Verify()
     {
+        var end = Last.Hash;
+        var isEndSeen = end.Length == 0;
         var (files, entries, hash, from) = (Files(), 0L, default(string), default(DateTimeOffset?));
         foreach (var path in files)
         {
@@ -128,6 +152,7 @@ internal sealed class AuditLog : IDisposable
                 }
 
                 (hash, group) = (seal, start + length + 1);
+                isEndSeen |= seal == end;
             }
 
             if (group < bytes.Length && path != files[^1])
@@ -136,13 +161,18 @@ internal sealed class AuditLog : IDisposable
             }
         }
 
-        return new AuditVerification(entries, from, null);
+        return new AuditVerification(entries, from,
+            !isEndSeen ? $"The newest entries of '{Path.GetFileName(_directory)}' are missing."
+            : files is [var oldest, ..] && FirstOf(oldest) > Volatile.Read(ref _first) ? $"What came before {Path.GetFileName(oldest)} is missing."
+            : null);
     }
 
     public void Dispose() => _file?.Dispose();
 
     private void Begin(long id)
     {
+        _file?.Flush(flushToDisk: true);
+        _first = _first == 0 ? id : _first;
         var path = Path.Combine(_directory, $"{id:D19}.jsonl");
         var file = new FileStream(path, FileMode.Create, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
         try
@@ -159,9 +189,13 @@ internal sealed class AuditLog : IDisposable
         _file?.Dispose();
         _file = file;
         var most = _maxBytes - FileBytes;
-        foreach (var old in Files().AsEnumerable().Reverse().Skip(1).SkipWhile(kept => (most -= new FileInfo(kept).Length) >= 0).ToList())
+        var files = Files();
+        var old = files.AsEnumerable().Reverse().Skip(1).SkipWhile(kept => (most -= new FileInfo(kept).Length) >= 0).ToList();
+        if (old.Count > 0)
         {
-            File.Delete(old);
+            Volatile.Write(ref _first, FirstOf(files[old.Count]));
+            Anchor();
+            old.ForEach(File.Delete);
         }
     }
 
@@ -185,7 +219,7 @@ internal sealed class AuditLog : IDisposable
         return null;
     }
 
-    private List<string> Files() => [.. Directory.EnumerateFiles(_directory, Pattern).Order(StringComparer.Ordinal)];
+    private List<string> Files() => !Directory.Exists(_directory) ? [] : [.. Directory.EnumerateFiles(_directory, Pattern).Order(StringComparer.Ordinal)];
 
     private static long FirstOf(string path) => long.TryParse(Path.GetFileNameWithoutExtension(path), NumberStyles.None, CultureInfo.InvariantCulture, out var id) ? id : 0;
 
@@ -235,6 +269,8 @@ internal sealed class AuditLog : IDisposable
         hash.AppendData(lines);
         return Convert.ToHexStringLower(hash.GetHashAndReset());
     }
+
+    private sealed record Ends(long First, Seal? Last);
 
     /// <param name="Hash">Of the seal before, in hexadecimal, and of all lines since.</param>
     /// <param name="Entry">The id of the last entry.</param>

@@ -31,10 +31,10 @@ internal sealed record AuditQuery(
     [
         new ParameterDoc(AccountField, ParameterLocation.Query, "Only what this account did."),
         new ParameterDoc(OperationField, ParameterLocation.Query, "Only this operation, by its id."),
-        new ParameterDoc(ResourceField, ParameterLocation.Query, "Only what was about this path behind `/api/v1/`, or about something below it, such as `locks/orders`."),
+        new ParameterDoc(ResourceField, ParameterLocation.Query, "Only what was about this path behind `/api/v1/`, or about something below it, such as `locks/orders`; also as a part of a transaction or a batch."),
         new ParameterDoc(ResultField, ParameterLocation.Query, "Only what ended so, such as `forbidden`."),
         new ParameterDoc(LevelField, ParameterLocation.Query, $"{ClosedSet.Describe(Levels)}: only what took this to be allowed to do."),
-        new ParameterDoc(SearchField, ParameterLocation.Query, "Only entries with this text in account, action, resource, reason or address, in capitals or not."),
+        new ParameterDoc(SearchField, ParameterLocation.Query, "Only entries with this text in account, action, resource, parts, reason or address, in capitals or not."),
         .. QueryFilters.TimeDocs,
     ];
 
@@ -48,9 +48,9 @@ internal sealed record AuditQuery(
     public bool Matches(AuditEntry entry) =>
         (Account is null || entry.Account == Account)
         && (Operation is null || entry.OperationId == Operation)
-        && (Resource is null || entry.Resource == Resource || entry.Resource.StartsWith(Resource + "/", StringComparison.Ordinal))
+        && (Resource is null || (entry.Parts ?? []).Append(entry.Resource).Any(path => path == Resource || path.StartsWith(Resource + "/", StringComparison.Ordinal)))
         && (Result is null || entry.Result == Result)
         && (Level is null || entry.Level == Level)
-        && (Search is null || Array.Exists([entry.Account, entry.OperationId, entry.Resource, entry.Reason, entry.Address], text => text?.Contains(Search, StringComparison.OrdinalIgnoreCase) == true))
+        && (Search is null || Array.Exists([entry.Account, entry.OperationId, entry.Resource, entry.Reason, entry.Address, .. entry.Parts ?? []], text => text?.Contains(Search, StringComparison.OrdinalIgnoreCase) == true))
         && !(entry.At < From) && !(entry.At >= To);
 }

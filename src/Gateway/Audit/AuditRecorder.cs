@@ -1,11 +1,12 @@
 using System.Collections.Concurrent;
+using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Audit;
 using Quorate.Gateway.Hosting;
 
 namespace Quorate.Gateway.Audit;
 
 /// <summary>
-/// Writes down what the clusters' logs say of who did what. What overrides others, or cannot be undone, has files of its own, so that no amount of ordinary writes
+/// Writes down what the clusters' logs say of who did what. What overrides others, cannot be undone, or changes who may do what has files of its own, so that no amount of ordinary writes
 /// can push it out. A gateway that starts hears again what the nodes' logs still have, and goes on where it stopped.
 /// </summary>
 internal sealed partial class AuditRecorder : BackgroundService
@@ -72,7 +73,7 @@ internal sealed partial class AuditRecorder : BackgroundService
         }
 
         // What it says is kept, and not the command, whose values may be large.
-        _waiting.Enqueue(new Group(seen.Cluster, seen.Index, [.. EntriesOf(seen)]));
+        _waiting.Enqueue(new Group(seen.Cluster, seen.Index, [.. EntriesOf(seen)], seen.Event is CommandAudited { Result: AccessResult.Written or AccessResult.Deleted { Existed: true } }));
         return true;
     }
 
@@ -89,15 +90,20 @@ internal sealed partial class AuditRecorder : BackgroundService
 
         try
         {
-            var entries = group.SelectMany(waiting => waiting.Entries.Select(entry => (waiting.Cluster, waiting.Index, Entry: entry with { Id = ++_last }))).ToList();
+            var entries = group.SelectMany(waiting => waiting.Entries.Select(entry => (waiting.Cluster, waiting.Index, IsAct: waiting.ChangesAccess || IsAct(entry), Entry: entry with { Id = ++_last }))).ToList();
             for (var i = 0; i < Logs.Length; i++)
             {
                 var (log, isOfActs) = (Logs[i], i == 0);
                 var before = log.Last.Positions;
-                List<AuditEntry> own = [.. entries.Where(each => IsAct(each.Entry) == isOfActs && each.Index > before.GetValueOrDefault(each.Cluster)).Select(each => each.Entry)];
+                List<AuditEntry> own = [.. entries.Where(each => each.IsAct == isOfActs && each.Index > before.GetValueOrDefault(each.Cluster)).Select(each => each.Entry)];
                 if (own.Count > 0 || !isNoted)
                 {
                     log.Append(own, Merge(before, heard));
+                }
+
+                if (!isNoted)
+                {
+                    log.Anchor();
                 }
             }
 
@@ -127,7 +133,7 @@ internal sealed partial class AuditRecorder : BackgroundService
 
     private IEnumerable<AuditEntry> EntriesOf(Seen seen) => seen.Event switch
     {
-        CommandAudited audited => [EntryOf(seen, audited.Context, Times.Of(seen.At), _results.WordOf(audited.Result, seen.Calendar), audited.Reason, 1) with { Parts = PartsOf(audited.Command) }],
+        CommandAudited audited => [EntryOf(seen, audited.Context, Times.Of(seen.At), _results.WordOf(audited.Result, seen.Calendar), audited.Reason, 1) with { Parts = AuditParts.Of(audited.Command) }],
         AuditReported reported => reported.Notes.Select(note => EntryOf(seen, note.Context, DateTimeOffset.FromUnixTimeMilliseconds(note.AtMs), note.Result, note.Reason, note.Count)),
         _ => [EntryOf(seen, Nobody, Times.Of(seen.At), "missing", $"What the log has from {seen.MissingFrom} to {seen.Index - 1} was not heard here. Other gateways may have it.", 1)],
     };
@@ -138,10 +144,8 @@ internal sealed partial class AuditRecorder : BackgroundService
         0, at, context.Account, context.Credential, context.Level.Length > 0 ? context.Level : null, context.Operation, context.Resource, null, result, seen.Index, seen.Region, reason, context.Address,
         context.Trace.Length > 0 ? context.Trace : null, count);
 
-    private static IReadOnlyList<string>? PartsOf(Command command) => command is Batch or Core.StateMachine.Transactions.Transaction ? [.. command.Targets] : null;
-
     /// <summary>What an entry of a cluster's log adds to the audit.</summary>
-    private sealed record Group(string Cluster, long Index, IReadOnlyList<AuditEntry> Entries);
+    private sealed record Group(string Cluster, long Index, IReadOnlyList<AuditEntry> Entries, bool ChangesAccess);
 
     [LoggerMessage(3250, LogLevel.Error, "The audit cannot be written: {Problem} It waits in memory. Make room in the data directory, or check its owner.")]
     private static partial void NotWritten(ILogger logger, string problem);

@@ -14,7 +14,7 @@ internal sealed partial class AuditReporter(ClusterClient cluster, ClusterOption
 {
     public const string Done = "done";
 
-    /// <summary>Different notes that wait. Refusals that come then are counted in one.</summary>
+    /// <summary>Different notes that wait. Refusals that come then are counted in one, and from twice as many on also what was done.</summary>
     private const int MaxWaiting = 1000;
 
     /// <summary>Notes that may go into the log at once, and how many more each second.</summary>
@@ -107,7 +107,7 @@ internal sealed partial class AuditReporter(ClusterClient cluster, ClusterOption
                 _readers[context] = note.AtMs;
             }
 
-            if (note.Result != Done && !_waiting.ContainsKey((context, note.Result, note.Reason)) && _waiting.Count >= MaxWaiting)
+            if (!_waiting.ContainsKey((context, note.Result, note.Reason)) && _waiting.Count >= (note.Result == Done ? 2 * MaxWaiting : MaxWaiting))
             {
                 (context, note) = (Others, note with { Context = Others, Result = "", Reason = null });
             }

@@ -8,10 +8,6 @@ namespace Quorate.Gateway.Audit;
 /// </summary>
 internal sealed class AuditWatch(RequestDelegate next, AuditReporter reporter)
 {
-    /// <summary>Notes that somebody came or went.</summary>
-    public static void Note(HttpContext context, SignedIn? shown, string operation) =>
-        context.RequestServices.GetRequiredService<AuditReporter>().Note(AuditContexts.OfSignIn(context, shown, operation), AuditReporter.Done, null);
-
     public async Task InvokeAsync(HttpContext context)
     {
         try
@@ -32,7 +28,12 @@ internal sealed class AuditWatch(RequestDelegate next, AuditReporter reporter)
     {
         if (context.Request.Path.StartsWithSegments(Routes.SignIn) && context.Response.Headers[HeaderNames.Location].ToString().StartsWith($"{Routes.SignIn}?", StringComparison.Ordinal))
         {
-            reporter.Note(AuditContexts.OfSignIn(context, null, "signIn"), ErrorCodes.Unauthorized, null);
+            reporter.Note(WriteHeaders.AuditOf(context) ?? AuditContexts.OfSignIn(context, null, "signIn"), ErrorCodes.Unauthorized, null);
+        }
+        else if (ApiProblems.Overloaded.Equals(context.Items[typeof(ProblemKind)]))
+        {
+            // Whatever they were about, so that a flood is one note with a number.
+            reporter.Note(AuditContexts.Of(context, endpoint, need) with { Resource = "" }, ApiProblems.Overloaded.Code, null);
         }
         else if (need.Area is not null && IsWorthNoting(context, endpoint, need))
         {
@@ -48,7 +49,7 @@ internal sealed class AuditWatch(RequestDelegate next, AuditReporter reporter)
             return true;
         }
 
-        return context.Caller() is not null && status != StatusCodes.Status400BadRequest
+        return context.Caller() is not null && status != StatusCodes.Status400BadRequest && !context.Response.Headers.ContainsKey(Headers.Approval)
             && (need.LevelOf(context.Request) == AccessLevels.Manage ? !endpoint.IsCommand() || status >= StatusCodes.Status500InternalServerError : need.Area == AccessAreas.Everything && HttpMethods.IsGet(context.Request.Method));
     }
 

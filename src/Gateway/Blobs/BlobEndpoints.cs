@@ -96,7 +96,7 @@ internal static class BlobEndpoints
         if (Owner.Of(request.HttpContext) is { } owner)
         {
             await owner.RequireUploadAsync(id.Value, isNew: upload.Offset == 0, blobs.Region.Cluster, cancel);
-            upload = upload with { Owner = owner.Suffix };
+            upload = upload with { Owner = owner.Suffix, Start = options with { Fence = null } };
         }
 
         var outcome = await blobs.Receiver.ReceiveAsync(id.Value, upload, request.Body, options, cancel);

@@ -311,7 +311,7 @@ internal sealed class BlobUploader(
         if (Number is null)
         {
             var start = new BlobUploadStart(id, request.Total, request.ContentType);
-            var result = await cluster.ExecuteAsync(request.Owner is { } owner ? new BlobUploadStartOwned(start, owner) : start, WriteOptions.None, CancellationToken.None);
+            var result = await cluster.ExecuteAsync(request.Owner is { } owner ? new BlobUploadStartOwned(start, owner) : start, request.Start, CancellationToken.None);
             if (result is CommandResult.FormatTooNew)
             {
                 // In an upgrade, until the last node has it, uploads are nobody's.

@@ -16,6 +16,9 @@ internal sealed record UploadRequest(long Offset, long? Length, long? Total, boo
     /// <summary>See <see cref="BlobUploadStartOwned"/>.</summary>
     public string? Owner { get; init; }
 
+    /// <summary>Who begins it, and why.</summary>
+    public WriteOptions Start { get; init; } = WriteOptions.None;
+
     /// <summary>Whether the blob is complete when this request has been read to its end.</summary>
     public bool IsLast => !IsPart || (Total is { } total && Offset + (Length ?? 0) == total);
 

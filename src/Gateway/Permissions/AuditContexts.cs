@@ -21,18 +21,20 @@ internal static class AuditContexts
         var isOne = caller is not null && !(need.Area == AccessAreas.Everything && HttpMethods.IsGet(request.Method));
         return new AuditContext(
             caller?.Account ?? "",
-            caller?.Proof ?? "",
+            caller?.SignedIn.Credential ?? "",
             AddressOf(context, caller),
             TraceOf(request),
             need.LevelOf(request),
             endpoint.Metadata.GetMetadata<IEndpointNameMetadata>()?.EndpointName ?? "",
-            !isOne ? "" : path.StartsWith(Root, StringComparison.Ordinal) ? path[Root.Length..] : path);
+            isOne ? ResourceOf(path) : "");
     }
+
+    public static string ResourceOf(string path) => path.StartsWith(Root, StringComparison.Ordinal) ? path[Root.Length..] : path;
 
     /// <summary>Signing in or out, for which nobody needs to be allowed anything.</summary>
     /// <param name="shown">Null: nobody was let in.</param>
     public static AuditContext OfSignIn(HttpContext context, SignedIn? shown, string operation) =>
-        new(shown?.Account ?? "", shown?.Proof ?? "", AddressOf(context, null), TraceOf(context.Request), "", operation, "");
+        new(shown?.Account ?? "", shown?.Credential ?? "", AddressOf(context, null), TraceOf(context.Request), "", operation, "");
 
     private static string AddressOf(HttpContext context, Caller? caller) => caller?.AddressIn(context) ?? context.Connection.RemoteIpAddress?.ToString() ?? "";
 

@@ -7,9 +7,9 @@ public sealed class AuditLogTests : IDisposable
 {
     private const long MaxBytes = 1 << 30;
 
-    private readonly string _directory = Directory.CreateTempSubdirectory("audit-").FullName;
+    private readonly string _directory = Path.Combine(Directory.CreateTempSubdirectory("audit-").FullName, "acts");
 
-    public void Dispose() => Directory.Delete(_directory, recursive: true);
+    public void Dispose() => Directory.Delete(Path.GetDirectoryName(_directory)!, recursive: true);
 
     [Fact]
     public void Append_AfterRestart_GoesOnWithTheSameChain()
@@ -81,6 +81,26 @@ public sealed class AuditLogTests : IDisposable
         Assert.InRange(Files().Sum(file => new FileInfo(file).Length), 4 << 20, 12 << 20);
         Assert.Null(log.Verify().Problem);
         Assert.True(log.Before(long.MaxValue, null, []).Last().Id > 1);
+    }
+
+    [Theory]
+    [InlineData(0, 1)]
+    [InlineData(1, 2)]
+    [InlineData(0, 2)]
+    public void Verify_WithoutTheOldestOrNewestOrAllFiles_SaysSoAlsoAfterARestart(int from, int to)
+    {
+        using (var log = new AuditLog(_directory, MaxBytes))
+        {
+            Fill(log, files: 2);
+            log.Anchor();
+            Array.ForEach(Files()[from..to], File.Delete);
+            Assert.NotNull(log.Verify().Problem);
+        }
+
+        using var again = new AuditLog(_directory, MaxBytes);
+        again.Append([Entry(again.Last.Entry + 1)], Position(1));
+        again.Anchor();
+        Assert.NotNull(again.Verify().Problem);
     }
 
     private static void Fill(AuditLog log, int files)

@@ -3,6 +3,7 @@ using System.Net.Http.Headers;
 using System.Text.Json;
 using Quorate.Client;
 using Quorate.Contracts;
+using Quorate.Gateway.Audit;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Tests.Hosting;
 
@@ -55,9 +56,53 @@ public sealed class AuditTests : IAsyncLifetime
         var body = new StringContent("""{"then":[{"op":"put","key":"a","value":1},{"op":"add","counter":"c","delta":1}]}""", new MediaTypeHeaderValue("application/json"));
         (await _http.PostAsync(Routes.Transactions, body)).EnsureSuccessStatusCode();
 
-        var parts = (await FindAsync(resource: "txn")).Parts;
-        Assert.Contains(parts!, part => part.Contains("'a'", StringComparison.Ordinal));
-        Assert.Contains(parts!, part => part.Contains("'c'", StringComparison.Ordinal));
+        Assert.Equal(["kv/a", "counters/c"], (await FindAsync(resource: "txn")).Parts);
+
+        (await _cluster.Api.PostAsync(Routes.Batch, """
+            {"operations":[{"op":"put","key":"b/1","value":1,"ifRevision":0},{"op":"publish","topic":"news","payload":1},{"op":"dequeue","queue":"q","consumer":"c"}]}
+            """)).Ok();
+        Assert.Equal(["kv/b%2F1", "events/news", "queues/q"], (await FindAsync(resource: "kv/b%2F1")).Parts);
+        Assert.Equal(1, (await _cluster.Api.GetAsync($"{Routes.Audit}?search=NEWS"))["items"].GetArrayLength());
+    }
+
+    [Fact]
+    public async Task Beginnings_AreRecordedOnce_AndChangesOfAccessAsActs()
+    {
+        await _admin.CampaignAsync("e", new CampaignRequest("first", TtlMs: 300_000));
+        await _admin.CampaignAsync("e", new CampaignRequest("first", TtlMs: 300_000));
+        using var part = new ByteArrayContent(new byte[1 << 20]) { Headers = { ContentRange = new(0, (1 << 20) - 1, 2 << 20) } };
+        Assert.Equal(HttpStatusCode.Accepted, (await _http.PutAsync(Routes.Blob("half"), part)).StatusCode);
+        await _admin.PutRoleAsync("clerk", []);
+
+        await FindAsync(operation: "putRole");
+        await FindAsync(operation: "putBlob");
+        Assert.Single((await _admin.ListAuditAsync(operation: "campaign")).Items);
+        Assert.Equal(["putRole", "issueToken", "putAccount"], _cluster.Service<AuditRecorder>().Logs[0].Before(long.MaxValue, null, []).Select(entry => entry.OperationId));
+    }
+
+    [Fact]
+    public async Task WithoutAQuorum_NotesWaitBoundedOnDisk_AndAnswersSayHowOldPermissionsAre()
+    {
+        Assert.Null((await _admin.GetIdentityAsync()).PermissionsAsOf);
+        _cluster.Followers.ToList().ForEach(node => node.Stop());
+        await Eventually.HoldsAsync(() => _cluster.Cluster.Leader is null);
+        Assert.InRange((await _admin.GetIdentityAsync()).PermissionsAsOf!.Value, DateTimeOffset.UtcNow.AddMinutes(-2), DateTimeOffset.UtcNow);
+        Assert.True((await _http.GetAsync(Routes.Kv)).Headers.Contains(Headers.PermissionsAsOf));
+
+        for (var i = 0; i < 5000; i++)
+        {
+            _cluster.Service<AuditReporter>().Note(new("", "", $"address {i}", "", "", "flood", ""), i % 2 == 0 ? ErrorCodes.Forbidden : AuditReporter.Done, null);
+        }
+
+        var (file, counts) = (Path.Combine(_cluster.Service<ClusterOptions>().DataDirectory, "audit", "unreported.json"), new List<int>());
+        await Eventually.HoldsAsync(() => File.Exists(file) && (counts = [.. File.ReadAllText(file).Split("\"Count\":").Skip(1).Select(rest => int.Parse(rest.Split('}')[0], null))]).Sum() == 5000);
+        Assert.InRange(counts.Count, 2000, 2101);
+
+        _http.Dispose();
+        await _cluster.RestartAsync();
+        await SignInAsync();
+        await FindAsync(operation: "flood");
+        Assert.All((await _admin.ListAuditAsync(operation: "flood", limit: 1000)).Items.CountBy(entry => entry.Revision), report => Assert.InRange(report.Value, 1, 100));
     }
 
     /// <summary>What stands in no entry of the log by itself.</summary>
@@ -96,11 +141,13 @@ public sealed class AuditTests : IAsyncLifetime
     public async Task SigningInAndOut_IsRecorded()
     {
         using var browser = new HttpClient(new HttpClientHandler { AllowAutoRedirect = false }) { BaseAddress = _cluster.Address };
+        await browser.PostAsync(Routes.SignOut, null);
         await browser.GetAsync(_cluster.Service<ISignInLinks>().MakeLink());
         await browser.PostAsync(Routes.SignOut, null);
         await browser.GetAsync($"{Routes.SignIn}/guessed");
 
         await FindAsync(account: "admin", operation: "signOut");
+        Assert.Single((await _admin.ListAuditAsync(operation: "signOut")).Items);
         Assert.Equal(["unauthorized", "done"], (await _admin.ListAuditAsync(operation: "signIn")).Items.Select(entry => entry.Result));
     }
 

@@ -19,8 +19,6 @@ public sealed record Batch(IReadOnlyList<Command> Commands) : Command
 
     internal override bool HasLongAnswer => Commands.Any(command => command.HasLongAnswer);
 
-    public override IEnumerable<string> Targets => Commands.SelectMany(command => command.Targets).Distinct();
-
     internal override CommandResult Apply(ClusterState state, in ApplyContext context)
     {
         var results = new CommandResult[Commands.Count];

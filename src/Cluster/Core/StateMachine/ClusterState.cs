@@ -218,14 +218,17 @@ public sealed partial class ClusterState
     /// <summary>Says who asked for it, where that is known. What is answered again was not done again.</summary>
     private CommandResult ApplyAudited(CommandEnvelope envelope, in ApplyContext context)
     {
+        var renews = StandsAlready(envelope.Command);
         var result = ApplyNoted(envelope, context);
-        if (envelope.Audit is { } audit)
+        if (envelope.Audit is { } audit && !renews)
         {
             context.Events.Add(new CommandAudited(context.Index, audit, envelope.Command, result, envelope.Reason));
         }
 
         return result;
     }
+
+    private bool StandsAlready(Command command) => command is ElectionCampaign campaign && Elections.Standing(campaign.Name, campaign.Candidate) is not null;
 
     /// <summary>A request that can be withdrawn: who shares what it got is noted.</summary>
     private CommandResult ApplyNoted(CommandEnvelope envelope, in ApplyContext context)
@@ -235,7 +238,7 @@ public sealed partial class ClusterState
             return ApplyFenced(envelope, context);
         }
 
-        var stood = envelope.Command is ElectionCampaign campaign && Elections.Standing(campaign.Name, campaign.Candidate) is not null;
+        var stood = StandsAlready(envelope.Command);
         var result = ApplyFenced(envelope, context);
         var joins = stood || (result is IQueuedResult queued && queued.Ticket != context.Index);
         Grants.Add(new Sharer(envelope.Request, context.Index, envelope.Session), envelope.Command, result, joins);

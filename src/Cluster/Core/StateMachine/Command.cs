@@ -36,9 +36,6 @@ public abstract record Command
     /// <summary>The command as it stands in a batch, whose answers come together: it does not wait.</summary>
     internal virtual Command WithoutWaiting => this;
 
-    /// <summary>What it changes, each thing once, in words; none: that is known from elsewhere.</summary>
-    public virtual IEnumerable<string> Targets => (Claims ?? []).Select(claim => claim.ToString());
-
     /// <summary>Carries it out.</summary>
     internal abstract CommandResult Apply(ClusterState state, in ApplyContext context);
 

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Quorate.Core.Clocks;
 using Quorate.Core.StateMachine.Audit;
+using Quorate.Core.StateMachine.Elections;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Grants;
 using Quorate.Core.StateMachine.Locks;
@@ -384,7 +385,7 @@ public sealed partial class ClusterClient
 
         private static CommandEnvelope EnvelopeOf(ClusterClient client, long number, Command command, WriteOptions options) =>
             new(new RequestId(client._clientId, number), command, options.Session, options.IdempotencyKey, options.Reason, options.Fence, RequestWithdraw.IsFor(command),
-                command.IsRenewal || client._mirror.Formats.Version < FormatTable.SaysWhoActs ? null : options.Audit);
+                command is { IsRenewal: true } and not ElectionCampaign || client._mirror.Formats.Version < FormatTable.SaysWhoActs ? null : options.Audit);
     }
 }
 

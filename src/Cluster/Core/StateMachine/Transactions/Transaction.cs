@@ -15,8 +15,6 @@ public sealed record Transaction(IReadOnlyList<Condition> Compare, IReadOnlyList
 
     internal override bool HasLongAnswer => true;
 
-    public override IEnumerable<string> Targets => Then.Concat(Else).SelectMany(command => command.Targets).Distinct();
-
     /// <summary>
     /// Whether a command may stand in a transaction: nothing that waits, nothing about sessions and nodes. Preconditions of keys would be
     /// a second way to say what conditions say.
