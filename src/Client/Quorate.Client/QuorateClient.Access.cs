@@ -5,6 +5,15 @@ public sealed partial class QuorateClient
     /// <summary>Says who asks, and what he may do.</summary>
     public Task<IdentityView> GetIdentityAsync(CancellationToken cancellation = default) => GetAsync<IdentityView>(Routes.Identity, cancellation);
 
+    /// <summary>Makes the caller an administrator who needs no approvals, for half an hour. Everybody is told.</summary>
+    /// <exception cref="QuorateException"><c>forbidden</c> without the role <see cref="AccessRoles.BreakGlass"/>.</exception>
+    public Task<BreakGlassResponse> BreakGlassAsync(string reason, CancellationToken cancellation = default) =>
+        SendAsync<BreakGlassResponse>(Request(HttpMethod.Post, Routes.BreakGlass, reason: reason), cancellation);
+
+    /// <summary>Gives up what <see cref="BreakGlassAsync"/> gave, before its time is over.</summary>
+    public Task<DeletedResponse> EndBreakGlassAsync(string? reason = null, CancellationToken cancellation = default) =>
+        SendAsync<DeletedResponse>(Request(HttpMethod.Delete, Routes.BreakGlass, reason: reason), cancellation);
+
     /// <summary>Lists accounts by name, with their tokens.</summary>
     public Task<Page<AccountView>> ListAccountsAsync(int? limit = null, string? cursor = null, CancellationToken cancellation = default) =>
         ListAsync<AccountView>(Routes.Accounts, null, limit, cursor, cancellation);

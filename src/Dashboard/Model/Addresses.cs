@@ -20,6 +20,7 @@ public static class Addresses
     public const string Elections = "/elections";
     public const string Events = "/events";
     public const string Timeline = "/timeline";
+    public const string Audit = "/audit";
     public const string Faults = "/faults";
 
     /// <summary>What happened to somebody, or to a thing.</summary>

@@ -16,6 +16,7 @@ public static class ProblemPlaces
         ProblemKinds.ChunksMissing or ProblemKinds.ChunksDamaged => Addresses.Blobs,
         ProblemKinds.RedisAway => Addresses.Cache,
         ProblemKinds.ApprovalsOpen => Addresses.Approvals,
+        ProblemKinds.GlassBroken => Addresses.Audit,
         _ => Addresses.Overview,
     };
 

@@ -18,26 +18,32 @@ internal static class AccessEndpoints
 
     private static readonly ProblemKind AccountNotFound = new(ErrorCodes.AccountNotFound, Status404NotFound, "The account does not exist");
 
+    /// <summary>With all roles, for they say what those that it has, or is given, allow.</summary>
+    private static readonly RevisionOf AccountRevision = new((state, name, _) => new { state.Access.Get(AccessKind.Account, name)?.Values, Roles = Rights.RolesOf(state.Access) });
+
+    private static readonly RevisionOf RoleRevision = new((state, name, _) => Rights.RoleOf(name, state.Access));
+
+    private static ProblemResult NoAccount => new(AccountNotFound, "There is no account of this name.");
+
     public static void Map(IEndpointRouteBuilder routes)
     {
-        var access = routes.MapGroup("").WithTags("Access").Needs(AccessAreas.Access, byName: false);
+        var access = routes.MapGroup("").WithTags("Access").Needs(AccessAreas.Access, byName: false).CatchesUp();
         access.MapOperation(HttpMethods.Get, Routes.Identity, GetIdentity).NeedsAccount();
         access.MapQuery(Routes.Accounts, ListAccounts);
         access.MapQuery(Routes.Accounts + "/{name}", GetAccount, AccountNotFound);
-        access.MapCommand(HttpMethods.Put, Routes.Accounts + "/{name}", PutAccount);
-        access.MapCommand(HttpMethods.Delete, Routes.Accounts + "/{name}", DeleteAccount);
-        access.MapCommand(HttpMethods.Post, Routes.Accounts + "/{name}/tokens", IssueToken, AccountNotFound);
-        access.MapCommand(HttpMethods.Post, Routes.Accounts + "/{name}/invitations", Invite, AccountNotFound);
+        access.MapCommand(HttpMethods.Put, Routes.Accounts + "/{name}", PutAccount).WithMetadata(AccountRevision);
+        access.MapCommand(HttpMethods.Delete, Routes.Accounts + "/{name}", DeleteAccount).WithMetadata(AccountRevision);
+        access.MapCommand(HttpMethods.Post, Routes.Accounts + "/{name}/tokens", IssueToken, AccountNotFound).WithMetadata(AccountRevision);
+        access.MapCommand(HttpMethods.Post, Routes.Accounts + "/{name}/invitations", Invite, AccountNotFound).WithMetadata(AccountRevision);
         access.MapCommand(HttpMethods.Delete, Routes.AccessTokens + "/{id}", RevokeToken);
         access.MapCommand(HttpMethods.Delete, Routes.Accounts + "/{name}/password", DeletePassword).NeedsAccount();
         access.MapCommand(HttpMethods.Delete, Routes.Passkeys + "/{id}", DeletePasskey).NeedsAccount();
         access.MapQuery(Routes.Roles, ListRoles);
-        access.MapCommand(HttpMethods.Put, Routes.Roles + "/{name}", PutRole);
-        access.MapCommand(HttpMethods.Delete, Routes.Roles + "/{name}", DeleteRole);
+        access.MapCommand(HttpMethods.Put, Routes.Roles + "/{name}", PutRole).WithMetadata(RoleRevision);
+        access.MapCommand(HttpMethods.Delete, Routes.Roles + "/{name}", DeleteRole).WithMetadata(RoleRevision);
     }
 
-    public static ProblemResult? ProblemOf(CommandResult result, LeaseCalendar calendar) =>
-        result is AccessResult.NoAccount ? new ProblemResult(AccountNotFound, "There is no account of this name.") : null;
+    public static ProblemResult? ProblemOf(CommandResult result, LeaseCalendar calendar) => result is AccessResult.NoAccount ? NoAccount : null;
 
     public static Outcome? OutcomeOf(CommandResult result, LeaseCalendar calendar) => result switch
     {
@@ -47,12 +53,14 @@ internal static class AccessEndpoints
     };
 
     /// <summary>Says who asks, and what he may do.</summary>
-    private static Ok<IdentityView> GetIdentity(HttpContext context, ClusterClient cluster) => TypedResults.Ok(context.Caller() is not { } caller ? context.Rights().View : cluster.Peek(state => caller.Rights.View with
+    private static Ok<IdentityView> GetIdentity(HttpContext context, ClusterClient cluster, AccessDirectory directory) => TypedResults.Ok(context.Caller() is not { } caller ? context.Rights().View : cluster.Peek(state => caller.Rights.View with
     {
         Proof = caller.Proof,
         Passkeys = caller.SignedIn.Roles is null ? [.. state.Access.OwnedBy(caller.Account, AccessKind.Passkey).Select(UserStore.ViewOf)] : [],
         HasPassword = caller.SignedIn.Roles is null && state.Access.Get(AccessKind.Password, caller.Account) is not null,
         ChoosesCredentials = caller.ChoosesCredentials,
+        BreakGlassUntil = caller.BreakGlassUntil,
+        PermissionsAsOf = directory.AsOf,
     }));
 
     /// <summary>Lists accounts by name, with what each may do and signs in with.</summary>
@@ -78,7 +86,7 @@ internal static class AccessEndpoints
         }
 
         RequireOwn(context, OfAccount(cluster, name.Value));
-        var granted = cluster.Peek(state => roles.Select(role => Rights.RoleOf(role, state.Access)).ToList());
+        var granted = cluster.Peek(state => roles.Select(role => Rights.RoleOf(role == AccessRoles.BreakGlass ? AccessRoles.Admin : role, state.Access)).ToList());
         for (var i = 0; i < roles.Count; i++)
         {
             RequireOwn(context, granted[i]?.Grants ?? throw new InvalidArgumentException($"roles[{i}]", $"There is no role '{roles[i]}'."));
@@ -99,7 +107,7 @@ internal static class AccessEndpoints
     private static Execute<IssueTokenResponse> IssueToken(SegmentName name, IssueTokenRequest request, ClusterClient cluster, HttpContext context)
     {
         Names.RequireText("purpose", request.Purpose ?? "", Names.MaxBytes);
-        RequireOwn(context, OfAccount(cluster, name.Value));
+        RequireOwnAccount(name, cluster, context);
         var (token, command) = AccessDirectory.Issue(name.Value, request.Purpose ?? "", Durations.Require("ttlMs", request.TtlMs, MinTtlMs, MaxTtlMs));
         return Execute.Command(command, (AccessResult.Written _) => new IssueTokenResponse(command.Name, token, request.TtlMs is { } ttl ? DateTimeOffset.UtcNow.AddMilliseconds(ttl) : null));
     }
@@ -108,7 +116,7 @@ internal static class AccessEndpoints
     private static Execute<InviteResponse> Invite(SegmentName name, ClusterClient cluster, HttpContext context)
     {
         Names.RequireText("name", name.Value, MaxPersonBytes);
-        RequireOwn(context, OfAccount(cluster, name.Value));
+        RequireOwnAccount(name, cluster, context);
         var (code, command) = AccessDirectory.Invite(name.Value, (long)InvitationLasts.TotalMilliseconds);
         return Execute.Command(command, (AccessResult.Written _) => new InviteResponse(Routes.Invitation(code), DateTimeOffset.UtcNow + InvitationLasts));
     }
@@ -188,9 +196,13 @@ internal static class AccessEndpoints
         }
     }
 
-    /// <summary>What whoever signs in to an account may do. A gateway makes the first one an administrator again, whatever it is now.</summary>
+    /// <summary>What whoever signs in to an account may do, or can take in an emergency. A gateway makes the first one an administrator again, whatever it is now.</summary>
     private static IReadOnlyList<AccessGrant> OfAccount(ClusterClient cluster, string name) =>
-        cluster.Peek(state => Rights.Of(name, name == FirstAccount.Name ? [FirstAccount.Role] : state.Access.Get(AccessKind.Account, name)?.Values ?? [], state.Access).View.Grants);
+        cluster.Peek(state => Rights.Of(name, name == FirstAccount.Name ? [FirstAccount.Role] : Emergency.Raise(state.Access.Get(AccessKind.Account, name)?.Values ?? []), state.Access).View.Grants);
+
+    /// <summary>One that is not there could be made, with any role, before the command is carried out.</summary>
+    private static void RequireOwnAccount(SegmentName name, ClusterClient cluster, HttpContext context) => RequireOwn(
+        context, cluster.Peek(state => state.Access.Get(AccessKind.Account, name.Value)) is null ? throw new RefusedRequestException(NoAccount) : OfAccount(cluster, name.Value));
 
     private static void RequireOwnRole(SegmentName name, ClusterClient cluster, HttpContext context)
     {

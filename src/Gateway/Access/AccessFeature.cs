@@ -4,19 +4,21 @@ using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.AspNetCore.HttpOverrides;
 using Microsoft.AspNetCore.RateLimiting;
 using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Live;
 using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Transactions;
 
 namespace Quorate.Gateway.Access;
 
 /// <summary>Who may do what. With <c>Auth:Mode=None</c>, which only loopback may do with, everybody may do everything, and accounts can be prepared.</summary>
-internal static class AccessFeature
+internal static partial class AccessFeature
 {
     public static WebApplicationBuilder AddAccess(this WebApplicationBuilder builder)
     {
         var services = builder.Services;
         services.AddSingleton<OwnToken>().AddSingleton<AccessDirectory>().AddSingleton<ConsoleTickets>();
         services.AddRoutes(AccessEndpoints.Map).AddResults(AccessEndpoints.ProblemOf, AccessEndpoints.OutcomeOf);
+        services.AddRoutes(EmergencyEndpoints.Map).AddNotices(EmergencyEndpoints.Tell);
         if (GatewayConfiguration.AsksWhoItIs(builder.Configuration))
         {
             services.AddSingleton<RequestLimits>().AddRateLimiter(_ => { }).AddOptions<RateLimiterOptions>().Configure<RequestLimits>((options, limits) => limits.Apply(options));
@@ -67,6 +69,11 @@ internal static class AccessFeature
                 });
             }
 
+            if (Listeners.ServeOthers(app.Configuration) && app.Services.GetService<RenewableKeys>() is null)
+            {
+                KeysNotShared(app.Logger);
+            }
+
             // Here, or the framework does it before it is known where the request comes from.
             app.UseAuthentication();
             app.UseMiddleware<AccessGuard>();
@@ -76,4 +83,7 @@ internal static class AccessFeature
 
         return app;
     }
+
+    [LoggerMessage(3242, LogLevel.Warning, "Whoever signs in here is signed in at no other gateway. Behind a balancer give all of them the same Cluster:SecretFile.")]
+    private static partial void KeysNotShared(ILogger logger);
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using Quorate.Core.StateMachine.Access;
+using Quorate.Core.StateMachine.Audit;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
 using Quorate.Node.Hosting;
@@ -14,12 +15,14 @@ namespace Quorate.Gateway.Access;
 internal sealed partial class FirstAccount(AccessDirectory directory, ClusterClient cluster, IConfiguration configuration, OwnToken own, ILogger<FirstAccount> logger) : BackgroundService
 {
     public const string Name = "admin";
-    public const string Role = "admin";
+    public const string Role = AccessRoles.Admin;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     private readonly string _file = Path.Combine(GatewayConfiguration.DataDirectory(configuration), "admin-token");
     private readonly Pulse _changed = new();
+
+    private string Purpose => $"{_file} on {Environment.MachineName}";
 
     public override Task StartAsync(CancellationToken cancellationToken)
     {
@@ -78,14 +81,13 @@ internal sealed partial class FirstAccount(AccessDirectory directory, ClusterCli
         if (!known)
         {
             // Then the token may be good again.
-            return await cluster.ExecuteAsync(new AccessPut(AccessKind.Account, Name, [Role], null), WriteOptions.None, cancel) is AccessResult.Written ? await FindAsync(cancel) : null;
+            return await cluster.ExecuteAsync(new AccessPut(AccessKind.Account, Name, [Role], null), Recorded("putAccount"), cancel) is AccessResult.Written ? await FindAsync(cancel) : null;
         }
 
         // Those of earlier starts, whose data directory was not kept. Only a start ends them: another gateway may have the same name, and makes one anew.
-        var purpose = $"{_file} on {Environment.MachineName}";
-        var former = own.Value is null ? cluster.Peek(state => state.Access.OwnedBy(Name, AccessKind.Token).Where(each => each.Values[2] == purpose).Select(each => each.Name).ToList()) : [];
-        var (token, command) = AccessDirectory.Issue(Name, purpose, null);
-        if (await cluster.ExecuteAsync(command, WriteOptions.None, cancel) is not AccessResult.Written)
+        var former = own.Value is null ? cluster.Peek(state => state.Access.OwnedBy(Name, AccessKind.Token).Where(each => each.Values[2] == Purpose).Select(each => each.Name).ToList()) : [];
+        var (token, command) = AccessDirectory.Issue(Name, Purpose, null);
+        if (await cluster.ExecuteAsync(command, Recorded("issueToken"), cancel) is not AccessResult.Written)
         {
             return null;
         }
@@ -96,13 +98,16 @@ internal sealed partial class FirstAccount(AccessDirectory directory, ClusterCli
         DurableFile.Replace(Path.Combine(folder, "curlrc"), Encoding.ASCII.GetBytes($"header = \"Authorization: Bearer {token}\"\n"));
         foreach (var id in former)
         {
-            await cluster.ExecuteAsync(new AccessDelete(AccessKind.Token, id), WriteOptions.None, cancel);
+            await cluster.ExecuteAsync(new AccessDelete(AccessKind.Token, id), Recorded("revokeToken"), cancel);
         }
 
         return token;
 
         bool IsGood() => directory.Find(written)?.Rights.Allows(AccessAreas.Everything, AccessLevels.Manage, null) is true;
     }
+
+    private WriteOptions Recorded(string operation) => new(
+        Reason: Purpose, Audit: new AuditContext(Name, "gateway", "", "", AccessLevels.Write, operation, AuditContexts.ResourceOf(Routes.Account(Name))));
 
     [LoggerMessage(3240, LogLevel.Error, "The administrator's token cannot be written to {File}: {Problem} Nobody can sign in with it before that is mended and the gateway is started again.")]
     private static partial void NotWritten(ILogger logger, string file, string problem);

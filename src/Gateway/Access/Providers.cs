@@ -123,7 +123,8 @@ internal static partial class Providers
             principal.FindFirstValue(NameClaim(configuration, section)) ?? principal.FindFirstValue("sub") ?? "",
             proof,
             [.. principal.FindAll(GroupsClaim(configuration, section)).SelectMany(group => roles.GetValueOrDefault(group.Value, [])).Distinct(StringComparer.Ordinal)],
-            until);
+            until,
+            Subject: principal.FindFirstValue("sub"));
     }
 
     private static string NameClaim(IConfiguration configuration, string section) =>

@@ -84,7 +84,8 @@ internal sealed class SignIn(AccessDirectory directory, OwnToken first, TimeProv
     public static IResult Refuse(HttpContext context, string problem) =>
         context.RequestServices.GetRequiredService<RequestLimits>().Failed(context) ?? Results.LocalRedirect(SignInProblems.Of(problem));
 
-    private Caller? Use(string code)
+    /// <returns>Null when it is not the code of the link, or not any more.</returns>
+    public Caller? Use(string code)
     {
         if (directory.Find(first.Value) is not { } caller)
         {

@@ -13,7 +13,7 @@ namespace Quorate.Gateway.Access;
 /// Lets in people with an account here: by passkey or, where they have none at hand, by password. Whoever is invited, or signed in, chooses these himself. Browsers send forms: a page's script asks the
 /// browser for the passkey and puts it into the form (<c>passkeys.js</c>).
 /// </summary>
-internal sealed class UserSignIn(AccessDirectory directory, RequestLimits limits, IPasswordHasher<User> hasher, IDataProtectionProvider protection)
+internal sealed class UserSignIn(AccessDirectory directory, RequestLimits limits, IPasswordHasher<User> hasher, IDataProtectionProvider protection, TimeProvider time)
 {
     private const int MinPasswordLength = 12;
     private const int MaxPasswordLength = 256;
@@ -28,6 +28,7 @@ internal sealed class UserSignIn(AccessDirectory directory, RequestLimits limits
     /// <summary>Looking at a password takes a core for a while, which strangers can ask for. One after the other, nobody tries more than are counted either.</summary>
     private readonly SemaphoreSlim _turn = new(1);
 
+    private readonly ReplayGuard _answered = new(CeremonyLasts, time);
     private readonly ITimeLimitedDataProtector _protector = protection.CreateProtector("Quorate.Passkeys").ToTimeLimitedDataProtector();
 
     /// <summary>Looked at where there is no password, so that the time that it takes does not tell.</summary>
@@ -89,6 +90,12 @@ internal sealed class UserSignIn(AccessDirectory directory, RequestLimits limits
             }
 
             var (user, password) = (await manager.FindByIdAsync(form["name"].ToString()), form["password"].ToString());
+            if (user is not null)
+            {
+                // Only names of accounts are recorded: what else is typed there may be a password.
+                context.Items[typeof(AuditContext)] = AuditContexts.OfSignIn(context, null, "signIn") with { Resource = AuditContexts.ResourceOf(Routes.Account(user.Name)) };
+            }
+
             if (password.Length > MaxPasswordLength || user?.PasswordHash is null)
             {
                 hasher.VerifyHashedPassword(Nobody, _nobodys, password[..Math.Min(password.Length, MaxPasswordLength)]);
@@ -101,6 +108,7 @@ internal sealed class UserSignIn(AccessDirectory directory, RequestLimits limits
                 return SignIn.Refuse(context, SignInProblems.Password);
             }
 
+            user.Audit = WriteHeaders.AuditOf(context)! with { Operation = "lockOut" };
             await (isRight ? manager.ResetAccessFailedCountAsync(user) : manager.AccessFailedAsync(user));
             return await SignIn.EnterAsync(context, isRight ? directory.Find(AccessKind.Password, user.Name) : null, SignInProblems.Password, form["to"]);
         }
@@ -114,8 +122,9 @@ internal sealed class UserSignIn(AccessDirectory directory, RequestLimits limits
     private async Task<IResult> EnterWithPasskeyAsync(HttpContext context, IPasskeyHandler<User> passkeys)
     {
         var form = await SignIn.ReadFormAsync(context);
-        var result = await passkeys.PerformAssertionAsync(new PasskeyAssertionContext { HttpContext = context, CredentialJson = form["credential"].ToString(), AssertionState = StateOf(form) });
-        return await SignIn.EnterAsync(context, result.Succeeded ? directory.Find(AccessKind.Passkey, UserStore.IdOf(result.Passkey.CredentialId)) : null, SignInProblems.Passkey, form["to"]);
+        var (state, made) = StateOf(form);
+        var result = await passkeys.PerformAssertionAsync(new PasskeyAssertionContext { HttpContext = context, CredentialJson = form["credential"].ToString(), AssertionState = state });
+        return await SignIn.EnterAsync(context, result.Succeeded && _answered.Takes(state!, made) ? directory.Find(AccessKind.Passkey, UserStore.IdOf(result.Passkey.CredentialId)) : null, SignInProblems.Passkey, form["to"]);
     }
 
     /// <summary>Keeps a new passkey or password, and signs in with it.</summary>
@@ -136,7 +145,7 @@ internal sealed class UserSignIn(AccessDirectory directory, RequestLimits limits
             return set.Succeeded ? await EnterAsync(AccessKind.Password, user.Name) : Results.LocalRedirect($"{back}wrong={ProblemOf(set, SignInProblems.Weak)}");
         }
 
-        var made = await passkeys.PerformAttestationAsync(new PasskeyAttestationContext { HttpContext = context, CredentialJson = form["credential"].ToString(), AttestationState = StateOf(form) });
+        var made = await passkeys.PerformAttestationAsync(new PasskeyAttestationContext { HttpContext = context, CredentialJson = form["credential"].ToString(), AttestationState = StateOf(form).State });
         if (!made.Succeeded || made.UserEntity.Id != user.Name)
         {
             return Results.LocalRedirect($"{back}wrong={SignInProblems.Passkey}");
@@ -172,16 +181,16 @@ internal sealed class UserSignIn(AccessDirectory directory, RequestLimits limits
         AuditContext AuditOf(SignedIn who) => AuditContexts.OfSignIn(context, who, form["password"].ToString().Length > 0 ? "setPassword" : "addPasskey");
     }
 
-    /// <returns>Null when it is not ours, or too old.</returns>
-    private string? StateOf(IFormCollection form)
+    /// <returns>No state when it is not ours, or too old.</returns>
+    private (string? State, DateTimeOffset Made) StateOf(IFormCollection form)
     {
         try
         {
-            return _protector.Unprotect(form["state"].ToString());
+            return (_protector.Unprotect(form["state"].ToString(), out var end), end - CeremonyLasts);
         }
         catch (CryptographicException)
         {
-            return null;
+            return default;
         }
     }
 }

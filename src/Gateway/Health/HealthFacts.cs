@@ -1,4 +1,5 @@
 using Quorate.Core.StateMachine.Locks;
+using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Health;
 
@@ -20,6 +21,8 @@ internal sealed record HealthFacts(
 {
     /// <summary>Those that still need votes.</summary>
     public IReadOnlyList<ApprovalFacts> Approvals { get; init; } = [];
+
+    public IReadOnlyList<Emergency> Emergencies { get; init; } = [];
 }
 
 /// <param name="Request">Method and path.</param>

@@ -5,6 +5,7 @@ using Quorate.Gateway.Blobs;
 using Quorate.Gateway.Cache;
 using Quorate.Gateway.Cluster;
 using Quorate.Gateway.Live;
+using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Regions;
 using Quorate.Gateway.Replication;
 
@@ -87,6 +88,7 @@ internal sealed class HealthMonitor(
             blobs.NodesOf(own),
             cache.Stats().Redis)
         {
+            Emergencies = cluster.Peek(state => Emergency.All(state.Access, now)),
             Approvals = cluster.Peek(state => state.Approvals.All().Where(approval => !approval.IsGiven).Select(approval => new ApprovalFacts(approval.Account, approval.Subject)).ToList()),
         };
     }

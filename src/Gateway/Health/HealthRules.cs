@@ -49,6 +49,8 @@ internal static class HealthRules
             "Start more consumers, raise its limits, or purge it."),
         new(ProblemKinds.QueueAbandoned, ProblemSeverities.Critical, AMinute, facts => UnattendedQueues(facts).Where(found => found.Value >= HugeBacklog),
             "Start a consumer, or purge the queue, before it uses up the quota."),
+        new(ProblemKinds.GlassBroken, ProblemSeverities.Critical, AtOnce, Emergencies,
+            "See in the audit what is done. If there is no emergency, take the role away."),
         new(ProblemKinds.NoSpareVoter, ProblemSeverities.Warning, Restart, NoSpareVoter,
             "Bring the missing voter back, or add another."),
         new(ProblemKinds.NodeAway, ProblemSeverities.Warning, Restart, NodesAway,
@@ -201,6 +203,10 @@ internal static class HealthRules
         from region in facts.Regions
         where region.Held > 0
         select new Finding(region.Id, $"In region {region.Id} {Waits(region.Held, "deletion")} for a decision.", region.Held);
+
+    private static IEnumerable<Finding> Emergencies(HealthFacts facts) =>
+        from emergency in facts.Emergencies.DistinctBy(each => each.Account)
+        select new Finding(emergency.Account, $"{emergency.Account} broke the glass, and is an administrator who needs no approvals.", Detail: emergency.Reason);
 
     private static IEnumerable<Finding> OpenApprovals(HealthFacts facts) => facts.Approvals is [var first, ..]
         ? [new(null, $"{first.Account} asks somebody else to agree{(facts.Approvals.Count > 1 ? $", and {Many(facts.Approvals.Count - 1, "request")} more" : "")}.", facts.Approvals.Count)]

@@ -74,6 +74,9 @@ internal static class Listeners
         }
     }
 
+    /// <summary>Whether other machines reach the server, by themselves or through a proxy.</summary>
+    public static bool ServeOthers(IConfiguration configuration) => configuration.GetValue<bool>("Gateway:BehindProxy") || !UrlsOf(configuration).All(IsLoopback);
+
     public static string[] Split(string? urls) => (urls ?? "").Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
     private static void Bind(KestrelServerOptions kestrel, IEnumerable<string> urls, Action<ListenOptions> configure)
@@ -103,8 +106,7 @@ internal static class Listeners
             return;
         }
 
-        var urls = Split(configuration[UrlsKey]).Concat(Split(configuration[Http2UrlsKey])).Concat(configuration.GetSection("Kestrel:Endpoints").GetChildren().Select(endpoint => endpoint["Url"] ?? ""));
-        var isOpen = urls.Any(url => !url.StartsWith("https://", StringComparison.OrdinalIgnoreCase) && !IsLoopback(url));
+        var isOpen = UrlsOf(configuration).Any(url => !url.StartsWith("https://", StringComparison.OrdinalIgnoreCase) && !IsLoopback(url));
         string[] missing =
         [
             .. GatewayConfiguration.AsksWhoItIs(configuration) ? (string[])[] : ["sign-in (Auth:Mode=Tokens)"],
@@ -116,6 +118,9 @@ internal static class Listeners
             throw new StartupException($"{listen} can be reached from other machines, which needs {string.Join(", ", missing)}. Otherwise listen on localhost, 127.0.0.1 or [::1].");
         }
     }
+
+    private static IEnumerable<string> UrlsOf(IConfiguration configuration) =>
+        [.. Split(configuration[UrlsKey]), .. Split(configuration[Http2UrlsKey]), .. configuration.GetSection("Kestrel:Endpoints").GetChildren().SelectMany(endpoint => Split(endpoint["Url"]))];
 
     private static bool IsLoopback(string url) => BindingAddress.Parse(url).Host is var host && (host == "localhost" || (IPAddress.TryParse(host.Trim('[', ']'), out var ip) && IPAddress.IsLoopback(ip)));
 }

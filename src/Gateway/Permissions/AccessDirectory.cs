@@ -29,6 +29,9 @@ internal sealed class AccessDirectory : IDisposable
     /// <summary>Somebody may do more or less than before.</summary>
     public event Action? Changed;
 
+    /// <summary>The time of the last entry that this gateway heard, while it reaches no leader; null while it does.</summary>
+    public DateTimeOffset? AsOf => _cluster.Leader is null ? _cluster.Peek(state => Times.Of(state.Time)) : null;
+
     /// <summary>A new token, and the command that makes it valid.</summary>
     /// <param name="purpose">For people.</param>
     public static (string Token, AccessPut Command) Issue(string account, string purpose, long? ttlMs) => Issue(Token, AccessKind.Token, account, purpose, ttlMs);
@@ -43,7 +46,7 @@ internal sealed class AccessDirectory : IDisposable
     }
 
     /// <returns>Null when the token is not valid, or not any more.</returns>
-    public Caller? Find(string? token) => Find(token, Token, AccessKind.Token)?.Caller;
+    public Caller? Find(string? token) => Raised(Find(token, Token, AccessKind.Token)?.Caller);
 
     /// <returns>The invitation's id, and whom it is for; null when it is not valid, or was used.</returns>
     public (string Id, string Account)? FindInvited(string? code) => Find(code, Invitation, AccessKind.Invitation) is { } known ? (known.Caller.Proof, known.Caller.Account) : null;
@@ -55,19 +58,25 @@ internal sealed class AccessDirectory : IDisposable
     /// <summary>Somebody who has shown before who he is, with what he may do now; null when he has to show it again.</summary>
     public Caller? Find(SignedIn shown) =>
         shown.Until <= _time.GetUtcNow() ? null
-        : shown.Roles is { } roles ? _cluster.Peek(state => new Caller(shown, Rights.Of(shown.Account, roles, state.Access)))
+        : shown.Roles is { } roles ? Raised(_cluster.Peek(state => new Caller(shown, Rights.Of(shown.Account, roles, state.Access))))
         : shown.Proof.Split(':') switch
         {
             [SignedIn.Passkey, var id] => Get(AccessKind.Passkey, id)?.Caller,
             [SignedIn.Password, _] => Get(AccessKind.Password, shown.Account)?.Caller is { } caller && caller.Proof == shown.Proof ? caller : null,
             _ => Get(AccessKind.Token, shown.Proof)?.Caller,
-        } is { } found ? found with { SignedIn = shown }
+        } is { } found ? Raised(found with { SignedIn = shown })
         : null;
 
     /// <summary>Whether somebody may still do what he could when he came, no more and no less.</summary>
     public bool IsAsBefore(Caller caller) => caller.Via is { } gateway ? IsAsBefore(gateway) : Find(caller.SignedIn) is { } now && now.Rights.View.Grants.SequenceEqual(caller.Rights.View.Grants);
 
     public void Dispose() => _cluster.Changed -= OnChanged;
+
+    /// <summary>Whoever has broken the glass is an administrator, as long as he has the role for it.</summary>
+    private Caller? Raised(Caller? caller) => caller is null || !caller.Rights.View.Roles.Contains(AccessRoles.BreakGlass) ? caller : _cluster.Peek(state =>
+        Emergency.All(state.Access, _time.GetUtcNow()).Find(each => each.Person == caller.Person) is { } emergency
+            ? new Caller(caller.SignedIn, Rights.Of(caller.Account, Emergency.Raise(caller.Rights.View.Roles), state.Access)) { BreakGlassUntil = emergency.Until }
+            : caller);
 
     private Known? Find(string? shown, string prefix, AccessKind kind) =>
         shown?.Split('_') is [var first, var id, var secret] && first == prefix && Get(kind, id) is { } known

@@ -42,9 +42,14 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
             return;
         }
 
-        if (context.Request.Headers[CallerElsewhere.Header].ToString() is { Length: > 0 } other && context.Request.Headers[CallerElsewhere.MarkHeader] == own.Mark)
+        if (context.Request.Headers[CallerElsewhere.MarkHeader] == own.Mark)
         {
-            caller = caller.For(CallerElsewhere.Read(other));
+            caller = caller.For(CallerElsewhere.Read(context.Request.Headers[CallerElsewhere.Header].ToString()));
+        }
+
+        if (directory.AsOf is { } heard)
+        {
+            TellAge(context.Response, heard);
         }
 
         context.Items[typeof(Caller)] = caller;
@@ -68,7 +73,7 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
         }
 
         directory.Changed += EndIfRevoked;
-        await using var end = caller.SignedIn.Until is { } until
+        await using var end = new[] { caller.SignedIn.Until, caller.BreakGlassUntil }.Min() is { } until
             ? time.CreateTimer(_ => EndIfRevoked(), null, TimeSpan.FromTicks(Math.Clamp((until - time.GetUtcNow()).Ticks, 0, LongestTimer.Ticks)), TimeSpan.FromSeconds(1))
             : null;
         try
@@ -97,6 +102,13 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
             }
         }
     }
+
+    /// <summary>At the last moment: the answer to an exception begins anew.</summary>
+    private static void TellAge(HttpResponse response, DateTimeOffset heard) => response.OnStarting(() =>
+    {
+        response.Headers[Headers.PermissionsAsOf] = heard.ToString("O", CultureInfo.InvariantCulture);
+        return Task.CompletedTask;
+    });
 
     private async ValueTask<Caller?> IdentifyAsync(HttpContext context, bool isHub)
     {

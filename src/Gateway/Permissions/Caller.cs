@@ -7,18 +7,31 @@ namespace Quorate.Gateway.Permissions;
 internal sealed record Caller(SignedIn SignedIn, Rights Rights)
 {
     /// <summary>Has what it makes.</summary>
-    public Owner Owner { get; } = new(SignedIn.Account, SignedIn.Roles is null ? null : SignedIn.Proof, (area, name) => Rights.Require(area, AccessLevels.Manage, name));
+    public Owner Owner { get; } = new(SignedIn.Subject ?? SignedIn.Account, SignedIn.Roles is null ? null : SignedIn.Proof, (area, name) => Rights.Require(area, AccessLevels.Manage, name));
 
     /// <summary>The gateway of another region that asks for him; null: he asks himself.</summary>
     public Caller? Via { get; private init; }
 
+    /// <summary>Until when he is an administrator because of an <see cref="Emergency"/>; null: he is not.</summary>
+    public DateTimeOffset? BreakGlassUntil { get; init; }
+
     public string Account => SignedIn.Account;
+
+    /// <summary>What tells him from somebody else: the same however he signs in and whatever he calls himself at a provider, and never that of a namesake here.</summary>
+    public string Person => SignedIn.Roles is null
+        ? Account.Replace("%", "%25", StringComparison.Ordinal).Replace("/", "%2F", StringComparison.Ordinal)
+        : $"provider/{SignedIn.Subject ?? Account}";
 
     /// <summary>See <see cref="SignedIn"/>.</summary>
     public string Proof => SignedIn.Proof;
 
     /// <summary>This gateway, as it asks for somebody elsewhere.</summary>
-    public Caller For(CallerElsewhere other) => new(SignedIn with { Account = other.Account, Proof = other.Provider ?? Proof, Roles = other.Provider is null ? null : [], Address = other.Address }, new Rights(other.Account, [], other.Grants)) { Via = this };
+    public Caller For(CallerElsewhere other) =>
+        new(new SignedIn(other.Account, other.Provider ?? Proof, other.Provider is null ? null : [], Address: other.Address, Subject: other.Subject), new Rights(other.Account, [], other.Grants))
+        {
+            Via = this,
+            BreakGlassUntil = other.BreakGlassUntil,
+        };
 
     /// <summary>The network address that he asks from.</summary>
     public string AddressIn(HttpContext context) => SignedIn.Address ?? context.Connection.RemoteIpAddress?.ToString() ?? "";
@@ -31,19 +44,24 @@ internal sealed record Caller(SignedIn SignedIn, Rights Rights)
 
 /// <summary>For whom a gateway asks one of another region: he may do there what he may do here, and no more.</summary>
 /// <param name="Provider">Who vouches for the account; null: the gateway that asks.</param>
-internal sealed record CallerElsewhere(string Account, string? Provider, string Address, IReadOnlyList<AccessGrant> Grants)
+internal sealed record CallerElsewhere(string Account, string? Provider, string Address, IReadOnlyList<AccessGrant> Grants, string? Subject = null, DateTimeOffset? BreakGlassUntil = null)
 {
     public const string Header = "Quorate-Caller";
 
     /// <summary>Has <see cref="OwnToken.Mark"/>: without it the other is not believed.</summary>
     public const string MarkHeader = "Quorate-Mark";
 
+    /// <summary>A gateway that asks for nobody wants to know how this region is.</summary>
+    private static readonly CallerElsewhere Nobody = new("", "region", "", [new(AccessAreas.Cluster, AccessLevels.Read)]);
+
     /// <returns>Null where nobody signs in.</returns>
     public static string? Of(HttpContext context) => context.Caller() is { } caller
-        ? Uri.EscapeDataString(JsonSerializer.Serialize(new CallerElsewhere(caller.Account, caller.SignedIn.Roles is null ? null : caller.Proof, caller.AddressIn(context), caller.Rights.View.Grants), ContractJson.Options))
+        ? Uri.EscapeDataString(JsonSerializer.Serialize(
+            new CallerElsewhere(caller.Account, caller.SignedIn.Roles is null ? null : caller.Proof, caller.AddressIn(context), caller.Rights.View.Grants, caller.SignedIn.Subject, caller.BreakGlassUntil),
+            ContractJson.Options))
         : null;
 
-    public static CallerElsewhere Read(string header) => JsonSerializer.Deserialize<CallerElsewhere>(Uri.UnescapeDataString(header), ContractJson.Options)!;
+    public static CallerElsewhere Read(string header) => header.Length == 0 ? Nobody : JsonSerializer.Deserialize<CallerElsewhere>(Uri.UnescapeDataString(header), ContractJson.Options)!;
 }
 
 /// <summary>What somebody has shown to be let in. The cookies of browsers carry it, and the console's tickets.</summary>
@@ -52,7 +70,8 @@ internal sealed record CallerElsewhere(string Account, string? Provider, string 
 /// <param name="Roles">What a provider's groups give it; null: an account of the cluster, which has the roles that the state says.</param>
 /// <param name="Until">When it has to prove itself again; null: when the state says so.</param>
 /// <param name="Address">The network address of the browser for which the console asks; null: the request comes from there itself.</param>
-internal sealed record SignedIn(string Account, string Proof, IReadOnlyList<string>? Roles = null, DateTimeOffset? Until = null, string? Address = null)
+/// <param name="Subject">His id at the provider, which stays when his name changes.</param>
+internal sealed record SignedIn(string Account, string Proof, IReadOnlyList<string>? Roles = null, DateTimeOffset? Until = null, string? Address = null, string? Subject = null)
 {
     public const string Passkey = "passkey";
     public const string Password = "password";
@@ -61,6 +80,10 @@ internal sealed record SignedIn(string Account, string Proof, IReadOnlyList<stri
     private const string UntilClaim = "until";
     private const string ProviderClaim = "provider";
     private const string AddressClaim = "address";
+    private const string SubjectClaim = "subject";
+
+    /// <summary>What the audit says that he has shown.</summary>
+    public string Credential => Subject is null || Subject == Account ? Proof : $"{Proof}:{Subject}";
 
     public ClaimsPrincipal ToPrincipal() => new(new ClaimsIdentity(
         [
@@ -68,6 +91,7 @@ internal sealed record SignedIn(string Account, string Proof, IReadOnlyList<stri
             new(ProofClaim, Proof),
             .. Until is { } until ? [new(UntilClaim, until.ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture))] : (Claim[])[],
             .. Address is null ? [] : (Claim[])[new(AddressClaim, Address)],
+            .. Subject is null ? [] : (Claim[])[new(SubjectClaim, Subject)],
             .. Roles is null ? [] : (Claim[])[new(ProviderClaim, ""), .. Roles.Select(role => new Claim(ClaimTypes.Role, role))],
         ],
         "quorate"));
@@ -80,6 +104,7 @@ internal sealed record SignedIn(string Account, string Proof, IReadOnlyList<stri
                 proof,
                 principal.HasClaim(claim => claim.Type == ProviderClaim) ? [.. principal.FindAll(ClaimTypes.Role).Select(role => role.Value)] : null,
                 principal.FindFirst(UntilClaim)?.Value is { } until ? DateTimeOffset.FromUnixTimeMilliseconds(long.Parse(until, CultureInfo.InvariantCulture)) : null,
-                principal.FindFirst(AddressClaim)?.Value)
+                principal.FindFirst(AddressClaim)?.Value,
+                principal.FindFirst(SubjectClaim)?.Value)
             : null;
 }

@@ -14,6 +14,7 @@ internal sealed class Rights(string? account, IReadOnlyList<string> roles, IRead
     /// <summary>The roles that are there from the first start.</summary>
     private static readonly FrozenDictionary<string, AccessGrant[]> BuiltIn = new Dictionary<string, AccessGrant[]>
     {
+        [AccessRoles.BreakGlass] = [],
         ["admin"] = [new(AccessAreas.Everything, AccessLevels.Manage)],
         ["operator"] = [new(AccessAreas.Data, AccessLevels.Manage), new(AccessAreas.Cluster, AccessLevels.Manage)],
         ["developer"] = [new(AccessAreas.Data, AccessLevels.Write), new(AccessAreas.Cluster, AccessLevels.Read)],

@@ -9,10 +9,14 @@ using Quorate.Node.Replication.Regions;
 namespace Quorate.Gateway.Regions;
 
 /// <summary>Has this gateway answer what other regions pass on. Who asks there was let in by the gateway there.</summary>
-internal sealed class OwnApi(OwnAddress address, OwnToken token) : IRegionApi, IDisposable
+internal sealed class OwnApi(OwnAddress address, OwnToken token, TimeProvider time) : IRegionApi, IDisposable
 {
     /// <summary>More does not fit into a message between regions.</summary>
     private const int MaxAnswerBytes = 32 << 20;
+
+    private const string StampHeader = "Quorate-Stamp";
+
+    private readonly ReplayGuard _answered = new(TimeSpan.FromMinutes(5), time);
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false, UseCookies = false, AllowAutoRedirect = false })
     {
@@ -20,9 +24,24 @@ internal sealed class OwnApi(OwnAddress address, OwnToken token) : IRegionApi, I
         MaxResponseContentBufferSize = MaxAnswerBytes,
     };
 
+    /// <summary>Makes a request one that is answered once. The proof of the message covers it.</summary>
+    public static ApiRequest Stamped(ApiRequest request, DateTimeOffset now) =>
+        request with { Headers = [.. request.Headers, new ApiHeader(StampHeader, FormattableString.Invariant($"{now:O} {Guid.NewGuid():N}"))] };
+
     public async Task<ApiAnswer> AnswerAsync(ApiRequest request, TimeSpan wait, CancellationToken cancel)
     {
-        using var message = new HttpRequestMessage(new HttpMethod(request.Method), new Uri(address.Url, request.Target)) { Content = new ReadOnlyMemoryContent(request.Body) };
+        if (!Uri.TryCreate(address.Url, request.Target, out var url) || url.GetLeftPart(UriPartial.Authority) != address.Url.GetLeftPart(UriPartial.Authority))
+        {
+            throw new RegionLinkException(RefusalCodes.Malformed, "What is asked for is no path of this gateway.");
+        }
+
+        if (request.Headers is not [.., { Name: StampHeader } stamp] || stamp.Value.Split(' ') is not [var sent, var id]
+            || !DateTimeOffset.TryParse(sent, CultureInfo.InvariantCulture, out var made) || !_answered.Takes(id, made))
+        {
+            throw new RegionLinkException(RefusalCodes.Malformed, "This request was answered before, or the clocks of the two gateways are more than five minutes apart.");
+        }
+
+        using var message = new HttpRequestMessage(new HttpMethod(request.Method), url) { Content = new ReadOnlyMemoryContent(request.Body) };
         foreach (var header in request.Headers)
         {
             if (!message.Headers.TryAddWithoutValidation(header.Name, header.Value))

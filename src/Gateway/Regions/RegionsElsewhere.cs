@@ -94,10 +94,10 @@ internal sealed class RegionsElsewhere(RegionsOptions options, TimeProvider time
         {
             if (asked.Body.Length > ShortBytes)
             {
-                await way.Link.AnswerAsync(Greeting, patience, limit.Token);
+                await way.Link.AnswerAsync(OwnApi.Stamped(Greeting, time.GetUtcNow()), patience, limit.Token);
             }
 
-            var answer = await way.Link.AnswerAsync(asked, patience, limit.Token);
+            var answer = await way.Link.AnswerAsync(OwnApi.Stamped(asked, time.GetUtcNow()), patience, limit.Token);
             way.HeardAt = time.GetTimestamp();
             return answer;
         }

@@ -1,6 +1,9 @@
+using System.Security.Cryptography;
+using System.Text;
 using Quorate.Gateway.Documents;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Http;
+using Quorate.Gateway.Permissions;
 using Quorate.Node;
 using Quorate.Node.Replication;
 
@@ -11,6 +14,7 @@ internal static class FollowerProcess
 {
     private const string FollowKey = "Replication:Follow";
     private const string FollowerKey = "Replication:Follower";
+    private const string TokenKey = "Replication:Token";
 
     public static bool IsAsked(string[] args) =>
         !CommandLine.AsksForHelp(args) && args.Any(arg => arg.Split('=')[0] is "--follow" or "--" + FollowKey);
@@ -38,7 +42,7 @@ internal static class FollowerProcess
     {
         var builder = GatewayHostExtensions.CreateBuilder(args);
 
-        // A replica asks nobody who he is, whatever the settings that it shares with a gateway say: it serves this machine alone.
+        // A replica knows no accounts, whatever the settings that it shares with a gateway say: it serves this machine alone.
         builder.Configuration[GatewayConfiguration.ModeKey] = GatewayConfiguration.None;
         var (source, id) = Read(builder.Configuration);
         var directory = GatewayConfiguration.DataDirectory(builder.Configuration);
@@ -46,7 +50,7 @@ internal static class FollowerProcess
         services.ConfigureHttpJsonOptions(json => ContractJson.Configure(json.SerializerOptions));
         services.Configure<RouteHandlerOptions>(handlers => handlers.ThrowOnBadRequest = true);
         services.AddHttp();
-        services.AddSingleton(provider => Create(id, source, directory, builder.Configuration["Replication:Token"], provider.GetRequiredService<ILoggerFactory>()));
+        services.AddSingleton(provider => Create(id, source, directory, builder.Configuration[TokenKey], provider.GetRequiredService<ILoggerFactory>()));
         services.Configure<GatewayOptions>(options => options.AllowedOrigins = AllowedOrigins.Read(builder.Configuration, []));
         services.AddSingleton<IDocumentReader, FollowerDocuments>();
         services.AddHostedService<FollowerService>();
@@ -54,6 +58,13 @@ internal static class FollowerProcess
         var app = builder.Build();
         app.UseQuorateProblems();
         app.UseBrowserGuard();
+        if (builder.Configuration[TokenKey] is { Length: > 0 } token)
+        {
+            app.Use((context, next) => context.Request.Path.StartsWithSegments("/healthz") || Shows(context.Request, token)
+                ? next(context)
+                : new ProblemResult(AccessProblems.Unauthorized, "Send the token that this follower has itself, as 'Authorization: Bearer …'.").ExecuteAsync(context));
+        }
+
         var reads = app.MapGroup("").AnswersHead().AddEndpointFilter((context, next) => context.HttpContext.Request.Query.ContainsKey(RegionSet.Parameter)
             ? throw new UnknownRegionException("A follower has a copy of the one region that it follows: leave 'region' out.")
             : next(context));
@@ -93,6 +104,9 @@ internal static class FollowerProcess
         var logger = loggers.CreateLogger($"Quorate.Follower.{id}");
         return Followers.Create(id, directory, Followers.Client(() => token), () => source, logger);
     }
+
+    private static bool Shows(HttpRequest request, string token) =>
+        CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(request.Headers.Authorization.ToString()), Encoding.UTF8.GetBytes($"Bearer {token}"));
 
     private static HealthReport Health(FollowerWorker worker, string status, string? detail) => new(status, detail, Leader: null, worker.Store.Position);
 

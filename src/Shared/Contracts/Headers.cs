@@ -35,4 +35,7 @@ public static class Headers
 
     /// <summary>Of an answer with status 202: the number of the approval that the request needs.</summary>
     public const string Approval = "Quorate-Approval";
+
+    /// <summary>Of answers of a gateway that reaches no leader: see <see cref="IdentityView.PermissionsAsOf"/>.</summary>
+    public const string PermissionsAsOf = "Quorate-Permissions-As-Of";
 }

@@ -46,6 +46,7 @@ public sealed class ProviderTests : IAsyncLifetime
         Assert.Equal("ada", identity!.Account);
         Assert.Equal(["developer", "viewer"], identity.Roles);
         Assert.Equal(HttpStatusCode.Forbidden, (await browser.GetAsync(Routes.Accounts)).StatusCode);
+        await Eventually.HoldsAsync(async () => (await _cluster.Api.GetAsync($"{Routes.Audit}?result=forbidden")).Text.Contains("\"oidc:1\"", StringComparison.Ordinal));
 
         _provider.Claims["groups"] = new[] { "others" };
         using var second = new HttpClient { BaseAddress = _cluster.Address };
@@ -72,6 +73,7 @@ public sealed class ProviderTests : IAsyncLifetime
         Assert.Equal("/sign-in?wrong=provider", (await browser.GetAsync(Providers.Callback)).Headers.Location?.OriginalString);
         Assert.Equal(HttpStatusCode.TooManyRequests, (await browser.GetAsync(Providers.Callback)).StatusCode);
         await Eventually.HoldsAsync(async () => (await cluster.Api.GetAsync($"{Routes.Audit}?operation=signIn&result=unauthorized"))["items"].GetArrayLength() > 0);
+        await Eventually.HoldsAsync(async () => (await cluster.Api.GetAsync($"{Routes.Audit}?result={ErrorCodes.Overloaded}"))["items"].GetArrayLength() > 0);
     }
 
     [Fact]

@@ -87,6 +87,11 @@ public sealed class UserTests : IAsyncLifetime
         Assert.Equal("/sign-in?wrong=passkey", await SendAsync(
             Page(), Routes.SignInPasskey, ("credential", phone.Get(asked.GetProperty("options"))), ("state", fresh.GetProperty("state").GetString()!)));
 
+        // Whoever has seen an answer cannot use it again.
+        (string, string)[] answer = [("credential", phone.Get(fresh.GetProperty("options"))), ("state", fresh.GetProperty("state").GetString()!)];
+        Assert.Equal("/", await SendAsync(Page(), Routes.SignInPasskey, answer));
+        Assert.Equal("/sign-in?wrong=passkey", await SendAsync(Page(), Routes.SignInPasskey, answer));
+
         HttpClient Page()
         {
             var page = Browser();
@@ -105,6 +110,7 @@ public sealed class UserTests : IAsyncLifetime
         await using (var other = await ClusterFixture.JoinAsync(_cluster, "--Auth:Mode=Tokens"))
         {
             await LockAsync("ada");
+            await Eventually.HoldsAsync(async () => (await _admin.ListAuditAsync(resource: "access/accounts/ada")).Items.Select(entry => entry.OperationId).ToHashSet().IsSupersetOf(["signIn", "lockOut"]));
 
             // Told to the other gateways.
             using var there = new HttpClient(new HttpClientHandler { AllowAutoRedirect = false }) { BaseAddress = other.Address };

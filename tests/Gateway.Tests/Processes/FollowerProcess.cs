@@ -17,13 +17,13 @@ internal sealed class FollowerProcess : IAsyncDisposable
 
     public ApiClient Api { get; }
 
-    public static async Task<FollowerProcess> StartAsync(Uri gateway, string id, string directory)
+    public static async Task<FollowerProcess> StartAsync(Uri gateway, string id, string directory, params string[] settings)
     {
         var start = new ProcessStartInfo(
             "dotnet",
             [
                 Path.Combine(AppContext.BaseDirectory, "Quorate.Gateway.dll"),
-                "--follow", gateway.ToString(), "--follower", id, "--data", directory, "--urls", "http://127.0.0.1:0",
+                "--follow", gateway.ToString(), "--follower", id, "--data", directory, "--urls", "http://127.0.0.1:0", .. settings,
             ])
         {
             WorkingDirectory = directory,

@@ -57,6 +57,10 @@ public partial class ConfirmButton : IDisposable
     [Parameter]
     public bool Ready { get; set; } = true;
 
+    /// <summary>Whether it is not done without a reason.</summary>
+    [Parameter]
+    public bool NeedsReason { get; set; }
+
     /// <summary>Whether something is lost by it.</summary>
     [Parameter]
     public bool Danger { get; set; }
@@ -86,7 +90,7 @@ public partial class ConfirmButton : IDisposable
 
     private string? Reason => string.IsNullOrWhiteSpace(_reason) ? null : _reason.Trim();
 
-    private bool CanSubmit => !_working && Ready && (TypeToConfirm is null || _typed == TypeToConfirm || _typed == Format.Name(TypeToConfirm));
+    private bool CanSubmit => !_working && Ready && !(NeedsReason && Reason is null) && (TypeToConfirm is null || _typed == TypeToConfirm || _typed == Format.Name(TypeToConfirm));
 
     /// <summary>The library draws the dialog elsewhere, and leaves it there.</summary>
     public void Dispose() => _ = CloseAsync();

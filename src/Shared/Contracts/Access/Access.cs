@@ -10,6 +10,7 @@ public static partial class Routes
     public const string Roles = Access + "/roles";
     public const string AccessTokens = Access + "/tokens";
     public const string Passkeys = Access + "/passkeys";
+    public const string BreakGlass = Access + "/break-glass";
 
     /// <summary>The page that asks who one is.</summary>
     public const string SignIn = "/sign-in";
@@ -112,6 +113,15 @@ public static partial class AccessAreas
     public static ImmutableArray<string> All { get; } = [.. typeof(AccessAreas).GetFields().Select(area => (string)area.GetRawConstantValue()!)];
 }
 
+/// <summary>Roles that mean more than their grants.</summary>
+public static class AccessRoles
+{
+    public const string Admin = "admin";
+
+    /// <summary>Allows nothing, but to make oneself an administrator in an emergency.</summary>
+    public const string BreakGlass = "break-glass";
+}
+
 /// <summary>How much a grant allows; each includes those before it.</summary>
 public static class AccessLevels
 {
@@ -198,6 +208,9 @@ public sealed record IssueTokenRequest(string Purpose = "", long? TtlMs = null);
 /// <param name="Token">Sent as <c>Authorization: Bearer …</c>. It is shown this once.</param>
 public sealed record IssueTokenResponse(string Id, string Token, DateTimeOffset? ExpiresAt);
 
+/// <param name="Until">When the caller is no administrator any more.</param>
+public sealed record BreakGlassResponse(DateTimeOffset Until);
+
 /// <summary>Whether there was something to delete.</summary>
 public sealed record DeletedResponse(string Name, bool Existed);
 
@@ -207,5 +220,8 @@ public sealed record DeletedResponse(string Name, bool Existed);
 /// <param name="Passkeys">Those of an account of the cluster.</param>
 /// <param name="HasPassword">Whether such an account has one.</param>
 /// <param name="ChoosesCredentials">Whether he may choose them himself.</param>
+/// <param name="BreakGlassUntil">Until when he is an administrator because he broke the glass; null: he has not.</param>
+/// <param name="PermissionsAsOf">Null, unless the gateway reaches no leader: then it knows of nothing that was granted or revoked after this time.</param>
 public sealed record IdentityView(
-    string? Account, IReadOnlyList<string> Roles, IReadOnlyList<AccessGrant> Grants, string? Proof = null, IReadOnlyList<PasskeyView>? Passkeys = null, bool HasPassword = false, bool ChoosesCredentials = false);
+    string? Account, IReadOnlyList<string> Roles, IReadOnlyList<AccessGrant> Grants, string? Proof = null, IReadOnlyList<PasskeyView>? Passkeys = null, bool HasPassword = false, bool ChoosesCredentials = false,
+    DateTimeOffset? BreakGlassUntil = null, DateTimeOffset? PermissionsAsOf = null);

@@ -25,7 +25,7 @@ public static partial class AccessAreas
 /// <param name="Level">One of <see cref="AccessLevels"/>: what it took to be allowed to do it; null: nothing.</param>
 /// <param name="OperationId">The operation, by its id in this description.</param>
 /// <param name="Resource">What it was about: the path of the request behind <c>/api/v1/</c>.</param>
-/// <param name="Parts">What a transaction or a batch was about, each thing once; null elsewhere.</param>
+/// <param name="Parts">What a transaction or a batch was about, each thing once and by its path; null elsewhere.</param>
 /// <param name="Result">What came of it: <c>done</c>, or the code of the problem.</param>
 /// <param name="Revision">The number of its entry in the log, which is the revision of what it changed.</param>
 /// <param name="Region">The region whose log that is; null where there are no regions.</param>

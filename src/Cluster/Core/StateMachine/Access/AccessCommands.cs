@@ -26,12 +26,15 @@ public enum AccessKind : byte
 
     /// <summary>By account: as long as it is there, no password is looked at.</summary>
     Lockout = 8,
+
+    /// <summary>By person, who need not have an account: he has broken the glass. Its values are his name, his reason, and until when.</summary>
+    Emergency = 9,
 }
 
 public static class AccessKinds
 {
     /// <summary>Whether it belongs to an account, the first of its values, and ends with it.</summary>
-    public static bool IsOwned(this AccessKind kind) => kind is AccessKind.Token || kind.IsLater();
+    public static bool IsOwned(this AccessKind kind) => kind is AccessKind.Token || (kind.IsLater() && kind is not AccessKind.Emergency);
 
     /// <summary>Whether it came later than the commands that write the others.</summary>
     internal static bool IsLater(this AccessKind kind) => kind >= AccessKind.Invitation;
@@ -41,6 +44,9 @@ public static class AccessKinds
 /// <param name="TtlMs">How long it is valid; null: until it is deleted.</param>
 public sealed record AccessPut(AccessKind Kind, string Name, IReadOnlyList<string> Values, long? TtlMs) : Command
 {
+    /// <summary>A cluster that is full may be the emergency.</summary>
+    internal override bool IsLease => Kind is AccessKind.Emergency;
+
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Access.Apply(this, context);
 
     internal override long Growth(ClusterState state, in ApplyContext context) => AccessTable.SizeOf(Name, Values) - (state.Access.Get(Kind, Name) is { } former ? AccessTable.SizeOf(former.Name, former.Values) : 0);

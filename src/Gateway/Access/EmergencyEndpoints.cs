@@ -1,0 +1,43 @@
+using Quorate.Core.StateMachine.Access;
+using Quorate.Core.StateMachine.Audit;
+using Quorate.Gateway.Live;
+using Quorate.Gateway.Permissions;
+
+namespace Quorate.Gateway.Access;
+
+/// <summary>Breaking the glass: nobody is asked before, and everybody is told.</summary>
+internal static class EmergencyEndpoints
+{
+    public static void Map(IEndpointRouteBuilder routes)
+    {
+        var glass = routes.MapGroup(Routes.BreakGlass).WithTags("Access").NeedsAccount();
+        glass.MapCommand(HttpMethods.Post, "", BreakGlass);
+        glass.MapCommand(HttpMethods.Delete, "", EndBreakGlass);
+    }
+
+    public static Notice? Tell(StateEvent item) => item switch
+    {
+        CommandAudited { Command: AccessPut { Kind: AccessKind.Emergency }, Result: AccessResult.Written, Context.Account: var who } broken =>
+            new("system.glass.broken", ProblemSeverities.Critical, who, $"{who} broke the glass, and is an administrator for half an hour: {broken.Reason}.", who),
+        CommandAudited { Command: AccessDelete { Kind: AccessKind.Emergency }, Result: AccessResult.Deleted { Existed: true }, Context.Account: var who } =>
+            new("system.glass.ended", Notice.Info, who, $"{who} ended the emergency.", who),
+        _ => null,
+    };
+
+    /// <summary>Makes the caller an administrator who needs no approvals, for half an hour. It takes the role <c>break-glass</c> and a reason, and everybody is told.</summary>
+    private static Execute<BreakGlassResponse> BreakGlass(HttpContext context, TimeProvider time)
+    {
+        var reason = ReasonHeader.Read(context.Request.Headers) ?? throw new InvalidArgumentException(Headers.Reason, "Give a reason: what is the emergency?");
+        if (context.Caller() is not { } caller || !caller.Rights.View.Roles.Contains(AccessRoles.BreakGlass))
+        {
+            throw new RefusedRequestException(new ProblemResult(AccessProblems.NotAllowed, $"This needs the role '{AccessRoles.BreakGlass}'."));
+        }
+
+        var emergency = new Emergency(caller.Person, caller.Account, reason, time.GetUtcNow() + Emergency.Lasts);
+        return Execute.Command(emergency.Command, (AccessResult.Written _) => new BreakGlassResponse(emergency.Until));
+    }
+
+    /// <summary>Gives up what breaking the glass gave the caller, before its time is over.</summary>
+    private static Execute<DeletedResponse> EndBreakGlass(HttpContext context) => Execute.Command(
+        new AccessDelete(AccessKind.Emergency, context.Caller()?.Person ?? ""), (AccessResult.Deleted deleted) => new DeletedResponse(AccessRoles.BreakGlass, deleted.Existed));
+}

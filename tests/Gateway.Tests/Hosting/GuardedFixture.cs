@@ -1,0 +1,55 @@
+using Quorate.Client;
+
+namespace Quorate.Gateway.Tests.Hosting;
+
+/// <summary>Two gateways of one cluster, at which callers sign in: one to set things up at, and one that asks for approvals.</summary>
+public sealed class GuardedFixture : IAsyncLifetime
+{
+    public const string Name = "two gateways with sign-in";
+
+    private readonly List<HttpClient> _clients = [];
+
+    public ClusterFixture Plain { get; private set; } = null!;
+
+    public ClusterFixture Strict { get; private set; } = null!;
+
+    /// <summary>At <see cref="Plain"/>.</summary>
+    public QuorateClient Admin { get; private set; } = null!;
+
+    public async Task InitializeAsync()
+    {
+        Plain = await ClusterFixture.StartAsync("--Auth:Mode=Tokens");
+        Strict = await ClusterFixture.JoinAsync(Plain, "--Auth:Mode=Tokens", "--Approvals:Operations=forceReleaseLock,purgeQueue,removeMember,resolveConflicts");
+        Admin = At(Plain, Plain.Token!);
+    }
+
+    /// <summary>Makes an account, and answers a token of it that both gateways know.</summary>
+    public async Task<string> TokenAsync(string name, params string[] roles)
+    {
+        await Admin.PutAccountAsync(name, roles);
+        var issued = await Admin.IssueTokenAsync(name);
+        await Strict.Cluster.ReadAsync(state => state.AppliedIndex, default);
+        return issued.Token;
+    }
+
+    /// <summary>At <see cref="Strict"/>.</summary>
+    public async Task<QuorateClient> SomebodyAsync(string name, params string[] roles) => At(Strict, await TokenAsync(name, roles));
+
+    public QuorateClient At(ClusterFixture gateway, string token)
+    {
+        _clients.Add(new HttpClient { BaseAddress = gateway.Address });
+        return new QuorateClient(_clients[^1], token);
+    }
+
+    public static async Task RefusedAsync(string code, Task act) => Assert.Equal(code, (await Assert.ThrowsAsync<QuorateException>(() => act)).Code);
+
+    public async Task DisposeAsync()
+    {
+        _clients.ForEach(client => client.Dispose());
+        await Strict.DisposeAsync();
+        await Plain.DisposeAsync();
+    }
+}
+
+[CollectionDefinition(GuardedFixture.Name)]
+public sealed class GuardedCollection : ICollectionFixture<GuardedFixture>;
