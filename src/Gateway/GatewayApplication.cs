@@ -41,7 +41,6 @@ internal static class GatewayApplication
         app.UseQuorateProblems();
         app.UseBrowserGuard();
         app.UseAccess();
-        app.UseApprovals();
         app.UseBodyBudget();
         app.MapQuorateApi();
         app.MapLive();

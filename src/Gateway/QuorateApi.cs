@@ -4,6 +4,7 @@ using Microsoft.Extensions.Options;
 using Microsoft.Net.Http.Headers;
 using Quorate.Gateway.Api.Guards;
 using Quorate.Gateway.Api.OpenApi;
+using Quorate.Gateway.Approvals;
 using Quorate.Gateway.Http;
 using Quorate.Gateway.Regions;
 
@@ -15,7 +16,7 @@ internal static class QuorateApi
     /// <summary>Response headers that a page of another origin may read.</summary>
     private static readonly string[] ReadableHeaders =
     [
-        HeaderNames.ETag, HeaderNames.Location, HeaderNames.RetryAfter, HeaderNames.ContentRange, Headers.UploadOffset, Headers.ReprDigest,
+        HeaderNames.ETag, HeaderNames.Location, HeaderNames.RetryAfter, HeaderNames.ContentRange, Headers.UploadOffset, Headers.ReprDigest, Headers.Approval, Headers.PermissionsAsOf,
     ];
 
     /// <summary>Registers what the API needs of its own; its routes come from the features.</summary>
@@ -69,7 +70,7 @@ internal static class QuorateApi
     public static WebApplication MapQuorateApi(this WebApplication app)
     {
         var options = app.Services.GetRequiredService<IOptions<GatewayOptions>>().Value;
-        var api = app.MapGroup("").AnswersHead().AnswersForRegions().WithMetadata(new RequestSizeLimitAttribute(options.MaxPayloadBytes));
+        var api = app.MapGroup("").AnswersHead().WaitsForApprovals().AnswersForRegions().WithMetadata(new RequestSizeLimitAttribute(options.MaxPayloadBytes));
         var sources = ((IEndpointRouteBuilder)app).DataSources;
         var group = sources.Last();
         Heartbeat.Describe(api);

@@ -54,6 +54,17 @@ internal static class FeatureRoutesExtensions
         return endpoint;
     }
 
+    /// <summary>For writes whose handlers judge by this gateway's copy of the state: first it has all that other gateways have done.</summary>
+    public static RouteGroupBuilder CatchesUp(this RouteGroupBuilder group) => group.AddEndpointFilter(async (call, next) =>
+    {
+        if (call.HttpContext is { Request.Method: var method } context && !HttpMethods.IsGet(method) && !HttpMethods.IsHead(method))
+        {
+            await context.RequestServices.GetRequiredService<ClusterClient>().ReadAsync(state => state.AppliedIndex, context.RequestAborted);
+        }
+
+        return await next(call);
+    });
+
     /// <summary>Describes the <c>ETag</c> of an answer that is the revision of a key.</summary>
     public static RouteHandlerBuilder AnswersWithETag(this RouteHandlerBuilder endpoint) =>
         endpoint.WithMetadata(new ResponseHeaderDoc(HeaderNames.ETag, "The revision in quotes; send it as If-Match to change just this one."));

@@ -9,20 +9,22 @@ internal static class ApprovalEndpoints
 {
     private static readonly ProblemKind NotFound = new(ErrorCodes.ApprovalNotFound, Status404NotFound, "Nobody waits for this approval any more");
 
+    private static ProblemResult Gone => new(NotFound, "It was used, rejected, or 15 minutes have passed.");
+
     public static void Map(IEndpointRouteBuilder routes)
     {
-        var approvals = routes.MapGroup(Routes.Approvals).WithTags("Approvals").NeedsAccount();
+        var approvals = routes.MapGroup(Routes.Approvals).WithTags("Approvals").NeedsAccount().CatchesUp();
         approvals.MapQuery("", ListApprovals);
         approvals.MapCommand(HttpMethods.Post, "/{id}/approve", ApproveRequest, NotFound);
         approvals.MapCommand(HttpMethods.Post, "/{id}/reject", RejectRequest, NotFound);
     }
 
     public static ApprovalView ViewOf(Approval approval, LeaseCalendar calendar) => new(
-        approval.Id, approval.Account, approval.Subject, RequestOf(approval).Body, approval.Reason, Times.Of(approval.CreatedAt), Times.Of(approval.ExpiresAt, calendar), approval.Voters, approval.Quorum, approval.Agreed);
+        approval.Id, RequestOf(approval).Account, approval.Subject, RequestOf(approval).Body, approval.Reason, Times.Of(approval.CreatedAt), Times.Of(approval.ExpiresAt, calendar), approval.Voters, approval.Quorum, approval.Agreed);
 
     public static ProblemResult? ProblemOf(CommandResult result, LeaseCalendar calendar) => result switch
     {
-        ApprovalResult.NotFound => new ProblemResult(NotFound, "It was used, rejected, or 15 minutes have passed."),
+        ApprovalResult.NotFound => Gone,
         ApprovalResult.NoVote => new ProblemResult(AccessProblems.NotAllowed, "Somebody else has to agree: neither whoever asks, nor who is not among the voters."),
         _ => null,
     };
@@ -38,7 +40,7 @@ internal static class ApprovalEndpoints
 
     /// <summary>Lists requests that wait for somebody else to agree: one's own, and those that one may agree to.</summary>
     private static Query<Page<ApprovalView>> ListApprovals(HttpContext context) => Query.Of(
-        state => state.Approvals.All().Where(approval => approval.Account == context.Caller()?.Account || IsFor(context, approval)).ToList(),
+        state => state.Approvals.All().Where(approval => approval.Account == context.Caller()?.Person || IsFor(context, approval)).ToList(),
         (found, calendar) => new Page<ApprovalView>([.. found.Select(approval => ViewOf(approval, calendar))], null));
 
     /// <summary>Agrees to a request of somebody else, who can then send it again. Only who may do it himself can agree.</summary>
@@ -52,13 +54,9 @@ internal static class ApprovalEndpoints
     /// <exception cref="RefusedRequestException">Who may not do it himself does not decide about it.</exception>
     private static ApprovalVote Vote(long id, bool agrees, ClusterClient cluster, HttpContext context)
     {
-        if (cluster.Peek(state => state.Approvals.Get(id)) is { } approval)
-        {
-            var asked = RequestOf(approval);
-            context.Rights().Require(asked.Area, asked.Level, asked.Name);
-        }
-
-        return new ApprovalVote(id, WriteHeaders.AuditOf(context)?.Account ?? "", agrees);
+        var asked = RequestOf(cluster.Peek(state => state.Approvals.Get(id)) ?? throw new RefusedRequestException(Gone));
+        context.Rights().Require(asked.Area, asked.Level, asked.Name);
+        return new ApprovalVote(id, context.Caller()?.Person ?? "", agrees);
     }
 
     private static bool IsFor(HttpContext context, Approval approval) => RequestOf(approval) is var asked && context.Rights().Allows(asked.Area, asked.Level, asked.Name);

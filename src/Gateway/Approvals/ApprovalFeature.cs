@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Routing;
 using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Approvals;
 
@@ -10,10 +11,13 @@ internal sealed class ApprovalRules(IConfiguration configuration)
     public const string VotersKey = "Approvals:Voters";
     public const string QuorumKey = "Approvals:Quorum";
 
-    /// <summary>By their ids in the description of the API.</summary>
-    public IReadOnlySet<string> Operations { get; } = List(configuration, OperationsKey).ToHashSet(StringComparer.Ordinal);
+    /// <summary>With these one could make a second person of oneself: they are held up as soon as anything is.</summary>
+    private static readonly string[] MakePeople = ["putAccount", "putRole", "issueToken", "invite"];
 
-    /// <summary>Who may agree; empty: everybody else who may do it himself.</summary>
+    /// <summary>By their ids in the description of the API.</summary>
+    public IReadOnlySet<string> Operations { get; } = List(configuration, OperationsKey) is [_, ..] named ? named.Concat(MakePeople).ToHashSet(StringComparer.Ordinal) : [];
+
+    /// <summary>Who may agree, as <see cref="Caller.Person"/> has them; empty: everybody else who may do it himself.</summary>
     public IReadOnlyList<string> Voters { get; } = List(configuration, VotersKey);
 
     public int Quorum { get; } = configuration.GetValue(QuorumKey, 1);
@@ -32,15 +36,19 @@ internal static class ApprovalFeature
         return builder;
     }
 
-    /// <summary>Call it after what finds out who asks.</summary>
-    public static WebApplication UseApprovals(this WebApplication app)
+    /// <summary>Puts the gate before the handlers that the configuration names. Call it before what finds their region, which then comes first.</summary>
+    public static TBuilder WaitsForApprovals<TBuilder>(this TBuilder endpoints)
+        where TBuilder : IEndpointConventionBuilder
     {
-        if (app.Services.GetRequiredService<ApprovalRules>().Operations.Count > 0)
+        endpoints.Finally(endpoint =>
         {
-            app.UseMiddleware<ApprovalGate>();
-        }
-
-        return app;
+            var rules = endpoint.ApplicationServices.GetRequiredService<ApprovalRules>();
+            if (endpoint.Metadata.OfType<IEndpointNameMetadata>().Any(name => rules.Operations.Contains(name.EndpointName)))
+            {
+                endpoint.RequestDelegate = new ApprovalGate(endpoint.RequestDelegate!, rules).InvokeAsync;
+            }
+        });
+        return endpoints;
     }
 
     /// <summary>Call it once all routes are there.</summary>
@@ -49,9 +57,9 @@ internal static class ApprovalFeature
     {
         var (rules, errors) = (app.Services.GetRequiredService<ApprovalRules>(), new List<string>());
         var known = ((IEndpointRouteBuilder)app).DataSources.SelectMany(source => source.Endpoints)
-            .Where(endpoint => endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods.Contains(HttpMethods.Get) == false)
+            .Where(CanBeHeld)
             .Select(endpoint => endpoint.Metadata.GetMetadata<IEndpointNameMetadata>()?.EndpointName).ToHashSet();
-        errors.AddRange(rules.Operations.Where(operation => !known.Contains(operation)).Select(operation => $"{ApprovalRules.OperationsKey} has '{operation}', which is no operation that changes anything."));
+        errors.AddRange(rules.Operations.Where(operation => !known.Contains(operation)).Select(operation => $"{ApprovalRules.OperationsKey} has '{operation}', which cannot be held up. These can: {string.Join(", ", known.Order(StringComparer.Ordinal))}."));
         if (rules.Quorum < 1 || (rules.Voters.Count > 0 && rules.Voters.Count < rules.Quorum))
         {
             errors.Add($"{ApprovalRules.QuorumKey} must be from 1 to the number of {ApprovalRules.VotersKey}, but is {rules.Quorum}.");
@@ -67,4 +75,8 @@ internal static class ApprovalFeature
             throw new StartupException(errors);
         }
     }
+
+    /// <summary>Ordinary writes cannot: a transaction or a batch does the same.</summary>
+    private static bool CanBeHeld(Endpoint endpoint) => endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods.Contains(HttpMethods.Get) == false
+        && (endpoint.Metadata.GetMetadata<Need>() is { Level: AccessLevels.Manage } or { Area: AccessAreas.Access } || endpoint.Metadata.GetMetadata<RevisionOf>() is not null);
 }

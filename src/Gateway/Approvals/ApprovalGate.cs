@@ -1,45 +1,60 @@
+using System.Buffers;
 using System.Security.Cryptography;
 using System.Text;
-using Microsoft.AspNetCore.Routing;
+using Microsoft.Net.Http.Headers;
 using Quorate.Core.StateMachine.Approvals;
 using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Approvals;
 
 /// <summary>What an approval is for, as the replicated state keeps it.</summary>
-/// <param name="Body">As it was sent.</param>
+/// <param name="Account">The name of who asks, for people.</param>
+/// <param name="Body">As it was sent, but unpacked.</param>
 /// <param name="Area">With level and name: what one must be allowed to, to agree.</param>
-internal sealed record ApprovedRequest(string Method, string Target, string Body, string Area, string Level, string? Name);
+internal sealed record ApprovedRequest(string Account, string Method, string Target, string Body, string Area, string Level, string? Name);
 
 /// <summary>
-/// Holds up operations that the configuration names until somebody else has agreed. An approval is for exactly this request of this account, and for the state that the thing was in:
-/// sent again, it is carried out once.
+/// Holds up operations that the configuration names until somebody else has agreed. An approval is for exactly this request of this person, and for the state that the thing was in:
+/// sent again, it is carried out once. The region that would carry it out holds it up, and keeps the approval.
 /// </summary>
-internal sealed class ApprovalGate(RequestDelegate next, ClusterClient cluster, ApprovalRules rules)
+internal sealed class ApprovalGate(RequestDelegate next, ApprovalRules rules)
 {
     private const int MaxBytes = 64 << 10;
 
+    private static readonly string[] Conditions = [HeaderNames.IfMatch, HeaderNames.IfNoneMatch, Headers.Fencing];
+
     public async Task InvokeAsync(HttpContext context)
     {
-        if (WriteHeaders.AuditOf(context) is not { } asks || context.GetEndpoint() is not { } endpoint || endpoint.Metadata.GetMetadata<Need>() is not { Area: { Length: > 0 } area } need
-            || !rules.Operations.Contains(endpoint.Metadata.GetMetadata<IEndpointNameMetadata>()?.EndpointName ?? "") || DryRunQuery.Read(context.Request).Value)
+        var (request, endpoint, caller) = (context.Request, context.GetEndpoint()!, context.Caller()!);
+        if (caller.BreakGlassUntil is not null || DryRunQuery.IsAsked(request, endpoint))
         {
             await next(context);
             return;
         }
 
-        var (request, options) = (context.Request, new WriteOptions(Reason: ReasonHeader.Read(context.Request.Headers), Audit: asks));
-        var held = new ApprovedRequest(request.Method, request.Path + request.QueryString, await ReadAsync(request, context.RequestAborted), area, need.LevelOf(request), need.NameOf(context, endpoint));
-        var revision = endpoint.Metadata.GetMetadata<RevisionOf>()?.Read is { } read && held.Name is { } name ? cluster.Peek(state => read(state, name)) : null;
-        var fingerprint = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{held.Method} {held.Target}\n{revision}\n{held.Body}")));
-        if (await cluster.ExecuteAsync(new ApprovalUse(asks.Account, fingerprint), WriteOptions.None, context.RequestAborted) is ApprovalResult.Used)
+        var (cluster, need) = (context.RequestServices.GetRequiredService<ClusterClient>(), endpoint.Metadata.GetRequiredMetadata<Need>());
+        var options = new WriteOptions(Reason: ReasonHeader.Read(request.Headers), Audit: WriteHeaders.AuditOf(context));
+        var body = await ReadAsync(request, context.RequestAborted);
+        var held = new ApprovedRequest(caller.Account, request.Method, request.Path + request.QueryString, Encoding.UTF8.GetString(body), need.Area!, need.LevelOf(request), need.NameOf(context, endpoint));
+        var (revision, name) = (endpoint.Metadata.GetMetadata<RevisionOf>(), (need with { IsByName = true }).NameOf(context, endpoint) ?? "");
+
+        // The vote, or a change of the thing, may have come through another gateway a moment ago.
+        await cluster.ReadAsync(state => state.AppliedIndex, context.RequestAborted);
+        var (fingerprint, token) = cluster.Peek(state => (FingerprintOf(request, body, revision?.Read(state, name, held.Body)), revision?.Token?.Invoke(state, name)));
+        if (cluster.Peek(state => state.Approvals.Find(caller.Person, fingerprint)) is { IsGiven: true }
+            && await cluster.ExecuteAsync(new ApprovalUse(caller.Person, fingerprint), WriteOptions.None, context.RequestAborted) is ApprovalResult.Used)
         {
+            if (token is not null)
+            {
+                request.Headers.TryAdd(Headers.Fencing, FormattableString.Invariant($"{Uri.EscapeDataString(name)}:{token}"));
+            }
+
             await next(context);
             return;
         }
 
         var open = new ApprovalOpen(
-            asks.Account, $"{held.Method} {held.Target}", JsonSerializer.SerializeToUtf8Bytes(held, ContractJson.Options), fingerprint, rules.Voters, rules.Quorum, (long)rules.Patience.TotalMilliseconds);
+            caller.Person, $"{held.Method} {held.Target}", JsonSerializer.SerializeToUtf8Bytes(held, ContractJson.Options), fingerprint, rules.Voters, rules.Quorum, (long)rules.Patience.TotalMilliseconds);
         var result = await cluster.ExecuteAsync(open, options, context.RequestAborted);
         if (result is not ApprovalResult.Waits waits || await cluster.ReadAsync(state => state.Approvals.Get(waits.Id), context.RequestAborted) is not { } approval)
         {
@@ -51,18 +66,16 @@ internal sealed class ApprovalGate(RequestDelegate next, ClusterClient cluster, 
         await TypedResults.Accepted(Routes.Approvals, ApprovalEndpoints.ViewOf(approval, cluster.Calendar)).ExecuteAsync(context);
     }
 
+    private static string FingerprintOf(HttpRequest request, byte[] body, object? revision) => Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes<object?[]>(
+        [request.Method, request.Path + request.QueryString, Array.ConvertAll(Conditions, header => request.Headers[header].ToString()), body, revision], ContractJson.Options)));
+
     /// <summary>Reads the body, and leaves it to be read again.</summary>
     /// <exception cref="InvalidArgumentException">It is too large to be looked at by people.</exception>
-    private static async Task<string> ReadAsync(HttpRequest request, CancellationToken cancel)
+    private static async Task<byte[]> ReadAsync(HttpRequest request, CancellationToken cancel)
     {
-        var bytes = new byte[MaxBytes + 1];
-        var length = await request.Body.ReadAtLeastAsync(bytes, bytes.Length, throwOnEndOfStream: false, cancel);
-        if (length > MaxBytes)
-        {
-            throw new InvalidArgumentException("body", $"Somebody else has to agree to this request, for which it may have {MaxBytes} bytes at most.");
-        }
-
-        request.Body = new MemoryStream(bytes, 0, length, writable: false);
-        return Encoding.UTF8.GetString(bytes, 0, length);
+        var body = (await request.BodyReader.ReadAtLeastAsync(MaxBytes + 1, cancel)).Buffer;
+        var bytes = body.Length <= MaxBytes ? body.ToArray() : null;
+        request.BodyReader.AdvanceTo(body.Start);
+        return bytes ?? throw new InvalidArgumentException("body", $"Somebody else has to agree to this request, for which it may have {MaxBytes} bytes at most.");
     }
 }

@@ -21,7 +21,7 @@ internal static class LockEndpoints
         named.MapQuery("", GetLock, LockProblems.LockNotFound);
         named.MapQuery("/history", GetLockHistory, LockProblems.LockNotFound);
         named.MapCommand(HttpMethods.Delete, "", ForceReleaseLock, LockProblems.LockNotFound).Needs(AccessAreas.Locks, AccessLevels.Manage)
-            .WithMetadata(new RevisionOf((state, lockName) => state.Locks.Get(lockName)?.NewestToken));
+            .WithMetadata(new RevisionOf((state, name, _) => state.Locks.Get(name)?.NewestToken, (state, name) => state.Locks.Get(name)?.Holds.Max(hold => (long?)hold.Token)));
         named.MapCommand(HttpMethods.Post, "/acquire", AcquireLock, NotGranted);
         named.MapCommand(HttpMethods.Post, "/renew", RenewLock);
         named.MapCommand(HttpMethods.Post, "/release", ReleaseLock);

@@ -6,6 +6,10 @@ namespace Quorate.Gateway.Queues;
 /// <summary>Queues as a whole, and what an operator does with them; messages are in <see cref="QueueMessageEndpoints"/>.</summary>
 internal static class QueueEndpoints
 {
+    /// <summary>Not its messages: nobody could agree in time about a queue that is in use.</summary>
+    private static readonly RevisionOf Revision = new((state, name, _) =>
+        state.Queues.Get(name) is { } queue ? new { Created = queue.CreatedAt.ToString(), Settings = QueueViews.Of(queue.Settings), queue.Counters.Purged } : null);
+
     public static void Map(IEndpointRouteBuilder routes)
     {
         var queues = routes.MapGroup(Routes.Queues).WithTags("Queues").Needs(AccessAreas.Queues);
@@ -14,9 +18,9 @@ internal static class QueueEndpoints
         var named = queues.MapGroup("/{name}");
         named.MapQuery("", GetQueue, QueueProblems.QueueNotFound);
         named.MapCommand(HttpMethods.Put, "", PutQueue);
-        named.MapCommand(HttpMethods.Delete, "", DeleteQueue, QueueProblems.QueueNotFound).Needs(AccessAreas.Queues, AccessLevels.Manage);
+        named.MapCommand(HttpMethods.Delete, "", DeleteQueue, QueueProblems.QueueNotFound).Needs(AccessAreas.Queues, AccessLevels.Manage).WithMetadata(Revision);
         named.MapQuery("/history", GetQueueHistory, QueueProblems.QueueNotFound);
-        named.MapCommand(HttpMethods.Post, "/purge", PurgeQueue, QueueProblems.QueueNotFound).Needs(AccessAreas.Queues, AccessLevels.Manage);
+        named.MapCommand(HttpMethods.Post, "/purge", PurgeQueue, QueueProblems.QueueNotFound).Needs(AccessAreas.Queues, AccessLevels.Manage).WithMetadata(Revision);
         named.MapCommand(HttpMethods.Post, "/redrive", RedriveQueue, QueueProblems.QueueNotFound);
         named.MapCommand(HttpMethods.Post, "/requeue", RequeueMessages, QueueProblems.QueueNotFound);
         QueueMessageEndpoints.Map(named);

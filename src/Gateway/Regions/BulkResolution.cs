@@ -20,7 +20,25 @@ internal static class BulkResolution
         };
         var (becomes, truncated) = chosen is null ? (null, false) : ConflictViews.Value(chosen, preview: true);
         return new Step(
-            choice with { Id = conflict.Id, Expected = state.Documents.Get(conflict.Collection)?.Get(conflict.Key)?.Rev },
+            choice with { Id = conflict.Id, Expected = RevOf(state, conflict) },
             new ResolvedConflict(conflict.Id, conflict.Collection, conflict.Key, becomes, chosen?.Region, Error: null, truncated));
     }
+
+    /// <summary>The conflicts that a request finds, with the revisions of their documents.</summary>
+    /// <exception cref="InvalidArgumentException">The request is not valid.</exception>
+    public static IEnumerable<string> Revisions(ClusterState state, string body)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize<ResolveConflictsRequest>(body, ContractJson.Options) is { } request
+                ? ConflictRequests.ToQuery(request).Find(state.Regions.Conflicts, after: null).Take(ConflictRequests.MaxOf(request)).Select(conflict => $"{conflict.Id} {RevOf(state, conflict)}")
+                : [];
+        }
+        catch (JsonException)
+        {
+            throw new InvalidArgumentException("body", "The body must be JSON in UTF-8 that says which conflicts, and how.");
+        }
+    }
+
+    private static string? RevOf(ClusterState state, Conflict conflict) => state.Documents.Get(conflict.Collection)?.Get(conflict.Key)?.Rev;
 }

@@ -20,7 +20,7 @@ internal static class ConflictEndpoints
         conflicts.MapCommand(
             HttpMethods.Post, Routes.Conflicts + "/{id}/undo", UndoConflict,
             RegionProblems.ConflictNotFound, DocumentProblems.ConflictOpen, DocumentProblems.RevConflict, RegionProblems.NothingToUndo, ApiProblems.OutboxFull);
-        conflicts.MapCommand(HttpMethods.Post, Routes.ResolveConflicts, ResolveConflicts, ApiProblems.OutboxFull);
+        conflicts.MapCommand(HttpMethods.Post, Routes.ResolveConflicts, ResolveConflicts, ApiProblems.OutboxFull).WithMetadata(new RevisionOf((state, _, body) => BulkResolution.Revisions(state, body)));
     }
 
     /// <summary>Lists conflicts, newest first, with values of up to 4 KiB.</summary>

@@ -1,34 +1,30 @@
+using System.Collections.Concurrent;
+using System.IO.Compression;
 using System.Net;
-using System.Net.Http.Headers;
+using System.Text;
 using Quorate.Client;
 using Quorate.Contracts;
+using Quorate.Core.StateMachine;
+using Quorate.Core.StateMachine.Access;
+using Quorate.Core.StateMachine.Approvals;
+using Quorate.Core.StateMachine.Locks;
 using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Tests.Hosting;
+using static Quorate.Gateway.Tests.Hosting.GuardedFixture;
 
 namespace Quorate.Gateway.Tests.Approvals;
 
 /// <summary>A gateway where a lock is forced, and a role changed, only when two people want it.</summary>
-public sealed class ApprovalTests : IAsyncLifetime
+[Collection(GuardedFixture.Name)]
+public sealed class ApprovalTests(GuardedFixture gateways) : IAsyncLifetime
 {
-    private readonly List<HttpClient> _clients = [];
-    private ClusterFixture _cluster = null!;
     private QuorateClient _anna = null!;
     private QuorateClient _ben = null!;
 
-    public async Task InitializeAsync()
-    {
-        _cluster = await ClusterFixture.StartAsync("--Auth:Mode=Tokens", "--Approvals:Operations=forceReleaseLock,putRole");
-        await Eventually.HoldsAsync(() => _cluster.Service<OwnToken>().Value is not null);
-        var admin = With(_cluster.Service<OwnToken>().Value!);
-        _anna = await SomebodyAsync(admin, "anna", "admin");
-        _ben = await SomebodyAsync(admin, "ben", "operator");
-    }
+    public async Task InitializeAsync() => (_anna, _ben) = (await gateways.SomebodyAsync("anna", "admin"), await gateways.SomebodyAsync("ben", "operator"));
 
-    public async Task DisposeAsync()
-    {
-        _clients.ForEach(client => client.Dispose());
-        await _cluster.DisposeAsync();
-    }
+    public Task DisposeAsync() => Task.CompletedTask;
 
     [Fact]
     public async Task ForceRelease_HappensOnceSomebodyElseHasAgreed_AndOnce()
@@ -49,17 +45,17 @@ public sealed class ApprovalTests : IAsyncLifetime
     [Fact]
     public async Task Approval_IsForTheHolderThatWasThereAndForNothingElse()
     {
-        await _anna.AcquireLockAsync("l", new AcquireLockRequest("worker", TtlMs: 300_000));
+        await _anna.AcquireLockAsync("passed", new AcquireLockRequest("worker", TtlMs: 300_000));
         await _anna.AcquireLockAsync("other", new AcquireLockRequest("worker", TtlMs: 300_000));
-        var approval = await AskAsync(() => _anna.ForceReleaseLockAsync("l"));
+        var approval = await AskAsync(() => _anna.ForceReleaseLockAsync("passed"));
         await _ben.ApproveAsync(approval.Id);
 
         await AskAsync(() => _anna.ForceReleaseLockAsync("other"));
-        await AskAsync(() => _ben.ForceReleaseLockAsync("l"));
-        var held = await _anna.GetLockAsync("l");
-        await _anna.ReleaseLockAsync("l", new ReleaseLockRequest("worker", held.FencingToken));
-        await _anna.AcquireLockAsync("l", new AcquireLockRequest("the next", TtlMs: 300_000));
-        await AskAsync(() => _anna.ForceReleaseLockAsync("l"));
+        await AskAsync(() => _ben.ForceReleaseLockAsync("passed"));
+        var held = await _anna.GetLockAsync("passed");
+        await _anna.ReleaseLockAsync("passed", new ReleaseLockRequest("worker", held.FencingToken));
+        await _anna.AcquireLockAsync("passed", new AcquireLockRequest("the next", TtlMs: 300_000));
+        await AskAsync(() => _anna.ForceReleaseLockAsync("passed"));
     }
 
     [Fact]
@@ -68,18 +64,149 @@ public sealed class ApprovalTests : IAsyncLifetime
         var approval = await AskAsync(() => _anna.PutRoleAsync("clerk", [new(AccessAreas.Keys, AccessLevels.Read)]));
 
         Assert.Equal(ErrorCodes.Forbidden, (await Assert.ThrowsAsync<QuorateException>(() => _ben.ApproveAsync(approval.Id))).Code);
-        Assert.Empty((await _ben.ListApprovalsAsync()).Items);
-        Assert.Contains("clerk", Assert.Single((await _anna.ListApprovalsAsync()).Items).Request, StringComparison.Ordinal);
+        Assert.DoesNotContain((await _ben.ListApprovalsAsync()).Items, each => each.Id == approval.Id);
     }
 
+    [Fact]
+    public async Task DryRun_PassesOnlyWhereThereIsOne()
+    {
+        var member = $"{Routes.Members}/{gateways.Plain.Leader.Id}";
+
+        await HeldAsync(HttpMethod.Delete, Routes.Lock("dry") + "?dryRun=true");
+        await HeldAsync(HttpMethod.Delete, member);
+        (await gateways.Strict.Api.DeleteAsync(member + "?dryRun=true")).Ok();
+    }
+
+    [Fact]
+    public async Task SecondPerson_IsNotMadeAlone()
+    {
+        await AskAsync(() => _anna.PutAccountAsync("puppet", ["admin"]));
+        await AskAsync(() => _anna.InviteAsync("ben"));
+        await gateways.Admin.ApproveAsync((await AskAsync(() => _anna.IssueTokenAsync("ben", "agreed"))).Id);
+
+        await _anna.IssueTokenAsync("ben", "agreed");
+
+        Assert.Contains((await _anna.GetAccountAsync("ben")).Tokens, token => token.Purpose == "agreed");
+    }
+
+    [Fact]
+    public async Task Person_OfAProvider_IsHimselfUnderAnyNameAndNotHisNamesake()
+    {
+        var approval = await AskAsync(() => Of("anna", "oidc").ForceReleaseLockAsync("named"));
+
+        await RefusedAsync(ErrorCodes.Forbidden, Of("renamed", "oidc").ApproveAsync(approval.Id));
+        await RefusedAsync(ErrorCodes.Forbidden, Of("7", "jwt:issuer").ApproveAsync(approval.Id));
+        await _ben.ApproveAsync(approval.Id);
+        await AskAsync(() => _anna.ForceReleaseLockAsync("named"));
+
+        QuorateClient Of(string name, string proof) => gateways.At(gateways.Strict, gateways.Strict.Service<ConsoleTickets>().For(new SignedIn(name, proof, ["operator"], Subject: "7")));
+    }
+
+    [Fact]
+    public async Task Approval_OfAThingThatHasChangedSince_IsAskedAnew()
+    {
+        var admin = gateways.Admin;
+        await admin.PutQueueAsync("q", new());
+        await ChangedAsync(() => _anna.PurgeQueueAsync("q", new(MessageStates.Dead)), async () =>
+        {
+            await admin.DeleteQueueAsync("q");
+            await admin.PutQueueAsync("q", new());
+        });
+        await ChangedAsync(() => _anna.PutRoleAsync("changed", []), () => admin.PutRoleAsync("changed", [new(AccessAreas.Keys, AccessLevels.Read)]));
+        await ChangedAsync(() => _anna.IssueTokenAsync("ben"), () => admin.PutAccountAsync("ben", ["admin"]));
+
+        async Task ChangedAsync(Func<Task> act, Func<Task> change)
+        {
+            await admin.ApproveAsync((await AskAsync(act)).Id);
+            await change();
+            await admin.ApproveAsync((await AskAsync(act)).Id);
+            await act();
+        }
+    }
+
+    [Fact]
+    public async Task Approval_IsForTheConditionsAndTheUnpackedBody()
+    {
+        const string Body = """{"strategy":"fork"}""";
+        using var bytes = new MemoryStream();
+        using (var gzip = new GZipStream(bytes, CompressionMode.Compress))
+        {
+            gzip.Write(Encoding.UTF8.GetBytes(Body));
+        }
+
+        var packed = ApiClient.Json(bytes.ToArray());
+        packed.Headers.ContentEncoding.Add("gzip");
+
+        var id = await HeldAsync(HttpMethod.Post, Routes.ResolveConflicts, packed);
+
+        Assert.Equal(id, await HeldAsync(HttpMethod.Post, Routes.ResolveConflicts, ApiClient.Json(Body)));
+        Assert.NotEqual(id, await HeldAsync(HttpMethod.Post, Routes.ResolveConflicts, ApiClient.Json(Body), ("If-Match", "\"1\"")));
+    }
+
+    [Fact]
+    public async Task Gateway_ProposesNothingThatItCouldNotJudge_AndFencesTheRelease()
+    {
+        var sent = new ConcurrentQueue<(Command Command, long? Token)>();
+        gateways.Strict.Cluster.Requested += (command, options, _) => sent.Enqueue((command, options.Fence?.Token));
+        var held = await _anna.AcquireLockAsync("fenced", new AcquireLockRequest("worker", TtlMs: 300_000));
+        var approval = await AskAsync(() => _anna.ForceReleaseLockAsync("fenced"));
+        await RefusedAsync(ErrorCodes.ApprovalNotFound, _ben.ApproveAsync(approval.Id + 1));
+        Assert.DoesNotContain(sent, each => each.Command is ApprovalUse or ApprovalVote);
+        await gateways.Admin.ApproveAsync((await AskAsync(() => _anna.IssueTokenAsync("not yet"))).Id);
+        await RefusedAsync(ErrorCodes.AccountNotFound, _anna.IssueTokenAsync("not yet"));
+        Assert.DoesNotContain(sent, each => each.Command is AccessPut);
+
+        await _ben.ApproveAsync(approval.Id);
+        await _anna.ForceReleaseLockAsync("fenced");
+
+        Assert.Contains((new LockForceRelease("fenced"), held.FencingToken), sent);
+    }
+
+    [Fact]
+    public async Task Approval_RejectedOrTooOld_IsGone()
+    {
+        var approval = await AskAsync(() => _anna.ForceReleaseLockAsync("gone"));
+        var (cluster, kept) = (gateways.Strict.Cluster, gateways.Strict.Cluster.Peek(state => state.Approvals.Get(approval.Id))!);
+        Assert.Equal(15, (approval.ExpiresAt - approval.CreatedAt).TotalMinutes, 0.5);
+        await _ben.RejectAsync(approval.Id);
+        await RefusedAsync(ErrorCodes.ApprovalNotFound, _ben.ApproveAsync(approval.Id));
+
+        // The same again, given from the start, and for a moment.
+        await cluster.ExecuteAsync(new ApprovalOpen(kept.Account, kept.Subject, kept.Content, kept.Fingerprint, [], Quorum: 0, TtlMs: 1), new(), default);
+        await Eventually.HoldsAsync(() => cluster.Peek(state => state.Approvals.Find(kept.Account, kept.Fingerprint)) is null);
+
+        await AskAsync(() => _anna.ForceReleaseLockAsync("gone"));
+    }
+
+    [Fact]
+    public async Task Quorum_CountsEachOfTheVotersOnce()
+    {
+        var carl = await gateways.SomebodyAsync("carl", "operator");
+        await using var gateway = await ClusterFixture.JoinAsync(gateways.Plain, "--Auth:Mode=Tokens", "--Approvals:Operations=deleteQueue", "--Approvals:Voters=ben,carl", "--Approvals:Quorum=2");
+        var asker = gateways.At(gateway, gateway.Token!);
+        await asker.PutQueueAsync("voted", new());
+        var approval = await AskAsync(() => asker.DeleteQueueAsync("voted"));
+
+        await RefusedAsync(ErrorCodes.Forbidden, _anna.ApproveAsync(approval.Id));
+        await _ben.ApproveAsync(approval.Id);
+        Assert.Equal(1, (await _ben.ApproveAsync(approval.Id)).Missing);
+        await AskAsync(() => asker.DeleteQueueAsync("voted"));
+        await carl.ApproveAsync(approval.Id);
+
+        await asker.DeleteQueueAsync("voted");
+    }
+
+    [Fact]
+    public async Task Request_ForAnotherRegion_IsNotHeldUpByThisOne() => await RefusedAsync(ErrorCodes.RegionNotFound, _anna.In("elsewhere").ForceReleaseLockAsync("l"));
+
     [Theory]
-    [InlineData("--Approvals:Operations=forceRelease", "forceRelease")]
+    [InlineData("--Approvals:Operations=forceRelease,deleteKey,runBatch", "'forceRelease'", "'deleteKey'", "'runBatch'")]
     [InlineData("--Approvals:Operations=purgeQueue --Auth:Mode=None", "sign in")]
-    public async Task Start_WithWhatCannotWork_SaysSo(string settings, string problem)
+    public async Task Start_WithWhatCannotWork_SaysSo(string settings, params string[] problems)
     {
         var error = await Assert.ThrowsAsync<StartupException>(() => ClusterFixture.StartAsync(settings.Split(' ')));
 
-        Assert.Contains(problem, error.Message, StringComparison.Ordinal);
+        Assert.All(problems, problem => Assert.Contains(problem, error.Message, StringComparison.Ordinal));
     }
 
     private async Task<ApprovalView> AskAsync(Func<Task> act)
@@ -89,16 +216,9 @@ public sealed class ApprovalTests : IAsyncLifetime
         return (await _anna.ListApprovalsAsync()).Items.Concat((await _ben.ListApprovalsAsync()).Items).MaxBy(approval => error.Message.Contains($" {approval.Id} ", StringComparison.Ordinal))!;
     }
 
-    private async Task<QuorateClient> SomebodyAsync(QuorateClient admin, string name, string role)
+    private async Task<long> HeldAsync(HttpMethod method, string path, HttpContent? body = null, params (string, string)[] headers)
     {
-        await admin.PutAccountAsync(name, [role]);
-        return With((await admin.IssueTokenAsync(name)).Token);
-    }
-
-    private QuorateClient With(string token)
-    {
-        var http = new HttpClient { BaseAddress = _cluster.Address };
-        _clients.Add(http);
-        return new QuorateClient(http, token);
+        using var api = new ApiClient(gateways.Strict.Address, isDescribed: false, gateways.Strict.Token);
+        return (await api.SendAsync(method, path, body, headers)).Ok(HttpStatusCode.Accepted)["id"].GetInt64();
     }
 }

@@ -75,7 +75,7 @@ public sealed class SeparateRegionsTests
         const string Both = """{"then":[{"op":"put","key":"a","value":1},{"op":"add","counter":"c","delta":1}]}""";
         var (eu, us) = (FreePort.Next(), FreePort.Next());
         await using var first = await StartAsync("eu", eu, "us", us, "a shared secret", "--Auth:Mode=Tokens");
-        await using var second = await StartAsync("us", us, "eu", eu, "a shared secret", "--Auth:Mode=Tokens");
+        await using var second = await StartAsync("us", us, "eu", eu, "a shared secret", "--Auth:Mode=Tokens", "--Approvals:Operations=forceReleaseLock");
         await Eventually.HoldsAsync(() => first.Service<OwnToken>().Value is not null && second.Service<OwnToken>().Value is not null);
         using var http = new HttpClient { BaseAddress = first.Address };
         var admin = new QuorateClient(http, first.Service<OwnToken>().Value);
@@ -94,6 +94,14 @@ public sealed class SeparateRegionsTests
         var listener = new QuorateClient(http, (await admin.IssueTokenAsync("listener")).Token);
         Assert.Equal(["orders.new"], (await listener.In("us").ListEventsAsync()).Items.Select(item => item.Topic));
         Assert.Equal(["orders.new"], (await listener.In("all").ListEventsAsync()).Items.Select(item => item.Topic));
+
+        // The region that would do it keeps the approval, and people here agree.
+        await admin.PutAccountAsync("second", ["operator"]);
+        var voter = new QuorateClient(http, (await admin.IssueTokenAsync("second")).Token).In("us");
+        await voter.AcquireLockAsync("l", new AcquireLockRequest("worker", TtlMs: 300_000));
+        await GuardedFixture.RefusedAsync(QuorateException.ApprovalNeeded, admin.In("us").ForceReleaseLockAsync("l"));
+        await voter.ApproveAsync(Assert.Single((await voter.ListApprovalsAsync()).Items).Id);
+        Assert.Single((await admin.In("us").ForceReleaseLockAsync("l")).Released);
 
         async Task<HttpStatusCode> TransactAsync(string role)
         {

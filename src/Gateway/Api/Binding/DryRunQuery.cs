@@ -12,8 +12,11 @@ internal sealed record DryRunQuery(bool Value) : IBindable<DryRunQuery>
     /// <exception cref="InvalidArgumentException">Neither <c>true</c> nor <c>false</c>. A change is never made by mistake.</exception>
     public static ValueTask<DryRunQuery?> BindAsync(HttpContext context, ParameterInfo parameter) => ValueTask.FromResult<DryRunQuery?>(Read(context.Request));
 
+    /// <summary>Whether the request changes nothing: an endpoint that has no dry run does not look at the query.</summary>
     /// <exception cref="InvalidArgumentException">As above.</exception>
-    public static DryRunQuery Read(HttpRequest request) => new(request.Query.TryGetValue(Field, out var text) && Read(text.ToString()));
+    public static bool IsAsked(HttpRequest request, Endpoint endpoint) => endpoint.Metadata.OfType<ParameterDoc>().Any(parameter => parameter.Name == Field) && Read(request).Value;
+
+    private static DryRunQuery Read(HttpRequest request) => new(request.Query.TryGetValue(Field, out var text) && Read(text.ToString()));
 
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter)
     {
