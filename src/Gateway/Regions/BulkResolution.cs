@@ -31,7 +31,7 @@ internal static class BulkResolution
         try
         {
             return JsonSerializer.Deserialize<ResolveConflictsRequest>(body, ContractJson.Options) is { } request
-                ? ConflictRequests.ToQuery(request).Find(state.Regions.Conflicts, after: null).Take(ConflictRequests.MaxOf(request)).Select(conflict => $"{conflict.Id} {RevOf(state, conflict)}")
+                ? ConflictRequests.ToQuery(request).Find(state.Regions.Conflicts, after: null).Select(conflict => $"{conflict.Id} {RevOf(state, conflict)}")
                 : [];
         }
         catch (JsonException)
