@@ -54,4 +54,20 @@ public sealed class PermissionTests(Chromium browser)
         await Expect(ada.TestId("lock-force-release")).ToBeDisabledAsync();
         Assert.Matches("(?i)manage.*locks.*orders/1", await ada.TestId("lock-force-release").GetAttributeAsync("title"));
     }
+
+    [BrowserFact]
+    public async Task Glass_brokenInTheConsole_enablesWhatWasDenied()
+    {
+        await using var gateway = await Gateway.StartAsDeliveredAsync();
+        await gateway.Client.PutAccountAsync("ada", ["viewer", "break-glass"]);
+        await using var ada = await browser.OpenAsync(gateway, Routes.OwnAccount, asToken: (await gateway.Client.IssueTokenAsync("ada")).Token);
+
+        await ada.TestId("glass-break").ClickAsync();
+        await ada.ConfirmAsync(reason: "the only operator is away");
+
+        await Expect(ada.TestId("glass-broken")).ToBeVisibleAsync();
+        await ada.ExpectLiveAsync();
+        await ada.TestId("nav-admin").ClickAsync();
+        await Expect(ada.TestId("member-add")).ToBeEnabledAsync();
+    }
 }

@@ -50,7 +50,8 @@ internal sealed class AuditWatch(RequestDelegate next, AuditReporter reporter)
         }
 
         return context.Caller() is not null && status != StatusCodes.Status400BadRequest && !context.Response.Headers.ContainsKey(Headers.Approval)
-            && (need.LevelOf(context.Request) == AccessLevels.Manage ? !endpoint.IsCommand() || status >= StatusCodes.Status500InternalServerError : need.Area == AccessAreas.Everything && HttpMethods.IsGet(context.Request.Method));
+            && (need.LevelOf(context.Request) == AccessLevels.Manage ? !endpoint.IsCommand() || status >= StatusCodes.Status500InternalServerError
+                : HttpMethods.IsGet(context.Request.Method) && AccessGrant.IsEverything(need.Area, need.NameOf(context, endpoint)));
     }
 
     /// <summary>Strangers have none, nor has who gives one that cannot be read.</summary>

@@ -88,6 +88,10 @@ public partial class TextTests
     public void Indexer_UnknownKey_ShowsTheKey() => Assert.Equal("No.Such", new Text()["No.Such"]);
 
     [Fact]
+    public void Problems_OfEachKind_HaveWordsOnTheirButton() => Assert.Equal(
+        [], typeof(ProblemKinds).GetFields().Select(kind => $"Problems.Act.{Dashboard.Model.ProblemPlaces.PageOf((string)kind.GetRawConstantValue()!)[1..]}").Except(English.Keys));
+
+    [Fact]
     public void Word_UnknownValue_IsShownAsItIs() => Assert.Equal("warlord", new Text().Word("Role", "warlord"));
 
     /// <summary>In English.</summary>

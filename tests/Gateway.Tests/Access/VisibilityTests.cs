@@ -106,6 +106,7 @@ public sealed class VisibilityTests(PermissionCluster cluster)
 
         AssertForbidden(await reader.GetAsync(log));
         (await Admin.GetAsync(log)).Ok();
+        await Eventually.HoldsAsync(async () => (await Admin.GetAsync($"{Routes.Audit}?account=admin&operationId=listDocuments")).Text.Contains("_sync_log"));
     }
 
     [Fact]
