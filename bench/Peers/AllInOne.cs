@@ -3,7 +3,7 @@ using Quorate.Bench.Load;
 namespace Quorate.Bench.Peers;
 
 /// <summary>One gateway process with three nodes inside, as <c>dotnet run --project src/Gateway</c> starts it.</summary>
-internal sealed class AllInOne(Workspace workspace, string prefix = "") : IPeer
+internal sealed class AllInOne(Workspace workspace, string prefix = "", params string[] settings) : IPeer
 {
     private GatewayProcess? _gateway;
 
@@ -13,10 +13,17 @@ internal sealed class AllInOne(Workspace workspace, string prefix = "") : IPeer
 
     public GatewayProcess Gateway => _gateway ?? throw new InvalidOperationException("not started");
 
-    public Task StartAsync(CancellationToken cancel)
+    public async Task StartAsync(CancellationToken cancel)
     {
-        _gateway = new GatewayProcess(workspace, prefix + "all-in-one", "--data", Path.Combine(workspace.Folder(prefix + "all-in-one"), "data"));
-        return _gateway.AwaitReadyAsync(cancel);
+        var data = Path.Combine(workspace.Folder(prefix + "all-in-one"), "data");
+        _gateway = new GatewayProcess(workspace, prefix + "all-in-one", ["--data", data, .. settings]);
+        await _gateway.AwaitReadyAsync(cancel);
+        if (settings.Contains("Tokens"))
+        {
+            var file = Path.Combine(data, "admin-token");
+            await Wait.UntilAsync("there is a token", TimeSpan.FromSeconds(30), _ => Task.FromResult(File.Exists(file)), cancel);
+            _gateway.SignIn((await File.ReadAllTextAsync(file, cancel)).Trim());
+        }
     }
 
     public Task<string?> ProveAsync(Workload workload, CancellationToken cancel) => Gateway.ProveAsync(workload, cancel);

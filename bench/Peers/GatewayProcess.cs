@@ -37,7 +37,7 @@ internal sealed class GatewayProcess : IDisposable
         }));
         _process = new ChildProcess(
             name, workspace.Executable("src/Gateway", "Quorate.Gateway"), workspace.Folder(name),
-            [.. arguments, "--urls", http, "--Gateway:Http2Urls", _address.GetLeftPart(UriPartial.Authority), "--Auth:Mode", "None"]);
+            ["--Auth:Mode", "None", .. arguments, "--urls", http, "--Gateway:Http2Urls", _address.GetLeftPart(UriPartial.Authority)]);
     }
 
     public int Id => _process.Id;
@@ -54,10 +54,13 @@ internal sealed class GatewayProcess : IDisposable
         return response.IsSuccessStatusCode;
     }, cancel);
 
+    /// <summary>Shows a token with every request of the load from now on.</summary>
+    public void SignIn(string token) => _http2.DefaultRequestHeaders.Authorization = new("Bearer", token);
+
     public LoadRequest Request(Workload workload) =>
-        workload == Workload.Writes ? new LoadRequest(Url(Routes.Key(Workload.Key)), [":method: PUT", "content-type: application/json"], _putBody)
-        : workload == Workload.Reads ? new LoadRequest(Url(Routes.Key(Workload.Key)), [], null)
-        : workload == Workload.Batches ? new LoadRequest(Url(BatchPath), ["content-type: application/json"], _batchBody)
+        workload == Workload.Writes ? new LoadRequest(Url(Routes.Key(Workload.Key)), [":method: PUT", "content-type: application/json", .. Token], _putBody)
+        : workload == Workload.Reads ? new LoadRequest(Url(Routes.Key(Workload.Key)), [.. Token], null)
+        : workload == Workload.Batches ? new LoadRequest(Url(BatchPath), ["content-type: application/json", .. Token], _batchBody)
         : throw new UnreachableException(workload.Name);
 
     /// <summary>As <see cref="IPeer.ProveAsync"/>.</summary>
@@ -115,6 +118,8 @@ internal sealed class GatewayProcess : IDisposable
         _http1.Dispose();
         _http2.Dispose();
     }
+
+    private string[] Token => _http2.DefaultRequestHeaders.Authorization is { } shown ? [$"authorization: {shown}"] : [];
 
     private static string BatchPath => $"{Routes.Api}/batch";
 

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Security.Cryptography;
 using System.Text;
 using Quorate.Node.Storage;
@@ -21,6 +22,7 @@ internal sealed class AuditLog : IDisposable
     private readonly string _directory;
     private readonly long _maxBytes;
     private readonly string _anchor;
+    private readonly ArrayBufferWriter<byte> _lines = new();
     private FileStream? _file;
 
     /// <summary>The number of the oldest file that has to be there; 0: there was none yet.</summary>
@@ -72,20 +74,19 @@ internal sealed class AuditLog : IDisposable
             Begin(entries is [var first, ..] ? first.Id : Last.Entry + 1);
         }
 
-        using var lines = new MemoryStream();
+        _lines.ResetWrittenCount();
+        using var json = new Utf8JsonWriter(_lines, new JsonWriterOptions { Encoder = ContractJson.Options.Encoder, SkipValidation = true });
         foreach (var entry in entries)
         {
-            JsonSerializer.Serialize(lines, entry, ContractJson.Options);
-            lines.WriteByte(LineBreak);
+            WriteLine(json, entry);
         }
 
-        var seal = new Seal(HashOf(Last.Hash, lines.GetBuffer().AsSpan(0, (int)lines.Length)), entries is [.., var last] ? last.Id : Last.Entry, positions);
-        JsonSerializer.Serialize(lines, seal, ContractJson.Options);
-        lines.WriteByte(LineBreak);
+        var seal = new Seal(HashOf(Last.Hash, _lines.WrittenSpan), entries is [.., var last] ? last.Id : Last.Entry, positions);
+        WriteLine(json, seal);
         var end = _file!.Length;
         try
         {
-            _file.Write(lines.GetBuffer().AsSpan(0, (int)lines.Length));
+            _file.Write(_lines.WrittenSpan);
         }
         catch (IOException)
         {
@@ -168,6 +169,13 @@ internal sealed class AuditLog : IDisposable
     }
 
     public void Dispose() => _file?.Dispose();
+
+    private void WriteLine<T>(Utf8JsonWriter json, T line)
+    {
+        JsonSerializer.Serialize(json, line, ContractJson.Options);
+        json.Reset();
+        _lines.Write([LineBreak]);
+    }
 
     private void Begin(long id)
     {

@@ -16,9 +16,14 @@ internal sealed class AccessDirectory : IDisposable
     private const int IdDigits = 16;
     private const int SecretDigits = 64;
 
+    private static readonly EqualityComparer<string> Seeded = EqualityComparer<string>.Create(string.Equals, text => text.GetHashCode(StringComparison.Ordinal));
+
     private readonly ClusterClient _cluster;
     private readonly TimeProvider _time;
     private ConcurrentDictionary<(AccessKind, string), Known> _known = new();
+
+    /// <summary>Tokens that were found valid, so that not every request costs a SHA-256. The comparer's hash is seeded, so the time of a lookup tells nothing of them.</summary>
+    private ConcurrentDictionary<string, Caller> _verified = new(Seeded);
 
     public AccessDirectory(ClusterClient cluster, TimeProvider time)
     {
@@ -46,7 +51,11 @@ internal sealed class AccessDirectory : IDisposable
     }
 
     /// <returns>Null when the token is not valid, or not any more.</returns>
-    public Caller? Find(string? token) => Raised(Find(token, Token, AccessKind.Token)?.Caller);
+    public Caller? Find(string? token)
+    {
+        var verified = Volatile.Read(ref _verified);
+        return token is null ? null : Raised(verified.GetValueOrDefault(token) ?? (Find(token, Token, AccessKind.Token) is { } known ? verified[token] = known.Caller : null));
+    }
 
     /// <returns>The invitation's id, and whom it is for; null when it is not valid, or was used.</returns>
     public (string Id, string Account)? FindInvited(string? code) => Find(code, Invitation, AccessKind.Invitation) is { } known ? (known.Caller.Proof, known.Caller.Account) : null;
@@ -111,6 +120,7 @@ internal sealed class AccessDirectory : IDisposable
         if (change.Restored || change.Events.Any(changed => changed is AccessChanged))
         {
             Volatile.Write(ref _known, new());
+            Volatile.Write(ref _verified, new(Seeded));
             Changed?.Invoke();
         }
     }

@@ -1,0 +1,37 @@
+using Quorate.Bench.Load;
+using Quorate.Bench.Measure;
+using Quorate.Bench.Peers;
+using Quorate.Bench.Report;
+
+namespace Quorate.Bench;
+
+/// <summary>What a feature costs writes: a gateway with it beside one without, the two taking turns.</summary>
+/// <param name="Target">The share of the writes that is to remain.</param>
+internal sealed record CostPart(string Id, string Title, string[] Without, string[] With, double Target)
+{
+    public static readonly CostPart SignIn = new("signin", "Writes with a token and the audit", [], ["--Auth:Mode", "Tokens"], 0.95);
+
+    private static readonly int[] Connections = [64, 1];
+
+    public async Task<Section> MeasureAsync(Workspace workspace, BenchOptions options, CancellationToken cancel)
+    {
+        await using var without = new AllInOne(workspace, $"no-{Id}-", Without);
+        await using var with = new AllInOne(workspace, $"{Id}-", With);
+        IPeer[] peers = [without, with];
+        foreach (var peer in peers)
+        {
+            // Differences of a few parts in a hundred show only once the runtime has compiled everything for the last time.
+            await peer.StartAsync(cancel);
+            await H2Load.RunAsync(await peer.RequestAsync(Workload.Writes, cancel), Connections[0], seconds: 12, cancel);
+        }
+
+        var rows = new List<Comparison>();
+        foreach (var connections in Connections)
+        {
+            var results = await new Throughput(peers, options.Rounds, options.Seconds).MeasureAsync(Workload.Writes, connections, cancel);
+            rows.Add(new($"Writes, {connections} connections", with.Name, "writes/s", results[without].PerSecond, results[with].PerSecond, LowerIsBetter: false, Target) { Peer = "without" });
+        }
+
+        return new Section(Title, rows, ["Both run at the same time; one of them works at a time."]);
+    }
+}
