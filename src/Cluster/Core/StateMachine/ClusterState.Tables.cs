@@ -8,6 +8,7 @@ using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Elections;
 using Quorate.Core.StateMachine.Events;
 using Quorate.Core.StateMachine.Formats;
+using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Core.StateMachine.Grants;
 using Quorate.Core.StateMachine.Kv;
 using Quorate.Core.StateMachine.Limits;
@@ -40,7 +41,7 @@ public sealed partial class ClusterState
         _tables =
         [
             Terms, Nodes, Quota, Sessions, Retries, Grants, Locks, Queues, Elections, Events, Documents, Sync, Blobs, Regions, Outbox, Inbox, Coordinator, Kv, Cache,
-            Formats, Counters, Limits, Barriers, Access, Approvals,
+            Formats, Counters, Limits, Barriers, Access, Approvals, GatewayRecords,
         ];
     }
 
@@ -59,6 +60,8 @@ public sealed partial class ClusterState
     public AccessTable Access { get; } = new();
 
     public ApprovalTable Approvals { get; } = new();
+
+    public GatewayRecordTable GatewayRecords { get; } = new();
 
     public EventTable Events { get; } = new();
 

@@ -4,7 +4,7 @@ namespace Quorate.Core.StateMachine.Audit;
 /// <param name="Account">Its name; empty: not known.</param>
 /// <param name="Credential">What the account was proved with, in the gateways' words: a token's id, or who vouched for it. No secret.</param>
 /// <param name="Address">The network address that the request came from.</param>
-/// <param name="Trace">The trace that the request belongs to, in hexadecimal; empty: none.</param>
+/// <param name="Trace">The trace that the request belongs to, in hexadecimal, and behind it its span if it is sampled; empty: none.</param>
 /// <param name="Level">What it took to be allowed to do it, in the gateways' words.</param>
 /// <param name="Operation">The operation's id in the description of the API.</param>
 /// <param name="Resource">What it is about, as the path of the request says.</param>
