@@ -72,6 +72,19 @@ public sealed class ClientSessionTests : IDisposable
     [Fact]
     public void Client_that_sends_a_frame_too_large_is_disconnected() => AssertDisconnected(client => client.SendBytes(0xFF, 0xFF, 0xFF, 0xFF));
 
+    [Theory]
+    [InlineData(ClientProtocol.WithoutDiskSize, false)]
+    [InlineData(ClientProtocol.Version, true)]
+    public void Size_of_the_disk_is_told_to_clients_that_can_read_it(byte version, bool told)
+    {
+        using var client = new RawClient(_cluster.AwaitLeader());
+
+        client.Send(new ClientRequest.Hello(version));
+
+        Assert.Equal(new ClientReply.Welcome(version), client.Read());
+        Assert.Equal(told, Assert.IsType<ClientReply.Report>(client.Read()).Status.Disk.TotalBytes > 0);
+    }
+
     [Fact]
     public void Client_that_sends_nonsense_is_disconnected() => AssertDisconnected(client =>
     {

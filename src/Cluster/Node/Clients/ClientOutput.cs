@@ -33,6 +33,9 @@ internal sealed class ClientOutput
         _socket = new SocketOutput(connection.Stream, connection.Direct, Fill);
     }
 
+    /// <summary>Of the protocol, as the client said in its hello.</summary>
+    public byte Version { get; set; }
+
     /// <summary>One thing of the followed log; exactly one part is set, or none: the client has fallen behind.</summary>
     private readonly record struct Followed(long Epoch, IReadOnlyList<Entry>? Entries, FrozenState? State, long Bytes);
 
@@ -178,7 +181,8 @@ internal sealed class ClientOutput
         {
             Volatile.Write(ref _reportDue, false);
             _reportedAt = now;
-            ClientReplyCodec.Write(writer, new ClientReply.Report(_status()));
+            var status = _status();
+            ClientReplyCodec.Write(writer, new ClientReply.Report(Version > ClientProtocol.WithoutDiskSize ? status : status with { Disk = status.Disk with { TotalBytes = 0 } }));
         }
     }
 

@@ -27,7 +27,10 @@ namespace Quorate.Node.Clients;
 /// </summary>
 internal static class ClientProtocol
 {
-    public const byte Version = 2;
+    public const byte Version = 3;
+
+    /// <summary>Nodes are upgraded before gateways, and so still speak this version, whose reports end before the size of the disk.</summary>
+    public const byte WithoutDiskSize = 2;
 
     /// <summary>Longest frame from a client. Less than what nodes send each other, so that every command can be replicated.</summary>
     public const int MaxRequestBytes = 32 << 20;

@@ -108,14 +108,15 @@ internal sealed class ClientSession : IProposalSender
 
     private void Greet(ClientRequest request)
     {
-        if (request is not ClientRequest.Hello { Version: ClientProtocol.Version })
+        if (request is not ClientRequest.Hello { Version: ClientProtocol.Version or ClientProtocol.WithoutDiskSize } greeting)
         {
             throw new FormatException(request is ClientRequest.Hello hello
                 ? $"the client speaks version {hello.Version} of the client protocol, this node {ClientProtocol.Version}"
                 : "the client did not begin with a hello");
         }
 
-        _output.Reply(new ClientReply.Welcome(ClientProtocol.Version));
+        _output.Version = greeting.Version;
+        _output.Reply(new ClientReply.Welcome(greeting.Version));
         _output.Flush();
     }
 

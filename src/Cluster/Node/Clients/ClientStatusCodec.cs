@@ -39,10 +39,20 @@ internal static class ClientStatusCodec
         writer.VarInt(status.Disk.KeptBytes);
         writer.OptionalInt64(status.ClockAheadMs);
         writer.String(status.Cluster.Value ?? "");
+        if (status.Disk.TotalBytes > 0)
+        {
+            writer.VarInt(status.Disk.TotalBytes);
+        }
     }
 
     /// <exception cref="FormatException">The bytes are not a status.</exception>
-    public static NodeStatus Read(ref ByteReader reader) => new(
+    public static NodeStatus Read(ref ByteReader reader)
+    {
+        var status = ReadOfEveryVersion(ref reader);
+        return reader.Remaining == 0 ? status : status with { Disk = status.Disk with { TotalBytes = AtMost(ref reader, long.MaxValue) } };
+    }
+
+    private static NodeStatus ReadOfEveryVersion(ref ByteReader reader) => new(
         Id: EntryCodec.ReadNode(ref reader),
         Role: ReadRole(ref reader),
         Term: EntryCodec.ReadTerm(ref reader),

@@ -1,5 +1,7 @@
 using Quorate.Core.Clocks;
+using Quorate.Core.StateMachine.Audit;
 using Quorate.Core.StateMachine.Nodes;
+using Quorate.Node.Diagnostics;
 
 namespace Quorate.Node.Hosting;
 
@@ -272,6 +274,9 @@ internal sealed class Applier : IDisposable
                     break;
                 case StateEvent.NodesChanged:
                     SetWanted();
+                    break;
+                case CommandAudited { Context.Trace.Length: > NodeTraces.TraceDigits } traced:
+                    NodeTraces.Applied(_name, traced, DateTimeOffset.FromUnixTimeMilliseconds(_state.Time.UnixMs));
                     break;
                 case StateEvent.Marked:
                     _marks.Take(_state.Freeze());

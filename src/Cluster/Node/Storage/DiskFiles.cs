@@ -42,6 +42,8 @@ public sealed class DiskFiles : IWalFiles
 
     public long FreeBytes(string directory) => new DriveInfo(directory).AvailableFreeSpace;
 
+    public long TotalBytes(string directory) => new DriveInfo(directory).TotalSize;
+
     private sealed class DiskFile(SafeFileHandle handle, string path) : IWalFile
     {
         public long Length => RandomAccess.GetLength(handle);

@@ -4,7 +4,8 @@ namespace Quorate.Node.Storage;
 /// <param name="FreeBytes">Free on the disk, for whoever comes first.</param>
 /// <param name="ReservedBytes">Taken by the segments of the log, the next one included.</param>
 /// <param name="KeptBytes">Of the free bytes, what the log leaves to the next snapshot.</param>
-public readonly record struct DiskSpace(long FreeBytes, long ReservedBytes, long KeptBytes)
+/// <param name="TotalBytes">The size of the disk; 0: not known.</param>
+public readonly record struct DiskSpace(long FreeBytes, long ReservedBytes, long KeptBytes, long TotalBytes = 0)
 {
     private const int SegmentShare = 32;
     private const long LeastSegmentBytes = 1 << 20;

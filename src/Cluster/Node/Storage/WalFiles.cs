@@ -26,6 +26,9 @@ public interface IWalFiles
 
     /// <summary>Bytes that this process may still take on the disk of a directory.</summary>
     long FreeBytes(string directory) => 1L << 50;
+
+    /// <summary>The size of that disk; 0: not known.</summary>
+    long TotalBytes(string directory) => 0;
 }
 
 /// <summary>One open file.</summary>

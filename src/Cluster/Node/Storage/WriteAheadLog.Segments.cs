@@ -29,6 +29,7 @@ public sealed partial class WriteAheadLog
     private bool _toldOfFullDisk;
     private long _lookedAt;
     private long _freeBytes;
+    private long _totalBytes;
     private long _keptBytes;
 
     /// <summary>
@@ -43,7 +44,7 @@ public sealed partial class WriteAheadLog
     public long BytesOnDisk => Interlocked.Read(ref _bytesOnDisk);
 
     /// <summary>How much there is on the disk and how much of it the log has taken; at most about a second old while the log is used.</summary>
-    public DiskSpace Space => new(Interlocked.Read(ref _freeBytes), BytesOnDisk, Interlocked.Read(ref _keptBytes));
+    public DiskSpace Space => new(Interlocked.Read(ref _freeBytes), BytesOnDisk, Interlocked.Read(ref _keptBytes), Interlocked.Read(ref _totalBytes));
 
     /// <summary>Deletes the segments at the start of the log that hold nothing after <paramref name="upTo"/>.</summary>
     /// <param name="upTo">Covered by a durable snapshot. With two snapshots kept, the older one's index: the newer may turn out damaged.</param>
@@ -256,6 +257,7 @@ public sealed partial class WriteAheadLog
     {
         _lookedAt = _options.Clock.GetTimestamp();
         Interlocked.Exchange(ref _freeBytes, _files.FreeBytes(_directory));
+        Interlocked.Exchange(ref _totalBytes, _files.TotalBytes(_directory));
         Interlocked.Exchange(ref _keptBytes, _options.KeepFree());
     }
 
