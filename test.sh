@@ -29,8 +29,9 @@ install_missing() {
   need chromium chromium "the browser of the end-to-end tests"
   need curl curl "the end-to-end tests"
   need npm npm "clients in JavaScript and TypeScript"
+  need promtool prometheus "the rules for Prometheus"
   need redis-server redis-server "fencing tokens at Redis"
-  [ -n "$(ls /usr/lib/postgresql/*/bin/initdb 2>/dev/null)" ] || need initdb postgresql "fencing tokens at PostgreSQL"
+  [ -n "$(ls /usr/lib/postgresql/*/bin/initdb 2>/dev/null)" ] || need initdb postgresql "fencing tokens and history in PostgreSQL"
   [ ${#missing[@]} -eq 0 ] && return
   if [ -f /etc/debian_version ] && [ "$(id -u)" -eq 0 ]; then
     say "Installing ${missing[*]#*|}"

@@ -1,6 +1,8 @@
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http.Json;
 using Microsoft.Extensions.Options;
+using Quorate.Gateway.Alerts;
+using Quorate.Gateway.Archive;
 using Quorate.Gateway.Backups;
 using Quorate.Gateway.Barriers;
 using Quorate.Gateway.Blobs;
@@ -13,11 +15,13 @@ using Quorate.Gateway.Elections;
 using Quorate.Gateway.Events;
 using Quorate.Gateway.FaultInjection;
 using Quorate.Gateway.Health;
+using Quorate.Gateway.History;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Kv;
 using Quorate.Gateway.Limits;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Locks;
+using Quorate.Gateway.Notifications;
 using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Queues;
 using Quorate.Gateway.Regions;
@@ -39,6 +43,7 @@ public static class GatewayFeatures
     [
         typeof(IConfiguration), typeof(ILoggerFactory), typeof(TimeProvider), typeof(IServer), typeof(IHostApplicationLifetime), typeof(IOptions<JsonOptions>), typeof(IOptions<GatewayOptions>),
         typeof(RegionSet), typeof(RegionsOptions), typeof(RegionMonitor), typeof(RegionAgents), typeof(RegionLinkGate), typeof(BlobMonitor), typeof(BlobTransfers), typeof(OwnToken), typeof(AccessDirectory), typeof(ChunkBuffers), typeof(ResultViews),
+        typeof(GatewayId), typeof(ArchiveIntake), typeof(ArchiveStore), typeof(ArchiveWriter), typeof(AlertChannels),
     ];
 
     /// <summary>Registers the features with their routes, problems, live topics and instruments. Call it after <c>AddCluster</c>.</summary>
@@ -46,6 +51,8 @@ public static class GatewayFeatures
     {
         var faults = GatewayConfiguration.FaultInjectionEnabled(builder.Configuration);
         builder.Services
+            .AddArchive(ArchiveOptions.Read(builder.Configuration))
+            .AddSingleton(AlertChannels.Read(builder.Configuration))
             .AddRegionFeatures(faults)
             .AddBlobs()
             .AddRegions()
@@ -80,7 +87,9 @@ public static class GatewayFeatures
         .AddConflicts()
         .AddReplication()
         .AddHealth()
+        .AddAlerts()
         .AddTimeline()
+        .AddHistory()
         .AddSettings()
         .AddFaultInjection(faults);
 

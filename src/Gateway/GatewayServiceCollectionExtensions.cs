@@ -66,6 +66,7 @@ public static class GatewayServiceCollectionExtensions
         var services = builder.Services;
         services.AddRoutes(WatchEndpoints.Map);
         services.AddPrometheus();
+        builder.AddOtlp();
         services.AddSignalR().AddJsonProtocol(options => Contracts.ContractJson.Configure(options.PayloadSerializerOptions));
         services.AddSingleton<IHubProtocol>(provider => new OptionalArguments(new JsonHubProtocol(provider.GetRequiredService<IOptions<JsonHubProtocolOptions>>())));
         return builder;

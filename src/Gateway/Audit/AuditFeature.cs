@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Http.HttpResults;
+using Quorate.Gateway.Archive;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
 
@@ -54,17 +55,28 @@ internal static class AuditFeature
     private static void Map(IEndpointRouteBuilder routes)
     {
         var audit = routes.MapGroup("").WithTags("Audit").Needs(AccessAreas.Audit);
-        audit.MapOperation(HttpMethods.Get, Routes.Audit, ListAudit, ApiProblems.InvalidArgument);
+        audit.MapOperation(HttpMethods.Get, Routes.Audit, ListAudit, ApiProblems.InvalidArgument, ArchiveStore.Unavailable);
         audit.MapOperation(HttpMethods.Get, Routes.AuditExport, ExportAudit, ApiProblems.InvalidArgument).Produces<Stream>(StatusCodes.Status200OK, "application/jsonl");
         audit.MapOperation(HttpMethods.Get, Routes.AuditVerification, VerifyAudit);
     }
 
     /// <summary>
     /// Lists who did what, newest first, as this gateway recorded it: every change with its entry of the log, refusals, sign-ins, and copies of everything. Values are never
-    /// recorded. The answer needs no quorum.
+    /// recorded. With `from`, what is older than its files follows from the archive, with negative ids. The answer needs no quorum.
     /// </summary>
-    private static Ok<Page<AuditEntry>> ListAudit(PageQuery page, AuditQuery query, IServiceProvider services) =>
-        TypedResults.Ok(page.Cut([.. Find(services, query, page.AfterNumber ?? long.MaxValue).Take(page.Limit + 1)], entry => entry, entry => Cursor.Of(entry.Id)));
+    private static async Task<Ok<Page<AuditEntry>>> ListAudit(PageQuery page, AuditQuery query, ArchiveStore archive, RegionSet regions, IServiceProvider services, CancellationToken cancel)
+    {
+        var own = ArchiveStore.IsCursor(page.Cursor) ? null : page.Cut([.. Find(services, query, page.AfterNumber ?? long.MaxValue).Take(page.Limit + 1)], entry => entry, entry => Cursor.Of(entry.Id));
+        if (own is not null && (own.NextCursor is not null || query is { From: null, To: null } || !archive.IsEnabled))
+        {
+            return TypedResults.Ok(own);
+        }
+
+        // On a page of its own, so that the files can be read while the database is away.
+        return TypedResults.Ok(own is { Items.Count: > 0 }
+            ? own with { NextCursor = ArchiveStore.CursorBefore(own.Items.Min(entry => entry.At)) }
+            : await archive.PageAsync<AuditEntry>(new(RecordKinds.Audit, regions.First.Id, query.From, query.To), page, query.Matches, cancel));
+    }
 
     /// <summary>All entries that match as lines of JSON, newest first.</summary>
     private static IResult ExportAudit(AuditQuery query, IServiceProvider services) => TypedResults.Stream(

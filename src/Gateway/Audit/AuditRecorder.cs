@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Audit;
+using Quorate.Gateway.Archive;
 using Quorate.Gateway.Hosting;
+using Quorate.Node.Diagnostics;
 
 namespace Quorate.Gateway.Audit;
 
@@ -22,15 +24,17 @@ internal sealed partial class AuditRecorder : BackgroundService
     private readonly ConcurrentQueue<Group> _waiting = [];
     private readonly List<AuditFollower> _followers;
     private readonly ResultViews _results;
+    private readonly ArchiveIntake _archive;
+    private readonly string _region;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private DateTimeOffset _noted;
     private long _last;
     private bool _isBehind;
 
-    public AuditRecorder(RegionSet regions, ClusterOptions options, IConfiguration configuration, ResultViews results, TimeProvider time, ILogger<AuditRecorder> logger)
+    public AuditRecorder(RegionSet regions, ClusterOptions options, IConfiguration configuration, ResultViews results, ArchiveIntake archive, TimeProvider time, ILogger<AuditRecorder> logger)
     {
-        (_results, _time, _logger) = (results, time, logger);
+        (_results, _archive, _region, _time, _logger) = (results, archive, regions.First.Id, time, logger);
         var directory = Path.Combine(options.DataDirectory, "audit");
         var maxBytes = configuration.GetValue(AuditFeature.MaxBytesKey, AuditFeature.DefaultMaxBytes) / 2;
         Logs = [new AuditLog(Path.Combine(directory, "acts"), maxBytes), new AuditLog(Path.Combine(directory, "writes"), maxBytes)];
@@ -110,6 +114,7 @@ internal sealed partial class AuditRecorder : BackgroundService
             for (var i = 0; i < group.Length; i++)
             {
                 _waiting.TryDequeue(out _);
+                Archive(group[i]);
             }
 
             (_isBehind, _noted) = (false, isNoted ? _noted : _time.GetUtcNow());
@@ -122,6 +127,25 @@ internal sealed partial class AuditRecorder : BackgroundService
             }
 
             _isBehind = true;
+        }
+    }
+
+    /// <summary>By its place in the log, which is the same at every gateway. Acts stand in the list of changes too.</summary>
+    private void Archive(Group group)
+    {
+        for (var i = 0; i < group.Entries.Count; i++)
+        {
+            var entry = group.Entries[i];
+            if (_archive.Options.AuditWrites || group.ChangesAccess || entry is { Level: not AccessLevels.Write } or { Result: ErrorCodes.Forbidden or ErrorCodes.Unauthorized })
+            {
+                _archive.Add(RecordRow.Of(RecordKinds.Audit, _region, entry.At, $"{RecordRow.KeyOf(group.Index)}-{i}-{entry.Region}", entry with { Id = -((group.Index << 8) + i) }));
+            }
+
+            if (group.ChangesAccess || entry is { Level: AccessLevels.Manage, Account.Length: > 0 })
+            {
+                var what = $"{entry.OperationId} {entry.Resource}: {entry.Result}{(entry.Reason is null ? "" : $" ({entry.Reason})")}";
+                _archive.Add(entry.Region ?? _region, new EventView(0, entry.At, "system.audit.act", ProblemSeverities.Info, entry.Resource, what, entry.Account));
+            }
         }
     }
 
@@ -142,7 +166,7 @@ internal sealed partial class AuditRecorder : BackgroundService
 
     private static AuditEntry EntryOf(Seen seen, AuditContext context, DateTimeOffset at, string result, string? reason, int count) => new(
         0, at, context.Account, context.Credential, context.Level.Length > 0 ? context.Level : null, context.Operation, context.Resource, null, result, seen.Index, seen.Region, reason, context.Address,
-        context.Trace.Length > 0 ? context.Trace : null, count);
+        context.Trace.Length >= NodeTraces.TraceDigits ? context.Trace[..NodeTraces.TraceDigits] : null, count);
 
     /// <summary>What an entry of a cluster's log adds to the audit.</summary>
     private sealed record Group(string Cluster, long Index, IReadOnlyList<AuditEntry> Entries, bool ChangesAccess);

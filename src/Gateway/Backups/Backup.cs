@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Quorate.Core.Raft;
 using Quorate.Core.StateMachine.Blobs.Manifests;
 using Quorate.Gateway.Blobs;
+using Quorate.Gateway.Hosting;
 using Quorate.Node.Blobs;
 using Quorate.Node.Storage;
 
@@ -15,18 +16,30 @@ namespace Quorate.Gateway.Backups;
 /// </summary>
 internal static class Backup
 {
+    /// <summary>When the last was made, at any gateway.</summary>
+    public static readonly SharedRecords<Stamp> Last = new("backup");
+
     /// <summary>
     /// Streams a consistent snapshot of the whole state, as of a moment after the request came. With <c>blobs=true</c> it is an archive that has their content as well.
     /// </summary>
-    public static async Task<IResult> GetBackup(BlobsQuery blobs, ClusterClient cluster, RegionBlobs region, ChunkBuffers buffers, CancellationToken cancel)
+    public static async Task<IResult> GetBackup(BlobsQuery blobs, ClusterClient cluster, RegionBlobs region, ChunkBuffers buffers, TimeProvider time, HttpResponse answer, CancellationToken cancel)
     {
         var (frozen, membership, chunks) = await cluster.ReadAsync(
             state => (state.Freeze(), MembershipOf(cluster), blobs.Value ? state.Blobs.Range("").SelectMany(blob => blob.Chunks.All()).ToHashSet() : []), cancel);
         var snapshot = await Task.Run(() => Write(frozen, membership), cancel);
         var name = $"quorate-{frozen.AppliedIndex}";
+        answer.RegisterForDispose(snapshot);
+        answer.ContentLength = blobs.Value ? null : snapshot.Length;
         return blobs.Value
-            ? TypedResults.Stream(response => WriteArchiveAsync(response, snapshot, chunks, region.Replicas, buffers, cancel), "application/x-tar", $"{name}.tar")
-            : TypedResults.Stream(snapshot, "application/octet-stream", $"{name}.snapshot");
+            ? TypedResults.Stream(response => NoteAsync(WriteArchiveAsync(response, snapshot, chunks, region.Replicas, buffers, cancel)), "application/x-tar", $"{name}.tar")
+            : TypedResults.Stream(response => NoteAsync(snapshot.CopyToAsync(response, cancel)), "application/octet-stream", $"{name}.snapshot");
+
+        // A download that breaks off is no backup.
+        async Task NoteAsync(Task sending)
+        {
+            await sending;
+            await (HttpMethods.IsHead(answer.HttpContext.Request.Method) ? Task.CompletedTask : Last.TryPutAsync(cluster, "", new Stamp(time.GetUtcNow()), expected: -1, CancellationToken.None));
+        }
     }
 
     private static FileStream Write(FrozenState frozen, Membership membership)

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http.HttpResults;
-using Quorate.Core.StateMachine.Terms;
+using Quorate.Gateway.Archive;
+using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Cluster;
@@ -11,7 +12,7 @@ internal static class ClusterEndpoints
     {
         var cluster = routes.MapGroup("").WithTags("Cluster").Needs(AccessAreas.Cluster);
         cluster.MapOperation(HttpMethods.Get, Routes.Cluster, GetCluster);
-        cluster.MapOperation(HttpMethods.Get, Routes.Leaders, ListLeaders, ApiProblems.InvalidArgument);
+        cluster.MapOperation(HttpMethods.Get, Routes.Leaders, ListLeaders, ApiProblems.InvalidArgument, ArchiveStore.Unavailable);
         cluster.MapOperation(HttpMethods.Get, Routes.Beliefs, GetBeliefs);
         cluster.MapOperation(
             HttpMethods.Post, Routes.Leadership, TransferLeadership,
@@ -22,21 +23,25 @@ internal static class ClusterEndpoints
     /// <summary>Shows the nodes, who leads, and how many failures the cluster still survives.</summary>
     private static Ok<Topology> GetCluster(ITopologySource topology) => TypedResults.Ok(topology.Current);
 
-    /// <summary>Lists the terms that had a leader, newest first, as far as this gateway has seen them.</summary>
-    private static PageAnswer<LeaderTerm> ListLeaders(PageQuery page, ClusterClient cluster)
+    /// <summary>Lists the terms that had a leader, newest first, as far as the cluster keeps them; with a range of time, those of that time that the archive has too.</summary>
+    private static async Task<PageAnswer<LeaderTerm>> ListLeaders(PageQuery page, RangeQuery range, Region region, ArchiveStore archive, CancellationToken cancel)
     {
-        var before = page.AfterNumber ?? long.MaxValue;
-        var terms = cluster.Peek(state => state.Terms.All().ToList());
-        var rows = new List<(TermRecord Record, TermRecord? Next)>(page.Limit + 1);
-        for (var i = terms.Count - 1; i >= 0 && rows.Count <= page.Limit; i--)
+        var kept = region.Cluster.Peek(state => state.Terms.All().ToList()).ConvertAll(term => LeadersTopic.Of(term, null));
+        var older = range.IsGiven && !(kept.FirstOrDefault()?.From <= range.From)
+            ? archive.ScanAsync(new(RecordKinds.Term, region.Id, null, kept.FirstOrDefault()?.From), null, cancel).Select(row => row.Read<LeaderTerm>())
+            : AsyncEnumerable.Empty<LeaderTerm>();
+        var (before, terms, end) = (page.AfterNumber ?? long.MaxValue, new List<LeaderTerm>(), (DateTimeOffset?)null);
+        await foreach (var term in Enumerable.Reverse(kept).ToAsyncEnumerable().Concat(older).TakeWhile(_ => terms.Count <= page.Limit && !(end <= range.From)))
         {
-            if (terms[i].Term.Value < before)
+            if (term.Term < before && !(term.From >= range.To))
             {
-                rows.Add((terms[i], i + 1 < terms.Count ? terms[i + 1] : null));
+                terms.Add(term with { To = end });
             }
+
+            end = term.From;
         }
 
-        return page.Answer(rows, row => LeadersTopic.Of(row.Record, row.Next), row => Cursor.Of(row.Record.Term.Value), isOfRegions: true, isDown: true);
+        return page.Answer(terms, term => term, term => Cursor.Of(term.Term), isOfRegions: true, isDown: true);
     }
 
     /// <summary>Shows what each node believes of leader, term and membership.</summary>

@@ -13,6 +13,7 @@ internal sealed class ClusterMeter(ClusterClient cluster, ITopologySource topolo
         var writes = meter.CreateHistogram(
             "quorate_write_duration_seconds", "s", "How long writes took, from their proposal by this gateway to their result.", tags: null, Prometheus.Latency);
         cluster.WriteLatency.Added += duration => writes.Record(duration.TotalSeconds);
+        meter.CreateObservableGauge("quorate_write_p99_seconds", () => cluster.WriteLatency.Figures().P99?.TotalSeconds ?? 0, description: "99th percentile of this gateway's recent writes.");
         meter.CreateObservableGauge("quorate_pending_writes", () => cluster.PendingWrites, description: "Writes accepted by this gateway and not answered yet.");
         meter.CreateObservableGauge("quorate_has_quorum", () => topology.Current.HasQuorum ? 1 : 0, description: "1 while a leader has a majority of voters behind it.");
         meter.CreateObservableGauge("quorate_fault_tolerance", () => topology.Current.FaultTolerance, description: "Voters that may still fail before writes stop.");
@@ -21,6 +22,7 @@ internal sealed class ClusterMeter(ClusterClient cluster, ITopologySource topolo
         State("quorate_keys", state => state.Kv.Count, "Keys in the replicated state.");
         State("quorate_locks", state => state.Locks.Count, "Locks held or waited for.");
         State("quorate_lock_waiters", state => state.Locks.Waiters, "Requests waiting for a lock.");
+        State("quorate_messages", state => state.Queues.Range("").Sum(queue => queue.Length), "Messages in all queues, without dead ones.");
         State("quorate_sessions", state => state.Sessions.Count, "Open client sessions.");
         Node("quorate_node_up", node => node.Role == NodeRoles.Offline ? 0 : 1, "1 while the node answers.");
         Node("quorate_node_is_leader", node => node.Role == NodeRoles.Leader ? 1 : 0, "1 on the node that leads.");

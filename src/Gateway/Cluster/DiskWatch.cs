@@ -13,7 +13,7 @@ internal sealed class DiskWatch(ITopologySource topology, ChangeFeed feed, TimeP
     public static DiskView View(NodeStatus status) => new(
         status.Disk.FreeBytes,
         status.Disk.ReservedBytes,
-        !status.HasRoom ? DiskStates.Full : status.Disk.IsLow ? DiskStates.Low : DiskStates.Ok);
+        !status.HasRoom ? DiskStates.Full : status.Disk.IsLow || status.Disk.FreeBytes < status.Disk.TotalBytes / 10 ? DiskStates.Low : DiskStates.Ok);
 
     /// <summary>What an operator is to do about the disks, in a sentence; null when there is nothing.</summary>
     public static string? Warning(Topology topology)

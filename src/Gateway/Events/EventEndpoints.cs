@@ -1,6 +1,8 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Quorate.Core.StateMachine.Events;
 using Quorate.Core.StateMachine.Kv;
+using Quorate.Gateway.Archive;
+using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Events;
@@ -13,19 +15,24 @@ internal static class EventEndpoints
     public static void Map(IEndpointRouteBuilder routes)
     {
         var events = routes.MapGroup("").WithTags("Events").Needs(AccessAreas.Events);
-        events.MapQuery(Routes.Events, ListEvents).NeedsPartOf(AccessAreas.Events);
+        events.MapQuery(Routes.Events, ListEvents, ArchiveStore.Unavailable).NeedsPartOf(AccessAreas.Events);
         events.MapCommand(HttpMethods.Post, Routes.Events + "/{topic}", PublishEvent);
         events.MapQuery(Routes.EventStatistics, GetEventStatistics).NeedsPartOf(AccessAreas.Events);
         events.MapQuery(Routes.EventRouting, GetEventRouting).NeedsPartOf(AccessAreas.Events);
         events.MapCommand(HttpMethods.Put, Routes.EventRouting, PutEventRouting, ApiProblems.RevisionMismatch).NeedsPartOf(AccessAreas.Events, AccessLevels.Manage);
     }
 
-    /// <summary>Lists the events that are kept, oldest first: a replay from any of them.</summary>
-    private static Query<Page<BusEventView>> ListEvents(PageQuery page, EventQuery query, HttpContext context) => Query.ByNumber(
-        page,
-        (state, after) => state.Events.After(Math.Max(query.After, after ?? 0)).Where(item => TopicPattern.Matches(query.Pattern, item.Topic) && context.Rights().Allows(AccessAreas.Events, AccessLevels.Read, item.Topic)),
-        (item, _) => EventViews.Of(item),
-        item => item.Sequence);
+    /// <summary>Lists the events that are kept, oldest first: a replay from any of them. With a range of time they come from the archive, which is some seconds behind.</summary>
+    private static Query<Page<BusEventView>> ListEvents(PageQuery page, EventQuery query, RangeQuery range, ArchiveStore archive, Region region, HttpContext context)
+    {
+        var rights = context.Rights();
+        return range.IsGiven
+            ? new(async (_, cancel) => TypedResults.Ok(await archive.PageAsync<BusEventView>(
+                new(RecordKinds.Event, region.Id, range.From, range.To, OldestFirst: true), page, item => item.Id > query.After && Matches(item.Topic), cancel)))
+            : Query.ByNumber(page, (state, after) => state.Events.After(Math.Max(query.After, after ?? 0)).Where(item => Matches(item.Topic)), (item, _) => EventViews.Of(item), item => item.Sequence);
+
+        bool Matches(string topic) => TopicPattern.Matches(query.Pattern, topic) && rights.Reads(AccessAreas.Events, topic);
+    }
 
     /// <summary>Publishes an event: to everybody in the cluster, kept for a while, or to those who listen at this gateway now.</summary>
     private static async Task<Results<Answer<PublishEventResponse>, Refusal>> PublishEvent(

@@ -1,4 +1,5 @@
 using Quorate.Core.StateMachine.Locks;
+using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Health;
@@ -19,6 +20,24 @@ internal sealed record HealthFacts(
     IReadOnlyList<NodeBlobsView> Chunks,
     RedisCacheStats Redis)
 {
+    /// <summary>Those built in as they were tuned, and those that somebody wrote; the worst first.</summary>
+    public IReadOnlyList<HealthRule> Rules { get; init; } = HealthRules.All;
+
+    /// <summary>Since when problems are known to any gateway.</summary>
+    public IReadOnlyDictionary<(string Rule, string? Subject), DateTimeOffset> Known { get; init; } = new Dictionary<(string, string?), DateTimeOffset>();
+
+    public IReadOnlyList<SeriesSample> Samples { get; init; } = [];
+
+    /// <summary>When the last backup was made; without one, when the oldest term began that is known.</summary>
+    public DateTimeOffset? BackedUpAt { get; init; }
+
+    /// <summary>When they end, by file.</summary>
+    public IReadOnlyList<KeyValuePair<string, DateTimeOffset>> Certificates { get; init; } = [];
+
+    public ArchiveStatus? Archive { get; init; }
+
+    public IReadOnlyList<AlertChannelView> Channels { get; init; } = [];
+
     /// <summary>Those that still need votes.</summary>
     public IReadOnlyList<ApprovalFacts> Approvals { get; init; } = [];
 
@@ -31,7 +50,11 @@ internal sealed record ApprovalFacts(string Account, string Request);
 /// <param name="OldestAt">When the oldest message came in that is next; null when none is ready.</param>
 /// <param name="LastTakenAt">When a consumer asked for messages last; now while one waits, null when none ever did.</param>
 /// <param name="Fill">Part of the nearer limit at which it refuses messages; 0 when it never does.</param>
-internal sealed record QueueFacts(string Name, long Ready, long Dead, DateTimeOffset? OldestAt, DateTimeOffset? LastTakenAt, double Fill = 0);
+internal sealed record QueueFacts(string Name, long Ready, long Dead, DateTimeOffset? OldestAt, DateTimeOffset? LastTakenAt, double Fill = 0)
+{
+    /// <summary>Whether more are ready than a minute or two ago; null: not known yet.</summary>
+    public bool? Grows { get; init; }
+}
 
 /// <param name="Since">Since when the first waits.</param>
 /// <param name="Holder">One of those who hold it; null when nobody does.</param>

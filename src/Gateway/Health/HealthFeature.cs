@@ -10,6 +10,7 @@ namespace Quorate.Gateway.Health;
 internal static class HealthFeature
 {
     public static IServiceCollection AddHealth(this IServiceCollection services) => services
+        .AddSingleton<OwnCertificates>()
         .AddSingleton<HealthMonitor>()
         .AddHostedService(provider => provider.GetRequiredService<HealthMonitor>())
         .AddRoutes(routes => routes.MapOperation(HttpMethods.Get, Routes.Problems, ListProblems).WithTags("Cluster").Needs(AccessAreas.Cluster))
@@ -23,10 +24,8 @@ internal static class HealthFeature
     {
         public void Register(Meter meter) => meter.CreateObservableGauge(
             "quorate_problems",
-            () => HealthRules.All.Select(rule => new Measurement<long>(
-                monitor.Current.Counts.FirstOrDefault(count => count.Kind == rule.Kind)?.Count ?? 0,
-                new KeyValuePair<string, object?>("kind", rule.Kind),
-                new KeyValuePair<string, object?>("severity", rule.Severity))),
+            () => monitor.Current.Counts.UnionBy(HealthRules.All.Select(rule => new ProblemCount(rule.Kind, rule.Severity, 0)), count => (count.Kind, count.Severity))
+                .Select(count => new Measurement<long>(count.Count, new("kind", count.Kind), new("severity", count.Severity))),
             description: "What needs a human, by kind; see GET /api/v1/problems.");
     }
 }

@@ -1,34 +1,32 @@
 namespace Quorate.Gateway.Health;
 
-/// <summary>Applies the rules, and remembers since when each problem is there.</summary>
+/// <summary>What a rule finds now.</summary>
+/// <param name="Fires">It has lasted as long as the rule asks for.</param>
+/// <param name="IsDated">The state says since when it is so; nobody has to remember.</param>
+internal sealed record Verdict(string Rule, HealthProblem Problem, bool Fires, bool IsDated);
+
+/// <summary>Applies the rules, and remembers since when each problem is there. Problems and alerts come from this one evaluation.</summary>
 internal sealed class HealthJudge
 {
-    private const int ShownOfAKind = 20;
+    public const int ShownOfAKind = 20;
 
-    private Dictionary<(string Kind, string? Subject), DateTimeOffset> _since = [];
+    private Dictionary<(string Rule, string? Subject), DateTimeOffset> _since = [];
+
+    /// <summary>All of the last evaluation, the worst first.</summary>
+    public IReadOnlyList<Verdict> Verdicts { get; private set; } = [];
 
     public ProblemsView Judge(HealthFacts facts)
     {
-        var since = new Dictionary<(string Kind, string? Subject), DateTimeOffset>();
-        var (items, counts) = (new List<HealthProblem>(), new List<ProblemCount>());
-        foreach (var rule in HealthRules.All)
-        {
-            var lasting = rule.Find(facts).Select(found => new HealthProblem(
-                rule.Kind, rule.Severity, found.Subject, found.Since ?? Remember((rule.Kind, found.Subject)), found.Value, found.Detail, found.Message, rule.Advice))
-                .Where(problem => facts.Now - problem.Since >= rule.After)
-                .OrderByDescending(problem => problem.Value)
-                .ThenBy(problem => problem.Since)
-                .ToList();
-            if (lasting.Count > 0)
-            {
-                items.AddRange(lasting.Take(ShownOfAKind));
-                counts.Add(new ProblemCount(rule.Kind, rule.Severity, lasting.Count));
-            }
-        }
-
+        var since = new Dictionary<(string Rule, string? Subject), DateTimeOffset>();
+        Verdicts = [.. facts.Rules.Where(rule => rule.Enabled).SelectMany(rule =>
+            from found in rule.Find(facts)
+            let problem = new HealthProblem(rule.Kind, rule.Severity, found.Subject, found.Since ?? Remember((rule.Name, found.Subject)), found.Value, found.Detail, found.Message, rule.Advice)
+            orderby problem.Value descending, problem.Since
+            select new Verdict(rule.Name, problem, facts.Now - problem.Since >= rule.After, found.Since is not null))];
         _since = since;
-        return new ProblemsView(facts.Now, items, counts);
+        var kinds = Verdicts.Where(verdict => verdict.Fires).Select(verdict => verdict.Problem).GroupBy(problem => (problem.Kind, problem.Severity)).ToList();
+        return new ProblemsView(facts.Now, [.. kinds.SelectMany(kind => kind.Take(ShownOfAKind))], kinds.ConvertAll(kind => new ProblemCount(kind.Key.Kind, kind.Key.Severity, kind.Count())));
 
-        DateTimeOffset Remember((string Kind, string? Subject) problem) => since[problem] = _since.GetValueOrDefault(problem, facts.Now);
+        DateTimeOffset Remember((string Rule, string? Subject) problem) => since[problem] = facts.Known.GetValueOrDefault(problem, _since.GetValueOrDefault(problem, facts.Now));
     }
 }

@@ -1,10 +1,14 @@
 using Quorate.Core.Raft;
 using Quorate.Core.StateMachine.Locks;
 using Quorate.Core.StateMachine.Queues;
+using Quorate.Gateway.Archive;
+using Quorate.Gateway.Backups;
 using Quorate.Gateway.Blobs;
 using Quorate.Gateway.Cache;
 using Quorate.Gateway.Cluster;
 using Quorate.Gateway.Live;
+using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Notifications;
 using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Regions;
 using Quorate.Gateway.Replication;
@@ -21,6 +25,10 @@ internal sealed class HealthMonitor(
     BlobMonitor blobs,
     CacheService cache,
     ChangeFeed feed,
+    SeriesSampler sampler,
+    ArchiveWriter archive,
+    AlertChannels channels,
+    OwnCertificates certificates,
     TimeProvider time) : BackgroundService
 {
     /// <summary>Objects that are looked at while the state does not change.</summary>
@@ -34,10 +42,16 @@ internal sealed class HealthMonitor(
     private readonly HealthJudge _judge = new();
     private List<QueueFacts> _queues = [];
     private List<LockFacts> _locks = [];
+    private (Dictionary<string, long>? Earlier, Dictionary<string, long>? Later, DateTimeOffset At) _depths;
     private long _scanAt;
     private volatile ProblemsView _current = ProblemsView.None;
 
     public ProblemsView Current => _current;
+
+    public IReadOnlyList<Verdict> Verdicts => _judge.Verdicts;
+
+    /// <summary>As <see cref="HealthFacts.Known"/>; said by whoever keeps the alerts.</summary>
+    public IReadOnlyDictionary<(string Rule, string? Subject), DateTimeOffset> Known { get; set; } = new Dictionary<(string, string?), DateTimeOffset>();
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -66,6 +80,12 @@ internal sealed class HealthMonitor(
 
         var now = time.GetUtcNow();
         _queues = Scan<MessageQueue, QueueFacts>((state, after) => state.Queues.Range("", after), queue => queue.Name, (queue, state) => Of(queue, now, state));
+        if (now - _depths.At >= TimeSpan.FromMinutes(1))
+        {
+            _depths = (_depths.Later, _queues.ToDictionary(queue => queue.Name, queue => queue.Ready), now);
+        }
+
+        _queues = _depths.Earlier is { } earlier ? _queues.ConvertAll(queue => queue with { Grows = queue.Ready > earlier.GetValueOrDefault(queue.Name) }) : _queues;
         _locks = cluster.Peek(state => state.Locks.Waiters) == 0 ? [] : Scan<LockState, LockFacts>((state, after) => state.Locks.Range("", after), item => item.Name, Of);
         var ended = time.GetTimestamp();
         _scanAt = ended + ((ended - began) * Share);
@@ -89,6 +109,13 @@ internal sealed class HealthMonitor(
             cache.Stats().Redis)
         {
             Emergencies = cluster.Peek(state => Emergency.All(state.Access, now)),
+            Rules = RuleBook.Read(cluster),
+            Known = Known,
+            Samples = sampler.Latest,
+            BackedUpAt = Backup.Last.Read(cluster).Values.FirstOrDefault()?.Value.At ?? cluster.Peek(state => Times.Of(state.Terms.All().FirstOrDefault()?.From)),
+            Certificates = certificates.Ends(),
+            Archive = archive.Status,
+            Channels = [.. channels.All.Where(channel => now - channel.RetryAt < HealthRules.Recently).Select(channel => channel.View)],
             Approvals = cluster.Peek(state => state.Approvals.All().Where(approval => !approval.IsGiven).Select(approval => new ApprovalFacts(approval.Account, approval.Subject)).ToList()),
         };
     }

@@ -5,7 +5,16 @@ namespace Quorate.Gateway.Health;
 /// <summary>Finds one kind of problem.</summary>
 /// <param name="After">How long it has to last before anybody is told: what ends by itself needs no human.</param>
 /// <param name="Advice">What to do about it, in a sentence.</param>
-internal sealed record HealthRule(string Kind, string Severity, TimeSpan After, Func<HealthFacts, IEnumerable<Finding>> Find, string Advice);
+internal sealed record HealthRule(string Kind, string Severity, TimeSpan After, Func<HealthFacts, IEnumerable<Finding>> Find, string Advice)
+{
+    /// <summary>That of its kind, unless somebody wrote it.</summary>
+    public string Name { get; init; } = Kind;
+
+    /// <summary>What says the same in PromQL. A rule over the state is judged here alone, and its verdict is a metric.</summary>
+    public string Expression { get; init; } = $"quorate_problems{{kind=\"{Kind}\"}} > 0";
+
+    public bool Enabled { get; init; } = true;
+}
 
 /// <param name="Since">Null when the facts do not say it: since it was found first.</param>
 internal readonly record struct Finding(string? Subject, string Message, double? Value = null, string? Detail = null, DateTimeOffset? Since = null);
@@ -35,6 +44,7 @@ internal static class HealthRules
     private static readonly TimeSpan TenSeconds = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan HalfAMinute = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan AMinute = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan TwoMinutes = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan FiveMinutes = TimeSpan.FromMinutes(5);
 
     public static IReadOnlyList<HealthRule> All { get; } =
@@ -69,6 +79,8 @@ internal static class HealthRules
             "Start a consumer, or purge the queue."),
         new(ProblemKinds.QueueBehind, ProblemSeverities.Warning, FiveMinutes, QueuesBehind,
             "Start more consumers, or see what keeps them."),
+        new(ProblemKinds.QueueGrowing, ProblemSeverities.Warning, Recently, GrowingQueues,
+            "Start more consumers, or slow down who fills it."),
         new(ProblemKinds.LockAwaited, ProblemSeverities.Warning, TenSeconds, AwaitedLocks,
             "See whether the holder still works; the lock can be taken from it by force."),
         new(ProblemKinds.DeadLetters, ProblemSeverities.Warning, AtOnce, DeadLetters,
@@ -81,6 +93,18 @@ internal static class HealthRules
             "Check the node's disk."),
         new(ProblemKinds.RedisAway, ProblemSeverities.Warning, Restart, RedisAway,
             "Check Redis; what it missed is written once it is back."),
+        new(ProblemKinds.RegionBehind, ProblemSeverities.Warning, TwoMinutes, RegionsBehind,
+            "It catches up by itself; see what takes the time."),
+        new(ProblemKinds.FollowerBehind, ProblemSeverities.Warning, TwoMinutes, FollowersBehind,
+            "It catches up by itself; see what takes the time."),
+        new(ProblemKinds.CertificateEnding, ProblemSeverities.Warning, AtOnce, EndingCertificates,
+            "Put a new one into its directory; it is read without a restart."),
+        new(ProblemKinds.BackupOld, ProblemSeverities.Warning, AtOnce, OldBackup,
+            "Download one, and have a job do so each day."),
+        new(ProblemKinds.ArchiveBehind, ProblemSeverities.Warning, AMinute, ArchiveBehind,
+            "Check the database. What waits in the buffer is written once it is back."),
+        new(ProblemKinds.ChannelFailing, ProblemSeverities.Warning, Restart, FailingChannels,
+            "Check its address, then send a test."),
         new(ProblemKinds.ApprovalsOpen, ProblemSeverities.Warning, AtOnce, OpenApprovals,
             "Agree or refuse within 15 minutes."),
         new(ProblemKinds.DeletionsHeld, ProblemSeverities.Info, AtOnce, HeldDeletions,
@@ -89,10 +113,6 @@ internal static class HealthRules
             "Choose a version of each."),
         new(ProblemKinds.DiskSlow, ProblemSeverities.Info, HalfAMinute, SlowDisks,
             "See what else uses the disk. Nobody waits for it while a majority is faster."),
-        new(ProblemKinds.RegionBehind, ProblemSeverities.Info, AMinute, RegionsBehind,
-            "It catches up by itself; see what takes the time."),
-        new(ProblemKinds.FollowerBehind, ProblemSeverities.Info, AMinute, FollowersBehind,
-            "It catches up by itself; see what takes the time."),
         new(ProblemKinds.ChunksMissing, ProblemSeverities.Info, AMinute, MissingChunks,
             "See whether the nodes that have them are up."),
     ];
@@ -193,11 +213,11 @@ internal static class HealthRules
     /// <summary>One that is cut off lacks changes for that reason.</summary>
     private static IEnumerable<Finding> RegionsBehind(HealthFacts facts) =>
         from link in facts.Links
-        where link.State == RegionLinkStates.Behind
+        where link.State == RegionLinkStates.Behind && link.LagSeconds > HalfAMinute.TotalSeconds
         group link by link.To into links
         let worst = links.MaxBy(link => link.LagSeconds)!
         select new Finding(
-            links.Key, $"Region {links.Key} lacks {Many(worst.LagOperations, "change")} of {worst.From}.", worst.LagOperations, worst.From, facts.Now.AddSeconds(-worst.LagSeconds));
+            links.Key, $"Region {links.Key} lacks {Many(worst.LagOperations, "change")} of {worst.From}.", worst.LagOperations, worst.From);
 
     private static IEnumerable<Finding> HeldDeletions(HealthFacts facts) =>
         from region in facts.Regions
@@ -217,9 +237,10 @@ internal static class HealthRules
         ? [new(region.Id, $"Regions disagree about {Many(open, "document")}, and nobody has decided yet.", open)]
         : [];
 
+    /// <summary>One that lacks nothing may well be asking another gateway.</summary>
     private static IEnumerable<Finding> FollowersAway(HealthFacts facts) =>
         from follower in facts.Followers
-        where follower.State == FollowerStates.Disconnected
+        where follower.State == FollowerStates.Disconnected && follower.LagSeconds > TenSeconds.TotalSeconds
         select new Finding(
             follower.Id,
             $"Follower {follower.Id} does not ask for changes any more; it lacks {Many(follower.LagOperations, "change")}.",
@@ -228,9 +249,9 @@ internal static class HealthRules
 
     private static IEnumerable<Finding> FollowersBehind(HealthFacts facts) =>
         from follower in facts.Followers
-        where follower.LagSeconds > 0 && follower.State != FollowerStates.Disconnected
+        where follower.LagSeconds > HalfAMinute.TotalSeconds && follower.State != FollowerStates.Disconnected
         select new Finding(
-            follower.Id, $"Follower {follower.Id} lacks {Many(follower.LagOperations, "change")}.", follower.LagOperations, Since: facts.Now.AddSeconds(-follower.LagSeconds));
+            follower.Id, $"Follower {follower.Id} lacks {Many(follower.LagOperations, "change")}.", follower.LagOperations);
 
     private static IEnumerable<Finding> MissingChunks(HealthFacts facts) =>
         from node in facts.Chunks
@@ -246,6 +267,31 @@ internal static class HealthRules
     private static IEnumerable<Finding> RedisAway(HealthFacts facts) => facts.Redis is { State: RedisStates.Down } redis
         ? [new(redis.Address, $"Redis at {redis.Address} does not answer; the cache goes on without it.", Detail: redis.Failure, Since: redis.Since)]
         : [];
+
+    /// <summary>A gateway that has just started believes what was found before.</summary>
+    private static IEnumerable<Finding> GrowingQueues(HealthFacts facts) =>
+        from queue in facts.Queues
+        where (queue.Grows ?? facts.Known.ContainsKey((ProblemKinds.QueueGrowing, queue.Name))) && !IsUnattended(queue, facts.Now)
+        select new Finding(queue.Name, $"'{queue.Name}' grows from minute to minute; {Waits(queue.Ready, "message")}.", queue.Ready);
+
+    private static IEnumerable<Finding> OldBackup(HealthFacts facts) => facts.BackedUpAt?.AddDays(1) is { } due && due < facts.Now
+        ? [new(null, "No backup was made for more than a day.", Since: due)]
+        : [];
+
+    private static IEnumerable<Finding> EndingCertificates(HealthFacts facts) =>
+        from certificate in facts.Certificates
+        let day = Invariant($"{certificate.Value:yyyy-MM-dd}")
+        where certificate.Value < facts.Now.AddDays(14)
+        select new Finding(certificate.Key, $"The certificate {certificate.Key} ends on {day}.", Detail: day);
+
+    private static IEnumerable<Finding> ArchiveBehind(HealthFacts facts) => facts.Archive is { MissingSince: not null } archive && facts.Topology.HasQuorum
+        ? [new(null, $"History does not reach the database. {archive.Failure}".TrimEnd(), Detail: archive.Failure)]
+        : [];
+
+    private static IEnumerable<Finding> FailingChannels(HealthFacts facts) =>
+        from channel in facts.Channels
+        where channel.Failure is not null
+        select new Finding(channel.Name, $"Alerts cannot be sent to {channel.Name}. {channel.Failure}", Detail: channel.Failure);
 
     private static string Many(long count, string thing) => Invariant($"{count:N0} {thing}{(count == 1 ? "" : "s")}");
 

@@ -8,9 +8,12 @@ namespace Quorate.Gateway.Hosting;
 /// </summary>
 internal static class Secrets
 {
+    public const string Archive = "ConnectionStrings:Archive";
+    public const string AlertChannels = "Alerts:Channels";
+
     private const string Redis = "ConnectionStrings:Redis";
 
-    public static readonly IReadOnlyList<string> Keys = ["Cluster:Secret", "Regions:Secret", "Replication:Token", Redis, $"{ProviderConfiguration.Oidc}:ClientSecret"];
+    public static readonly IReadOnlyList<string> Keys = ["Cluster:Secret", "Regions:Secret", "Replication:Token", Redis, Archive, AlertChannels, $"{ProviderConfiguration.Oidc}:ClientSecret"];
 
     /// <summary>Puts what the files hold where it is looked for.</summary>
     /// <exception cref="StartupException">A file cannot be read, or there is a secret beside it; lists every error.</exception>

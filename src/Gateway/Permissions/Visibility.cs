@@ -18,10 +18,18 @@ internal static class Visibility
         "lock" => rights.Reads(AccessAreas.Locks, entry.Topic == "system.lock.deadlock" ? null : entry.Subject),
         "queue" => rights.Reads(AccessAreas.Queues, entry.Subject),
         "election" => rights.Reads(AccessAreas.Elections, entry.Subject),
+        "key" => rights.Reads(AccessAreas.Keys, entry.Subject),
+        "audit" => rights.Reads(AccessAreas.Audit, null),
+        "alert" => rights.SeesProblem(entry.Who!, entry.Subject),
         "session" => rights.Reads(AccessAreas.Sessions, null),
         "conflict" or "brake" => rights.Reads(AccessAreas.Documents, null),
         _ => rights.Reads(AccessAreas.Cluster, null),
     };
+
+    public static bool Sees(this Rights rights, HealthProblem problem) => rights.SeesProblem(problem.Kind, problem.Subject);
+
+    /// <summary>A rule that somebody wrote can be about any queue.</summary>
+    public static bool SeesProblem(this Rights rights, string kind, string? subject) => rights.Reads(AreaOf(kind), kind == ProblemKinds.Custom ? null : subject);
 
     public static CacheStats Narrow(this Rights rights, CacheStats stats) => stats with { Prefixes = [.. stats.Prefixes.Where(each => rights.Reads(AccessAreas.Cache, each.Prefix))] };
 
@@ -29,7 +37,7 @@ internal static class Visibility
 
     public static ProblemsView Narrow(this Rights rights, ProblemsView all)
     {
-        var items = all.Items.Where(problem => rights.Reads(AreaOf(problem.Kind), problem.Subject)).ToList();
+        var items = all.Items.Where(rights.Sees).ToList();
         var counts = all.Counts.Select(count => rights.Reads(AreaOf(count.Kind), null) ? count : count with { Count = items.Count(item => (item.Kind, item.Severity) == (count.Kind, count.Severity)) });
         return all with { Items = items, Counts = [.. counts.Where(count => count.Count > 0)] };
     }
@@ -49,7 +57,8 @@ internal static class Visibility
     /// <summary>What the subject of a problem is a name in.</summary>
     public static string AreaOf(string kind) => kind switch
     {
-        ProblemKinds.QueueFull or ProblemKinds.QueueAbandoned or ProblemKinds.QueueUnattended or ProblemKinds.QueueBehind or ProblemKinds.DeadLetters => AccessAreas.Queues,
+        ProblemKinds.QueueFull or ProblemKinds.QueueAbandoned or ProblemKinds.QueueUnattended or ProblemKinds.QueueBehind or ProblemKinds.DeadLetters
+            or ProblemKinds.QueueGrowing or ProblemKinds.Custom => AccessAreas.Queues,
         ProblemKinds.LockAwaited => AccessAreas.Locks,
         ProblemKinds.DeletionsHeld or ProblemKinds.ConflictsOpen => AccessAreas.Documents,
         _ => AccessAreas.Cluster,

@@ -20,13 +20,13 @@ internal static class RegionFeature
         .AddHostedService(provider => provider.GetRequiredService<QuorumsElsewhere>())
         .AddSingleton<AllRegions>()
         .AddSingleton<RegionRouter>()
-        .AddRoutes(RegionEndpoints.Map)
-        .AddInstruments<RegionMeter>();
+        .AddRoutes(RegionEndpoints.Map);
 
     /// <summary>What each region finds out by itself.</summary>
     public static IServiceCollection AddConflicts(this IServiceCollection services) => services
         .AddRoutes(ConflictEndpoints.Map)
         .AddResults(RegionProblems.Of)
         .AddTopic<ConflictTopic>()
+        .AddInstruments<RegionMeter>()
         .AddSingleton(new NoticeSource(ConflictTopic.Tell));
 }

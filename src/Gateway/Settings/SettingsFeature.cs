@@ -49,6 +49,14 @@ internal static class SettingsFeature
         ("Approvals:Operations", null),
         ("Approvals:Voters", null),
         ("Approvals:Quorum", "1"),
+        ("ConnectionStrings:Archive", null),
+        ("Archive:Enabled", "true"),
+        ("Archive:MaxBytes", "2147483648"),
+        ("Archive:Days", "30"),
+        ("Archive:BufferBytes", "268435456"),
+        ("Archive:IntervalMs", "5000"),
+        ("Archive:AuditWrites", "false"),
+        ("Alerts:Channels", null),
         ("Environment:Name", "local"),
         ("Environment:Color", "#3b82f6"),
         ("Replication:Followers", null),
@@ -75,9 +83,12 @@ internal static class SettingsFeature
     private static Microsoft.AspNetCore.Http.HttpResults.Ok<SettingsView> GetSettings(IConfiguration configuration, ClusterClient cluster)
     {
         var version = typeof(SettingsFeature).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion.Split('+')[0];
-        return TypedResults.Ok(new SettingsView(
-            version, [.. Known.Concat(Groups(configuration)).Select(setting => Of((IConfigurationRoot)configuration, setting.Key, setting.Default)), .. cluster.Peek(OfCluster)]));
+        return TypedResults.Ok(new SettingsView(version, All(configuration, cluster)));
     }
+
+    /// <summary>Secrets without their values.</summary>
+    public static IReadOnlyList<SettingView> All(IConfiguration configuration, ClusterClient cluster) =>
+        [.. Known.Concat(Groups(configuration)).Select(setting => Of((IConfigurationRoot)configuration, setting.Key, setting.Default)), .. cluster.Peek(OfCluster)];
 
     private static IEnumerable<(string Key, string? Default)> Groups(IConfiguration configuration) =>
         ProviderConfiguration.RolesOfGroups(configuration).Keys.Order(StringComparer.Ordinal).Select(group => ($"{ProviderConfiguration.Groups}:{group}", (string?)null));

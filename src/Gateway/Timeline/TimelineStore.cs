@@ -59,6 +59,9 @@ public sealed partial class TimelineStore : BackgroundService
         }
     }
 
+    /// <summary>What came after an id, oldest first.</summary>
+    public IReadOnlyList<EventView> After(long id) => Interlocked.Read(ref _last) == id ? [] : [.. All().TakeWhile(entry => entry.Id > id).Reverse()];
+
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
         await base.StopAsync(cancellationToken);
@@ -93,12 +96,11 @@ public sealed partial class TimelineStore : BackgroundService
 
     private void Write()
     {
-        if (Interlocked.Read(ref _last) == _written)
+        if (After(_written) is not { Count: > 0 } fresh)
         {
             return;
         }
 
-        var fresh = All().TakeWhile(entry => entry.Id > _written).Reverse().ToList();
 
         try
         {

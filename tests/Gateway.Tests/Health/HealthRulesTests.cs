@@ -15,7 +15,7 @@ public sealed class HealthRulesTests
 
     private static readonly HealthFacts Well = new(Now, Cluster(healthy: 3), [], [], [], [], [], [], [], new RedisCacheStats(RedisStates.Off, null, Now, null, null, 0, 0, 0, 0));
 
-    public static TheoryData<string> Kinds => [.. typeof(ProblemKinds).GetFields().Select(kind => (string)kind.GetRawConstantValue()!)];
+    public static TheoryData<string> Kinds => [.. typeof(ProblemKinds).GetFields().Select(kind => (string)kind.GetRawConstantValue()!).Except([ProblemKinds.Custom])];
 
     [Theory]
     [MemberData(nameof(Kinds))]
@@ -116,15 +116,37 @@ public sealed class HealthRulesTests
         Assert.Equal("lock-499", view.Items[0].Subject);
     }
 
+    [Fact]
+    public void Queue_ThatGrows_IsAProblemAfterTenMinutes_AlsoForAGatewayThatHasJustStarted()
+    {
+        var (judge, later) = (new HealthJudge(), Now.AddMinutes(10));
+        var queue = new QueueFacts("q", 5, 0, later, later) { Grows = true };
+
+        Assert.Empty(judge.Judge(Well with { Queues = [queue] }).Items);
+        Assert.Equal(ProblemKinds.QueueGrowing, Assert.Single(judge.Judge(Well with { Now = later, Queues = [queue] }).Items).Kind);
+        var known = new Dictionary<(string, string?), DateTimeOffset> { [(ProblemKinds.QueueGrowing, "q")] = Now };
+        Assert.Equal(Now, Assert.Single(Judge(Well with { Now = later, Queues = [queue with { Grows = null }], Known = known })).Since);
+    }
+
+    [Fact]
+    public void BackupsAndCertificates_AreProblemsOnceTheyAreDue()
+    {
+        Assert.Empty(Judge(Well with { BackedUpAt = Now.AddHours(-23), Certificates = [new("tls.crt", Now.AddDays(15))] }));
+        Assert.Equal(
+            [ProblemKinds.CertificateEnding, ProblemKinds.BackupOld],
+            Judge(Well with { BackedUpAt = Now.AddHours(-25), Certificates = [new("tls.crt", Now.AddDays(13))] }).Select(problem => problem.Kind));
+    }
+
     [Theory]
     [InlineData(100, false, DiskStates.Full, "The disk of n1 is full (100 MiB are free)", ProblemKinds.DiskFull)]
     [InlineData(300, true, DiskStates.Low, "The disk of n1 is nearly full: 300 MiB are free", ProblemKinds.DiskLow)]
+    [InlineData(9_000, true, DiskStates.Low, "The disk of n1 is nearly full", ProblemKinds.DiskLow)]
     [InlineData(90_000, true, DiskStates.Ok, null, null)]
     public void Disk_ThatFills_IsToldBeforeItIsFull(long freeMiB, bool hasRoom, string state, string? sentence, string? problem)
     {
         var status = new NodeStatus(
             new("n1"), RaftRole.Leader, default, default, default, default, default, default, default, Membership.Of([new("n1")]), null, [], [], Now, default, 0, 0, 0,
-            hasRoom, null, null, new DiskSpace(freeMiB << 20, 64 << 20, 400 << 20));
+            hasRoom, null, null, new DiskSpace(freeMiB << 20, 64 << 20, 400 << 20, 100_000L << 20));
         var topology = Cluster(healthy: 3) with { Nodes = [Node("n1") with { Disk = DiskWatch.View(status) }, Node("n2"), Node("n3")] };
 
         Assert.Equal(new DiskView(freeMiB << 20, 64 << 20, state), topology.Nodes[0].Disk);

@@ -80,7 +80,7 @@ public sealed class ClusterFixture : IAsyncLifetime, IAsyncDisposable
     public async Task InitializeAsync()
     {
         var builder = GatewayApplication.CreateBuilder(["--urls=http://127.0.0.1:0", $"--Cluster:DataDirectory={_directory}", $"--Cluster:Secret={_secret}", "--Auth:Mode=None", .. _settings]);
-        builder.Logging.ClearProviders();
+        builder.Logging.AddFilter<Microsoft.Extensions.Logging.Console.ConsoleLoggerProvider>(_ => false);
         if (_nodesOf is not null)
         {
             builder.Services.AddSingleton(_nodesOf._app.Services.GetRequiredService<EmbeddedCluster>().CreateLinks());

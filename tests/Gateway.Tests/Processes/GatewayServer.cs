@@ -30,7 +30,7 @@ internal sealed class GatewayServer : IAsyncDisposable
     {
         var start = new ProcessStartInfo(
             "dotnet",
-            [Path.Combine(AppContext.BaseDirectory, "Quorate.Gateway.dll"), "--data", directory, "--urls", "http://127.0.0.1:0", "--Auth:Mode", "None", .. settings])
+            [Path.Combine(AppContext.BaseDirectory, "Quorate.Gateway.dll"), "--data", directory, "--urls", "http://127.0.0.1:0", "--Auth:Mode", "None", "--Archive:Enabled", "false", .. settings])
         {
             WorkingDirectory = directory,
             RedirectStandardOutput = true,

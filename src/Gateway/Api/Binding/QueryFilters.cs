@@ -32,7 +32,8 @@ internal static class QueryFilters
     /// <exception cref="InvalidArgumentException">One is no time.</exception>
     public static (DateTimeOffset? From, DateTimeOffset? To) Times(HttpContext context) => (Time(context, FromField), Time(context, ToField));
 
-    private static DateTimeOffset? Time(HttpContext context, string field) => Text(context, field) is not { } text ? null
+    /// <exception cref="InvalidArgumentException">It is no time.</exception>
+    public static DateTimeOffset? Time(HttpContext context, string field) => Text(context, field) is not { } text ? null
         : DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) ? time
         : throw new InvalidArgumentException(field, $"'{field}' must be a time such as 2026-05-01T12:30:00Z, but is '{text}'.");
 }

@@ -1,7 +1,9 @@
+using System.Diagnostics;
 using System.Reflection;
 using Microsoft.OpenApi;
 using Quorate.Core.StateMachine.Audit;
 using Quorate.Gateway.Api.OpenApi;
+using Quorate.Node.Diagnostics;
 
 namespace Quorate.Gateway.Api.Binding;
 
@@ -9,6 +11,7 @@ namespace Quorate.Gateway.Api.Binding;
 internal sealed record WriteHeaders(WriteOptions Options) : IBindable<WriteHeaders>
 {
     private static readonly WriteHeaders None = new(WriteOptions.None);
+    private static readonly AuditContext Anonymous = new("", "", "", "", "", "", "");
 
     /// <summary>What the headers are, for the description of the API.</summary>
     public static readonly ParameterDoc[] Docs =
@@ -53,6 +56,11 @@ internal sealed record WriteHeaders(WriteOptions Options) : IBindable<WriteHeade
         var reason = ReasonHeader.Read(headers);
         var fence = FencingHeader.Read(headers);
         var audit = AuditOf(context);
+        if (NodeTraces.AreWanted && Activity.Current is { Recorded: true } span)
+        {
+            audit = (audit ?? Anonymous) with { Trace = $"{span.TraceId}{span.SpanId}" };
+        }
+
         return session is null && key is null && reason is null && fence is null && audit is null
             ? None
             : new WriteHeaders(new WriteOptions(session, key, reason, fence, audit));

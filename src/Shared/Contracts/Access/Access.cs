@@ -155,9 +155,9 @@ public sealed record AccessGrant(string Area, string Level, string Prefix = "")
         ? Covers(AccessAreas.Everything, level) && Prefix.Length == 0
         : Covers(area, level) && (name ?? "").StartsWith(Prefix, StringComparison.Ordinal);
 
-    /// <summary>Whether a thing tells of everything else, as the system's own collections do.</summary>
+    /// <summary>Whether a thing tells of everything else or can hold it up, as the system's own collections and elections.</summary>
     public static bool IsEverything(string? area, string? name) =>
-        area == AccessAreas.Everything || (area == AccessAreas.Documents && name?.StartsWith("_system/", StringComparison.Ordinal) == true);
+        area == AccessAreas.Everything || (area is AccessAreas.Documents or AccessAreas.Elections && name?.StartsWith("_system/", StringComparison.Ordinal) == true);
 }
 
 /// <param name="BuiltIn">It is there from the first start, and stays as it is.</param>

@@ -126,4 +126,14 @@ public static class ProblemKinds
 
     /// <summary>Redis behind the cache does not answer. Detail: the error.</summary>
     public const string RedisAway = "redis_away";
+
+    /// <summary>A queue has not become shorter for ten minutes, and is longer than before.</summary>
+    public const string QueueGrowing = "queue_growing";
+    public const string BackupOld = "backup_old";
+    public const string CertificateEnding = "certificate_ending";
+    public const string ArchiveBehind = "archive_behind";
+    public const string ChannelFailing = "channel_failing";
+
+    /// <summary>Found by a rule that somebody wrote; the subject is its name and the series.</summary>
+    public const string Custom = "custom";
 }

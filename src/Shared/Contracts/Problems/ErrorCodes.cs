@@ -72,4 +72,8 @@ public static class ErrorCodes
     public const string MethodNotAllowed = "method_not_allowed";
     public const string UnsupportedMediaType = "unsupported_media_type";
     public const string Internal = "internal";
+
+    public const string ArchiveUnavailable = "archive_unavailable";
+    public const string NotArchived = "not_archived";
+    public const string AlertNotFound = "alert_not_found";
 }

@@ -1,0 +1,39 @@
+namespace Quorate.Client;
+
+public sealed partial class QuorateClient
+{
+    /// <summary>What fires or is pending, the worst first.</summary>
+    public Task<Page<AlertView>> ListAlertsAsync(CancellationToken cancellation = default) => GetAsync<Page<AlertView>>(Routes.Alerts, cancellation);
+
+    /// <summary>What was resolved, newest first.</summary>
+    public Task<Page<AlertView>> ListAlertHistoryAsync(string? cursor = null, CancellationToken cancellation = default) =>
+        GetAsync<Page<AlertView>>(WithQuery(Routes.AlertHistory, ("cursor", cursor)), cancellation);
+
+    /// <summary>Says that the caller takes care of an alert.</summary>
+    public Task<AlertView> AcknowledgeAlertAsync(string id, string? reason = null, CancellationToken cancellation = default) =>
+        SendAsync<AlertView>(Request(HttpMethod.Post, Routes.Acknowledge(id), reason: reason), cancellation);
+
+    public Task<Page<AlertRuleView>> ListAlertRulesAsync(CancellationToken cancellation = default) => GetAsync<Page<AlertRuleView>>(Routes.AlertRules, cancellation);
+
+    /// <summary>Writes a rule, or tunes one that is built in.</summary>
+    public Task<AlertRuleView> PutAlertRuleAsync(string name, PutAlertRuleRequest rule, string? reason = null, CancellationToken cancellation = default) =>
+        SendAsync<AlertRuleView>(Request(HttpMethod.Put, Routes.AlertRule(name), rule, reason), cancellation);
+
+    /// <summary>Deletes a rule; one that is built in becomes what it was at first.</summary>
+    public Task<DeletedResponse> DeleteAlertRuleAsync(string name, string? reason = null, CancellationToken cancellation = default) =>
+        SendAsync<DeletedResponse>(Request(HttpMethod.Delete, Routes.AlertRule(name), reason: reason), cancellation);
+
+    public Task<Page<SilenceView>> ListSilencesAsync(CancellationToken cancellation = default) => GetAsync<Page<SilenceView>>(Routes.Silences, cancellation);
+
+    /// <summary>Has nobody told of what a rule finds, for a while.</summary>
+    public Task<SilenceView> SilenceAsync(SilenceRequest silence, string? reason = null, CancellationToken cancellation = default) =>
+        SendAsync<SilenceView>(Request(HttpMethod.Post, Routes.Silences, silence, reason), cancellation);
+
+    public Task<DeletedResponse> DeleteSilenceAsync(string id, string? reason = null, CancellationToken cancellation = default) =>
+        SendAsync<DeletedResponse>(Request(HttpMethod.Delete, Routes.Silence(id), reason: reason), cancellation);
+
+    public Task<Page<AlertChannelView>> ListAlertChannelsAsync(CancellationToken cancellation = default) => GetAsync<Page<AlertChannelView>>(Routes.AlertChannels, cancellation);
+
+    /// <summary>Sends a message that says it is a test; the answer has the failure, if there was one.</summary>
+    public Task<AlertChannelView> TestAlertChannelAsync(string name, CancellationToken cancellation = default) => PostAsync<AlertChannelView>(Routes.TestChannel(name), null, cancellation);
+}

@@ -1,0 +1,172 @@
+using System.Collections.Immutable;
+using Quorate.Gateway.Archive;
+using Quorate.Gateway.Health;
+using Quorate.Gateway.Hosting;
+
+namespace Quorate.Gateway.Alerts;
+
+/// <summary>
+/// Moves alerts from pending over firing to resolved, by what the rules find. Gateways see some things differently, so each alert is judged by one: who has alerts gives a sign of
+/// life, and the others take them over when that stays away. A cluster without problems writes nothing. See ADR 22.
+/// </summary>
+internal sealed class AlertKeeper(
+    Region region, RegionSet regions, HealthMonitor health, AlertLedger ledger, AlertSender sender, ArchiveIntake archive, GatewayId gateway, TimeProvider time) : BackgroundService
+{
+    /// <summary>What ends sooner is not worth calling pending.</summary>
+    public static readonly TimeSpan Noteworthy = TimeSpan.FromSeconds(10);
+
+    private static readonly SharedRecords<Stamp> Heartbeats = new("gateway/");
+
+    /// <summary>Written whenever an alert ends. Ids are made of its revision, so that gateways without a quorum give the same alert the same id, and the next another.</summary>
+    private static readonly SharedRecords<Stamp> LastResolved = new("resolved");
+
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    /// <summary>A resolved alert stays longer than sending takes: word that it fires may be under way.</summary>
+    private static readonly TimeSpan Afterglow = TimeSpan.FromSeconds(30);
+
+    /// <summary>What all regions of a process see alike; the first of them tells of it.</summary>
+    private static readonly string[] OfProcess =
+    [
+        ProblemKinds.RegionAway, ProblemKinds.RegionBehind, ProblemKinds.ConflictsOpen, ProblemKinds.DeletionsHeld, ProblemKinds.CertificateEnding, ProblemKinds.ArchiveBehind, ProblemKinds.ChannelFailing,
+    ];
+
+    private const int MaxOfARule = 100;
+
+    // In rounds, which a gateway that is paused does not count.
+    private const int HeartbeatRounds = 3;
+    private const int TakeOverRounds = 12;
+    private const int ResolveRounds = 5;
+
+    private Dictionary<(string Gateway, long Heartbeat), int> _silent = [];
+    private Dictionary<string, int> _absent = [];
+
+    private ClusterClient Cluster => region.Cluster;
+
+    /// <summary>An alert that begins.</summary>
+    public AlertView ViewOf(Verdict verdict)
+    {
+        var epoch = (Cluster.Peek(state => state.Terms.All().LastOrDefault()?.From.UnixMs) ?? verdict.Problem.Since.UtcTicks, LastResolved.Read(Cluster).Values.FirstOrDefault()?.Revision);
+        return new AlertView(
+            RecordRow.KeyOf($"{region.Id} {KeyOf(verdict)} {epoch}"), verdict.Rule, verdict.Fires ? AlertStates.Firing : AlertStates.Pending, verdict.Problem with { Region = region.Id }, RuleBook.SeriesOf(verdict.Problem));
+    }
+
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.WhenAny(
+        RepeatAsync(JudgeAsync, Interval, stoppingToken), RepeatAsync(sender.SendAsync, Interval, stoppingToken), RepeatAsync(BeatAsync, Interval * HeartbeatRounds, stoppingToken)).Unwrap();
+
+    private async Task RepeatAsync(Func<CancellationToken, Task> round, TimeSpan pause, CancellationToken stop)
+    {
+        while (true)
+        {
+            await Task.Delay(pause, time, stop);
+            await round(stop);
+        }
+    }
+
+    private async Task BeatAsync(CancellationToken cancel)
+    {
+        var (owners, now) = (ledger.Read().Values.Select(alert => alert.Value.Gateway).ToHashSet(), time.GetUtcNow());
+        if (owners.Contains(gateway.Value))
+        {
+            await Heartbeats.TryPutAsync(Cluster, gateway.Value, new Stamp(now), expected: -1, cancel);
+        }
+
+        foreach (var (name, heartbeat) in Heartbeats.Read(Cluster).Where(heartbeat => !owners.Contains(heartbeat.Key)))
+        {
+            await Heartbeats.TryPutAsync(Cluster, name, null, heartbeat.Revision, cancel);
+        }
+
+        foreach (var (id, silence) in AlertLedger.Silences.Read(Cluster).Where(silence => silence.Value.Value.Until < now))
+        {
+            await AlertLedger.Silences.TryPutAsync(Cluster, id, null, silence.Revision, cancel);
+        }
+    }
+
+    private async Task JudgeAsync(CancellationToken cancel)
+    {
+        var (alerts, now) = (ledger.Read(), time.GetUtcNow());
+        var open = alerts.Values.Select(alert => alert.Value.View).Where(alert => alert.State != AlertStates.Resolved).ToList();
+        var verdicts = health.Verdicts.DistinctBy(KeyOf).ToDictionary(KeyOf);
+        health.Known = open.ToDictionary(KeyOf, alert => alert.Problem.Since);
+
+        // What a gateway without a quorum does not see may well be there.
+        _absent = open.Where(alert => Cluster.Leader is not null && !(verdicts.TryGetValue(KeyOf(alert), out var found) && (found.Fires || alert.State == AlertStates.Pending)))
+            .ToDictionary(alert => alert.Id, alert => _absent.GetValueOrDefault(alert.Id) + 1);
+        await TakeOverAsync(alerts, cancel);
+        foreach (var (name, (alert, revision)) in alerts.Where(alert => alert.Value.Value.Gateway == gateway.Value))
+        {
+            if (Next(alert, verdicts.GetValueOrDefault(KeyOf(alert.View)), now) is var next && (next != alert || (ledger.IsUnsaved(name) && Cluster.Leader is not null)))
+            {
+                await MoveAsync(name, next, revision, cancel);
+            }
+        }
+
+        // What people know of makes room for what they do not.
+        var silenced = ledger.Silenced(now);
+        var taken = open.Where(alert => alert.AcknowledgedBy is null && silenced(alert) is null).ToLookup(alert => alert.Rule);
+        var fresh = health.Verdicts.Where(verdict => (verdict.Fires || (!verdict.IsDated && now - verdict.Problem.Since >= Noteworthy)) && !health.Known.ContainsKey(KeyOf(verdict)));
+        foreach (var rule in fresh.GroupBy(verdict => verdict.Rule).Where(rule => region.Id == regions.First.Id || !OfProcess.Contains(rule.Key)))
+        {
+            foreach (var verdict in rule.Take(Math.Min(HealthJudge.ShownOfAKind - taken[rule.Key].Count(), MaxOfARule - open.Count(alert => alert.Rule == rule.Key))))
+            {
+                await BeginAsync(verdict, alerts, cancel);
+            }
+        }
+    }
+
+    /// <summary>For a channel that has not heard of the end of the last one, that one goes on.</summary>
+    private Task BeginAsync(Verdict verdict, Dictionary<string, Shared<AlertRecord>> alerts, CancellationToken cancel)
+    {
+        var (name, view) = (AlertLedger.NameOf(verdict.Rule, verdict.Problem.Subject), ViewOf(verdict));
+        var last = alerts.GetValueOrDefault(name);
+        var told = last?.Value.Told.Where(channel => channel.Value == AlertStates.Firing).ToImmutableDictionary() ?? [];
+        return told.IsEmpty || verdict.Fires ? MoveAsync(name, new AlertRecord(told.IsEmpty ? view : view with { Id = last!.Value.View.Id }, gateway.Value, told), last?.Revision ?? 0, cancel) : Task.CompletedTask;
+    }
+
+    private static (string Rule, string? Subject) KeyOf(Verdict verdict) => (verdict.Rule, verdict.Problem.Subject);
+
+    private static (string Rule, string? Subject) KeyOf(AlertView alert) => (alert.Rule, alert.Problem.Subject);
+
+    /// <returns>Null when it can be forgotten.</returns>
+    private AlertRecord? Next(AlertRecord alert, Verdict? verdict, DateTimeOffset now) => (alert.View.State, _absent.GetValueOrDefault(alert.View.Id)) switch
+    {
+        (AlertStates.Pending, _) when verdict is { Fires: true } => alert with { View = alert.View with { State = AlertStates.Firing, Problem = verdict.Problem with { Region = region.Id } } },
+        (AlertStates.Pending, >= ResolveRounds) => null,
+        (AlertStates.Firing, >= ResolveRounds) => alert with { View = alert.View with { State = AlertStates.Resolved, ResolvedAt = now } },
+        (AlertStates.Resolved, _) when now - alert.View.ResolvedAt > (alert.Told.ContainsValue(AlertStates.Firing) ? TimeSpan.FromDays(1) : Afterglow) => null,
+        _ => alert,
+    };
+
+    /// <summary>Whoever gets a new state into the cluster hands it to the archive.</summary>
+    private async Task MoveAsync(string name, AlertRecord? after, long revision, CancellationToken cancel)
+    {
+        var moved = after?.View.State == AlertLedger.Alerts.Read(Cluster).GetValueOrDefault(name)?.Value.View.State ? null : after?.View;
+        if (moved?.ResolvedAt is { } end)
+        {
+            await LastResolved.TryPutAsync(Cluster, "", new Stamp(end), expected: -1, cancel);
+        }
+
+        if (await ledger.SaveAsync(name, after, revision, cancel) && !ledger.IsUnsaved(name) && moved is { State: not AlertStates.Pending, Problem: var problem })
+        {
+            var (fires, now) = (moved.ResolvedAt is null, time.GetUtcNow());
+            archive.Add(fires ? [] : [RecordRow.Of(RecordKinds.Alert, region.Id, now, moved.Id, moved)]);
+            archive.Add(
+                region.Id,
+                fires ? new(0, problem.Since, "system.alert.fired", problem.Severity, problem.Subject, problem.Message, problem.Kind)
+                    : new EventView(0, now, "system.alert.resolved", ProblemSeverities.Info, problem.Subject, $"Resolved: {problem.Message}", problem.Kind),
+                isMark: fires);
+        }
+    }
+
+    private async Task TakeOverAsync(Dictionary<string, Shared<AlertRecord>> alerts, CancellationToken cancel)
+    {
+        var heartbeats = Heartbeats.Read(Cluster);
+        var others = alerts.Where(alert => Cluster.Leader is not null && alert.Value.Value.Gateway != gateway.Value)
+            .ToLookup(alert => (alert.Value.Value.Gateway, heartbeats.GetValueOrDefault(alert.Value.Value.Gateway)?.Revision ?? 0));
+        _silent = others.ToDictionary(owner => owner.Key, owner => _silent.GetValueOrDefault(owner.Key) + 1);
+        foreach (var (name, (alert, revision)) in others.Where(owner => _silent[owner.Key] >= TakeOverRounds).SelectMany(owned => owned))
+        {
+            await AlertLedger.Alerts.TryPutAsync(Cluster, name, alert with { Gateway = gateway.Value }, revision, cancel);
+        }
+    }
+}

@@ -1,0 +1,113 @@
+using System.IO.Compression;
+using Quorate.Node.Storage;
+
+namespace Quorate.Gateway.Archive;
+
+/// <summary>
+/// Batches on disk, a file each. Those that were written stay as long as there is room, so that a database that was restored from a backup gets them again. When the buffer is full
+/// the oldest go.
+/// </summary>
+internal sealed class ArchiveBuffer
+{
+    private const string Extension = ".json.gz";
+
+    /// <summary>What a file takes at least.</summary>
+    private const long BlockBytes = 4096;
+
+    /// <summary>Of the files that are read at once.</summary>
+    private const long MaxReadBytes = 32 * BlockBytes;
+
+    private readonly Lock _gate = new();
+    private readonly Queue<(long Number, long Bytes)> _files = [];
+    private readonly string _directory;
+    private readonly long _maxBytes;
+
+    public ArchiveBuffer(string directory, long maxBytes)
+    {
+        (_directory, _maxBytes) = (directory, maxBytes);
+        DurableFile.CreateDirectory(directory);
+        foreach (var file in new DirectoryInfo(directory).EnumerateFiles("*" + Extension).OrderBy(file => file.Name, StringComparer.Ordinal))
+        {
+            if (long.TryParse(file.Name[..^Extension.Length], CultureInfo.InvariantCulture, out var number))
+            {
+                Keep(number, file.Length);
+            }
+        }
+    }
+
+    public long Bytes { get; private set; }
+
+    /// <summary>The number of the newest batch; 0: there is none.</summary>
+    public long Last { get; private set; }
+
+    /// <summary>One caller at a time.</summary>
+    public void Append(DateTimeOffset now, List<BatchSeries> series, List<RecordRow> records)
+    {
+        var batch = new ArchiveBatch(Math.Max(Last + 1, now.ToUnixTimeMilliseconds()), Last, series, records);
+        using var bytes = new MemoryStream();
+        using (var packed = new GZipStream(bytes, CompressionLevel.Fastest, leaveOpen: true))
+        {
+            JsonSerializer.Serialize(packed, batch);
+        }
+
+        DurableFile.Replace(PathOf(batch.Number), bytes.ToArray());
+        Keep(batch.Number, bytes.Length);
+    }
+
+    /// <summary>The next batches behind a number. What is lost or damaged shows in the <see cref="ArchiveBatch.Previous"/> of the next.</summary>
+    public List<ArchiveBatch> After(long position)
+    {
+        var (batches, bytes) = (new List<ArchiveBatch>(), 0L);
+        foreach (var file in Behind(position).TakeWhile(_ => bytes < MaxReadBytes))
+        {
+            try
+            {
+                using var packed = new GZipStream(File.OpenRead(PathOf(file.Number)), CompressionMode.Decompress);
+                batches.Add(JsonSerializer.Deserialize<ArchiveBatch>(packed)!);
+                bytes += file.Bytes;
+            }
+            catch (Exception error) when (error is FileNotFoundException or InvalidDataException or JsonException)
+            {
+                // A gap.
+            }
+        }
+
+        return batches;
+    }
+
+    /// <summary>Deletes what is before a number, and the oldest of what there is no room for. The newest stays: the next is numbered by it.</summary>
+    public void Trim(long before)
+    {
+        lock (_gate)
+        {
+            while (_files.Count > 1 && (Bytes > _maxBytes || _files.Peek().Number < before))
+            {
+                var oldest = _files.Dequeue();
+                Bytes -= oldest.Bytes;
+                File.Delete(PathOf(oldest.Number));
+            }
+        }
+    }
+
+    private List<(long Number, long Bytes)> Behind(long position)
+    {
+        lock (_gate)
+        {
+            return [.. _files.SkipWhile(file => file.Number <= position)];
+        }
+    }
+
+    private void Keep(long number, long length)
+    {
+        lock (_gate)
+        {
+            var bytes = Math.Max(length, BlockBytes);
+            _files.Enqueue((number, bytes));
+            (Last, Bytes) = (number, Bytes + bytes);
+        }
+
+        Trim(0);
+    }
+
+    private string PathOf(long number) => Path.Combine(_directory, $"{number:D16}{Extension}");
+}

@@ -1,0 +1,102 @@
+using Microsoft.EntityFrameworkCore;
+
+namespace Quorate.Gateway.Archive;
+
+/// <summary>The model of the archive, and the one transaction by which it grows. What SQLite and PostgreSQL do differently is theirs.</summary>
+internal abstract class ArchiveDatabase : DbContext
+{
+    private const string Keep = "ON CONFLICT DO NOTHING";
+
+    /// <summary>Steps that are under way grow with each batch, whichever gateway brings it. That is why no batch may be written twice.</summary>
+    private const string Merge = """
+        ON CONFLICT (step, series, at) DO UPDATE SET
+            min = CASE WHEN excluded.min < points.min THEN excluded.min ELSE points.min END,
+            max = CASE WHEN excluded.max > points.max THEN excluded.max ELSE points.max END,
+            sum = points.sum + excluded.sum,
+            count = points.count + excluded.count,
+            last = CASE WHEN excluded.last_at >= points.last_at THEN excluded.last ELSE points.last END,
+            last_at = CASE WHEN excluded.last_at >= points.last_at THEN excluded.last_at ELSE points.last_at END
+        """;
+
+    public IQueryable<SeriesRow> Series => Set<SeriesRow>().AsNoTracking();
+
+    public IQueryable<PointRow> Points => Set<PointRow>().AsNoTracking();
+
+    public IQueryable<RecordRow> Records => Set<RecordRow>().AsNoTracking();
+
+    /// <summary>Brings the schema up to date; several gateways may do so at once.</summary>
+    public abstract Task MigrateAsync(CancellationToken cancel);
+
+    /// <summary>Removes what is older than it is kept.</summary>
+    public abstract Task PruneAsync(DateTimeOffset now, int days, CancellationToken cancel);
+
+    /// <summary>Writes what a gateway's buffer has behind the position that the database knows of it, and the new position with it.</summary>
+    /// <param name="fence">The cluster that elected the writer, and its token; null: nobody else writes here.</param>
+    /// <param name="after">Gives the next batches behind a position.</param>
+    /// <returns>The new position.</returns>
+    /// <exception cref="InvalidOperationException">A later writer has been here.</exception>
+    public async Task<long> AppendAsync(string gateway, PositionRow? fence, Func<long, List<ArchiveBatch>> after, CancellationToken cancel)
+    {
+        await using var transaction = await Database.BeginTransactionAsync(cancel);
+        await BoundTransactionAsync(cancel);
+        if (fence is not null && !await AdvanceAsync(fence, cancel))
+        {
+            throw new InvalidOperationException("Another gateway was elected to write meanwhile.");
+        }
+
+        var position = await Set<PositionRow>().Where(row => row.Name == gateway).MaxAsync(row => (long?)row.Value, cancel) ?? 0;
+        if (after(position) is [.., var last] batches)
+        {
+            var series = batches.SelectMany(batch => batch.Series).ToLookup(each => new SeriesRow(RecordRow.HashOf($"{each.Region} {each.Text}"), each.Region, each.Text.Split('{')[0], each.Text));
+            var points = series.SelectMany(each => PointsOf(each.Key.Id, each)).ToList();
+            await PartitionAsync(points.Select(point => ((int?)point.Step, point.At)), cancel);
+            await InsertAsync("series", [.. series.Select(each => (object[])[each.Key.Id, each.Key.Region, each.Key.Name, each.Key.Text])], Keep, cancel);
+            await InsertAsync("points", points.ConvertAll(row => (object[])[row.Step, row.Series, row.At, row.Min, row.Max, row.Sum, row.Count, row.Last, row.LastAt]), Merge, cancel);
+            await InsertAsync([.. batches.SelectMany(batch => batch.Records)], cancel);
+            await AdvanceAsync(new PositionRow(gateway, position = last.Number), cancel);
+        }
+
+        await transaction.CommitAsync(cancel);
+        return position;
+    }
+
+    /// <summary>Within a transaction.</summary>
+    /// <returns>How many were not there yet.</returns>
+    public async Task<int> InsertAsync(List<RecordRow> records, CancellationToken cancel)
+    {
+        await PartitionAsync(records.Select(record => ((int?)null, record.At / 1000)), cancel);
+        return await InsertAsync("records", records.ConvertAll(row => (object[])[row.Kind, row.Region, row.At, row.Key, row.Body]), Keep, cancel);
+    }
+
+    /// <param name="rows">Values in the order of the table's columns.</param>
+    protected abstract Task<int> InsertAsync(string table, List<object[]> rows, string onConflict, CancellationToken cancel);
+
+    /// <summary>Keeps the transaction that has just begun from taking what others need.</summary>
+    protected abstract Task BoundTransactionAsync(CancellationToken cancel);
+
+    /// <summary>Makes room for points of a step, or records where it is null, at these seconds.</summary>
+    protected virtual Task PartitionAsync(IEnumerable<(int? Step, long At)> rows, CancellationToken cancel) => Task.CompletedTask;
+
+    protected override void OnModelCreating(ModelBuilder modelBuilder)
+    {
+        modelBuilder.Entity<SeriesRow>().ToTable("series").HasKey(row => row.Id);
+        modelBuilder.Entity<PointRow>().ToTable("points").HasKey(row => new { row.Step, row.Series, row.At });
+        modelBuilder.Entity<RecordRow>().ToTable("records").HasKey(row => new { row.Kind, row.Region, row.At, row.Key });
+        modelBuilder.Entity<PositionRow>().ToTable("positions").HasKey(row => row.Name);
+        foreach (var column in modelBuilder.Model.GetEntityTypes().SelectMany(table => table.GetProperties()))
+        {
+            column.SetColumnName(JsonNamingPolicy.SnakeCaseLower.ConvertName(column.Name));
+        }
+    }
+
+    private static IEnumerable<PointRow> PointsOf(long series, IEnumerable<BatchSeries> parts) =>
+        from tier in PointRow.Tiers
+        from sample in parts.SelectMany(part => part.Times.Zip(part.Values, (at, value) => (At: at, Value: value)))
+        let point = new PointRow(tier.Step, series, sample.At / tier.Step * tier.Step, sample.Value, sample.Value, sample.Value, 1, sample.Value, sample.At)
+        group point by (point.Step, point.At) into step
+        select step.Aggregate((earlier, later) => earlier.Merge(later));
+
+    /// <summary>Holds the row until the transaction ends.</summary>
+    private async Task<bool> AdvanceAsync(PositionRow to, CancellationToken cancel) => await Database.ExecuteSqlAsync(
+        $"INSERT INTO positions VALUES ({to.Name}, {to.Value}) ON CONFLICT (name) DO UPDATE SET value = excluded.value WHERE positions.value <= excluded.value", cancel) == 1;
+}

@@ -1,0 +1,77 @@
+using Quorate.Gateway.Metrics;
+
+namespace Quorate.Gateway.Archive;
+
+/// <summary>What waits in memory for the next batch. Whoever adds to it never waits for a disk or a database; beyond its bound things are counted and dropped.</summary>
+internal sealed class ArchiveIntake(ArchiveOptions options)
+{
+    /// <summary>Published events get half of it, so that a flood of them leaves room for the rest.</summary>
+    private const long MaxBytes = 64 << 20;
+
+    private const int SampleBytes = 16;
+
+    private readonly Lock _gate = new();
+    private Dictionary<(string Region, string Text), BatchSeries> _series = [];
+    private List<RecordRow> _records = [];
+    private long _bytes;
+    private long _dropped;
+
+    public ArchiveOptions Options => options;
+
+    /// <summary>An entry in the list of changes, and perhaps a mark across the charts.</summary>
+    public static IEnumerable<RecordRow> RowsOf(string region, EventView change, bool isMark) =>
+        from kind in isMark ? [RecordKinds.Change, RecordKinds.Mark] : (string[])[RecordKinds.Change]
+        select RecordRow.Of(kind, region, change.At, RecordRow.KeyOf($"{change.Topic} {change.Subject} {change.Message}"), change with { Id = change.At.ToUnixTimeMilliseconds() });
+
+    /// <summary>Says in the archive itself what it lacks.</summary>
+    public static IEnumerable<RecordRow> Gap(string region, DateTimeOffset at, string what) =>
+        RowsOf(region, new EventView(0, at, "system.archive.gap", ProblemSeverities.Warning, null, what), isMark: true);
+
+    public void Add(string region, EventView change, bool isMark = false) => Add(RowsOf(region, change, isMark));
+
+    public void Add(params IEnumerable<RecordRow> records)
+    {
+        foreach (var record in options.Enabled ? records : [])
+        {
+            lock (_gate)
+            {
+                if (Fits(sizeof(char) * record.Body.Length, record.Kind == RecordKinds.Event ? MaxBytes / 2 : MaxBytes))
+                {
+                    _records.Add(record);
+                }
+            }
+        }
+    }
+
+    public void Add(string region, DateTimeOffset at, IEnumerable<SeriesSample> samples)
+    {
+        lock (_gate)
+        {
+            foreach (var sample in samples.Where(_ => Fits(SampleBytes, MaxBytes)))
+            {
+                var series = _series.TryGetValue((region, sample.Series.Text), out var known) ? known : _series[(region, sample.Series.Text)] = new(region, sample.Series.Text, [], []);
+                series.Times.Add(at.ToUnixTimeSeconds());
+                series.Values.Add(sample.Value);
+            }
+        }
+    }
+
+    /// <param name="region">Where it is noted if anything was dropped.</param>
+    public (List<BatchSeries> Series, List<RecordRow> Records) Take(string region, DateTimeOffset now)
+    {
+        lock (_gate)
+        {
+            _records.AddRange(_dropped == 0 ? [] : Gap(region, now, $"{_dropped} samples and records came faster than the archive's buffer took them."));
+            var taken = (_series.Values.ToList(), _records);
+            (_series, _records, _bytes, _dropped) = ([], [], 0, 0);
+            return taken;
+        }
+    }
+
+    private bool Fits(long bytes, long most)
+    {
+        var fits = _bytes + bytes <= most;
+        (_bytes, _dropped) = fits ? (_bytes + bytes, _dropped) : (_bytes, _dropped + 1);
+        return fits;
+    }
+}

@@ -1,0 +1,150 @@
+using System.Runtime.CompilerServices;
+using Microsoft.EntityFrameworkCore;
+
+namespace Quorate.Gateway.Archive;
+
+/// <summary>The database does not answer, or refuses.</summary>
+internal sealed class ArchiveException(string message, Exception? cause = null) : Exception(message, cause);
+
+/// <summary>Which records are read; times that are null leave that end open.</summary>
+internal sealed record RecordRange(string Kind, string Region, DateTimeOffset? From, DateTimeOffset? To, bool OldestFirst = false);
+
+/// <summary>The way to the database: migrated before its first use and after each failure, since it may be another one then.</summary>
+internal sealed class ArchiveStore(ArchiveOptions options) : IDisposable
+{
+    public static readonly ProblemKind Unavailable = new(ErrorCodes.ArchiveUnavailable, StatusCodes.Status503ServiceUnavailable, "The archive cannot be read");
+
+    private const int Chunk = 250;
+
+    /// <summary>Records that one page looks at. With a filter that finds little it is short then, and has a cursor.</summary>
+    private const int MaxScanned = 20_000;
+
+    private static readonly TimeSpan ReadLimit = TimeSpan.FromSeconds(15);
+
+    private readonly SemaphoreSlim _migrating = new(1);
+    private readonly SemaphoreSlim _readers = new(4);
+    private volatile bool _isMigrated;
+
+    public bool IsEnabled => options.Enabled;
+
+    /// <exception cref="ArchiveException">It failed, or took longer than the limit.</exception>
+    public async Task<T> UseAsync<T>(Func<ArchiveDatabase, CancellationToken, Task<T>> use, TimeSpan limit, CancellationToken cancel)
+    {
+        if (!options.Enabled)
+        {
+            throw new ArchiveException("This gateway keeps no history: Archive:Enabled is false.");
+        }
+
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(limit);
+        try
+        {
+            await using ArchiveDatabase database = options.Connection is null ? new SqliteArchive(options.Directory, options.MaxBytes) : new PostgresArchive(options.Connection());
+            await MigrateAsync(database, deadline.Token);
+            return await use(database, deadline.Token);
+        }
+        catch (Exception error) when (!cancel.IsCancellationRequested)
+        {
+            _isMigrated = false;
+            throw new ArchiveException(deadline.IsCancellationRequested ? $"The database did not answer within {limit.TotalSeconds:0} s." : error.GetBaseException().Message, error);
+        }
+    }
+
+    /// <summary>For a request; a few at a time.</summary>
+    /// <exception cref="RefusedRequestException">The archive is unavailable.</exception>
+    public async Task<T> ReadAsync<T>(Func<ArchiveDatabase, CancellationToken, Task<T>> read, CancellationToken cancel)
+    {
+        if (!await _readers.WaitAsync(ReadLimit, cancel))
+        {
+            throw new RefusedRequestException(new ProblemResult(Unavailable, "Too many read the archive at once. Try again."));
+        }
+
+        try
+        {
+            return await UseAsync(read, ReadLimit, cancel);
+        }
+        catch (ArchiveException error)
+        {
+            throw new RefusedRequestException(new ProblemResult(Unavailable, error.Message));
+        }
+        finally
+        {
+            _readers.Release();
+        }
+    }
+
+    /// <summary>Whether a cursor is one of <see cref="PageAsync"/>.</summary>
+    public static bool IsCursor(string? cursor) => cursor is not null && Cursor.Read(cursor).Contains(' ', StringComparison.Ordinal);
+
+    /// <summary>Where a list goes on, newest first, with what is older than a time.</summary>
+    public static string CursorBefore(DateTimeOffset time) => Cursor.Of($"{time.ToUnixTimeMilliseconds()} ");
+
+    /// <exception cref="RefusedRequestException">The archive is unavailable.</exception>
+    public async Task<Page<T>> PageAsync<T>(RecordRange range, PageQuery page, Func<T, bool> matches, CancellationToken cancel)
+    {
+        (long, string)? after = page.AfterName is not { } position ? null
+            : position.Split(' ') is [var at, var key] && long.TryParse(at, CultureInfo.InvariantCulture, out var time) ? (time, key)
+            : throw Cursor.Invalid();
+        var (items, scanned, last) = (new List<T>(), 0, "");
+        await foreach (var row in ScanAsync(range, after, cancel))
+        {
+            if (items.Count == page.Limit || scanned++ == MaxScanned)
+            {
+                return new Page<T>(items, Cursor.Of(last));
+            }
+
+            last = $"{row.At} {row.Key}";
+            if (row.Read<T>() is var item && matches(item))
+            {
+                items.Add(item);
+            }
+        }
+
+        return new Page<T>(items, null);
+    }
+
+    /// <summary>In chunks, so that a slow reader holds no connection.</summary>
+    public async IAsyncEnumerable<RecordRow> ScanAsync(RecordRange range, (long At, string Key)? after, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        var (from, to) = (range.From?.ToUnixTimeMilliseconds() ?? 0, range.To?.ToUnixTimeMilliseconds() ?? long.MaxValue);
+        var (at, key) = after ?? (range.OldestFirst ? from : to, "");
+        List<RecordRow> rows;
+        do
+        {
+            rows = await ReadAsync((database, limit) => Behind(database.Records.Where(row => row.Kind == range.Kind && row.Region == range.Region && row.At >= from && row.At < to)).Take(Chunk).ToListAsync(limit), cancel);
+            foreach (var row in rows)
+            {
+                (at, key) = (row.At, row.Key);
+                yield return row;
+            }
+        }
+        while (rows.Count == Chunk);
+
+        IQueryable<RecordRow> Behind(IQueryable<RecordRow> all) => range.OldestFirst
+            ? all.Where(row => row.At >= at && (row.At > at || row.Key.CompareTo(key) > 0)).OrderBy(row => row.At).ThenBy(row => row.Key)
+            : all.Where(row => row.At <= at && (row.At < at || row.Key.CompareTo(key) < 0)).OrderByDescending(row => row.At).ThenByDescending(row => row.Key);
+    }
+
+    public void Dispose()
+    {
+        _migrating.Dispose();
+        _readers.Dispose();
+    }
+
+    private async Task MigrateAsync(ArchiveDatabase database, CancellationToken cancel)
+    {
+        await _migrating.WaitAsync(cancel);
+        try
+        {
+            if (!_isMigrated)
+            {
+                await database.MigrateAsync(cancel);
+                _isMigrated = true;
+            }
+        }
+        finally
+        {
+            _migrating.Release();
+        }
+    }
+}

@@ -1,0 +1,180 @@
+using System.Threading.Channels;
+using Quorate.Core.StateMachine.Elections;
+using Quorate.Gateway.Hosting;
+
+namespace Quorate.Gateway.Archive;
+
+/// <summary>
+/// Two loops that never wait for each other: one moves the intake to the buffer on disk, the other the buffer to the database. Gateways that share a database take turns by an
+/// election; without a quorum they go on buffering. See ADR 21.
+/// </summary>
+internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntake intake, ArchiveStore store, Region region, GatewayId gateway, TimeProvider time, ILogger<ArchiveWriter> logger)
+    : BackgroundService
+{
+    public const string Election = "_system/archive";
+
+    private static readonly TimeSpan Turn = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan LongestRetry = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan PruneInterval = TimeSpan.FromMinutes(10);
+
+    private readonly Channel<ArchiveBuffer> _buffered = Channel.CreateBounded<ArchiveBuffer>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropOldest });
+    private (List<BatchSeries> Series, List<RecordRow> Records)? _unbuffered;
+    private ArchiveBuffer? _buffer;
+    private DateTimeOffset _prunedAt;
+    private long _written = (File.Exists(BehindFile(options)) ? File.GetLastWriteTimeUtc(BehindFile(options)) : time.GetUtcNow()).ToUnixTimeMilliseconds();
+    private string? _diskFailure;
+    private string? _failure;
+
+    public ArchiveStatus Status
+    {
+        get
+        {
+            var (failure, written) = (_diskFailure ?? _failure, DateTimeOffset.FromUnixTimeMilliseconds(_written));
+            var isBehind = options.Enabled && (failure is not null || time.GetUtcNow() - written > options.Interval + Turn);
+            return new(!options.Enabled ? "none" : options.Connection is null ? "sqlite" : "postgresql", isBehind ? written : null, failure, _buffer?.Bytes ?? 0, options.BufferBytes);
+        }
+    }
+
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => options.Enabled ? Task.WhenAll(BufferAsync(stoppingToken), WriteAsync(stoppingToken)) : Task.CompletedTask;
+
+    /// <summary>Is there while the database is behind, dated since when: a restart does not forget it.</summary>
+    private static string BehindFile(ArchiveOptions options) => Path.Combine(options.Directory, "behind");
+
+    /// <summary>Once more when the gateway stops.</summary>
+    private async Task BufferAsync(CancellationToken stop)
+    {
+        while (!stop.IsCancellationRequested)
+        {
+            await Task.Delay(options.Interval, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            try
+            {
+                _buffer ??= new ArchiveBuffer(Path.Combine(options.Directory, "buffer"), options.BufferBytes);
+                var (series, records) = _unbuffered ??= intake.Take(region.Id, time.GetUtcNow());
+                _buffer.Append(time.GetUtcNow(), series, records);
+                (_unbuffered, _diskFailure) = (null, null);
+                _buffered.Writer.TryWrite(_buffer);
+                if (_failure is not null)
+                {
+                    using var mark = File.OpenHandle(BehindFile(options), FileMode.OpenOrCreate, FileAccess.Write);
+                    File.SetLastWriteTimeUtc(mark, DateTime.UnixEpoch.AddMilliseconds(_written));
+                }
+            }
+            catch (Exception error)
+            {
+                Fail(ref _diskFailure, error);
+            }
+        }
+    }
+
+    private async Task WriteAsync(CancellationToken stop)
+    {
+        var pause = options.Interval;
+        await foreach (var buffer in _buffered.Reader.ReadAllAsync(stop))
+        {
+            try
+            {
+                long before;
+                do
+                {
+                    before = _written;
+                    await TakeTurnAsync(buffer, stop);
+                    (_failure, pause) = (null, options.Interval);
+                }
+                while (_written != before && _written < buffer.Last);
+
+                File.Delete(BehindFile(options));
+
+                // Nobody restores the file beside the buffer without the buffer.
+                buffer.Trim(options.Connection is null ? _written : 0);
+            }
+            catch (Exception error) when (!stop.IsCancellationRequested)
+            {
+                Fail(ref _failure, error);
+                await Task.Delay(pause, time, stop);
+                pause = pause * 2 < LongestRetry ? pause * 2 : LongestRetry;
+            }
+        }
+    }
+
+    private async Task TakeTurnAsync(ArchiveBuffer buffer, CancellationToken stop)
+    {
+        // Who cannot reach the database finds out here, and does not keep the others waiting.
+        await store.UseAsync((_, _) => Task.FromResult(true), Turn, stop);
+        var fence = options.Connection is null ? null : await CampaignAsync(stop);
+        try
+        {
+            _written = await store.UseAsync(
+                async (database, cancel) =>
+                {
+                    // First, since it may be what a full database needs.
+                    if (time.GetUtcNow() - _prunedAt >= PruneInterval)
+                    {
+                        await database.PruneAsync(_prunedAt = time.GetUtcNow(), options.Days, cancel);
+                    }
+
+                    return await database.AppendAsync(gateway.Value, fence, position => WithGaps(buffer.After(position), position), cancel);
+                },
+                Turn,
+                stop);
+        }
+        finally
+        {
+            if (fence is not null)
+            {
+                await region.Cluster.ExecuteAsync(new ElectionResign(Election, gateway.Value, fence.Value), WriteOptions.None, CancellationToken.None);
+            }
+        }
+    }
+
+    /// <summary>Candidates lead in the order in which they came, each for a turn at most.</summary>
+    private async Task<PositionRow> CampaignAsync(CancellationToken stop)
+    {
+        var campaign = new ElectionCampaign(Election, gateway.Value, "null"u8.ToArray(), (long)Turn.TotalMilliseconds, null);
+        var began = time.GetTimestamp();
+        while (true)
+        {
+            switch (await region.Cluster.ExecuteAsync(campaign, WriteOptions.None, stop))
+            {
+                case CommandResult.ElectionStanding { Token: { } token }:
+                    return new PositionRow($"fence {region.Cluster.Peek(state => state.Nodes.Cluster)}", token);
+                case CommandResult.ElectionStanding standing when time.GetElapsedTime(began) > 2 * Turn:
+                    throw new InvalidOperationException($"{standing.Leader} does not give up the election {Election}.");
+                case CommandResult.ElectionStanding:
+                    await Task.Delay(options.Interval / 10, time, stop);
+                    break;
+                case var refusal:
+                    throw new InvalidOperationException($"The cluster elects no writer: {refusal.GetType().Name}.");
+            }
+        }
+    }
+
+    private List<ArchiveBatch> WithGaps(List<ArchiveBatch> batches, long position)
+    {
+        foreach (var batch in batches)
+        {
+            if (batch.Previous > position)
+            {
+                var (from, to) = (DateTimeOffset.FromUnixTimeMilliseconds(position), DateTimeOffset.FromUnixTimeMilliseconds(batch.Previous));
+                batch.Records.AddRange(ArchiveIntake.Gap(region.Id, to, $"The buffer of {gateway.Value} no longer had what it recorded {(position > 0 ? $"from {from:u} " : "")}until {to:u}."));
+            }
+
+            position = batch.Number;
+        }
+
+        return batches;
+    }
+
+    /// <summary>Whatever goes wrong here, the gateway goes on: it is shown, and logged once.</summary>
+    private void Fail(ref string? failure, Exception error)
+    {
+        if (failure is null)
+        {
+            NotWritten(logger, error.Message);
+        }
+
+        failure = error.Message;
+    }
+
+    [LoggerMessage(3270, LogLevel.Warning, "The archive cannot be written, and is tried again: {Problem}")]
+    private static partial void NotWritten(ILogger logger, string problem);
+}

@@ -1,0 +1,119 @@
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.OpenApi;
+using Quorate.Gateway.Api.OpenApi;
+using Quorate.Gateway.Archive;
+using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Live;
+using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Timeline;
+
+namespace Quorate.Gateway.History;
+
+/// <summary>What the archive answers. None of it needs a quorum.</summary>
+internal static class HistoryEndpoints
+{
+    /// <summary>More would push everything else out of the timeline.</summary>
+    private const int AnnotationsPerHour = 200;
+
+    private static readonly ProblemKind NotArchived = new(ErrorCodes.NotArchived, StatusCodes.Status404NotFound, "The archive has no picture of that minute");
+    private static readonly ProblemKind[] Reading = [ApiProblems.InvalidArgument, ArchiveStore.Unavailable];
+    private static readonly string[] Exported = [RecordKinds.Change, RecordKinds.Mark, RecordKinds.Event, RecordKinds.Term, RecordKinds.Audit, RecordKinds.Alert];
+
+    /// <summary>What all regions of a process share.</summary>
+    public static IServiceCollection AddArchive(this IServiceCollection services, ArchiveOptions options) => services
+        .AddSingleton(options).AddSingleton<GatewayId>().AddSingleton<ArchiveIntake>().AddSingleton<ArchiveStore>()
+        .AddSingleton<ArchiveWriter>().AddHostedService(provider => provider.GetRequiredService<ArchiveWriter>());
+
+    public static IServiceCollection AddHistory(this IServiceCollection services) => services
+        .AddSingleton<SeriesSampler>().AddHostedService(provider => provider.GetRequiredService<SeriesSampler>())
+        .AddHostedService<HistoryRecorder>()
+        .AddRoutes(Map);
+
+    private static void Map(IEndpointRouteBuilder routes)
+    {
+        var history = routes.MapGroup("").WithTags("History").Needs(AccessAreas.Cluster);
+        history.MapOperation(HttpMethods.Get, Routes.Archive, GetArchive);
+        history.MapOperation(HttpMethods.Get, Routes.Series, GetSeries, Reading);
+        history.MapOperation(HttpMethods.Get, Routes.SeriesExport, ExportSeries, Reading).Exports();
+        history.MapOperation(HttpMethods.Get, Routes.Changes, ListChanges, Reading);
+        history.MapOperation(HttpMethods.Get, Routes.Annotations, ListAnnotations, Reading);
+        history.MapOperation(HttpMethods.Post, Routes.Annotations, Annotate, ApiProblems.InvalidArgument, ApiProblems.Overloaded).NeedsPartOf(AccessAreas.Events);
+        history.MapOperation(HttpMethods.Get, Routes.Past, GetPast, [.. Reading, NotArchived])
+            .WithMetadata(new ParameterDoc("at", ParameterLocation.Query, "The moment, such as 2026-05-01T12:30:00Z; default now."));
+        history.MapOperation(HttpMethods.Get, Routes.ArchiveExport, ExportArchive, Reading).Exports()
+            .WithMetadata(new ParameterDoc("list", ParameterLocation.Query, $"{ClosedSet.Describe(Exported)}; default `{RecordKinds.Change}`."));
+    }
+
+    /// <summary>Says which database keeps the history, and since when it lacks what this gateway recorded.</summary>
+    private static Ok<ArchiveStatus> GetArchive(ArchiveWriter writer) => TypedResults.Ok(writer.Status);
+
+    /// <summary>Reads measurements over any range, by default the last hour. The resolution follows from the width, and from what is still kept of that time.</summary>
+    private static async Task<Ok<SeriesView>> GetSeries(SeriesQuery query, ArchiveStore archive, Region region, TimeProvider time, HttpContext context) =>
+        TypedResults.Ok(await archive.ReadAsync((database, cancel) => query.ReadAsync(database, region.Id, context.Rights(), time.GetUtcNow(), cancel), context.RequestAborted));
+
+    /// <summary>The same measurements as a file, a point in each row.</summary>
+    private static async Task<IResult> ExportSeries(SeriesQuery query, ArchiveStore archive, Region region, TimeProvider time, HttpContext context)
+    {
+        var rows = from line in (await GetSeries(query, archive, region, time, context)).Value!.Lines
+                   from point in line.Points
+                   select JsonSerializer.SerializeToElement(new { Series = line.Name, point.At, point.Min, point.Max, point.Mean, point.Last }, ContractJson.Options);
+        return Export.Of(context, "series", rows.ToAsyncEnumerable());
+    }
+
+    /// <summary>Lists what changed, newest first: events, members, settings, keys, queues, alerts and acts of the audit. A page may be short and yet have a cursor.</summary>
+    private static async Task<Ok<Page<EventView>>> ListChanges(PageQuery page, TimelineQuery query, ArchiveStore archive, Region region, HttpContext context) => TypedResults.Ok(
+        await archive.PageAsync<EventView>(new(RecordKinds.Change, region.Id, query.From, query.To), page, change => query.Matches(change) && context.Rights().Sees(change), context.RequestAborted));
+
+    /// <summary>Lists the marks across charts, newest first: elections, annotations, stopped nodes, cut links, alerts, and gaps of the archive.</summary>
+    private static async Task<Ok<Page<EventView>>> ListAnnotations(PageQuery page, RangeQuery range, ArchiveStore archive, Region region, HttpContext context) => TypedResults.Ok(
+        await archive.PageAsync<EventView>(new(RecordKinds.Mark, region.Id, range.From, range.To), page, context.Rights().Sees, context.RequestAborted));
+
+    /// <summary>Puts a mark across all charts, such as for a deployment.</summary>
+    private static Ok<EventView> Annotate(AnnotateRequest request, ChangeFeed feed, TimelineStore timeline, TimeProvider time, HttpContext context)
+    {
+        var (text, now) = (request.Text ?? "", time.GetUtcNow());
+        Names.RequireText("text", text.Length > 0 ? text : throw new InvalidArgumentException("text", "'text' is required."), Names.MaxBytes);
+        if (request.At < now.AddDays(-30) || request.At > now.AddMinutes(1))
+        {
+            throw new InvalidArgumentException("at", "'at' must be within the last 30 days.");
+        }
+
+        if (timeline.After(now.AddHours(-1).ToUnixTimeMilliseconds()).Count(entry => entry.Kind == "annotation") >= AnnotationsPerHour)
+        {
+            throw new RefusedRequestException(ApiProblems.Overload($"A gateway takes {AnnotationsPerHour} annotations an hour."));
+        }
+
+        var (at, notice) = (request.At ?? now, new Notice("system.annotation", Notice.Info, text, text, context.Caller()?.Account));
+        feed.Report(at, notice);
+        return TypedResults.Ok(new EventView(at.ToUnixTimeMilliseconds(), at, notice.Topic, notice.Severity, text, text, notice.Who));
+    }
+
+    /// <summary>Shows topology, locks, queues and open conflicts as they were in a minute of the past.</summary>
+    private static async Task<Results<Ok<PastView>, ProblemResult>> GetPast(ArchiveStore archive, Region region, TimeProvider time, HttpContext context)
+    {
+        var at = QueryFilters.Time(context, "at") ?? time.GetUtcNow();
+        return await archive.ReadAsync((database, cancel) => Pictures.DrawAsync(database, region.Id, at, context.Rights(), cancel), context.RequestAborted) is { } past
+            ? TypedResults.Ok(past)
+            : new ProblemResult(NotArchived, "No gateway recorded the two minutes before that moment, or they are not kept any more.");
+    }
+
+    /// <summary>One of the archive's lists over any range as a file, oldest first, as far as the caller may read it.</summary>
+    private static IResult ExportArchive(RangeQuery range, ArchiveStore archive, Region region, HttpContext context)
+    {
+        var (kind, rights) = (QueryFilters.Word(context, "list", Exported) ?? RecordKinds.Change, context.Rights());
+        if (kind == RecordKinds.Audit)
+        {
+            rights.Require(AccessAreas.Audit, AccessLevels.Read, null);
+        }
+
+        var rows = archive.ScanAsync(new(kind, region.Id, range.From, range.To, OldestFirst: true), null, context.RequestAborted).Where(row => kind switch
+        {
+            RecordKinds.Change or RecordKinds.Mark => rights.Sees(row.Read<EventView>()),
+            RecordKinds.Event => rights.Reads(AccessAreas.Events, row.Read<BusEventView>().Topic),
+            RecordKinds.Alert => rights.Sees(row.Read<AlertView>().Problem),
+            _ => true,
+        });
+        return Export.Of(context, kind, rows.Select(row => row.Read<JsonElement>()));
+    }
+}

@@ -1,0 +1,128 @@
+using Quorate.Gateway.Archive;
+using Quorate.Gateway.Cluster;
+using Quorate.Gateway.Events;
+using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Settings;
+using Quorate.Gateway.Timeline;
+
+namespace Quorate.Gateway.History;
+
+/// <summary>Hands to the archive, once a second, what a region measured and what happened there. What is heard again after a restart has the same natural keys.</summary>
+internal sealed class HistoryRecorder(
+    Region region, ArchiveIntake archive, SeriesSampler sampler, TimelineStore timeline, ITopologySource topology, IConfiguration configuration, GatewayId gateway, TimeProvider time) : BackgroundService
+{
+    /// <summary>Intervals of the archive from one picture to the next: a minute by default, and never more.</summary>
+    private const int IntervalsPerPicture = 12;
+
+    /// <summary>Series of queues and problems are many, and most are zero. They are left out once they have been so for this long.</summary>
+    private static readonly TimeSpan Quiet = TimeSpan.FromMinutes(2);
+
+    private readonly Dictionary<string, DateTimeOffset> _movedAt = [];
+    private readonly ChangeCollector _changes = new();
+    private readonly Pictures _pictures = new(region.Id, gateway.Value);
+    private Dictionary<string, string?>? _settings;
+    private DateTimeOffset _pictureAt;
+    private string? _cluster;
+    private long _notice;
+    private long _term;
+    private long _event;
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        if (!archive.Options.Enabled)
+        {
+            return;
+        }
+
+        sampler.Sampled += OnSampled;
+        region.Cluster.Changed += _changes.Note;
+        await foreach (var _ in time.EachSecondAsync(stoppingToken))
+        {
+            var now = time.GetUtcNow();
+            RecordNotices();
+            if (region.Cluster.Peek(state => state.Formats.Version) <= 1)
+            {
+                // The mirror is still empty, which the cluster is not.
+                continue;
+            }
+
+            RecordState(now);
+            if ((now - _pictureAt).Duration().TotalSeconds >= Math.Min(60, archive.Options.Interval.TotalSeconds * IntervalsPerPicture))
+            {
+                archive.Add(_pictures.Take(region.Cluster, topology.Current, _pictureAt = now));
+                RecordSettings(now);
+            }
+        }
+    }
+
+    private void OnSampled(IReadOnlyList<SeriesSample> samples)
+    {
+        var now = time.GetUtcNow();
+        foreach (var (series, _) in _movedAt.Where(pair => now - pair.Value > Quiet))
+        {
+            _movedAt.Remove(series);
+        }
+
+        foreach (var sample in samples.Where(sample => sample.Value != 0))
+        {
+            _movedAt[sample.Series.Text] = now;
+        }
+
+        archive.Add(region.Id, now, samples.Where(sample => _movedAt.ContainsKey(sample.Series.Text) || !(sample.Series.Labels.ContainsKey("queue") || sample.Series.Labels.ContainsKey("kind"))));
+    }
+
+    private void RecordNotices()
+    {
+        foreach (var notice in timeline.After(_notice))
+        {
+            archive.Add(region.Id, notice, isMark: notice.Kind is "leader" or "node" or "region" or "membership" or "annotation");
+            _notice = notice.Id;
+        }
+    }
+
+    private void RecordState(DateTimeOffset now)
+    {
+        // A cluster that was restored counts from where its backup did.
+        if (region.Cluster.Peek(state => state.Nodes.Cluster.Value) is var cluster && cluster != _cluster)
+        {
+            (_cluster, _term, _event) = (cluster, 0, 0);
+        }
+
+        var (changes, terms, events) = region.Cluster.Peek(state => (
+            _changes.Take(state), state.Terms.All().Where(term => term.Index > _term).ToList(), state.Events.After(_event).ToList()));
+        changes.ForEach(change => archive.Add(region.Id, change));
+        archive.Add(terms.Select(term => RecordRow.Of(RecordKinds.Term, region.Id, Times.Of(term.From), RecordRow.KeyOf(term.Term.Value), LeadersTopic.Of(term, null))));
+        archive.Add(events.Select(item => RecordRow.Of(RecordKinds.Event, region.Id, Times.Of(item.At), RecordRow.KeyOf(item.Sequence), EventViews.Of(item))));
+        if (_event > 0 && events is [var first, ..] && first.Sequence > _event + 1)
+        {
+            archive.Add(ArchiveIntake.Gap(region.Id, now, $"The events {_event + 1} to {first.Sequence - 1} had left the cluster before {gateway.Value} saw them."));
+        }
+
+        (_term, _event) = (terms.LastOrDefault()?.Index ?? _term, events.LastOrDefault()?.Sequence ?? _event);
+    }
+
+    /// <summary>Those of a gateway change with a restart, so they are compared with a file.</summary>
+    private void RecordSettings(DateTimeOffset now)
+    {
+        var file = Path.Combine(region.Options.DataDirectory, "last-settings.json");
+        var settings = SettingsFeature.All(configuration, region.Cluster).ToDictionary(setting => setting.Key, setting => setting.Value);
+        try
+        {
+            var before = _settings ?? (File.Exists(file) ? JsonSerializer.Deserialize<Dictionary<string, string?>>(File.ReadAllBytes(file)) : null);
+            var changed = settings.Where(setting => before?.TryGetValue(setting.Key, out var was) == true && was != setting.Value).ToList();
+            changed.ForEach(setting => archive.Add(region.Id, new EventView(
+                0, now, "system.setting.changed", ProblemSeverities.Info, setting.Key, $"{setting.Key}: {before![setting.Key] ?? "–"} → {setting.Value ?? "–"}", gateway.Value)));
+            if (_settings is null || changed.Count > 0)
+            {
+                File.WriteAllBytes(file, JsonSerializer.SerializeToUtf8Bytes(settings));
+            }
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException)
+        {
+            // What changes from now on is noticed all the same.
+        }
+
+        _settings = settings;
+    }
+}

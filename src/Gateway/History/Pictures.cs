@@ -1,0 +1,93 @@
+using Microsoft.EntityFrameworkCore;
+using Quorate.Core.StateMachine.Queues;
+using Quorate.Core.StateMachine.Regions;
+using Quorate.Gateway.Archive;
+using Quorate.Gateway.Permissions;
+
+namespace Quorate.Gateway.History;
+
+/// <summary>
+/// Topology, locks, queues and open conflicts minute by minute: a whole picture each hour, so that a lost minute costs no more, then what changed.
+/// Each gateway has a chain of its own, and begins it anew early when
+/// the changes have outgrown the picture, so that drawing a minute never reads much.
+/// </summary>
+internal sealed class Pictures(string region, string gateway)
+{
+    private const int MaxItems = 20_000;
+    private const long MaxChainBytes = 4 << 20;
+    private const string Cluster = "topology";
+
+    private static readonly TimeSpan LongestAge = TimeSpan.FromMinutes(2);
+
+    private Dictionary<string, string> _before = [];
+    private DateTimeOffset _begunAt;
+    private long _chainBytes;
+    private int _place;
+
+    /// <returns>Null when no gateway has an unbroken chain up to that minute.</returns>
+    public static async Task<PastView?> DrawAsync(ArchiveDatabase database, string region, DateTimeOffset moment, Rights rights, CancellationToken cancel)
+    {
+        var to = moment.ToUnixTimeMilliseconds();
+        var from = to - (long)LongestAge.TotalMilliseconds;
+        var frames = database.Records.Where(row => row.Kind == RecordKinds.Picture && row.Region == region);
+        foreach (var newest in await frames.Where(row => row.At <= to && row.At >= from).OrderByDescending(row => row.At).Take(4).ToListAsync(cancel))
+        {
+            var last = newest.Read<Frame>();
+            var chain = await frames.Where(row => row.Key == newest.Key && row.At >= last.BegunAt && row.At <= newest.At).OrderBy(row => row.At).ToListAsync(cancel);
+            if (chain.Count != last.Place + 1)
+            {
+                continue;
+            }
+
+            var things = new SortedDictionary<string, JsonElement?>(StringComparer.Ordinal);
+            foreach (var (name, thing) in chain.SelectMany(row => row.Read<Frame>().Things))
+            {
+                things[name] = thing;
+            }
+
+            return new PastView(
+                At: DateTimeOffset.FromUnixTimeMilliseconds(newest.At),
+                Topology: All<Topology>(Cluster).Single(),
+                Locks: [.. All<PastLock>("lock/").Where(each => rights.Reads(AccessAreas.Locks, each.Name))],
+                Queues: [.. All<PastQueue>("queue/").Where(each => rights.Reads(AccessAreas.Queues, each.Name))],
+                Conflicts: [.. All<PastConflict>("conflict/").Where(each => rights.AllowsDocument(AccessLevels.Read, each.Collection, each.Key))],
+                Truncated: last.Truncated);
+
+            IEnumerable<T> All<T>(string prefix) =>
+                things.Where(pair => pair.Value is not null && pair.Key.StartsWith(prefix, StringComparison.Ordinal)).Select(pair => pair.Value!.Value.Deserialize<T>(ContractJson.Options)!);
+        }
+
+        return null;
+    }
+
+    public RecordRow Take(ClusterClient cluster, Topology topology, DateTimeOffset now)
+    {
+        var locks = cluster.Peek(state => state.Locks.Range("").Take(MaxItems).ToList());
+        var conflicts = cluster.Peek(state => state.Regions.Conflicts.All().Where(conflict => conflict.Status == ConflictStatus.Open).Take(MaxItems).ToList());
+        var queues = cluster.Peek(state => state.Queues.Range("").Take(MaxItems)
+            .Select(queue => new PastQueue(queue.Name, queue.Ready, queue.CountOf(MessageState.InFlight), queue.CountOf(MessageState.Delayed), queue.Dead)).ToList());
+        IEnumerable<(string Name, object Thing)> all =
+        [
+            (Cluster, topology),
+            .. locks.Select(each => ($"lock/{each.Name}", new PastLock(each.Name, [.. each.Holds.Select(hold => hold.Owner)], [.. each.Waits.Select(wait => wait.Owner)], each.NewestToken))),
+            .. queues.Select(each => ($"queue/{each.Name}", each)),
+            .. conflicts.Select(each => ($"conflict/{each.Id}", new PastConflict(each.Id, each.Collection, each.Key, [.. each.Versions.Versions.Select(version => version.Region)]))),
+        ];
+        var things = all.ToDictionary(each => each.Name, each => JsonSerializer.Serialize(each.Thing, ContractJson.Options));
+        if (now.UtcTicks / TimeSpan.TicksPerHour != _begunAt.UtcTicks / TimeSpan.TicksPerHour || _chainBytes > MaxChainBytes)
+        {
+            (_before, _begunAt, _chainBytes, _place) = ([], now, 0, 0);
+        }
+
+        var changed = things.Keys.Union(_before.Keys).Where(name => things.GetValueOrDefault(name) != _before.GetValueOrDefault(name))
+            .ToDictionary(name => name, name => things.TryGetValue(name, out var json) ? JsonElement.Parse(json) : (JsonElement?)null);
+        var row = RecordRow.Of(RecordKinds.Picture, region, now, gateway, new Frame(_begunAt.ToUnixTimeMilliseconds(), _place, changed, new[] { locks.Count, queues.Count, conflicts.Count }.Contains(MaxItems)));
+        (_before, _chainBytes) = (things, _place++ == 0 ? 0 : _chainBytes + row.Body.Length);
+        return row;
+    }
+
+    /// <param name="BegunAt">When the whole picture was taken that this one follows.</param>
+    /// <param name="Place">0 for that picture itself.</param>
+    /// <param name="Things">Null for what is gone.</param>
+    private sealed record Frame(long BegunAt, int Place, Dictionary<string, JsonElement?> Things, bool Truncated);
+}

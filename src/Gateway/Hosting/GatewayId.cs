@@ -1,0 +1,32 @@
+using System.Security.Cryptography;
+using System.Text;
+using Quorate.Node.Storage;
+
+namespace Quorate.Gateway.Hosting;
+
+/// <summary>What this gateway is called among the others. It lasts as long as its data directory; where that cannot be written, as long as the process.</summary>
+internal sealed class GatewayId(ClusterOptions options)
+{
+    public string Value { get; } = Read(Path.Combine(options.DataDirectory, "gateway-id"));
+
+    private static string Read(string file)
+    {
+        var id = $"{Environment.MachineName}-{RandomNumberGenerator.GetHexString(6, lowercase: true)}";
+        try
+        {
+            if (File.Exists(file))
+            {
+                return File.ReadAllText(file);
+            }
+
+            DurableFile.CreateDirectory(Path.GetDirectoryName(file)!);
+            DurableFile.Replace(file, Encoding.UTF8.GetBytes(id));
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or DataDirectoryException)
+        {
+            // The others take it for a new gateway after each start, which costs them some seconds.
+        }
+
+        return id;
+    }
+}

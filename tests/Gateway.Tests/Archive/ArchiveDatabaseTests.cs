@@ -1,0 +1,121 @@
+using Microsoft.EntityFrameworkCore;
+using Quorate.Gateway.Api.Binding;
+using Quorate.Gateway.Archive;
+using Quorate.Gateway.History;
+using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Permissions;
+
+namespace Quorate.Gateway.Tests.Archive;
+
+/// <summary>What both databases must do alike.</summary>
+[Collection(nameof(Databases))]
+public sealed class ArchiveDatabaseTests(Databases databases) : IDisposable
+{
+    private static readonly DateTimeOffset Noon = new(2025, 3, 4, 12, 0, 0, TimeSpan.Zero);
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
+
+    private readonly string _directory = Directory.CreateTempSubdirectory("quorate-archive-").FullName;
+
+    public void Dispose() => Directory.Delete(_directory, recursive: true);
+
+    [Theory, MemberData(nameof(Databases.Kinds), MemberType = typeof(Databases))]
+    public async Task Samples_InSeveralBatches_AreSummedUpOnceInEveryTier_AndGoWhenTheirTimeIsOver(string kind)
+    {
+        using var store = Open(await databases.CreateAsync(kind));
+        ArchiveBatch[] batches = [Batch(1, (0, 4), (1, 10)), Batch(2, (2, 1), (30, 5))];
+        await AppendAsync(store, "a", token: 1, batches[0]);
+        await AppendAsync(store, "a", token: 1, batches);
+        await AppendAsync(store, "a", token: 1, batches);
+
+        Assert.Equal([4, 10, 1, 5], (await ReadAsync(Noon.AddMinutes(1))).Select(point => point.Mean));
+        Assert.Equal([new(Noon, 1, 10, 5, 1), new(Noon.AddSeconds(30), 5, 5, 5, 5)], await ReadAsync(Noon.AddHours(2)));
+        Assert.Equal([new(Noon, 1, 10, 5, 5)], await ReadAsync(Noon.AddDays(40)));
+        Assert.Equal(4 * 4, await store.UseAsync((database, cancel) => database.Points.SumAsync(point => point.Count, cancel), Limit, default));
+        Assert.Equal([10, 60, 3600], await PruneAsync(Noon.AddHours(3)));
+        Assert.Equal([3600], await PruneAsync(Noon.AddDays(32)));
+
+        async Task<IReadOnlyList<SeriesPoint>> ReadAsync(DateTimeOffset now) => (await store.ReadAsync(
+            (database, cancel) => new SeriesQuery(SeriesSelector.Parse("depth")!, Noon, Noon.AddMinutes(1), Width: 60).ReadAsync(database, "eu", Rights.All, now, cancel), default)).Lines.Single().Points;
+
+        Task<List<int>> PruneAsync(DateTimeOffset now) => store.ReadAsync(
+            async (database, cancel) =>
+            {
+                await database.PruneAsync(now, days: 30, cancel);
+                return await database.Points.Select(point => point.Step).Distinct().OrderBy(step => step).ToListAsync(cancel);
+            },
+            default);
+    }
+
+    [Theory, MemberData(nameof(Databases.Kinds), MemberType = typeof(Databases))]
+    public async Task Records_OfTwoGateways_AreKeptOnce_AndAFormerWriterIsRefused(string kind)
+    {
+        using var store = Open(await databases.CreateAsync(kind));
+        var batch = Batch(1) with { Records = [.. Enumerable.Range(0, 600).Select(i => RecordRow.Of("numbers", "eu", Noon.AddDays(i / 400), RecordRow.KeyOf(i), i))] };
+        await AppendAsync(store, "a", token: 7, batch);
+        await AppendAsync(store, "b", token: 8, batch);
+
+        await Assert.ThrowsAsync<ArchiveException>(() => AppendAsync(store, "a", token: 7, Batch(2) with { Records = [RecordRow.Of("numbers", "eu", Noon, "late", -1)] }));
+
+        var first = await store.PageAsync<int>(new("numbers", "eu", null, null), new PageQuery(450, null, false), _ => true, default);
+        var rest = await store.PageAsync<int>(new("numbers", "eu", null, null), new PageQuery(450, first.NextCursor, false), _ => true, default);
+        Assert.Equal(Enumerable.Range(0, 600).Reverse(), first.Items.Concat(rest.Items));
+        Assert.Null(rest.NextCursor);
+    }
+
+    [PostgresFact]
+    public async Task Gateways_ThatStartAtOnce_MigrateOneAfterTheOther()
+    {
+        var connection = await databases.CreateAsync();
+
+        await Task.WhenAll(Enumerable.Range(0, 4).Select(async _ =>
+        {
+            using var store = Open(connection);
+            Assert.Equal(0, await store.UseAsync((database, cancel) => database.Records.CountAsync(cancel), Limit, default));
+        }));
+    }
+
+    [Fact]
+    public void Buffer_FullAndDamaged_KeepsTheNewestOverARestart_AndShowsItsGaps()
+    {
+        const long ThreeFiles = 3 * 4096;
+        var buffer = new ArchiveBuffer(_directory, ThreeFiles);
+        for (var i = 0; i < 5; i++)
+        {
+            buffer.Append(DateTimeOffset.UnixEpoch, [], []);
+        }
+
+        File.WriteAllText(Directory.GetFiles(_directory).Order().ElementAt(1), "torn");
+
+        Assert.Equal([(3L, 2L), (5L, 4L)], new ArchiveBuffer(_directory, ThreeFiles).After(0).Select(batch => (batch.Number, batch.Previous)));
+    }
+
+    [Fact]
+    public async Task Events_BeyondTheBoundOfSqlite_PushOutOlderEventsAndNothingElse()
+    {
+        using var store = new ArchiveStore(new(Enabled: true, _directory, null, BufferBytes: 0, Interval: default, Days: 30, AuditWrites: false) { MaxBytes = 1 << 20 });
+        for (var number = 1; number <= 30; number++)
+        {
+            var rows = Enumerable.Range(0, 100).Select(i => RecordRow.Of(i == 0 ? RecordKinds.Audit : RecordKinds.Event, "eu", Noon.AddSeconds(number), RecordRow.KeyOf(i), new string('x', 1000)));
+            await AppendAsync(store, "a", token: 1, Batch(number) with { Records = [.. rows] });
+        }
+
+        Assert.Equal(30, await store.ScanAsync(new(RecordKinds.Audit, "eu", null, null), null, default).CountAsync());
+        Assert.InRange(await store.ScanAsync(new(RecordKinds.Event, "eu", null, null), null, default).CountAsync(), 99, 1000);
+    }
+
+    [Fact]
+    public void Series_WithAnyLabel_IsReadAsItWasWritten()
+    {
+        const string Name = "a\",b=\"\\n\n\0}队";
+
+        Assert.Equal(Name, SeriesSelector.Parse(new SeriesSelector("depth", [new("queue", Name)]).Text)!.Labels["queue"]);
+    }
+
+    private static ArchiveBatch Batch(long number, params (int Second, double Value)[] samples) =>
+        new(number, number - 1, [new("eu", "depth", [.. samples.Select(sample => Noon.ToUnixTimeSeconds() + sample.Second)], [.. samples.Select(sample => sample.Value)])], []);
+
+    private static Task<long> AppendAsync(ArchiveStore store, string gateway, long token, params ArchiveBatch[] batches) =>
+        store.UseAsync((database, cancel) => database.AppendAsync(gateway, new("fence", token), position => [.. batches.Where(batch => batch.Number > position)], cancel), Limit, default);
+
+    private ArchiveStore Open(string connection) => new(new(Enabled: true, _directory, connection.Length == 0 ? null : () => connection, BufferBytes: 0, Interval: default, Days: 30, AuditWrites: false));
+}
