@@ -125,7 +125,7 @@ public sealed class AccessibilityTests(SharedGateway shared, Chromium browser)
         await _gateway.Client.ForceReleaseLockAsync("axe/lock");
     }
 
-    private static async Task CheckAsync(Tab tab, string page)
+    internal static async Task CheckAsync(Tab tab, string page)
     {
         var result = await tab.Page.RunAxe();
         var grave = result.Violations.Where(violation => Grave.Contains(violation.Impact))

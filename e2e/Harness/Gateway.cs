@@ -34,8 +34,8 @@ internal sealed class Gateway : IAsyncDisposable
 
     public HttpClient Http => _http!;
 
-    /// <summary>Starts one where nobody signs in.</summary>
-    public static Task<Gateway> StartAsync(params string[] arguments) => StartAsDeliveredAsync(["--Auth:Mode", "None", .. arguments]);
+    /// <summary>Starts one where nobody signs in, and without an archive unless the arguments ask for one.</summary>
+    public static Task<Gateway> StartAsync(params string[] arguments) => StartAsDeliveredAsync(["--Auth:Mode", "None", "--Archive:Enabled", "false", .. arguments]);
 
     /// <summary>Starts one as newcomers do: they sign in with what the gateway prints and leaves in its data directory.</summary>
     public static async Task<Gateway> StartAsDeliveredAsync(params string[] arguments)

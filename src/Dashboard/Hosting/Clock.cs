@@ -31,6 +31,17 @@ public sealed class Clock(TimeProvider time)
     public string Absolute(DateTimeOffset at) =>
         TimeZoneInfo.ConvertTime(at, _zone).ToString("yyyy-MM-dd HH:mm:ss.fff zzz", CultureInfo.InvariantCulture);
 
+    /// <summary>As short as tells it from the others on an axis of this length.</summary>
+    public string OnAxis(DateTimeOffset at, TimeSpan length) =>
+        TimeZoneInfo.ConvertTime(at, _zone).ToString(length.TotalHours > 30 ? "MM-dd" : at.Second == 0 ? "HH:mm" : "HH:mm:ss", CultureInfo.InvariantCulture);
+
+    /// <summary>As a field for date and time has it.</summary>
+    public string InField(DateTimeOffset at) => TimeZoneInfo.ConvertTime(at, _zone).ToString("yyyy-MM-dd'T'HH:mm", CultureInfo.InvariantCulture);
+
+    /// <summary>What such a field says; null when it is no time.</summary>
+    public DateTimeOffset? FromField(string? text) =>
+        DateTime.TryParseExact(text, ["yyyy-MM-dd'T'HH:mm", "s"], CultureInfo.InvariantCulture, DateTimeStyles.None, out var local) && local.Year is > 2000 and < 3000 ? new DateTimeOffset(local, _zone.GetUtcOffset(local)) : null;
+
     /// <summary>The day that it falls into.</summary>
     public DateTime Day(DateTimeOffset at) => TimeZoneInfo.ConvertTime(at, _zone).Date;
 

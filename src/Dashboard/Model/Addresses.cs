@@ -21,6 +21,9 @@ public static class Addresses
     public const string Events = "/events";
     public const string Timeline = "/timeline";
     public const string Audit = "/audit";
+    public const string Changes = "/changes";
+    public const string Alerts = "/alerts";
+    public const string Backups = "/backups";
     public const string Faults = "/faults";
 
     /// <summary>What happened to somebody, or to a thing.</summary>

@@ -10,6 +10,7 @@ public static class ChartMarks
     public static IReadOnlyList<ChartMark> Of(LiveStore store, Text text) =>
     [
         .. store.Terms.Select(term => new ChartMark(term.From, text["Overview.ElectionMark", term.Leader, term.Term])),
+        .. (store.Problems?.Items ?? []).DistinctBy(problem => problem.Kind).Select(problem => new ChartMark(problem.Since, text["Mark.system.alert.fired", problem.Subject ?? problem.Kind])),
         .. store.Events.SelectMany(item => text.Mark(item) is { } label ? (ChartMark[])[new(item.At, label)] : []),
     ];
 }

@@ -7,6 +7,8 @@ public static class EventPlaces
     public static string? AddressOf(EventView item) => (item.Topic.Split('.').ElementAtOrDefault(1), item.Subject) switch
     {
         ("lock", { } name) => Addresses.Lock(name),
+        ("key", { } key) => Addresses.Key(key),
+        ("alert", _) => Addresses.Alerts,
         ("queue", { } name) => Addresses.Queue(name),
         ("election", { } name) => Addresses.Election(name),
         ("node" or "disk", { } node) => Addresses.Node(node),

@@ -9,7 +9,8 @@ public static class ProblemPlaces
         ProblemKinds.NoQuorum or ProblemKinds.NoSpareVoter or ProblemKinds.NodeAway or ProblemKinds.NodeTooSmall or ProblemKinds.ClockOff
             or ProblemKinds.DiskFull or ProblemKinds.DiskLow or ProblemKinds.DiskSlow or ProblemKinds.QuotaFull or ProblemKinds.QuotaNear => Addresses.Topology,
         ProblemKinds.LeadersLost => Addresses.Leaders,
-        ProblemKinds.QueueFull or ProblemKinds.QueueAbandoned or ProblemKinds.QueueUnattended or ProblemKinds.QueueBehind or ProblemKinds.DeadLetters => Addresses.Queues,
+        ProblemKinds.QueueFull or ProblemKinds.QueueAbandoned or ProblemKinds.QueueUnattended or ProblemKinds.QueueBehind or ProblemKinds.DeadLetters
+            or ProblemKinds.QueueGrowing => Addresses.Queues,
         ProblemKinds.LockAwaited => Addresses.Locks,
         ProblemKinds.RegionAway or ProblemKinds.RegionBehind or ProblemKinds.DeletionsHeld or ProblemKinds.FollowerAway or ProblemKinds.FollowerBehind => Addresses.Replication,
         ProblemKinds.ConflictsOpen => Addresses.Conflicts,
@@ -17,6 +18,8 @@ public static class ProblemPlaces
         ProblemKinds.RedisAway => Addresses.Cache,
         ProblemKinds.ApprovalsOpen => Addresses.Approvals,
         ProblemKinds.GlassBroken => Addresses.Audit,
+        ProblemKinds.BackupOld => Addresses.Backups,
+        ProblemKinds.CertificateEnding or ProblemKinds.ArchiveBehind or ProblemKinds.ChannelFailing or ProblemKinds.Custom => Addresses.Alerts,
         _ => Addresses.Overview,
     };
 
@@ -24,6 +27,7 @@ public static class ProblemPlaces
     public static string AddressOf(HealthProblem problem) => (PageOf(problem.Kind), problem.Subject) switch
     {
         (Addresses.Queues, { } queue) when problem.Kind == ProblemKinds.DeadLetters => Addresses.Queue(queue, MessageStates.Dead),
+        (Addresses.Alerts, _) when problem.Kind == ProblemKinds.ChannelFailing => Addresses.With(Addresses.Alerts, ("view", "channels")),
         (Addresses.Conflicts, _) => Addresses.With(Addresses.Conflicts, ("status", ConflictStatuses.Open)),
         (Addresses.Topology, { } node) => Addresses.Node(node),
         (Addresses.Queues, { } queue) => Addresses.Queue(queue),

@@ -50,7 +50,8 @@ public sealed class Text
         : Format.Name(problem.Message);
 
     /// <summary>What to do about a problem, as <see cref="Of"/> says the cause.</summary>
-    public string AdviceOn(HealthProblem problem) => _words.GetString($"Advice.{problem.Kind}", CultureInfo.InvariantCulture) ?? problem.Advice;
+    public string AdviceOn(HealthProblem problem) =>
+        string.Format(CultureInfo.InvariantCulture, _words.GetString($"Advice.{problem.Kind}", CultureInfo.InvariantCulture) ?? "{0}", problem.Advice);
 
     /// <summary>What kind of thing happened, and to what; null in English, where the gateway says it with all details.</summary>
     public string? What(EventView item) => _words.GetString($"Event.{item.Topic}", CultureInfo.InvariantCulture) is { } words

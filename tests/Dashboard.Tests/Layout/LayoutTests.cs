@@ -295,7 +295,7 @@ public class LayoutTests : ConsoleContext
         Act(layout, "palette-input", input => input.KeyDown(new KeyboardEventArgs { Key = "ArrowDown" }));
         Act(layout, "palette-input", input => input.KeyDown(new KeyboardEventArgs { Key = "Enter" }));
 
-        Assert.Equal("/locks", Address);
+        Assert.Equal("/alerts", Address);
         Assert.Empty(All(layout, "command-palette"));
     }
 

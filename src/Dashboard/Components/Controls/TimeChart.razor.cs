@@ -55,6 +55,9 @@ public partial class TimeChart(NavigationManager navigation) : IDisposable
     /// <summary>Milliseconds since the left edge, for the script that draws one instant through all charts of the page.</summary>
     private static string Instants(ChartScale scale, Series line) => string.Join(' ', line.Samples.Select(sample => (long)(sample.At - scale.From).TotalMilliseconds));
 
+    /// <summary>A sample between two gaps has no line to anything, and becomes a dot.</summary>
+    private static string Dotted(string path) => string.Join('M', path.Split('M').Select(piece => piece.Length == 0 || piece.Contains('L', StringComparison.Ordinal) ? piece : piece + "h1"));
+
     private static string ValuesOf(Series line) => string.Join('|', line.Samples.Select(sample => line.Format(sample.Value)));
 
     /// <summary>Centred on its instant, and yet never beyond an edge.</summary>

@@ -13,6 +13,8 @@ public partial class MainLayout(
 
     private string Address => "/" + navigation.ToBaseRelativePath(navigation.Uri);
 
+    private PastQuery Past => PastQuery.Of(Address);
+
     private string ContentLink => $"{navigation.Uri.Split('#')[0]}#content";
 
     public void Dispose() => _moving?.Dispose();

@@ -75,5 +75,8 @@ internal sealed record MenuPage(MenuGroup Group, string Path, string? View, stri
     }
 
     /// <summary>Problems that something can be done about here.</summary>
-    public long CountOf(ProblemsView? problems) => View is not null ? 0 : problems?.Counts.Where(count => ProblemPlaces.PageOf(count.Kind) == Path).Sum(count => count.Count) ?? 0;
+    public long CountOf(ProblemsView? problems) => View is not null ? 0 : problems?.Counts.Where(count => Has(count.Kind)).Sum(count => count.Count) ?? 0;
+
+    /// <summary>Every problem is an alert too.</summary>
+    public bool Has(string problemKind) => Path == Addresses.Alerts || Path == ProblemPlaces.PageOf(problemKind);
 }

@@ -12,5 +12,5 @@ public partial class NavMenu(ShownRegion shown, OtherRegions others)
     private MenuGroup? Current => MenuPage.At(Address)?.Group;
 
     private bool IsCritical(IEnumerable<MenuPage> pages) =>
-        others.Problems!.Counts.Any(count => count.Severity == ProblemSeverities.Critical && pages.Any(page => page.Path == ProblemPlaces.PageOf(count.Kind)));
+        others.Problems!.Counts.Any(count => count.Severity == ProblemSeverities.Critical && pages.Any(page => page.Has(count.Kind)));
 }

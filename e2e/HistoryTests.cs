@@ -1,0 +1,65 @@
+namespace Quorate.EndToEnd;
+
+/// <summary>What happened earlier, and what fires now.</summary>
+[Collection(OwnGatewayCollection.Name)]
+public sealed class HistoryTests(Chromium browser)
+{
+    private static readonly string[] WithArchive = ["--Archive:Enabled", "true", "--Archive:IntervalMs", "200"];
+
+    [BrowserFact]
+    public async Task Range_showsChartsWithMarks_andAMarkLeadsToTheLocksAsTheyWere()
+    {
+        await using var gateway = await Gateway.StartAsync(WithArchive);
+        var client = gateway.Client;
+        await client.AcquireLockAsync("orders/settle", new AcquireLockRequest("worker-211", TtlMs: 300_000));
+        await using var tab = await browser.OpenAsync(gateway, "/locks");
+        await Deadlines.EventuallyAsync(
+            async () => (await (await gateway.Http.GetAsync($"{Routes.Past}?at={DateTime.UtcNow.AddSeconds(-1):O}")).Content.ReadAsStringAsync()).Contains("worker-211"), "the lock is in a picture");
+        await client.AnnotateAsync("checkout deployed");
+        await client.ForceReleaseLockAsync("orders/settle");
+        await Deadlines.EventuallyAsync(async () => (await client.ListChangesAsync(kind: "lock")).Items.Count == 1, "the archive has it");
+
+        await tab.TestId("past-hour").ClickAsync();
+        await Expect(tab.TestId("archive-chart").Locator("[data-chart]")).ToHaveCountAsync(2);
+        await AccessibilityTests.CheckAsync(tab, "range");
+        await tab.Rows("mark-row").Filter(new() { HasText = "checkout deployed" }).GetByRole(AriaRole.Link).ClickAsync();
+
+        await Expect(tab.Rows("past-row")).ToContainTextAsync("worker-211");
+        await Expect(tab.TestId("past").GetByTestId("headline")).ToContainTextAsync("As it was at");
+        await AccessibilityTests.CheckAsync(tab, "moment");
+        await tab.TestId("past-live").ClickAsync();
+        await Expect(tab.TestId("empty-state")).ToBeVisibleAsync();
+
+        await tab.GoAsync("/changes?kind=lock");
+        await Expect(tab.Rows("change-row")).ToContainTextAsync("worker-211");
+        await AccessibilityTests.CheckAsync(tab, "changes");
+    }
+
+    [BrowserFact]
+    public async Task Alert_ofARuleWrittenInTheConsole_leadsTheStartPage_andIsAcknowledgedAndSilenced()
+    {
+        await using var gateway = await Gateway.StartAsync(WithArchive);
+        await gateway.PutAsync("k", 1);
+        await using var tab = await browser.OpenAsync(gateway, "/alerts?view=rules");
+        await tab.TestId("rule-add").ClickAsync();
+        await Expect(tab.TestId("rule-name")).ToBeFocusedAsync();
+        foreach (var (field, text) in new[] { ("name", "any-key"), ("expression", "quorate_keys > 0"), ("seconds", "0"), ("advice", "Delete it.") })
+        {
+            await tab.TestId($"rule-{field}").FillAsync(text);
+        }
+
+        await tab.ConfirmAsync();
+
+        await tab.TestId("nav-overview").ClickAsync();
+        await tab.TestId("problem-row").Filter(new() { HasText = "any-key" }).GetByRole(AriaRole.Link).ClickAsync();
+        var alert = tab.TestId("alert").Filter(new() { HasText = "Delete it." });
+        await Expect(alert.GetByTestId("archive-chart")).ToBeVisibleAsync();
+        await AccessibilityTests.CheckAsync(tab, "alerts");
+        foreach (var act in (string[])["alert-acknowledge", "alert-silence"])
+        {
+            await alert.GetByTestId(act).ClickAsync();
+            await tab.ConfirmAsync();
+            await Expect(alert.GetByTestId(act + "d")).ToBeVisibleAsync();
+        }
+    }
+}

@@ -1,0 +1,46 @@
+namespace Quorate.Dashboard.Model;
+
+/// <summary>What the archive answers, as lines of a chart.</summary>
+public static class ArchiveLines
+{
+    /// <summary>More cannot be told apart; those with the highest peaks are drawn.</summary>
+    public const int MaxLines = 6;
+
+    /// <summary>The last seconds have not reached the archive yet, which is no gap.</summary>
+    private static readonly TimeSpan UnderWay = TimeSpan.FromSeconds(15);
+
+    /// <summary>Every line has every step of the range, so that what was not measured is a gap. Durations show their worst, what must not drop its least, all else its mean.</summary>
+    /// <param name="before">The same range a day earlier; null: it is not compared.</param>
+    public static IReadOnlyList<Series> Of(string name, SeriesView view, SeriesView? before, Text text)
+    {
+        var (figureName, figure) = name.EndsWith("_seconds", StringComparison.Ordinal) ? ("Past.Max", point => point.Max)
+            : name is "quorate_node_up" or "quorate_fault_tolerance" ? ("Past.Min", point => point.Min)
+            : ("Past.Mean", (Func<SeriesPoint, double>)(point => point.Mean));
+        Func<double?, string> format = name.Split('_')[^1] switch
+        {
+            "seconds" => value => Format.Milliseconds(value * 1000),
+            "bytes" => value => Format.Bytes((long?)value),
+            "total" => Format.PerSecond,
+            _ => value => Format.Number(value),
+        };
+        var step = Math.Max(view.StepSeconds, before?.StepSeconds ?? 0);
+        var newest = view.Lines.SelectMany(line => line.Points).Max(point => (DateTimeOffset?)point.At);
+        var (first, last) = (view.From.ToUnixTimeSeconds() / step, (view.To - newest?.AddSeconds(step) < UnderWay ? newest!.Value : view.To.AddSeconds(-1)).ToUnixTimeSeconds() / step);
+        var shown = view.Lines.OrderByDescending(line => line.Points.Max(point => (double?)point.Max)).Take(MaxLines).OrderBy(line => line.Name, StringComparer.Ordinal).ToList();
+        return
+        [
+            .. shown.Select((line, i) => Draw(line, NameOf(line), $"hue-{i}", days: 0)),
+            .. shown.SelectMany((line, i) => before?.Lines.Where(earlier => earlier.Name == line.Name).Select(earlier => Draw(earlier, text["Past.DayBefore", NameOf(line)], $"hue-{i} before", days: 1)) ?? []),
+        ];
+
+        string NameOf(SeriesLine line) => Format.Name(string.Join(' ', line.Labels.Where(label => shown.Count == 1 ? label.Key != "gateway" : shown.Exists(other => other.Labels.GetValueOrDefault(label.Key) != label.Value)).Select(label => label.Value)));
+
+        Series Draw(SeriesLine line, string words, string tone, int days)
+        {
+            var points = line.Points.ToLookup(point => point.At.AddDays(days).ToUnixTimeSeconds() / step, point => (double?)figure(point));
+            return new Series(
+                words.Length > 0 ? words : text[figureName], line.Name, tone, format,
+                [.. Enumerable.Range(0, (int)Math.Max(0, last - first + 1)).Select(i => new Sample(DateTimeOffset.FromUnixTimeSeconds((first + i) * step), points[first + i].Average()))]);
+        }
+    }
+}

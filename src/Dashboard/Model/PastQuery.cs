@@ -1,0 +1,70 @@
+using System.Globalization;
+using Microsoft.AspNetCore.WebUtilities;
+
+namespace Quorate.Dashboard.Model;
+
+/// <summary>What an address asks of the archive: the charts of a range, or a page as it was at a moment.</summary>
+/// <param name="Range">One of <see cref="Ranges"/>, back from now, unless <paramref name="Window"/> says more.</param>
+/// <param name="Compares">Whether the day before is drawn too.</param>
+/// <param name="Queue">The one that the page is about.</param>
+public sealed record PastQuery(string Path, string? Range, TimeWindow Window, DateTimeOffset? At, bool Compares, string? Queue, string Filter)
+{
+    public const string RangeField = "past";
+    public const string AtField = "at";
+    public const string CompareField = "compare";
+
+    public static readonly IReadOnlyDictionary<string, TimeSpan> Ranges = new Dictionary<string, TimeSpan>
+    {
+        ["hour"] = TimeSpan.FromHours(1),
+        ["day"] = TimeSpan.FromDays(1),
+        ["week"] = TimeSpan.FromDays(7),
+    };
+
+    /// <summary>The pages that can be shown as they were.</summary>
+    public static readonly IReadOnlyList<string> Pictured = [Addresses.Topology, Addresses.Locks, Addresses.Queues, Addresses.Conflicts];
+
+    /// <summary>The series that the page has charts of.</summary>
+    public IReadOnlyList<string> Charts => Path switch
+    {
+        Addresses.Overview => ["quorate_commands_total", "quorate_write_p99_seconds", "quorate_messages", "quorate_lock_waiters", "quorate_fault_tolerance", "quorate_state_bytes"],
+        Addresses.Topology => ["quorate_node_up", "quorate_node_is_leader", "quorate_node_fsync_p99_seconds", "quorate_node_disk_free_bytes"],
+        Addresses.Leaders => ["quorate_node_is_leader", "quorate_fault_tolerance"],
+        Addresses.Locks => ["quorate_locks", "quorate_lock_waiters"],
+        Addresses.Queues => ["quorate_messages", "quorate_queue_oldest_age_seconds"],
+        Addresses.Queues + "/detail" => [OfQueue("quorate_queue_messages"), OfQueue("quorate_queue_enqueued_total"), OfQueue("quorate_queue_acked_total"), OfQueue("quorate_queue_oldest_age_seconds")],
+        Addresses.Replication => ["quorate_follower_lag_seconds", "sync_link_lag_seconds", "sync_queue_size"],
+        Addresses.Conflicts => ["sync_conflicts_open"],
+        Addresses.Cache => ["quorate_cache_reads_total", "quorate_cache_bytes"],
+        _ => [],
+    };
+
+    public bool IsPast => At is not null || (Range is not null && Charts.Count > 0);
+
+    /// <param name="address">From the root on. What cannot be read there counts as missing.</param>
+    public static PastQuery Of(string address)
+    {
+        var parts = address.Split('#')[0].Split('?', 2);
+        var query = QueryHelpers.ParseQuery(parts.ElementAtOrDefault(1));
+        return new PastQuery(
+            Path: parts[0],
+            Range: Ranges.Keys.FirstOrDefault(range => range == query.GetValueOrDefault(RangeField)),
+            Window: TimeWindow.Of(address),
+            At: Pictured.Contains(parts[0]) && DateTimeOffset.TryParse(query.GetValueOrDefault(AtField), CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at) && IsSane(at) ? at : null,
+            Compares: query.ContainsKey(CompareField),
+            Queue: query.GetValueOrDefault("queue"),
+            Filter: query.GetValueOrDefault("filter").ToString());
+    }
+
+    /// <summary>As it stands in an address.</summary>
+    public static string Write(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+
+    public (DateTimeOffset From, DateTimeOffset To) Span(DateTimeOffset now)
+    {
+        var to = Window.To is { } end && IsSane(end) ? end : now;
+        return (Window.From is { } from && IsSane(from) ? from : to - Ranges[Range ?? "hour"], to);
+    }
+
+    private static bool IsSane(DateTimeOffset time) => time.Year is > 2000 and < 3000;
+
+    private string OfQueue(string name) => $"{name}{{queue=\"{Queue?.Replace(@"\", @"\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"}}";
+}

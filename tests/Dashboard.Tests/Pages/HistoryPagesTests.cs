@@ -1,0 +1,49 @@
+using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Model;
+using Quorate.Dashboard.Resources;
+
+namespace Quorate.Dashboard.Tests.Pages;
+
+public class HistoryPagesTests : ConsoleContext
+{
+    private static readonly DateTimeOffset Noon = new(2026, 3, 4, 12, 0, 0, TimeSpan.Zero);
+
+    [Fact]
+    public void Changes_WhileTheDatabaseIsBehind_SayWhatIsMissing()
+    {
+        Gateway.Answer("GET", Routes.Archive, new ArchiveStatus("postgresql", Noon, "Connection refused", 1, 1 << 20));
+        Gateway.List(Routes.Changes, () => (EventView[])[new(1, Noon, "system.key.changed", "info", "k", "The key k was written.")]);
+
+        var page = Open<ChangesPage>("/changes?kind=key");
+
+        Assert.Matches("12:00:00.*Connection refused", Find(page, "archive-missing").TextContent);
+        Assert.Contains("The key k was written.", Line(Find(page, "change-row")).TextContent);
+        Assert.Contains(Gateway.Requests, request => request.Asked.EndsWith("kind=key", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Channel_ThatFails_SaysWhy_AndCanBeTested()
+    {
+        var channel = new AlertChannelView("ops", "chat", "example.org", "warning", Failure: "No answer");
+        Gateway.List(Routes.AlertChannels, () => (AlertChannelView[])[channel]);
+        Gateway.Answer("POST", Routes.TestChannel("ops"), channel);
+        var page = Open<AlertsPage>("/alerts?view=channels");
+
+        Assert.Contains("No answer", Line(Find(page, "channel-row")).TextContent);
+        Press(page, "channel-test");
+        Submit(page, "confirm-dialog");
+
+        Eventually(page, () => Assert.Contains(Gateway.Requests, request => request.Asked == $"POST {Routes.TestChannel("ops")}"));
+    }
+
+    [Fact]
+    public void Lines_OfTheDayBefore_LieOverThoseOfToday_AndWhatWasNotMeasuredIsAGap()
+    {
+        var lines = ArchiveLines.Of("quorate_keys", View(Noon, minute: 0, 5), View(Noon.AddDays(-1), minute: 2, 7), new Text());
+
+        Assert.Equal([[5, null, null], [null, null, 7]], lines.Select(line => line.Samples.Select(sample => sample.Value).ToArray()));
+
+        static SeriesView View(DateTimeOffset from, int minute, double value) =>
+            new(from, from.AddMinutes(3), 60, [new("quorate_keys", new Dictionary<string, string>(), [new(from.AddMinutes(minute), 0, 99, value, 0)])], 1);
+    }
+}
