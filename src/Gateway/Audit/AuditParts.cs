@@ -37,7 +37,7 @@ internal static class AuditParts
         LockRelease release => Routes.Lock(release.Name),
         ElectionProclaim proclaim => Routes.ElectionOf(proclaim.Name),
         ElectionResign resign => Routes.ElectionOf(resign.Name),
-        EventPublish publish => $"{Routes.Events}/{publish.Topic}",
+        EventPublish publish => $"{Routes.Events}/{Uri.EscapeDataString(publish.Topic)}",
         DocumentPut put => Routes.Document(put.Collection, put.Key),
         DocumentDelete delete => Routes.Document(delete.Collection, delete.Key),
         ConflictResolve resolve => Routes.Conflict(resolve.Id),

@@ -109,7 +109,9 @@ internal sealed partial class AuditReporter(ClusterClient cluster, ClusterOption
 
             if (!_waiting.ContainsKey((context, note.Result, note.Reason)) && _waiting.Count >= (note.Result == Done ? 2 * MaxWaiting : MaxWaiting))
             {
-                (context, note) = (Others, note with { Context = Others, Result = "", Reason = null });
+                // Who did what is never given up; there are only so many accounts and operations.
+                context = note.Result == Done ? context with { Address = "", Resource = "" } : Others;
+                note = note with { Context = context, Result = note.Result == Done ? Done : "", Reason = null };
             }
 
             var key = (context, note.Result, note.Reason);

@@ -9,7 +9,7 @@ internal static class RoutingRights
     public static EventRouting Visible(EventRouting routing, Rights rights) =>
         new(routing.Version, [.. routing.Rules.Where(rule => Allows(rights, rule, AccessLevels.Read, AccessLevels.Read))]);
 
-    /// <summary>Whoever manages some topics replaces his own rules; those of others stay, before his.</summary>
+    /// <summary>Whoever manages some topics replaces his own rules; those of others keep their places, since a rule that drops hides events from those behind it.</summary>
     /// <exception cref="RefusedRequestException">A new rule is about topics of others.</exception>
     /// <exception cref="InvalidArgumentException">Together they are too many.</exception>
     public static EventRoute Confine(EventRoute asked, EventRouting current, Rights rights)
@@ -27,9 +27,12 @@ internal static class RoutingRights
             rights.Require(AccessAreas.Events, AccessLevels.Write, rule.Target ?? CommonPrefix(rule));
         }
 
+        var fresh = new Queue<RoutingRule>(own);
+        var placed = current.Rules.Select(rule => others.Contains(rule) ? rule : fresh.TryDequeue(out var next) ? next : null).OfType<RoutingRule>().ToList();
+
         // Never a later version than that which was merged: rules of others could be lost.
         return others.Count + own.Count <= EventRouting.MaxRules
-            ? new EventRoute([.. others, .. own], Math.Min(asked.Expected ?? current.Version, current.Version))
+            ? new EventRoute([.. placed, .. fresh], Math.Min(asked.Expected ?? current.Version, current.Version))
             : throw new InvalidArgumentException("rules", $"There are at most {EventRouting.MaxRules} rules, and others have {others.Count}.");
     }
 

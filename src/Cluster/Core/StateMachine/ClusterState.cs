@@ -228,7 +228,10 @@ public sealed partial class ClusterState
         return result;
     }
 
-    private bool StandsAlready(Command command) => command is ElectionCampaign campaign && Elections.Standing(campaign.Name, campaign.Candidate) is not null;
+    /// <summary>Whether it is a campaign that changes nothing but when the candidate ends.</summary>
+    private bool StandsAlready(Command command) => command is ElectionCampaign campaign && Elections.Get(campaign.Name) is { } election
+        && election.Waiting.Prepend(election.Leader?.Candidate).Any(each =>
+            each?.Name == campaign.Candidate && (each.TtlMs, each.Session) == (campaign.TtlMs, campaign.Session) && each.Value.Span.SequenceEqual(campaign.Value.Span));
 
     /// <summary>A request that can be withdrawn: who shares what it got is noted.</summary>
     private CommandResult ApplyNoted(CommandEnvelope envelope, in ApplyContext context)

@@ -9,6 +9,7 @@ internal static class AccessFormat
 
     /// <summary>Invitations, passkeys and passwords have tags of their own, so that a node that does not know them reads nothing instead of something else.</summary>
     private const int SinceLater = 4;
+    private const int SinceEmergencies = 5;
 
     public static void Declare(TaggedFormat<Command> commands, TaggedFormat<CommandResult> results)
     {
@@ -21,7 +22,9 @@ internal static class AccessFormat
                 (writer, put) => writer.String(put.Id).List(put.Copies, (to, value) => to.String(value)).VarInt(put.TtlMs),
                 since: SinceLater)
             .Add(249, ReadPut, WritePut, when: put => put.Kind.IsLater(), since: SinceLater)
-            .Add(229, ReadDelete, WriteDelete, when: delete => delete.Kind.IsLater(), since: SinceLater);
+            .Add(229, ReadDelete, WriteDelete, when: delete => delete.Kind.IsLater(), since: SinceLater)
+            .Add(243, ReadPut, WritePut, when: put => put.Kind is AccessKind.Emergency, since: SinceEmergencies)
+            .Add(244, ReadDelete, WriteDelete, when: delete => delete.Kind is AccessKind.Emergency, since: SinceEmergencies);
         results
             .Add(246, (ref reader) => new AccessResult.Written(reader.Bool()), (writer, written) => writer.Bool(written.Existed))
             .Add(247, (ref reader) => new AccessResult.Deleted(reader.Bool()), (writer, deleted) => writer.Bool(deleted.Existed))
