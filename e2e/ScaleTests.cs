@@ -50,6 +50,34 @@ public sealed class ScaleTests(Chromium browser, ITestOutputHelper output)
 
         await OpenAsync(tab, "/", "overview-region");
         await Expect(tab.TestId("messages-chart").Locator("summary b")).ToHaveTextAsync("200\u202f000");
+        if (Environment.GetEnvironmentVariable("QUORATE_MEASURE") == "true")
+        {
+            await MeasureAsync(gateway, tab);
+        }
+    }
+
+    /// <summary>For bench/results: every page, then the lists again while 30 other tabs show them.</summary>
+    private async Task MeasureAsync(Gateway gateway, Tab tab)
+    {
+        (string Path, string Ready)[] lists = [("/locks", "lock-row"), ("/queues", "queue-row"), ("/kv", "kv-row"), ("/", "overview-region")];
+        const string Others = "elections limits barriers counters documents conflicts blobs events cache topology leaders replication clients sessions audit backups faults access roles settings approvals alerts";
+        foreach (var (path, ready) in Others.Split(' ').Select(page => ($"/{page}", "headline")).Append(("/timeline", "event-row")).Concat(lists))
+        {
+            await OpenAsync(tab, path, ready);
+        }
+
+        for (var i = 0; i < 30; i++)
+        {
+            var other = await tab.Page.Context.NewPageAsync();
+            await other.GotoAsync(new Uri(gateway.Address, lists[i % lists.Length].Path).ToString());
+            await Expect(other.GetByTestId(lists[i % lists.Length].Ready).First).ToBeVisibleAsync();
+        }
+
+        output.WriteLine("Beside 30 tabs:");
+        foreach (var (path, ready) in lists)
+        {
+            await OpenAsync(tab, path, ready);
+        }
     }
 
     private async Task OpenAsync(Tab tab, string path, string ready)

@@ -10,6 +10,7 @@ public partial class QueueMessages(TimeProvider time)
     private DataTable<QueueMessageView> _table = default!;
     private (long? Message, QueueCounts Counters, long Count)? _asked;
     private QueueMessageView? _chosen;
+    private (long? Message, string State)? _gone;
     private string? _failure;
     private DateTimeOffset? _readAt;
 
@@ -40,7 +41,8 @@ public partial class QueueMessages(TimeProvider time)
             ? """{"messages":[{"body":{"order":17},"delayMs":60000}]}"""
             : """{"messages":[{"body":{"order":17},"priority":5}]}""");
 
-    protected override Task OnParametersSetAsync() => RendererInfo.IsInteractive && _asked != (Message, View.Counters, Count) ? ReadChosenAsync() : Task.CompletedTask;
+    /// <summary>One that is gone is not asked for again: the gateway would search the whole queue each time.</summary>
+    protected override Task OnParametersSetAsync() => RendererInfo.IsInteractive && _asked != (Message, View.Counters, Count) && _gone != (Message, State) ? ReadChosenAsync() : Task.CompletedTask;
 
     private Task ReloadAsync() => Task.WhenAll(_table.ReloadAsync(), ReadChosenAsync());
 
@@ -50,6 +52,7 @@ public partial class QueueMessages(TimeProvider time)
             var id = Message;
             _asked = (id, View.Counters, Count);
             var found = id is null ? null : await Client.GetMessageAsync(View.Name, id.Value, State).UnlessGoneAsync();
+            _gone = found is null ? (id, State) : null;
             _chosen = id == Message ? found : _chosen;
         },
         Text);
