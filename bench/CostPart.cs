@@ -22,7 +22,7 @@ internal sealed record CostPart(string Id, string Title, string[] Without, strin
         {
             // Differences of a few parts in a hundred show only once the runtime has compiled everything for the last time.
             await peer.StartAsync(cancel);
-            await H2Load.RunAsync(await peer.RequestAsync(Workload.Writes, cancel), Connections[0], seconds: 12, cancel);
+            await H2Load.RunAsync(await peer.RequestAsync(Workload.Writes, cancel), Connections[0], seconds: 25, cancel);
         }
 
         var rows = new List<Comparison>();

@@ -57,7 +57,7 @@ internal static class MarkdownReport
         Numbers.ShowWithRange(row.PeerFigures),
         Numbers.ShowWithRange(row.OurFigures),
         row.Verdict == Verdict.Invalid ? "–" : $"**{Numbers.Times(row.Ratio)}**",
-        row.Target is { } target ? $"≥ {target.ToString("0.#", CultureInfo.InvariantCulture)}×"
+        row.Target is { } target ? $"≥ {target.ToString("0.##", CultureInfo.InvariantCulture)}×"
             : row.Least is { } least ? $"≥ {Numbers.Show(least)}"
             : "",
         row.Verdict switch

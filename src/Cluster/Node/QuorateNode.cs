@@ -40,6 +40,8 @@ public sealed partial class QuorateNode : IDisposable
 
     public string Region => _options.Region;
 
+    internal TlsFiles? Tls => _options.Tls;
+
     /// <summary>Where the node listens. Known after the first <see cref="Start"/>, and the same after every later one.</summary>
     public IPEndPoint EndPoint => _listen;
 

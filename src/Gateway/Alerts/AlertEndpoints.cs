@@ -56,7 +56,7 @@ internal static class AlertEndpoints
         var (now, verdicts) = (time.GetUtcNow(), health.Verdicts.ToLookup(verdict => (verdict.Rule, verdict.Problem.Subject)));
         var silenced = ledger.Silenced(now);
         var pending = health.Verdicts.Where(verdict => !verdict.Fires && now - verdict.Problem.Since >= AlertKeeper.Noteworthy)
-            .GroupBy(verdict => verdict.Rule).SelectMany(rule => rule.Take(HealthJudge.ShownOfAKind)).Select(keeper.ViewOf);
+            .GroupBy(verdict => verdict.Rule).SelectMany(rule => rule.Take(Visibility.ShownOfAKind)).Select(keeper.ViewOf);
         var alerts = from alert in ledger.Read().Values.Select(alert => alert.Value.View).Where(alert => alert.State != AlertStates.Resolved).UnionBy(pending, alert => (alert.Rule, alert.Problem.Subject))
                      where context.Rights().Sees(alert.Problem)
                      orderby alert.State == AlertStates.Pending, TimelineQuery.Rank(alert.Problem.Severity) descending, alert.Problem.Since
@@ -92,9 +92,11 @@ internal static class AlertEndpoints
         Require("name", name.Value.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '_' or '-'), "must be letters, digits, '_' and '-'");
         Require("advice", !string.IsNullOrWhiteSpace(request.Advice), "must say what to do");
         Require("severity", TimelineQuery.Rank(request.Severity) >= 0, "must be info, warning or critical");
-        var rule = RuleBook.Of(name.Value, request) ?? throw new InvalidArgumentException("expression", """'expression' must be a series, a comparison and a number: quorate_queue_messages{state="ready"} > 1000.""");
-        Require("expression", rule.Expression == (request.Expression ?? rule.Expression), "of a built-in rule cannot be changed");
-        Require("expression", sampler.Names.Contains(Threshold.Parse(rule.Expression)!.Series.Name), "names no gauge or counter that the product has at /metrics");
+        var builtIn = HealthRules.All.FirstOrDefault(rule => rule.Name == name.Value);
+        var rule = RuleBook.Of(name.Value, request) ?? throw new InvalidArgumentException("expression", builtIn is null
+            ? """'expression' must be a series, a comparison and a number: quorate_queue_messages{state="ready"} > 1000."""
+            : $"'expression' of this rule is: {builtIn.Expression}. Only a comparison at its end can be changed.");
+        Require("expression", builtIn is not null || sampler.Names.Contains(Threshold.Parse(rule.Expression)!.Series!.Name), "names no gauge or counter that the product has at /metrics");
         return Execute.Command(RuleBook.Written.Put(name.Value, request), (CommandResult.Done _) => ViewOf(rule));
     }
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Quorate.Gateway.Archive;
 using Quorate.Gateway.Health;
 using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Alerts;
 
@@ -107,7 +108,7 @@ internal sealed class AlertKeeper(
         var fresh = health.Verdicts.Where(verdict => (verdict.Fires || (!verdict.IsDated && now - verdict.Problem.Since >= Noteworthy)) && !health.Known.ContainsKey(KeyOf(verdict)));
         foreach (var rule in fresh.GroupBy(verdict => verdict.Rule).Where(rule => region.Id == regions.First.Id || !OfProcess.Contains(rule.Key)))
         {
-            foreach (var verdict in rule.Take(Math.Min(HealthJudge.ShownOfAKind - taken[rule.Key].Count(), MaxOfARule - open.Count(alert => alert.Rule == rule.Key))))
+            foreach (var verdict in rule.Take(Math.Min(Visibility.ShownOfAKind - taken[rule.Key].Count(), MaxOfARule - open.Count(alert => alert.Rule == rule.Key))))
             {
                 await BeginAsync(verdict, alerts, cancel);
             }
@@ -119,7 +120,7 @@ internal sealed class AlertKeeper(
     {
         var (name, view) = (AlertLedger.NameOf(verdict.Rule, verdict.Problem.Subject), ViewOf(verdict));
         var last = alerts.GetValueOrDefault(name);
-        var told = last?.Value.Told.Where(channel => channel.Value == AlertStates.Firing).ToImmutableDictionary() ?? [];
+        var told = last?.Value.Told.Where(channel => channel.Value != AlertStates.Resolved).ToImmutableDictionary() ?? [];
         return told.IsEmpty || verdict.Fires ? MoveAsync(name, new AlertRecord(told.IsEmpty ? view : view with { Id = last!.Value.View.Id }, gateway.Value, told), last?.Revision ?? 0, cancel) : Task.CompletedTask;
     }
 
@@ -133,7 +134,7 @@ internal sealed class AlertKeeper(
         (AlertStates.Pending, _) when verdict is { Fires: true } => alert with { View = alert.View with { State = AlertStates.Firing, Problem = verdict.Problem with { Region = region.Id } } },
         (AlertStates.Pending, >= ResolveRounds) => null,
         (AlertStates.Firing, >= ResolveRounds) => alert with { View = alert.View with { State = AlertStates.Resolved, ResolvedAt = now } },
-        (AlertStates.Resolved, _) when now - alert.View.ResolvedAt > (alert.Told.ContainsValue(AlertStates.Firing) ? TimeSpan.FromDays(1) : Afterglow) => null,
+        (AlertStates.Resolved, _) when now - alert.View.ResolvedAt > (alert.Told.Values.Any(state => state != AlertStates.Resolved) ? TimeSpan.FromDays(1) : Afterglow) => null,
         _ => alert,
     };
 

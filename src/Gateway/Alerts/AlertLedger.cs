@@ -7,7 +7,7 @@ namespace Quorate.Gateway.Alerts;
 
 /// <summary>An alert as gateways share it.</summary>
 /// <param name="Gateway">Who judges it and tells of it: the one that noticed it, as long as that one lives.</param>
-/// <param name="Told">The state that each channel knows of.</param>
+/// <param name="Told">The state that each channel knows of; pending for one that could not be reached.</param>
 internal sealed record AlertRecord(AlertView View, string Gateway, ImmutableDictionary<string, string> Told);
 
 /// <summary>

@@ -52,6 +52,15 @@ internal sealed class AlertSender(Region region, AlertLedger ledger, AlertChanne
                 // Somebody changed it meanwhile, and the mirror has that by now.
             }
         }
+
+        // Should it end before such a channel is back, that one still hears of it.
+        foreach (var (name, view, channel, _) in due.Where(each => each.Channel.View.Failure is not null))
+        {
+            if (Find(name, view) is var (alert, revision) && !alert.Told.ContainsKey(channel.View.Name))
+            {
+                await ledger.SaveAsync(name, alert with { Told = alert.Told.Add(channel.View.Name, AlertStates.Pending) }, revision, cancel);
+            }
+        }
     }
 
     private Shared<AlertRecord>? Find(string name, AlertView alert) => ledger.Read().GetValueOrDefault(name) is { } found && found.Value.View.Id == alert.Id ? found : null;
@@ -64,7 +73,7 @@ internal sealed class AlertSender(Region region, AlertLedger ledger, AlertChanne
     {
         (AlertStates.Firing, AlertStates.Firing) => !isSilenced && channel.View.Kind == AlertChannel.Alertmanager && time.GetUtcNow() - delivery.TriedAt >= Refresh,
         (AlertStates.Firing, _) => !isSilenced && TimelineQuery.Rank(alert.View.Problem.Severity) >= TimelineQuery.Rank(channel.View.Severity),
-        (AlertStates.Resolved, AlertStates.Firing) => true,
+        (AlertStates.Resolved, AlertStates.Firing or AlertStates.Pending) => true,
         _ => false,
     };
 

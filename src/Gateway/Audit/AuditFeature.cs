@@ -56,7 +56,7 @@ internal static class AuditFeature
     {
         var audit = routes.MapGroup("").WithTags("Audit").Needs(AccessAreas.Audit);
         audit.MapOperation(HttpMethods.Get, Routes.Audit, ListAudit, ApiProblems.InvalidArgument, ArchiveStore.Unavailable);
-        audit.MapOperation(HttpMethods.Get, Routes.AuditExport, ExportAudit, ApiProblems.InvalidArgument).Produces<Stream>(StatusCodes.Status200OK, "application/jsonl");
+        audit.MapOperation(HttpMethods.Get, Routes.AuditExport, ExportAudit, ApiProblems.InvalidArgument, ArchiveStore.Unavailable).Exports();
         audit.MapOperation(HttpMethods.Get, Routes.AuditVerification, VerifyAudit);
     }
 
@@ -78,18 +78,27 @@ internal static class AuditFeature
             : await archive.PageAsync<AuditEntry>(new(RecordKinds.Audit, regions.First.Id, query.From, query.To), page, query.Matches, cancel));
     }
 
-    /// <summary>All entries that match as lines of JSON, newest first.</summary>
-    private static IResult ExportAudit(AuditQuery query, IServiceProvider services) => TypedResults.Stream(
-        async response =>
+    /// <summary>All entries that match as lines of JSON, or with `format=csv`; newest first. With `from`, the archive follows the files.</summary>
+    private static IResult ExportAudit(AuditQuery query, ArchiveStore archive, RegionSet regions, HttpContext context)
+    {
+        return Export.Of(context, RecordKinds.Audit, AllAsync().Select(entry => JsonSerializer.SerializeToElement(entry, ContractJson.Options)));
+
+        async IAsyncEnumerable<AuditEntry> AllAsync()
         {
-            foreach (var entry in Find(services, query, long.MaxValue))
+            var oldest = query.To;
+            foreach (var entry in Find(context.RequestServices, query, long.MaxValue))
             {
-                await JsonSerializer.SerializeAsync(response, entry, ContractJson.Options);
-                await response.WriteAsync("\n"u8.ToArray());
+                oldest = oldest < entry.At ? oldest : entry.At;
+                yield return entry;
             }
-        },
-        "application/jsonl",
-        "quorate-audit.jsonl");
+
+            var older = archive.IsEnabled && query.From is not null ? archive.ScanAsync(new(RecordKinds.Audit, regions.First.Id, query.From, oldest), null, context.RequestAborted) : AsyncEnumerable.Empty<RecordRow>();
+            await foreach (var entry in older.Select(row => row.Read<AuditEntry>()).Where(query.Matches))
+            {
+                yield return entry;
+            }
+        }
+    }
 
     /// <summary>Reads what this gateway recorded from the first file to the last, and says whether anything was changed or taken out since.</summary>
     private static Ok<AuditVerification> VerifyAudit(IServiceProvider services)

@@ -157,7 +157,8 @@ public sealed class ClusterMonitor(
             running ? DiskWatch.View(status!) : null,
             !running ? null
                 : link.Id == leader?.Id ? leader.ClockAheadMs
-                : leader?.Members.Where(member => member.Id == link.Id).Select(member => member.ClockAheadMs).FirstOrDefault());
+                : leader?.Members.Where(member => member.Id == link.Id).Select(member => member.ClockAheadMs).FirstOrDefault(),
+            known?.CertificateEndsAt);
     }
 
     private string Health(NodeStatus? status, NodeStatus? leader, Node.QuorateNode? embedded)

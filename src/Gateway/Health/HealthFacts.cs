@@ -61,24 +61,28 @@ internal sealed record QueueFacts(string Name, long Ready, long Dead, DateTimeOf
 /// <param name="UsualWait">Null when too few have waited for it lately to tell.</param>
 internal sealed record LockFacts(string Name, int Waiters, DateTimeOffset Since, string? Holder, TimeSpan? UsualWait = null)
 {
-    private const int EnoughWaits = 3;
+    private const int Enough = 3;
 
-    /// <summary>The median of the waits that ended with a grant: one bad hour does not become the measure of the next.</summary>
-    public static TimeSpan? UsualWaitIn(ReadOnlySpan<LockTransition> history)
+    public DateTimeOffset? HeldSince { get; init; }
+
+    public TimeSpan? UsualHold { get; init; }
+
+    /// <summary>The median of the time from one step of an owner to another: one bad hour does not become the measure of the next.</summary>
+    public static TimeSpan? Usual(LockTransitionKind from, LockTransitionKind to, ReadOnlySpan<LockTransition> history)
     {
-        var (waiting, waits) = (new Dictionary<string, long>(), new List<long>());
+        var (begun, times) = (new Dictionary<string, long>(), new List<long>());
         foreach (var step in history)
         {
-            if (step.Kind == LockTransitionKind.Waiting)
+            if (step.Kind == from)
             {
-                waiting[step.Owner] = step.Time.UnixMs;
+                begun[step.Owner] = step.Time.UnixMs;
             }
-            else if (waiting.Remove(step.Owner, out var since) && step.Kind == LockTransitionKind.Granted)
+            else if (step.Kind != LockTransitionKind.Renewed && begun.Remove(step.Owner, out var since) && step.Kind == to)
             {
-                waits.Add(step.Time.UnixMs - since);
+                times.Add(step.Time.UnixMs - since);
             }
         }
 
-        return waits.Count < EnoughWaits ? null : TimeSpan.FromMilliseconds(waits.Order().ElementAt(waits.Count / 2));
+        return times.Count < Enough ? null : TimeSpan.FromMilliseconds(times.Order().ElementAt(times.Count / 2));
     }
 }

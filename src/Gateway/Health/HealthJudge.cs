@@ -8,8 +8,6 @@ internal sealed record Verdict(string Rule, HealthProblem Problem, bool Fires, b
 /// <summary>Applies the rules, and remembers since when each problem is there. Problems and alerts come from this one evaluation.</summary>
 internal sealed class HealthJudge
 {
-    public const int ShownOfAKind = 20;
-
     private Dictionary<(string Rule, string? Subject), DateTimeOffset> _since = [];
 
     /// <summary>All of the last evaluation, the worst first.</summary>
@@ -19,13 +17,13 @@ internal sealed class HealthJudge
     {
         var since = new Dictionary<(string Rule, string? Subject), DateTimeOffset>();
         Verdicts = [.. facts.Rules.Where(rule => rule.Enabled).SelectMany(rule =>
-            from found in rule.Find(facts)
+            from found in rule.Problems(facts)
             let problem = new HealthProblem(rule.Kind, rule.Severity, found.Subject, found.Since ?? Remember((rule.Name, found.Subject)), found.Value, found.Detail, found.Message, rule.Advice)
             orderby problem.Value descending, problem.Since
             select new Verdict(rule.Name, problem, facts.Now - problem.Since >= rule.After, found.Since is not null))];
         _since = since;
         var kinds = Verdicts.Where(verdict => verdict.Fires).Select(verdict => verdict.Problem).GroupBy(problem => (problem.Kind, problem.Severity)).ToList();
-        return new ProblemsView(facts.Now, [.. kinds.SelectMany(kind => kind.Take(ShownOfAKind))], kinds.ConvertAll(kind => new ProblemCount(kind.Key.Kind, kind.Key.Severity, kind.Count())));
+        return new ProblemsView(facts.Now, [.. kinds.SelectMany(kind => kind)], kinds.ConvertAll(kind => new ProblemCount(kind.Key.Kind, kind.Key.Severity, kind.Count())));
 
         DateTimeOffset Remember((string Rule, string? Subject) problem) => since[problem] = facts.Known.GetValueOrDefault(problem, _since.GetValueOrDefault(problem, facts.Now));
     }

@@ -159,12 +159,19 @@ internal sealed class HealthMonitor(
         ? Math.Max((double)queue.Length / limits.MaxLength ?? 0, (double)queue.Bytes / limits.MaxBytes ?? 0)
         : 0;
 
-    private static LockFacts? Of(LockState item, ClusterState state) => item.Waits.Count == 0
-        ? null
-        : new LockFacts(
-            item.Name,
-            item.Waits.Count,
-            Times.Of(item.Waits.Min(wait => wait.Since)),
-            item.Holds is [var first, ..] ? first.Owner : null,
-            state.Locks.History(item.Name) is { } history ? LockFacts.UsualWaitIn(history.Transitions) : null);
+    private static LockFacts? Of(LockState item, ClusterState state)
+    {
+        if (item.Waits.Count == 0)
+        {
+            return null;
+        }
+
+        var hold = item.Holds is [var first, ..] ? first : null;
+        var steps = state.Locks.History(item.Name) is { } history ? history.Transitions : [];
+        return new(item.Name, item.Waits.Count, Times.Of(item.Waits.Min(wait => wait.Since)), hold?.Owner, LockFacts.Usual(LockTransitionKind.Waiting, LockTransitionKind.Granted, steps))
+        {
+            HeldSince = Times.Of(hold?.AcquiredAt),
+            UsualHold = LockFacts.Usual(LockTransitionKind.Granted, LockTransitionKind.Released, steps),
+        };
+    }
 }

@@ -4,36 +4,26 @@ namespace Quorate.Gateway.Health;
 
 /// <summary>Finds one kind of problem.</summary>
 /// <param name="After">How long it has to last before anybody is told: what ends by itself needs no human.</param>
+/// <param name="Expression">What it looks for. Where that ends in a comparison, only findings count that meet it.</param>
 /// <param name="Advice">What to do about it, in a sentence.</param>
-internal sealed record HealthRule(string Kind, string Severity, TimeSpan After, Func<HealthFacts, IEnumerable<Finding>> Find, string Advice)
+internal sealed record HealthRule(string Kind, string Severity, TimeSpan After, Func<HealthFacts, IEnumerable<Finding>> Find, string Expression, string Advice)
 {
     /// <summary>That of its kind, unless somebody wrote it.</summary>
     public string Name { get; init; } = Kind;
 
-    /// <summary>What says the same in PromQL. A rule over the state is judged here alone, and its verdict is a metric.</summary>
-    public string Expression { get; init; } = $"quorate_problems{{kind=\"{Kind}\"}} > 0";
-
     public bool Enabled { get; init; } = true;
+
+    public IEnumerable<Finding> Problems(HealthFacts facts) =>
+        Threshold.Parse(Expression) is { } threshold ? Find(facts).Where(found => threshold.Holds(found.Measure ?? found.Value ?? 0)) : Find(facts);
 }
 
 /// <param name="Since">Null when the facts do not say it: since it was found first.</param>
-internal readonly record struct Finding(string? Subject, string Message, double? Value = null, string? Detail = null, DateTimeOffset? Since = null);
+/// <param name="Measure">What the rule compares, unless that is the value.</param>
+internal readonly record struct Finding(string? Subject, string Message, double? Value = null, string? Detail = null, DateTimeOffset? Since = null, double? Measure = null);
 
 /// <summary>Everything that this gateway calls a problem, the worst first. Console, API and metrics have their problems from here.</summary>
 internal static class HealthRules
 {
-    /// <summary>Losses of a leader within <see cref="Recently"/> from which on they are a problem of their own.</summary>
-    private const int ManyLeadersLost = 3;
-
-    private const double SlowFsyncMs = 100;
-    private const double NearlyFull = 0.9;
-
-    /// <summary>Messages without a consumer from which on they threaten the quota that everybody shares.</summary>
-    private const long HugeBacklog = 100_000;
-
-    /// <summary>So many times the usual wait for a lock is too long.</summary>
-    private const int TimesTheUsual = 3;
-
     public static readonly TimeSpan Recently = TimeSpan.FromMinutes(10);
 
     private static readonly TimeSpan AtOnce = TimeSpan.Zero;
@@ -50,71 +40,71 @@ internal static class HealthRules
     public static IReadOnlyList<HealthRule> All { get; } =
     [
         new(ProblemKinds.NoQuorum, ProblemSeverities.Critical, Restart, NoQuorum,
-            "Start the voters that are away, or mend the network to them; the cluster goes on by itself."),
+            "not cluster.has_quorum", "Start the voters that are away, or mend the network to them; the cluster goes on by itself."),
         new(ProblemKinds.QuotaFull, ProblemSeverities.Critical, AtOnce, facts => Quota(facts, RoomLevels.Full, "writes that grow are refused until something is deleted"),
-            "Delete what is not needed, or give every node more memory."),
+            "state.level is full", "Delete what is not needed, or give every node more memory."),
         new(ProblemKinds.DiskFull, ProblemSeverities.Critical, AtOnce, facts => Disks(facts, DiskStates.Full, "full, and takes no new entries"),
-            "Free space in its data directory; the node goes on by itself."),
+            "node.disk is full", "Free space in its data directory; the node goes on by itself."),
         new(ProblemKinds.QueueFull, ProblemSeverities.Critical, TenSeconds, FullQueues,
-            "Start more consumers, raise its limits, or purge it."),
-        new(ProblemKinds.QueueAbandoned, ProblemSeverities.Critical, AMinute, facts => UnattendedQueues(facts).Where(found => found.Value >= HugeBacklog),
-            "Start a consumer, or purge the queue, before it uses up the quota."),
+            "queue.percent_of_limit >= 90", "Start more consumers, raise its limits, or purge it."),
+        new(ProblemKinds.QueueAbandoned, ProblemSeverities.Critical, AMinute, UnattendedQueues,
+            "queue.unattended_messages >= 100000", "Start a consumer, or purge the queue, before it uses up the quota."),
         new(ProblemKinds.GlassBroken, ProblemSeverities.Critical, AtOnce, Emergencies,
-            "See in the audit what is done. If there is no emergency, take the role away."),
+            "account.has_broken_glass", "See in the audit what is done. If there is no emergency, take the role away."),
         new(ProblemKinds.NoSpareVoter, ProblemSeverities.Warning, Restart, NoSpareVoter,
-            "Bring the missing voter back, or add another."),
+            "not cluster.has_spare_voter", "Bring the missing voter back, or add another."),
         new(ProblemKinds.NodeAway, ProblemSeverities.Warning, Restart, NodesAway,
-            "Start it, check its network, or remove it if it is gone for good."),
+            "node.health is unreachable, stopped or isolated", "Start it, check its network, or remove it if it is gone for good."),
         new(ProblemKinds.LeadersLost, ProblemSeverities.Warning, AtOnce, LeadersLost,
-            "See what the terms have in common: a slow disk, a busy machine, a bad network."),
+            "cluster.leaders_lost_in_10_minutes >= 3", "See what the terms have in common: a slow disk, a busy machine, a bad network."),
         new(ProblemKinds.DiskLow, ProblemSeverities.Warning, AtOnce, facts => Disks(facts, DiskStates.Low, "nearly full"),
-            "Free space in its data directory."),
+            "node.disk has less than 10 % or four log segments free", "Free space in its data directory."),
         new(ProblemKinds.QuotaNear, ProblemSeverities.Warning, AtOnce, facts => Quota(facts, RoomLevels.Near, "when it is used up, writes that grow are refused"),
-            "Delete what is not needed, or give every node more memory."),
+            "state.level is near", "Delete what is not needed, or give every node more memory."),
         new(ProblemKinds.NodeTooSmall, ProblemSeverities.Warning, AtOnce, SmallNodes,
-            "Give it as much memory as the others have."),
+            "node.is_too_small", "Give it as much memory as the others have."),
         new(ProblemKinds.ClockOff, ProblemSeverities.Warning, Restart, WrongClocks,
-            "Set its time service right. Leases do not suffer from it."),
-        new(ProblemKinds.QueueUnattended, ProblemSeverities.Warning, AMinute, facts => UnattendedQueues(facts).Where(found => found.Value < HugeBacklog),
-            "Start a consumer, or purge the queue."),
+            $"node.clock_off_ms > {NodeView.ClockBudgetMs}", "Set its time service right. Leases do not suffer from it."),
+        new(ProblemKinds.QueueUnattended, ProblemSeverities.Warning, AMinute, UnattendedQueues,
+            "queue.unattended_messages < 100000", "Start a consumer, or purge the queue."),
         new(ProblemKinds.QueueBehind, ProblemSeverities.Warning, FiveMinutes, QueuesBehind,
-            "Start more consumers, or see what keeps them."),
+            "queue.messages_behind > 0", "Start more consumers, or see what keeps them."),
         new(ProblemKinds.QueueGrowing, ProblemSeverities.Warning, Recently, GrowingQueues,
-            "Start more consumers, or slow down who fills it."),
+            "queue.messages_while_growing > 0", "Start more consumers, or slow down who fills it."),
         new(ProblemKinds.LockAwaited, ProblemSeverities.Warning, TenSeconds, AwaitedLocks,
-            "See whether the holder still works; the lock can be taken from it by force."),
+            "lock.times_the_usual_hold_or_wait >= 3", "See whether the holder still works; the lock can be taken from it by force."),
         new(ProblemKinds.DeadLetters, ProblemSeverities.Warning, AtOnce, DeadLetters,
-            "Look at one, mend the cause, then redrive them."),
+            "queue.dead_letters > 0", "Look at one, mend the cause, then redrive them."),
         new(ProblemKinds.RegionAway, ProblemSeverities.Warning, Restart, RegionsAway,
-            "Check the network to the coordinator; what waits is sent by itself."),
+            "region.phase is disconnected", "Check the network to the coordinator; what waits is sent by itself."),
         new(ProblemKinds.FollowerAway, ProblemSeverities.Warning, Restart, FollowersAway,
-            "Start it, or remove it so that the log does not wait for it."),
+            "follower.lag_seconds_while_away > 10", "Start it, or remove it so that the log does not wait for it."),
         new(ProblemKinds.ChunksDamaged, ProblemSeverities.Warning, HalfAMinute, DamagedChunks,
-            "Check the node's disk."),
+            "node.damaged_chunks > 0", "Check the node's disk."),
         new(ProblemKinds.RedisAway, ProblemSeverities.Warning, Restart, RedisAway,
-            "Check Redis; what it missed is written once it is back."),
+            "redis.state is down", "Check Redis; what it missed is written once it is back."),
         new(ProblemKinds.RegionBehind, ProblemSeverities.Warning, TwoMinutes, RegionsBehind,
-            "It catches up by itself; see what takes the time."),
+            "region.lag_seconds > 30", "It catches up by itself; see what takes the time."),
         new(ProblemKinds.FollowerBehind, ProblemSeverities.Warning, TwoMinutes, FollowersBehind,
-            "It catches up by itself; see what takes the time."),
+            "follower.lag_seconds > 30", "It catches up by itself; see what takes the time."),
         new(ProblemKinds.CertificateEnding, ProblemSeverities.Warning, AtOnce, EndingCertificates,
-            "Put a new one into its directory; it is read without a restart."),
+            "certificate.days_left < 14", "Put a new one into its directory; it is read without a restart."),
         new(ProblemKinds.BackupOld, ProblemSeverities.Warning, AtOnce, OldBackup,
-            "Download one, and have a job do so each day."),
+            "backup.age_hours > 24", "Download one, and have a job do so each day."),
         new(ProblemKinds.ArchiveBehind, ProblemSeverities.Warning, AMinute, ArchiveBehind,
-            "Check the database. What waits in the buffer is written once it is back."),
+            "archive.is_behind", "Check the database. What waits in the buffer is written once it is back."),
         new(ProblemKinds.ChannelFailing, ProblemSeverities.Warning, Restart, FailingChannels,
-            "Check its address, then send a test."),
+            "channel.is_failing", "Check its address, then send a test."),
         new(ProblemKinds.ApprovalsOpen, ProblemSeverities.Warning, AtOnce, OpenApprovals,
-            "Agree or refuse within 15 minutes."),
+            "cluster.open_approvals > 0", "Agree or refuse within 15 minutes."),
         new(ProblemKinds.DeletionsHeld, ProblemSeverities.Info, AtOnce, HeldDeletions,
-            "Release or refuse them."),
+            "region.held_deletions > 0", "Release or refuse them."),
         new(ProblemKinds.ConflictsOpen, ProblemSeverities.Info, AtOnce, OpenConflicts,
-            "Choose a version of each."),
+            "region.open_conflicts > 0", "Choose a version of each."),
         new(ProblemKinds.DiskSlow, ProblemSeverities.Info, HalfAMinute, SlowDisks,
-            "See what else uses the disk. Nobody waits for it while a majority is faster."),
+            "node.fsync_p99_ms > 100", "See what else uses the disk. Nobody waits for it while a majority is faster."),
         new(ProblemKinds.ChunksMissing, ProblemSeverities.Info, AMinute, MissingChunks,
-            "See whether the nodes that have them are up."),
+            "node.missing_chunks > 0", "See whether the nodes that have them are up."),
     ];
 
     private static IEnumerable<Finding> NoQuorum(HealthFacts facts) => facts.Topology is { HasQuorum: false }
@@ -149,19 +139,20 @@ internal static class HealthRules
         where words is not null
         select new Finding(node.Id, $"{node.Id} {words}.", Detail: node.Health);
 
-    private static IEnumerable<Finding> LeadersLost(HealthFacts facts) => facts.LeadersLost is { Count: >= ManyLeadersLost } lost
+    private static IEnumerable<Finding> LeadersLost(HealthFacts facts) => facts.LeadersLost is { Count: > 0 } lost
         ? [new(null, $"The cluster lost its leader {lost.Count} times within {Recently.TotalMinutes:0} minutes.", lost.Count, Since: lost[0])]
         : [];
 
     private static IEnumerable<Finding> SlowDisks(HealthFacts facts) =>
         from node in facts.Topology.Nodes
-        where node.FsyncP99Ms > SlowFsyncMs
+        where node.FsyncP99Ms is not null
         select new Finding(node.Id, Invariant($"The disk of {node.Id} is slow: it takes {node.FsyncP99Ms:0} ms to make an entry durable."), node.FsyncP99Ms);
 
     private static IEnumerable<Finding> WrongClocks(HealthFacts facts) =>
         from node in facts.Topology.Nodes
-        where node.IsClockOff
-        select new Finding(node.Id, Invariant($"The clock of {node.Id} is {Math.Abs(node.WallClockAheadMs!.Value) / 1000.0:0.0} s {(node.WallClockAheadMs > 0 ? "fast" : "slow")}."), node.WallClockAheadMs);
+        where node.WallClockAheadMs is not null
+        let off = Math.Abs(node.WallClockAheadMs!.Value)
+        select new Finding(node.Id, Invariant($"The clock of {node.Id} is {off / 1000.0:0.0} s {(node.WallClockAheadMs > 0 ? "fast" : "slow")}."), node.WallClockAheadMs, Measure: off);
 
     private static IEnumerable<Finding> SmallNodes(HealthFacts facts) =>
         from node in facts.Topology.State.TooSmall
@@ -169,9 +160,9 @@ internal static class HealthRules
 
     private static IEnumerable<Finding> FullQueues(HealthFacts facts) =>
         from queue in facts.Queues
-        where queue.Fill >= NearlyFull
+        where queue.Fill > 0
         let percent = Math.Round(100 * queue.Fill)
-        select new Finding(queue.Name, Invariant($"'{queue.Name}' is at {percent} % of its limit: messages that do not fit are refused."), percent);
+        select new Finding(queue.Name, Invariant($"'{queue.Name}' is at {percent} % of its limit: messages that do not fit are refused."), percent, Measure: 100 * queue.Fill);
 
     private static IEnumerable<Finding> UnattendedQueues(HealthFacts facts) =>
         from queue in facts.Queues
@@ -194,15 +185,17 @@ internal static class HealthRules
         where queue.Dead > 0
         select new Finding(queue.Name, $"'{queue.Name}' has {Many(queue.Dead, "message")} that could not be processed.", queue.Dead);
 
+    /// <summary>For a lock without a past, a wait of ten seconds is usual.</summary>
     private static IEnumerable<Finding> AwaitedLocks(HealthFacts facts) =>
         from item in facts.Locks
-        where facts.Now - item.Since >= (item.UsualWait * TimesTheUsual ?? HalfAMinute)
+        let waited = facts.Now - item.Since
         select new Finding(
             item.Name,
             $"{Waits(item.Waiters, "client")} for the lock '{item.Name}'{(item.Holder is null ? "" : $", which {item.Holder} holds")}.",
             item.Waiters,
             item.Holder,
-            item.Since);
+            item.Since,
+            new[] { waited / item.UsualWait, (facts.Now - item.HeldSince) / item.UsualHold }.Max() ?? waited / TenSeconds);
 
     private static IEnumerable<Finding> RegionsAway(HealthFacts facts) =>
         from region in facts.Regions
@@ -213,11 +206,11 @@ internal static class HealthRules
     /// <summary>One that is cut off lacks changes for that reason.</summary>
     private static IEnumerable<Finding> RegionsBehind(HealthFacts facts) =>
         from link in facts.Links
-        where link.State == RegionLinkStates.Behind && link.LagSeconds > HalfAMinute.TotalSeconds
+        where link.State == RegionLinkStates.Behind
         group link by link.To into links
         let worst = links.MaxBy(link => link.LagSeconds)!
         select new Finding(
-            links.Key, $"Region {links.Key} lacks {Many(worst.LagOperations, "change")} of {worst.From}.", worst.LagOperations, worst.From);
+            links.Key, $"Region {links.Key} lacks {Many(worst.LagOperations, "change")} of {worst.From}.", worst.LagOperations, worst.From, Measure: worst.LagSeconds);
 
     private static IEnumerable<Finding> HeldDeletions(HealthFacts facts) =>
         from region in facts.Regions
@@ -240,18 +233,19 @@ internal static class HealthRules
     /// <summary>One that lacks nothing may well be asking another gateway.</summary>
     private static IEnumerable<Finding> FollowersAway(HealthFacts facts) =>
         from follower in facts.Followers
-        where follower.State == FollowerStates.Disconnected && follower.LagSeconds > TenSeconds.TotalSeconds
+        where follower.State == FollowerStates.Disconnected
         select new Finding(
             follower.Id,
             $"Follower {follower.Id} does not ask for changes any more; it lacks {Many(follower.LagOperations, "change")}.",
             follower.LagOperations,
-            Since: follower.LastContact);
+            Since: follower.LastContact,
+            Measure: follower.LagSeconds);
 
     private static IEnumerable<Finding> FollowersBehind(HealthFacts facts) =>
         from follower in facts.Followers
-        where follower.LagSeconds > HalfAMinute.TotalSeconds && follower.State != FollowerStates.Disconnected
+        where follower.State != FollowerStates.Disconnected
         select new Finding(
-            follower.Id, $"Follower {follower.Id} lacks {Many(follower.LagOperations, "change")}.", follower.LagOperations);
+            follower.Id, $"Follower {follower.Id} lacks {Many(follower.LagOperations, "change")}.", follower.LagOperations, Measure: follower.LagSeconds);
 
     private static IEnumerable<Finding> MissingChunks(HealthFacts facts) =>
         from node in facts.Chunks
@@ -274,15 +268,14 @@ internal static class HealthRules
         where (queue.Grows ?? facts.Known.ContainsKey((ProblemKinds.QueueGrowing, queue.Name))) && !IsUnattended(queue, facts.Now)
         select new Finding(queue.Name, $"'{queue.Name}' grows from minute to minute; {Waits(queue.Ready, "message")}.", queue.Ready);
 
-    private static IEnumerable<Finding> OldBackup(HealthFacts facts) => facts.BackedUpAt?.AddDays(1) is { } due && due < facts.Now
-        ? [new(null, "No backup was made for more than a day.", Since: due)]
+    private static IEnumerable<Finding> OldBackup(HealthFacts facts) => facts.Now - facts.BackedUpAt is { TotalHours: var hours }
+        ? [new(null, Invariant($"No backup was made for {hours:0} hours."), Math.Round(hours), Measure: hours)]
         : [];
 
     private static IEnumerable<Finding> EndingCertificates(HealthFacts facts) =>
-        from certificate in facts.Certificates
+        from certificate in facts.Certificates.Concat(from node in facts.Topology.Nodes where node.CertificateEndsAt is not null select KeyValuePair.Create(node.Id, node.CertificateEndsAt!.Value))
         let day = Invariant($"{certificate.Value:yyyy-MM-dd}")
-        where certificate.Value < facts.Now.AddDays(14)
-        select new Finding(certificate.Key, $"The certificate {certificate.Key} ends on {day}.", Detail: day);
+        select new Finding(certificate.Key, $"The certificate {certificate.Key} ends on {day}.", Detail: day, Measure: (certificate.Value - facts.Now).TotalDays);
 
     private static IEnumerable<Finding> ArchiveBehind(HealthFacts facts) => facts.Archive is { MissingSince: not null } archive && facts.Topology.HasQuorum
         ? [new(null, $"History does not reach the database. {archive.Failure}".TrimEnd(), Detail: archive.Failure)]

@@ -14,11 +14,16 @@ internal static class RuleBook
     public static List<HealthRule> Read(ClusterClient cluster) =>
         [.. Written.Read(cluster).Select(rule => Of(rule.Key, rule.Value.Value)).OfType<HealthRule>().UnionBy(HealthRules.All, rule => rule.Name).OrderByDescending(rule => TimelineQuery.Rank(rule.Severity))];
 
-    /// <returns>Null when it has no expression that can be read, and is not built in.</returns>
+    /// <returns>Null when its expression cannot be read, or measures something else than the built-in rule of its name.</returns>
     public static HealthRule? Of(string name, PutAlertRuleRequest written)
     {
-        var rule = HealthRules.All.FirstOrDefault(rule => rule.Name == name)
-            ?? (Threshold.Parse(written.Expression) is { } threshold ? new(ProblemKinds.Custom, "", default, facts => threshold.Find(name, facts), "") { Name = name, Expression = written.Expression! } : null);
+        var rule = (HealthRules.All.FirstOrDefault(rule => rule.Name == name), Threshold.Parse(written.Expression)) switch
+        {
+            (null, { Series: { } series } threshold) => new(ProblemKinds.Custom, "", default, facts => threshold.Find(name, series, facts), written.Expression!, "") { Name = name },
+            ({ } builtIn, { } threshold) when threshold.Measure == Threshold.Parse(builtIn.Expression)?.Measure => builtIn with { Expression = written.Expression! },
+            ({ } builtIn, _) when builtIn.Expression == (written.Expression ?? builtIn.Expression) => builtIn,
+            _ => null,
+        };
         return rule is null ? null : rule with { Severity = written.Severity, After = TimeSpan.FromMilliseconds(written.ForMs), Advice = written.Advice, Enabled = written.Enabled };
     }
 
@@ -46,20 +51,22 @@ internal static class RuleBook
     }
 }
 
-/// <summary>The expression of a rule that somebody wrote: series, a comparison, a number.</summary>
-internal sealed partial record Threshold(SeriesSelector Series, string Comparison, double Limit)
+/// <summary>An expression that compares a series, or something of the state, with a number.</summary>
+internal sealed partial record Threshold(string Measure, string Comparison, double Limit)
 {
-    public static Threshold? Parse(string? expression) => Form().Match(expression ?? "") is { Success: true, Groups: var parts } && SeriesSelector.Parse(parts[1].Value) is { } series
-        ? new(series, parts[2].Value, double.Parse(parts[3].Value, CultureInfo.InvariantCulture))
+    public SeriesSelector? Series => SeriesSelector.Parse(Measure);
+
+    public static Threshold? Parse(string? expression) => Form().Match(expression ?? "") is { Success: true, Groups: var parts }
+        ? new(parts[1].Value.Trim(), parts[2].Value, double.Parse(parts[3].Value, CultureInfo.InvariantCulture))
         : null;
 
-    public IEnumerable<Finding> Find(string rule, HealthFacts facts) =>
+    public IEnumerable<Finding> Find(string rule, SeriesSelector series, HealthFacts facts) =>
         from sample in facts.Samples
-        where Series.Matches(sample.Series) && Holds(sample.Value)
+        where series.Matches(sample.Series)
         let detail = FormattableString.Invariant($"{sample.Value:0.###} {Comparison} {Limit}")
         select new Finding($"{rule} {sample.Series.Text}", $"{rule}: {sample.Series.Text} is {detail}.", sample.Value, detail);
 
-    private bool Holds(double value) => Comparison switch
+    public bool Holds(double value) => Comparison switch
     {
         ">" => value > Limit,
         ">=" => value >= Limit,

@@ -5,6 +5,9 @@ namespace Quorate.Gateway.Permissions;
 /// <summary>What somebody sees of answers that are made once for everybody, and name things of many owners. The same holds over REST and in the live feed.</summary>
 internal static class Visibility
 {
+    /// <summary>Of the problems that somebody may see; the others are counted.</summary>
+    public const int ShownOfAKind = 20;
+
     /// <param name="name">Null: all of the area.</param>
     public static bool Reads(this Rights rights, string area, string? name) => rights.Allows(area, AccessLevels.Read, name);
 
@@ -39,7 +42,7 @@ internal static class Visibility
     {
         var items = all.Items.Where(rights.Sees).ToList();
         var counts = all.Counts.Select(count => rights.Reads(AreaOf(count.Kind), null) ? count : count with { Count = items.Count(item => (item.Kind, item.Severity) == (count.Kind, count.Severity)) });
-        return all with { Items = items, Counts = [.. counts.Where(count => count.Count > 0)] };
+        return all with { Items = [.. items.GroupBy(item => (item.Kind, item.Severity)).SelectMany(kind => kind.Take(ShownOfAKind))], Counts = [.. counts.Where(count => count.Count > 0)] };
     }
 
     /// <summary>Of a message of the live feed. Topics of things with names are narrowed where they are read.</summary>
@@ -55,7 +58,7 @@ internal static class Visibility
     };
 
     /// <summary>What the subject of a problem is a name in.</summary>
-    public static string AreaOf(string kind) => kind switch
+    private static string AreaOf(string kind) => kind switch
     {
         ProblemKinds.QueueFull or ProblemKinds.QueueAbandoned or ProblemKinds.QueueUnattended or ProblemKinds.QueueBehind or ProblemKinds.DeadLetters
             or ProblemKinds.QueueGrowing or ProblemKinds.Custom => AccessAreas.Queues,

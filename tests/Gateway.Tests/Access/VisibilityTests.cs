@@ -110,6 +110,14 @@ public sealed class VisibilityTests(PermissionCluster cluster)
     }
 
     [Fact]
+    public async Task Write_HoweverItsPathIsSpelled_StandsInTheAuditOfItsObject()
+    {
+        (await Admin.PutAsync("/api/v1/kv/user:1%2fa", """{"value":1}""")).Ok();
+
+        await Eventually.HoldsAsync(async () => (await Admin.GetAsync($"{Routes.Audit}?resource={Uri.EscapeDataString("kv/user%3A1%2Fa")}"))["items"].GetArrayLength() == 1);
+    }
+
+    [Fact]
     public async Task RoutingRules_OfWhoManagesAPrefix_StayWithinItAndLeaveOthersAlone()
     {
         (await Admin.PutAsync(Routes.EventRouting, Forward("bank.*", "bank.all"))).Ok();
@@ -120,6 +128,11 @@ public sealed class VisibilityTests(PermissionCluster cluster)
         AssertForbidden(await manager.PutAsync(Routes.EventRouting, Forward("shop.#", "shop.copy")));
         Assert.DoesNotContain("bank", (await manager.PutAsync(Routes.EventRouting, Forward("shop.*", "shop.copy"))).Ok().Text);
         Assert.Equal(2, (await Admin.GetAsync(Routes.EventRouting))["rules"].GetArrayLength());
+
+        const string Drop = """{"pattern":"shop.card","action":"drop"}""";
+        await Admin.PutAsync(Routes.EventRouting, Forward("*.card", "public").Replace("[", $"[{Drop},"));
+        (await manager.PutAsync(Routes.EventRouting, $$"""{"rules":[{{Drop}}]}""")).Ok();
+        Assert.Equal(["drop", "forward"], (await Admin.GetAsync(Routes.EventRouting))["rules"].EnumerateArray().Select(rule => rule.GetProperty("action").GetString()));
 
         static string Forward(string pattern, string target) => $$"""{"rules":[{"pattern":"{{pattern}}","action":"forward","target":"{{target}}"}]}""";
     }

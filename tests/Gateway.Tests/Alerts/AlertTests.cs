@@ -34,7 +34,7 @@ public sealed class AlertTests(Databases databases) : IDisposable
         await first.Api.PutAsync(Routes.Key("k"), """{"value":1}""");
         await AwaitAsync(first, Routes.AlertChannels, "503");
         _receiver.Refuses = false;
-        await Eventually.HoldsAsync(() => AlertLedger.Alerts.Read(nodes.Cluster).Values.Any(alert => alert.Value.Told.Count == 1));
+        await Eventually.HoldsAsync(() => AlertLedger.Alerts.Read(nodes.Cluster).Values.Any(alert => alert.Value.Told.ContainsValue(AlertStates.Firing)));
         (await first.Api.PostAsync(Routes.Acknowledge(Told().Single().Id))).Ok();
 
         // Of a second one it gets no word out before it dies.
@@ -62,7 +62,7 @@ public sealed class AlertTests(Databases databases) : IDisposable
         (await first.Api.PutAsync(Routes.AlertRule(ProblemKinds.NoQuorum), """{"severity":"critical","advice":"Call us.","forMs":2000}""")).Ok();
 
         await ActAsync("stop");
-        await Eventually.HoldsAsync(() => new[] { first, second }.All(gateway => gateway.Service<AlertLedger>().Read().Values.Any(alert => alert.Value.Told.Count == 1)));
+        await Eventually.HoldsAsync(() => new[] { first, second }.All(gateway => gateway.Service<AlertLedger>().Read().Values.Any(alert => alert.Value.Told.ContainsValue(AlertStates.Firing))));
         var without = DateTimeOffset.UtcNow;
         Assert.Equal("Call us.", Assert.Single(Told()).Problem.Advice);
         await ActAsync("start");
@@ -102,6 +102,21 @@ public sealed class AlertTests(Databases databases) : IDisposable
 
         await cluster.Api.DeleteAsync(Routes.Silence(silence));
         await Eventually.HoldsAsync(() => Told() is [_, { Rule: "quiet" }]);
+    }
+
+    [Fact]
+    public async Task Alert_ThatEndsWhileItsChannelIsAway_IsToldAfterwards()
+    {
+        _receiver.Refuses = true;
+        await using var cluster = await ClusterFixture.StartAsync(Hook);
+        await cluster.Api.PutAsync(Routes.AlertRule("brief"), AnyKey.Replace("> 0", ">= 0"));
+        await AwaitAsync(cluster, Routes.AlertChannels, "503");
+        await cluster.Api.DeleteAsync(Routes.AlertRule("brief"));
+        await Eventually.HoldsAsync(() => AlertLedger.Alerts.Read(cluster.Cluster).Values.Any(alert => alert.Value.View is { Rule: "brief", State: AlertStates.Resolved }));
+
+        _receiver.Refuses = false;
+
+        await Eventually.HoldsAsync(() => Told() is [{ Rule: "brief", State: AlertStates.Resolved }]);
     }
 
     [Theory]

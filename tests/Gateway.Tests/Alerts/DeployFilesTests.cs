@@ -19,11 +19,12 @@ public sealed class DeployFilesTests(ClusterFixture cluster)
           - name: quorate
             rules:
 
-        """ + string.Concat(HealthRules.All.Select(rule => $"""
-              - alert: quorate_{rule.Name}
-                expr: max without (instance, pod) ({rule.Expression})
+        """ + string.Concat(HealthRules.All.Select(rule => $$"""
+              - alert: quorate_{{rule.Name}}
+                expr: max without (instance, pod) (quorate_problems{kind="{{rule.Kind}}"} > 0)
                 annotations:
-                  description: "{rule.Advice}"
+                  condition: "{{rule.Expression}}"
+                  description: "{{rule.Advice}}"
 
         """)));
 
@@ -59,7 +60,7 @@ public sealed class DeployFilesTests(ClusterFixture cluster)
         {
             eval_time = $"{minute}m",
             alertname = $"quorate_{rule.Name}",
-            exp_alerts = Enumerable.Repeat(new { exp_labels = new { kind = rule.Kind, severity = rule.Severity }, exp_annotations = new { description = rule.Advice } }, minute),
+            exp_alerts = Enumerable.Repeat(new { exp_labels = new { kind = rule.Kind, severity = rule.Severity }, exp_annotations = new { condition = rule.Expression, description = rule.Advice } }, minute),
         });
         var file = Path.Combine(AppContext.BaseDirectory, "rules.test.json");
         await File.WriteAllTextAsync(file, JsonSerializer.Serialize(new

@@ -62,6 +62,8 @@ public sealed class HistoryTests(Databases databases)
         var audit = $"{Routes.Audit}?operationId=forceReleaseLock&{Ever}";
         var older = await cluster.Api.GetAsync($"{audit}&cursor={(await cluster.Api.GetAsync(audit))["nextCursor"]}");
         Assert.Equal("retired", Assert.Single(older["items"].EnumerateArray()).GetProperty("account").GetString());
+        using var admin = new HttpClient { BaseAddress = cluster.Address, DefaultRequestHeaders = { Authorization = new("Bearer", cluster.Token) } };
+        Assert.Contains("\"retired\"", await admin.GetStringAsync($"{Routes.AuditExport}?format=csv&{Ever}"));
     }
 
     [PostgresFact]

@@ -3,6 +3,7 @@ using Quorate.Core.Raft;
 using Quorate.Core.StateMachine.Locks;
 using Quorate.Gateway.Cluster;
 using Quorate.Gateway.Health;
+using Quorate.Gateway.Permissions;
 using Quorate.Node.Hosting;
 using Quorate.Node.Storage;
 
@@ -87,7 +88,7 @@ public sealed class HealthRulesTests
     [InlineData(180, new[] { 70, 50, 60 })]
     public void Lock_IsAProblem_WhenAwaitedLongerThanUsual(int fromSeconds, int[] earlierWaits)
     {
-        var usual = LockFacts.UsualWaitIn([.. earlierWaits.SelectMany(seconds => (LockTransition[])[
+        var usual = LockFacts.Usual(LockTransitionKind.Waiting, LockTransitionKind.Granted, [.. earlierWaits.SelectMany(seconds => (LockTransition[])[
             Step(LockTransitionKind.Waiting, 0), Step(LockTransitionKind.Granted, seconds), Step(LockTransitionKind.Waiting, 4000), Step(LockTransitionKind.GaveUp, 9000)])]);
 
         Assert.Empty(After(fromSeconds - 1));
@@ -109,7 +110,7 @@ public sealed class HealthRulesTests
     {
         var locks = Enumerable.Range(0, 500).Select(i => new LockFacts($"lock-{i}", 2, Now.AddMinutes(-i), "worker-1")).ToList();
 
-        var view = new HealthJudge().Judge(Well with { Locks = locks });
+        var view = Rights.All.Narrow(new HealthJudge().Judge(Well with { Locks = locks }));
 
         Assert.Equal((ProblemKinds.LockAwaited, 499L), (view.Counts.Single().Kind, view.Counts.Single().Count));
         Assert.Equal(20, view.Items.Count);
@@ -132,9 +133,28 @@ public sealed class HealthRulesTests
     public void BackupsAndCertificates_AreProblemsOnceTheyAreDue()
     {
         Assert.Empty(Judge(Well with { BackedUpAt = Now.AddHours(-23), Certificates = [new("tls.crt", Now.AddDays(15))] }));
+        Assert.Equal("n1", Assert.Single(Judge(Well with { Topology = Well.Topology with { Nodes = [Well.Topology.Nodes[0] with { CertificateEndsAt = Now.AddDays(13) }] } })).Subject);
         Assert.Equal(
             [ProblemKinds.CertificateEnding, ProblemKinds.BackupOld],
             Judge(Well with { BackedUpAt = Now.AddHours(-25), Certificates = [new("tls.crt", Now.AddDays(13))] }).Select(problem => problem.Kind));
+    }
+
+    [Theory]
+    [InlineData(14, 0)]
+    [InlineData(15, 1)]
+    public void Lock_WithWaiters_IsAProblem_WhenHeldLongerThanUsual(int minutes, int problems) => Assert.Equal(
+        problems, Judge(Well with { Locks = [new("report", 1, Now.AddMinutes(-1), "a") { HeldSince = Now.AddMinutes(-minutes), UsualHold = TimeSpan.FromMinutes(5) }] }).Count);
+
+    [Theory]
+    [InlineData(null, 1)]
+    [InlineData("backup.age_hours > 48", 0)]
+    [InlineData("backup.age_hours>=30", 1)]
+    [InlineData("quorate_keys > 48", null)]
+    public void BuiltInRule_TakesAnotherLimit_ButNothingElseToMeasure(string? expression, int? problems)
+    {
+        var rule = RuleBook.Of(ProblemKinds.BackupOld, new(ProblemSeverities.Warning, "Make one.", Expression: expression));
+
+        Assert.Equal(problems, rule is null ? null : Judge(Well with { BackedUpAt = Now.AddHours(-30), Rules = [rule] }).Count);
     }
 
     [Theory]

@@ -112,6 +112,7 @@ public sealed class FailoverTests
 
         await stop.CancelAsync();
         await Task.WhenAll(writers);
+        Assert.Contains(client.Links, link => link.Status?.CertificateEndsAt == new TlsFiles(files.Sub($"new/{link.Id}")).Certificate.TargetCertificate.NotAfter);
 
         void Certify(string authority) => Assert.Equal(0, NodeProcess.Run(out _, out _, "certs", "--out", files.Sub(authority), "--nodes", "n1,n2,n3", "--gateways", "client"));
 

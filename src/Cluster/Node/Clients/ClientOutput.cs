@@ -182,7 +182,7 @@ internal sealed class ClientOutput
             Volatile.Write(ref _reportDue, false);
             _reportedAt = now;
             var status = _status();
-            ClientReplyCodec.Write(writer, new ClientReply.Report(Version > ClientProtocol.WithoutDiskSize ? status : status with { Disk = status.Disk with { TotalBytes = 0 } }));
+            ClientReplyCodec.Write(writer, new ClientReply.Report(Version > ClientProtocol.WithoutDiskSize ? status : status with { Disk = status.Disk with { TotalBytes = 0 }, CertificateEndsAt = null }));
         }
     }
 

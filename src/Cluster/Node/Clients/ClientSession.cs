@@ -15,12 +15,12 @@ internal sealed class ClientSession : IProposalSender
     private volatile bool _ended;
     private Tap? _subscriber;
 
-    public ClientSession(RaftHost host, ClientConnection connection, ClientLimits limits)
+    public ClientSession(RaftHost host, ClientConnection connection, ClientLimits limits, TlsFiles? tls)
     {
         _host = host;
         _connection = connection;
         _requests = new FrameReader(connection.Stream, ClientProtocol.MaxRequestBytes, connection.Direct);
-        _output = new ClientOutput(connection, limits, host.DetailedStatus);
+        _output = new ClientOutput(connection, limits, () => host.DetailedStatus() with { CertificateEndsAt = tls?.Certificate.TargetCertificate.NotAfter });
         _flush = _output.Flush;
     }
 

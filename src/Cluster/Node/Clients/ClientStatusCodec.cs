@@ -39,9 +39,10 @@ internal static class ClientStatusCodec
         writer.VarInt(status.Disk.KeptBytes);
         writer.OptionalInt64(status.ClockAheadMs);
         writer.String(status.Cluster.Value ?? "");
-        if (status.Disk.TotalBytes > 0)
+        if (status.Disk.TotalBytes > 0 || status.CertificateEndsAt is not null)
         {
             writer.VarInt(status.Disk.TotalBytes);
+            writer.VarInt(status.CertificateEndsAt?.ToUnixTimeSeconds() ?? 0);
         }
     }
 
@@ -49,7 +50,11 @@ internal static class ClientStatusCodec
     public static NodeStatus Read(ref ByteReader reader)
     {
         var status = ReadOfEveryVersion(ref reader);
-        return reader.Remaining == 0 ? status : status with { Disk = status.Disk with { TotalBytes = AtMost(ref reader, long.MaxValue) } };
+        return reader.Remaining == 0 ? status : status with
+        {
+            Disk = status.Disk with { TotalBytes = AtMost(ref reader, long.MaxValue) },
+            CertificateEndsAt = AtMost(ref reader, DateTimeOffset.MaxValue.ToUnixTimeSeconds()) is > 0 and var end ? DateTimeOffset.FromUnixTimeSeconds(end) : null,
+        };
     }
 
     private static NodeStatus ReadOfEveryVersion(ref ByteReader reader) => new(

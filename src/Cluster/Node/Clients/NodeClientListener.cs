@@ -26,7 +26,7 @@ public sealed class NodeClientListener(QuorateNode node, ClientLimits? limits = 
             return;
         }
 
-        var session = new ClientSession(host, connection, _limits);
+        var session = new ClientSession(host, connection, _limits, node.Tls);
         _sessions.TryAdd(session, 0);
         try
         {

@@ -36,7 +36,11 @@ public sealed record NodeStatus(
     StateHashAt? Mark,
     DiskSpace Disk = default,
     long? ClockAheadMs = null,
-    ClusterId Cluster = default);
+    ClusterId Cluster = default)
+{
+    /// <summary>When the certificate ends that it shows now; null without TLS, and within its own process.</summary>
+    public DateTimeOffset? CertificateEndsAt { get; init; }
+}
 
 /// <param name="RoundTrip">From sending entries to the peer until it acknowledged them, its fsync included.</param>
 public readonly record struct PeerRoundTrip(NodeId Peer, TimeSpan RoundTrip);

@@ -34,17 +34,17 @@ public static class AlertStates
 public sealed record AlertView(
     string Id, string Rule, string State, HealthProblem Problem, string? Series, DateTimeOffset? ResolvedAt = null, string? AcknowledgedBy = null, DateTimeOffset? SilencedUntil = null);
 
-/// <param name="Expression">In PromQL, over <c>/metrics</c>.</param>
+/// <param name="Expression">Over the state for a built-in rule, such as <c>follower.lag_seconds &gt; 30</c>; else over a series of <c>/metrics</c>.</param>
 /// <param name="ForMs">How long it has to be so before it fires.</param>
 /// <param name="Severity">One of <see cref="ProblemSeverities"/>.</param>
 /// <param name="Advice">What to do, in one sentence.</param>
-/// <param name="BuiltIn">It judges the state of the cluster, and its expression cannot be changed.</param>
+/// <param name="BuiltIn">It judges the state of the cluster, and only the comparison in its expression can be changed.</param>
 public sealed record AlertRuleView(string Name, string Expression, long ForMs, string Severity, string Advice, bool Enabled, bool BuiltIn);
 
 /// <param name="Severity">One of <see cref="ProblemSeverities"/>.</param>
 /// <param name="Advice">What to do; 1 to 512 bytes.</param>
 /// <param name="ForMs">How long it has to be so, 0 to 86,400,000 milliseconds.</param>
-/// <param name="Expression">A series, a comparison and a number; counters stand for their rate per second. Null for a built-in rule.</param>
+/// <param name="Expression">A series, a comparison and a number; counters stand for their rate per second. For a built-in rule: its own with another limit, or null.</param>
 /// <example>{ "severity": "warning", "advice": "Look for a leak.", "forMs": 60000, "expression": "quorate_sessions == 50000" }</example>
 public sealed record PutAlertRuleRequest(string Severity, string Advice, long ForMs = 0, string? Expression = null, bool Enabled = true);
 

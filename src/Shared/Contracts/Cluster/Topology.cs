@@ -92,6 +92,7 @@ public sealed record EnvironmentBadge(string Name, string Color);
 /// </param>
 /// <param name="ClockOffsetMs">How far that is ahead of the gateway's clock; 0 when it is not, null when it is not known.</param>
 /// <param name="Disk">Null while the node does not answer.</param>
+/// <param name="CertificateEndsAt">Null without TLS, and for a node within the gateway's process.</param>
 public sealed record NodeView(
     string Id,
     string Address,
@@ -112,7 +113,8 @@ public sealed record NodeView(
     string? Hlc = null,
     long? ClockOffsetMs = null,
     DiskView? Disk = null,
-    long? WallClockAheadMs = null)
+    long? WallClockAheadMs = null,
+    DateTimeOffset? CertificateEndsAt = null)
 {
     /// <summary>The time that the cluster writes down keeps within so much of a majority's wall clocks, milliseconds.</summary>
     public const long ClockBudgetMs = 1000;
