@@ -28,7 +28,7 @@ need() { # command, Debian package, what for
 
 install_missing() {
   missing=()
-  need chromium chromium "the browser of the end-to-end tests"
+  command -v chromium >/dev/null 2>&1 || need chromium-headless-shell chromium-headless-shell "the browser of the end-to-end tests"
   need curl curl "the end-to-end tests"
   need npm npm "clients in JavaScript and TypeScript"
   need promtool prometheus "the rules for Prometheus"

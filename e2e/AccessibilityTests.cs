@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Deque.AxeCore.Commons;
 using Deque.AxeCore.Playwright;
 
 namespace Quorate.EndToEnd;
@@ -11,14 +12,12 @@ public sealed class AccessibilityTests(SharedGateway shared, Chromium browser)
 
     private readonly Gateway _gateway = shared.Gateway;
 
-    public static TheoryData<string> Schemes => [Look.Light.Name, Look.Dark.Name];
-
-    [BrowserTheory, MemberData(nameof(Schemes))]
-    public async Task Pages_checkedByAxe_haveNoGraveViolations(string scheme)
+    [BrowserFact]
+    public async Task Pages_checkedByAxe_haveNoGraveViolations()
     {
         await _gateway.PutAsync("axe/key", new { a = 1 });
         await _gateway.Client.AcquireLockAsync("axe/lock", new AcquireLockRequest("erin", TtlMs: 300_000));
-        await using var tab = await browser.OpenAsync(_gateway, "/", scheme == Look.Dark.Name ? Look.Dark : Look.Light);
+        await using var tab = await browser.OpenAsync(_gateway, "/");
         await CheckAsync(tab, "overview");
 
         await tab.TestId("command-palette-open").ClickAsync();
@@ -125,12 +124,20 @@ public sealed class AccessibilityTests(SharedGateway shared, Chromium browser)
         await _gateway.Client.ForceReleaseLockAsync("axe/lock");
     }
 
+    /// <summary>In the dark only colours differ.</summary>
     internal static async Task CheckAsync(Tab tab, string page)
     {
-        var result = await tab.Page.RunAxe();
-        var grave = result.Violations.Where(violation => Grave.Contains(violation.Impact))
-            .SelectMany(violation => violation.Nodes.Select(node => $"{violation.Id}: {violation.Help}: {node.Html}"))
-            .ToList();
-        Assert.True(grave.Count == 0, $"{page}:\n{string.Join('\n', grave)}");
+        foreach (var (scheme, rules) in new[] { (ColorScheme.Dark, new RunOnlyOptions { Type = "tag", Values = ["cat.color"] }), (ColorScheme.Light, null) })
+        {
+            await tab.Page.EmulateMediaAsync(new() { ColorScheme = scheme });
+            await tab.Page.WaitForFunctionAsync("!document.getAnimations().some(each => each.transitionProperty?.endsWith('color'))");
+            var result = await tab.Page.RunAxe(new AxeRunOptions { RunOnly = rules, ResultTypes = [ResultType.Violations] });
+            var grave = result.Violations.Where(violation => Grave.Contains(violation.Impact))
+                .SelectMany(violation => violation.Nodes.Select(node => $"{violation.Id}: {violation.Help}: {node.Html}"))
+                .ToList();
+            Assert.True(grave.Count == 0, $"{page}, {scheme}:
+{string.Join('
+', grave)}");
+        }
     }
 }

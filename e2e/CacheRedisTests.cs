@@ -40,7 +40,7 @@ public sealed class CacheRedisTests(Chromium browser) : IDisposable
 
     private async Task ShootAsync(Gateway gateway)
     {
-        foreach (var look in new[] { Look.Light, Look.Dark, Look.Phone, Look.Chinese })
+        foreach (var look in Look.All)
         {
             await using var tab = await browser.OpenAsync(gateway, "/cache", look);
             await Expect(tab.TestId("cache-redis")).ToHaveAttributeAsync("data-state", "down");

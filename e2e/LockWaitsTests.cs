@@ -70,7 +70,7 @@ public sealed class LockWaitsTests(SharedGateway shared, Chromium browser)
 
     private async Task ShootAsync(string name, string path, string ready)
     {
-        foreach (var look in new[] { Look.Light, Look.Dark, Look.Phone, Look.Chinese })
+        foreach (var look in Look.All)
         {
             await using var tab = await browser.OpenAsync(_gateway, path, look);
             await Expect(tab.TestId(ready)).ToBeVisibleAsync();

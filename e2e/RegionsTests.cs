@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Deque.AxeCore.Playwright;
 using Quorate.Client;
 
 namespace Quorate.EndToEnd;
@@ -8,9 +7,6 @@ namespace Quorate.EndToEnd;
 [Collection(OwnGatewayCollection.Name)]
 public sealed class RegionsTests(Chromium browser)
 {
-    private static readonly string[] Grave = ["serious", "critical"];
-    private static readonly Look[] Looks = [Look.Light, Look.Dark, Look.Phone, Look.Chinese];
-
     [BrowserFact]
     public async Task Conflict_madeByACutLink_appearsIsSettledAndUndoneInTheBrowser()
     {
@@ -167,7 +163,7 @@ public sealed class RegionsTests(Chromium browser)
 
     private async Task ShootAsync(Gateway gateway, string name, string path, string ready)
     {
-        foreach (var look in Looks)
+        foreach (var look in Look.All)
         {
             await using var tab = await browser.OpenAsync(gateway, path, look);
             await Expect(tab.TestId(ready).First).ToBeVisibleAsync();
@@ -183,18 +179,12 @@ public sealed class RegionsTests(Chromium browser)
 
     private async Task CheckAsync(Gateway gateway, string conflict)
     {
-        foreach (var look in new[] { Look.Light, Look.Dark })
+        await using var tab = await browser.OpenAsync(gateway, "/replication?view=regions&region=us");
+        foreach (var (path, ready) in new[] { ("/replication?view=regions&region=us", "region-panel"), ("/conflicts", "conflict-row"), ("/conflicts?view=bulk", "bulk"), (conflict, "causal-graph") })
         {
-            await using var tab = await browser.OpenAsync(gateway, "/replication?view=regions&region=us", look);
-            foreach (var (path, ready) in new[] { ("/replication?view=regions&region=us", "region-panel"), ("/conflicts", "conflict-row"), ("/conflicts?view=bulk", "bulk"), (conflict, "causal-graph") })
-            {
-                await tab.GoAsync(path);
-                await Expect(tab.TestId(ready).First).ToBeVisibleAsync();
-                var result = await tab.Page.RunAxe();
-                var grave = result.Violations.Where(violation => Grave.Contains(violation.Impact))
-                    .SelectMany(violation => violation.Nodes.Select(node => $"{violation.Id}: {violation.Help}: {node.Html}")).ToList();
-                Assert.True(grave.Count == 0, $"{path} {look.Name}:\n{string.Join('\n', grave)}");
-            }
+            await tab.GoAsync(path);
+            await Expect(tab.TestId(ready).First).ToBeVisibleAsync();
+            await AccessibilityTests.CheckAsync(tab, path);
         }
     }
 }

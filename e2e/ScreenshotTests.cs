@@ -4,15 +4,8 @@ namespace Quorate.EndToEnd;
 [Collection(OwnGatewayCollection.Name)]
 public sealed class ScreenshotTests(Chromium browser)
 {
-    /// <summary>When set to <c>true</c>, the pictures in README.md are taken anew.</summary>
-    private const string UpdateImages = "UPDATE_IMAGES";
-
     /// <summary>Seconds of the demo that the pictures in README.md should show.</summary>
     private const int SecondsOfLife = 20;
-
-    /// <summary>These two have every layout that there is; the others are for people, who ask for pictures.</summary>
-    private static readonly Look[] Looks =
-        Environment.GetEnvironmentVariable(UpdateImages) == "true" ? [Look.Light, Look.Dark, Look.Phone, Look.Chinese] : [Look.Phone, Look.Chinese];
 
     private static readonly (string Name, string Path, string Ready)[] Pages =
     [
@@ -54,7 +47,7 @@ public sealed class ScreenshotTests(Chromium browser)
     {
         await using var gateway = await Gateway.StartAsDeliveredAsync("--demo");
         var tooWide = new List<string>();
-        foreach (var look in Looks)
+        foreach (var look in Look.All)
         {
             await using var tab = await browser.OpenAsync(gateway, "/", look);
             foreach (var (name, path, ready) in Pages)
@@ -118,7 +111,7 @@ public sealed class ScreenshotTests(Chromium browser)
     private static async Task KeepAsync(Tab tab, string file)
     {
         await ShootAsync(tab, $"readme-{file}");
-        if (Environment.GetEnvironmentVariable(UpdateImages) == "true")
+        if (Look.WantsPictures)
         {
             File.Copy(Path.Combine(Paths.Screenshots, $"readme-{file}"), Path.Combine(Paths.Repository, "docs", "images", file), overwrite: true);
         }
