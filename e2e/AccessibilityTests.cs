@@ -135,9 +135,7 @@ public sealed class AccessibilityTests(SharedGateway shared, Chromium browser)
             var grave = result.Violations.Where(violation => Grave.Contains(violation.Impact))
                 .SelectMany(violation => violation.Nodes.Select(node => $"{violation.Id}: {violation.Help}: {node.Html}"))
                 .ToList();
-            Assert.True(grave.Count == 0, $"{page}, {scheme}:
-{string.Join('
-', grave)}");
+            Assert.True(grave.Count == 0, $"{page}, {scheme}:\n{string.Join('\n', grave)}");
         }
     }
 }
