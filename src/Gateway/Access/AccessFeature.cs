@@ -2,7 +2,6 @@ using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Components.Authorization;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.AspNetCore.HttpOverrides;
-using Microsoft.AspNetCore.RateLimiting;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Permissions;
@@ -21,7 +20,7 @@ internal static partial class AccessFeature
         services.AddRoutes(EmergencyEndpoints.Map).AddNotices(EmergencyEndpoints.Tell);
         if (GatewayConfiguration.AsksWhoItIs(builder.Configuration))
         {
-            services.AddSingleton<RequestLimits>().AddRateLimiter(_ => { }).AddOptions<RateLimiterOptions>().Configure<RequestLimits>((options, limits) => limits.Apply(options));
+            services.AddSingleton<RequestLimits>();
             UserSignIn.Register(services);
             services.AddSingleton<SignIn>().AddSingleton<ISignInLinks>(provider => provider.GetRequiredService<SignIn>()).AddHostedService<FirstAccount>();
             if (Secrets.Read(builder.Configuration, "Cluster:Secret", []) is { } secret)
@@ -81,7 +80,6 @@ internal static partial class AccessFeature
             app.UseAuthentication();
             app.Use(next => guard = next);
             app.UseMiddleware<AccessGuard>();
-            app.UseRateLimiter();
             SignIn.Map(app, ProviderConfiguration.AuthorityOf(app.Configuration, ProviderConfiguration.Oidc) is not null);
         }
 

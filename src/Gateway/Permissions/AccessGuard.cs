@@ -3,7 +3,6 @@ using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Authentication.JwtBearer;
 using Microsoft.AspNetCore.Components.Endpoints;
 using Microsoft.AspNetCore.SignalR;
-using Microsoft.Net.Http.Headers;
 using Quorate.Core.StateMachine.Audit;
 using Quorate.Gateway.Api.OpenApi;
 using Quorate.Gateway.Hosting;
@@ -23,25 +22,33 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
 
     private static readonly PathString[] Roots = ["/api", "/_api", "/metrics", "/healthz"];
 
-    public async Task InvokeAsync(HttpContext context)
+    public Task InvokeAsync(HttpContext context)
     {
         var endpoint = context.GetEndpoint();
         var need = endpoint?.Metadata.GetMetadata<Need>();
-        var isApi = Array.Exists(Roots, root => context.Request.Path.StartsWithSegments(root));
+        var isApi = IsApi(context.Request.Path);
         var isPage = endpoint?.Metadata.GetMetadata<ComponentTypeMetadata>() is not null;
         var isHub = endpoint?.Metadata.GetMetadata<HubMetadata>() is not null || context.Request.Path.StartsWithSegments("/_blazor");
         if (endpoint is null || need is { Area: null } || !(isApi || isPage || isHub))
         {
-            await next(context);
-            return;
+            return next(context);
         }
 
-        if (await IdentifyAsync(context, isHub) is not { } caller)
-        {
-            await (isPage ? Results.LocalRedirect($"{Routes.SignIn}?to={Uri.EscapeDataString(context.Request.Path + context.Request.QueryString)}") : limits.Failed(context) ?? AccessProblems.SignIn).ExecuteAsync(context);
-            return;
-        }
+        // Most requests show a token of the cluster, and need not wait for anything.
+        return !isHub && directory.Find(TokenOf(context.Request)) is { } known ? AdmitAsync(context, endpoint, need, known, isApi, isHub) : IdentifyAndAdmitAsync();
 
+        async Task IdentifyAndAdmitAsync() => await (await IdentifyAsync(context, isHub) is { } caller ? AdmitAsync(context, endpoint, need, caller, isApi, isHub)
+            : isPage ? Results.LocalRedirect($"{Routes.SignIn}?to={Uri.EscapeDataString(context.Request.Path + context.Request.QueryString)}").ExecuteAsync(context)
+            : (limits.Failed(context) ?? AccessProblems.SignIn).ExecuteAsync(context));
+    }
+
+    private static bool IsApi(PathString path) => Array.Exists(Roots, root => path.StartsWithSegments(root));
+
+    private static string? TokenOf(HttpRequest request) =>
+        request.Headers.Authorization.ToString() is var header && header.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase) ? header[Bearer.Length..].Trim() : null;
+
+    private Task AdmitAsync(HttpContext context, Endpoint endpoint, Need? need, Caller caller, bool isApi, bool isHub)
+    {
         if (context.Request.Headers[CallerElsewhere.MarkHeader] == own.Mark)
         {
             caller = caller.For(CallerElsewhere.Read(context.Request.Headers[CallerElsewhere.Header].ToString()));
@@ -56,8 +63,7 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
         context.Items[typeof(Owner)] = caller.Owner;
         if (isApi && (Refuse(context, endpoint, need, caller.Rights) ?? Refuse(context.Request.Headers, caller.Rights)) is { } refused)
         {
-            await refused.ExecuteAsync(context);
-            return;
+            return refused.ExecuteAsync(context);
         }
 
         // Whoever only reads, as followers do, also writes down how far he came.
@@ -66,12 +72,11 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
             context.Items[typeof(AuditContext)] = AuditContexts.Of(context, endpoint, need);
         }
 
-        if (!isHub && endpoint.Metadata.GetMetadata<LivePayloadDoc>() is null)
-        {
-            await next(context);
-            return;
-        }
+        return limits.Asked(caller)?.ExecuteAsync(context) ?? (isHub || endpoint.Metadata.GetMetadata<LivePayloadDoc>() is not null ? StreamAsync(context, caller) : next(context));
+    }
 
+    private async Task StreamAsync(HttpContext context, Caller caller)
+    {
         directory.Changed += EndIfRevoked;
         await using var end = new[] { caller.SignedIn.Until, caller.BreakGlassUntil }.Min() is { } until
             ? time.CreateTimer(_ => EndIfRevoked(), null, TimeSpan.FromTicks(Math.Clamp((until - time.GetUtcNow()).Ticks, 0, LongestTimer.Ticks)), TimeSpan.FromSeconds(1))
@@ -118,10 +123,8 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
             context.Request.Headers.Authorization = Bearer + given;
         }
 
-        var header = context.Request.Headers[HeaderNames.Authorization].ToString();
-        if (header.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase))
+        if (TokenOf(context.Request) is { } token)
         {
-            var token = header[Bearer.Length..].Trim();
             if (directory.Find(token) is { } known)
             {
                 return known;

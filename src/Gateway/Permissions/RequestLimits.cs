@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Threading.RateLimiting;
-using Microsoft.AspNetCore.RateLimiting;
 using Quorate.Gateway.Hosting;
 
 namespace Quorate.Gateway.Permissions;
@@ -18,12 +17,13 @@ internal sealed class RequestLimits(IConfiguration configuration) : IDisposable
     private readonly PartitionedRateLimiter<HttpContext> _failures = PartitionedRateLimiter.Create<HttpContext, IPAddress>(
         context => RateLimitPartition.GetTokenBucketLimiter(Place(context), _ => Bucket(GatewayConfiguration.FailuresPerMinute(configuration), TimeSpan.FromMinutes(1))));
 
-    public void Apply(RateLimiterOptions options)
+    private readonly PartitionedRateLimiter<string> _requests = PerAccount(_ => Bucket(GatewayConfiguration.RequestsPerSecond(configuration), TimeSpan.FromSeconds(1)));
+
+    /// <returns>What to answer when his account has asked too much; null when it has not.</returns>
+    public ProblemResult? Asked(Caller caller)
     {
-        options.GlobalLimiter = PartitionedRateLimiter.Create<HttpContext, string>(context => context.Caller() is { } caller
-            ? RateLimitPartition.GetTokenBucketLimiter(caller.Owner.Suffix, _ => Bucket(GatewayConfiguration.RequestsPerSecond(configuration), TimeSpan.FromSeconds(1)))
-            : RateLimitPartition.GetNoLimiter(""));
-        options.OnRejected = (rejected, _) => new ValueTask(Refusal(rejected.Lease, "Your account asks more than it may in a second.").ExecuteAsync(rejected.HttpContext));
+        using var lease = _requests.AttemptAcquire(caller.Owner.Suffix);
+        return lease.IsAcquired ? null : Refusal(lease, "Your account asks more than it may in a second.");
     }
 
     /// <summary>Somebody did not say who he is, or nothing that is true.</summary>
@@ -37,7 +37,14 @@ internal sealed class RequestLimits(IConfiguration configuration) : IDisposable
     /// <returns>What to answer when the next failure at this address would be one too many; null when it would not.</returns>
     public ProblemResult? HasFailed(HttpContext context) => _failures.GetStatistics(context)?.CurrentAvailablePermits == 0 ? Failed(context) : null;
 
-    public void Dispose() => _failures.Dispose();
+    public void Dispose()
+    {
+        _failures.Dispose();
+        _requests.Dispose();
+    }
+
+    private static PartitionedRateLimiter<string> PerAccount(Func<string, TokenBucketRateLimiterOptions> bucket) =>
+        PartitionedRateLimiter.Create<string, string>(account => RateLimitPartition.GetTokenBucketLimiter(account, bucket));
 
     private static ProblemResult Refusal(RateLimitLease lease, string detail) =>
         new(ApiProblems.Overloaded, detail) { RetryAfterMs = lease.TryGetMetadata(MetadataName.RetryAfter, out var wait) ? Math.Max((int)wait.TotalMilliseconds, 1) : 1000 };

@@ -22,7 +22,7 @@ internal sealed class Rights(string? account, IReadOnlyList<string> roles, IRead
         ["metrics"] = [new(AccessAreas.Cluster, AccessLevels.Read), new(AccessAreas.Metrics, AccessLevels.Read)],
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
-    public IdentityView View => new(account, roles, grants);
+    public IdentityView View { get; } = new(account, roles, grants);
 
     /// <summary>Those of an account, as its roles say now.</summary>
     public static Rights Of(string account, IReadOnlyList<string> roles, AccessTable table) =>
@@ -43,7 +43,7 @@ internal sealed class Rights(string? account, IReadOnlyList<string> roles, IRead
     public static string Text(AccessGrant grant) => $"{grant.Area}:{grant.Level}:{grant.Prefix}";
 
     /// <param name="name">What it is about; null: all of the area.</param>
-    public bool Allows(string area, string level, string? name) => grants.Any(grant => grant.Allows(area, level, name));
+    public bool Allows(string area, string level, string? name) => View.Grants.Any(grant => grant.Allows(area, level, name));
 
     /// <summary>Of the names that begin with a text, what those begin with that may be used: in order, and none within another. Empty when none may.</summary>
     public IReadOnlyList<string> PartsOf(string area, string level, string asked = "")
@@ -53,7 +53,7 @@ internal sealed class Rights(string? account, IReadOnlyList<string> roles, IRead
             return [asked];
         }
 
-        var parts = grants.Select(grant => grant.Prefix).Where(prefix => prefix.StartsWith(asked, StringComparison.Ordinal) && Allows(area, level, prefix)).ToHashSet();
+        var parts = View.Grants.Select(grant => grant.Prefix).Where(prefix => prefix.StartsWith(asked, StringComparison.Ordinal) && Allows(area, level, prefix)).ToHashSet();
         return [.. parts.Where(part => !parts.Any(other => other != part && part.StartsWith(other, StringComparison.Ordinal))).Order(StringComparer.Ordinal)];
     }
 
