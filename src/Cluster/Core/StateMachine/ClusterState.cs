@@ -218,7 +218,7 @@ public sealed partial class ClusterState
     /// <summary>Says who asked for it, where that is known. What is answered again was not done again.</summary>
     private CommandResult ApplyAudited(CommandEnvelope envelope, in ApplyContext context)
     {
-        var renews = StandsAlready(envelope.Command);
+        var renews = OnlyRenews(envelope.Command);
         var result = ApplyNoted(envelope, context);
         if (envelope.Audit is { } audit && !renews)
         {
@@ -229,7 +229,7 @@ public sealed partial class ClusterState
     }
 
     /// <summary>Whether it is a campaign that changes nothing but when the candidate ends.</summary>
-    private bool StandsAlready(Command command) => command is ElectionCampaign campaign && Elections.Get(campaign.Name) is { } election
+    private bool OnlyRenews(Command command) => command is ElectionCampaign campaign && Elections.Get(campaign.Name) is { } election
         && election.Waiting.Prepend(election.Leader?.Candidate).Any(each =>
             each?.Name == campaign.Candidate && (each.TtlMs, each.Session) == (campaign.TtlMs, campaign.Session) && each.Value.Span.SequenceEqual(campaign.Value.Span));
 
@@ -241,7 +241,7 @@ public sealed partial class ClusterState
             return ApplyFenced(envelope, context);
         }
 
-        var stood = StandsAlready(envelope.Command);
+        var stood = envelope.Command is ElectionCampaign campaign && Elections.Standing(campaign.Name, campaign.Candidate) is not null;
         var result = ApplyFenced(envelope, context);
         var joins = stood || (result is IQueuedResult queued && queued.Ticket != context.Index);
         Grants.Add(new Sharer(envelope.Request, context.Index, envelope.Session), envelope.Command, result, joins);
