@@ -215,7 +215,7 @@ public sealed class RegionAddressingTests(RegionsFixture regions)
     [Fact]
     public async Task List_OfAllRegions_NamesTheOneWithoutAQuorum()
     {
-        var node = (await regions.Api.GetAsync(Routes.Cluster + "?region=ap")).Ok()["leader"].GetString()!;
+        var node = (await regions.Api.GetAsync(Routes.Cluster + "?region=ap")).Ok()["nodes"].EnumerateArray().Single().GetProperty("id").GetString();
         (await regions.Api.PostAsync($"{Routes.FaultInjection}/nodes/{node}/stop?region=ap", "{}")).Ok();
         try
         {
