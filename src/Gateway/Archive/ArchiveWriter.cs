@@ -9,7 +9,7 @@ namespace Quorate.Gateway.Archive;
 /// election; without a quorum they go on buffering. See ADR 21.
 /// </summary>
 internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntake intake, ArchiveStore store, Region region, GatewayId gateway, TimeProvider time, ILogger<ArchiveWriter> logger)
-    : BackgroundService
+    : BackgroundService, IAsyncDisposable
 {
     public const string Election = "_system/archive";
 
@@ -33,6 +33,13 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
             var isBehind = options.Enabled && (failure is not null || time.GetUtcNow() - written > options.Interval + Turn);
             return new(!options.Enabled ? "none" : options.Connection is null ? "sqlite" : "postgresql", isBehind ? written : null, failure, _buffer?.Bytes ?? 0, options.BufferBytes);
         }
+    }
+
+    /// <summary>Also where it was not stopped first, the last batch is on disk afterwards.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(5));
+        await StopAsync(limit.Token);
     }
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => options.Enabled ? Task.WhenAll(BufferAsync(stoppingToken), WriteAsync(stoppingToken)) : Task.CompletedTask;
