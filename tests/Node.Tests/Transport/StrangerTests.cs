@@ -52,6 +52,7 @@ public sealed class StrangerTests
         using var first = new RawPeer(a, ConnectionPurpose.Client);
         using var second = new RawPeer(a, ConnectionPurpose.Client);
         using var third = new RawPeer(a, ConnectionPurpose.Client);
+        Assert.True(second.Echo(), "the node has admitted it");
 
         // The clock behind it counts in steps of some milliseconds.
         var connected = Environment.TickCount64;
