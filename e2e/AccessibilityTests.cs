@@ -127,7 +127,7 @@ public sealed class AccessibilityTests(SharedGateway shared, Chromium browser)
     /// <summary>In the dark only colours differ.</summary>
     internal static async Task CheckAsync(Tab tab, string page)
     {
-        foreach (var (scheme, rules) in new[] { (ColorScheme.Dark, new RunOnlyOptions { Type = "tag", Values = ["cat.color"] }), (ColorScheme.Light, null) })
+        foreach (var (scheme, rules) in new[] { (ColorScheme.Dark, new RunOnlyOptions { Type = "rule", Values = ["color-contrast", "link-in-text-block"] }), (ColorScheme.Light, null) })
         {
             await tab.Page.EmulateMediaAsync(new() { ColorScheme = scheme });
             await tab.Page.WaitForFunctionAsync("!document.getAnimations().some(each => each.transitionProperty?.endsWith('color'))");
