@@ -49,6 +49,9 @@ internal static class ArchivePart
 
         Progress.Say("  making a month of history");
         await postgres.QueryAsync(Month);
+
+        // A month that came in a minute is still being written out.
+        await postgres.QueryAsync("CHECKPOINT");
         await using var reader = new AllInOne(workspace, "month-", settings);
         await reader.StartAsync(cancel);
         using var http = new HttpClient { BaseAddress = reader.Gateway.Address };

@@ -29,9 +29,10 @@ internal sealed record CostPart(string Id, string Title, string[] Without, strin
         foreach (var connections in Connections)
         {
             var results = await new Throughput(peers, options.Rounds, options.Seconds).MeasureAsync(Workload.Writes, connections, cancel);
-            rows.Add(new($"Writes, {connections} connections", with.Name, "writes/s", results[without].PerSecond, results[with].PerSecond, LowerIsBetter: false, Target) { Peer = "without" });
+            var what = $"{Title}, {connections} connection{(connections == 1 ? "" : "s")}";
+            rows.Add(new(what, with.Name, "writes/s", results[without].PerSecond, results[with].PerSecond, LowerIsBetter: false, Target) { Peer = "without", IsPaired = true });
         }
 
-        return new Section(Title, rows, ["Both run at the same time; one of them works at a time."]);
+        return new Section(Title, rows, ["Both run at the same time; one of them works at a time. The ratio is the median of the ratios of the rounds."]);
     }
 }

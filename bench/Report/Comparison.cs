@@ -15,10 +15,13 @@ internal sealed record Comparison(
     /// <summary>What Quorate's figure is meant to be at least, whatever the peer's is; null: nothing.</summary>
     public double? Least { get; init; }
 
+    /// <summary>The ratio is the median of those of the rounds: neighbours in time find the machine in the same state.</summary>
+    public bool IsPaired { get; init; }
+
     public bool IsJudged => Target is not null || Least is not null;
 
     /// <summary>Above 1 Quorate is better, whichever way the unit points.</summary>
-    public double Ratio => LowerIsBetter ? PeerFigures.Typical / OurFigures.Typical : OurFigures.Typical / PeerFigures.Typical;
+    public double Ratio => IsPaired ? Figures.Median(PeerFigures.Values.Zip(OurFigures.Values, RatioOf)).Typical : RatioOf(PeerFigures.Typical, OurFigures.Typical);
 
     public string? Invalid => PeerFigures.Invalid is { } peer ? $"{Peer}: {peer}" : OurFigures.Invalid is { } ours ? $"{Ours}: {ours}" : null;
 
@@ -27,6 +30,8 @@ internal sealed record Comparison(
         : !IsJudged ? Verdict.None
         : (Target is not { } target || Ratio >= target) && (Least is not { } least || OurFigures.Typical >= least) ? Verdict.Met
         : Verdict.Missed;
+
+    private double RatioOf(double peer, double ours) => LowerIsBetter ? peer / ours : ours / peer;
 }
 
 internal enum Verdict

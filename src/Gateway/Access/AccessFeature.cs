@@ -76,7 +76,7 @@ internal static partial class AccessFeature
             // Here, or the framework does it before it is known where the request comes from.
             // Who shows a token goes round it: the guard asks for what he needs.
             RequestDelegate guard = null!;
-            app.Use(next => context => context.Request.Headers.Authorization.Count > 0 && context.Request.Path.StartsWithSegments(Routes.Api) ? guard(context) : next(context));
+            app.Use(next => context => context.Request.Headers.Authorization.Count > 0 && context.Request.Path.Value!.StartsWith(Routes.Api + "/", StringComparison.Ordinal) ? guard(context) : next(context));
             app.UseAuthentication();
             app.Use(next => guard = next);
             app.UseMiddleware<AccessGuard>();

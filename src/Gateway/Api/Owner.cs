@@ -24,7 +24,7 @@ internal sealed class Owner(string account, string? provider, Action<string, str
     private readonly record struct Thing(string Area, string? Name, Func<ClusterState, string?> Holder);
 
     /// <summary>The owner of what a request makes; null where nobody signs in.</summary>
-    public static Owner? Of(HttpContext context) => context.Items.TryGetValue(typeof(Owner), out var owner) ? owner as Owner : null;
+    public static Owner? Of(HttpContext context) => Admission.Of(context)?.Owner;
 
     /// <summary>The headers of a write, as this account means them.</summary>
     /// <exception cref="RefusedRequestException">The session is somebody else's.</exception>
@@ -40,11 +40,8 @@ internal sealed class Owner(string account, string? provider, Action<string, str
 
     /// <summary>A command as this account means it.</summary>
     /// <exception cref="RefusedRequestException">It uses what is somebody else's.</exception>
-    public async ValueTask<Command> BindAsync(Command command, ClusterClient cluster, CancellationToken cancel)
-    {
-        await RequireAsync(ThingsOf(command), cluster, cancel);
-        return Bind(command);
-    }
+    public ValueTask<Command> BindAsync(Command command, ClusterClient cluster, CancellationToken cancel) =>
+        ThingsOf(command) is [_, ..] things ? BindAsync(command, things, cluster, cancel) : new(Bind(command));
 
     /// <exception cref="RefusedRequestException">The session is somebody else's.</exception>
     public ValueTask RequireSessionAsync(long session, ClusterClient cluster, CancellationToken cancel) => RequireAsync([Session(session)], cluster, cancel);
@@ -55,6 +52,12 @@ internal sealed class Owner(string account, string? provider, Action<string, str
         RequireAsync([isNew ? Upload(id) with { Holder = state => Upload(id).Holder(state) ?? "" } : Upload(id)], cluster, cancel);
 
     private static string Escape(string name) => name.Replace("%", "%25", StringComparison.Ordinal).Replace("@", "%40", StringComparison.Ordinal).Replace("/", "%2F", StringComparison.Ordinal);
+
+    private async ValueTask<Command> BindAsync(Command command, Thing[] things, ClusterClient cluster, CancellationToken cancel)
+    {
+        await RequireAsync(things, cluster, cancel);
+        return Bind(command);
+    }
 
     private Command Bind(Command command) => command switch
     {
@@ -70,7 +73,7 @@ internal sealed class Owner(string account, string? provider, Action<string, str
 
     private static Thing Upload(string id) => new(AccessAreas.Blobs, id, state => state.Blobs.GetUpload(id) is { } upload ? upload.Owner ?? "" : null);
 
-    private static IReadOnlyList<Thing> ThingsOf(Command command) => command switch
+    private static Thing[] ThingsOf(Command command) => command switch
     {
         ISessionBound { Session: { } session } => [Session(session)],
         KvPutInSession put => [Session(put.Session)],
@@ -85,13 +88,8 @@ internal sealed class Owner(string account, string? provider, Action<string, str
         _ => [],
     };
 
-    private async ValueTask RequireAsync(IReadOnlyList<Thing> things, ClusterClient cluster, CancellationToken cancel)
+    private async ValueTask RequireAsync(Thing[] things, ClusterClient cluster, CancellationToken cancel)
     {
-        if (things.Count == 0)
-        {
-            return;
-        }
-
         var holders = cluster.Peek(HoldersOf);
         if (holders.Contains(null))
         {

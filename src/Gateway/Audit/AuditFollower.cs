@@ -7,7 +7,7 @@ namespace Quorate.Gateway.Audit;
 /// <param name="Region">Null where there are no regions.</param>
 /// <param name="Event">Null: entries before <paramref name="Index"/> were not heard.</param>
 /// <param name="MissingFrom">The first of them.</param>
-internal sealed record Seen(string Cluster, long Index, string? Region, HlcTimestamp At, LeaseCalendar Calendar, AuditEvent? Event, long MissingFrom = 0);
+internal readonly record struct Seen(string Cluster, long Index, string? Region, HlcTimestamp At, LeaseCalendar Calendar, AuditEvent? Event, long MissingFrom = 0);
 
 /// <summary>Hears what a cluster's log says of who did what, and notices what it did not hear.</summary>
 internal sealed class AuditFollower : IDisposable

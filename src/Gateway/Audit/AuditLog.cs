@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 using Quorate.Node.Storage;
 
 namespace Quorate.Gateway.Audit;
@@ -11,7 +13,7 @@ namespace Quorate.Gateway.Audit;
 /// by whoever writes the whole chain anew. A chain does not show that its ends were cut off: a file beside the directory says where they are.
 /// </summary>
 /// <remarks>Not thread-safe but for reading.</remarks>
-internal sealed class AuditLog : IDisposable
+internal sealed partial class AuditLog : IDisposable
 {
     private const int FileBytes = 4 << 20;
     private const string Pattern = "*.jsonl";
@@ -78,11 +80,11 @@ internal sealed class AuditLog : IDisposable
         using var json = new Utf8JsonWriter(_lines, new JsonWriterOptions { Encoder = ContractJson.Options.Encoder, SkipValidation = true });
         foreach (var entry in entries)
         {
-            WriteLine(json, entry);
+            WriteLine(json, entry, LineJson.Default.AuditEntry);
         }
 
         var seal = new Seal(HashOf(Last.Hash, _lines.WrittenSpan), entries is [.., var last] ? last.Id : Last.Entry, positions);
-        WriteLine(json, seal);
+        WriteLine(json, seal, LineJson.Default.Seal);
         var end = _file!.Length;
         try
         {
@@ -170,9 +172,9 @@ internal sealed class AuditLog : IDisposable
 
     public void Dispose() => _file?.Dispose();
 
-    private void WriteLine<T>(Utf8JsonWriter json, T line)
+    private void WriteLine<T>(Utf8JsonWriter json, T line, JsonTypeInfo<T> type)
     {
-        JsonSerializer.Serialize(json, line, ContractJson.Options);
+        JsonSerializer.Serialize(json, line, type);
         json.Reset();
         _lines.Write([LineBreak]);
     }
@@ -278,10 +280,16 @@ internal sealed class AuditLog : IDisposable
         return Convert.ToHexStringLower(hash.GetHashAndReset());
     }
 
+    /// <summary>Generated writers: there is a line for every write of the cluster.</summary>
+    [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+    [JsonSerializable(typeof(AuditEntry))]
+    [JsonSerializable(typeof(Seal))]
+    private sealed partial class LineJson : JsonSerializerContext;
+
     private sealed record Ends(long First, Seal? Last);
 
     /// <param name="Hash">Of the seal before, in hexadecimal, and of all lines since.</param>
     /// <param name="Entry">The id of the last entry.</param>
     /// <param name="Positions">For each cluster, up to which index of its log everything is written.</param>
-    public sealed record Seal([property: System.Text.Json.Serialization.JsonPropertyName("seal")] string Hash, long Entry, IReadOnlyDictionary<string, long> Positions);
+    public sealed record Seal([property: JsonPropertyName("seal")] string Hash, long Entry, IReadOnlyDictionary<string, long> Positions);
 }

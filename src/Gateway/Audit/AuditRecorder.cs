@@ -1,4 +1,4 @@
-using System.Collections.Concurrent;
+using System.Runtime.InteropServices;
 using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Audit;
 using Quorate.Gateway.Archive;
@@ -16,12 +16,16 @@ internal sealed partial class AuditRecorder : BackgroundService
     /// <summary>Entries in memory while the disk takes none. What comes then is missing here, and a note says so; other gateways have it.</summary>
     private const int MaxWaiting = 1 << 16;
 
+    /// <summary>Up to this size an entry of the log may be kept in memory by a slice of it.</summary>
+    private const int SmallEntry = 1024;
+
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>How far the logs were read is noted although nothing happened.</summary>
     private static readonly TimeSpan Idle = TimeSpan.FromMinutes(1);
 
-    private readonly ConcurrentQueue<Group> _waiting = [];
+    private readonly List<Waiting> _waiting = [];
+    private readonly List<Waiting> _taken = [];
     private readonly List<AuditFollower> _followers;
     private readonly ResultViews _results;
     private readonly ArchiveIntake _archive;
@@ -29,7 +33,9 @@ internal sealed partial class AuditRecorder : BackgroundService
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private DateTimeOffset _noted;
+    private AuditContext? _context;
     private long _last;
+    private int _archived;
     private bool _isBehind;
 
     public AuditRecorder(RegionSet regions, ClusterOptions options, IConfiguration configuration, ResultViews results, ArchiveIntake archive, TimeProvider time, ILogger<AuditRecorder> logger)
@@ -71,38 +77,50 @@ internal sealed partial class AuditRecorder : BackgroundService
 
     private bool Take(Seen seen)
     {
-        if (_waiting.Count >= MaxWaiting)
-        {
-            return false;
-        }
-
         // What it says is kept, and not the command, whose values may be large.
-        _waiting.Enqueue(new Group(seen.Cluster, seen.Index, [.. EntriesOf(seen)], seen.Event is CommandAudited { Result: AccessResult.Written or AccessResult.Deleted { Existed: true } }));
-        return true;
+        var waiting = seen.Event is not CommandAudited audited ? new Waiting(seen) : new Waiting(seen with { Event = null })
+        {
+            Context = MemoryMarshal.TryGetArray(audited.Encoded, out var entry) && entry.Array!.Length <= SmallEntry ? audited.Encoded : audited.Encoded.ToArray(),
+            Result = _results.WordOf(audited.Result, seen.Calendar),
+            Reason = audited.Reason,
+            Parts = AuditParts.Of(audited.Command),
+            ChangesAccess = audited.Result is AccessResult.Written or AccessResult.Deleted { Existed: true },
+        };
+        lock (_waiting)
+        {
+            if (_waiting.Count + _taken.Count >= MaxWaiting)
+            {
+                return false;
+            }
+
+            _waiting.Add(waiting);
+            return true;
+        }
     }
 
     private void Write()
     {
         // In this order: what was read up to there waits already.
         var heard = _followers.Select(follower => follower.Heard).DistinctBy(heard => heard.Cluster).ToDictionary(heard => heard.Cluster, heard => heard.Index);
-        var group = _waiting.ToArray();
+        lock (_waiting)
+        {
+            _taken.AddRange(_waiting);
+            _waiting.Clear();
+        }
+
         var isNoted = _time.GetUtcNow() - _noted < Idle;
-        if (group.Length == 0 && isNoted)
+        if (_taken.Count == 0 && isNoted)
         {
             return;
         }
 
         try
         {
-            var entries = group.SelectMany(waiting => waiting.Entries.Select(entry => (waiting.Cluster, waiting.Index, IsAct: waiting.ChangesAccess || IsAct(entry), Entry: entry with { Id = ++_last }))).ToList();
-            for (var i = 0; i < Logs.Length; i++)
+            foreach (var (log, entries) in Logs.Zip(Sort()))
             {
-                var (log, isOfActs) = (Logs[i], i == 0);
-                var before = log.Last.Positions;
-                List<AuditEntry> own = [.. entries.Where(each => each.IsAct == isOfActs && each.Index > before.GetValueOrDefault(each.Cluster)).Select(each => each.Entry)];
-                if (own.Count > 0 || !isNoted)
+                if (entries.Count > 0 || !isNoted)
                 {
-                    log.Append(own, Merge(before, heard));
+                    log.Append(entries, Merge(log.Last.Positions, heard));
                 }
 
                 if (!isNoted)
@@ -111,13 +129,8 @@ internal sealed partial class AuditRecorder : BackgroundService
                 }
             }
 
-            for (var i = 0; i < group.Length; i++)
-            {
-                _waiting.TryDequeue(out _);
-                Archive(group[i]);
-            }
-
-            (_isBehind, _noted) = (false, isNoted ? _noted : _time.GetUtcNow());
+            _taken.Clear();
+            (_isBehind, _noted, _archived) = (false, isNoted ? _noted : _time.GetUtcNow(), 0);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -126,26 +139,47 @@ internal sealed partial class AuditRecorder : BackgroundService
                 NotWritten(_logger, error.Message);
             }
 
-            _isBehind = true;
+            (_isBehind, _archived) = (true, _taken.Count);
         }
     }
 
-    /// <summary>By its place in the log, which is the same at every gateway. Acts stand in the list of changes too.</summary>
-    private void Archive(Group group)
+    /// <summary>What each of the logs lacks of what was taken. The archive gets its share on the way, once.</summary>
+    private List<AuditEntry>[] Sort()
     {
-        for (var i = 0; i < group.Entries.Count; i++)
+        List<AuditEntry>[] lacking = [[], new(_taken.Count)];
+        foreach (var (place, waiting) in _taken.Index())
         {
-            var entry = group.Entries[i];
-            if (_archive.Options.AuditWrites || group.ChangesAccess || entry is { Level: not AccessLevels.Write } or { Result: ErrorCodes.Forbidden or ErrorCodes.Unauthorized })
+            var entries = EntriesOf(waiting);
+            for (var i = 0; i < entries.Length; i++)
             {
-                _archive.Add(RecordRow.Of(RecordKinds.Audit, _region, entry.At, $"{RecordRow.KeyOf(group.Index)}-{i}-{entry.Region}", entry with { Id = -((group.Index << 8) + i) }));
-            }
+                var log = waiting.ChangesAccess || IsAct(entries[i]) ? 0 : 1;
+                if (waiting.Seen.Index > Logs[log].Last.Positions.GetValueOrDefault(waiting.Seen.Cluster))
+                {
+                    lacking[log].Add(entries[i]);
+                }
 
-            if (group.ChangesAccess || entry is { Level: AccessLevels.Manage, Account.Length: > 0 })
-            {
-                var what = $"{entry.OperationId} {entry.Resource}: {entry.Result}{(entry.Reason is null ? "" : $" ({entry.Reason})")}";
-                _archive.Add(entry.Region ?? _region, new EventView(0, entry.At, "system.audit.act", ProblemSeverities.Info, entry.Resource, what, entry.Account));
+                if (place >= _archived)
+                {
+                    Archive(entries[i], i, waiting.ChangesAccess);
+                }
             }
+        }
+
+        return lacking;
+    }
+
+    /// <summary>By its place in the log, which is the same at every gateway. Acts stand in the list of changes too.</summary>
+    private void Archive(AuditEntry entry, int part, bool changesAccess)
+    {
+        if (_archive.Options.AuditWrites || changesAccess || entry is { Level: not AccessLevels.Write } or { Result: ErrorCodes.Forbidden or ErrorCodes.Unauthorized })
+        {
+            _archive.Add(RecordRow.Of(RecordKinds.Audit, _region, entry.At, $"{RecordRow.KeyOf(entry.Revision)}-{part}-{entry.Region}", entry with { Id = -((entry.Revision << 8) + part) }));
+        }
+
+        if (changesAccess || entry is { Level: AccessLevels.Manage, Account.Length: > 0 })
+        {
+            var what = $"{entry.OperationId} {entry.Resource}: {entry.Result}{(entry.Reason is null ? "" : $" ({entry.Reason})")}";
+            _archive.Add(entry.Region ?? _region, new EventView(0, entry.At, "system.audit.act", ProblemSeverities.Info, entry.Resource, what, entry.Account));
         }
     }
 
@@ -155,21 +189,23 @@ internal sealed partial class AuditRecorder : BackgroundService
     /// <summary>Signing in is one. Whatever strangers do is none, so that they cannot push out what is.</summary>
     private static bool IsAct(AuditEntry entry) => entry is { Level: AccessLevels.Manage or null, Account.Length: > 0 };
 
-    private IEnumerable<AuditEntry> EntriesOf(Seen seen) => seen.Event switch
-    {
-        CommandAudited audited => [EntryOf(seen, audited.Context, Times.Of(seen.At), _results.WordOf(audited.Result, seen.Calendar), audited.Reason, 1) with { Parts = AuditParts.Of(audited.Command) }],
-        AuditReported reported => reported.Notes.Select(note => EntryOf(seen, note.Context, DateTimeOffset.FromUnixTimeMilliseconds(note.AtMs), note.Result, note.Reason, note.Count)),
-        _ => [EntryOf(seen, Nobody, Times.Of(seen.At), "missing", $"What the log has from {seen.MissingFrom} to {seen.Index - 1} was not heard here. Other gateways may have it.", 1)],
-    };
+    private AuditEntry[] EntriesOf(in Waiting waiting) => waiting.Result is { } result
+        ? [EntryOf(waiting.Seen, _context = AuditContext.Decode(waiting.Context, _context), Times.Of(waiting.Seen.At), result, waiting.Reason, 1, waiting.Parts)]
+        : NotesOf(waiting.Seen);
+
+    private AuditEntry[] NotesOf(Seen seen) => seen.Event is AuditReported reported
+        ? [.. reported.Notes.Select(note => EntryOf(seen, note.Context, DateTimeOffset.FromUnixTimeMilliseconds(note.AtMs), note.Result, note.Reason, note.Count))]
+        : [EntryOf(seen, Nobody, Times.Of(seen.At), "missing", $"What the log has from {seen.MissingFrom} to {seen.Index - 1} was not heard here. Other gateways may have it.", 1)];
 
     private static readonly AuditContext Nobody = new("", "", "", "", AccessLevels.Manage, "audit", "audit");
 
-    private static AuditEntry EntryOf(Seen seen, AuditContext context, DateTimeOffset at, string result, string? reason, int count) => new(
-        0, at, context.Account, context.Credential, context.Level.Length > 0 ? context.Level : null, context.Operation, context.Resource, null, result, seen.Index, seen.Region, reason, context.Address,
+    private AuditEntry EntryOf(Seen seen, AuditContext context, DateTimeOffset at, string result, string? reason, int count, IReadOnlyList<string>? parts = null) => new(
+        ++_last, at, context.Account, context.Credential, context.Level.Length > 0 ? context.Level : null, context.Operation, context.Resource, parts, result, seen.Index, seen.Region, reason, context.Address,
         context.Trace.Length >= NodeTraces.TraceDigits ? context.Trace[..NodeTraces.TraceDigits] : null, count);
 
-    /// <summary>What an entry of a cluster's log adds to the audit.</summary>
-    private sealed record Group(string Cluster, long Index, IReadOnlyList<AuditEntry> Entries, bool ChangesAccess);
+    /// <summary>What an entry of a cluster's log adds to the audit. No object, so that waiting costs the garbage collector nothing.</summary>
+    private readonly record struct Waiting(
+        Seen Seen, ReadOnlyMemory<byte> Context = default, string? Result = null, string? Reason = null, IReadOnlyList<string>? Parts = null, bool ChangesAccess = false);
 
     [LoggerMessage(3250, LogLevel.Error, "The audit cannot be written: {Problem} It waits in memory. Make room in the data directory, or check its owner.")]
     private static partial void NotWritten(ILogger logger, string problem);

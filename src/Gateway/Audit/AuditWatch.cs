@@ -17,12 +17,14 @@ internal sealed class AuditWatch(RequestDelegate next, AuditReporter reporter)
         finally
         {
             // Also of whoever hung up: he may have got what he wanted.
-            if (context.GetEndpoint() is { } endpoint && endpoint.Metadata.GetMetadata<Need>() is { } need)
+            if (!IsOrdinaryWrite(context) && context.GetEndpoint() is { } endpoint && endpoint.Metadata.GetMetadata<Need>() is { } need)
             {
                 Note(context, endpoint, need);
             }
         }
     }
+
+    private static bool IsOrdinaryWrite(HttpContext context) => context.Response.StatusCode == StatusCodes.Status200OK && WriteHeaders.AuditOf(context) is { Level: AccessLevels.Write };
 
     private void Note(HttpContext context, Endpoint endpoint, Need need)
     {

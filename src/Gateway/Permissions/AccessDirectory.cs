@@ -35,7 +35,7 @@ internal sealed class AccessDirectory : IDisposable
     public event Action? Changed;
 
     /// <summary>The time of the last entry that this gateway heard, while it reaches no leader; null while it does.</summary>
-    public DateTimeOffset? AsOf => _cluster.Leader is null ? _cluster.Peek(state => Times.Of(state.Time)) : null;
+    public DateTimeOffset? AsOf => _cluster.HasLeader ? null : _cluster.Peek(state => Times.Of(state.Time));
 
     /// <summary>A new token, and the command that makes it valid.</summary>
     /// <param name="purpose">For people.</param>
@@ -54,7 +54,7 @@ internal sealed class AccessDirectory : IDisposable
     public Caller? Find(string? token)
     {
         var verified = Volatile.Read(ref _verified);
-        return token is null ? null : Raised(verified.GetValueOrDefault(token) ?? (Find(token, Token, AccessKind.Token) is { } known ? verified[token] = known.Caller : null));
+        return token is null ? null : Raised(verified.TryGetValue(token, out var caller) ? caller : Find(token, Token, AccessKind.Token) is { } known ? verified[token] = known.Caller : null);
     }
 
     /// <returns>The invitation's id, and whom it is for; null when it is not valid, or was used.</returns>
@@ -82,7 +82,9 @@ internal sealed class AccessDirectory : IDisposable
     public void Dispose() => _cluster.Changed -= OnChanged;
 
     /// <summary>Whoever has broken the glass is an administrator, as long as he has the role for it.</summary>
-    private Caller? Raised(Caller? caller) => caller is null || !caller.Rights.View.Roles.Contains(AccessRoles.BreakGlass) ? caller : _cluster.Peek(state =>
+    private Caller? Raised(Caller? caller) => caller is { Rights.MayBreakGlass: true } ? InEmergency(caller) : caller;
+
+    private Caller InEmergency(Caller caller) => _cluster.Peek(state =>
         Emergency.All(state.Access, _time.GetUtcNow()).Find(each => each.Person == caller.Person) is { } emergency
             ? new Caller(caller.SignedIn, Rights.Of(caller.Account, Emergency.Raise(caller.Rights.View.Roles), state.Access)) { BreakGlassUntil = emergency.Until }
             : caller);

@@ -1,10 +1,7 @@
+using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Authentication.JwtBearer;
-using Microsoft.AspNetCore.Components.Endpoints;
-using Microsoft.AspNetCore.SignalR;
-using Quorate.Core.StateMachine.Audit;
-using Quorate.Gateway.Api.OpenApi;
 using Quorate.Gateway.Hosting;
 
 namespace Quorate.Gateway.Permissions;
@@ -20,34 +17,36 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
     /// <summary>A timer takes no more; from then on it looks each second.</summary>
     private static readonly TimeSpan LongestTimer = TimeSpan.FromDays(49);
 
-    private static readonly PathString[] Roots = ["/api", "/_api", "/metrics", "/healthz"];
+    private readonly ConcurrentDictionary<Endpoint, Guarded> _endpoints = new();
 
     public Task InvokeAsync(HttpContext context)
     {
+        // What routing makes up, as for a method that is not allowed, has no route, and is not kept.
         var endpoint = context.GetEndpoint();
-        var need = endpoint?.Metadata.GetMetadata<Need>();
-        var isApi = IsApi(context.Request.Path);
-        var isPage = endpoint?.Metadata.GetMetadata<ComponentTypeMetadata>() is not null;
-        var isHub = endpoint?.Metadata.GetMetadata<HubMetadata>() is not null || context.Request.Path.StartsWithSegments("/_blazor");
-        if (endpoint is null || need is { Area: null } || !(isApi || isPage || isHub))
+        var route = endpoint is RouteEndpoint ? _endpoints.GetOrAdd(endpoint, static each => new Guarded(each)) : endpoint is null ? null : new Guarded(endpoint);
+        if (route is null or { Need.Area: null })
         {
             return next(context);
         }
 
-        // Most requests show a token of the cluster, and need not wait for anything.
-        return !isHub && directory.Find(TokenOf(context.Request)) is { } known ? AdmitAsync(context, endpoint, need, known, isApi, isHub) : IdentifyAndAdmitAsync();
+        var isApi = route.IsApi || Guarded.IsOfApi(context.Request.Path);
+        var isHub = route.IsHub || (!isApi && context.Request.Path.StartsWithSegments("/_blazor"));
 
-        async Task IdentifyAndAdmitAsync() => await (await IdentifyAsync(context, isHub) is { } caller ? AdmitAsync(context, endpoint, need, caller, isApi, isHub)
-            : isPage ? Results.LocalRedirect($"{Routes.SignIn}?to={Uri.EscapeDataString(context.Request.Path + context.Request.QueryString)}").ExecuteAsync(context)
-            : (limits.Failed(context) ?? AccessProblems.SignIn).ExecuteAsync(context));
+        // Most requests show a token of the cluster, and need not wait for anything.
+        return !(isApi || isHub || route.IsPage) ? next(context)
+            : !isHub && directory.Find(TokenOf(context.Request)) is { } known ? AdmitAsync(context, route, known, isApi, isHub)
+            : IdentifyAndAdmitAsync(context, route, isApi, isHub);
     }
 
-    private static bool IsApi(PathString path) => Array.Exists(Roots, root => path.StartsWithSegments(root));
+    private async Task IdentifyAndAdmitAsync(HttpContext context, Guarded route, bool isApi, bool isHub) => await (
+        await IdentifyAsync(context, isHub) is { } caller ? AdmitAsync(context, route, caller, isApi, isHub)
+        : route.IsPage ? Results.LocalRedirect($"{Routes.SignIn}?to={Uri.EscapeDataString(context.Request.Path + context.Request.QueryString)}").ExecuteAsync(context)
+        : (limits.Failed(context) ?? AccessProblems.SignIn).ExecuteAsync(context));
 
     private static string? TokenOf(HttpRequest request) =>
         request.Headers.Authorization.ToString() is var header && header.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase) ? header[Bearer.Length..].Trim() : null;
 
-    private Task AdmitAsync(HttpContext context, Endpoint endpoint, Need? need, Caller caller, bool isApi, bool isHub)
+    private Task AdmitAsync(HttpContext context, Guarded route, Caller caller, bool isApi, bool isHub)
     {
         if (context.Request.Headers[CallerElsewhere.MarkHeader] == own.Mark)
         {
@@ -59,20 +58,15 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
             TellAge(context.Response, heard);
         }
 
-        context.Items[typeof(Caller)] = caller;
-        context.Items[typeof(Owner)] = caller.Owner;
-        if (isApi && (Refuse(context, endpoint, need, caller.Rights) ?? Refuse(context.Request.Headers, caller.Rights)) is { } refused)
+        // Whoever only reads, as followers do, also writes down how far he came.
+        var level = route.Need?.LevelOf(context.Request);
+        context.Items[Admission.Key] = new Admitted(caller, level is null or AccessLevels.Read ? null : AuditContexts.Of(context, route, caller, level));
+        if (isApi && (Refuse(context, route.Endpoint, route.Need, level!, caller.Rights) ?? Refuse(context.Request.Headers, caller.Rights)) is { } refused)
         {
             return refused.ExecuteAsync(context);
         }
 
-        // Whoever only reads, as followers do, also writes down how far he came.
-        if (need is not null && need.LevelOf(context.Request) != AccessLevels.Read)
-        {
-            context.Items[typeof(AuditContext)] = AuditContexts.Of(context, endpoint, need);
-        }
-
-        return limits.Asked(caller)?.ExecuteAsync(context) ?? (isHub || endpoint.Metadata.GetMetadata<LivePayloadDoc>() is not null ? StreamAsync(context, caller) : next(context));
+        return limits.Asked(caller)?.ExecuteAsync(context) ?? (isHub || route.IsStream ? StreamAsync(context, caller) : next(context));
     }
 
     private async Task StreamAsync(HttpContext context, Caller caller)
@@ -146,14 +140,13 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
     }
 
     /// <summary>Why the caller may not do this; null when he may. A list of which he may see a part is narrowed to that.</summary>
-    private static ProblemResult? Refuse(HttpContext context, Endpoint endpoint, Need? need, Rights rights)
+    private static ProblemResult? Refuse(HttpContext context, Endpoint endpoint, Need? need, string level, Rights rights)
     {
         if (need is null or { Area: "" })
         {
             return need is null ? AccessProblems.Forbidden(AccessAreas.Everything, AccessLevels.Manage, null) : null;
         }
 
-        var level = need.LevelOf(context.Request);
         var name = need.NameOf(context, endpoint);
         if (rights.Allows(need.Area!, level, name))
         {

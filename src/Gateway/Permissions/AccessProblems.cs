@@ -20,8 +20,8 @@ internal static class AccessProblems
 
 internal static class RightsExtensions
 {
-    /// <summary>Who calls; null where there is no sign-in. Among the items, which each request of a long poll gets, too.</summary>
-    public static Caller? Caller(this HttpContext context) => context.Items.TryGetValue(typeof(Caller), out var caller) ? caller as Caller : null;
+    /// <summary>Who calls; null where there is no sign-in.</summary>
+    public static Caller? Caller(this HttpContext context) => (Admission.Of(context) as Admitted)?.Caller;
 
     /// <summary>What the caller may do; everything where there is no sign-in.</summary>
     public static Rights Rights(this HttpContext context) =>

@@ -1,4 +1,5 @@
 using System.Security.Claims;
+using Quorate.Core.StateMachine.Audit;
 using Quorate.Gateway.Hosting;
 
 namespace Quorate.Gateway.Permissions;
@@ -41,6 +42,8 @@ internal sealed record Caller(SignedIn SignedIn, Rights Rights)
     /// </summary>
     public bool ChoosesCredentials => SignedIn.Roles is null && (Proof.Contains(':', StringComparison.Ordinal) || Rights.Allows(AccessAreas.Access, AccessLevels.Write, null));
 }
+
+internal sealed record Admitted(Caller Caller, AuditContext? Audit) : Admission(Caller.Owner, Audit);
 
 /// <summary>For whom a gateway asks one of another region: he may do there what he may do here, and no more.</summary>
 /// <param name="Provider">Who vouches for the account; null: the gateway that asks.</param>

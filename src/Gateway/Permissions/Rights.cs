@@ -22,7 +22,11 @@ internal sealed class Rights(string? account, IReadOnlyList<string> roles, IRead
         ["metrics"] = [new(AccessAreas.Cluster, AccessLevels.Read), new(AccessAreas.Metrics, AccessLevels.Read)],
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
+    private readonly AccessGrant[] _grants = [.. grants];
+
     public IdentityView View { get; } = new(account, roles, grants);
+
+    public bool MayBreakGlass { get; } = roles.Contains(AccessRoles.BreakGlass);
 
     /// <summary>Those of an account, as its roles say now.</summary>
     public static Rights Of(string account, IReadOnlyList<string> roles, AccessTable table) =>
@@ -43,7 +47,18 @@ internal sealed class Rights(string? account, IReadOnlyList<string> roles, IRead
     public static string Text(AccessGrant grant) => $"{grant.Area}:{grant.Level}:{grant.Prefix}";
 
     /// <param name="name">What it is about; null: all of the area.</param>
-    public bool Allows(string area, string level, string? name) => View.Grants.Any(grant => grant.Allows(area, level, name));
+    public bool Allows(string area, string level, string? name)
+    {
+        foreach (var grant in _grants)
+        {
+            if (grant.Allows(area, level, name))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     /// <summary>Of the names that begin with a text, what those begin with that may be used: in order, and none within another. Empty when none may.</summary>
     public IReadOnlyList<string> PartsOf(string area, string level, string asked = "")

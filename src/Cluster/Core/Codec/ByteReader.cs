@@ -78,6 +78,18 @@ public ref struct ByteReader(ReadOnlyMemory<byte> source)
         return slice;
     }
 
+    /// <summary>Passes over texts, and answers the slice of the source that holds them.</summary>
+    public ReadOnlyMemory<byte> Skip(int texts)
+    {
+        var start = Position;
+        for (var i = 0; i < texts; i++)
+        {
+            Take(Count());
+        }
+
+        return _source[start..Position];
+    }
+
     public string String() => Encoding.UTF8.GetString(Bytes().Span);
 
     /// <summary>The same string when it is the one expected: what a thousand items have in common is in memory once.</summary>

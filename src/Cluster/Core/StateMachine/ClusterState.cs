@@ -120,10 +120,10 @@ public sealed partial class ClusterState
     private CommandResult ApplyCommand(Entry entry, in ApplyContext context, out RequestId request)
     {
         CommandEnvelope envelope;
-        ReadOnlyMemory<byte> body;
+        ReadOnlyMemory<byte> body, audit;
         try
         {
-            envelope = CommandCodec.Decode(entry.Data, out body);
+            envelope = CommandCodec.Decode(entry.Data, out body, out audit);
         }
         catch (FormatException error)
         {
@@ -145,13 +145,13 @@ public sealed partial class ClusterState
 
         if ((envelope.Session is null && envelope.IdempotencyKey is null) || !Rules.AppliesOnce)
         {
-            return ApplyAudited(envelope, context with { Reason = envelope.Reason });
+            return ApplyAudited(envelope, audit, context with { Reason = envelope.Reason });
         }
 
-        return ApplyOnce(envelope, body, context with { Reason = envelope.Reason });
+        return ApplyOnce(envelope, body, audit, context with { Reason = envelope.Reason });
     }
 
-    private CommandResult ApplyOnce(CommandEnvelope envelope, ReadOnlyMemory<byte> body, in ApplyContext context)
+    private CommandResult ApplyOnce(CommandEnvelope envelope, ReadOnlyMemory<byte> body, ReadOnlyMemory<byte> audit, in ApplyContext context)
     {
         var fingerprint = RetryTable.Fingerprint(body);
         if (envelope.Session is { } number && Sessions.Refuse(number, fingerprint) is { } answered)
@@ -164,7 +164,7 @@ public sealed partial class ClusterState
             return GiveAgain(envelope, repeated, Retries.Get(key)?.Index);
         }
 
-        var result = (envelope.Session is null ? null : NoRoomToRemember(envelope.Command, context)) ?? ApplyAudited(envelope, context);
+        var result = (envelope.Session is null ? null : NoRoomToRemember(envelope.Command, context)) ?? ApplyAudited(envelope, audit, context);
         if (result is CommandResult.QuotaExceeded)
         {
             // Nothing was done: whoever tries again once there is room asks anew.
@@ -216,11 +216,11 @@ public sealed partial class ClusterState
     }
 
     /// <summary>Says who asked for it, where that is known. What is answered again was not done again.</summary>
-    private CommandResult ApplyAudited(CommandEnvelope envelope, in ApplyContext context)
+    private CommandResult ApplyAudited(CommandEnvelope envelope, ReadOnlyMemory<byte> audit, in ApplyContext context)
     {
         var renews = OnlyRenews(envelope.Command);
         var result = ApplyNoted(envelope, context);
-        if (envelope.Audit is { } audit && !renews)
+        if (!audit.IsEmpty && !renews)
         {
             context.Events.Add(new CommandAudited(context.Index, audit, envelope.Command, result, envelope.Reason));
         }

@@ -183,6 +183,13 @@ public static class CommandCodec
     /// <exception cref="FormatException">The bytes are not a command of this version.</exception>
     public static CommandEnvelope Decode(ReadOnlyMemory<byte> data, out ReadOnlyMemory<byte> command)
     {
+        var envelope = Decode(data, out command, out var audit);
+        return audit.IsEmpty ? envelope : envelope with { Audit = AuditContext.Decode(audit) };
+    }
+
+    /// <summary>As the other, but leaves the audit's context encoded.</summary>
+    internal static CommandEnvelope Decode(ReadOnlyMemory<byte> data, out ReadOnlyMemory<byte> command, out ReadOnlyMemory<byte> audit)
+    {
         var reader = new ByteReader(data);
         var parts = (Parts)reader.Byte();
         if ((parts & ~Parts.All) != 0)
@@ -195,10 +202,10 @@ public static class CommandCodec
         var key = parts.HasFlag(Parts.IdempotencyKey) ? reader.String() : null;
         var reason = parts.HasFlag(Parts.Reason) ? reader.String() : null;
         Fence? fence = parts.HasFlag(Parts.Fence) ? new Fence(reader.String(), reader.VarInt()) : null;
-        var audit = parts.HasFlag(Parts.Audit) ? AuditFormat.ReadContext(ref reader) : null;
+        audit = parts.HasFlag(Parts.Audit) ? AuditFormat.SkipContext(ref reader) : default;
         command = data[reader.Position..];
         var body = StateFormats.Commands.Read(ref reader);
         reader.End();
-        return new CommandEnvelope(request, body, session, key, reason, fence, parts.HasFlag(Parts.Withdrawable), audit);
+        return new CommandEnvelope(request, body, session, key, reason, fence, parts.HasFlag(Parts.Withdrawable));
     }
 }

@@ -106,6 +106,9 @@ public sealed partial class ClusterClient : ILinkEvents, IAsyncDisposable
         }
     }
 
+    /// <summary>Whether a leader is known; takes no lock.</summary>
+    public bool HasLeader => Volatile.Read(ref _leader) is not null;
+
     /// <summary>Commands seen in the log since this client started, whoever sent them.</summary>
     public long Commands => Interlocked.Read(ref _commands);
 

@@ -275,7 +275,7 @@ internal sealed class Applier : IDisposable
                 case StateEvent.NodesChanged:
                     SetWanted();
                     break;
-                case CommandAudited { Context.Trace.Length: > NodeTraces.TraceDigits } traced:
+                case CommandAudited traced when NodeTraces.AreWanted && traced.Context.Trace.Length > NodeTraces.TraceDigits:
                     NodeTraces.Applied(_name, traced, DateTimeOffset.FromUnixTimeMilliseconds(_state.Time.UnixMs));
                     break;
                 case StateEvent.Marked:

@@ -67,7 +67,7 @@ internal sealed record WriteHeaders(WriteOptions Options) : IBindable<WriteHeade
     }
 
     /// <summary>Who asks; null where nobody signs in.</summary>
-    public static AuditContext? AuditOf(HttpContext context) => context.Items.TryGetValue(typeof(AuditContext), out var audit) ? (AuditContext?)audit : null;
+    public static AuditContext? AuditOf(HttpContext context) => Admission.Of(context)?.Audit;
 
     private static SessionSequence? ReadSession(IHeaderDictionary headers)
     {

@@ -41,7 +41,8 @@ internal sealed class ResultViews(IEnumerable<FeatureResults> features)
         ? WordOf(refused.Refusal, calendar)
         : _words.GetOrAdd(
             result.GetType(),
-            _ => _features.Select(feature => feature.Outcome(result, calendar)?.Kind ?? feature.Problem(result, calendar)?.Kind.Code).FirstOrDefault(word => word is not null) ?? "done");
+            static (_, of) => of._features.Select(feature => feature.Outcome(of.result, of.calendar)?.Kind ?? feature.Problem(of.result, of.calendar)?.Kind.Code).FirstOrDefault(word => word is not null) ?? "done",
+            (_features, result, calendar));
 
     /// <summary>The problem of a part is the problem of the whole.</summary>
     private static ProblemResult OfPart(string at, ProblemResult part)

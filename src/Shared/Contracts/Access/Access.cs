@@ -141,7 +141,7 @@ public static class AccessLevels
 public sealed record AccessGrant(string Area, string Level, string Prefix = "")
 {
     /// <summary>Whether it allows as much in an area, at least for names with its prefix.</summary>
-    public bool Covers(string area, string level) => AccessLevels.All.IndexOf(Level) >= AccessLevels.All.IndexOf(level) && Area switch
+    public bool Covers(string area, string level) => (Level == level || Level == AccessLevels.Manage || (Level, level) is (AccessLevels.Write, AccessLevels.Read)) && Area switch
     {
         AccessAreas.Everything => true,
         AccessAreas.Data => area is not (AccessAreas.Everything or AccessAreas.Cluster or AccessAreas.Members or AccessAreas.Metrics or AccessAreas.Access or AccessAreas.Audit),

@@ -8,7 +8,17 @@ namespace Quorate.Core.StateMachine.Audit;
 /// <param name="Level">What it took to be allowed to do it, in the gateways' words.</param>
 /// <param name="Operation">The operation's id in the description of the API.</param>
 /// <param name="Resource">What it is about, as the path of the request says.</param>
-public sealed record AuditContext(string Account, string Credential, string Address, string Trace, string Level, string Operation, string Resource);
+public sealed record AuditContext(string Account, string Credential, string Address, string Trace, string Level, string Operation, string Resource)
+{
+    /// <summary>Decodes <see cref="CommandAudited.Encoded"/>.</summary>
+    /// <param name="like">Lends the texts that are the same.</param>
+    public static AuditContext Decode(ReadOnlyMemory<byte> encoded, AuditContext? like = null)
+    {
+        var reader = new ByteReader(encoded);
+        return new(
+            reader.String(like?.Account), reader.String(like?.Credential), reader.String(like?.Address), reader.String(), reader.String(like?.Level), reader.String(like?.Operation), reader.String());
+    }
+}
 
 /// <summary>Something that changed nothing in the replicated state, but has to be remembered: a refusal, a sign-in, a copy of everything.</summary>
 /// <param name="AtMs">Milliseconds since 1970, by the clock of the gateway that saw it.</param>
@@ -31,6 +41,10 @@ public sealed record AuditReport(IReadOnlyList<AuditNote> Notes) : Command
 public abstract record AuditEvent(long Index) : StateEvent;
 
 /// <summary>A command was carried out, or refused, for somebody who is known.</summary>
-public sealed record CommandAudited(long Index, AuditContext Context, Command Command, CommandResult Result, string? Reason) : AuditEvent(Index);
+/// <param name="Encoded">The context as a slice of the entry: nodes have no use for it, and do not decode it.</param>
+public sealed record CommandAudited(long Index, ReadOnlyMemory<byte> Encoded, Command Command, CommandResult Result, string? Reason) : AuditEvent(Index)
+{
+    public AuditContext Context => AuditContext.Decode(Encoded);
+}
 
 public sealed record AuditReported(long Index, IReadOnlyList<AuditNote> Notes) : AuditEvent(Index);

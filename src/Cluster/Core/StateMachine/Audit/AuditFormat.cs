@@ -14,8 +14,7 @@ internal static class AuditFormat
     public static ByteWriter Write(ByteWriter writer, AuditContext context) =>
         writer.String(context.Account).String(context.Credential).String(context.Address).String(context.Trace).String(context.Level).String(context.Operation).String(context.Resource);
 
-    public static AuditContext ReadContext(ref ByteReader reader) =>
-        new(reader.String(), reader.String(), reader.String(), reader.String(), reader.String(), reader.String(), reader.String());
+    public static ReadOnlyMemory<byte> SkipContext(ref ByteReader reader) => reader.Skip(texts: 7);
 
-    private static AuditNote ReadNote(ref ByteReader reader) => new(reader.VarInt(), ReadContext(ref reader), reader.String(), reader.OptionalString(), (int)reader.VarInt());
+    private static AuditNote ReadNote(ref ByteReader reader) => new(reader.VarInt(), AuditContext.Decode(SkipContext(ref reader)), reader.String(), reader.OptionalString(), (int)reader.VarInt());
 }
