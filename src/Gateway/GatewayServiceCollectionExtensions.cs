@@ -46,7 +46,7 @@ public static class GatewayServiceCollectionExtensions
             services.AddSingleton(provider => RemoteLinks.Create(cluster, provider.GetRequiredService<ILoggerFactory>()));
         }
 
-        services.AddSingleton(provider => new ClusterClient(
+        services.AddSingleton(provider => cluster.Log is not null ? RemoteLinks.OnLog(cluster, provider.GetRequiredService<GatewayId>(), provider.GetRequiredService<IHostApplicationLifetime>()) : new ClusterClient(
             provider.GetRequiredService<IReadOnlyList<INodeLink>>(),
             new ClusterClientOptions(),
             (id, address) => RemoteLinks.Create(id, address, cluster, provider.GetRequiredService<ILoggerFactory>())));

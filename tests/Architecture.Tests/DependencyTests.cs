@@ -11,6 +11,8 @@ public sealed class DependencyTests
     private const string Client = "Quorate.Client";
     private const string ClientPostgreSql = "Quorate.Client.PostgreSql";
     private const string ClientRedis = "Quorate.Client.Redis";
+    private const string ClientKafka = "Quorate.Client.Kafka";
+    private const string Engines = "Quorate.Engines";
     private const string Node = "Quorate.Node";
     private const string Gateway = "Quorate.Gateway";
     private const string Dashboard = "Quorate.Dashboard";
@@ -23,7 +25,9 @@ public sealed class DependencyTests
         [ClientPostgreSql] = [Client, Contracts],
         [ClientRedis] = [Client, Contracts],
         [Node] = [Core, Contracts],
-        [Gateway] = [Core, Contracts, Client, Node, Dashboard],
+        [Engines] = [Core, Contracts, Node],
+        [ClientKafka] = [Client, Contracts, Core, Node, Engines],
+        [Gateway] = [Core, Contracts, Client, Node, Engines, Dashboard],
         [Dashboard] = [Client, Contracts],
     };
 

@@ -21,6 +21,9 @@ public sealed class RedisSyncBackend : ISyncBackend
         _redis = new RedisConnection(options, time ?? TimeProvider.System);
     }
 
+    /// <summary>For <see cref="SyncBackends.Open"/>.</summary>
+    public static SyncProvider Provider { get; } = new(StateBackends.Redis, url => new RedisSyncBackend(RedisSyncOptions.Of(new Uri(url))));
+
     public string Name => StateBackends.Redis;
 
     public async Task<SyncValue?> GetAsync(string key, CancellationToken cancellation = default)

@@ -1,3 +1,5 @@
+using StackExchange.Redis;
+
 namespace Quorate.Client.Redis;
 
 /// <summary>Which Redis holds the shared state, and how long to wait for it.</summary>
@@ -14,4 +16,19 @@ public sealed record RedisSyncOptions
 
     /// <summary>Most requests without an answer, those that timed out included; further ones fail at once.</summary>
     public int MaxInFlight { get; init; } = 1024;
+
+    /// <param name="url">As <c>redis[s]://[user:password@]host[:port][/database]</c>.</param>
+    public static RedisSyncOptions Of(Uri url)
+    {
+        var credentials = Array.ConvertAll(url.UserInfo.Split(':', 2), Uri.UnescapeDataString);
+        var options = new ConfigurationOptions
+        {
+            EndPoints = { url.Authority },
+            Ssl = url.Scheme == "rediss",
+            User = credentials[0],
+            Password = credentials.ElementAtOrDefault(1),
+            DefaultDatabase = int.TryParse(url.AbsolutePath.Trim('/'), out var database) ? database : null,
+        };
+        return new() { ConnectionString = options.ToString(includePassword: true) };
+    }
 }

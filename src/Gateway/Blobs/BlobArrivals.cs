@@ -25,6 +25,10 @@ internal sealed class BlobArrivals : BackgroundService
             {
                 ways.Add(region, new LocalRegionChunks(local, options, agents.Gate, buffers));
             }
+            else if (agents.Topic is { } topic)
+            {
+                ways.Add(region, topic.To(region));
+            }
             else
             {
                 var link = RegionAgents.CreateLink(options, region);

@@ -8,6 +8,8 @@ namespace Quorate.Gateway.Cluster;
 /// <summary>What an operator asks about the nodes themselves. The answers need no quorum: they are wanted most when there is none.</summary>
 internal static class ClusterEndpoints
 {
+    private const string Instead = "The engine elects its leaders: use etcdctl move-leader, or kafka-leader-election.";
+
     public static void Map(IEndpointRouteBuilder routes)
     {
         var cluster = routes.MapGroup("").WithTags("Cluster").Needs(AccessAreas.Cluster);
@@ -16,8 +18,10 @@ internal static class ClusterEndpoints
         cluster.MapOperation(HttpMethods.Get, Routes.Beliefs, GetBeliefs);
         cluster.MapOperation(
             HttpMethods.Post, Routes.Leadership, TransferLeadership,
-            ApiProblems.InvalidArgument, ClusterProblems.NodeNotFound, ClusterProblems.TransferFailed, ApiProblems.NoQuorum).Needs(AccessAreas.Cluster, AccessLevels.Manage);
-        cluster.MapOperation(HttpMethods.Post, Routes.Election, HoldElection, ApiProblems.InvalidArgument, ApiProblems.NoQuorum).Needs(AccessAreas.Cluster, AccessLevels.Manage);
+            ApiProblems.InvalidArgument, ClusterProblems.NodeNotFound, ClusterProblems.TransferFailed, ApiProblems.NoQuorum).Needs(AccessAreas.Cluster, AccessLevels.Manage)
+            .NeedsNodes(Instead);
+        cluster.MapOperation(HttpMethods.Post, Routes.Election, HoldElection, ApiProblems.InvalidArgument, ApiProblems.NoQuorum).Needs(AccessAreas.Cluster, AccessLevels.Manage)
+            .NeedsNodes(Instead);
     }
 
     /// <summary>Shows the nodes, who leads, and how many failures the cluster still survives.</summary>

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Options;
 using Quorate.Core.Raft;
 using Quorate.Core.StateMachine.Quotas;
+using Quorate.Engines.Links;
 using Quorate.Gateway.Documents;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Live;
@@ -67,7 +68,7 @@ public sealed class ClusterMonitor(
                 }
             }
 
-            var topology = Compose(statuses);
+            var topology = LogLink.Of(cluster) is { } log ? EngineTopology.Of(Compose(statuses), log) : Compose(statuses);
             _leaderlessSince = topology.Leader is null ? _leaderlessSince ?? topology.At : null;
             return _current = topology with { LeaderlessSince = _leaderlessSince };
         }

@@ -1,4 +1,5 @@
 using Quorate.Core.StateMachine.Nodes;
+using Quorate.Engines.Links;
 
 namespace Quorate.Gateway.Cluster;
 
@@ -18,10 +19,10 @@ internal sealed class ConsistencyCheck(ClusterClient cluster, TimeProvider time)
     {
         var marked = (CommandResult.StateMarked)await cluster.ExecuteAsync(new StateMark(), write, cancel);
         var started = time.GetTimestamp();
-        while (Missing(marked.Index) is var missing && missing.Length > 0)
+        while (Array.FindAll(Copies(marked.Index), copy => copy.Hash is null) is [_, ..] missing)
         {
             var waited = time.GetElapsedTime(started);
-            if (waited > Limit || (waited > SilenceLimit && missing.All(link => link.Status is null || link.Status.AppliedIndex.Value < marked.Index)))
+            if (waited > Limit || (waited > SilenceLimit && missing.All(copy => copy.Applied < marked.Index)))
             {
                 break;
             }
@@ -29,12 +30,13 @@ internal sealed class ConsistencyCheck(ClusterClient cluster, TimeProvider time)
             await Task.Delay(Poll, cancel);
         }
 
-        NodeHash[] hashes = [.. cluster.Links.OrderBy(link => link.Id).Select(link => new NodeHash(link.Id.Value, HashOf(link, marked.Index)))];
+        NodeHash[] hashes = [.. Copies(marked.Index).OrderBy(copy => copy.Id, StringComparer.Ordinal).Select(copy => new NodeHash(copy.Id, copy.Hash))];
         var known = hashes.Where(node => node.Hash is not null).Select(node => node.Hash).ToArray();
         return new ConsistencyReport(marked.Index, known.Length < 2 ? null : known.Distinct().Count() == 1, hashes);
     }
 
-    private INodeLink[] Missing(long index) => [.. cluster.Links.Where(link => HashOf(link, index) is null)];
-
-    private static string? HashOf(INodeLink link, long index) => link.Status?.Mark is { } mark && mark.Index.Value == index ? mark.Hash : null;
+    /// <summary>Whoever holds the state: the nodes, or on an engine's log the gateways.</summary>
+    private (string Id, long Applied, string? Hash)[] Copies(long index) => LogLink.Of(cluster) is { } log
+        ? [.. from writer in log.Writers let card = writer.Last.Writer select (card.Name, writer.Last.Seen.Value, card.MarkIndex == index ? card.MarkHash : null)]
+        : [.. from link in cluster.Links let status = link.Status select (link.Id.Value, status?.AppliedIndex.Value ?? 0, status?.Mark is { } mark && mark.Index.Value == index ? mark.Hash : null)];
 }

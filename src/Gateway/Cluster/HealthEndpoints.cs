@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http.HttpResults;
+using Quorate.Engines.Links;
 using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Cluster;
@@ -25,8 +26,8 @@ internal static class HealthEndpoints
     {
         if (cluster.Leader is null)
         {
-            return NotReady(cluster, cluster.Links.Any(link => link.Status is not null)
-                ? "No leader is known."
+            return NotReady(cluster, LogLink.Of(cluster) is { } log ? $"Writes wait for {log.Address}. {log.Failure}".TrimEnd()
+                : cluster.Links.Any(link => link.Status is not null) ? "No leader is known."
                 : $"None of the members answers: {string.Join(", ", cluster.Links.Select(link => $"{link.Id}={link.Address}"))}. If all of them have moved or were replaced, say where they are now in Cluster:Members.");
         }
 

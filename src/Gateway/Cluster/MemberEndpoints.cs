@@ -8,6 +8,8 @@ namespace Quorate.Gateway.Cluster;
 /// <summary>Who is in the cluster: adding and removing nodes, checking that they agree, taking a backup.</summary>
 internal static class MemberEndpoints
 {
+    private const string Instead = "Members are added and removed with the engine's own tools; a gateway joins by starting with the same Cluster:Log.";
+
     /// <summary>What it does to add or remove one depends on all the others.</summary>
     private static readonly RevisionOf Revision = new((state, _, _) => state.Nodes.All().Select(node => new { node.Id, node.Incarnation, node.Voter, node.Retired }));
 
@@ -15,8 +17,10 @@ internal static class MemberEndpoints
     {
         var members = routes.MapGroup("").WithTags("Cluster").WithMetadata(Revision).Needs(AccessAreas.Cluster);
         members.MapOperation(HttpMethods.Get, Routes.Members, ListMembers).Needs(AccessAreas.Members);
-        members.MapCommand(HttpMethods.Post, Routes.Members, AddMember, ClusterProblems.NodeExists, ClusterProblems.NodeAddressTaken).Needs(AccessAreas.Everything, AccessLevels.Manage);
-        members.MapCommand(HttpMethods.Delete, Routes.Members + "/{id}", RemoveMember, ClusterProblems.NodeNotFound, ClusterProblems.UnsafeChange).Needs(AccessAreas.Members, AccessLevels.Manage);
+        members.MapCommand(HttpMethods.Post, Routes.Members, AddMember, ClusterProblems.NodeExists, ClusterProblems.NodeAddressTaken).Needs(AccessAreas.Everything, AccessLevels.Manage)
+            .NeedsNodes(Instead);
+        members.MapCommand(HttpMethods.Delete, Routes.Members + "/{id}", RemoveMember, ClusterProblems.NodeNotFound, ClusterProblems.UnsafeChange).Needs(AccessAreas.Members, AccessLevels.Manage)
+            .NeedsNodes(Instead);
         members.MapCommand(HttpMethods.Get, Routes.Consistency, CheckConsistency).WithMetadata(new ActsOnRead());
     }
 

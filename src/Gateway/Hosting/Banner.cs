@@ -15,7 +15,7 @@ internal static class Banner
 
             Quorate {version}{(embedded is null ? "" : ", all in one")}{(configuration.GetValue<bool>("Demo:Enabled") ? ", with the demo workload" : "")}
             {string.Join(Environment.NewLine, regions.Served.Select(region => Nodes(region, regions.Options)))}
-              data     {(embedded is null ? "on the nodes" : data)}
+              data     {(embedded is not null ? data : regions.First.Options.Log?.ToString() ?? "on the nodes")}
               API      curl {(signIn is null ? "" : $"-K '{Path.Combine(data, "curlrc")}' ")}{url}{Routes.Cluster}    (described at {url}/swagger)
               console  {url}{(signIn is null ? "" : $"{signIn}    (signs in once, within ten minutes)")}
             Ctrl+C stops it; the data stays.
@@ -27,7 +27,7 @@ internal static class Banner
     {
         var nodes = region.Embedded is { } embedded
             ? embedded.Nodes.Select(node => $"{node.Id} {node.Address}")
-            : region.Options.Members.Select(member => $"{member.Key} {member.Value}");
+            : region.Options.Members.Select(member => $"{member.Key} {member.Value}").DefaultIfEmpty("none");
         return $"  {(options.AreOff ? "nodes" : region.Id),-8} {string.Join("  ", nodes)}";
     }
 

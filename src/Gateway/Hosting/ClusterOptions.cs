@@ -1,5 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
+using Quorate.Engines.Connections;
 using Quorate.Node;
 using Quorate.Node.Transport;
 
@@ -26,6 +27,9 @@ public sealed record ClusterOptions(
     /// <summary>The region that this cluster is.</summary>
     public string Region { get; init; } = LocalRegion;
 
+    /// <summary>The etcd or Kafka that keeps the log instead of nodes, <c>Cluster:Log</c>; null: nodes do.</summary>
+    public ConnectionString? Log { get; init; }
+
     /// <summary>Certificates for the way to nodes run elsewhere, <c>Cluster:Tls</c>; null: it is not encrypted.</summary>
     public TlsFiles? Tls { get; init; }
 
@@ -45,12 +49,14 @@ public sealed record ClusterOptions(
     public static ClusterOptions Read(IConfiguration configuration, List<string> errors)
     {
         var members = ParseMembers(configuration["Cluster:Members"], errors);
-        var embedded = Number(configuration, "Cluster:Embedded:Nodes", members.Count > 0 ? 0 : 3, errors);
+        var log = Secrets.ReadConnection(configuration, Secrets.Log, errors, ConnectionString.Etcd, ConnectionString.Kafka);
+        var embedded = Number(configuration, "Cluster:Embedded:Nodes", members.Count > 0 || log is not null ? 0 : 3, errors);
         Require(
             embedded is >= 0 and <= MaxEmbeddedNodes,
             $"Cluster:Embedded:Nodes must be 0 to {MaxEmbeddedNodes}, but is {embedded}.");
+        Require(log is null || embedded + members.Count == 0, "Cluster:Log takes the place of nodes: set neither Cluster:Members nor Cluster:Embedded:Nodes with it.");
         Require(
-            embedded > 0 != members.Count > 0,
+            log is not null || embedded > 0 != members.Count > 0,
             "Cluster:Members names nodes run elsewhere and Cluster:Embedded:Nodes runs nodes here: set one of them.");
         var directory = configuration["Cluster:DataDirectory"] ?? "./data";
         Require(!string.IsNullOrWhiteSpace(directory), "Cluster:DataDirectory must not be empty.");
@@ -59,7 +65,7 @@ public sealed record ClusterOptions(
         Require(
             string.IsNullOrEmpty(configuration["Cluster:QuotaBytes"]) || quota is not null,
             $"Cluster:QuotaBytes must be a whole number, but is '{configuration["Cluster:QuotaBytes"]}'.");
-        Require(quota is null || embedded > 0, "Cluster:QuotaBytes is for embedded nodes: nodes run elsewhere have an option of their own, --quota-bytes.");
+        Require(quota is null || members.Count == 0, "Cluster:QuotaBytes is for embedded nodes: nodes run elsewhere have an option of their own, --quota-bytes.");
         var (min, max) = Range(configuration["Cluster:ElectionTimeoutMs"] ?? "250-500", errors);
         var secret = Secrets.Read(configuration, "Cluster:Secret", errors);
         var tls = Secrets.ReadTls(configuration, "Cluster:Tls", errors);
@@ -100,6 +106,7 @@ public sealed record ClusterOptions(
         {
             QuotaBytes = quota,
             Tls = tls,
+            Log = log,
         };
 
         void Require(bool holds, string sentence)

@@ -21,6 +21,8 @@ public static class CommandLine
         Any setting can also be given as --Section:Key VALUE, in appsettings.json, or as an environment
         variable with __ for the colons:
 
+          Cluster:Log                             etcd://HOST:PORT/PREFIX or kafka://HOST:PORT/TOPIC: keeps the log instead of nodes
+          Systems:NAME                            redis://, kafka:// or etcd://HOST:PORT: shown in the console beside this cluster
           Cluster:HeartbeatMs                     milliseconds between heartbeats, 10 to 10000 (default 50)
           Cluster:ElectionTimeoutMs               range in milliseconds, at least four heartbeats (default 250-500)
           Cluster:SecretFile                      file with the secret that nodes and gateways share, 8 characters or more;
@@ -48,6 +50,7 @@ public static class CommandLine
           Regions:NodesPerRegion                  nodes of each region inside this process, 1 to 9 (default 1)
           Regions:Self, Regions:Listen            the region of this process, and where the others reach it
           Regions:Peers                           eu=http://HOST:PORT,us=http://HOST:PORT
+          Regions:Topic                           kafka://HOST:PORT/TOPIC: changes travel through it instead of direct links
           Regions:Coordinator                     the region whose cluster passes changes on
           Regions:SecretFile                      what regions prove themselves with beside certificates
           Environment:Name, Environment:Color     badge of this environment (default local, #3b82f6)

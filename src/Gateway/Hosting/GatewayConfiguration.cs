@@ -51,7 +51,7 @@ internal static partial class GatewayConfiguration
     public static string DataDirectory(IConfiguration configuration) => Path.GetFullPath(configuration["Cluster:DataDirectory"] ?? "./data");
 
     public static bool FaultInjectionEnabled(IConfiguration configuration) =>
-        configuration.GetValue("FaultInjection:Enabled", defaultValue: string.IsNullOrEmpty(configuration["Cluster:Members"]));
+        configuration.GetValue("FaultInjection:Enabled", defaultValue: string.IsNullOrEmpty(configuration["Cluster:Members"] + configuration[Secrets.Log]));
 
     public static void Apply(IConfiguration configuration, ClusterOptions cluster, GatewayOptions options)
     {

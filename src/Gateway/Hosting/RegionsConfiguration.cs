@@ -1,6 +1,7 @@
 using System.Net;
 using Quorate.Core.Raft;
 using Quorate.Core.StateMachine.Regions;
+using Quorate.Engines.Connections;
 using Quorate.Node;
 using Quorate.Node.Transport;
 
@@ -16,6 +17,7 @@ internal sealed class RegionsConfiguration
     private const string Peers = "Regions:Peers";
     private const string Coordinator = "Regions:Coordinator";
     private const string Secret = "Regions:Secret";
+    private const string Topic = Secrets.RegionTopic;
     private const string Tls = "Regions:Tls";
 
     /// <summary>What else is in the data directory.</summary>
@@ -35,7 +37,7 @@ internal sealed class RegionsConfiguration
 
     private RegionsOptions ReadNothing()
     {
-        foreach (var key in (string[])[NodesPerRegion, Listen, Peers, Coordinator])
+        foreach (var key in (string[])[NodesPerRegion, Listen, Peers, Coordinator, Topic])
         {
             Require(!Has(key), $"{key} needs {Embedded} (several regions in this process) or {Self} (the region of this process).");
         }
@@ -45,12 +47,12 @@ internal sealed class RegionsConfiguration
 
     private RegionsOptions ReadEmbedded()
     {
-        foreach (var key in (string[])[Self, Listen, Peers])
+        foreach (var key in (string[])[Self, Listen, Peers, Topic])
         {
             Require(!Has(key), $"{key} is for a region in a process of its own, and {Embedded} for several in one: set one of them.");
         }
 
-        foreach (var key in (string[])["Cluster:Members", "Cluster:Embedded:Nodes"])
+        foreach (var key in (string[])["Cluster:Members", "Cluster:Embedded:Nodes", Secrets.Log])
         {
             Require(!Has(key), $"{key} does not go with {Embedded}, which runs a cluster for each region: set {NodesPerRegion}.");
         }
@@ -82,14 +84,17 @@ internal sealed class RegionsConfiguration
         peers.Remove(self);
         var regions = Split(Text(Peers)).Select(part => part.Split('=')[0]).Append(self).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal).ToArray();
         CheckNames(Self, [self]);
-        Require(peers.Count > 0, $"{Peers} must name the other regions, such as us=http://10.0.0.2:7100.");
+        Require(Has(Topic) ? regions.Length > 1 : peers.Count > 0, $"{Peers} must name the other regions, such as us=http://10.0.0.2:7100.");
         Require(regions.Length <= RegionSettings.MaxRegions, $"{Peers} may name at most {RegionSettings.MaxRegions} regions, but names {regions.Length}.");
         var (secret, tls) = (Secrets.Read(_configuration, Secret, _errors), Secrets.ReadTls(_configuration, Tls, _errors));
-        var listen = ReadListen();
+        var topic = Secrets.ReadConnection(_configuration, Topic, _errors, ConnectionString.Kafka);
+        Require(topic is not { Path: null }, $"{Topic} must name its topic, as in kafka://broker:9092/quorate-regions.");
+        Require(!Has(Topic) || Has(Secret), $"{Secret} is needed with {Topic}: otherwise whoever may write to the topic could speak for a region.");
+        var listen = Has(Topic) && !Has(Listen) ? null : ReadListen();
         var beyond = (listen is not null && !IPAddress.IsLoopback(listen.Address)) || peers.Values.Any(peer => !peer.IsLoopback);
         Require(!beyond || Has(Tls), $"{Tls} is needed: {Listen} or {Peers} leave this machine, and what travels could be read, changed and sent again.");
         Require(tls is null || peers.Values.All(peer => peer.Scheme == Uri.UriSchemeHttps), $"{Peers} must begin with https:// when {Tls} is set.");
-        return new(regions, [self], ReadCoordinator(regions, null), 0, listen, peers, secret, tls, ReadLimits());
+        return new(regions, [self], ReadCoordinator(regions, null), 0, listen, peers, secret, tls, ReadLimits()) { Topic = topic };
     }
 
     private static Dictionary<string, Uri> NoPeers => [];
@@ -119,7 +124,9 @@ internal sealed class RegionsConfiguration
     private Dictionary<string, Uri> ReadPeers()
     {
         var peers = new Dictionary<string, Uri>(StringComparer.Ordinal);
-        foreach (var part in Split(Text(Peers)))
+
+        // Through a topic a region is reached by its name alone.
+        foreach (var part in Split(Text(Peers)).Where(part => !(Has(Topic) && NodeOptions.IsName(part, NodeId.MaxLength))))
         {
             if (part.Split('=', 2) is not [var name, var url]
                 || !NodeOptions.IsName(name, NodeId.MaxLength)

@@ -1,5 +1,6 @@
 using System.Net;
 using Quorate.Core.StateMachine.Regions;
+using Quorate.Engines.Connections;
 using Quorate.Node.Transport;
 
 namespace Quorate.Gateway.Hosting;
@@ -23,6 +24,9 @@ public sealed record RegionsOptions(
     TlsFiles? Tls,
     RegionLimits Limits)
 {
+    /// <summary>The topic of Kafka through which changes travel; null: over direct links.</summary>
+    public ConnectionString? Topic { get; init; }
+
     /// <summary>Nobody exchanges changes with anybody.</summary>
     public bool AreOff => All.Count == 1;
 

@@ -1,10 +1,11 @@
 using System.Net;
 using Quorate.Core.Raft;
+using Quorate.Engines.Links;
 using Quorate.Node.Transport;
 
 namespace Quorate.Gateway.Hosting;
 
-/// <summary>Links to nodes in processes of their own.</summary>
+/// <summary>Links to nodes in processes of their own, or to the engine that takes their place.</summary>
 internal static class RemoteLinks
 {
     public static IReadOnlyList<INodeLink> Create(ClusterOptions options, ILoggerFactory loggers) =>
@@ -12,6 +13,23 @@ internal static class RemoteLinks
 
     public static INodeLink Create(NodeId id, EndPoint address, ClusterOptions options, ILoggerFactory loggers) => new TcpNodeLink(
         id, address, new TcpNodeLinkOptions { ClientName = "gateway", Secret = options.Secret, Tls = options.Tls }, loggers);
+
+    /// <summary>An engine that is away at the start is waited for, and checked when it is back.</summary>
+    /// <exception cref="StartupException">Settings of the engine would lose data.</exception>
+    public static ClusterClient OnLog(ClusterOptions options, GatewayId id, IHostApplicationLifetime lifetime)
+    {
+        var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        lifetime.ApplicationStarted.Register(started.SetResult);
+        var settings = new LogLinkOptions(id.Value) { Start = started.Task };
+        var link = LogLink.Open(options.Log!, settings with { QuotaBytes = options.QuotaBytes ?? settings.QuotaBytes });
+        if (link.Prepared.GetAwaiter().GetResult() is [_, ..] problems)
+        {
+            link.Cluster.DisposeAsync().AsTask().GetAwaiter().GetResult();
+            throw new StartupException(problems.Append("Where data may be lost, as in a test, add ?unsafe=true.").Select(problem => $"{Secrets.Log}: {problem}"));
+        }
+
+        return link.Cluster;
+    }
 
     // Checked by ClusterOptions.
     private static EndPoint EndPointOf(string address) =>

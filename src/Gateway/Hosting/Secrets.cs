@@ -1,3 +1,4 @@
+using Quorate.Engines.Connections;
 using Quorate.Node.Transport;
 
 namespace Quorate.Gateway.Hosting;
@@ -11,9 +12,13 @@ internal static class Secrets
     public const string Archive = "ConnectionStrings:Archive";
     public const string AlertChannels = "Alerts:Channels";
 
+    public const string Log = "Cluster:Log";
+    public const string RegionTopic = "Regions:Topic";
+    public const string Systems = "Systems";
+
     private const string Redis = "ConnectionStrings:Redis";
 
-    public static readonly IReadOnlyList<string> Keys = ["Cluster:Secret", "Regions:Secret", "Replication:Token", Redis, Archive, AlertChannels, $"{ProviderConfiguration.Oidc}:ClientSecret"];
+    public static readonly IReadOnlyList<string> Keys = ["Cluster:Secret", "Regions:Secret", "Replication:Token", Redis, Archive, AlertChannels, Log, RegionTopic, $"{ProviderConfiguration.Oidc}:ClientSecret"];
 
     /// <summary>Puts what the files hold where it is looked for.</summary>
     /// <exception cref="StartupException">A file cannot be read, or there is a secret beside it; lists every error.</exception>
@@ -79,6 +84,23 @@ internal static class Secrets
         }
     }
 
+    /// <summary>How an engine is reached; null when that is not set.</summary>
+    /// <param name="errors">Gets what is wrong with it.</param>
+    public static ConnectionString? ReadConnection(IConfiguration configuration, string key, List<string> errors, params string[] kinds)
+    {
+        try
+        {
+            return configuration[key] is not { Length: > 0 } text ? null
+                : ConnectionString.Parse(text) is var address && kinds.Contains(address.Kind) ? address
+                : throw new FormatException($"must begin with {string.Join(" or ", kinds.Select(kind => kind + "://"))}");
+        }
+        catch (FormatException error)
+        {
+            errors.Add($"{key} {error.Message}.");
+            return null;
+        }
+    }
+
     /// <summary>What is wrong with an option of the command line; null when everybody may know it.</summary>
     public static string? Problem(string option, string value)
     {
@@ -87,10 +109,11 @@ internal static class Secrets
         if (key is null)
         {
             // Such as that of a certificate of the server's.
-            return option.EndsWith(":Password", StringComparison.OrdinalIgnoreCase) ? $"{option} {Shown} Set the environment variable {VariableOf(option[2..])}." : null;
+            var isSecret = option.EndsWith(":Password", StringComparison.OrdinalIgnoreCase) || (option.StartsWith($"--{Systems}:", StringComparison.OrdinalIgnoreCase) && ConnectionString.HasSecret(value));
+            return isSecret ? $"{option} {Shown} Set the environment variable {VariableOf(option[2..])}." : null;
         }
 
-        return key == Redis && !value.Contains("password", StringComparison.OrdinalIgnoreCase)
+        return key is Redis or Log or RegionTopic && !ConnectionString.HasSecret(value)
             ? null
             : $"{option} {Shown} Put it into a file and name that with --{FileOf(key)}, or set the environment variable {VariableOf(key)}.";
     }

@@ -1,3 +1,8 @@
+using Quorate.Core.Regions;
+using Quorate.Core.StateMachine.Regions.Exchange;
+using Quorate.Engines.Connections;
+using Quorate.Engines.Logs;
+using Quorate.Engines.Regions;
 using Quorate.Gateway.Hosting;
 using Quorate.Node.Replication.Regions;
 using Quorate.Node.Transport;
@@ -15,7 +20,8 @@ public sealed class RegionAgents : BackgroundService
     private readonly Dictionary<string, ClusterRegionStore> _stores = new(StringComparer.Ordinal);
     private readonly List<RegionAgentWorker> _workers = [];
     private readonly RegionCoordinator? _coordinator;
-    private readonly HttpRegionLink? _elsewhere;
+    private readonly IRegionLink? _elsewhere;
+    private readonly KafkaConnection? _kafka;
     private readonly IRegionChunks _chunks;
     private readonly IRegionApi _api;
     private RegionLinkListener? _listener;
@@ -37,13 +43,22 @@ public sealed class RegionAgents : BackgroundService
 
         var home = _stores.GetValueOrDefault(_options.Coordinator) ?? _stores[regions.First.Id];
         _coordinator = new RegionCoordinator(home, gate, time);
-        _elsewhere = _stores.ContainsKey(_options.Coordinator) ? null : CreateLink(_options, _options.Coordinator);
+        if (_options.Topic is { } address)
+        {
+            _kafka = new KafkaConnection(address, createsTopics: true);
+            Topic = new RegionTopic(new KafkaLog(_kafka, address.Path!), regions.First.Id, _options.Secret!, AnswerAsync);
+        }
+
+        _elsewhere = _stores.ContainsKey(_options.Coordinator) ? null : Topic?.To(_options.Coordinator) ?? (IRegionLink)CreateLink(_options, _options.Coordinator);
         foreach (var (region, store) in _stores)
         {
             _workers.Add(new RegionAgentWorker(
-                region, store, (IRegionLink?)_elsewhere ?? _coordinator, new RegionAgentOptions(), time, loggers.CreateLogger($"Quorate.Region.{region}")));
+                region, store, _elsewhere ?? _coordinator, new RegionAgentOptions(), time, loggers.CreateLogger($"Quorate.Region.{region}")));
         }
     }
+
+    /// <summary>Null with direct links.</summary>
+    public RegionTopic? Topic { get; }
 
     /// <summary>Links that fault injection has cut.</summary>
     public RegionLinkGate Gate { get; }
@@ -90,7 +105,8 @@ public sealed class RegionAgents : BackgroundService
     {
         base.Dispose();
         _coordinator?.Dispose();
-        _elsewhere?.Dispose();
+        (_elsewhere as IDisposable)?.Dispose();
+        _kafka?.Dispose();
         foreach (var store in _stores.Values)
         {
             store.Dispose();
@@ -98,11 +114,22 @@ public sealed class RegionAgents : BackgroundService
     }
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        Task.WhenAll(_workers.Select(worker => Task.Run(() => worker.RunAsync(stoppingToken), CancellationToken.None)));
+        Task.WhenAll(_workers.Select(worker => Task.Run(() => worker.RunAsync(stoppingToken), CancellationToken.None)).Append(Topic?.RunAsync(stoppingToken) ?? Task.CompletedTask));
 
     internal static HttpRegionLink CreateLink(RegionsOptions options, string region)
     {
         var address = options.Peers[region];
         return new HttpRegionLink(new HttpRegionLinkOptions { Coordinator = () => address, Region = region, Secret = options.Secret, Tls = options.Tls });
     }
+
+    /// <summary>Requests to the API need a direct link: whatever comes through a topic may come twice.</summary>
+    private async Task<RegionMessage> AnswerAsync(RegionMessage question, CancellationToken cancel) => question switch
+    {
+        HelloRequest hello => await _coordinator!.HelloAsync(hello, cancel),
+        PushRequest push => await _coordinator!.PushAsync(push, cancel),
+        PullRequest pull => await _coordinator!.PullAsync(pull, cancel),
+        CopyRequest copy => await _coordinator!.CopyAsync(copy, cancel),
+        ChunkRequest chunk => await _chunks.ChunkAsync(chunk, cancel),
+        _ => new RefusedAnswer(RefusalCodes.Malformed, $"{question.GetType().Name} does not travel through a topic."),
+    };
 }

@@ -74,7 +74,7 @@ public sealed partial class ClusterState
         (Time, Lease) = (entry.Time, entry.Lease);
 
         // Lease time is in whole milliseconds: what began late in one must not end early in another.
-        var over = entry.OwnLease is { } own ? new LeaseTime(own.Value - 1) : Lease;
+        var over = entry.OwnLease is { } own ? new LeaseTime(own.Value - 1 - LeaseTime.FromMs(entry.SlackMs).Value) : Lease;
         var context = new ApplyContext(entry.Index.Value, Time, Lease, over, Reason: null, new Recorder(this, events), Formats.Version);
         ExpireDue(context);
         CommandResult result = new CommandResult.Done();

@@ -50,7 +50,25 @@ public sealed record Topology(
     /// <summary>Since when this gateway knows of no leader with a majority behind it; absent while there is one.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? LeaderlessSince { get; init; }
+
+    /// <summary>What keeps the log instead of nodes; its brokers or members stand in their place. Absent with own nodes.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public EngineView? Engine { get; init; }
 }
+
+/// <summary>The etcd or Kafka that a cluster runs on.</summary>
+/// <param name="Address">Its connection string, without secrets.</param>
+/// <param name="Needed">Copies that must be in sync for a write.</param>
+/// <param name="RoundTripP99Ms">From appending a record to reading it back, over the last ten seconds; null when none came back.</param>
+/// <param name="Failure">What went wrong last; null while records come back.</param>
+/// <param name="SnapshotFailure">Why the log could not be trimmed; null when it could.</param>
+/// <param name="Gateways">Who writes the log now.</param>
+public sealed record EngineView(string Address, int Needed, double? RoundTripP99Ms, string? Failure, string? SnapshotFailure, IReadOnlyList<EngineGateway> Gateways);
+
+/// <param name="Position">The last entry that it had read when it last wrote.</param>
+/// <param name="LagMs">How much older than the newest that entry was.</param>
+/// <param name="WallClockAheadMs">How far its clock is ahead of the log's time.</param>
+public sealed record EngineGateway(string Name, long Position, long LagMs, long WallClockAheadMs);
 
 /// <summary>The replicated state against its quota, which is what the smallest voter can hold in memory.</summary>
 /// <param name="Bytes">What keys, documents, messages, locks, histories and remembered answers count for.</param>

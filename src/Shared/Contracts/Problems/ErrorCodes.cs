@@ -76,4 +76,10 @@ public static class ErrorCodes
     public const string ArchiveUnavailable = "archive_unavailable";
     public const string NotArchived = "not_archived";
     public const string AlertNotFound = "alert_not_found";
+
+    public const string NeedsNodes = "needs_nodes";
+    public const string SystemNotFound = "system_not_found";
+    public const string SystemUnavailable = "system_unavailable";
+    public const string ActionNotAllowed = "action_not_allowed";
+    public const string ActionRefused = "action_refused";
 }

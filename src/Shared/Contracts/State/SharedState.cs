@@ -33,6 +33,9 @@ public static class StateBackends
     /// <summary>A Redis.</summary>
     public const string Redis = "redis";
 
+    /// <summary>A topic of Kafka.</summary>
+    public const string Kafka = "kafka";
+
     /// <summary>The memory of one process.</summary>
     public const string Memory = "memory";
 }

@@ -5,7 +5,7 @@ namespace Quorate.Node.Replication.Regions;
 
 /// <summary>
 /// A region's way to the coordinator. What goes over it is idempotent and fenced by a session, so that a transport may lose, repeat and
-/// reorder: HTTP/2, this process, and later a broker.
+/// reorder: HTTP/2, this process, or a topic of Kafka.
 /// </summary>
 public interface IRegionLink
 {

@@ -1,0 +1,22 @@
+namespace Quorate.Client;
+
+/// <summary>Opens the backend of a package of its own.</summary>
+/// <param name="Scheme">What its connection strings begin with; with an <c>s</c> behind it they ask for TLS.</param>
+public sealed record SyncProvider(string Scheme, Func<string, ISyncBackend> Open);
+
+/// <summary>Lets the configuration choose the backend.</summary>
+public static class SyncBackends
+{
+    /// <param name="connectionString"><c>memory://</c>, a gateway as <c>https://token@host:port</c>, or one of a provider.</param>
+    /// <exception cref="FormatException">It is none of these.</exception>
+    public static ISyncBackend Open(string connectionString, params IEnumerable<SyncProvider> providers)
+    {
+        SyncProvider[] all = [new(StateBackends.Memory, _ => new MemorySyncBackend()), new(Uri.UriSchemeHttp, text => Of(new Uri(text))), .. providers];
+        var scheme = connectionString.Split("://")[0];
+        return Array.Find(all, provider => scheme == provider.Scheme || scheme == provider.Scheme + "s")?.Open(connectionString)
+            ?? throw new FormatException($"The connection string of a backend begins with one of {string.Join(", ", all.Select(provider => provider.Scheme + "://"))}.");
+    }
+
+    private static ClusterSyncBackend Of(Uri gateway) =>
+        new(new ClusterSyncOptions { GatewayUrl = new UriBuilder(gateway) { UserName = "" }.Uri, AccessToken = gateway.UserInfo is "" ? null : gateway.UserInfo });
+}

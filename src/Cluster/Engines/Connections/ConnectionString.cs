@@ -1,0 +1,120 @@
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.RegularExpressions;
+
+namespace Quorate.Engines.Connections;
+
+/// <summary>
+/// How a Redis, a Kafka or an etcd is reached: <c>kind://[user:password@]host[:port][,host…][/path][?option=value&amp;…]</c>, each part percent-encoded.
+/// Its text never has the password.
+/// </summary>
+public sealed partial class ConnectionString
+{
+    public const string Redis = "redis";
+    public const string Kafka = "kafka";
+    public const string Etcd = "etcd";
+
+    private static readonly string[] Files = ["ca", "cert", "key"];
+    private static readonly string[] Flags = ["tls", "unsafe", "compact"];
+
+    /// <summary>A closed set: Kafka's library has options that run programs.</summary>
+    private static readonly Dictionary<string, (int Port, string[] Options)> Kinds = new()
+    {
+        [Redis] = (6379, ["tls", .. Files, "allow", "locks", "queues", "sentinelPassword"]),
+        [Kafka] = (9092, ["tls", .. Files, "allow", "sasl", "version", "groups", "unsafe"]),
+        [Etcd] = (2379, ["tls", .. Files, "locks", "unsafe", "compact"]),
+    };
+
+    private readonly ILookup<string, string> _options;
+
+    private ConnectionString(GroupCollection parts)
+    {
+        Kind = parts["kind"].Value;
+        (User, Password, Path) = (Part("user"), Part("password"), Part("path"));
+        Hosts = [.. parts["host"].Captures.Select(host => host.Value.LastIndexOf(':') > host.Value.LastIndexOf(']') ? host.Value : $"{host.Value}:{Kinds[Kind].Port}")];
+        _options = parts["query"].Value.Split('&', StringSplitOptions.RemoveEmptyEntries).Select(pair => pair.Split('=', 2)).ToLookup(pair => pair[0], pair => pair.ElementAtOrDefault(1) ?? "");
+        UsesTls = parts["secure"].Success || Has("tls") || Files.Any(_options.Contains);
+
+        string? Part(string name) => parts[name].Length > 0 ? Uri.UnescapeDataString(parts[name].Value) : null;
+    }
+
+    public string Kind { get; }
+
+    /// <summary>Each as <c>host:port</c>.</summary>
+    public IReadOnlyList<string> Hosts { get; }
+
+    public string? User { get; }
+
+    public string? Password { get; }
+
+    /// <summary>A database of Redis, a topic, or a prefix of keys.</summary>
+    public string? Path { get; }
+
+    public bool UsesTls { get; }
+
+    public string? this[string option] => _options[option].Select(Uri.UnescapeDataString).LastOrDefault();
+
+    /// <exception cref="FormatException">The message goes on from the name of the setting, and has no password.</exception>
+    public static ConnectionString Parse(string text)
+    {
+        var parsed = Form().Match(text.Trim()) is { Success: true } match
+            ? new ConnectionString(match.Groups)
+            : throw new FormatException("must be redis://, kafka:// or etcd:// and then [user:password@]host:port[,host:port][/path][?option=value], each part percent-encoded");
+        return parsed.Problems().FirstOrDefault() is { } problem ? throw new FormatException(problem) : parsed;
+    }
+
+    /// <summary>Whether others must not see a text, be it valid or not.</summary>
+    public static bool HasSecret(string? text) => text is not null && (text.Contains('@') || text.Contains("password", StringComparison.OrdinalIgnoreCase));
+
+    public bool Has(string flag) => this[flag] == "true";
+
+    /// <summary>The values of an option that has several, with commas between.</summary>
+    public string[] List(string option, params string[] otherwise) =>
+        _options.Contains(option) ? [.. _options[option].SelectMany(values => values.Split(',', StringSplitOptions.RemoveEmptyEntries)).Select(Uri.UnescapeDataString)] : otherwise;
+
+    /// <summary>Trusts the authorities of <c>ca</c>, or else those of the machine, and shows the certificate of <c>cert</c>. The files are read each time.</summary>
+    public SslClientAuthenticationOptions Tls(string? host = null)
+    {
+        var tls = new SslClientAuthenticationOptions { TargetHost = host, ClientCertificates = this["cert"] is { } own ? [X509Certificate2.CreateFromPemFile(own, this["key"])] : null };
+        if (this["ca"] is { } authorities)
+        {
+            tls.CertificateChainPolicy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+            tls.CertificateChainPolicy.CustomTrustStore.ImportFromPemFile(authorities);
+        }
+
+        return tls;
+    }
+
+    public override string ToString() => $"{Kind}{(UsesTls ? "s" : "")}://{string.Join(',', Hosts)}{(Path is null ? "" : "/" + Path)}";
+
+    private IEnumerable<string> Problems() =>
+    [
+        .. Hosts.Where(host => !Uri.TryCreate($"tcp://{host}", UriKind.Absolute, out var uri) || uri.Port < 1).Select(_ => "needs hosts with ports from 1 to 65535"),
+        .. _options.Select(option => option.Key).Except(Kinds[Kind].Options).Select(option => $"has the option '{option}', but {Kind} knows {string.Join(", ", Kinds[Kind].Options)}"),
+        .. Flags.Where(flag => this[flag] is not (null or "true" or "false")).Select(flag => $"needs true or false for '{flag}'"),
+        .. new[]
+        {
+            this["sasl"] is null or "plain" or "scram-sha-256" or "scram-sha-512" ? null : "needs plain, scram-sha-256 or scram-sha-512 for 'sasl'",
+            this["version"] is null || Version.TryParse(this["version"], out _) ? null : "needs a version of Kafka such as 0.9.0.1 for 'version'",
+            Kind == Redis || User is null == Password is null ? null : "needs both a user and a password, or neither",
+            Kind != Redis || Path is null || ushort.TryParse(Path, out _) ? null : "needs the number of a database as its path",
+            TlsProblem(),
+        }.OfType<string>(),
+    ];
+
+    private string? TlsProblem()
+    {
+        try
+        {
+            return Tls().CertificateChainPolicy is { CustomTrustStore: [] } ? "names a file as 'ca' that has no certificate" : null;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
+        {
+            return $"names a file as 'ca', 'cert' or 'key' that cannot be used: {error.Message.TrimEnd('.')}";
+        }
+    }
+
+    [GeneratedRegex(@"^(?<kind>redis|kafka|etcd)(?<secure>s)?://((?<user>[^:@/?]*)(:(?<password>[^@/?]*))?@)?((?<host>(?>[\w.-]+|\[[0-9a-fA-F:]+\])(?>:[0-9]+)?)(,|(?=[/?]|$)))+(/(?<path>[^?@]*))?(\?(?<query>[^@]*))?$")]
+    private static partial Regex Form();
+}

@@ -1,0 +1,112 @@
+using System.Collections.Concurrent;
+using Etcdserverpb;
+using Google.Protobuf;
+using Grpc.Core;
+using Grpc.Net.Client;
+
+namespace Quorate.Engines.Connections;
+
+/// <summary>Asks one member of an etcd, and the next once that has failed. Signs in where the connection string has a user, and again when the token has ended.</summary>
+public sealed class EtcdConnection(ConnectionString address) : IDisposable
+{
+    private readonly ConcurrentDictionary<string, GrpcChannel> _channels = new();
+    private volatile string? _token;
+    private int _current;
+
+    public string Host => address.Hosts[_current];
+
+    /// <summary>All keys that begin with a text, which is not empty.</summary>
+    public static RangeRequest Prefix(string prefix)
+    {
+        var key = ByteString.CopyFromUtf8(prefix);
+        return new RangeRequest { Key = key, RangeEnd = ByteString.CopyFrom([.. key.Span[..^1], (byte)(key[^1] + 1)]) };
+    }
+
+    public Uri UrlOf(string host) => new($"{(address.UsesTls ? "https" : "http")}://{host}");
+
+    public SocketsHttpHandler CreateHandler() => new() { SslOptions = address.Tls(), UseProxy = false, ConnectTimeout = TimeSpan.FromSeconds(3) };
+
+    public GrpcChannel Channel(string host) => _channels.GetOrAdd(host, _ => GrpcChannel.ForAddress(UrlOf(host), new GrpcChannelOptions
+    {
+        HttpHandler = CreateHandler(),
+        DisposeHttpClient = true,
+        MaxReceiveMessageSize = null,
+        InitialReconnectBackoff = TimeSpan.FromMilliseconds(200),
+        MaxReconnectBackoff = TimeSpan.FromSeconds(1),
+        ThrowOperationCanceledOnCancellation = true,
+    }));
+
+    /// <exception cref="RpcException">etcd does not answer, or refuses the password.</exception>
+    public async ValueTask<CallOptions> OptionsAsync(CancellationToken cancel)
+    {
+        if (address.User is null)
+        {
+            return new CallOptions(cancellationToken: cancel);
+        }
+
+        var token = _token ??= (await new Auth.AuthClient(Channel(Host)).AuthenticateAsync(new() { Name = address.User, Password = address.Password }, cancellationToken: cancel)).Token;
+        return new CallOptions([new("token", token)], cancellationToken: cancel);
+    }
+
+    /// <summary>Makes a call that does no harm when it is made twice.</summary>
+    /// <param name="member">As <c>host:port</c>; null: any.</param>
+    /// <exception cref="RpcException">etcd does not answer, or refuses.</exception>
+    public async Task<T> AskAsync<T>(Func<GrpcChannel, CallOptions, AsyncUnaryCall<T>> call, CancellationToken cancel, string? member = null)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            var asked = _current;
+            try
+            {
+                using var answer = call(Channel(member ?? address.Hosts[asked]), await OptionsAsync(cancel));
+                return await answer;
+            }
+            catch (RpcException error) when (attempt == 1 && _token is not null && error.StatusCode is StatusCode.Unauthenticated or StatusCode.InvalidArgument)
+            {
+                _token = null;
+            }
+            catch (Exception error) when (member is null && error is OperationCanceledException or RpcException { StatusCode: StatusCode.Unavailable or StatusCode.Internal })
+            {
+                Interlocked.CompareExchange(ref _current, (asked + 1) % address.Hosts.Count, asked);
+                if (attempt >= address.Hosts.Count || cancel.IsCancellationRequested)
+                {
+                    throw;
+                }
+            }
+        }
+    }
+
+    /// <exception cref="RpcException">etcd does not answer, or refuses.</exception>
+    public Task<RangeResponse> RangeAsync(RangeRequest range, CancellationToken cancel) => AskAsync((etcd, call) => new KV.KVClient(etcd).RangeAsync(range, call), cancel);
+
+    /// <summary>The members, each with what it says of itself within a second; null where it says nothing.</summary>
+    /// <exception cref="RpcException">etcd does not answer, or refuses.</exception>
+    public async Task<(Member Member, string Host, StatusResponse? Status)[]> MembersAsync(CancellationToken cancel)
+    {
+        var members = (await AskAsync((etcd, call) => new Cluster.ClusterClient(etcd).MemberListAsync(new(), call), cancel)).Members;
+
+        // What members advertise may not be reachable from here, while the configured addresses are.
+        var statuses = await Task.WhenAll(members.Select(HostOf).Union(address.Hosts).Where(host => host.Length > 0).Select(async host =>
+        {
+            try
+            {
+                return await AskAsync((etcd, call) => new Maintenance.MaintenanceClient(etcd).StatusAsync(new(), call.WithDeadline(DateTime.UtcNow.AddSeconds(1))), cancel, host);
+            }
+            catch (Exception error) when (error is RpcException { StatusCode: not StatusCode.PermissionDenied } or OperationCanceledException)
+            {
+                return null;
+            }
+        }));
+        return [.. members.OrderBy(member => member.Name, StringComparer.Ordinal).Select(member => (member, HostOf(member), Array.Find(statuses, status => status?.Header.MemberId == member.ID)))];
+
+        static string HostOf(Member member) => member.ClientURLs.Select(url => new Uri(url).Authority).FirstOrDefault("");
+    }
+
+    public void Dispose()
+    {
+        foreach (var channel in _channels.Values)
+        {
+            channel.Dispose();
+        }
+    }
+}

@@ -1,0 +1,77 @@
+using Confluent.Kafka;
+
+namespace Quorate.Engines.Connections;
+
+/// <summary>The clients of one Kafka. They log nothing by themselves: what went wrong last is <see cref="LastError"/>.</summary>
+public sealed class KafkaConnection : IDisposable
+{
+    private readonly ConnectionString _address;
+    private readonly Lazy<IAdminClient> _admin;
+
+    /// <param name="createsTopics">Whether a broker may create a topic because it is named.</param>
+    public KafkaConnection(ConnectionString address, bool createsTopics = false)
+    {
+        _address = address;
+        var settings = new ProducerConfig(Settings()) { Acks = Acks.All, LingerMs = 0, MessageTimeoutMs = 10_000, AllowAutoCreateTopics = createsTopics };
+        Producer = new ProducerBuilder<byte[]?, byte[]?>(settings).SetLogHandler((_, _) => { }).SetErrorHandler((_, error) => Note(error)).Build();
+        _admin = new(() => new DependentAdminClientBuilder(Producer.Handle).Build());
+    }
+
+    public IProducer<byte[]?, byte[]?> Producer { get; }
+
+    /// <summary>Never call <c>ListConsumerGroupsAsync</c>: it ends the process when a broker does not answer.</summary>
+    public IAdminClient Admin => _admin.Value;
+
+    /// <summary>Why a connection failed last. Requests only say that they timed out, also when a password is wrong.</summary>
+    public Error? LastError { get; private set; }
+
+    /// <summary>Runs a call that blocks, outside of the thread pool.</summary>
+    public static Task<T> Blocking<T>(Func<T> call) => Task.Factory.StartNew(call, CancellationToken.None, TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously, TaskScheduler.Default);
+
+    /// <summary>A consumer to assign partitions to. It joins no group and commits nothing, and a position that is gone is an error.</summary>
+    /// <param name="aheadKiB">What it fetches at a time, and before it is asked for more.</param>
+    public IConsumer<byte[]?, byte[]?> CreateReader(int aheadKiB, int waitMs) => new ConsumerBuilder<byte[]?, byte[]?>(new ConsumerConfig(Settings())
+    {
+        GroupId = "quorate-reader",
+        EnableAutoCommit = false,
+        EnableAutoOffsetStore = false,
+        EnablePartitionEof = true,
+        CheckCrcs = true,
+        AutoOffsetReset = AutoOffsetReset.Error,
+        IsolationLevel = IsolationLevel.ReadUncommitted,
+        FetchWaitMaxMs = waitMs,
+        FetchErrorBackoffMs = 50,
+        FetchQueueBackoffMs = 10,
+        MaxPartitionFetchBytes = aheadKiB << 10,
+        QueuedMaxMessagesKbytes = aheadKiB,
+    }).SetLogHandler((_, _) => { }).SetErrorHandler((_, error) => Note(error)).Build();
+
+    public void Dispose()
+    {
+        if (_admin.IsValueCreated)
+        {
+            _admin.Value.Dispose();
+        }
+
+        Producer.Dispose();
+    }
+
+    private void Note(Error error) => LastError = error.Code == ErrorCode.Local_AllBrokersDown ? LastError : error;
+
+    private Dictionary<string, string> Settings() => new Dictionary<string, string?>
+    {
+        ["bootstrap.servers"] = string.Join(',', _address.Hosts),
+        ["client.id"] = "quorate",
+        ["reconnect.backoff.max.ms"] = "1000",
+        ["enable.metrics.push"] = "false",
+        ["security.protocol"] = (_address.User is null ? "" : "sasl_") + (_address.UsesTls ? "ssl" : "plaintext"),
+        ["sasl.mechanism"] = _address.User is null ? null : (_address["sasl"] ?? "plain").ToUpperInvariant(),
+        ["sasl.username"] = _address.User,
+        ["sasl.password"] = _address.Password,
+        ["ssl.ca.location"] = _address["ca"],
+        ["ssl.certificate.location"] = _address["cert"],
+        ["ssl.key.location"] = _address["key"] ?? _address["cert"],
+        ["api.version.request"] = _address["version"] is null ? null : "false",
+        ["broker.version.fallback"] = _address["version"],
+    }.Where(setting => setting.Value is not null).ToDictionary(setting => setting.Key, setting => setting.Value!);
+}

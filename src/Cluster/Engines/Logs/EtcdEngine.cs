@@ -1,0 +1,65 @@
+using Grpc.Core;
+using Quorate.Engines.Connections;
+
+namespace Quorate.Engines.Logs;
+
+/// <summary>Keeps a cluster below one prefix of an etcd: the path of the connection string, by default <c>quorate</c>.</summary>
+public sealed class EtcdEngine : ILogEngine
+{
+    private readonly ConnectionString _address;
+    private readonly EtcdConnection _etcd;
+
+    public EtcdEngine(ConnectionString address)
+    {
+        (_address, _etcd) = (address, new EtcdConnection(address));
+        var prefix = (address.Path ?? "quorate").TrimEnd('/');
+        (Commands, Snapshots) = (new EtcdLog(_etcd, $"{prefix}/log/", address.Has("compact")), new EtcdLog(_etcd, $"{prefix}/snapshots/", compacts: false));
+    }
+
+    public string Address => _address.ToString();
+
+    public ICommandLog Commands { get; }
+
+    public ICommandLog Snapshots { get; }
+
+    public async Task<IReadOnlyList<string>> PrepareAsync(CancellationToken cancel) => _address.Has("unsafe") ? [] :
+    [
+        .. await ServesKubernetesAsync(cancel) ? ["Kubernetes keeps its state in this etcd (/registry/), and would stop when --quota-backend-bytes is used up. Use another etcd."] : (string[])[],
+        .. (await Task.WhenAll(_address.Hosts.Select(host => FsyncProblemAsync(host, cancel)))).OfType<string>(),
+    ];
+
+    public async Task<LogHealth> CheckAsync(CancellationToken cancel)
+    {
+        var voters = Array.FindAll(await _etcd.MembersAsync(cancel), each => !each.Member.IsLearner);
+        return new([.. voters.Select(each => new LogCopy(each.Member.Name, each.Host, each.Status?.Leader == each.Member.ID, each.Status?.Leader > 0))], (voters.Length / 2) + 1);
+    }
+
+    public void Dispose() => _etcd.Dispose();
+
+    private async Task<bool> ServesKubernetesAsync(CancellationToken cancel)
+    {
+        try
+        {
+            return (await _etcd.RangeAsync(new(EtcdConnection.Prefix("/registry/namespaces/")) { CountOnly = true }, cancel)).Count > 0;
+        }
+        catch (RpcException error) when (error.StatusCode == StatusCode.PermissionDenied)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>A member shows its command line; what its environment or a file sets cannot be seen.</summary>
+    private async Task<string?> FsyncProblemAsync(string host, CancellationToken cancel)
+    {
+        using var http = new HttpClient(_etcd.CreateHandler()) { Timeout = TimeSpan.FromSeconds(2) };
+        try
+        {
+            var variables = await http.GetStringAsync(new Uri(_etcd.UrlOf(host), "/debug/vars"), cancel);
+            return variables.Contains("-unsafe-no-fsync\"") || variables.Contains("-unsafe-no-fsync=true") ? $"{host} runs with --unsafe-no-fsync, and loses writes in a crash." : null;
+        }
+        catch (Exception error) when (error is HttpRequestException or TaskCanceledException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,128 @@
+using System.Globalization;
+using Confluent.Kafka;
+using Confluent.Kafka.Admin;
+using Quorate.Engines.Connections;
+
+namespace Quorate.Engines.Logs;
+
+/// <summary>Keeps a cluster in two topics: the path of the connection string, by default <c>quorate</c>, and the same with <c>-snapshots</c>.</summary>
+public sealed class KafkaEngine : ILogEngine
+{
+    private const int Copies = 3;
+    private const string InSync = "min.insync.replicas";
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+
+    /// <summary>Numbers above zero are the least that will do.</summary>
+    private static readonly (string Name, string Value, string Otherwise)[] Safe =
+    [
+        (InSync, "2", "one broker's crash loses acknowledged writes"),
+        ("unclean.leader.election.enable", "false", "a broker that lacks acknowledged writes may come to lead"),
+        ("cleanup.policy", "delete", "compaction drops commands"),
+        ("retention.ms", "-1", "the broker deletes what is still needed"),
+        ("retention.bytes", "-1", "the broker deletes what is still needed"),
+        ("max.message.bytes", "1000000", "large records are refused"),
+    ];
+
+    private readonly ConnectionString _address;
+    private readonly KafkaConnection _kafka;
+    private readonly string[] _topics;
+    private int _needed = 1;
+
+    public KafkaEngine(ConnectionString address)
+    {
+        (_address, _kafka) = (address, new KafkaConnection(address, createsTopics: address.Has("unsafe")));
+        _topics = [address.Path ?? "quorate", $"{address.Path ?? "quorate"}-snapshots"];
+        (Commands, Snapshots) = (new KafkaLog(_kafka, _topics[0]), new KafkaLog(_kafka, _topics[1]));
+    }
+
+    public string Address => _address.ToString();
+
+    public ICommandLog Commands { get; }
+
+    public ICommandLog Snapshots { get; }
+
+    /// <summary>A sentence for each setting of a topic that would lose data. One that the broker does not have does no harm.</summary>
+    public static IEnumerable<string> Judge(string topic, int copies, IReadOnlyDictionary<string, string> settings) =>
+        from rule in Safe.Prepend((Name: "replication.factor", Value: $"{Copies}", Otherwise: "writes are lost or refused when one broker fails"))
+        let value = rule.Name == "replication.factor" ? $"{copies}" : settings.GetValueOrDefault(rule.Name, rule.Value)
+        where value != rule.Value && !(long.TryParse(rule.Value, out var least) && least > 0 && long.TryParse(value, out var number) && number > least)
+        select $"The topic '{topic}' has {rule.Name}={value}, so that {rule.Otherwise}. Set it to {rule.Value}.";
+
+    public async Task<IReadOnlyList<string>> PrepareAsync(CancellationToken cancel)
+    {
+        var cluster = await MetadataAsync(null);
+        return [.. (await Task.WhenAll(_topics.Select(topic => PrepareAsync(topic, cluster)))).SelectMany(problems => problems)];
+    }
+
+    public async Task<LogHealth> CheckAsync(CancellationToken cancel)
+    {
+        var cluster = await MetadataAsync(_topics[0]);
+        return new(
+            [.. from partition in cluster.Topics[0].Partitions
+                where partition.PartitionId == 0
+                from id in partition.Replicas.Order()
+                let broker = cluster.Brokers.Find(each => each.BrokerId == id)
+                select new LogCopy($"broker-{id}", broker is null ? "" : $"{broker.Host}:{broker.Port}", id == partition.Leader, broker is not null && partition.InSyncReplicas.Contains(id))],
+            _needed);
+    }
+
+    public void Dispose() => _kafka.Dispose();
+
+    private async Task<IEnumerable<string>> PrepareAsync(string topic, Metadata cluster)
+    {
+        var isUnsafe = _address.Has("unsafe");
+        var copies = cluster.Topics.Find(each => each.Topic == topic)?.Partitions.FirstOrDefault()?.Replicas.Length;
+        if (copies is null && await CreateAsync(topic, isUnsafe ? Math.Min(Copies, cluster.Brokers.Count) : Copies) is { } refusal && !isUnsafe)
+        {
+            return [$"The topic '{topic}' cannot be created ({refusal}). Create it with replication.factor={Copies}, {string.Join(", ", Safe.Select(rule => $"{rule.Name}={rule.Value}"))}."];
+        }
+
+        if (isUnsafe || copies is null)
+        {
+            _needed = isUnsafe ? 1 : Copies - 1;
+            await MetadataAsync(topic);
+            return [];
+        }
+
+        try
+        {
+            var described = await _kafka.Admin.DescribeConfigsAsync([new() { Type = ResourceType.Topic, Name = topic }], new() { RequestTimeout = Patience });
+            var settings = described[0].Entries.ToDictionary(entry => entry.Key, entry => entry.Value.Value);
+            _needed = int.Parse(settings.GetValueOrDefault(InSync, "2"), CultureInfo.InvariantCulture);
+            return Judge(topic, copies.Value, settings);
+        }
+        catch (KafkaException error)
+        {
+            return Judge(topic, copies.Value, new Dictionary<string, string>())
+                .Append($"{string.Join(", ", Safe.Select(rule => rule.Name))} of the topic '{topic}' cannot be checked ({error.Message}). Allow DescribeConfigs.");
+        }
+    }
+
+    /// <returns>Why not; null when it is there.</returns>
+    private async Task<string?> CreateAsync(string topic, int copies)
+    {
+        var settings = Safe.Where(rule => rule.Name != InSync || copies == Copies).ToDictionary(rule => rule.Name, rule => rule.Value);
+        try
+        {
+            await _kafka.Admin.CreateTopicsAsync([new() { Name = topic, NumPartitions = 1, ReplicationFactor = (short)copies, Configs = settings }], new() { RequestTimeout = Patience });
+            return null;
+        }
+        catch (KafkaException error)
+        {
+            return error is CreateTopicsException { Results: [{ Error.Code: ErrorCode.TopicAlreadyExists }] } ? null : error.Message;
+        }
+    }
+
+    private async Task<Metadata> MetadataAsync(string? topic)
+    {
+        try
+        {
+            return await KafkaConnection.Blocking(() => topic is null ? _kafka.Admin.GetMetadata(Patience) : _kafka.Admin.GetMetadata(topic, Patience));
+        }
+        catch (KafkaException error) when (_kafka.LastError is { } cause)
+        {
+            throw new KafkaException(cause, error);
+        }
+    }
+}
