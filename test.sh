@@ -30,6 +30,9 @@ install_missing() {
   missing=()
   command -v chromium >/dev/null 2>&1 || need chromium-headless-shell chromium-headless-shell "the browser of the end-to-end tests"
   need curl curl "the end-to-end tests"
+  need etcd etcd-server "etcd as the log, and in the console"
+  need etcdctl etcd-client "the same"
+  need java default-jre-headless "a Kafka broker"
   need npm npm "clients in JavaScript and TypeScript"
   need promtool prometheus "the rules for Prometheus"
   need redis-server redis-server "fencing tokens at Redis"

@@ -32,6 +32,11 @@ groups:
         annotations:
           condition: "account.has_broken_glass"
           description: "See in the audit what is done. If there is no emergency, take the role away."
+      - alert: quorate_system_conflict
+        expr: max without (instance, pod) (quorate_problems{kind="system_conflict"} > 0)
+        annotations:
+          condition: "system.has_conflict"
+          description: "Decide which of them is right, and stop or demote the other."
       - alert: quorate_no_spare_voter
         expr: max without (instance, pod) (quorate_problems{kind="no_spare_voter"} > 0)
         annotations:
@@ -122,6 +127,31 @@ groups:
         annotations:
           condition: "follower.lag_seconds > 30"
           description: "It catches up by itself; see what takes the time."
+      - alert: quorate_system_away
+        expr: max without (instance, pod) (quorate_problems{kind="system_away"} > 0)
+        annotations:
+          condition: "system.freshness is down or denied"
+          description: "Check the system, its network and the credentials."
+      - alert: quorate_system_degraded
+        expr: max without (instance, pod) (quorate_problems{kind="system_degraded"} > 0)
+        annotations:
+          condition: "system.troubled_members_and_leaders > 0"
+          description: "Bring the missing broker, server or member back."
+      - alert: quorate_reader_stuck
+        expr: max without (instance, pod) (quorate_problems{kind="reader_stuck"} > 0)
+        annotations:
+          condition: "reader.behind_while_stuck > 0"
+          description: "Start its consumers, or look at the message that it stands at."
+      - alert: quorate_reader_behind
+        expr: max without (instance, pod) (quorate_problems{kind="reader_behind"} > 0)
+        annotations:
+          condition: "reader.lag_seconds > 300"
+          description: "Start more consumers, or see what keeps them."
+      - alert: quorate_log_untrimmed
+        expr: max without (instance, pod) (quorate_problems{kind="log_untrimmed"} > 0)
+        annotations:
+          condition: "not engine.is_trimmed"
+          description: "Allow the gateway to write snapshots and delete records there."
       - alert: quorate_certificate_ending
         expr: max without (instance, pod) (quorate_problems{kind="certificate_ending"} > 0)
         annotations:

@@ -3,7 +3,7 @@ namespace Quorate.EndToEnd.Harness;
 /// <summary>A test that needs a browser. Without one it is skipped, except with <c>CI=true</c>, where it fails.</summary>
 internal sealed class BrowserFactAttribute : FactAttribute
 {
-    public BrowserFactAttribute() => Skip = Chromium.WhyMissing;
+    public BrowserFactAttribute(params string[] programs) => Skip = Chromium.WhyMissing ?? LocalServer.WhyMissing(programs);
 }
 
 /// <inheritdoc cref="BrowserFactAttribute"/>

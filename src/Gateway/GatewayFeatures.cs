@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http.Json;
 using Microsoft.Extensions.Options;
@@ -29,6 +30,7 @@ using Quorate.Gateway.Replication;
 using Quorate.Gateway.Sessions;
 using Quorate.Gateway.Settings;
 using Quorate.Gateway.State;
+using Quorate.Gateway.Systems;
 using Quorate.Gateway.Timeline;
 using Quorate.Gateway.Transactions;
 using Quorate.Node.Replication.Regions;
@@ -43,7 +45,7 @@ public static class GatewayFeatures
     [
         typeof(IConfiguration), typeof(ILoggerFactory), typeof(TimeProvider), typeof(IServer), typeof(IHostApplicationLifetime), typeof(IOptions<JsonOptions>), typeof(IOptions<GatewayOptions>),
         typeof(RegionSet), typeof(RegionsOptions), typeof(RegionMonitor), typeof(RegionAgents), typeof(RegionLinkGate), typeof(BlobMonitor), typeof(BlobTransfers), typeof(OwnToken), typeof(AccessDirectory), typeof(ChunkBuffers), typeof(ResultViews),
-        typeof(GatewayId), typeof(ArchiveIntake), typeof(ArchiveStore), typeof(ArchiveWriter), typeof(AlertChannels),
+        typeof(GatewayId), typeof(ArchiveIntake), typeof(ArchiveStore), typeof(ArchiveWriter), typeof(AlertChannels), typeof(IDataProtectionProvider),
     ];
 
     /// <summary>Registers the features with their routes, problems, live topics and instruments. Call it after <c>AddCluster</c>.</summary>
@@ -86,6 +88,7 @@ public static class GatewayFeatures
         .AddDocuments()
         .AddConflicts()
         .AddReplication()
+        .AddSystems()
         .AddHealth()
         .AddAlerts()
         .AddTimeline()

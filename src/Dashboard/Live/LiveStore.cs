@@ -47,6 +47,8 @@ public sealed class LiveStore
     /// <summary>What needs a human; null until it is known.</summary>
     public ProblemsView? Problems { get; private set; }
 
+    public IReadOnlyList<SystemView> Systems { get; private set; } = [];
+
     /// <summary>Oldest first, the last hour as <see cref="MetricsSample.Thin"/> leaves it.</summary>
     public ImmutableArray<MetricsSample> Samples { get; private set; } = [];
 
@@ -110,6 +112,9 @@ public sealed class LiveStore
                 break;
             case Topics.Problems:
                 Problems = Read<ProblemsView>(message.Payload);
+                break;
+            case Topics.Systems:
+                Systems = Read<Page<SystemView>>(message.Payload).Items;
                 break;
             case Topics.Conflicts:
                 OpenConflicts = Read<ConflictsPayload>(message.Payload).Open;

@@ -24,6 +24,7 @@ public static class Addresses
     public const string Changes = "/changes";
     public const string Alerts = "/alerts";
     public const string Backups = "/backups";
+    public const string Systems = "/systems";
     public const string Faults = "/faults";
 
     /// <summary>What happened to somebody, or to a thing.</summary>

@@ -26,6 +26,7 @@ public sealed record PastQuery(string Path, string? Range, TimeWindow Window, Da
     /// <summary>The series that the page has charts of.</summary>
     public IReadOnlyList<string> Charts => Path switch
     {
+        Addresses.Systems => ["quorate_system_lag_seconds", "quorate_system_lag", "quorate_system_depth", "quorate_system_up"],
         Addresses.Overview => ["quorate_commands_total", "quorate_write_p99_seconds", "quorate_messages", "quorate_lock_waiters", "quorate_fault_tolerance", "quorate_state_bytes"],
         Addresses.Topology => ["quorate_node_up", "quorate_node_is_leader", "quorate_node_fsync_p99_seconds", "quorate_node_disk_free_bytes"],
         Addresses.Leaders => ["quorate_node_is_leader", "quorate_fault_tolerance"],
@@ -55,6 +56,10 @@ public sealed record PastQuery(string Path, string? Range, TimeWindow Window, Da
             Filter: query.GetValueOrDefault("filter").ToString());
     }
 
+    /// <summary>The series of a metric that have these labels.</summary>
+    public static string Selector(string name, params (string Name, string Value)[] labels) =>
+        $"{name}{{{string.Join(',', labels.Select(label => $"{label.Name}=\"{label.Value.Replace(@"\", @"\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\""))}}}";
+
     /// <summary>As it stands in an address.</summary>
     public static string Write(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
@@ -66,5 +71,5 @@ public sealed record PastQuery(string Path, string? Range, TimeWindow Window, Da
 
     private static bool IsSane(DateTimeOffset time) => time.Year is > 2000 and < 3000;
 
-    private string OfQueue(string name) => $"{name}{{queue=\"{Queue?.Replace(@"\", @"\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"}}";
+    private string OfQueue(string name) => Selector(name, ("queue", Queue ?? ""));
 }

@@ -15,6 +15,11 @@ public static class ProblemPlaces
         ProblemKinds.RegionAway or ProblemKinds.RegionBehind or ProblemKinds.DeletionsHeld or ProblemKinds.FollowerAway or ProblemKinds.FollowerBehind => Addresses.Replication,
         ProblemKinds.ConflictsOpen => Addresses.Conflicts,
         ProblemKinds.ChunksMissing or ProblemKinds.ChunksDamaged => Addresses.Blobs,
+        ProblemKinds.SystemAway => Addresses.Systems,
+        ProblemKinds.SystemDegraded => Addresses.Leaders,
+        ProblemKinds.SystemConflict => Addresses.Conflicts,
+        ProblemKinds.ReaderStuck or ProblemKinds.ReaderBehind => Addresses.Replication,
+        ProblemKinds.LogUntrimmed => Addresses.Topology,
         ProblemKinds.RedisAway => Addresses.Cache,
         ProblemKinds.ApprovalsOpen => Addresses.Approvals,
         ProblemKinds.GlassBroken => Addresses.Audit,
@@ -26,6 +31,9 @@ public static class ProblemPlaces
     /// <summary>The page, with the thing itself open where it has a panel.</summary>
     public static string AddressOf(HealthProblem problem) => (PageOf(problem.Kind), problem.Subject) switch
     {
+        (var page, { } id) when problem.Kind is ProblemKinds.SystemConflict or ProblemKinds.ReaderStuck or ProblemKinds.ReaderBehind => SystemPlaces.Of(SystemPlaces.FacetOf(page)!, open: id),
+        (_, { } system) when problem.Kind == ProblemKinds.SystemDegraded => SystemPlaces.Of(SystemFacets.Leaders, system),
+        (Addresses.Systems, var system) => Addresses.With(Addresses.Systems, (SystemPlaces.OpenField, system)),
         (Addresses.Queues, { } queue) when problem.Kind == ProblemKinds.DeadLetters => Addresses.Queue(queue, MessageStates.Dead),
         (Addresses.Alerts, _) when problem.Kind == ProblemKinds.ChannelFailing => Addresses.With(Addresses.Alerts, ("view", "channels")),
         (Addresses.Conflicts, _) => Addresses.With(Addresses.Conflicts, ("status", ConflictStatuses.Open)),

@@ -77,6 +77,6 @@ internal static class ApprovalFeature
     }
 
     /// <summary>Ordinary writes cannot: a transaction or a batch does the same.</summary>
-    private static bool CanBeHeld(Endpoint endpoint) => endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods.Contains(HttpMethods.Get) == false
+    private static bool CanBeHeld(Endpoint endpoint) => endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods.Contains(HttpMethods.Get) == false && endpoint.Metadata.GetMetadata<HasSecrets>() is null
         && (endpoint.Metadata.GetMetadata<Need>() is { Level: AccessLevels.Manage } or { Area: AccessAreas.Access } || endpoint.Metadata.GetMetadata<RevisionOf>() is not null);
 }

@@ -1,6 +1,7 @@
 using Quorate.Core.StateMachine.Locks;
 using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway.Health;
 
@@ -42,6 +43,8 @@ internal sealed record HealthFacts(
     public IReadOnlyList<ApprovalFacts> Approvals { get; init; } = [];
 
     public IReadOnlyList<Emergency> Emergencies { get; init; } = [];
+
+    public IReadOnlyList<SystemPicture> Systems { get; init; } = [];
 }
 
 /// <param name="Request">Method and path.</param>

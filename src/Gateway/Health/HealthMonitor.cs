@@ -12,6 +12,7 @@ using Quorate.Gateway.Notifications;
 using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Regions;
 using Quorate.Gateway.Replication;
+using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway.Health;
 
@@ -29,6 +30,7 @@ internal sealed class HealthMonitor(
     ArchiveWriter archive,
     AlertChannels channels,
     OwnCertificates certificates,
+    SystemSet systems,
     TimeProvider time) : BackgroundService
 {
     /// <summary>Objects that are looked at while the state does not change.</summary>
@@ -111,6 +113,7 @@ internal sealed class HealthMonitor(
             Emergencies = cluster.Peek(state => Emergency.All(state.Access, now)),
             Rules = RuleBook.Read(cluster),
             Known = Known,
+            Systems = [.. systems.Others],
             Samples = sampler.Latest,
             BackedUpAt = Backup.Last.Read(cluster).Values.FirstOrDefault()?.Value.At ?? cluster.Peek(state => Times.Of(state.Terms.All().FirstOrDefault()?.From)),
             Certificates = certificates.Ends(),

@@ -22,7 +22,7 @@ internal sealed record HealthRule(string Kind, string Severity, TimeSpan After, 
 internal readonly record struct Finding(string? Subject, string Message, double? Value = null, string? Detail = null, DateTimeOffset? Since = null, double? Measure = null);
 
 /// <summary>Everything that this gateway calls a problem, the worst first. Console, API and metrics have their problems from here.</summary>
-internal static class HealthRules
+internal static partial class HealthRules
 {
     public static readonly TimeSpan Recently = TimeSpan.FromMinutes(10);
 
@@ -51,6 +51,8 @@ internal static class HealthRules
             "queue.unattended_messages >= 100000", "Start a consumer, or purge the queue, before it uses up the quota."),
         new(ProblemKinds.GlassBroken, ProblemSeverities.Critical, AtOnce, Emergencies,
             "account.has_broken_glass", "See in the audit what is done. If there is no emergency, take the role away."),
+        new(ProblemKinds.SystemConflict, ProblemSeverities.Critical, TenSeconds, SystemConflicts,
+            "system.has_conflict", "Decide which of them is right, and stop or demote the other."),
         new(ProblemKinds.NoSpareVoter, ProblemSeverities.Warning, Restart, NoSpareVoter,
             "not cluster.has_spare_voter", "Bring the missing voter back, or add another."),
         new(ProblemKinds.NodeAway, ProblemSeverities.Warning, Restart, NodesAway,
@@ -87,6 +89,16 @@ internal static class HealthRules
             "region.lag_seconds > 30", "It catches up by itself; see what takes the time."),
         new(ProblemKinds.FollowerBehind, ProblemSeverities.Warning, TwoMinutes, FollowersBehind,
             "follower.lag_seconds > 30", "It catches up by itself; see what takes the time."),
+        new(ProblemKinds.SystemAway, ProblemSeverities.Warning, TenSeconds, SystemsAway,
+            "system.freshness is down or denied", "Check the system, its network and the credentials."),
+        new(ProblemKinds.SystemDegraded, ProblemSeverities.Warning, HalfAMinute, DegradedSystems,
+            "system.troubled_members_and_leaders > 0", "Bring the missing broker, server or member back."),
+        new(ProblemKinds.ReaderStuck, ProblemSeverities.Warning, HalfAMinute, StuckReaders,
+            "reader.behind_while_stuck > 0", "Start its consumers, or look at the message that it stands at."),
+        new(ProblemKinds.ReaderBehind, ProblemSeverities.Warning, TwoMinutes, ReadersBehind,
+            "reader.lag_seconds > 300", "Start more consumers, or see what keeps them."),
+        new(ProblemKinds.LogUntrimmed, ProblemSeverities.Warning, AMinute, UntrimmedLog,
+            "not engine.is_trimmed", "Allow the gateway to write snapshots and delete records there."),
         new(ProblemKinds.CertificateEnding, ProblemSeverities.Warning, AtOnce, EndingCertificates,
             "certificate.days_left < 14", "Put a new one into its directory; it is read without a restart."),
         new(ProblemKinds.BackupOld, ProblemSeverities.Warning, AtOnce, OldBackup,
@@ -108,7 +120,7 @@ internal static class HealthRules
     ];
 
     private static IEnumerable<Finding> NoQuorum(HealthFacts facts) => facts.Topology is { HasQuorum: false }
-        ? [new(null, "No leader has a majority behind it, so writes are refused.", null)]
+        ? [new(null, facts.Topology.Engine is { } engine ? $"Writes wait for {engine.Address}. {engine.Failure}".TrimEnd() : "No leader has a majority behind it, so writes are refused.", null)]
         : [];
 
     private static IEnumerable<Finding> Quota(HealthFacts facts, string level, string consequence) =>
@@ -149,7 +161,7 @@ internal static class HealthRules
         select new Finding(node.Id, Invariant($"The disk of {node.Id} is slow: it takes {node.FsyncP99Ms:0} ms to make an entry durable."), node.FsyncP99Ms);
 
     private static IEnumerable<Finding> WrongClocks(HealthFacts facts) =>
-        from node in facts.Topology.Nodes
+        from node in facts.Topology.Engine?.Gateways.Select(each => (Id: each.Name, WallClockAheadMs: (long?)each.WallClockAheadMs)) ?? facts.Topology.Nodes.Select(each => (each.Id, each.WallClockAheadMs))
         where node.WallClockAheadMs is not null
         let off = Math.Abs(node.WallClockAheadMs!.Value)
         select new Finding(node.Id, Invariant($"The clock of {node.Id} is {off / 1000.0:0.0} s {(node.WallClockAheadMs > 0 ? "fast" : "slow")}."), node.WallClockAheadMs, Measure: off);

@@ -54,7 +54,7 @@ internal sealed record SeriesQuery(SeriesSelector Selector, DateTimeOffset From,
             .Where(row => row.Name == name && row.Region == region && database.Points.Any(point => point.Step == hour && point.Series == row.Id && point.At > since && point.At <= to))
             .ToListAsync(cancel);
         var found = known.Select(row => (row.Id, Series: SeriesSelector.Parse(row.Text)!))
-            .Where(each => Selector.Matches(each.Series) && (!each.Series.Labels.TryGetValue("queue", out var queue) || rights.SeesSeriesOf(queue)))
+            .Where(each => Selector.Matches(each.Series) && each.Series.Labels.All(label => rights.SeesSeriesOf(label.Key, label.Value)))
             .OrderBy(each => each.Series.Text, StringComparer.Ordinal).ToList();
         var ids = found.Take(MaxLines).Select(each => each.Id).ToList();
         var points = (await database.Points.Where(row => row.Step == tier && ids.Contains(row.Series) && row.At >= from && row.At < to).ToListAsync(cancel)).ToLookup(row => row.Series);

@@ -70,6 +70,7 @@ public sealed class LiveTopics(ChangeFeed feed, IEnumerable<ITopicFamily> famili
         Topics.Cache => AccessAreas.Cache,
         Topics.Blobs => AccessAreas.Blobs,
         Topics.Conflicts => AccessAreas.Documents,
+        _ when name.StartsWith(Topics.Systems, StringComparison.Ordinal) => AccessAreas.Systems,
         _ => null,
     };
 

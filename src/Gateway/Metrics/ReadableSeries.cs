@@ -5,15 +5,16 @@ using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Metrics;
 
-/// <summary>Leaves out of a scrape the series of queues that the caller may not know of. The exporter collects once for all who ask at the same time, so its text is filtered.</summary>
+/// <summary>Leaves out of a scrape the series of queues and systems that the caller may not know of. The exporter collects once for all who ask at the same time, so its text is filtered.</summary>
 internal static partial class ReadableSeries
 {
-    public static bool SeesSeriesOf(this Rights rights, string? queue) => rights.Reads(AccessAreas.Queues, queue) || rights.Reads(AccessAreas.Metrics, queue);
+    public static bool SeesSeriesOf(this Rights rights, string label, string? name) =>
+        label is not ("queue" or "system") || rights.Reads(label == "queue" ? AccessAreas.Queues : AccessAreas.Systems, name) || rights.Reads(AccessAreas.Metrics, name);
 
     public static void Narrow(EndpointBuilder endpoint)
     {
         var scrape = endpoint.RequestDelegate!;
-        endpoint.RequestDelegate = context => context.Rights().SeesSeriesOf(null) ? scrape(context) : FilterAsync(context, scrape);
+        endpoint.RequestDelegate = context => context.Rights().SeesSeriesOf("queue", null) && context.Rights().SeesSeriesOf("system", null) ? scrape(context) : FilterAsync(context, scrape);
     }
 
     private static async Task FilterAsync(HttpContext context, RequestDelegate scrape)
@@ -32,10 +33,10 @@ internal static partial class ReadableSeries
         }
 
         context.Response.ContentLength = null;
-        await context.Response.WriteAsync(OfQueue().Replace(
-            Encoding.UTF8.GetString(whole.ToArray()), series => rights.SeesSeriesOf(Regex.Unescape(series.Groups["name"].Value)) ? series.Value : ""));
+        await context.Response.WriteAsync(OfNamed().Replace(
+            Encoding.UTF8.GetString(whole.ToArray()), series => rights.SeesSeriesOf(series.Groups["label"].Value, Regex.Unescape(series.Groups["name"].Value)) ? series.Value : ""));
     }
 
-    [GeneratedRegex("""^.*?[{,]queue="(?<name>(?:[^"\\\n]|\\.)*)".*\n""", RegexOptions.Multiline)]
-    private static partial Regex OfQueue();
+    [GeneratedRegex("""^.*?[{,](?<label>queue|system)="(?<name>(?:[^"\\\n]|\\.)*)".*\n""", RegexOptions.Multiline)]
+    private static partial Regex OfNamed();
 }

@@ -10,7 +10,7 @@ internal readonly record struct SeriesSample(SeriesSelector Series, double Value
 internal sealed class SeriesSampler(IServiceProvider services, GatewayId gateway, TimeProvider time) : BackgroundService
 {
     /// <summary>What each gateway measures of itself; everything else all of them see alike.</summary>
-    private static readonly string[] OfGateway = ["quorate_reads_", "quorate_pending_", "quorate_write_", "quorate_cache_", "quorate_redis_", "quorate_sync_sent_"];
+    private static readonly string[] OfGateway = ["quorate_reads_", "quorate_pending_", "quorate_write_", "quorate_cache_", "quorate_redis_", "quorate_sync_sent_", "quorate_system_commands_"];
 
     private Dictionary<string, SeriesSample> _read = [];
     private Dictionary<string, SeriesSample> _before = [];

@@ -31,8 +31,22 @@ internal static class Visibility
 
     public static bool Sees(this Rights rights, HealthProblem problem) => rights.SeesProblem(problem.Kind, problem.Subject);
 
-    /// <summary>A rule that somebody wrote can be about any queue.</summary>
-    public static bool SeesProblem(this Rights rights, string kind, string? subject) => rights.Reads(AreaOf(kind), kind == ProblemKinds.Custom ? null : subject);
+    /// <summary>A rule that somebody wrote can be about any queue or system.</summary>
+    public static bool SeesProblem(this Rights rights, string kind, string? subject) => kind == ProblemKinds.Custom
+        ? rights.Reads(subject?.Contains(" quorate_system_") == true ? AccessAreas.Systems : AccessAreas.Queues, null)
+        : rights.Reads(AreaOf(kind), AreaOf(kind) == AccessAreas.Systems ? subject?.Split('/')[0] : subject);
+
+    /// <summary>What is our own cluster's is seen by whoever sees it on its own pages.</summary>
+    public static bool Sees(this Rights rights, SystemRow row) => row switch
+    {
+        { System: not SystemView.Own } => rights.Reads(AccessAreas.Systems, row.System),
+        SystemLock => rights.Reads(AccessAreas.Locks, row.Name),
+        SystemQueue => rights.Reads(AccessAreas.Queues, row.Name),
+        SystemConflict => rights.Reads(AccessAreas.Documents, null) && rights.Reads(AccessAreas.Blobs, null),
+        _ => rights.Reads(AccessAreas.Cluster, null),
+    };
+
+    public static Page<SystemView> Narrow(this Rights rights, Page<SystemView> all) => all with { Items = [.. all.Items.Where(system => rights.Reads(AccessAreas.Systems, system.Name))] };
 
     public static CacheStats Narrow(this Rights rights, CacheStats stats) => stats with { Prefixes = [.. stats.Prefixes.Where(each => rights.Reads(AccessAreas.Cache, each.Prefix))] };
 
@@ -49,6 +63,8 @@ internal static class Visibility
     public static object NarrowPayload(this Rights rights, object payload) => payload switch
     {
         ProblemsView problems => rights.Narrow(problems),
+        Page<SystemView> systems => rights.Narrow(systems),
+        Page<object> rows => rows with { Items = [.. rows.Items.OfType<SystemRow>().Where(rights.Sees)] },
         BlobStatus blobs => rights.Narrow(blobs),
         CachePayload cache => cache with { Stats = rights.Narrow(cache.Stats) },
         EventsPayload events => new EventsPayload([.. events.Items.Where(rights.Sees)]),
@@ -62,6 +78,7 @@ internal static class Visibility
     {
         ProblemKinds.QueueFull or ProblemKinds.QueueAbandoned or ProblemKinds.QueueUnattended or ProblemKinds.QueueBehind or ProblemKinds.DeadLetters
             or ProblemKinds.QueueGrowing or ProblemKinds.Custom => AccessAreas.Queues,
+        ProblemKinds.SystemAway or ProblemKinds.SystemDegraded or ProblemKinds.SystemConflict or ProblemKinds.ReaderStuck or ProblemKinds.ReaderBehind => AccessAreas.Systems,
         ProblemKinds.LockAwaited => AccessAreas.Locks,
         ProblemKinds.DeletionsHeld or ProblemKinds.ConflictsOpen => AccessAreas.Documents,
         _ => AccessAreas.Cluster,

@@ -17,6 +17,8 @@ internal sealed record ConflictQuery(string? Collection, string? Prefix, string?
     private const string StrategyField = "strategy";
     private const string WriterField = "writer";
 
+    public static readonly ConflictQuery Open = new(null, null, ConflictStatuses.Open, null, null);
+
     /// <exception cref="InvalidArgumentException">A filter has a value that nothing can have.</exception>
     public static ValueTask<ConflictQuery?> BindAsync(HttpContext context, ParameterInfo parameter) => ValueTask.FromResult<ConflictQuery?>(Of(
         Read(context, CollectionField), Read(context, PrefixField), Read(context, StatusField), Read(context, StrategyField), Read(context, WriterField)));

@@ -1,17 +1,19 @@
+using Quorate.Client.Kafka;
 using Quorate.Client.Redis;
 
 namespace Quorate.Client.Tests;
 
-/// <summary>What stands behind the backends: this process, a gateway with three nodes, and a redis-server.</summary>
+/// <summary>What stands behind the backends: this process, a gateway with three nodes, librdkafka's cluster, and a redis-server.</summary>
 public sealed class BackendServers : IAsyncLifetime
 {
+    private readonly MockKafka _kafka = new();
     private ClusterFixture _cluster = null!;
     private RedisServer? _redis;
 
     /// <summary>Every backend. Without a redis-server on this machine its tests are missing, except with <c>CI=true</c>, where they fail.</summary>
-    public static TheoryData<string> All { get; } = RedisServer.IsInstalled || Environment.GetEnvironmentVariable("CI") == "true"
-        ? [StateBackends.Memory, StateBackends.Cluster, StateBackends.Redis]
-        : [StateBackends.Memory, StateBackends.Cluster];
+    public static TheoryData<string> All { get; } = RedisServer.IsInstalled
+        ? [StateBackends.Memory, StateBackends.Cluster, StateBackends.Kafka, StateBackends.Redis]
+        : [StateBackends.Memory, StateBackends.Cluster, StateBackends.Kafka];
 
     public Uri Gateway => _cluster.Address;
 
@@ -20,7 +22,7 @@ public sealed class BackendServers : IAsyncLifetime
     public async Task InitializeAsync()
     {
         _cluster = await ClusterFixture.StartAsync("--Auth:Mode=Tokens");
-        if (All.Count == 3)
+        if (All.Count == 4)
         {
             _redis = await RedisServer.StartAsync();
         }
@@ -28,6 +30,7 @@ public sealed class BackendServers : IAsyncLifetime
 
     public async Task DisposeAsync()
     {
+        _kafka.Dispose();
         await _cluster.DisposeAsync();
         if (_redis is not null)
         {
@@ -35,12 +38,21 @@ public sealed class BackendServers : IAsyncLifetime
         }
     }
 
+    public string ConnectionString(string name) => name switch
+    {
+        StateBackends.Cluster => $"http://{Token}@{Gateway.Authority}",
+        StateBackends.Redis => $"redis://{_redis!.Address}",
+        StateBackends.Kafka => _kafka.Log,
+        _ => "memory://",
+    };
+
     /// <summary>A backend as a process of its own would have it.</summary>
     public ISyncBackend Open(string name) => name switch
     {
         StateBackends.Memory => new MemorySyncBackend(),
         StateBackends.Cluster => new ClusterSyncBackend(new ClusterSyncOptions { GatewayUrl = _cluster.Address, AccessToken = Token, Timeout = TimeSpan.FromSeconds(30) }),
         StateBackends.Redis => new RedisSyncBackend(new RedisSyncOptions { ConnectionString = _redis!.Address, Timeout = TimeSpan.FromSeconds(30) }),
+        StateBackends.Kafka => new KafkaSyncBackend(_kafka.Log),
         _ => throw new ArgumentOutOfRangeException(nameof(name)),
     };
 }

@@ -1,4 +1,6 @@
 using System.Text.Json;
+using Quorate.Client.Kafka;
+using Quorate.Client.Redis;
 
 namespace Quorate.Client.Tests;
 
@@ -13,6 +15,17 @@ public sealed class SyncBackendTests(BackendServers servers)
     private readonly string _name = $"sync/ä.*.#:{{%41}} {Guid.NewGuid():N}";
 
     public static TheoryData<string> Backends => BackendServers.All;
+
+    [Theory]
+    [MemberData(nameof(Backends))]
+    public async Task Open_ByConnectionStringAlone_IsTheSameBackend(string name)
+    {
+        await using var configured = SyncBackends.Open(servers.ConnectionString(name), RedisSyncBackend.Provider, KafkaSyncBackend.Provider);
+        await using var other = servers.Open(name);
+
+        Assert.Equal((name, await configured.SetAsync(_name, JsonElement.Parse("1"))), (configured.Name, (await other.GetAsync(_name))!.Version));
+        Assert.Contains("memory://, http://", Assert.Throws<FormatException>(() => SyncBackends.Open("kafka://broker")).Message);
+    }
 
     [Theory, MemberData(nameof(Backends))]
     public async Task Get_NeverWritten_IsNull(string name)

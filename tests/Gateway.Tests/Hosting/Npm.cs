@@ -14,10 +14,4 @@ internal static class Npm
     }
 }
 
-/// <summary>A test that needs npm on this machine. Where it is missing the test is skipped, except with <c>CI=true</c>, where it fails.</summary>
-internal sealed class NodeFactAttribute : FactAttribute
-{
-    public NodeFactAttribute() => Skip = IsInstalled || Environment.GetEnvironmentVariable("CI") == "true" ? null : "npm is not installed";
-
-    private static bool IsInstalled => Environment.GetEnvironmentVariable("PATH")!.Split(Path.PathSeparator).Any(folder => File.Exists(Path.Combine(folder, "npm")));
-}
+internal sealed class NodeFactAttribute() : ServerFactAttribute("npm");

@@ -2,11 +2,12 @@ using Confluent.Kafka;
 
 namespace Quorate.Engines.Connections;
 
-/// <summary>The clients of one Kafka. They log nothing by themselves: what went wrong last is <see cref="LastError"/>.</summary>
+/// <summary>The clients of one Kafka. They log nothing by themselves.</summary>
 public sealed class KafkaConnection : IDisposable
 {
     private readonly ConnectionString _address;
     private readonly Lazy<IAdminClient> _admin;
+    private volatile Error? _lastError;
 
     /// <param name="createsTopics">Whether a broker may create a topic because it is named.</param>
     public KafkaConnection(ConnectionString address, bool createsTopics = false)
@@ -22,8 +23,21 @@ public sealed class KafkaConnection : IDisposable
     /// <summary>Never call <c>ListConsumerGroupsAsync</c>: it ends the process when a broker does not answer.</summary>
     public IAdminClient Admin => _admin.Value;
 
-    /// <summary>Why a connection failed last. Requests only say that they timed out, also when a password is wrong.</summary>
-    public Error? LastError { get; private set; }
+    /// <param name="topic">Null: of all topics.</param>
+    /// <exception cref="KafkaException">With the reason why a connection failed last: a request only says that it timed out, also when a password is wrong.</exception>
+    public async Task<Metadata> MetadataAsync(string? topic, TimeSpan patience)
+    {
+        try
+        {
+            var metadata = await Blocking(() => topic is null ? Admin.GetMetadata(patience) : Admin.GetMetadata(topic, patience));
+            _lastError = null;
+            return metadata;
+        }
+        catch (KafkaException error) when (_lastError is { } cause)
+        {
+            throw new KafkaException(cause, error);
+        }
+    }
 
     /// <summary>Runs a call that blocks, outside of the thread pool.</summary>
     public static Task<T> Blocking<T>(Func<T> call) => Task.Factory.StartNew(call, CancellationToken.None, TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously, TaskScheduler.Default);
@@ -56,7 +70,7 @@ public sealed class KafkaConnection : IDisposable
         Producer.Dispose();
     }
 
-    private void Note(Error error) => LastError = error.Code == ErrorCode.Local_AllBrokersDown ? LastError : error;
+    private void Note(Error error) => _lastError = error.Code == ErrorCode.Local_AllBrokersDown ? _lastError : error;
 
     private Dictionary<string, string> Settings() => new Dictionary<string, string?>
     {

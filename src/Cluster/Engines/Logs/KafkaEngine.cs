@@ -51,13 +51,13 @@ public sealed class KafkaEngine : ILogEngine
 
     public async Task<IReadOnlyList<string>> PrepareAsync(CancellationToken cancel)
     {
-        var cluster = await MetadataAsync(null);
+        var cluster = await _kafka.MetadataAsync(null, Patience);
         return [.. (await Task.WhenAll(_topics.Select(topic => PrepareAsync(topic, cluster)))).SelectMany(problems => problems)];
     }
 
     public async Task<LogHealth> CheckAsync(CancellationToken cancel)
     {
-        var cluster = await MetadataAsync(_topics[0]);
+        var cluster = await _kafka.MetadataAsync(_topics[0], Patience);
         return new(
             [.. from partition in cluster.Topics[0].Partitions
                 where partition.PartitionId == 0
@@ -81,7 +81,7 @@ public sealed class KafkaEngine : ILogEngine
         if (isUnsafe || copies is null)
         {
             _needed = isUnsafe ? 1 : Copies - 1;
-            await MetadataAsync(topic);
+            await _kafka.MetadataAsync(topic, Patience);
             return [];
         }
 
@@ -111,18 +111,6 @@ public sealed class KafkaEngine : ILogEngine
         catch (KafkaException error)
         {
             return error is CreateTopicsException { Results: [{ Error.Code: ErrorCode.TopicAlreadyExists }] } ? null : error.Message;
-        }
-    }
-
-    private async Task<Metadata> MetadataAsync(string? topic)
-    {
-        try
-        {
-            return await KafkaConnection.Blocking(() => topic is null ? _kafka.Admin.GetMetadata(Patience) : _kafka.Admin.GetMetadata(topic, Patience));
-        }
-        catch (KafkaException error) when (_kafka.LastError is { } cause)
-        {
-            throw new KafkaException(cause, error);
         }
     }
 }

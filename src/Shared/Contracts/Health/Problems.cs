@@ -134,6 +134,24 @@ public static class ProblemKinds
     public const string ArchiveBehind = "archive_behind";
     public const string ChannelFailing = "channel_failing";
 
+    /// <summary>A Redis, Kafka or etcd does not answer, or refuses the credentials. Detail: why.</summary>
+    public const string SystemAway = "system_away";
+
+    /// <summary>Members of a system are away, or partitions lack a leader or copies. Value: how many of both.</summary>
+    public const string SystemDegraded = "system_degraded";
+
+    /// <summary>Two primaries, two owners of a lock, or a corrupt member. Subject: the id of its row; detail: the claims.</summary>
+    public const string SystemConflict = "system_conflict";
+
+    /// <summary>A consumer group or a replica has stopped or stalled. Subject: the id of its row; value: how far it is behind.</summary>
+    public const string ReaderStuck = "reader_stuck";
+
+    /// <summary>One that reads is far behind. Subject: the id of its row; value: seconds.</summary>
+    public const string ReaderBehind = "reader_behind";
+
+    /// <summary>The log in an etcd or a Kafka grows, because it cannot be trimmed. Detail: why.</summary>
+    public const string LogUntrimmed = "log_untrimmed";
+
     /// <summary>Found by a rule that somebody wrote; the subject is its name and the series.</summary>
     public const string Custom = "custom";
 }

@@ -63,6 +63,12 @@ public static class Topics
     /// <summary><see cref="ProblemsView"/>, whole in snapshot and delta.</summary>
     public const string Problems = "problems";
 
+    /// <summary>A page of <see cref="SystemView"/>, whole in snapshot and delta.</summary>
+    public const string Systems = "systems";
+
+    /// <summary><c>systems:</c> and one of <see cref="SystemFacets"/>: a page with the worst 100 rows of each system beside the cluster, whole after each reading.</summary>
+    public const string SystemRows = "systems:";
+
     /// <summary>
     /// <c>kv:</c> and a prefix, <see cref="KvWatchPayload"/>: every single change of the keys with that prefix, in order, by revision.
     /// </summary>
@@ -74,7 +80,7 @@ public static class Topics
     /// </summary>
     public const string Bus = "events:";
 
-    public static readonly IReadOnlyList<string> All = [Topology, Leaders, Locks, Queues, Kv, Cache, Elections, Conflicts, Lag, Blobs, Problems, Metrics, Events];
+    public static readonly IReadOnlyList<string> All = [Topology, Leaders, Locks, Queues, Kv, Cache, Elections, Conflicts, Lag, Blobs, Problems, Systems, Metrics, Events];
 }
 
 public sealed record LeadersPayload(IReadOnlyList<LeaderTerm> Items);

@@ -1,0 +1,113 @@
+using Deque.AxeCore.Playwright;
+
+namespace Quorate.EndToEnd;
+
+/// <summary>A real Kafka, Redis and etcd beside the cluster.</summary>
+[Collection(OwnGatewayCollection.Name)]
+public sealed class SystemsTests(Chromium browser)
+{
+    private static readonly (string Name, string Path, string Ready)[] Pages =
+    [
+        ("list", "/systems", "system-row"),
+        ("members", "/topology", "system-members-row"),
+        ("leaders", "/leaders", "system-leaders-row"),
+        ("locks", "/locks", "system-locks-row"),
+        ("queues", "/queues", "system-queues-row"),
+        ("messages", "/queues?open=orders-kafka/orders", "look-entry"),
+        ("lag", "/replication", "system-lag-row"),
+        ("group", "/replication?open=orders-kafka/billing/orders", "look-entry"),
+        ("conflicts", "/conflicts", "system-conflicts-row"),
+    ];
+
+    [BrowserFact("java", "npm", "etcd", "etcdctl", "redis-server")]
+    public async Task Operator_addsASystem_resetsAStuckGroup_andReleasesALockOfRedis()
+    {
+        await using var kafka = await OldKafka.StartAsync();
+        await using var etcd = await LocalEtcd.StartAsync();
+        await using var redis = await RedisServer.StartAsync();
+        await using var second = await RedisServer.StartAsync();
+        await kafka.FillAsync("orders", 2400);
+        using var member = kafka.Join("billing", "orders", offset: 200);
+        await redis.SayAsync("SET lock:invoice-7 worker-3 EX 900", "SET redlock:stock 7f3a EX 900", "-r 40 XADD mails * to you", "XGROUP CREATE mails senders $", "-r 12 RPUSH thumbnails 1");
+        await second.SayAsync("SET redlock:stock 91c2 EX 900");
+        await etcd.LockAsync("/locks/deploy", "pipeline-18");
+        await etcd.LockAsync("/locks/deploy", "pipeline-19");
+        await using var gateway = await Gateway.StartAsDeliveredAsync(
+            "--Systems:orders-kafka", $"{kafka.ConnectionString}&allow=reset-offsets", "--Systems:cache-redis", $"redis://{redis.Address},{second.Address}?allow=release-lock");
+        await gateway.Client.AcquireLockAsync("reports/nightly", new AcquireLockRequest("worker-1", TtlMs: 900_000));
+        await Deadlines.EventuallyAsync(async () => (await gateway.Client.ListSystemRowsAsync<SystemLag>("orders-kafka")).Total == 1, "the group is seen");
+        member.Close();
+
+        await using var tab = await browser.OpenAsync(gateway, "/systems");
+        await tab.TestId("system-add").ClickAsync();
+        await tab.TestId("system-name").FillAsync("config-etcd");
+        await tab.TestId("system-connection").FillAsync($"etcd://{etcd.Hosts}");
+        await Expect(tab.TestId("confirm-submit")).ToBeDisabledAsync();
+        await tab.TestId("system-test").ClickAsync();
+        await Expect(tab.TestId("system-tested")).ToHaveTextAsync("live");
+        await ShootAsync(tab, "add-light");
+        await tab.ConfirmAsync();
+        await Expect(tab.Rows("system-row")).ToHaveCountAsync(3);
+        await LookAtEachPageAsync(gateway);
+
+        await tab.GoAsync("/replication");
+        var group = tab.Row("system-lag-row", "orders-kafka/billing/orders");
+        await Expect(group).ToContainTextAsync("stopped");
+        await group.GetByRole(AriaRole.Link).ClickAsync();
+        await tab.TestId("act-reset-offsets").ClickAsync();
+        await Expect(tab.TestId("act-preview").Locator("td")).ToHaveTextAsync(["orders:0", "200", "1200", "orders:1", "200", "1200"]);
+        await Expect(tab.TestId("confirm-submit")).ToBeDisabledAsync();
+        await ShootAsync(tab, "reset-light");
+        await tab.ConfirmAsync(reason: "skip what cannot be read");
+        await Expect(tab.TestId("headline")).ToHaveTextAsync("No group or replica is stuck");
+
+        await tab.GoAsync("/locks");
+        var held = tab.Row("system-locks-row", "cache-redis/lock:invoice-7");
+        await Expect(held).ToContainTextAsync("worker-3");
+        await held.GetByRole(AriaRole.Link).ClickAsync();
+        await tab.TestId("act-release-lock").ClickAsync();
+        await tab.ConfirmAsync(reason: "the worker is gone");
+        await Expect(held).ToHaveCountAsync(0);
+        Assert.Equal("0", await redis.SayAsync("EXISTS lock:invoice-7"));
+
+        await tab.Row("system-locks-row", "quorate/reports/nightly").GetByRole(AriaRole.Link).ClickAsync();
+        await Expect(tab.TestId("lock-holder")).ToContainTextAsync("worker-1");
+    }
+
+    [BrowserFact("etcd", "etcdctl")]
+    public async Task Console_onEtcdsLog_showsTheEngine_andSaysWhatNeedsNodes()
+    {
+        await using var etcd = await LocalEtcd.StartAsync(3);
+        await using var gateway = await Gateway.StartAsync("--Cluster:Log", $"etcd://{etcd.Hosts}");
+        await using var tab = await browser.OpenAsync(gateway, "/blobs");
+        await Expect(tab.TestId("headline")).ToContainTextAsync("own nodes");
+
+        await tab.GoAsync("/topology");
+        await Expect(tab.TestId("engine")).ToContainTextAsync("3 in sync, 2 needed");
+        await Expect(tab.Rows("gateway-row")).ToHaveCountAsync(1);
+        await ShootAsync(tab, "engine-light");
+        Array.ForEach(etcd.Members[1..], member => member.Kill());
+        await Expect(tab.TestId("engine")).ToContainTextAsync("Writes wait for etcd://");
+    }
+
+    private static Task ShootAsync(Tab tab, string name) => tab.Page.ScreenshotAsync(new() { Path = Path.Combine(Paths.Screenshots, $"systems-{name}.png"), Animations = ScreenshotAnimations.Disabled });
+
+    private async Task LookAtEachPageAsync(Gateway gateway)
+    {
+        foreach (var look in Look.All)
+        {
+            await using var tab = await browser.OpenAsync(gateway, "/systems", look);
+            foreach (var (name, path, ready) in Pages)
+            {
+                await tab.GoAsync(path);
+                await Expect(tab.TestId(ready).First).ToBeVisibleAsync();
+                await ShootAsync(tab, $"{name}-{look.Name}");
+                Assert.False(await tab.Page.EvaluateAsync<bool>("document.documentElement.scrollWidth > innerWidth"), $"{name} is too wide");
+                if (look == Look.Chinese && name is "list" or "group")
+                {
+                    Assert.Empty((await tab.Page.RunAxe()).Violations.Select(found => $"{name}: {found.Id} {found.Nodes[0].Html}"));
+                }
+            }
+        }
+    }
+}

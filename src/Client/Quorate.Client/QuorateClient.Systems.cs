@@ -1,0 +1,42 @@
+namespace Quorate.Client;
+
+public sealed partial class QuorateClient
+{
+    public Task<Page<SystemView>> ListSystemsAsync(CancellationToken cancellation = default) => GetAsync<Page<SystemView>>(Routes.Systems, cancellation);
+
+    /// <summary>The rows of one facet, as they were last read.</summary>
+    /// <param name="system">Null: of all systems.</param>
+    /// <param name="id">Only the row with this <see cref="SystemRow.Id"/>.</param>
+    public Task<Page<T>> ListSystemRowsAsync<T>(
+        string? system = null, int? limit = null, string? cursor = null, string? search = null, string? sort = null, int? offset = null, string? id = null, CancellationToken cancellation = default)
+        where T : SystemRow => GetAsync<Page<T>>(
+            WithQuery(Routes.SystemRows(SystemFacets.Of(typeof(T))), ("system", system), ("id", id), ("search", search), ("sort", sort), ("offset", Text(offset)), ("limit", Text(limit)), ("cursor", cursor)),
+            cancellation);
+
+    /// <summary>Reads a system once, and keeps nothing.</summary>
+    public Task<SystemView> TestSystemAsync(string connectionString, CancellationToken cancellation = default) =>
+        PostAsync<SystemView>(Routes.TestSystem, new PutSystemRequest(connectionString), cancellation);
+
+    /// <exception cref="QuorateException"><c>system_unavailable</c> when it does not answer; it is not kept then.</exception>
+    public Task<SystemView> PutSystemAsync(string name, string connectionString, string? reason = null, CancellationToken cancellation = default) =>
+        SendAsync<SystemView>(Request(HttpMethod.Put, Routes.OfSystem(name), new PutSystemRequest(connectionString), reason), cancellation);
+
+    public Task<DeletedResponse> DeleteSystemAsync(string name, string? reason = null, CancellationToken cancellation = default) =>
+        SendAsync<DeletedResponse>(Request(HttpMethod.Delete, Routes.OfSystem(name), reason: reason), cancellation);
+
+    /// <summary>Looks into a system, without consuming anything.</summary>
+    /// <param name="what"><c>messages</c> of a topic, stream or list; <c>keys</c> of Redis; <c>slowlog</c> or <c>clients</c> of a member.</param>
+    public Task<SystemEntries> InspectSystemAsync(
+        string system, string what, string target, string? position = null, DateTimeOffset? from = null, string? text = null, int? limit = null, CancellationToken cancellation = default) =>
+        GetAsync<SystemEntries>(WithQuery(Routes.OfSystem(system, what, target), ("position", position), ("from", from?.ToString("O")), ("text", text), ("limit", Text(limit))), cancellation);
+
+    /// <param name="action">One of <see cref="SystemActions"/>.</param>
+    /// <exception cref="QuorateException"><c>action_not_allowed</c>, or <c>action_refused</c> when it cannot be done now.</exception>
+    public Task<SystemPreview> PreviewSystemActionAsync(string system, string action, string target, SystemActionRequest request, CancellationToken cancellation = default) =>
+        PostAsync<SystemPreview>(Routes.OfSystem(system, "previews", action, target), request, cancellation);
+
+    /// <param name="request">As it was previewed, with the id of the preview.</param>
+    /// <exception cref="QuorateException"><c>action_refused</c> when what the preview saw has changed.</exception>
+    public Task<SystemPreview> ActOnSystemAsync(string system, string action, string target, SystemActionRequest request, string reason, CancellationToken cancellation = default) =>
+        SendAsync<SystemPreview>(Request(HttpMethod.Post, Routes.OfSystem(system, "actions", action, target), request, reason), cancellation);
+}

@@ -1,0 +1,69 @@
+using System.Diagnostics;
+using System.Net.Sockets;
+using System.Text.RegularExpressions;
+using System.Threading.RateLimiting;
+using Confluent.Kafka;
+using Grpc.Core;
+using StackExchange.Redis;
+
+namespace Quorate.Gateway.Adapters;
+
+/// <summary>What this gateway may ask of one system, for polling and all viewers together: 20 requests a second, each for 3 s.</summary>
+internal sealed partial class Budget(CancellationToken stop) : IDisposable
+{
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+
+    private readonly TokenBucketRateLimiter _requests = new(new() { TokenLimit = 60, TokensPerPeriod = 5, ReplenishmentPeriod = TimeSpan.FromMilliseconds(250), QueueLimit = int.MaxValue });
+    private long _commands;
+    private long _busyTicks;
+
+    public long Commands => Interlocked.Read(ref _commands);
+
+    /// <summary>How long the system has taken to answer, in all.</summary>
+    public TimeSpan Busy => new(Interlocked.Read(ref _busyTicks));
+
+    /// <summary>The next so many of a sorted list behind the one that was taken last, from its beginning again at the end.</summary>
+    public static List<string> InTurn(IEnumerable<string> sorted, int most, ref string last)
+    {
+        var after = last;
+        var turn = sorted.OrderBy(name => string.CompareOrdinal(name, after) <= 0).Take(most).ToList();
+        last = turn.LastOrDefault("");
+        return turn;
+    }
+
+    /// <param name="what">Its name in a gap, by which somebody finds the permission.</param>
+    /// <param name="commands">How many travel in this request.</param>
+    /// <exception cref="SystemFailure">The system does not answer, or refuses.</exception>
+    public async Task<T> AskAsync<T>(string what, Func<CancellationToken, Task<T>> ask, int commands = 1)
+    {
+        using var lease = await _requests.AcquireAsync(1, stop);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        limit.CancelAfter(Patience);
+        Interlocked.Add(ref _commands, commands);
+        var began = Stopwatch.GetTimestamp();
+        try
+        {
+            var answer = await ask(limit.Token);
+            Interlocked.Add(ref _busyTicks, Stopwatch.GetElapsedTime(began).Ticks);
+            return answer;
+        }
+        catch (Exception error) when (error is RedisException or RedisCommandException or KafkaException or RpcException or IOException or SocketException or TimeoutException or OperationCanceledException
+            && !stop.IsCancellationRequested)
+        {
+            var why = error switch
+            {
+                TimeoutException or OperationCanceledException => "It does not answer.",
+                RpcException { Status: var status } => status.DebugException?.GetBaseException().Message ?? status.Detail,
+                _ => error.Message,
+            };
+            throw new SystemFailure(GapOf(what, why));
+        }
+    }
+
+    public static SystemGap GapOf(string what, string why) => new(what, why.Length > 300 ? why[..300] + "…" : why, Denial().IsMatch(why));
+
+    public void Dispose() => _requests.Dispose();
+
+    [GeneratedRegex("NOPERM|NOAUTH|WRONGPASS|authenticat|authoriz|permission denied|user name is empty", RegexOptions.IgnoreCase)]
+    private static partial Regex Denial();
+}

@@ -1,0 +1,75 @@
+using Etcdserverpb;
+using Mvccpb;
+using Quorate.Engines.Connections;
+
+namespace Quorate.Gateway.Adapters;
+
+/// <summary>An etcd. Its locks are keys <c>name/lease</c> under the prefixes of the option <c>locks</c>: the oldest of a name holds, the others wait.</summary>
+internal sealed class EtcdSystem(ConnectionString address, Budget budget) : IFrontedSystem
+{
+    private const int MaxKeys = 10_000;
+    private const int LeasesPerReading = 200;
+
+    private readonly EtcdConnection _etcd = new(address);
+    private Dictionary<string, DateTimeOffset?> _ends = [];
+    private string _lastLease = "";
+
+    public async Task ReadAsync(Reading reading)
+    {
+        var members = await budget.AskAsync("MemberList, Status", _etcd.MembersAsync, commands: 1 + address.Hosts.Count);
+        var leader = members.Where(each => each.Status?.Leader == each.Member.ID).OrderByDescending(each => each.Status!.RaftTerm).FirstOrDefault();
+        foreach (var (member, host, status) in members)
+        {
+            var role = member.IsLearner ? NodeRoles.Learner : member == leader.Member ? NodeRoles.Leader : NodeRoles.Follower;
+            reading.Rows.Add(new SystemMember(NameOf(member), role, status is null ? SystemStates.Unreachable : SystemStates.Ok, host, null, status?.Version, status?.DbSize));
+            reading.Rows.AddRange(
+                from alarm in status?.Errors ?? []
+                where alarm.Contains($"memberID:{member.ID} ") && alarm.Contains("CORRUPT")
+                select new SystemConflict(NameOf(member), "corrupt_member", SystemStates.Conflict, [alarm.Trim()]));
+            if (status is not null && leader.Status is { } ahead && member != leader.Member)
+            {
+                reading.Rows.Add(new SystemLag(NameOf(member), role, SystemStates.Ok, "log", "records", 1, [new(0, (long)status.RaftAppliedIndex, (long)ahead.RaftIndex)]));
+            }
+        }
+
+        var voters = Array.FindAll(members, each => !each.Member.IsLearner);
+        string[] inSync = [.. voters.Where(each => each.Status?.Leader > 0).Select(each => NameOf(each.Member))];
+        reading.Rows.Add(SystemLeader.Of("log", "raft", leader.Member?.Name, inSync, voters.Length, (long?)leader.Status?.RaftTerm));
+        await ReadLocksAsync(reading);
+    }
+
+    public void Dispose() => _etcd.Dispose();
+
+    private static string NameOf(Member member) => member.Name.Length > 0 ? member.Name : $"{member.ID:x}";
+
+    private async Task ReadLocksAsync(Reading reading)
+    {
+        var keys = new List<KeyValue>();
+        foreach (var prefix in address.List("locks", "lock", "/lock"))
+        {
+            var range = new RangeRequest(EtcdConnection.Prefix(prefix)) { Limit = MaxKeys, Serializable = true };
+            var found = await reading.OrGapAsync(budget.AskAsync($"Range {prefix}", cancel => _etcd.RangeAsync(range, cancel)));
+            keys.AddRange(found?.Kvs.Where(key => key.Lease != 0) ?? []);
+            reading.Gaps.UnionWith(found is { More: true } ? [new($"Range {prefix}", $"Only the first {MaxKeys} keys are read.")] : []);
+        }
+
+        var locks = keys.DistinctBy(key => key.Key).OrderBy(key => key.CreateRevision).ToLookup(key =>
+            key.Key.ToStringUtf8() is var name && name.EndsWith($"/{key.Lease:x}", StringComparison.Ordinal) ? name[..name.LastIndexOf('/')] : name);
+        _ends = locks.ToDictionary(each => each.Key, each => _ends.GetValueOrDefault(each.Key));
+        foreach (var some in Budget.InTurn(_ends.Keys.Order(StringComparer.Ordinal), LeasesPerReading, ref _lastLease).Chunk(20))
+        {
+            var leases = await reading.OrGapAsync(budget.AskAsync(
+                "LeaseTimeToLive",
+                cancel => Task.WhenAll(some.Select(name => _etcd.AskAsync((etcd, call) => new Lease.LeaseClient(etcd).LeaseTimeToLiveAsync(new() { ID = locks[name].First().Lease }, call), cancel))),
+                some.Length));
+            foreach (var (name, lease) in some.Zip(leases ?? []))
+            {
+                _ends[name] = reading.At.AddSeconds(lease.TTL);
+            }
+        }
+
+        reading.Rows.AddRange(locks.Select(each => SystemLock.Of(each.Key, "lease", [HolderOf(each.First())], each.Count() - 1, _ends[each.Key])));
+
+        static string HolderOf(KeyValue key) => key.Value.Length is > 0 and <= Names.MaxBytes ? key.Value.ToStringUtf8() : $"lease {key.Lease:x}";
+    }
+}

@@ -1,0 +1,174 @@
+using Quorate.Engines.Connections;
+
+namespace Quorate.Gateway.Adapters;
+
+/// <summary>
+/// A Redis: one server, a primary with replicas, sentinels, a cluster, or the independent servers of a RedLock. The hosts of the connection string are asked whom they
+/// know, and each server is asked itself what it is: only so are two primaries found.
+/// </summary>
+internal sealed partial class RedisSystem(ConnectionString address, Budget budget) : IFrontedSystem
+{
+    private const int MaxServers = 128;
+
+    /// <summary>How long a server is shown that does not answer and that nobody names any more.</summary>
+    private static readonly TimeSpan Remembered = TimeSpan.FromMinutes(10);
+
+    private readonly RedisServers _redis = new(address, budget);
+    private readonly OrderedDictionary<string, Server> _servers = [];
+
+    // As of the last reading, for whoever looks or acts meanwhile.
+    private volatile Server[] _up = [];
+
+    private IEnumerable<Server> Primaries => _up.Where(server => server.Role == "primary");
+
+    public async Task ReadAsync(Reading reading)
+    {
+        address.Hosts.ToList().ForEach(host => Meet(host, reading));
+        for (var i = 0; i < _servers.Count; i++)
+        {
+            await reading.OrGapAsync(AskAboutAsync(_servers.GetAt(i).Value, reading));
+        }
+
+        foreach (var gone in _servers.Values.Where(server => reading.At - server.NamedAt > Remembered).ToList())
+        {
+            _servers.Remove(gone.Address);
+            _redis.Forget(gone.Address);
+        }
+
+        // One server may be known by a name and by its number; others call it by the later.
+        var servers = _servers.Values.Reverse().DistinctBy(server => server["run_id"] ?? server.Address).Reverse().ToList();
+        _up = servers.Exists(server => server.IsUp) ? [.. servers.Where(server => server.IsUp)] : throw new SystemFailure(reading.Gaps.First());
+        reading.Rows.AddRange(servers.Select(server => new SystemMember(
+            server.Address, server.Role, server.IsUp ? SystemStates.Ok : SystemStates.Unreachable, server.Address, GroupOf(server), server["redis_version"], server.Number("used_memory"))));
+        reading.Rows.AddRange(servers.Where(server => server.Role is "primary" or "replica").GroupBy(GroupOf).SelectMany(RowsOf));
+        reading.Rows.AddRange(
+            from one in Primaries
+            from other in Primaries.SkipWhile(each => each != one).Skip(1)
+            where one.Rivals(other)
+            select new SystemConflict(GroupOf(one)!, "two_primaries", SystemStates.Conflict, [one.Address, other.Address]));
+        await ReadKeysAsync(reading);
+    }
+
+    public void Dispose() => _redis.Dispose();
+
+    private static string AddressOf(string host, string port) => host.Contains(':') ? $"[{host}]:{port}" : $"{host}:{port}";
+
+    private static IEnumerable<SystemRow> RowsOf(IGrouping<string?, Server> group)
+    {
+        var primary = group.Where(server => server is { IsUp: true, Role: "primary" }).MaxBy(server => server.Number("connected_slaves"));
+        var kind = group.Any(server => server.Watched is not null) ? "sentinel" : group.First()["redis_mode"] == "cluster" ? "shard" : "replication";
+        string[] inSync = [.. group.Where(server => server == primary || server.IsLinked).Select(server => server.Address)];
+        yield return SystemLeader.Of(group.Key!, kind, primary?.Address, inSync, group.Count(), primary?.Epoch);
+        foreach (var replica in group.Where(server => server.Role == "replica"))
+        {
+            var position = replica.Number("slave_repl_offset") ?? 0;
+            yield return new SystemLag(replica.Address, "replica", SystemStates.Ok, group.Key!, "bytes", replica.IsLinked ? 1 : 0, [new(0, position, primary?.Number("master_repl_offset") ?? position)]);
+        }
+    }
+
+    /// <summary>The name that Sentinel has for it, or else the slots or the address of its primary.</summary>
+    private string? GroupOf(Server server)
+    {
+        var head = server;
+        for (var depth = 0; depth < MaxServers && head.Primary is { } above && _servers.TryGetValue(above, out var next); depth++)
+        {
+            head = next;
+        }
+
+        return server.Role == "sentinel" ? null : head.Watched ?? (head.Slots is [] ? head.Address : string.Join(' ', head.Slots.Take(3).Select(range => $"{range.First}-{range.Last}")));
+    }
+
+    private Server Meet(string host, Reading reading)
+    {
+        var server = _servers.GetValueOrDefault(host) ?? new Server(host);
+        server.NamedAt = reading.At;
+        if (_servers.Count < MaxServers)
+        {
+            _servers.TryAdd(host, server);
+        }
+
+        return server;
+    }
+
+    private async Task AskAboutAsync(Server server, Reading reading)
+    {
+        server.IsUp = false;
+        server.Info = Pairs($"{await _redis.AskAsync(server.Address, "INFO")}", "\r\n", ':');
+        (server.IsUp, server.NamedAt) = (true, reading.At);
+        if (server.Role == "sentinel")
+        {
+            await AskSentinelAsync(server, reading);
+        }
+        else if (server["redis_mode"] == "cluster")
+        {
+            // id ip:port@bus flags primary ping pong epoch link slot…
+            foreach (var node in $"{await _redis.AskAsync(server.Address, "CLUSTER NODES")}".Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split(' ')))
+            {
+                var known = node[2].Contains("myself") ? server : node[1].Split('@')[0] is [not ':', ..] host ? Meet(AddressOf(host[..host.LastIndexOf(':')], host.Split(':')[^1]), reading) : null;
+                if (known == server || known is { IsUp: false })
+                {
+                    known.Epoch = long.Parse(node[6], CultureInfo.InvariantCulture);
+                    known.Slots = [.. node[8..].Where(range => range[0] != '[').Select(range => Array.ConvertAll(range.Split('-'), int.Parse)).Select(ends => (ends[0], ends[^1]))];
+                }
+            }
+        }
+        else
+        {
+            var replicas = server.Info.Values.Where(value => value.StartsWith("ip=", StringComparison.Ordinal)).Select(value => Pairs(value, ",", '='));
+            replicas.Select(replica => AddressOf(replica["ip"], replica["port"])).Append(server.Primary).OfType<string>().ToList().ForEach(host => Meet(host, reading));
+        }
+    }
+
+    private async Task AskSentinelAsync(Server sentinel, Reading reading)
+    {
+        foreach (var primary in RedisServers.Items(await _redis.AskAsync(sentinel.Address, "SENTINEL MASTERS")).Select(RedisServers.Fields))
+        {
+            foreach (var copy in RedisServers.Items(await _redis.AskAsync(sentinel.Address, "SENTINEL REPLICAS", primary["name"])).Select(RedisServers.Fields).Prepend(primary))
+            {
+                var server = Meet(AddressOf(copy["ip"], copy["port"]), reading);
+                (server.Watched, server.Epoch) = (primary["name"], long.Parse(primary["config-epoch"], CultureInfo.InvariantCulture));
+            }
+        }
+    }
+
+    private static Dictionary<string, string> Pairs(string text, string between, char within) =>
+        text.Split(between).Select(pair => pair.Split(within, 2)).Where(pair => pair.Length == 2).DistinctBy(pair => pair[0]).ToDictionary(pair => pair[0], pair => pair[1]);
+
+    private sealed class Server(string address)
+    {
+        public string Address => address;
+
+        /// <summary>What it last answered to INFO.</summary>
+        public Dictionary<string, string> Info { get; set; } = [];
+
+        public bool IsUp { get; set; }
+
+        public DateTimeOffset NamedAt { get; set; }
+
+        /// <summary>The name under which Sentinel watches it.</summary>
+        public string? Watched { get; set; }
+
+        public long? Epoch { get; set; }
+
+        public (int First, int Last)[] Slots { get; set; } = [];
+
+        public Keyspace Keys { get; } = new();
+
+        public string Role => this["redis_mode"] == "sentinel" ? "sentinel" : this["role"] switch { "master" => "primary", "slave" => "replica", _ => "unknown" };
+
+        public string? Primary => this["master_host"] is { } host ? AddressOf(host, this["master_port"]!) : null;
+
+        public bool IsLinked => IsUp && this["master_link_status"] == "up";
+
+        public string? this[string field] => Info.GetValueOrDefault(field);
+
+        public long? Number(string field) => long.TryParse(this[field], out var number) ? number : null;
+
+        /// <summary>Both lead the same slots, the same name at Sentinel, or what was once the same stream of replication.</summary>
+        public bool Rivals(Server other) => this["redis_mode"] == "cluster"
+            ? Slots.Any(own => other.Slots.Any(its => own.First <= its.Last && its.First <= own.Last))
+            : (Watched is not null && Watched == other.Watched) || Streams().Intersect(other.Streams()).Any();
+
+        private IEnumerable<string?> Streams() => new[] { this["master_replid"], this["master_replid2"] }.Where(id => id?.Trim('0').Length > 0);
+    }
+}

@@ -1,0 +1,37 @@
+namespace Quorate.Gateway.Health;
+
+/// <summary>The problems of other systems. One that does not answer keeps those of its last reading: nobody knows that they have ended.</summary>
+internal static partial class HealthRules
+{
+    private static IEnumerable<Finding> SystemsAway(HealthFacts facts) =>
+        from system in facts.Systems
+        where system.View.Freshness is SystemFreshness.Down or SystemFreshness.Denied
+        select new Finding(system.View.Name, $"{system.View.Name} cannot be read. {system.View.Gaps[0].Why}", Detail: system.View.Gaps[0].Why);
+
+    private static IEnumerable<Finding> DegradedSystems(HealthFacts facts) =>
+        from system in facts.Systems
+        let members = system.View.Troubled.GetValueOrDefault(SystemFacets.Members)
+        let leaders = system.View.Troubled.GetValueOrDefault(SystemFacets.Leaders)
+        select new Finding(system.View.Name, $"{system.View.Name} has {Many(members, "member")} away, and {Many(leaders, "partition")} without a leader or all copies.", members + leaders);
+
+    private static IEnumerable<Finding> SystemConflicts(HealthFacts facts) =>
+        from conflict in RowsOf<SystemConflict>(facts)
+        let claims = string.Join("; ", conflict.Claims)
+        select new Finding(conflict.Id, $"'{conflict.Name}' in {conflict.System}: {conflict.Kind.Replace('_', ' ')} ({claims}).", Detail: claims);
+
+    private static IEnumerable<Finding> StuckReaders(HealthFacts facts) =>
+        from reader in RowsOf<SystemLag>(facts)
+        where reader.State is SystemStates.Stopped or SystemStates.Stalled
+        select new Finding(reader.Id, $"'{reader.Name}' in {reader.System} has {reader.State}, {Many(reader.Behind, reader.Unit[..^1])} behind '{reader.Source}'.", reader.Behind);
+
+    private static IEnumerable<Finding> ReadersBehind(HealthFacts facts) =>
+        from reader in RowsOf<SystemLag>(facts)
+        where reader.State is not (SystemStates.Stopped or SystemStates.Stalled)
+        select new Finding(reader.Id, $"'{reader.Name}' in {reader.System} is {Many((long)reader.BehindSeconds, "second")} behind '{reader.Source}'.", Math.Round(reader.BehindSeconds));
+
+    private static IEnumerable<Finding> UntrimmedLog(HealthFacts facts) => facts.Topology.Engine is { SnapshotFailure: { } why } engine
+        ? [new(null, $"The log in {engine.Address} cannot be trimmed, and grows. {why}", Detail: why)]
+        : [];
+
+    private static IEnumerable<TRow> RowsOf<TRow>(HealthFacts facts) => facts.Systems.SelectMany(system => system.Worst[SystemFacets.Of(typeof(TRow))]).Cast<TRow>();
+}

@@ -1,0 +1,134 @@
+using System.Security.Cryptography;
+using Microsoft.AspNetCore.DataProtection;
+using Quorate.Engines.Connections;
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Live;
+using Quorate.Node;
+
+namespace Quorate.Gateway.Systems;
+
+/// <summary>The systems of a region: its own cluster, those that the configuration names, and those that were added over the API.</summary>
+internal sealed class SystemSet : BackgroundService, IAsyncDisposable
+{
+    public const string NameRule = "1 to 64 letters, digits, '.', '_' or '-', other than 'quorate' and 'all'";
+
+    private const string Unknown = "unknown";
+
+    /// <summary>Connection strings, encrypted as cookies are.</summary>
+    public static readonly SharedRecords<string> Kept = new("system/");
+
+    private readonly SemaphoreSlim _following = new(1);
+    private readonly Dictionary<string, (long Revision, SystemWatch Watch)> _kept = [];
+    private readonly List<SystemWatch> _fixed;
+    private readonly ClusterClient _cluster;
+    private readonly ChangeFeed _feed;
+
+    /// <exception cref="StartupException">A name or a connection string is wrong; lists every error.</exception>
+    public SystemSet(IConfiguration configuration, Region region, RegionSet regions, OwnCluster own, ChangeFeed feed, IDataProtectionProvider protection)
+    {
+        (_cluster, _feed, Protector) = (region.Cluster, feed, protection.CreateProtector("systems"));
+        All = _fixed = [new(SystemView.Own, SystemView.Own, region.Id, [], isKept: false, _ => own)];
+        var errors = new List<string>();
+        foreach (var setting in configuration.GetSection(Secrets.Systems).GetChildren().Where(_ => region == regions.First))
+        {
+            try
+            {
+                _fixed.Add(IsName(setting.Key) ? SystemWatch.Of(setting.Key, setting.Value ?? "", isKept: false) : throw new FormatException($"needs a name of {NameRule}"));
+            }
+            catch (FormatException error)
+            {
+                errors.Add($"{setting.Path} {error.Message}.");
+            }
+        }
+
+        if (errors.Count > 0)
+        {
+            throw new StartupException(errors);
+        }
+    }
+
+    public IDataProtector Protector { get; }
+
+    /// <summary>Our own cluster first.</summary>
+    public IReadOnlyList<SystemWatch> All { get; private set; }
+
+    /// <summary>All but our own cluster.</summary>
+    public IEnumerable<SystemPicture> Others => All.Skip(1).Select(watch => watch.Picture);
+
+    public Page<SystemView> Views => new([.. All.Select(watch => watch.View)], null);
+
+    public static bool IsName(string name) => NodeOptions.IsName(name, 64) && name is not (SystemView.Own or "all");
+
+    public SystemWatch? Find(string name) => All.FirstOrDefault(watch => watch.View.Name == name);
+
+    /// <exception cref="RefusedRequestException">There is none.</exception>
+    public SystemWatch Require(string name) => Find(name) ?? throw new RefusedRequestException(new ProblemResult(SystemProblems.NotFound, $"There is no system '{name}'."));
+
+    /// <summary>Takes in what was added, changed or removed at any gateway.</summary>
+    public async Task FollowAsync()
+    {
+        await _following.WaitAsync();
+        try
+        {
+            var wanted = Kept.Read(_cluster).Where(each => !_fixed.Exists(watch => watch.View.Name == each.Key)).ToDictionary();
+            var gone = _kept.Where(each => wanted.GetValueOrDefault(each.Key) is not { } record || record.Revision != each.Value.Revision
+                || (each.Value.Watch.View.Kind == Unknown && CanOpen(record.Value))).ToList();
+            gone.ForEach(each => _kept.Remove(each.Key));
+            var added = wanted.ExceptBy(_kept.Keys, each => each.Key).ToList().ConvertAll(each => _kept[each.Key] = (each.Value.Revision, Open(each.Key, each.Value.Value)));
+            if (gone.Count + added.Count > 0)
+            {
+                All = [.. _fixed, .. _kept.Values.Select(each => each.Watch)];
+                added.ForEach(each => each.Watch.Start(Publish));
+                Publish();
+                await Task.WhenAll(gone.Select(each => each.Value.Watch.DisposeAsync().AsTask()));
+            }
+        }
+        finally
+        {
+            _following.Release();
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        Dispose();
+        (var all, All) = (All, []);
+        await Task.WhenAll(all.Select(watch => watch.DisposeAsync().AsTask()));
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        _fixed.ForEach(watch => watch.Start(Publish));
+        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1));
+        while (await timer.WaitForNextTickAsync(stoppingToken))
+        {
+            await FollowAsync();
+        }
+    }
+
+    /// <summary>One that this gateway cannot open is shown as down, with the reason.</summary>
+    private SystemWatch Open(string name, string encrypted) => CanOpen(encrypted)
+        ? SystemWatch.Of(name, Protector.Unprotect(encrypted), isKept: true)
+        : new(name, Unknown, "", [], isKept: true, _ => throw new SystemFailure(new("Connecting", "This gateway has another Cluster:Secret than the one that added it, or lacks a file that it names.")));
+
+    private bool CanOpen(string encrypted)
+    {
+        try
+        {
+            return ConnectionString.Parse(Protector.Unprotect(encrypted)) is not null;
+        }
+        catch (Exception error) when (error is CryptographicException or FormatException)
+        {
+            return false;
+        }
+    }
+
+    private void Publish()
+    {
+        lock (_fixed)
+        {
+            _feed.Publish(Views);
+        }
+    }
+}

@@ -1,0 +1,122 @@
+using System.Security.Cryptography;
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.OpenApi;
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Api.OpenApi;
+using Quorate.Gateway.Permissions;
+
+namespace Quorate.Gateway.Systems;
+
+/// <summary>Looking into a system, and acting on it.</summary>
+internal static class SystemUseEndpoints
+{
+    /// <summary>What all viewers together read of one system.</summary>
+    private const double BytesPerSecond = 4 << 20;
+
+    private static readonly ProblemKind[] Problems = [ApiProblems.InvalidArgument, ApiProblems.Overloaded, SystemProblems.NotFound, SystemProblems.Unavailable];
+
+    private static readonly object[] LookDocs =
+    [
+        new ParameterDoc("position", ParameterLocation.Query, "Where to begin: `next` of the answer before, an offset, `partition:offset`, the id of a stream's entry, or an index."),
+        new ParameterDoc("from", ParameterLocation.Query, "Begins with the first message at this time or later, such as 2026-05-01T12:30:00Z."),
+        new ParameterDoc("text", ParameterLocation.Query, "Only entries in which this text occurs, in capitals or not."),
+        PageQuery.Describe(null!).First(),
+        new ActsOnRead(),
+    ];
+
+    public static void Map(IEndpointRouteBuilder routes)
+    {
+        var system = routes.MapGroup(Routes.Systems + "/{name}").WithTags("Systems").Needs(AccessAreas.Systems, AccessLevels.Read);
+        var looks = system.MapGroup("").WithMetadata(LookDocs);
+        looks.MapOperation(HttpMethods.Get, "/messages/{queue}", ListSystemMessages, [.. Problems, ApiProblems.NotFound]);
+        looks.MapOperation(HttpMethods.Get, "/keys/{key}", GetSystemKey, [.. Problems, ApiProblems.NotFound]);
+        looks.MapOperation(HttpMethods.Get, "/slowlog/{member}", ListSlowCommands, [.. Problems, ApiProblems.NotFound]);
+        looks.MapOperation(HttpMethods.Get, "/clients/{member}", ListSystemClients, [.. Problems, ApiProblems.NotFound]);
+        system.MapOperation(HttpMethods.Post, "/previews/{action}/{target}", PreviewSystemAction, [.. Problems, SystemProblems.NotAllowed, Plan.Refused]);
+        system.MapOperation(HttpMethods.Post, "/actions/{action}/{target}", ActOnSystem, [.. Problems, SystemProblems.NotAllowed, Plan.Refused]).Needs(AccessAreas.Systems, AccessLevels.Manage);
+    }
+
+    /// <summary>
+    /// Reads messages of a topic, stream or list without consuming or committing anything: the newest, or from a position or a time on, or those with a text. One request
+    /// reads 5,000 messages or 4 MiB at most, and says where to go on.
+    /// </summary>
+    private static Task<Ok<SystemEntries>> ListSystemMessages(SegmentName name, SegmentName queue, SystemSet systems, HttpContext context) => LookAsync(systems.Require(name.Value), Inspection.Messages, queue, context);
+
+    /// <summary>Reads a key of Redis by its type, a large one in parts.</summary>
+    private static Task<Ok<SystemEntries>> GetSystemKey(SegmentName name, SegmentName key, SystemSet systems, HttpContext context) => LookAsync(systems.Require(name.Value), Inspection.Keys, key, context);
+
+    /// <summary>Reads the slow log of a server of Redis.</summary>
+    private static Task<Ok<SystemEntries>> ListSlowCommands(SegmentName name, SegmentName member, SystemSet systems, HttpContext context) => LookAsync(systems.Require(name.Value), Inspection.SlowLog, member, context);
+
+    /// <summary>Lists who is connected to a server of Redis.</summary>
+    private static Task<Ok<SystemEntries>> ListSystemClients(SegmentName name, SegmentName member, SystemSet systems, HttpContext context) => LookAsync(systems.Require(name.Value), Inspection.Clients, member, context);
+
+    /// <summary>
+    /// Says what an action would change: `reset-offsets` of a group, `release-lock`, `replay` or `publish` of a topic, stream or list, `failover` of a name at Sentinel.
+    /// The system's connection string must allow it.
+    /// </summary>
+    private static Task<Ok<SystemPreview>> PreviewSystemAction(SegmentName name, SegmentName action, SegmentName target, SystemActionRequest request, SystemSet systems, CancellationToken cancel) =>
+        PlanAsync(systems.Require(name.Value), action.Value, target.Value, request with { Preview = null }, cancel);
+
+    /// <summary>Carries out what was previewed, if what the preview saw is still so, and answers what was changed. It needs a reason, and stands in the audit.</summary>
+    private static Task<Ok<SystemPreview>> ActOnSystem(
+        SegmentName name, SegmentName action, SegmentName target, SystemActionRequest request, ReasonHeader reason, SystemSet systems, CancellationToken cancel)
+    {
+        var watch = systems.Require(name.Value);
+        RequireAllowed(watch, action.Value);
+        Require(reason.Value is not null, Headers.Reason, "is required: say why this is done");
+        Require(request.Preview is not null, "preview", "is required: ask for a preview first, and send its id");
+        return PlanAsync(watch, action.Value, target.Value, request, cancel);
+    }
+
+    private static Task<Ok<SystemEntries>> LookAsync(SystemWatch watch, string what, SegmentName target, HttpContext context) => watch.UseAsync(
+        async system =>
+        {
+            var position = context.Request.Query["position"].ToString() is { Length: > 0 } given ? given : null;
+            var inspection = new Inspection(what, target.Value, position, QueryFilters.Time(context, "from"), QueryFilters.Text(context, "text"), PageQuery.Read(context).Limit);
+            var found = await system.InspectAsync(inspection);
+            await Task.Delay(TimeSpan.FromSeconds(inspection.Bytes / BytesPerSecond));
+            return TypedResults.Ok(found);
+        },
+        context.RequestAborted);
+
+    /// <summary>With a preview in the request the plan is carried out.</summary>
+    private static Task<Ok<SystemPreview>> PlanAsync(SystemWatch watch, string action, string target, SystemActionRequest request, CancellationToken cancel)
+    {
+        RequireAllowed(watch, action);
+        Require(request.Count is null or (>= 1 and <= Plan.MaxCount), "count", $"must be 1 to {Plan.MaxCount}");
+        Require(action != SystemActions.Publish || request.Value is not null, "value", "is required");
+        Require(action != SystemActions.Replay || Names.Require("to", request.To) != target, "to", "must not be where the messages are");
+        return watch.UseAsync(
+            async system =>
+            {
+                var plan = await system.PlanAsync(action, target, request);
+                var id = Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes<object[]>([watch.View.Address, action, target, request with { Preview = null }, plan.Seen])), 0, 12);
+                if (request.Preview is { } previewed)
+                {
+                    await (previewed == id ? plan.Apply() : throw Plan.Refuse("What the preview saw has changed, or it was for another request. Nothing was done: look at a new one."));
+                    watch.Refresh();
+                }
+
+                return TypedResults.Ok(new SystemPreview(id, plan.Changes));
+            },
+            cancel);
+    }
+
+    private static void RequireAllowed(SystemWatch watch, string action)
+    {
+        Require(SystemActions.All.Contains(action), "action", $"must be one of {string.Join(", ", SystemActions.All)}");
+        if (!watch.View.Actions.Contains(action))
+        {
+            throw new RefusedRequestException(new ProblemResult(SystemProblems.NotAllowed, $"The connection string of '{watch.View.Name}' does not say allow={action}."));
+        }
+    }
+
+    private static void Require(bool holds, string field, string otherwise)
+    {
+        if (!holds)
+        {
+            throw new InvalidArgumentException(field, $"'{field}' {otherwise}.");
+        }
+    }
+}

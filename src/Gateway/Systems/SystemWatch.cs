@@ -1,0 +1,188 @@
+using System.Threading.RateLimiting;
+using Quorate.Engines.Connections;
+using Quorate.Gateway.Adapters;
+using Quorate.Node.Hosting;
+
+namespace Quorate.Gateway.Systems;
+
+/// <summary>What was last read of a system.</summary>
+/// <param name="Rows">By facet, each by id.</param>
+internal sealed record SystemPicture(SystemView View, ILookup<string, SystemRow> Rows)
+{
+    /// <summary>Of each facet, for metrics, alerts and live topics.</summary>
+    public const int Followed = 100;
+
+    /// <summary>The worst of each facet, the largest first among equals.</summary>
+    public ILookup<string, SystemRow> Worst { get; } = Rows.SelectMany(facet => WorstFirst(facet).Take(Followed)).ToLookup(row => SystemFacets.Of(row.GetType()));
+
+    public static IEnumerable<SystemRow> WorstFirst(IEnumerable<SystemRow> rows) =>
+        rows.OrderByDescending(row => SystemStates.Rank(row.State)).ThenByDescending(row => (row as SystemLag)?.Behind ?? (row as SystemQueue)?.Depth);
+}
+
+/// <summary>Polls one system: often while somebody looks, seldom otherwise, and less the longer it takes to answer. Viewers get the last reading, and cost it nothing.</summary>
+internal sealed class SystemWatch : IAsyncDisposable
+{
+    private const int MaxRows = 50_000;
+    private const int MaxGaps = 20;
+
+    private static readonly TimeSpan Watched = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Unwatched = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Longest = TimeSpan.FromMinutes(2);
+
+    private readonly CancellationTokenSource _stop = new();
+    private readonly ConcurrencyLimiter _users = new(new() { PermitLimit = 1, QueueLimit = 8 });
+    private readonly LagJudge _lag = new();
+    private readonly Pulse _wake = new();
+    private readonly Pulse _read = new();
+    private readonly Budget _budget;
+    private readonly Lazy<IFrontedSystem> _system;
+    private Task _polling = Task.CompletedTask;
+    private long _lookedAt = long.MinValue / 2;
+    private volatile bool _isOutdated;
+
+    public SystemWatch(string name, string kind, string address, IReadOnlyList<string> actions, bool isKept, Func<Budget, IFrontedSystem> open)
+    {
+        _budget = new Budget(_stop.Token);
+        _system = new(() => open(_budget), LazyThreadSafetyMode.PublicationOnly);
+        var none = new Dictionary<string, int>();
+        Picture = new(new SystemView(name, kind, address, SystemFreshness.Connecting, ReadAt: null, Gaps: [], actions, isKept, none, none, Commands: 0), Array.Empty<SystemRow>().ToLookup(_ => ""));
+    }
+
+    public SystemPicture Picture { get; private set; }
+
+    public SystemView View => Picture.View;
+
+    private bool IsWatched => Environment.TickCount64 - Volatile.Read(ref _lookedAt) < Unwatched.TotalMilliseconds;
+
+    /// <exception cref="FormatException">As <see cref="ConnectionString.Parse"/>.</exception>
+    public static SystemWatch Of(string name, string connectionString, bool isKept)
+    {
+        var address = ConnectionString.Parse(connectionString);
+        var known = address.Kind == ConnectionString.Redis ? RedisSystem.Actions : KafkaSystem.Actions;
+        return address.List("allow").Except(known).FirstOrDefault() is { } unknown
+            ? throw new FormatException($"allows '{unknown}', but {address.Kind} has {string.Join(", ", known)}")
+            : new(name, address.Kind, address.ToString(), address.List("allow"), isKept, budget => address.Kind switch
+            {
+                ConnectionString.Redis => new RedisSystem(address, budget),
+                ConnectionString.Kafka => new KafkaSystem(address, budget),
+                _ => new EtcdSystem(address, budget),
+            });
+    }
+
+    /// <summary>The time between two readings. The system is kept busy for a fifth of the time at most.</summary>
+    /// <param name="busy">How long it took to answer the last one.</param>
+    public static TimeSpan Pause(bool isWatched, TimeSpan busy, int failures) => failures > 0
+        ? TimeSpan.FromSeconds(Math.Min(Math.Pow(2, failures - 1), Unwatched.TotalSeconds))
+        : TimeSpan.FromTicks(Math.Clamp(4 * busy.Ticks, (isWatched ? Watched : Unwatched).Ticks, Longest.Ticks));
+
+    public void Start(Action changed) => _polling = Task.Run(() => PollAsync(changed));
+
+    /// <summary>Says that somebody looks. The first who does waits a moment for a fresh reading.</summary>
+    public Task LookAsync()
+    {
+        var (wasWatched, next) = (IsWatched, _read.Next);
+        Volatile.Write(ref _lookedAt, Environment.TickCount64);
+        if (wasWatched)
+        {
+            return Task.CompletedTask;
+        }
+
+        _wake.Beat();
+        return DateTimeOffset.UtcNow - View.ReadAt < Watched ? Task.CompletedTask : Task.WhenAny(next, Task.Delay(TimeSpan.FromMilliseconds(500)));
+    }
+
+    /// <summary>Has it read again at once.</summary>
+    public void Refresh()
+    {
+        _isOutdated = true;
+        _wake.Beat();
+    }
+
+    /// <summary>Looks into the system or acts on it, one user at a time.</summary>
+    /// <exception cref="RefusedRequestException">It does not answer or refuses, or too many wait for it.</exception>
+    public async Task<T> UseAsync<T>(Func<IFrontedSystem, Task<T>> use, CancellationToken cancel)
+    {
+        using var turn = await _users.AcquireAsync(1, cancel);
+        try
+        {
+            return turn.IsAcquired && !_stop.IsCancellationRequested ? await use(_system.Value) : throw new RefusedRequestException(ApiProblems.Overload($"Too many look into '{View.Name}' at once."));
+        }
+        catch (SystemFailure failure)
+        {
+            throw SystemProblems.Of(failure.Gap);
+        }
+    }
+
+    /// <returns>Whether it answered. If not, the rows stay as they were.</returns>
+    public async Task<bool> ReadAsync()
+    {
+        var reading = new Reading(DateTimeOffset.UtcNow);
+        try
+        {
+            await _system.Value.ReadAsync(reading);
+            Picture = PictureOf(reading);
+            return true;
+        }
+        catch (Exception error) when (!_stop.IsCancellationRequested)
+        {
+            // Whatever another system answers, the gateway goes on.
+            var gap = (error as SystemFailure)?.Gap ?? new SystemGap(error.GetType().Name, error.Message);
+            Picture = Picture with { View = View with { Freshness = gap.IsDenied ? SystemFreshness.Denied : SystemFreshness.Down, Gaps = [gap], Commands = _budget.Commands } };
+            return false;
+        }
+    }
+
+    /// <summary>Waits for whatever uses the clients: those of Kafka must not be destroyed under a call.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await _polling.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        while (!(await _users.AcquireAsync()).IsAcquired)
+        {
+            await Task.Delay(Budget.Patience);
+        }
+
+        (_system.IsValueCreated ? _system.Value : null)?.Dispose();
+        _budget.Dispose();
+        await _users.DisposeAsync();
+    }
+
+    private async Task PollAsync(Action changed)
+    {
+        var (failures, busy, readAt) = (0, TimeSpan.Zero, -Longest);
+        while (!_stop.IsCancellationRequested)
+        {
+            // Our own cluster has metrics and alerts of its own.
+            var wake = _wake.Next;
+            var left = View.Kind == SystemView.Own && View.ReadAt is not null && !IsWatched ? Longest : readAt + Pause(IsWatched, busy, failures) - BootClock.Now;
+            if (left > TimeSpan.Zero && !_isOutdated)
+            {
+                await wake.WaitAsync(left + TimeSpan.FromMilliseconds(1), _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                continue;
+            }
+
+            (var before, _isOutdated) = (_budget.Busy, false);
+            failures = await ReadAsync() ? 0 : failures + 1;
+            (busy, readAt) = (_budget.Busy - before, BootClock.Now);
+            _read.Beat();
+            changed();
+        }
+    }
+
+    private SystemPicture PictureOf(Reading reading)
+    {
+        var all = reading.Rows.Where(row => row is not SystemLag).Concat(_lag.Judge(reading.Rows.OfType<SystemLag>(), reading.At)).ToLookup(row => SystemFacets.Of(row.GetType()));
+        reading.Gaps.UnionWith(all.Where(facet => facet.Count() > MaxRows).Select(facet => new SystemGap(facet.Key, $"Only the worst {MaxRows} of {facet.Count()} are listed.")));
+        var rows = all.SelectMany(facet => SystemPicture.WorstFirst(facet).Take(MaxRows).Select(row => row with { System = View.Name }).DistinctBy(row => row.Id).OrderBy(row => row.Id, StringComparer.Ordinal));
+        var view = View with
+        {
+            Freshness = reading.Gaps.Count == 0 ? SystemFreshness.Live : SystemFreshness.Partial,
+            ReadAt = reading.At,
+            Gaps = [.. reading.Gaps.Take(MaxGaps)],
+            Rows = all.ToDictionary(facet => facet.Key, facet => facet.Count()),
+            Troubled = all.ToDictionary(facet => facet.Key, facet => facet.Count(row => SystemStates.Rank(row.State) > 0)),
+            Commands = _budget.Commands,
+        };
+        return new(view, rows.ToLookup(row => SystemFacets.Of(row.GetType())));
+    }
+}

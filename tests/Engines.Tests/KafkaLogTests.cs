@@ -1,0 +1,47 @@
+namespace Quorate.Engines.Tests;
+
+public sealed class KafkaLogTests : EngineContract, IDisposable
+{
+    private readonly MockKafka _kafka = new();
+
+    public void Dispose() => _kafka.Dispose();
+
+    [Theory]
+    [InlineData("min.insync.replicas", "1", "3")]
+    [InlineData("unclean.leader.election.enable", "true", "false")]
+    [InlineData("cleanup.policy", "compact,delete", "delete")]
+    [InlineData("retention.ms", "604800000", "-1")]
+    [InlineData("retention.bytes", "0", "-1")]
+    [InlineData("max.message.bytes", "65536", "1048588")]
+    public void Judge_ASettingThatLosesData_NamesIt(string name, string wrong, string right)
+    {
+        Assert.Contains($"{name}={wrong}", Assert.Single(KafkaEngine.Judge("t", 3, new Dictionary<string, string> { [name] = wrong })));
+        Assert.Empty(KafkaEngine.Judge("t", 5, new Dictionary<string, string> { [name] = right }));
+    }
+
+    protected override ILogEngine Open() => new KafkaEngine(ConnectionString.Parse(_kafka.Log));
+
+    protected override async Task DisturbAsync(Func<Task> progress)
+    {
+        await base.DisturbAsync(progress);
+        foreach (var broker in (int[])[2, 3])
+        {
+            _kafka.Elect("quorate", 0, broker);
+            await progress();
+        }
+
+        // Records are written, and their connections close before the answers.
+        _kafka.Delay(50);
+        await progress();
+        await OutageAsync(() => Task.Delay(100));
+        _kafka.Delay(0);
+        await progress();
+    }
+
+    protected override async Task OutageAsync(Func<Task> meanwhile)
+    {
+        _kafka.SetUp(false);
+        await meanwhile();
+        _kafka.SetUp(true);
+    }
+}

@@ -1,0 +1,86 @@
+using System.Net;
+using System.Text.Json;
+using Quorate.Client;
+using Quorate.Gateway.Hosting;
+
+namespace Quorate.Gateway.Tests.Cluster;
+
+/// <summary>Whole gateways without nodes.</summary>
+public sealed class EngineTests
+{
+    [EtcdFact]
+    public async Task Gateways_OnEtcd_ServeEverything()
+    {
+        await using var etcd = await LocalEtcd.StartAsync();
+        await ServeEverythingAsync($"etcd://{etcd.Hosts}", ["e1"], etcd.Members[0].Kill);
+    }
+
+    [Fact]
+    public async Task Gateways_OnKafka_ServeEverything()
+    {
+        using var kafka = new MockKafka();
+        await ServeEverythingAsync(kafka.Log, ["broker-1", "broker-2", "broker-3"], () => kafka.SetUp(false));
+    }
+
+    [Fact]
+    public async Task Start_OnATopicThatWouldLoseData_IsRefusedWithTheSetting()
+    {
+        using var kafka = new MockKafka("thin-snapshots");
+        kafka.Create("thin", copies: 1);
+
+        var refusal = await Assert.ThrowsAsync<StartupException>(() => ClusterFixture.StartAsync($"--Cluster:Log=kafka://{kafka.Hosts}/thin"));
+
+        Assert.StartsWith("Cluster:Log: The topic 'thin' has replication.factor=1", refusal.Message);
+        Assert.Contains("min.insync.replicas", refusal.Message);
+    }
+
+    [Fact]
+    public async Task Regions_WithATopicAndNoLink_ExchangeDocumentsAndBlobs_OverAnOutage()
+    {
+        using var kafka = new MockKafka("regions");
+        string[] settings = ["--Cluster:Embedded:Nodes=1", "--Regions:Peers=eu,us", "--Regions:Coordinator=eu", "--Regions:Secret=a shared secret", $"--Regions:Topic=kafka://{kafka.Hosts}/regions"];
+        await using var eu = await ClusterFixture.StartAsync([.. settings, "--Regions:Self=eu"]);
+        await using var us = await ClusterFixture.StartAsync([.. settings, "--Regions:Self=us"]);
+        using HttpClient there = new() { BaseAddress = eu.Address }, here = new() { BaseAddress = us.Address };
+        var content = string.Concat(Enumerable.Range(0, 150_000));
+
+        (await there.PutAsync(Routes.Blob("large"), new StringContent(content))).EnsureSuccessStatusCode();
+        await Eventually.HoldsAsync(async () => await (await here.GetAsync(Routes.Blob("large"))).Content.ReadAsStringAsync() == content);
+        kafka.SetUp(false);
+        await new QuorateClient(here).CreateCollectionAsync("orders");
+        await new QuorateClient(here).PutDocumentAsync("orders", "a", JsonElement.Parse("1"));
+        kafka.SetUp(true);
+
+        await Eventually.HoldsAsync(async () => (await eu.Api.GetAsync(Routes.Document("orders", "a"))).Status == HttpStatusCode.OK);
+        Assert.Equal("us", (await new QuorateClient(there).In("all").ListKeysAsync()).Missing!.Single().Region);
+    }
+
+    private static async Task ServeEverythingAsync(string log, string[] copies, Action fail)
+    {
+        await using var first = await ClusterFixture.StartAsync($"--Cluster:Log={log}", "--Auth:Mode=Tokens");
+        await using var second = await ClusterFixture.StartAsync($"--Cluster:Log={log}");
+        using HttpClient near = new() { BaseAddress = first.Address }, far = new() { BaseAddress = second.Address };
+        var (one, other, paid) = (new QuorateClient(near, first.Token), new QuorateClient(far), JsonElement.Parse("\"paid\""));
+        using var watch = new StreamReader(await far.GetStreamAsync(Routes.WatchKeys));
+
+        await one.PutQueueAsync("mail", new QueueConfiguration());
+        var taken = other.DequeueAsync("mail", new DequeueRequest(WaitMs: 30_000));
+        await one.RunTransactionAsync(new TransactionRequest([], [new Operation.Put("order", paid), new Operation.Enqueue("mail", [new NewQueueMessage(paid)])]));
+        Assert.Single((await taken).Messages);
+        await Eventually.HoldsAsync(async () => (await watch.ReadLineAsync())!.Contains("paid"));
+        await one.AcquireLockAsync("door", new AcquireLockRequest("a", TtlMs: 60_000));
+        await GuardedFixture.RefusedAsync(ErrorCodes.LockHeld, other.AcquireLockAsync("door", new AcquireLockRequest("b", WaitMs: 200)));
+        await one.CampaignAsync("boss", new CampaignRequest("a"));
+        Assert.NotNull((await other.GetElectionAsync("boss")).Leader);
+        Assert.NotEmpty(await far.GetByteArrayAsync(Routes.Backup));
+
+        Assert.True((await second.Api.GetAsync(Routes.Consistency)).Ok()["consistent"].GetBoolean());
+        await Eventually.HoldsAsync(async () => await other.GetClusterAsync() is { HasQuorum: true, Engine.Gateways.Count: 2 } cluster && cluster.Nodes.Select(node => node.Id).SequenceEqual(copies));
+        Assert.All(
+            [await second.Api.PutAsync(Routes.Blob("b"), "1"), await second.Api.PostAsync(Routes.Members, """{"id":"n4"}"""), await second.Api.PostAsync(Routes.Election)],
+            answer => answer.Problem(HttpStatusCode.Conflict, ErrorCodes.NeedsNodes));
+
+        fail();
+        await Eventually.HoldsAsync(async () => (await second.Api.GetAsync(Routes.Ready)).Text.Contains("Writes wait for"));
+    }
+}

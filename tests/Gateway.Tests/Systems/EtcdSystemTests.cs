@@ -1,0 +1,32 @@
+using Etcdserverpb;
+using Quorate.Engines.Connections;
+
+namespace Quorate.Gateway.Tests.Systems;
+
+[Collection(GuardedFixture.Name)]
+public sealed class EtcdSystemTests(GuardedFixture gateways)
+{
+    [EtcdFact]
+    public async Task Etcd_ShowsLocksByLease_AMemberThatIsAway_AndOneThatIsCorrupt()
+    {
+        await using var etcd = await LocalEtcd.StartAsync(3);
+        var holder = await etcd.LockAsync("/jobs/nightly");
+        await etcd.LockAsync("/jobs/nightly");
+        await etcd.SayAsync("put /jobs/no-lock 1");
+        await using var system = await Fronted.AddAsync(gateways, $"etcd://{etcd.Hosts}?locks=/jobs/");
+
+        var held = (await system.RowsAsync<SystemLock>(rows => rows is [{ Waiters: 1 }]))[0];
+        Assert.Equal(("/jobs/nightly", $"lease {holder}", true), (held.Name, held.Holders.Single(), held.ExpiresAt > DateTimeOffset.UtcNow.AddMinutes(8)));
+        await system.RowsAsync<SystemLag>(rows => rows is [{ Behind: 0 }, { Behind: 0 }]);
+
+        etcd.Members[0].Pause();
+        await system.RowsAsync<SystemMember>(rows => rows is [{ Name: "e1", State: SystemStates.Unreachable }, { State: SystemStates.Ok }, { State: SystemStates.Ok }]);
+        etcd.Members[0].Kill();
+        await system.RowsAsync<SystemLeader>(rows => rows is [{ State: SystemStates.UnderReplicated, InSync: ["e2", "e3"] }]);
+
+        using var connection = new EtcdConnection(ConnectionString.Parse($"etcd://{etcd.Hosts}"));
+        var alarm = new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Activate, Alarm = AlarmType.Corrupt, MemberID = (await connection.MembersAsync(default))[2].Member.ID };
+        await connection.AskAsync((channel, call) => new Maintenance.MaintenanceClient(channel).AlarmAsync(alarm, call), default);
+        await system.RowsAsync<SystemConflict>(rows => rows is [{ Name: "e3", Kind: "corrupt_member" }]);
+    }
+}

@@ -1,0 +1,57 @@
+using Quorate.Client;
+using Quorate.Gateway.Systems;
+
+namespace Quorate.Gateway.Tests.Systems;
+
+/// <summary>A system that was added to the shared gateways for one test.</summary>
+internal sealed class Fronted(GuardedFixture gateways) : IAsyncDisposable
+{
+    public string Name { get; } = $"s{Guid.NewGuid():N}";
+
+    public SystemWatch Watch => gateways.Plain.Service<SystemSet>().Require(Name);
+
+    private QuorateClient Client => gateways.Admin;
+
+    public static async Task<Fronted> AddAsync(GuardedFixture gateways, string connectionString)
+    {
+        var system = new Fronted(gateways);
+        await gateways.Admin.PutSystemAsync(system.Name, connectionString);
+        await system.UntilAsync(view => view.ReadAt is not null);
+        return system;
+    }
+
+    /// <summary>Has it read again and again, without waiting for its turn.</summary>
+    public Task UntilAsync(Predicate<SystemView> holds) => UntilAsync(() => Task.FromResult(holds(Watch.View)));
+
+    /// <summary>The rows of a facet, once they are as expected.</summary>
+    public async Task<IReadOnlyList<T>> RowsAsync<T>(Predicate<IReadOnlyList<T>>? are = null)
+        where T : SystemRow
+    {
+        IReadOnlyList<T> rows = [];
+        await UntilAsync(async () => (rows = (await Client.ListSystemRowsAsync<T>(Name)).Items) is var read && (are?.Invoke(read) ?? read.Count > 0));
+        (await gateways.Plain.Api.GetAsync(Routes.SystemRows(SystemFacets.Of(typeof(T))))).Ok();
+        return rows;
+    }
+
+    public Task<SystemEntries> LookAsync(string what, string target, string? position = null, DateTimeOffset? from = null, string? text = null, int? limit = null) =>
+        Client.InspectSystemAsync(Name, what, target, position, from, text, limit);
+
+    /// <param name="between">Happens between preview and action.</param>
+    public async Task<IReadOnlyList<SystemChange>> ActAsync(string action, string target, SystemActionRequest? request = null, Func<Task>? between = null)
+    {
+        var preview = await Client.PreviewSystemActionAsync(Name, action, target, request ??= new());
+        await (between?.Invoke() ?? Task.CompletedTask);
+        return (await Client.ActOnSystemAsync(Name, action, target, request with { Preview = preview.Id }, "a test")).Changes;
+    }
+
+    public async ValueTask DisposeAsync() => await Client.DeleteSystemAsync(Name);
+
+    private async Task UntilAsync(Func<Task<bool>> holds)
+    {
+        for (var end = DateTime.UtcNow.AddSeconds(40); !await holds(); await Task.Delay(100))
+        {
+            Assert.True(DateTime.UtcNow < end, $"{Watch.View.Freshness} {string.Join('\n', Watch.View.Gaps)}\n{string.Join('\n', Watch.Picture.Rows.SelectMany(rows => rows.Take(5)))}");
+            Watch.Refresh();
+        }
+    }
+}

@@ -1,0 +1,72 @@
+using System.Text;
+using Confluent.Kafka;
+using static Quorate.Gateway.Tests.Hosting.GuardedFixture;
+
+namespace Quorate.Gateway.Tests.Systems;
+
+[Collection(GuardedFixture.Name)]
+public sealed class KafkaSystemTests(GuardedFixture gateways)
+{
+    [ServerFact("java", "npm")]
+    public async Task Group_OnARealBroker_ShowsItsLag_AndIsResetOnlyWhileEmpty()
+    {
+        await using var kafka = await OldKafka.StartAsync();
+        await Task.WhenAll(kafka.FillAsync("orders", 100), kafka.FillAsync("orders.dead", 6));
+        using var member = kafka.Join("billing", "orders", offset: 10);
+        await using var system = await Fronted.AddAsync(gateways, $"{kafka.ConnectionString}&allow=reset-offsets,replay,publish");
+
+        await system.RowsAsync<SystemLag>(rows => rows is [{ Name: "billing", Source: "orders", Behind: 80, Members: 1 }]);
+        await RefusedAsync(ErrorCodes.ActionRefused, system.ActAsync(SystemActions.ResetOffsets, "billing", new("orders", "latest")));
+        await RefusedAsync(ErrorCodes.ActionRefused, system.ActAsync(SystemActions.ResetOffsets, "biling", new("orders", "latest")));
+        await RefusedAsync(ErrorCodes.NotFound, system.LookAsync("messages", "mistyped"));
+        member.Close();
+        Assert.Equal(21, (await system.LookAsync("messages", "orders", position: "1:10", limit: 1)).Items.Single().Value.GetProperty("order").GetInt32());
+        await system.RowsAsync<SystemLag>(rows => rows is [{ State: SystemStates.Stopped, Behind: 80 }]);
+
+        Assert.Equal([new("orders:0", "10", "50"), new("orders:1", "10", "50")], await system.ActAsync(SystemActions.ResetOffsets, "billing", new("orders", "9999")));
+        await system.RowsAsync<SystemLag>(rows => rows is [{ State: SystemStates.Ok, Behind: 0 }]);
+        await system.ActAsync(SystemActions.Replay, "orders.dead", new(To: "orders", Count: 4));
+        await system.ActAsync(SystemActions.Replay, "orders.dead", new(To: "orders"));
+        await RefusedAsync(ErrorCodes.ActionRefused, system.ActAsync(SystemActions.Replay, "orders.dead", new(To: "orders")));
+        await system.ActAsync(SystemActions.Publish, "orders", new(Value: "test"));
+        await system.RowsAsync<SystemQueue>(rows => rows is [{ Depth: 107 }, { Depth: 6 }]);
+
+        kafka.Kill();
+        await system.UntilAsync(view => view.Freshness == SystemFreshness.Down);
+    }
+
+    [Fact]
+    public async Task Topic_ShowsAgesOfRecords_IsSearchedWithinABound_AndOnePartitionWithoutALeaderHidesNothing()
+    {
+        using var kafka = new MockKafka("broken");
+        kafka.Create("orders", partitions: 2);
+        var hourAgo = new Timestamp(DateTime.UtcNow.AddHours(-1));
+        await Task.WhenAll(Enumerable.Range(0, 6000).Select(i =>
+            kafka.Producer.ProduceAsync(new TopicPartition("orders", 0), new() { Value = Encoding.UTF8.GetBytes($"[{i}]"), Timestamp = hourAgo, Headers = [new Header("by", "me"u8.ToArray())] })));
+        using var reader = new ConsumerBuilder<string, string>(new ConsumerConfig { BootstrapServers = kafka.Hosts, GroupId = "billing" }).Build();
+        reader.Commit([new("orders", 0, 1000)]);
+        kafka.Elect("broken", 0, -1);
+        await using var system = await Fronted.AddAsync(gateways, $"kafka://{kafka.Hosts}?groups=billing");
+
+        await system.RowsAsync<SystemLag>(rows => rows is [{ Behind: 5000, BehindSeconds: >= 3600 and < 3700 }]);
+        await system.RowsAsync<SystemQueue>(rows => rows is [{ State: SystemStates.Leaderless }, { Depth: 6000, OldestAt: not null }, ..]);
+        Assert.Equal(["0:5998", "0:5999"], (await system.LookAsync("messages", "orders", limit: 2)).Items.Select(entry => entry.Position));
+        var search = await system.LookAsync("messages", "orders", text: "[5500]");
+        Assert.Equal((0, 5000, "0:5000"), (search.Items.Count, search.Scanned, search.Next));
+        Assert.Equal("me", (await system.LookAsync("messages", "orders", search.Next, text: "[5500]")).Items.Single().Headers!["by"]);
+        await RefusedAsync(ErrorCodes.InvalidArgument, system.LookAsync("messages", "orders", position: "7:0"));
+    }
+
+    [Fact]
+    public async Task Topics_TenThousand_AreListedSearchedAndMeasured_WithFewRequests()
+    {
+        using var kafka = new MockKafka([.. Enumerable.Range(0, 10_000).Select(i => $"topic-{i}")]);
+        await kafka.Producer.ProduceAsync("topic-9999", new());
+        await using var system = await Fronted.AddAsync(gateways, $"kafka://{kafka.Hosts}");
+
+        await system.UntilAsync(_ => system.Watch.Picture.Worst[SystemFacets.Queues].First().Name == "topic-9999");
+        var page = await gateways.Admin.ListSystemRowsAsync<SystemQueue>(system.Name, limit: 1, search: "TOPIC-", sort: "-depth");
+        Assert.Equal((10_000, 1), (page.Total, page.Items.Single().Depth));
+        Assert.InRange(system.Watch.View.Commands, 1, 100);
+    }
+}

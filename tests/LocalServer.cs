@@ -1,0 +1,99 @@
+using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
+
+namespace Quorate.Testing;
+
+/// <summary>A real server on loopback, in a directory of its own, that can be killed, paused and started again.</summary>
+internal class LocalServer(string program, int port, string[] arguments) : IAsyncDisposable
+{
+    private Process? _process;
+
+    public int Port => port;
+
+    public string Address => $"127.0.0.1:{port}";
+
+    public string Folder { get; } = Directory.CreateTempSubdirectory($"quorate-{program}-").FullName;
+
+    public int Id => _process!.Id;
+
+    /// <summary>Why a test is skipped; null when the programs are there, and with <c>CI=true</c>, where it fails without them.</summary>
+    public static string? WhyMissing(params string[] programs) => Environment.GetEnvironmentVariable("CI") == "true" ? null : programs
+        .Where(name => !(Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Any(folder => File.Exists(Path.Combine(folder, name))))
+        .Select(name => $"{name} is not installed").FirstOrDefault();
+
+    /// <summary>Runs a program to its end.</summary>
+    /// <returns>Its output.</returns>
+    public static async Task<string> RunAsync(string tool, params string[] arguments)
+    {
+        using var process = Process.Start(new ProcessStartInfo(tool, arguments) { RedirectStandardOutput = true, RedirectStandardError = true })!;
+        var (output, errors) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
+        await process.WaitForExitAsync();
+        return process.ExitCode == 0 ? (await output).Trim() : throw new InvalidOperationException($"{tool} {string.Join(' ', arguments)}: {await output}{await errors}");
+    }
+
+    /// <summary>Starts the server with what it had saved, if anything.</summary>
+    public async Task StartAgainAsync()
+    {
+        _process = Process.Start(new ProcessStartInfo(program, arguments) { WorkingDirectory = Folder, RedirectStandardOutput = true, RedirectStandardError = true })!;
+        var said = Task.WhenAll(DrainAsync(_process.StandardOutput), DrainAsync(_process.StandardError));
+        using var deadline = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        while (!_process.HasExited)
+        {
+            try
+            {
+                using var client = new TcpClient();
+                await client.ConnectAsync(IPAddress.Loopback, port);
+                return;
+            }
+            catch (SocketException)
+            {
+                await Task.Delay(20, deadline.Token);
+            }
+        }
+
+        throw new InvalidOperationException($"{program} did not start: {string.Concat(await said)}");
+
+        static Task<string> DrainAsync(StreamReader pipe) => Task.Factory.StartNew(pipe.ReadToEnd, TaskCreationOptions.LongRunning);
+    }
+
+    /// <summary>SIGKILL.</summary>
+    public void Kill()
+    {
+        _process?.Kill();
+        _process?.WaitForExit();
+        _process = null;
+    }
+
+    /// <summary>SIGSTOP: connections stay open, nothing answers.</summary>
+    public void Pause() => Signal("-STOP");
+
+    public void Continue() => Signal("-CONT");
+
+    /// <summary>Lets it run for a moment at a time, until something has ended.</summary>
+    public async Task SlowDownAsync(Task until)
+    {
+        while (!until.IsCompleted)
+        {
+            Pause();
+            await Task.Delay(200);
+            Continue();
+            await Task.Delay(20);
+        }
+
+        await until;
+    }
+
+    public virtual ValueTask DisposeAsync()
+    {
+        Kill();
+        Directory.Delete(Folder, recursive: true);
+        return ValueTask.CompletedTask;
+    }
+
+    private void Signal(string name)
+    {
+        using var kill = Process.Start("kill", [name, $"{Id}"]);
+        kill.WaitForExit();
+    }
+}

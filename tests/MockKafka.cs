@@ -1,0 +1,75 @@
+using System.Diagnostics;
+using System.Reflection;
+using System.Runtime.InteropServices;
+using Confluent.Kafka;
+
+namespace Quorate.Testing;
+
+/// <summary>
+/// The cluster that is built into librdkafka: Kafka's protocol over real sockets, with three brokers that keep 5 MiB of each partition in memory. It cannot create topics,
+/// tell their settings, list groups or delete records when a client asks.
+/// </summary>
+internal sealed class MockKafka : IDisposable
+{
+    private const string Library = "librdkafka";
+    private const int AllBrokers = -1;
+
+    private readonly nint _cluster;
+
+    // The package has several builds of the library: the one that the client has chosen.
+    static MockKafka() => NativeLibrary.SetDllImportResolver(typeof(MockKafka).Assembly, (name, _, _) =>
+        name == Library ? NativeLibrary.Load(Process.GetCurrentProcess().Modules.Cast<ProcessModule>().First(module => module.ModuleName.Contains(Library)).FileName) : 0);
+
+    public MockKafka(params string[] topics)
+    {
+        _cluster = rd_kafka_handle_mock_cluster((SafeHandle)typeof(Handle).GetProperty("LibrdkafkaHandle", BindingFlags.Instance | BindingFlags.NonPublic)!.GetValue(Producer.Handle)!);
+        Array.ForEach([.. topics, "quorate", "quorate-snapshots"], topic => Create(topic));
+    }
+
+    public IProducer<string, byte[]> Producer { get; } = new ProducerBuilder<string, byte[]>([new("test.mock.num.brokers", "3"), new("log_level", "0")]).Build();
+
+    public string Hosts => Marshal.PtrToStringUTF8(rd_kafka_mock_cluster_bootstraps(_cluster))!;
+
+    /// <summary>As <c>Cluster:Log</c>.</summary>
+    public string Log => $"kafka://{Hosts}?unsafe=true";
+
+    public void Create(string topic, int partitions = 1, int copies = 3) => Check(rd_kafka_mock_topic_create(_cluster, topic, partitions, copies));
+
+    /// <param name="broker">From 1; -1: nobody.</param>
+    public void Elect(string topic, int partition, int broker) => Check(rd_kafka_mock_partition_set_leader(_cluster, topic, partition, broker));
+
+    public void SetUp(bool isUp) => Check(isUp ? rd_kafka_mock_broker_set_up(_cluster, AllBrokers) : rd_kafka_mock_broker_set_down(_cluster, AllBrokers));
+
+    public void Delay(int ms) => Check(rd_kafka_mock_broker_set_rtt(_cluster, AllBrokers, ms));
+
+    public void Dispose() => Producer.Dispose();
+
+    private static void Check(ErrorCode code)
+    {
+        if (code != ErrorCode.NoError)
+        {
+            throw new KafkaException(code);
+        }
+    }
+
+    [DllImport(Library)]
+    private static extern nint rd_kafka_handle_mock_cluster(SafeHandle client);
+
+    [DllImport(Library)]
+    private static extern nint rd_kafka_mock_cluster_bootstraps(nint cluster);
+
+    [DllImport(Library)]
+    private static extern ErrorCode rd_kafka_mock_topic_create(nint cluster, string topic, int partitions, int copies);
+
+    [DllImport(Library)]
+    private static extern ErrorCode rd_kafka_mock_partition_set_leader(nint cluster, string topic, int partition, int broker);
+
+    [DllImport(Library)]
+    private static extern ErrorCode rd_kafka_mock_broker_set_up(nint cluster, int broker);
+
+    [DllImport(Library)]
+    private static extern ErrorCode rd_kafka_mock_broker_set_down(nint cluster, int broker);
+
+    [DllImport(Library)]
+    private static extern ErrorCode rd_kafka_mock_broker_set_rtt(nint cluster, int broker, int ms);
+}

@@ -1,0 +1,11 @@
+namespace Quorate.Testing;
+
+/// <summary>A test that needs programs on this machine. Where one is missing the test is skipped, except with <c>CI=true</c>, where it fails.</summary>
+internal class ServerFactAttribute : FactAttribute
+{
+    public ServerFactAttribute(params string[] programs) => Skip = LocalServer.WhyMissing(programs);
+}
+
+internal sealed class RedisFactAttribute() : ServerFactAttribute("redis-server");
+
+internal sealed class EtcdFactAttribute() : ServerFactAttribute("etcd", "etcdctl");
