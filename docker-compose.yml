@@ -1,4 +1,4 @@
-# Three nodes and a gateway, each a container of its own. Build the images first, with the SDK alone:
+# Three nodes and a gateway, with a Redis and a Kafka that its console shows, each a container of its own. Build the images first, with the SDK alone:
 #
 #   dotnet publish src/Cluster/Node -t:PublishContainer -p:ContainerRepository=quorate/node
 #   dotnet publish src/Gateway -t:PublishContainer -p:ContainerRepository=quorate/gateway
@@ -30,15 +30,34 @@ services:
     <<: *node
     command: [--id, n3, --listen, "127.0.0.1:7003", --peers, *peers, --data, /data]
     volumes: [n3:/data]
+  redis:
+    image: redis:7
+    network_mode: host
+    restart: unless-stopped
+    command: [--bind, 127.0.0.1]
+  kafka:
+    image: apache/kafka:3.9.0
+    network_mode: host
+    restart: unless-stopped
+    environment:
+      KAFKA_NODE_ID: 1
+      KAFKA_PROCESS_ROLES: broker,controller
+      KAFKA_LISTENERS: PLAINTEXT://127.0.0.1:9092,CONTROLLER://127.0.0.1:9093
+      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://127.0.0.1:9092
+      KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
+      KAFKA_CONTROLLER_QUORUM_VOTERS: 1@127.0.0.1:9093
+      KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 1
   gateway:
     image: quorate/gateway:latest
     network_mode: host
     restart: unless-stopped
-    depends_on: [n1, n2, n3]
+    depends_on: [n1, n2, n3, redis, kafka]
     environment:
       Cluster__Members: *peers
       Cluster__Secret: ${QUORATE_SECRET:?set it to a long random text}
       Cluster__DataDirectory: /data
+      Systems__redis: redis://127.0.0.1:6379
+      Systems__kafka: kafka://127.0.0.1:9092
       urls: http://localhost:5080
     volumes: [gateway:/data]
 

@@ -28,7 +28,7 @@ internal sealed class BenchRun(BenchOptions options, string repository)
             _limits = PhysicalLimits.Measure(workspace.Root, options.Quick ? LimitDuration / 3 : LimitDuration);
             return Task.FromResult(Parts.Limits(_limits));
         }, cancel);
-        if (options.Only.Count == 0 || options.Only.Any(part => part is not ("earlier" or "limits" or "raft" or "snapshot" or "longqueue" or "blobs" or "regions" or "flood" or "signin" or "archive")))
+        if (options.Only.Count == 0 || options.Only.Any(part => part is "writes" or "memory" or "reads" or "batch" or "locks" or "queues" or "failover"))
         {
             await CompareAsync(workspace, cancel);
         }
@@ -40,6 +40,8 @@ internal sealed class BenchRun(BenchOptions options, string repository)
 
         await PartAsync(CostPart.SignIn.Id, CostPart.SignIn.Title, () => CostPart.SignIn.MeasureAsync(workspace, options, cancel), cancel);
         await PartAsync("archive", ArchivePart.Title, () => ArchivePart.MeasureAsync(workspace, options, cancel), cancel);
+        await PartAsync("engine", EnginePart.Title, () => EnginePart.MeasureAsync(repository, options, cancel), cancel);
+        await PartAsync("observing", ObservingPart.Title, () => ObservingPart.MeasureAsync(workspace, cancel), cancel);
         await PartAsync("raft", RaftPart.Title, () => RaftPart.MeasureAsync(workspace, _limits, options, cancel), cancel);
         await PartAsync("snapshot", "Writes while a snapshot is taken", () => SnapshotAsync(workspace, cancel), cancel);
         await PartAsync("longqueue", "A long queue", () => LongQueueAsync(workspace, cancel), cancel);

@@ -28,7 +28,7 @@ internal sealed class PrimitiveParts(QuorateCluster cluster, AllInOne allInOne, 
         {
             var results = await MeasureAsync(
                 [
-                    Contender.OfConnections(etcd.Name, EtcdLocksAsync, NoDoubt),
+                    EtcdLocks(etcd),
                     QuorateLocks(cluster.Name, cluster.Gateway),
                     QuorateLocks(allInOne.Name, allInOne.Gateway),
                     new Contender(EmbeddedClient.Name, embedded.RunLocksAsync, NoDoubt),
@@ -52,8 +52,11 @@ internal sealed class PrimitiveParts(QuorateCluster cluster, AllInOne allInOne, 
                 $"For reference, an earlier system for the same purpose stated {Reference.LockP95Ms} ms for the 95th percentile of a lock and {Reference.OperationsPerSecond} operations/s of consensus, both on one machine.",
             ],
             Details(details));
+    }
 
-        async Task<IReadOnlyList<LoadClient>> EtcdLocksAsync(int connections, CancellationToken cancel)
+    public static Contender EtcdLocks(EtcdCluster etcd) => Contender.OfConnections(
+        etcd.Name,
+        async (connections, cancel) =>
         {
             var leader = await etcd.LeaderApiAsync(cancel);
             var clients = new List<LoadClient>();
@@ -63,8 +66,8 @@ internal sealed class PrimitiveParts(QuorateCluster cluster, AllInOne allInOne, 
             }
 
             return clients;
-        }
-    }
+        },
+        NoDoubt);
 
     public async Task<Section> QueuesAsync(RabbitCluster rabbit, CancellationToken cancel)
     {

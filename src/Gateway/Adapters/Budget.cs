@@ -43,9 +43,7 @@ internal sealed partial class Budget(CancellationToken stop) : IDisposable
         var began = Stopwatch.GetTimestamp();
         try
         {
-            var answer = await ask(limit.Token);
-            Interlocked.Add(ref _busyTicks, Stopwatch.GetElapsedTime(began).Ticks);
-            return answer;
+            return await ask(limit.Token);
         }
         catch (Exception error) when (error is RedisException or RedisCommandException or KafkaException or RpcException or IOException or SocketException or TimeoutException or OperationCanceledException
             && !stop.IsCancellationRequested)
@@ -57,6 +55,10 @@ internal sealed partial class Budget(CancellationToken stop) : IDisposable
                 _ => error.Message,
             };
             throw new SystemFailure(GapOf(what, why));
+        }
+        finally
+        {
+            Interlocked.Add(ref _busyTicks, Stopwatch.GetElapsedTime(began).Ticks);
         }
     }
 

@@ -11,6 +11,7 @@ internal sealed class EtcdSystem(ConnectionString address, Budget budget) : IFro
     private const int LeasesPerReading = 200;
 
     private readonly EtcdConnection _etcd = new(address);
+    private readonly Dictionary<string, List<KeyValue>> _keys = [];
     private Dictionary<string, DateTimeOffset?> _ends = [];
     private string _lastLease = "";
 
@@ -44,16 +45,15 @@ internal sealed class EtcdSystem(ConnectionString address, Budget budget) : IFro
 
     private async Task ReadLocksAsync(Reading reading)
     {
-        var keys = new List<KeyValue>();
         foreach (var prefix in address.List("locks", "lock", "/lock"))
         {
             var range = new RangeRequest(EtcdConnection.Prefix(prefix)) { Limit = MaxKeys, Serializable = true };
             var found = await reading.OrGapAsync(budget.AskAsync($"Range {prefix}", cancel => _etcd.RangeAsync(range, cancel)));
-            keys.AddRange(found?.Kvs.Where(key => key.Lease != 0) ?? []);
+            _keys[prefix] = found?.Kvs.Where(key => key.Lease != 0).ToList() ?? _keys.GetValueOrDefault(prefix, []);
             reading.Gaps.UnionWith(found is { More: true } ? [new($"Range {prefix}", $"Only the first {MaxKeys} keys are read.")] : []);
         }
 
-        var locks = keys.DistinctBy(key => key.Key).OrderBy(key => key.CreateRevision).ToLookup(key =>
+        var locks = _keys.Values.SelectMany(keys => keys).DistinctBy(key => key.Key).OrderBy(key => key.CreateRevision).ToLookup(key =>
             key.Key.ToStringUtf8() is var name && name.EndsWith($"/{key.Lease:x}", StringComparison.Ordinal) ? name[..name.LastIndexOf('/')] : name);
         _ends = locks.ToDictionary(each => each.Key, each => _ends.GetValueOrDefault(each.Key));
         foreach (var some in Budget.InTurn(_ends.Keys.Order(StringComparer.Ordinal), LeasesPerReading, ref _lastLease).Chunk(20))

@@ -63,7 +63,11 @@ internal sealed partial class KafkaSystem
                 var ends = stretches.ToDictionary(each => each.From.TopicPartition, each => each.End);
                 var rest = await FetchAsync(stretches, aheadKiB: 256, record =>
                 {
-                    copies.Add(new() { Key = record.Message.Key, Value = record.Message.Value, Headers = IsOld ? null : record.Message.Headers });
+                    if (record.Offset.Value < ends[record.TopicPartition])
+                    {
+                        copies.Add(new() { Key = record.Message.Key, Value = record.Message.Value, Headers = IsOld ? null : record.Message.Headers });
+                    }
+
                     return (bytes += record.Message.Value?.Length ?? 0) < Inspection.MaxBytes;
                 });
                 await ProduceAsync(new(to, Partition.Any), copies.Count > 0 || rest is [] ? copies : throw new SystemFailure(new("Fetch", "It does not answer.")));

@@ -63,7 +63,7 @@ internal sealed partial class KafkaSystem
             .ToDictionary(each => each.Key, each => each.Value < 0 ? ranges[each.Key].High.Value : each.Value);
 
     /// <summary>Reads stretches of partitions without joining a group or committing, for as long as one request may take.</summary>
-    /// <param name="take">Says whether more are wanted.</param>
+    /// <param name="take">Says whether more are wanted. Where a stretch ends in a gap, it gets the record behind it.</param>
     /// <returns>Where those go on that were not read to their end.</returns>
     private async Task<List<TopicPartitionOffset>> FetchAsync(IEnumerable<(TopicPartitionOffset From, long End)> stretches, int aheadKiB, Predicate<ConsumeResult<byte[]?, byte[]?>> take)
     {

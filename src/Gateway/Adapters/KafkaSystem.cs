@@ -13,15 +13,18 @@ internal sealed partial class KafkaSystem(ConnectionString address, Budget budge
     private const int TimesPerReading = 32;
 
     private readonly KafkaConnection _kafka = new(address);
-    private readonly SortedDictionary<string, List<TopicPartitionOffset>> _commits = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, SystemLag[]> _groups = [];
+
+    // Positions behind which nothing but the markers of transactions stood, when the partition had this end.
+    private Dictionary<TopicPartitionOffset, Offset> _drained = [];
     private Dictionary<TopicPartition, WatermarkOffsets> _ranges = [];
     private Dictionary<TopicPartitionOffset, DateTimeOffset?> _times = [];
     private string _lastGroup = "";
     private string _lastTopic = "";
     private string _lastTime = "";
 
-    /// <summary>A broker before 0.10 cannot say its version. Its records have no times, and it lists a group only while that has members.</summary>
-    private bool IsOld => address["version"] is not null;
+    /// <summary>The records of an old broker have no times, and it lists a group only while that has members.</summary>
+    private bool IsOld => _kafka.IsOld;
 
     public async Task ReadAsync(Reading reading)
     {
@@ -30,10 +33,11 @@ internal sealed partial class KafkaSystem(ConnectionString address, Budget budge
         reading.Rows.AddRange(BrokersAndLeaders(cluster));
 
         var members = await reading.OrGapAsync(GroupsAsync());
-        await ReadCommitsAsync(reading, members, topics);
+        var commits = await ReadCommitsAsync(reading, members, topics);
         var shown = topics.Keys.Where(topic => !topic.StartsWith("__", StringComparison.Ordinal)).Order(StringComparer.Ordinal).ToList();
         _ranges = _ranges.Where(range => topics.ContainsKey(range.Key.Topic)).ToDictionary();
-        foreach (var some in Budget.InTurn(shown, TopicsPerReading, ref _lastTopic).SelectMany(topic => Led(topics[topic])).Chunk(PartitionsPerRequest))
+        var due = Budget.InTurn(shown, TopicsPerReading, ref _lastTopic).Union(commits.Values.SelectMany(each => each).Select(commit => commit.Topic).Where(topics.ContainsKey));
+        foreach (var some in due.SelectMany(topic => Led(topics[topic])).Chunk(PartitionsPerRequest))
         {
             foreach (var (partition, range) in await reading.OrGapAsync(RangesAsync(some)) ?? [])
             {
@@ -41,13 +45,15 @@ internal sealed partial class KafkaSystem(ConnectionString address, Budget budge
             }
         }
 
-        await reading.OrGapAsync(ReadTimesAsync());
+        await reading.OrGapAsync(ReadTimesAsync(commits.Values.SelectMany(each => each).Where(IsKnown).Select(NextOf)));
         reading.Rows.AddRange(shown.Select(topic => QueueOf(topics[topic])));
-        reading.Rows.AddRange(
-            from each in _commits
-            from topic in Positions(each.Value).GroupBy(position => position.Topic)
-            select new SystemLag(each.Key, "group", SystemStates.Ok, topic.Key, "records", members?.GetValueOrDefault(each.Key),
-                [.. topic.OrderBy(at => at.Partition.Value).Select(at => new SystemPosition(at.Partition, at.Offset, _ranges[at.TopicPartition].High, _times.GetValueOrDefault(at)))]));
+        foreach (var (group, offsets) in commits)
+        {
+            _groups[group] = [.. offsets.Where(IsKnown).OrderBy(at => at.Partition.Value).GroupBy(at => at.Topic).Select(topic =>
+                new SystemLag(group, "group", SystemStates.Ok, topic.Key, "records", members?.GetValueOrDefault(group), [.. topic.Select(PositionOf)]))];
+        }
+
+        reading.Rows.AddRange(_groups.Values.SelectMany(rows => rows));
     }
 
     public void Dispose() => _kafka.Dispose();
@@ -82,43 +88,61 @@ internal sealed partial class KafkaSystem(ConnectionString address, Budget budge
     }
 
     /// <summary>What was deleted before it was read is no lag.</summary>
-    private IEnumerable<TopicPartitionOffset> Positions(List<TopicPartitionOffset> commits) =>
-        from commit in commits where _ranges.ContainsKey(commit.TopicPartition) select new TopicPartitionOffset(commit.TopicPartition, Math.Max(commit.Offset, _ranges[commit.TopicPartition].Low));
+    private TopicPartitionOffset NextOf(TopicPartitionOffset commit) => new(commit.TopicPartition, Math.Max(commit.Offset, _ranges[commit.TopicPartition].Low));
+
+    private bool IsKnown(TopicPartitionOffset commit) => _ranges.ContainsKey(commit.TopicPartition);
 
     /// <summary>A group that is no longer listed is asked for as long as it has commits.</summary>
-    private async Task ReadCommitsAsync(Reading reading, Dictionary<string, int>? listed, Dictionary<string, TopicMetadata> topics)
+    private async Task<Dictionary<string, List<TopicPartitionOffset>>> ReadCommitsAsync(Reading reading, Dictionary<string, int>? listed, Dictionary<string, TopicMetadata> topics)
     {
-        var groups = _commits.Keys.Union(address.List("groups")).Union(listed?.Keys.AsEnumerable() ?? []).Except([ReplayGroup]).Order(StringComparer.Ordinal);
-        List<TopicPartition>? named = IsOld || listed is null ? [.. topics.Values.SelectMany(Led).Take(PartitionsPerRequest)] : null;
-        foreach (var group in named is [] ? [] : Budget.InTurn(groups, GroupsPerReading, ref _lastGroup))
+        var read = new Dictionary<string, List<TopicPartitionOffset>>();
+        var groups = _groups.Keys.Union(address.List("groups")).Union(listed?.Keys.AsEnumerable() ?? []).Except([ReplayGroup]).Order(StringComparer.Ordinal);
+
+        // Brokers that cannot list groups cannot say "all partitions" either.
+        var all = topics.Values.SelectMany(Led).ToList();
+        var named = IsOld || (listed is null && all.Count <= PartitionsPerRequest) ? all : null;
+        foreach (var group in all is [] ? [] : Budget.InTurn(groups, GroupsPerReading, ref _lastGroup))
         {
             switch (await reading.OrGapAsync(CommitsAsync(group, named)))
             {
                 case []:
-                    _commits.Remove(group);
+                    _groups.Remove(group);
                     break;
                 case { } commits:
-                    _commits[group] = commits;
+                    read[group] = commits;
                     break;
                 case null when !reading.Gaps.Last().IsDenied:
                     // Each further group might take as long to fail.
                     _lastGroup = group;
-                    return;
+                    return read;
             }
         }
+
+        return read;
     }
 
-    /// <summary>The times of the oldest records, and of those that groups read next.</summary>
-    private async Task ReadTimesAsync()
+    private SystemPosition PositionOf(TopicPartitionOffset commit)
     {
-        var wanted = _commits.Values.SelectMany(Positions).Concat(_ranges.Select(range => new TopicPartitionOffset(range.Key, range.Value.Low)))
-            .Where(at => !IsOld && at.Offset < _ranges[at.TopicPartition].High).ToHashSet();
-        _times = _times.Where(time => wanted.Contains(time.Key)).ToDictionary();
+        var next = NextOf(commit);
+        return new(next.Partition, next.Offset, IsDrained(next) ? next.Offset : _ranges[next.TopicPartition].High, _times.GetValueOrDefault(next), commit.Offset.ToString());
+    }
 
-        // The start of a partition stays, so it comes first: a group that moves would never let it have its turn.
+    private bool IsDrained(TopicPartitionOffset at) => _ranges.TryGetValue(at.TopicPartition, out var range) && _drained.GetValueOrDefault(at, at.Offset) >= range.High;
+
+    /// <summary>The times of the records that groups read next, and of the oldest ones.</summary>
+    private async Task ReadTimesAsync(IEnumerable<TopicPartitionOffset> positions)
+    {
+        var wanted = positions.Concat(_ranges.Select(range => new TopicPartitionOffset(range.Key, range.Value.Low))).Where(at => !IsOld && !IsDrained(at)).ToHashSet();
+        (_times, _drained) = (_times.Where(time => wanted.Contains(time.Key)).ToDictionary(), _drained.Where(each => IsDrained(each.Key)).ToDictionary());
+
+        // One place of a partition at a time, its start first: that stays, and a group that moves would never let it have its turn.
         var missing = wanted.Except(_times.Keys).OrderBy(at => at.Offset.Value).DistinctBy(at => at.TopicPartition).ToDictionary(at => at.TopicPartition.ToString());
         var turn = Budget.InTurn(missing.Keys.Order(StringComparer.Ordinal), TimesPerReading, ref _lastTime).Select(name => missing[name]).ToDictionary(at => at.TopicPartition);
-        await FetchAsync(turn.Values.Select(at => (at, at.Offset.Value + 1)), aheadKiB: 1, record => _times.TryAdd(turn[record.TopicPartition], TimeOf(record)));
+        var unanswered = await FetchAsync(turn.Values.Select(at => (at, at.Offset.Value + 1)), aheadKiB: 1, record => _times.TryAdd(turn[record.TopicPartition], TimeOf(record)));
+        foreach (var at in turn.Values.Except(unanswered).Except(_times.Keys))
+        {
+            _drained[at] = _ranges[at.TopicPartition].High;
+        }
     }
 
     private Task<Metadata> MetadataAsync(string? topic) => budget.AskAsync("Metadata", _ => _kafka.MetadataAsync(topic, Budget.Patience));
@@ -146,7 +170,8 @@ internal sealed partial class KafkaSystem(ConnectionString address, Budget budge
         try
         {
             found = (await _kafka.Admin.ListOffsetsAsync(
-                partitions.Select(each => new TopicPartitionOffsetSpec { TopicPartition = each, OffsetSpec = which }), new() { RequestTimeout = Budget.Patience })).ResultInfos;
+                partitions.Select(each => new TopicPartitionOffsetSpec { TopicPartition = each, OffsetSpec = which }),
+                new() { RequestTimeout = Budget.Patience, IsolationLevel = IsOld ? IsolationLevel.ReadUncommitted : IsolationLevel.ReadCommitted })).ResultInfos;
         }
         catch (ListOffsetsException partly) when (partly.Result.ResultInfos.Exists(each => !each.TopicPartitionOffsetError.Error.IsError))
         {

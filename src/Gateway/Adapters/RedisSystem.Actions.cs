@@ -51,7 +51,7 @@ internal sealed partial class RedisSystem
     private async Task<Plan> PlanReleaseAsync(string key)
     {
         var (changes, scripts) = (new List<SystemChange>(), new List<Func<Task>>());
-        var isNamedSo = Array.Exists(_lockPrefixes, prefix => key.StartsWith(prefix, StringComparison.Ordinal));
+        var isNamedSo = IsNamedAsLock(key);
         foreach (var (server, type) in await FindAsync(key))
         {
             if (type == "string" && isNamedSo && await _redis.AskAsync(server.Address, "GETRANGE", key, 0, Inspection.ShownBytes) is var owner)
@@ -105,7 +105,7 @@ internal sealed partial class RedisSystem
     }
 
     private async Task<(Server Server, string Type)> RequireQueueAsync(string key) =>
-        await FindAsync(key) is [{ Type: "stream" or "list" } queue, ..] ? queue : throw Plan.Refuse($"There is no stream or list '{key}'.");
+        await FindAsync(key) is [{ Type: "stream" or "list" } queue] ? queue : throw Plan.Refuse($"There is no stream or list '{key}', or several primaries have one.");
 
     private async Task RunAsync(Server server, string script, string[] keys, IEnumerable<object> arguments)
     {

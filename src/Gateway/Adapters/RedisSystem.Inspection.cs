@@ -41,7 +41,7 @@ internal sealed partial class RedisSystem
     private async Task<List<(Server Server, string Type)>> FindAsync(string key)
     {
         var found = new List<(Server, string)>();
-        foreach (var primary in Primaries.Any() ? Primaries : throw new SystemFailure(new("TYPE", "No primary is known.")))
+        foreach (var primary in Stores.Any() ? Stores : throw new SystemFailure(new("TYPE", "No primary is known.")))
         {
             if ((string?)await _redis.AskAsync(primary.Address, "TYPE", key) is not (null or "none") and var type)
             {

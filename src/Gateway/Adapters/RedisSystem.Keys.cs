@@ -11,7 +11,7 @@ internal sealed partial class RedisSystem
     private const int KeysPerReading = 1000;
     private const int MaxKeys = 10_000;
 
-    /// <summary>Entries of a stream that are counted where Redis does not know a group's lag.</summary>
+    /// <summary>Entries that are fetched in one reading to count the lag of groups for which Redis does not know it.</summary>
     private const int MaxCounted = 1000;
 
     /// <summary>Redis keeps a consumer for ever: one that has not asked for so long is taken for gone.</summary>
@@ -19,7 +19,11 @@ internal sealed partial class RedisSystem
 
     private const string Channels = "redisson_lock__channel:";
 
-    private readonly string[] _lockPrefixes = address.List("locks", "lock", "redlock:");
+    private readonly string[] _lockPrefixes = address.List("locks", "lock:", "locks:", "redlock:");
+
+    // By group of servers, so that they outlast a failover.
+    private Dictionary<string, Keyspace> _keys = [];
+    private HashSet<string> _disputed = [];
 
     private IEnumerable<string[]> Searches =>
     [
@@ -39,29 +43,33 @@ internal sealed partial class RedisSystem
 
     private async Task ReadKeysAsync(Reading reading)
     {
-        foreach (var primary in Primaries)
+        var live = Stores.OrderByDescending(primary => primary.Number("connected_slaves")).DistinctBy(GroupOf).ToDictionary(primary => GroupOf(primary)!);
+        _keys = _servers.Values.Select(GroupOf).OfType<string>().Distinct().ToDictionary(group => group, group => _keys.GetValueOrDefault(group) ?? new());
+        foreach (var (group, primary) in live)
         {
-            await reading.OrGapAsync(ScanAsync(primary, reading));
-            await reading.OrGapAsync(FindContendedAsync(primary));
-            await reading.OrGapAsync(RefreshAsync(primary, reading));
+            await reading.OrGapAsync(ScanAsync(primary, _keys[group], reading));
+            await reading.OrGapAsync(FindContendedAsync(primary, _keys[group]));
+            await reading.OrGapAsync(RefreshAsync(primary, _keys[group], reading));
         }
 
-        var rows = Primaries.SelectMany(primary => primary.Keys.Rows.Values.SelectMany(each => each), (primary, row) => (primary.Address, Row: row)).ToList();
+        var rows = _keys.OrderByDescending(keys => live.ContainsKey(keys.Key)).SelectMany(keys => keys.Value.Rows.Values.SelectMany(each => each), (keys, row) => (Group: keys.Key, Row: row)).ToList();
         reading.Rows.AddRange(rows.Select(each => each.Row).Where(row => row is not SystemLock));
-        foreach (var copies in rows.Where(each => each.Row is SystemLock).GroupBy(each => each.Row.Name, each => (each.Address, Lock: (SystemLock)each.Row)))
+        (var before, _disputed) = (_disputed, []);
+        foreach (var all in rows.Where(each => each.Row is SystemLock).GroupBy(each => each.Row.Name, each => (each.Group, Lock: (SystemLock)each.Row)))
         {
-            var isDisputed = copies.Any(copy => !copy.Lock.Holders.SequenceEqual(copies.First().Lock.Holders));
-            reading.Rows.AddRange(!isDisputed ? [copies.First().Lock] :
-            [
-                copies.First().Lock with { State = SystemStates.Conflict, Holders = [.. copies.SelectMany(copy => copy.Lock.Holders).Distinct()] },
-                new SystemConflict(copies.Key, "two_owners", SystemStates.Conflict, [.. copies.Select(copy => $"{copy.Address}: {string.Join(", ", copy.Lock.Holders)}")]),
-            ]);
+            // The servers are read one after the other, while the lock may change hands: it takes the same claims twice.
+            var (first, copies) = (all.First().Lock, all.Where(copy => live.ContainsKey(copy.Group)).ToList());
+            var claims = copies.ConvertAll(copy => $"{copy.Group}: {string.Join(", ", copy.Lock.Holders)}");
+            var dispute = string.Join('\n', claims.Prepend(all.Key));
+            reading.Rows.AddRange(copies.Exists(copy => !copy.Lock.Holders.SequenceEqual(first.Holders)) && _disputed.Add(dispute) && before.Contains(dispute)
+                ? [first with { State = SystemStates.Conflict, Holders = [.. copies.SelectMany(copy => copy.Lock.Holders).Distinct()] }, new SystemConflict(all.Key, "two_owners", SystemStates.Conflict, claims)]
+                : [first]);
         }
     }
 
-    private async Task ScanAsync(Server primary, Reading reading)
+    private async Task ScanAsync(Server primary, Keyspace keys, Reading reading)
     {
-        var (keys, scanned) = (primary.Keys, Array.Find(_up, server => server.IsLinked && server.Primary == primary.Address) ?? primary);
+        var scanned = Array.Find(_up, server => server.IsLinked && server.Primary == primary.Address) ?? primary;
         var open = Searches.Index().ToList();
         for (var step = 0; step < StepsPerReading && open.Count > 0; step++)
         {
@@ -79,29 +87,36 @@ internal sealed partial class RedisSystem
     }
 
     /// <summary>Whoever waits for a lock of Redisson listens to its channel, whatever it is called.</summary>
-    private async Task FindContendedAsync(Server primary)
+    private async Task FindContendedAsync(Server primary, Keyspace keys)
     {
         var channels = RedisServers.Items(await _redis.AskAsync(primary.Address, "PUBSUB CHANNELS", Channels + "*"));
-        primary.Keys.Add(channels.Select(channel => $"{channel}"[Channels.Length..]).Select(name => name is ['{', .. var plain, '}'] ? plain : name));
+        keys.Add(channels.Select(channel => $"{channel}"[Channels.Length..]).Select(name => name is ['{', .. var plain, '}'] ? plain : name));
     }
 
-    private async Task RefreshAsync(Server primary, Reading reading)
+    /// <summary>Keys that cannot be read keep their rows.</summary>
+    private async Task RefreshAsync(Server primary, Keyspace keys, Reading reading)
     {
-        var turn = Budget.InTurn(primary.Keys.Rows.Keys, KeysPerReading, ref primary.Keys.Last);
-        var byType = turn.Zip(await EachAsync(primary, "TYPE", turn)).ToLookup(each => $"{each.Second}", each => each.First);
-        var strings = byType["string"].Where(key => Array.Exists(_lockPrefixes, prefix => key.StartsWith(prefix, StringComparison.Ordinal))).ToList();
-        SystemRow[] found =
-        [
-            .. await reading.OrGapAsync(LocksAsync(primary, strings, [.. byType["hash"]], reading)) ?? [],
-            .. await reading.OrGapAsync(StreamsAsync(primary, [.. byType["stream"]])) ?? [],
-            .. byType["list"].Zip(await reading.OrGapAsync(EachAsync(primary, "LLEN", byType["list"])) ?? [], (key, length) => new SystemQueue(key, "list", SystemStates.Ok, (long?)length, null)),
-        ];
-        turn.ForEach(key => primary.Keys.Rows.Remove(key));
-        foreach (var rows in found.GroupBy(row => row is SystemLag lag ? lag.Source : row.Name))
+        var turn = Budget.InTurn(keys.Rows.Keys, KeysPerReading, ref keys.Last);
+        foreach (var alike in turn.Zip(await EachAsync(primary, "TYPE", turn)).GroupBy(each => $"{each.Second}", each => each.First))
         {
-            primary.Keys.Rows[rows.Key] = [.. rows];
+            if (await reading.OrGapAsync(RowsAsync(primary, alike.Key, [.. alike], reading)) is { } found)
+            {
+                alike.ToList().ForEach(key => keys.Rows.Remove(key));
+                found.GroupBy(row => row is SystemLag lag ? lag.Reads : row.Name).ToList().ForEach(rows => keys.Rows[rows.Key] = [.. rows]);
+            }
         }
     }
+
+    private async Task<IEnumerable<SystemRow>> RowsAsync(Server server, string type, List<string> keys, Reading reading) => type switch
+    {
+        "string" => await LocksAsync(server, keys.FindAll(IsNamedAsLock), [], reading),
+        "hash" => await LocksAsync(server, [], keys, reading),
+        "stream" => await StreamsAsync(server, keys, reading),
+        "list" => keys.Zip(await EachAsync(server, "LLEN", keys), (key, length) => new SystemQueue(key, type, SystemStates.Ok, (long?)length, null)),
+        _ => Enumerable.Empty<SystemRow>(),
+    };
+
+    private bool IsNamedAsLock(string key) => Array.Exists(_lockPrefixes, prefix => key.StartsWith(prefix, StringComparison.Ordinal));
 
     /// <summary>A string holds its owner, as with SET NX and RedLock. Redisson's is a hash with a field <c>client:thread</c> for each owner.</summary>
     private async Task<List<SystemLock>> LocksAsync(Server server, List<string> strings, List<string> hashes, Reading reading)
@@ -126,14 +141,17 @@ internal sealed partial class RedisSystem
     }
 
     /// <summary>A group is behind by what it was not given yet, and by what it has not acknowledged.</summary>
-    private async Task<List<SystemRow>> StreamsAsync(Server server, List<string> keys)
+    private async Task<List<SystemRow>> StreamsAsync(Server server, List<string> keys, Reading reading)
     {
         var streams = keys.Zip(await EachAsync(server, "XINFO STREAM", keys)).Where(each => !each.Second.IsNull).ToDictionary(each => each.First, each => each.Second.ToDictionary());
         var groups = streams.Keys.Zip(await EachAsync(server, "XINFO GROUPS", streams.Keys))
             .SelectMany(each => RedisServers.Items(each.Second), (each, group) => (Key: each.First, Info: RedisServers.Fields(group))).Take(KeysPerReading).ToList();
-        var unread = await _redis.AskEachAsync(server.Address, "XRANGE", groups.Select(each => (object[])[each.Key, $"({each.Info["last-delivered-id"]}", "+", "COUNT", LagOf(each.Info) is null ? MaxCounted : 1]));
+        var counted = MaxCounted / Math.Max(groups.Count(each => LagOf(each.Info) is null), 1);
+        var unread = await _redis.AskEachAsync(server.Address, "XRANGE", groups.Select(each => (object[])[each.Key, $"({each.Info["last-delivered-id"]}", "+", "COUNT", LagOf(each.Info) is null ? counted : 1]));
         var pending = await _redis.AskEachAsync(server.Address, "XPENDING", groups.Select(each => (object[])[each.Key, each.Info["name"]]));
-        var consumers = await _redis.AskEachAsync(server.Address, "XINFO CONSUMERS", groups.Select(each => (object[])[each.Key, each.Info["name"]]));
+        var consumers = await reading.OrGapAsync(_redis.AskEachAsync(server.Address, "XINFO CONSUMERS", groups.Select(each => (object[])[each.Key, each.Info["name"]])));
+        reading.Gaps.UnionWith(groups.Where((each, i) => LagOf(each.Info) is null && unread[i].Length >= counted)
+            .Select(each => new SystemGap($"The lag of {each.Info["name"]}", $"Redis does not know it; it is {counted} or more.")));
         return
         [
             .. streams.Select(each => new SystemQueue(each.Key, "stream", SystemStates.Ok, (long)each.Value["length"], TimeOf(RedisServers.Items(each.Value["first-entry"]).FirstOrDefault()?.ToString()))),
@@ -141,8 +159,9 @@ internal sealed partial class RedisSystem
             {
                 var end = (long)(streams[group.Key].GetValueOrDefault("entries-added") ?? streams[group.Key]["length"]);
                 var behind = Math.Min(LagOf(group.Info) ?? unread[i].Length, (long)streams[group.Key]["length"]) + (long)pending[i][0];
-                var present = RedisServers.Items(consumers[i]).Count(consumer => (long)consumer.ToDictionary()["idle"] < ConsumerIdleMs);
-                return new SystemLag(group.Info["name"], "group", SystemStates.Ok, group.Key, "records", present, [new(0, end - behind, end, TimeOf((string?)pending[i][1] ?? FirstId(unread[i])))]);
+                int? present = consumers is null ? null : RedisServers.Items(consumers[i]).Count(consumer => (long)consumer.ToDictionary()["idle"] < ConsumerIdleMs);
+                var position = new SystemPosition(0, end - behind, end, TimeOf((string?)pending[i][1] ?? FirstId(unread[i])), $"{group.Info["last-delivered-id"]}, {pending[i][0]} pending");
+                return new SystemLag(group.Info["name"], "group", SystemStates.Ok, group.Key, "records", present, [position]);
             }),
         ];
 

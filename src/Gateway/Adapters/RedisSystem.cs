@@ -21,6 +21,11 @@ internal sealed partial class RedisSystem(ConnectionString address, Budget budge
 
     private IEnumerable<Server> Primaries => _up.Where(server => server.Role == "primary");
 
+    /// <summary>The primaries whose keys belong together. What Sentinel watches under several names does not.</summary>
+    private IEnumerable<Server> Stores => _up.Select(server => server.Watched).OfType<string>().Distinct().ToList() is { Count: > 1 } names
+        ? throw new SystemFailure(new("Reading keys", $"Sentinel watches {string.Join(", ", names)}. Add a system for each, with the option 'master'."))
+        : Primaries;
+
     public async Task ReadAsync(Reading reading)
     {
         address.Hosts.ToList().ForEach(host => Meet(host, reading));
@@ -46,7 +51,7 @@ internal sealed partial class RedisSystem(ConnectionString address, Budget budge
             from other in Primaries.SkipWhile(each => each != one).Skip(1)
             where one.Rivals(other)
             select new SystemConflict(GroupOf(one)!, "two_primaries", SystemStates.Conflict, [one.Address, other.Address]));
-        await ReadKeysAsync(reading);
+        await reading.OrGapAsync(ReadKeysAsync(reading));
     }
 
     public void Dispose() => _redis.Dispose();
@@ -107,6 +112,7 @@ internal sealed partial class RedisSystem(ConnectionString address, Budget budge
                 var known = node[2].Contains("myself") ? server : node[1].Split('@')[0] is [not ':', ..] host ? Meet(AddressOf(host[..host.LastIndexOf(':')], host.Split(':')[^1]), reading) : null;
                 if (known == server || known is { IsUp: false })
                 {
+                    known.SaidPrimary = node[2].Contains("master") ? known.Address : null;
                     known.Epoch = long.Parse(node[6], CultureInfo.InvariantCulture);
                     known.Slots = [.. node[8..].Where(range => range[0] != '[').Select(range => Array.ConvertAll(range.Split('-'), int.Parse)).Select(ends => (ends[0], ends[^1]))];
                 }
@@ -121,11 +127,12 @@ internal sealed partial class RedisSystem(ConnectionString address, Budget budge
 
     private async Task AskSentinelAsync(Server sentinel, Reading reading)
     {
-        foreach (var primary in RedisServers.Items(await _redis.AskAsync(sentinel.Address, "SENTINEL MASTERS")).Select(RedisServers.Fields))
+        foreach (var primary in RedisServers.Items(await _redis.AskAsync(sentinel.Address, "SENTINEL MASTERS")).Select(RedisServers.Fields).Where(each => each["name"] == (address["master"] ?? each["name"])))
         {
             foreach (var copy in RedisServers.Items(await _redis.AskAsync(sentinel.Address, "SENTINEL REPLICAS", primary["name"])).Select(RedisServers.Fields).Prepend(primary))
             {
                 var server = Meet(AddressOf(copy["ip"], copy["port"]), reading);
+                server.SaidPrimary = AddressOf(primary["ip"], primary["port"]);
                 (server.Watched, server.Epoch) = (primary["name"], long.Parse(primary["config-epoch"], CultureInfo.InvariantCulture));
             }
         }
@@ -152,11 +159,12 @@ internal sealed partial class RedisSystem(ConnectionString address, Budget budge
 
         public (int First, int Last)[] Slots { get; set; } = [];
 
-        public Keyspace Keys { get; } = new();
+        /// <summary>The primary that others say it has; its own address when they say that it is one.</summary>
+        public string? SaidPrimary { get; set; }
 
-        public string Role => this["redis_mode"] == "sentinel" ? "sentinel" : this["role"] switch { "master" => "primary", "slave" => "replica", _ => "unknown" };
+        public string Role => this["redis_mode"] == "sentinel" ? "sentinel" : Primary is not null ? "replica" : Info.Count > 0 || SaidPrimary == address ? "primary" : "unknown";
 
-        public string? Primary => this["master_host"] is { } host ? AddressOf(host, this["master_port"]!) : null;
+        public string? Primary => this["master_host"] is { } host ? AddressOf(host, this["master_port"]!) : Info.Count == 0 && SaidPrimary != address ? SaidPrimary : null;
 
         public bool IsLinked => IsUp && this["master_link_status"] == "up";
 

@@ -26,6 +26,10 @@ internal static class EngineTopology
             HealthyVoters = inSync,
             FaultTolerance = ofLink.HasQuorum ? Math.Max(inSync - health.Needed, 0) : 0,
             Nodes = nodes,
+            Links = [.. from one in nodes
+                        from other in nodes
+                        where one != other
+                        select new LinkView(one.Id, other.Id, one.Health == NodeHealths.Healthy && other.Health == NodeHealths.Healthy ? LinkStates.Up : LinkStates.Down, null)],
             Regions = [new RegionNodes(own.Region, [.. nodes.Select(node => node.Id)])],
             Partitions = [new PartitionView(0, leader)],
             Engine = new EngineView(link.Address, health.Needed, link.RoundTrip.Figures().P99?.TotalMilliseconds, link.Failure, link.SnapshotFailure,

@@ -17,21 +17,21 @@ internal static partial class HealthRules
     private static IEnumerable<Finding> SystemConflicts(HealthFacts facts) =>
         from conflict in RowsOf<SystemConflict>(facts)
         let claims = string.Join("; ", conflict.Claims)
-        select new Finding(conflict.Id, $"'{conflict.Name}' in {conflict.System}: {conflict.Kind.Replace('_', ' ')} ({claims}).", Detail: claims);
+        select new Finding(conflict.Id, $"'{conflict.Name}' in {conflict.System}: {conflict.Type.Replace('_', ' ')} ({claims}).", Detail: claims);
 
     private static IEnumerable<Finding> StuckReaders(HealthFacts facts) =>
         from reader in RowsOf<SystemLag>(facts)
         where reader.State is SystemStates.Stopped or SystemStates.Stalled
-        select new Finding(reader.Id, $"'{reader.Name}' in {reader.System} has {reader.State}, {Many(reader.Behind, reader.Unit[..^1])} behind '{reader.Source}'.", reader.Behind);
+        select new Finding(reader.Id, $"'{reader.Name}' in {reader.System} has {reader.State}, {Many(reader.Behind, reader.Unit[..^1])} behind '{reader.Reads}'.", reader.Behind);
 
     private static IEnumerable<Finding> ReadersBehind(HealthFacts facts) =>
         from reader in RowsOf<SystemLag>(facts)
-        where reader.State is not (SystemStates.Stopped or SystemStates.Stalled)
-        select new Finding(reader.Id, $"'{reader.Name}' in {reader.System} is {Many((long)reader.BehindSeconds, "second")} behind '{reader.Source}'.", Math.Round(reader.BehindSeconds));
+        where reader.State is SystemStates.Slow or SystemStates.CatchingUp
+        select new Finding(reader.Id, $"'{reader.Name}' in {reader.System} is {Many((long)reader.BehindSeconds, "second")} behind '{reader.Reads}'.", Math.Round(reader.BehindSeconds));
 
     private static IEnumerable<Finding> UntrimmedLog(HealthFacts facts) => facts.Topology.Engine is { SnapshotFailure: { } why } engine
         ? [new(null, $"The log in {engine.Address} cannot be trimmed, and grows. {why}", Detail: why)]
         : [];
 
-    private static IEnumerable<TRow> RowsOf<TRow>(HealthFacts facts) => facts.Systems.SelectMany(system => system.Worst[SystemFacets.Of(typeof(TRow))]).Cast<TRow>();
+    private static IEnumerable<TRow> RowsOf<TRow>(HealthFacts facts) => facts.Systems.SelectMany(system => system.Rows[SystemFacets.Of(typeof(TRow))]).Cast<TRow>();
 }

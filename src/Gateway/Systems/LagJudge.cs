@@ -28,14 +28,18 @@ internal sealed class LagJudge
         private readonly Dictionary<int, Part> _parts = [];
         private readonly Queue<(DateTimeOffset At, long Behind)> _lately = [];
         private DateTimeOffset? _movedAt;
+        private (SystemLag Read, SystemLag Judged) _last;
 
-        public SystemLag Judge(SystemLag reader, DateTimeOffset now)
+        /// <summary>A row that was not read again says nothing new.</summary>
+        public SystemLag Judge(SystemLag reader, DateTimeOffset now) => (_last = ReferenceEquals(reader, _last.Read) ? _last : (reader, JudgeAnew(reader, now))).Judged;
+
+        private SystemLag JudgeAnew(SystemLag reader, DateTimeOffset now)
         {
             var waits = new List<(DateTimeOffset Since, bool IsAtLeast, TimeSpan Still)>();
             foreach (var position in reader.Parts)
             {
                 var part = _parts[position.Partition] = _parts.GetValueOrDefault(position.Partition) ?? new(position, now);
-                _movedAt = position.Position > part.Last.Position ? now : _movedAt;
+                _movedAt = part.HasMoved(position) && position.Position >= part.Last.Position ? now : _movedAt;
                 part.Note(position, now);
                 if (position.End > position.Position)
                 {
@@ -82,9 +86,11 @@ internal sealed class LagJudge
         /// <summary>From the last end that the reader has reached on.</summary>
         public List<(DateTimeOffset At, long End)> Ends { get; } = [];
 
+        public bool HasMoved(SystemPosition position) => position.Cursor is null ? position.Position != Last.Position : position.Cursor != Last.Cursor;
+
         public void Note(SystemPosition position, DateTimeOffset now)
         {
-            StillSince = position.Position != Last.Position || Last.End <= Last.Position ? now : StillSince;
+            StillSince = HasMoved(position) || Last.End <= Last.Position ? now : StillSince;
             Ends.RemoveAll(sample => sample.End > position.End);
             Ends.Add((now, position.End));
             Ends.RemoveRange(0, Math.Max(Ends.FindLastIndex(sample => sample.End <= position.Position), 0));

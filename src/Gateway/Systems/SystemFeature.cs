@@ -67,7 +67,7 @@ internal static class SystemFeature
         private static bool Answers(SystemView view) => view.Freshness is SystemFreshness.Live or SystemFreshness.Partial;
 
         private static KeyValuePair<string, object?>[] LabelsOf(SystemRow row) =>
-            row is SystemLag lag ? [new("system", row.System), new("reader", row.Name), new("source", lag.Source)] : [new("system", row.System), new("source", row.Name)];
+            row is SystemLag lag ? [new("system", row.System), new("reader", row.Name), new("source", lag.Reads)] : [new("system", row.System), new("source", row.Name)];
 
         private IEnumerable<Measurement<double>> Each(Func<SystemView, double> read) =>
             systems.Others.Select(system => new Measurement<double>(read(system.View), new KeyValuePair<string, object?>("system", system.View.Name)));

@@ -22,5 +22,5 @@ internal sealed class SystemsTable<TRow> : ITable<TRow>
     public static string NameOf(TRow item) => item.Id;
 
     public static IEnumerable<string?> TextsOf(TRow item) =>
-        [item.Name, item.System, item.State, (item as SystemLag)?.Source, (item as SystemLeader)?.Leader, .. (item as SystemLock)?.Holders ?? []];
+        [item.Name, item.System, item.State, (item as SystemLag)?.Reads, (item as SystemLeader)?.Leader, .. (item as SystemLock)?.Holders ?? []];
 }

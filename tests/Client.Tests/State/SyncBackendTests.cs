@@ -168,10 +168,10 @@ public sealed class SyncBackendTests(BackendServers servers)
         await using var other = servers.Open(name);
         var held = Assert.IsType<SyncLock>(await one.TryAcquireLockAsync(_name, "one", ttl));
         Assert.True(await one.RenewLockAsync(held, Long));
-        var witness = Assert.IsType<SyncLock>(await one.TryAcquireLockAsync(_name + "?", "one", ttl));
+        Assert.NotNull(await one.TryAcquireLockAsync(_name + "?", "witness", ttl));
 
         // The witness was granted later for as long: once it is over, so is the time that the lock was asked for.
-        await Eventually.HoldsAsync(async () => !await one.RenewLockAsync(witness, TimeSpan.FromMilliseconds(1)));
+        await Eventually.HoldsAsync(async () => await other.TryAcquireLockAsync(_name + "?", "other", ttl) is not null);
 
         Assert.Null(await other.TryAcquireLockAsync(_name, "other", Long));
         Assert.True(await one.ReleaseLockAsync(held));

@@ -27,6 +27,6 @@ public sealed class EtcdSystemTests(GuardedFixture gateways)
         using var connection = new EtcdConnection(ConnectionString.Parse($"etcd://{etcd.Hosts}"));
         var alarm = new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Activate, Alarm = AlarmType.Corrupt, MemberID = (await connection.MembersAsync(default))[2].Member.ID };
         await connection.AskAsync((channel, call) => new Maintenance.MaintenanceClient(channel).AlarmAsync(alarm, call), default);
-        await system.RowsAsync<SystemConflict>(rows => rows is [{ Name: "e3", Kind: "corrupt_member" }]);
+        await system.RowsAsync<SystemConflict>(rows => rows is [{ Name: "e3", Type: "corrupt_member" }]);
     }
 }

@@ -15,7 +15,7 @@ public sealed class KafkaSystemTests(GuardedFixture gateways)
         using var member = kafka.Join("billing", "orders", offset: 10);
         await using var system = await Fronted.AddAsync(gateways, $"{kafka.ConnectionString}&allow=reset-offsets,replay,publish");
 
-        await system.RowsAsync<SystemLag>(rows => rows is [{ Name: "billing", Source: "orders", Behind: 80, Members: 1 }]);
+        await system.RowsAsync<SystemLag>(rows => rows is [{ Name: "billing", Reads: "orders", Behind: 80, Members: 1 }]);
         await RefusedAsync(ErrorCodes.ActionRefused, system.ActAsync(SystemActions.ResetOffsets, "billing", new("orders", "latest")));
         await RefusedAsync(ErrorCodes.ActionRefused, system.ActAsync(SystemActions.ResetOffsets, "biling", new("orders", "latest")));
         await RefusedAsync(ErrorCodes.NotFound, system.LookAsync("messages", "mistyped"));
@@ -58,15 +58,15 @@ public sealed class KafkaSystemTests(GuardedFixture gateways)
     }
 
     [Fact]
-    public async Task Topics_TenThousand_AreListedSearchedAndMeasured_WithFewRequests()
+    public async Task Topics_MoreThanOneReadingTakes_AreListedSearchedAndMeasured_WithFewRequests()
     {
-        using var kafka = new MockKafka([.. Enumerable.Range(0, 10_000).Select(i => $"topic-{i}")]);
-        await kafka.Producer.ProduceAsync("topic-9999", new());
+        using var kafka = new MockKafka([.. Enumerable.Range(0, 3000).Select(i => $"topic-{i}")]);
+        await kafka.Producer.ProduceAsync("topic-999", new());
         await using var system = await Fronted.AddAsync(gateways, $"kafka://{kafka.Hosts}");
 
-        await system.UntilAsync(_ => system.Watch.Picture.Worst[SystemFacets.Queues].First().Name == "topic-9999");
+        await system.UntilAsync(_ => system.Watch.Picture.Worst[SystemFacets.Queues].First().Name == "topic-999");
         var page = await gateways.Admin.ListSystemRowsAsync<SystemQueue>(system.Name, limit: 1, search: "TOPIC-", sort: "-depth");
-        Assert.Equal((10_000, 1), (page.Total, page.Items.Single().Depth));
+        Assert.Equal((3000, 1), (page.Total, page.Items.Single().Depth));
         Assert.InRange(system.Watch.View.Commands, 1, 100);
     }
 }

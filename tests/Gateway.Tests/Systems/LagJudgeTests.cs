@@ -27,6 +27,17 @@ public sealed class LagJudgeTests
     [Fact]
     public void Judge_TheFirstRecordOfAQuietTopic_IsNoAlarm() => Assert.Equal(SystemStates.Ok, Watch(1, second => [new(0, 0, second / 595)]).State);
 
+    [Fact]
+    public void Judge_AReaderPushedAlongByTrimming_HasStopped() => Assert.Equal(SystemStates.Stopped, Watch(0, second => [new(0, second, second + 100, Cursor: "0")]).State);
+
+    [Fact]
+    public void Judge_ARowThatWaitsForItsTurn_KeepsItsVerdict()
+    {
+        var (judge, row) = (new LagJudge(), new SystemLag("g", "group", SystemStates.Ok, "t", "records", 1, [new(0, 1, 2)]));
+
+        Assert.Equal(judge.Judge([row], DateTimeOffset.UnixEpoch), judge.Judge([row], DateTimeOffset.UnixEpoch.AddMinutes(5)));
+    }
+
     [Theory]
     [InlineData(true, 0.1, 0, 5)]
     [InlineData(false, 0.1, 0, 30)]

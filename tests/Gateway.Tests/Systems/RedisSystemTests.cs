@@ -10,16 +10,16 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
     public async Task Locks_OfEachForm_AreShown_AndReleasedOnlyFromThePreviewedOwner()
     {
         await using var redis = await RedisServer.StartAsync();
-        await redis.SayAsync("SET lock:a worker-1 PX 600000", "SET redlock:b 7f3a", "HSET nightly 9c1e:41 2", "SET session:1 keep");
+        await redis.SayAsync("SET lock:a worker-1 PX 600000", "SET redlock:b 7f3a", "HSET nightly 9c1e:41 2", "SET lockout:1 keep");
         await using var waiter = await ConnectionMultiplexer.ConnectAsync(redis.Address);
         var told = await waiter.GetSubscriber().SubscribeAsync(RedisChannel.Literal("redisson_lock__channel:{nightly}"));
         await using var system = await Fronted.AddAsync(gateways, $"redis://{redis.Address}?allow=release-lock");
 
         Assert.Equal(
             [("lock:a", "key", "worker-1", null, true), ("nightly", "redisson", "9c1e:41", 1, false), ("redlock:b", "redlock", "7f3a", null, false)],
-            (await system.RowsAsync<SystemLock>()).Select(row => (row.Name, row.Kind, row.Holders.Single(), row.Waiters, row.ExpiresAt > DateTimeOffset.UtcNow)));
+            (await system.RowsAsync<SystemLock>()).Select(row => (row.Name, row.Type, row.Holders.Single(), row.Waiters, row.ExpiresAt > DateTimeOffset.UtcNow)));
         await RefusedAsync(ErrorCodes.ActionRefused, system.ActAsync(SystemActions.ReleaseLock, "lock:a", between: () => redis.SayAsync("SET lock:a worker-2")));
-        await RefusedAsync(ErrorCodes.ActionRefused, system.ActAsync(SystemActions.ReleaseLock, "session:1"));
+        await RefusedAsync(ErrorCodes.ActionRefused, system.ActAsync(SystemActions.ReleaseLock, "lockout:1"));
         await RefusedAsync(ErrorCodes.ActionNotAllowed, system.ActAsync(SystemActions.Failover, "x"));
         Assert.Equal([new(redis.Address, "worker-2", null)], await system.ActAsync(SystemActions.ReleaseLock, "lock:a"));
         await system.ActAsync(SystemActions.ReleaseLock, "nightly");
@@ -64,7 +64,7 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
         foreach (var type in (string[])["string", "hash", "set", "zset", "list"])
         {
             var key = await system.LookAsync("keys", type);
-            Assert.Equal((type, "[1]"), (key.Kind, key.Items.Single().Value.GetRawText()));
+            Assert.Equal((type, "[1]"), (key.Type, key.Items.Single().Value.GetRawText()));
         }
 
         Assert.True((await system.LookAsync("keys", "large")).Items is [{ Encoding: "base64", Bytes: 1_000_000 } large] && large.Value.GetString()!.Length < 30_000);
@@ -100,6 +100,8 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
         await using var system = await Fronted.AddAsync(gateways, $"redis://{redis.Address}");
         await redis.SayAsync("SET lock:a me");
         await redis.SlowDownAsync(system.RowsAsync<SystemLock>());
+        await redis.SayAsync("ACL SETUSER default -pttl");
+        await system.UntilAsync(view => view.Freshness == SystemFreshness.Partial);
 
         redis.Pause();
         await system.UntilAsync(view => view.Freshness == SystemFreshness.Down);
@@ -118,7 +120,7 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
         await Eventually.HoldsAsync(async () => (await replica.SayAsync("INFO replication")).Contains("master_link_status:up"));
         await using var sentinel = await RedisServer.StartAsync($"sentinel monitor shop 127.0.0.1 {primary.Port} 1");
         await using var system = await Fronted.AddAsync(gateways, $"redis://{sentinel.Address}?allow=failover");
-        await system.RowsAsync<SystemLeader>(rows => rows is [{ Name: "shop", Kind: "sentinel", InSync.Count: 2 } row] && row.Leader == primary.Address);
+        await system.RowsAsync<SystemLeader>(rows => rows is [{ Name: "shop", Type: "sentinel", InSync.Count: 2 } row] && row.Leader == primary.Address);
 
         replica.Pause();
         await primary.SayAsync($"SET a {new string('x', 10_000)}");
@@ -127,9 +129,24 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
         await system.RowsAsync<SystemLeader>(rows => rows is [{ State: SystemStates.Ok }]);
 
         Assert.Equal([new("shop", primary.Address, replica.Address)], await system.ActAsync(SystemActions.Failover, "shop"));
-        await system.RowsAsync<SystemConflict>(rows => rows is [{ Name: "shop", Kind: "two_primaries" }]);
+        await system.RowsAsync<SystemConflict>(rows => rows is [{ Name: "shop", Type: "two_primaries" }]);
         primary.Kill();
         await system.RowsAsync<SystemLeader>(rows => rows is [{ State: SystemStates.UnderReplicated } row] && row.Leader == replica.Address);
+    }
+
+    [RedisFact]
+    public async Task Sentinel_WithSeveralNames_KeepsTheirKeysApart_AndShowsOneThatWasNeverReached()
+    {
+        await using var shop = await RedisServer.StartAsync();
+        await using var billing = await RedisServer.StartAsync();
+        await using var sentinel = await RedisServer.StartAsync([.. new[] { $"shop 127.0.0.1 {shop.Port}", $"billing 127.0.0.1 {billing.Port}", "gone 127.0.0.1 9" }.Select(each => $"sentinel monitor {each} 1")]);
+        await Task.WhenAll(shop.SayAsync("SET lock:cron a"), billing.SayAsync("SET lock:cron b"));
+        await using var all = await Fronted.AddAsync(gateways, $"redis://{sentinel.Address}?allow=release-lock");
+        await using var one = await Fronted.AddAsync(gateways, $"redis://{sentinel.Address}?master=shop");
+
+        Assert.Equal([SystemStates.Ok, SystemStates.Leaderless, SystemStates.Ok], (await all.RowsAsync<SystemLeader>()).Select(row => row.State));
+        await RefusedAsync(ErrorCodes.SystemUnavailable, all.ActAsync(SystemActions.ReleaseLock, "lock:cron"));
+        Assert.Equal(["a"], (await one.RowsAsync<SystemLock>()).Single().Holders);
     }
 
     [RedisFact]

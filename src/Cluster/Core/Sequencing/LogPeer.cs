@@ -17,6 +17,9 @@ public sealed class LogPeer(WriterCard card, int partBytes)
     /// <summary>As on our own nodes: a holder with a good stopwatch counts its lease as lost first.</summary>
     private const double Pace = 0.999;
 
+    /// <summary>Few enough that a renewal behind them is not late.</summary>
+    private const long MaxWaitingBytes = 16 << 20;
+
     /// <summary>The longest silence of the log, so that lease time loses nothing to <see cref="Sequencer.MaxElapsedMs"/>.</summary>
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
 
@@ -25,6 +28,7 @@ public sealed class LogPeer(WriterCard card, int partBytes)
 
     private readonly Queue<(long Number, ReadOnlyMemory<byte> Command)> _proposed = [];
     private Sending? _sending;
+    private long _waitingBytes;
     private long _number;
     private long? _read;
     private bool _offersSnapshot;
@@ -40,7 +44,18 @@ public sealed class LogPeer(WriterCard card, int partBytes)
     /// <summary>The number of the record that is to be sent until it is read back; null: none is.</summary>
     public long? UnderWay => _sending is null ? null : _number;
 
-    public void Propose(long number, ReadOnlyMemory<byte> command) => _proposed.Enqueue((number, command));
+    /// <returns>False when too much waits already.</returns>
+    public bool Propose(long number, ReadOnlyMemory<byte> command)
+    {
+        if (new ByteBound(MaxWaitingBytes).Refuses(command.Length, _waitingBytes))
+        {
+            return false;
+        }
+
+        _proposed.Enqueue((number, command));
+        _waitingBytes += command.Length;
+        return true;
+    }
 
     /// <summary>Asks for a barrier: the next batch that begins is one.</summary>
     public void ReadIndex(long number) => _read = number;
@@ -52,6 +67,7 @@ public sealed class LogPeer(WriterCard card, int partBytes)
     {
         long[] numbers = [.. _proposed.Select(each => each.Number)];
         _proposed.Clear();
+        _waitingBytes = 0;
         return numbers;
     }
 
@@ -127,6 +143,7 @@ public sealed class LogPeer(WriterCard card, int partBytes)
         while (bytes < partBytes / 2 && _proposed.TryDequeue(out var next))
         {
             commands.Add(next.Command);
+            _waitingBytes -= next.Command.Length;
             bytes += next.Command.Length + sizeof(int);
         }
 

@@ -21,7 +21,7 @@ public sealed partial class ConnectionString
     /// <summary>A closed set: Kafka's library has options that run programs.</summary>
     private static readonly Dictionary<string, (int Port, string[] Options)> Kinds = new()
     {
-        [Redis] = (6379, ["tls", .. Files, "allow", "locks", "queues", "sentinelPassword"]),
+        [Redis] = (6379, ["tls", .. Files, "allow", "locks", "queues", "master", "sentinelPassword"]),
         [Kafka] = (9092, ["tls", .. Files, "allow", "sasl", "version", "groups", "unsafe"]),
         [Etcd] = (2379, ["tls", .. Files, "locks", "unsafe", "compact"]),
     };

@@ -8,6 +8,7 @@ public sealed class KafkaConnection : IDisposable
     private readonly ConnectionString _address;
     private readonly Lazy<IAdminClient> _admin;
     private volatile Error? _lastError;
+    private bool _isDisposed;
 
     /// <param name="createsTopics">Whether a broker may create a topic because it is named.</param>
     public KafkaConnection(ConnectionString address, bool createsTopics = false)
@@ -17,6 +18,9 @@ public sealed class KafkaConnection : IDisposable
         Producer = new ProducerBuilder<byte[]?, byte[]?>(settings).SetLogHandler((_, _) => { }).SetErrorHandler((_, error) => Note(error)).Build();
         _admin = new(() => new DependentAdminClientBuilder(Producer.Handle).Build());
     }
+
+    /// <summary>Whether the brokers are from before 0.10, and cannot say their version.</summary>
+    public bool IsOld => _address["version"] is { } version && Version.Parse(version) < new Version(0, 10);
 
     public IProducer<byte[]?, byte[]?> Producer { get; }
 
@@ -52,7 +56,7 @@ public sealed class KafkaConnection : IDisposable
         EnablePartitionEof = true,
         CheckCrcs = true,
         AutoOffsetReset = AutoOffsetReset.Error,
-        IsolationLevel = IsolationLevel.ReadUncommitted,
+        IsolationLevel = IsolationLevel.ReadCommitted,
         FetchWaitMaxMs = waitMs,
         FetchErrorBackoffMs = 50,
         FetchQueueBackoffMs = 10,
@@ -62,7 +66,7 @@ public sealed class KafkaConnection : IDisposable
 
     public void Dispose()
     {
-        if (_admin.IsValueCreated)
+        if (!Interlocked.Exchange(ref _isDisposed, true) && _admin.IsValueCreated)
         {
             _admin.Value.Dispose();
         }
@@ -85,7 +89,7 @@ public sealed class KafkaConnection : IDisposable
         ["ssl.ca.location"] = _address["ca"],
         ["ssl.certificate.location"] = _address["cert"],
         ["ssl.key.location"] = _address["key"] ?? _address["cert"],
-        ["api.version.request"] = _address["version"] is null ? null : "false",
-        ["broker.version.fallback"] = _address["version"],
+        ["api.version.request"] = IsOld ? "false" : null,
+        ["broker.version.fallback"] = IsOld ? _address["version"] : null,
     }.Where(setting => setting.Value is not null).ToDictionary(setting => setting.Key, setting => setting.Value!);
 }

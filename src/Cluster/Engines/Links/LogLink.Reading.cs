@@ -23,14 +23,15 @@ public sealed partial class LogLink
     {
         // Somebody writes four times a second, so silence means a dead connection, or else a slow engine that gets more time next.
         var patience = _options.Silence * Math.Min(++_silences, 10);
-        using var silence = Within(patience);
         try
         {
             if (!_mayWrite)
             {
-                Restore(await LogSnapshots.LoadAsync(_engine.Snapshots, () => silence.CancelAfter(patience), silence.Token));
+                using var loading = Within(patience);
+                Restore(await LogSnapshots.LoadAsync(_engine.Snapshots, () => loading.CancelAfter(patience), loading.Token));
             }
 
+            using var silence = Within(patience);
             var isFirst = true;
             _mayWrite |= _last is null;
             _work.Beat();
@@ -66,6 +67,12 @@ public sealed partial class LogLink
 
     private void Restore(LogSnapshot? snapshot)
     {
+        if (snapshot?.State is { } state && Math.Min(state.Bytes, state.Quota.Bytes) > _options.QuotaBytes)
+        {
+            // By joining it would lower everybody's quota below what is there.
+            throw new NotSupportedException($"The state has {state.Bytes} bytes, and the quota of this process is {_options.QuotaBytes}. Raise it.");
+        }
+
         if (snapshot is not null && snapshot.Log.Index > _peer.Log.Index)
         {
             WithPeer(peer => peer.Restore(snapshot.Log, BootClock.Now));

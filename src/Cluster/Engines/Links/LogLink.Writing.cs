@@ -18,7 +18,7 @@ public sealed partial class LogLink
         while (true)
         {
             cancel.ThrowIfCancellationRequested();
-            var (work, readBack) = (_work.Next, _readBack.Next);
+            var work = _work.Next;
             var idle = _mayWrite ? WithPeer(peer => peer.Idle(BootClock.Now, _due)) : LongestPause;
             if (idle > TimeSpan.Zero)
             {
@@ -33,9 +33,10 @@ public sealed partial class LogLink
             });
             using var limit = Within(_options.Silence);
             await _engine.Commands.AppendAsync(record, limit.Token);
-            if (WithPeer(peer => peer.UnderWay) == number)
+            limit.CancelAfter(_options.Silence / 3);
+            while (_readBack.Next is var readBack && WithPeer(peer => peer.UnderWay) == number && !limit.IsCancellationRequested)
             {
-                await readBack.WaitAsync(_options.Silence / 3, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await readBack.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
     }

@@ -83,7 +83,13 @@ public sealed partial class LogLink : INodeLink
     /// <returns>Null when the cluster runs on nodes.</returns>
     public static LogLink? Of(ClusterClient cluster) => cluster.Links is [LogLink link] ? link : null;
 
-    public void Propose(Term term, ReadOnlyMemory<byte> command, long number) => WithPeer(peer => peer.Propose(number, command));
+    public void Propose(Term term, ReadOnlyMemory<byte> command, long number)
+    {
+        if (!WithPeer(peer => peer.Propose(number, command)))
+        {
+            Events.OnRefused(this, number, ProposeStatus.Overloaded);
+        }
+    }
 
     public void ReadIndex(long number) => WithPeer(peer => peer.ReadIndex(number));
 

@@ -31,7 +31,7 @@ internal static class LogSnapshots
         for (var offset = 0; offset < whole.Length; offset += ICommandLog.MaxPartBytes)
         {
             var part = whole.Slice(offset, Math.Min(ICommandLog.MaxPartBytes, whole.Length - offset));
-            await log.AppendAsync(new ByteWriter().VarInt(last.Position).String(hash).VarInt(offset).Bytes(part.Span).ToArray(), cancel);
+            await log.AppendAsync(new ByteWriter().VarInt(last.Position).String(hash).VarInt(whole.Length).VarInt(offset).Bytes(part.Span).ToArray(), cancel);
         }
     }
 
@@ -44,7 +44,7 @@ internal static class LogSnapshots
             return null;
         }
 
-        var found = new Dictionary<(long Position, string Hash), MemoryStream>();
+        var found = new Dictionary<Label, MemoryStream>();
         await foreach (var record in log.ReadAsync(0, cancel).SelectMany(records => records))
         {
             progress();
@@ -55,22 +55,27 @@ internal static class LogSnapshots
             }
         }
 
-        return found.OrderByDescending(each => each.Key.Position)
-            .Where(each => Convert.ToHexString(SHA256.HashData(each.Value.GetBuffer().AsSpan(0, (int)each.Value.Length))) == each.Key.Hash)
-            .Select(each => Unpack(each.Key.Position, each.Value))
-            .FirstOrDefault();
+        return found.Where(each => IsWhole(each.Key, each.Value)).OrderByDescending(each => each.Key.Position).Select(each => Unpack(each.Key.Position, each.Value)).FirstOrDefault();
     }
 
-    private static void Collect(LogRecord record, Dictionary<(long, string), MemoryStream> found)
+    private static bool IsWhole(Label label, MemoryStream bytes) => bytes.Length == label.Length && Convert.ToHexString(SHA256.HashData(bytes.GetBuffer().AsSpan(0, (int)bytes.Length))) == label.Hash;
+
+    private static void Collect(LogRecord record, Dictionary<Label, MemoryStream> found)
     {
         try
         {
             var reader = new ByteReader(record.Data);
-            var key = (reader.VarInt(), reader.String());
+            var key = new Label(reader.VarInt(), reader.String(), reader.VarInt());
             found.TryAdd(key, new MemoryStream());
             if (reader.VarInt() == found[key].Length)
             {
                 found[key].Write(reader.Bytes().Span);
+            }
+
+            // A log that nobody may trim has all that were ever taken.
+            if (IsWhole(key, found[key]))
+            {
+                found.Keys.Where(older => older.Position < key.Position).ToList().ForEach(older => found.Remove(older));
             }
         }
         catch (FormatException)
@@ -87,4 +92,6 @@ internal static class LogSnapshots
 
         ReadOnlyMemory<byte> Next() => reader.ReadBytes(reader.ReadInt32());
     }
+
+    private sealed record Label(long Position, string Hash, long Length);
 }

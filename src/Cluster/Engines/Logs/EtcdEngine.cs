@@ -13,7 +13,8 @@ public sealed class EtcdEngine : ILogEngine
     {
         (_address, _etcd) = (address, new EtcdConnection(address));
         var prefix = (address.Path ?? "quorate").TrimEnd('/');
-        (Commands, Snapshots) = (new EtcdLog(_etcd, $"{prefix}/log/", address.Has("compact")), new EtcdLog(_etcd, $"{prefix}/snapshots/", compacts: false));
+        Commands = new EtcdLog(_etcd, $"{prefix}/log/", address["compact"] is null ? null : address.Has("compact"));
+        Snapshots = new EtcdLog(_etcd, $"{prefix}/snapshots/", compacts: false);
     }
 
     public string Address => _address.ToString();

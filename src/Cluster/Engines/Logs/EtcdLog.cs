@@ -1,17 +1,21 @@
 using System.Runtime.CompilerServices;
 using Etcdserverpb;
 using Google.Protobuf;
+using Grpc.Core;
 using Mvccpb;
 using Quorate.Engines.Connections;
 
 namespace Quorate.Engines.Logs;
 
 /// <summary>A log in etcd: a key for each record, in the order of the revisions that created them. Writers share no key, so that none waits for another.</summary>
-/// <param name="compacts">Whether trimming also compacts the history, which is that of all keys of this etcd.</param>
-internal sealed class EtcdLog(EtcdConnection etcd, string prefix, bool compacts) : ICommandLog
+/// <param name="compacts">Whether trimming also compacts the history, which is that of all keys of this etcd; null: once nobody else has done so for too long.</param>
+internal sealed class EtcdLog(EtcdConnection etcd, string prefix, bool? compacts) : ICommandLog
 {
     /// <summary>Half of etcd's default for <c>--max-txn-ops</c>.</summary>
     private const int PerTransaction = 64;
+
+    /// <summary>Half of the default for <c>--quota-backend-bytes</c>, at which every user of the etcd has to stop writing.</summary>
+    private const long CrowdedBytes = 1L << 30;
 
     public async Task<long> AppendAsync(byte[] record, CancellationToken cancel) => (await etcd.AskAsync(
         (channel, call) => new KV.KVClient(channel).PutAsync(new() { Key = ByteString.CopyFromUtf8($"{prefix}{Guid.CreateVersion7():N}"), Value = UnsafeByteOperations.UnsafeWrap(record) }, call),
@@ -53,9 +57,16 @@ internal sealed class EtcdLog(EtcdConnection etcd, string prefix, bool compacts)
             await RunAsync(some.Select(key => new RequestOp { RequestDeleteRange = new() { Key = key.Key } }), cancel);
         }
 
-        if (compacts)
+        try
         {
-            await etcd.AskAsync((channel, call) => new KV.KVClient(channel).CompactAsync(new() { Revision = before }, call), cancel);
+            if (compacts ?? (await etcd.MembersAsync(cancel)).Any(member => member.Status?.DbSizeInUse > CrowdedBytes))
+            {
+                await etcd.AskAsync((channel, call) => new KV.KVClient(channel).CompactAsync(new() { Revision = before }, call), cancel);
+            }
+        }
+        catch (RpcException error) when (error.StatusCode == StatusCode.OutOfRange)
+        {
+            // Somebody has compacted further.
         }
     }
 

@@ -99,7 +99,7 @@ public sealed class KafkaEngine : ILogEngine
         }
     }
 
-    /// <returns>Why not; null when it is there.</returns>
+    /// <returns>Why not; null when it was created. If somebody else was faster this throws, and the next attempt checks the topic.</returns>
     private async Task<string?> CreateAsync(string topic, int copies)
     {
         var settings = Safe.Where(rule => rule.Name != InSync || copies == Copies).ToDictionary(rule => rule.Name, rule => rule.Value);
@@ -108,9 +108,9 @@ public sealed class KafkaEngine : ILogEngine
             await _kafka.Admin.CreateTopicsAsync([new() { Name = topic, NumPartitions = 1, ReplicationFactor = (short)copies, Configs = settings }], new() { RequestTimeout = Patience });
             return null;
         }
-        catch (KafkaException error)
+        catch (KafkaException error) when (error is not CreateTopicsException { Results: [{ Error.Code: ErrorCode.TopicAlreadyExists }] })
         {
-            return error is CreateTopicsException { Results: [{ Error.Code: ErrorCode.TopicAlreadyExists }] } ? null : error.Message;
+            return error.Message;
         }
     }
 }

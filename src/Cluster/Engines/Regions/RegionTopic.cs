@@ -23,7 +23,11 @@ public sealed class RegionTopic(ICommandLog topic, string self, ClusterSecret se
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    private readonly ConcurrentDictionary<long, TaskCompletionSource<ReadOnlyMemory<byte>>> _asked = new();
+    private readonly ConcurrentDictionary<long, TaskCompletionSource<(long Gateway, byte[] Frame)>> _asked = new();
+    private readonly long _id = Random.Shared.NextInt64();
+
+    // As a connection would, questions stay with the gateway of a region that answered first, until it fails.
+    private readonly ConcurrentDictionary<string, long?> _gateways = new();
     private readonly OrderedDictionary<long, MemoryStream> _begun = [];
     private readonly TaskCompletionSource _listening = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly SemaphoreSlim _answering = new(MaxUnderWay);
@@ -63,7 +67,7 @@ public sealed class RegionTopic(ICommandLog topic, string self, ClusterSecret se
 
         if (part.Answers is { } question)
         {
-            _asked.GetValueOrDefault(question)?.TrySetResult(frame);
+            _asked.GetValueOrDefault(question)?.TrySetResult((part.Sender, frame));
         }
         else if (_answering.Wait(0, cancel))
         {
@@ -77,8 +81,8 @@ public sealed class RegionTopic(ICommandLog topic, string self, ClusterSecret se
         try
         {
             var reader = new ByteReader(record);
-            var (to, part) = (reader.String(), new Part(reader.String(), reader.Int64(), reader.OptionalInt64(), reader.VarInt(), reader.Bool(), reader.Bytes()));
-            return to == self && RegionFrame.KeyOf(secret, Purpose, record.Span[..reader.Position], reader.String()) is not null ? part : null;
+            var (to, part) = (reader.String(), new Part(reader.OptionalInt64(), reader.String(), reader.Int64(), reader.Int64(), reader.OptionalInt64(), reader.VarInt(), reader.Bool(), reader.Bytes()));
+            return to == self && (part.Receiver ?? _id) == _id && RegionFrame.KeyOf(secret, Purpose, record.Span[..reader.Position], reader.String()) is not null ? part : null;
         }
         catch (FormatException)
         {
@@ -107,11 +111,13 @@ public sealed class RegionTopic(ICommandLog topic, string self, ClusterSecret se
     {
         try
         {
-            await SendAsync(asked.From, Random.Shared.NextInt64(), asked.Message, await answer(RegionFrame.Open(frame), cancel), cancel);
+            await SendAsync(asked.From, asked.Sender, Random.Shared.NextInt64(), asked.Message, await answer(RegionFrame.Open(frame), cancel), cancel);
         }
         catch (RegionLinkException refusal)
         {
-            await SendAsync(asked.From, Random.Shared.NextInt64(), asked.Message, new RefusedAnswer(refusal.Code, refusal.Message), cancel);
+            // Where all were asked, one that can answer goes first.
+            await Task.Delay(asked.Receiver is null ? Pause : TimeSpan.Zero, cancel);
+            await SendAsync(asked.From, asked.Sender, Random.Shared.NextInt64(), asked.Message, new RefusedAnswer(refusal.Code, refusal.Message), cancel);
         }
         finally
         {
@@ -130,12 +136,15 @@ public sealed class RegionTopic(ICommandLog topic, string self, ClusterSecret se
         try
         {
             await _listening.Task.WaitAsync(limit.Token);
-            await SendAsync(region, id, null, question, limit.Token);
-            var message = RegionFrame.Open(await answered.Task.WaitAsync(limit.Token));
+            await SendAsync(region, _gateways.GetValueOrDefault(region), id, null, question, limit.Token);
+            var (gateway, frame) = await answered.Task.WaitAsync(limit.Token);
+            var message = RegionFrame.Open(frame);
+            _gateways[region] = message is RefusedAnswer ? null : gateway;
             return message is RefusedAnswer refused ? throw new RegionLinkException(refused.Code, refused.Detail) : (T)message;
         }
         catch (Exception error) when (error is not RegionLinkException && !cancel.IsCancellationRequested)
         {
+            _gateways[region] = null;
             var why = _failure ?? (error is OperationCanceledException ? "it is down, or has another secret" : error.Message);
             throw new RegionLinkException(RefusalCodes.Unavailable, $"Region {region} does not answer through the topic: {why}.", error);
         }
@@ -145,18 +154,19 @@ public sealed class RegionTopic(ICommandLog topic, string self, ClusterSecret se
         }
     }
 
-    private async Task SendAsync(string to, long id, long? answers, RegionMessage message, CancellationToken cancel)
+    private async Task SendAsync(string to, long? gateway, long id, long? answers, RegionMessage message, CancellationToken cancel)
     {
         var (frame, offset) = (RegionFrame.Seal(message), 0);
         foreach (var part in frame.Chunk(ICommandLog.MaxPartBytes))
         {
-            var record = new ByteWriter().String(to).String(self).Int64(id).OptionalInt64(answers).VarInt(offset).Bool((offset += part.Length) == frame.Length).Bytes(part);
+            var record = new ByteWriter().String(to).OptionalInt64(gateway).String(self).Int64(_id).Int64(id).OptionalInt64(answers).VarInt(offset).Bool((offset += part.Length) == frame.Length).Bytes(part);
             await topic.AppendAsync(record.String(RegionFrame.ProveRequest(secret, Purpose, record.WrittenSpan)).ToArray(), cancel);
         }
     }
 
+    /// <param name="Receiver">Null: every gateway of the region.</param>
     /// <param name="Answers">The message that this one answers; null: it is a question.</param>
-    private sealed record Part(string From, long Message, long? Answers, long Offset, bool IsLast, ReadOnlyMemory<byte> Bytes);
+    private sealed record Part(long? Receiver, string From, long Sender, long Message, long? Answers, long Offset, bool IsLast, ReadOnlyMemory<byte> Bytes);
 
     /// <summary>The way to one other region.</summary>
     public sealed class Link(RegionTopic topic, string region) : IRegionLink, IRegionChunks

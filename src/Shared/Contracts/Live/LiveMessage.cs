@@ -66,7 +66,7 @@ public static class Topics
     /// <summary>A page of <see cref="SystemView"/>, whole in snapshot and delta.</summary>
     public const string Systems = "systems";
 
-    /// <summary><c>systems:</c> and one of <see cref="SystemFacets"/>: a page with the worst 100 rows of each system beside the cluster, whole after each reading.</summary>
+    /// <summary><c>systems:</c> and one of <see cref="SystemFacets"/>: a page with the worst rows, up to 200, of each system beside the cluster, whole after each reading.</summary>
     public const string SystemRows = "systems:";
 
     /// <summary>

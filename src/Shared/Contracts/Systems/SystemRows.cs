@@ -41,9 +41,9 @@ public static class SystemStates
 }
 
 /// <summary>What the rows of all systems have in common.</summary>
-/// <param name="Kind">What it is, as its system calls it.</param>
+/// <param name="Type">What it is, as its system calls it.</param>
 /// <param name="State">One of <see cref="SystemStates"/>.</param>
-public abstract record SystemRow(string Name, string Kind, string State)
+public abstract record SystemRow(string Name, string Type, string State)
 {
     public string System { get; init; } = "";
 
@@ -52,46 +52,46 @@ public abstract record SystemRow(string Name, string Kind, string State)
 }
 
 /// <summary>A broker, a server or a member.</summary>
-/// <param name="Kind">Its role.</param>
+/// <param name="Type">Its role.</param>
 /// <param name="State">One of <see cref="SystemStates"/>.</param>
 /// <param name="Group">Its shard, or what it leads.</param>
 /// <param name="Bytes">What its data takes.</param>
-public sealed record SystemMember(string Name, string Kind, string State, string Address, string? Group = null, string? Version = null, long? Bytes = null) : SystemRow(Name, Kind, State);
+public sealed record SystemMember(string Name, string Type, string State, string Address, string? Group = null, string? Version = null, long? Bytes = null) : SystemRow(Name, Type, State);
 
 /// <summary>Who leads a partition, a shard or a cluster.</summary>
 /// <param name="State">One of <see cref="SystemStates"/>.</param>
 /// <param name="InSync">The copies that are in sync, the leader's included.</param>
 /// <param name="Copies">How many there should be.</param>
 /// <param name="Epoch">Grows with each new leader.</param>
-public sealed record SystemLeader(string Name, string Kind, string State, string? Leader, IReadOnlyList<string> InSync, int Copies, long? Epoch) : SystemRow(Name, Kind, State)
+public sealed record SystemLeader(string Name, string Type, string State, string? Leader, IReadOnlyList<string> InSync, int Copies, long? Epoch) : SystemRow(Name, Type, State)
 {
-    public static SystemLeader Of(string name, string kind, string? leader, IReadOnlyList<string> inSync, int copies, long? epoch = null) =>
-        new(name, kind, leader is null ? SystemStates.Leaderless : inSync.Count < copies ? SystemStates.UnderReplicated : SystemStates.Ok, leader, inSync, copies, epoch);
+    public static SystemLeader Of(string name, string type, string? leader, IReadOnlyList<string> inSync, int copies, long? epoch = null) =>
+        new(name, type, leader is null ? SystemStates.Leaderless : inSync.Count < copies ? SystemStates.UnderReplicated : SystemStates.Ok, leader, inSync, copies, epoch);
 }
 
 /// <param name="State">One of <see cref="SystemStates"/>.</param>
 /// <param name="Waiters">Null where the lock does not tell.</param>
 /// <param name="ExpiresAt">Null: never by itself.</param>
-public sealed record SystemLock(string Name, string Kind, string State, IReadOnlyList<string> Holders, long? Waiters, DateTimeOffset? ExpiresAt) : SystemRow(Name, Kind, State)
+public sealed record SystemLock(string Name, string Type, string State, IReadOnlyList<string> Holders, long? Waiters, DateTimeOffset? ExpiresAt) : SystemRow(Name, Type, State)
 {
-    public static SystemLock Of(string name, string kind, IReadOnlyList<string> holders, long? waiters, DateTimeOffset? expiresAt) =>
-        new(name, kind, waiters > 0 ? SystemStates.Contended : SystemStates.Ok, holders, waiters, expiresAt);
+    public static SystemLock Of(string name, string type, IReadOnlyList<string> holders, long? waiters, DateTimeOffset? expiresAt) =>
+        new(name, type, waiters > 0 ? SystemStates.Contended : SystemStates.Ok, holders, waiters, expiresAt);
 }
 
 /// <summary>A topic, a stream, a list or a queue.</summary>
 /// <param name="State">One of <see cref="SystemStates"/>.</param>
 /// <param name="Depth">Messages that it keeps; null while that is not known.</param>
 /// <param name="OldestAt">Null where messages have no time, and while it is not known.</param>
-public sealed record SystemQueue(string Name, string Kind, string State, long? Depth, DateTimeOffset? OldestAt, int? Partitions = null) : SystemRow(Name, Kind, State);
+public sealed record SystemQueue(string Name, string Type, string State, long? Depth, DateTimeOffset? OldestAt, int? Partitions = null) : SystemRow(Name, Type, State);
 
 /// <summary>How far a consumer group or a replica is behind.</summary>
 /// <param name="State">One of <see cref="SystemStates"/>.</param>
-/// <param name="Source">What it reads.</param>
+/// <param name="Reads">What it reads.</param>
 /// <param name="Unit">One of <c>records</c>, <c>bytes</c>.</param>
 /// <param name="Members">Consumers, or for a replica whether it is connected; null when that is not known.</param>
-public sealed record SystemLag(string Name, string Kind, string State, string Source, string Unit, int? Members, IReadOnlyList<SystemPosition> Parts) : SystemRow(Name, Kind, State)
+public sealed record SystemLag(string Name, string Type, string State, string Reads, string Unit, int? Members, IReadOnlyList<SystemPosition> Parts) : SystemRow(Name, Type, State)
 {
-    public override string Id => $"{base.Id}/{Uri.EscapeDataString(Source)}";
+    public override string Id => $"{base.Id}/{Uri.EscapeDataString(Reads)}";
 
     public long Behind => Parts.Sum(part => Math.Max(part.End - part.Position, 0));
 
@@ -107,8 +107,9 @@ public sealed record SystemLag(string Name, string Kind, string State, string So
 
 /// <summary>Where a reader stands in one partition.</summary>
 /// <param name="NextAt">The time of what it reads next; null when that is not known.</param>
-public sealed record SystemPosition(int Partition, long Position, long End, DateTimeOffset? NextAt = null);
+/// <param name="Cursor">What the reader itself has noted. The position also moves when what it has not read is deleted.</param>
+public sealed record SystemPosition(int Partition, long Position, long End, DateTimeOffset? NextAt = null, string? Cursor = null);
 
 /// <summary>Two that claim what only one may have.</summary>
 /// <param name="State">One of <see cref="SystemStates"/>.</param>
-public sealed record SystemConflict(string Name, string Kind, string State, IReadOnlyList<string> Claims) : SystemRow(Name, Kind, State);
+public sealed record SystemConflict(string Name, string Type, string State, IReadOnlyList<string> Claims) : SystemRow(Name, Type, State);

@@ -72,12 +72,12 @@ public static class SystemFreshness
 public sealed record PutSystemRequest(string ConnectionString);
 
 /// <summary>What was found by looking into a system.</summary>
-/// <param name="Kind">What was looked into, as the system calls it: a topic, a stream, a hash.</param>
+/// <param name="Type">What was looked into, as the system calls it: a topic, a stream, a hash.</param>
 /// <param name="Scanned">Entries that were read to find these.</param>
 /// <param name="Next">The position at which reading goes on; null at the end, and where it cannot.</param>
 /// <param name="Length">Entries that there are; null when that is not known.</param>
 /// <param name="ExpiresAt">When a key ends; null: never.</param>
-public sealed record SystemEntries(string Kind, IReadOnlyList<SystemEntry> Items, int Scanned, string? Next, long? Length, DateTimeOffset? ExpiresAt = null);
+public sealed record SystemEntries(string Type, IReadOnlyList<SystemEntry> Items, int Scanned, string? Next, long? Length, DateTimeOffset? ExpiresAt = null);
 
 /// <summary>A message, a part of a key, a slow command or a client.</summary>
 /// <param name="Position">As the system counts; in a topic <c>partition:offset</c>.</param>

@@ -13,7 +13,9 @@ internal sealed class RegionCopies(IRegionStore store, TimeProvider time)
 
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Copy> _copies = new(StringComparer.Ordinal);
-    private long _last;
+
+    // Of its own: another gateway, or this one after a restart, must not take the cursor of this copy for one of theirs.
+    private long _last = Random.Shared.NextInt64(1L << 62);
 
     /// <exception cref="RegionLinkException">The copy that the cursor is of is not there any more.</exception>
     public CopyAnswer Read(CopyRequest request)
