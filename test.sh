@@ -76,13 +76,24 @@ is_repeatable() { # project name, trx file: a few failed tests and nothing else 
     [ "$(grep -c '<RunInfo [^>]*outcome="Error"' "$2")" -eq "$(grep -c '\[FAIL\]</Text>' "$2")" ]
 }
 
-run_project() { # project file
+# Most tests wait more than they compute, so two lanes share the projects: each takes the next that is free.
+run_lane() { # project files
+  local project name
+  for project in "$@"; do
+    name=$(basename "$project" .csproj)
+    mkdir "$results/$name" 2>/dev/null || continue
+    run_tests "$project" "$name" >"$results/$name/output" 2>&1
+    echo $? >"$results/$name/code"
+    say "$name"
+    cat "$results/$name/output"
+  done
+}
+
+judge_project() { # project file
   local name trx code wrong again mended
   name=$(basename "$1" .csproj)
   trx="$results/$name.trx"
-  say "$name"
-  run_tests "$1" "$name"
-  code=$?
+  code=$(cat "$results/$name/code")
   if [ ! -f "$trx" ]; then
     printf '%s did not finish: no result file\n' "$name"
     failed=$((failed + 1)) status=1
@@ -113,9 +124,14 @@ rm -rf "$results" && mkdir -p "$results"
 say "Building"
 dotnet build Admin.sln -c $configuration --nologo -v quiet || give_up "The build failed."
 
+say "Testing"
+run_lane e2e/*.csproj tests/*.Tests/*.csproj &
+run_lane tests/Gateway.Tests/*.csproj tests/*.Tests/*.csproj
+wait
+
 passed=0 failed=0 skipped=0 status=0 passed_again=
 for project in tests/*.Tests/*.csproj e2e/*.csproj; do
-  run_project "$project"
+  judge_project "$project"
 done
 
 [ -n "${passed_again//[[:space:]]/}" ] && say "Passed only when run once more:" && sed '/^$/d; s/^/  /' <<<"$passed_again"

@@ -29,7 +29,7 @@ internal sealed record BenchOptions(
           --help                this text
         """;
 
-    private static readonly string[] Parts = ["earlier", "limits", "writes", "memory", "reads", "batch", "locks", "queues", "failover", "raft", "snapshot", "longqueue", "blobs", "regions", "flood", "signin", "archive", "engine", "observing"];
+    private static readonly string[] Parts = ["earlier", "limits", "writes", "memory", "reads", "batch", "locks", "queues", "failover", "raft", "snapshot", "longqueue", "blobs", "regions", "flood", "signin", "archive", "engine", "observing", "workflows"];
 
     /// <summary>The limits stand beside consensus alone, and so come with it.</summary>
     public bool Includes(string part) => Only.Count == 0 || Only.Contains(part) || (part == "limits" && Only.Contains("raft"));

@@ -172,6 +172,11 @@ groups:
         annotations:
           condition: "channel.is_failing"
           description: "Check its address, then send a test."
+      - alert: quorate_runs_stuck
+        expr: max without (instance, pod) (quorate_problems{kind="runs_stuck"} > 0)
+        annotations:
+          condition: "cluster.stuck_runs > 0"
+          description: "Mend what the compensation failed on, then resume the run."
       - alert: quorate_approvals_open
         expr: max without (instance, pod) (quorate_problems{kind="approvals_open"} > 0)
         annotations:

@@ -15,6 +15,9 @@ internal static class Paths
     /// <summary>Not under version control.</summary>
     public static string Screenshots { get; } = Directory.CreateDirectory(Path.Combine(Repository, "artifacts", "screenshots")).FullName;
 
+    /// <summary>The assembly of a project that is built with the tests.</summary>
+    public static string Built(string project, string assembly) => GatewayAssembly.Replace("src/Gateway", project).Replace("Quorate.Gateway", assembly);
+
     private static string Metadata(string key) => typeof(Paths).Assembly
         .GetCustomAttributes<AssemblyMetadataAttribute>().Single(attribute => attribute.Key == key).Value!;
 }

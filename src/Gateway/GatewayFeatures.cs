@@ -33,6 +33,7 @@ using Quorate.Gateway.State;
 using Quorate.Gateway.Systems;
 using Quorate.Gateway.Timeline;
 using Quorate.Gateway.Transactions;
+using Quorate.Gateway.Workflows;
 using Quorate.Node.Replication.Regions;
 
 namespace Quorate.Gateway;
@@ -82,6 +83,7 @@ public static class GatewayFeatures
         .AddElections()
         .AddLimits()
         .AddBarriers()
+        .AddWorkflows()
         .AddState()
         .AddEvents()
         .AddSessions()

@@ -20,16 +20,16 @@ internal static class QuorateApi
     ];
 
     /// <summary>Registers what the API needs of its own; its routes come from the features.</summary>
-    public static IServiceCollection AddQuorateApi(this IServiceCollection services)
+    public static IServiceCollection AddQuorateApi(this IServiceCollection services) => services.AddHandlers().AddQuorateOpenApi().AddHttp();
+
+    /// <summary>What handlers need, with or without a network before them.</summary>
+    public static IServiceCollection AddHandlers(this IServiceCollection services)
     {
         services.ConfigureHttpJsonOptions(json => ContractJson.Configure(json.SerializerOptions));
 
         // Bad requests reach the table of problems as exceptions, in every environment.
         services.Configure<RouteHandlerOptions>(handlers => handlers.ThrowOnBadRequest = true);
-        services.AddSingleton<ResultViews>();
-        services.AddQuorateOpenApi();
-        services.AddHttp();
-        return services;
+        return services.AddSingleton<ResultViews>();
     }
 
     /// <summary>Problem details and paths taken as written, for everything under <c>/api</c>. Call it before anything that looks at the path.</summary>

@@ -14,4 +14,28 @@ public sealed partial class QuorateClient
     /// <exception cref="QuorateException"><c>approval_not_found</c>, <c>forbidden</c>.</exception>
     public Task<DeletedResponse> RejectAsync(long id, string? reason = null, CancellationToken cancellation = default) =>
         SendAsync<DeletedResponse>(Request(HttpMethod.Post, Routes.Reject(id), reason: reason), cancellation);
+
+    /// <param name="waiting">Only those that wait for the caller's vote.</param>
+    public Task<Page<ProposalView>> ListProposalsAsync(
+        bool waiting = false, int? limit = null, string? cursor = null, string? search = null, string? sort = null, int? offset = null, CancellationToken cancellation = default) =>
+        ListAsync<ProposalView>(WithQuery(Routes.Proposals, ("waiting", waiting ? "true" : null)), prefix: null, limit, cursor, cancellation, search, sort, offset);
+
+    /// <exception cref="QuorateException"><c>approval_not_found</c>.</exception>
+    public Task<ProposalView> GetProposalAsync(long id, CancellationToken cancellation = default) => GetAsync<ProposalView>(Routes.Proposal(id), cancellation);
+
+    /// <summary>Proposes a change, which the cluster carries out once when enough voters agree in time.</summary>
+    public Task<ProposalResponse> ProposeAsync(ProposeRequest request, string? reason = null, CancellationToken cancellation = default) =>
+        SendAsync<ProposalResponse>(Request(HttpMethod.Post, Routes.Proposals, request, reason), cancellation);
+
+    /// <exception cref="QuorateException"><c>proposal_conflict</c> when it has ended, or the voter has voted otherwise.</exception>
+    public Task<ProposalResponse> VoteAsync(long id, VoteRequest vote, string? reason = null, CancellationToken cancellation = default) =>
+        SendAsync<ProposalResponse>(Request(HttpMethod.Post, $"{Routes.Proposal(id)}/vote", vote, reason), cancellation);
+
+    /// <exception cref="QuorateException"><c>proposal_conflict</c> unless it is approved or committed.</exception>
+    public Task<ProposalResponse> CommitProposalAsync(long id, string? reason = null, CancellationToken cancellation = default) =>
+        SendAsync<ProposalResponse>(Request(HttpMethod.Post, $"{Routes.Proposal(id)}/commit", reason: reason), cancellation);
+
+    /// <exception cref="QuorateException"><c>proposal_conflict</c> when it has ended otherwise.</exception>
+    public Task<ProposalResponse> WithdrawProposalAsync(long id, string? reason = null, CancellationToken cancellation = default) =>
+        SendAsync<ProposalResponse>(Request(HttpMethod.Post, $"{Routes.Proposal(id)}/withdraw", reason: reason), cancellation);
 }

@@ -62,4 +62,12 @@ public sealed partial class QuorateClient
         AddIfMatch(request, ifVersion);
         return SendAsync<EventRoutingView>(request, cancellation);
     }
+
+    /// <summary>Follows events, of the cluster and of this gateway. Whatever is published after the call has returned is delivered.</summary>
+    /// <param name="pattern">Of topics: <c>*</c> stands for one segment, <c>#</c> at the end for the rest.</param>
+    public Task<Subscription<BusEventView>> SubscribeEventsAsync(string pattern, CancellationToken cancellation = default) => SubscribeEventsAsync(pattern, item => item, cancellation);
+
+    /// <param name="select">Null leaves an event out.</param>
+    internal Task<Subscription<T>> SubscribeEventsAsync<T>(string pattern, Func<BusEventView, T?> select, CancellationToken cancellation)
+        where T : class => Subscription<T>.OpenAsync(cancel => WatchAsync(WithQuery(Routes.WatchEvents, ("pattern", pattern)), cancel), select, cancellation);
 }

@@ -143,7 +143,7 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
     private static string WithQuery(string path, params ReadOnlySpan<(string Name, string? Value)> parameters)
     {
         var result = new StringBuilder(path);
-        var separator = '?';
+        var separator = path.Contains('?') ? '&' : '?';
         foreach (var (name, value) in parameters)
         {
             if (string.IsNullOrEmpty(value))

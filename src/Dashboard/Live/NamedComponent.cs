@@ -2,7 +2,7 @@ namespace Quorate.Dashboard.Live;
 
 /// <summary>
 /// Shows one thing that the gateway has by name, wherever it stands among thousands. It is read again, at most once a second, when the live topic of its
-/// kind has changed.
+/// kind has changed; where there is no such topic, each second.
 /// </summary>
 public abstract class NamedComponent<TView> : LiveComponent
     where TView : class
@@ -14,6 +14,9 @@ public abstract class NamedComponent<TView> : LiveComponent
 
     [Parameter, EditorRequired]
     public required string Name { get; set; }
+
+    [Inject]
+    private Ticker Ticker { get; set; } = default!;
 
     [Inject]
     private TimeProvider Time { get; set; } = default!;
@@ -36,6 +39,10 @@ public abstract class NamedComponent<TView> : LiveComponent
     {
         base.OnInitialized();
         _reading = new Throttle(Time, Interval, _ => LookAsync());
+        if (Follows.Count == 0)
+        {
+            Ticker.Ticked += OnTicked;
+        }
     }
 
     protected override async Task OnParametersSetAsync()
@@ -57,7 +64,13 @@ public abstract class NamedComponent<TView> : LiveComponent
         return Task.CompletedTask;
     }
 
-    protected override void Disposing() => _reading?.Dispose();
+    protected override void Disposing()
+    {
+        Ticker.Ticked -= OnTicked;
+        _reading?.Dispose();
+    }
+
+    private void OnTicked() => _ = InvokeAsync(_reading!.AskAsync);
 
     private async Task LookAsync()
     {

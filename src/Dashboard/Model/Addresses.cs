@@ -16,6 +16,8 @@ public static class Addresses
     public const string Blobs = "/blobs";
     public const string Replication = "/replication";
     public const string Approvals = "/approvals";
+    public const string Proposals = "/proposals";
+    public const string Workflows = "/workflows";
     public const string Conflicts = "/conflicts";
     public const string Elections = "/elections";
     public const string Events = "/events";
@@ -51,6 +53,10 @@ public static class Addresses
     /// <param name="state">Which of its changes are listed.</param>
     public static string Regions(string? queue = null, string? state = null) =>
         With(Replication, ("view", "regions"), ("region", queue), ("state", state));
+
+    public static string Run(string workflow, string id) => With(Workflows + "/detail", ("workflow", workflow), ("run", id));
+
+    public static string Proposal(long id) => With(Proposals, ("proposal", Format.Id(id)));
 
     public static string Election(string name) => With(Elections, ("election", name));
 

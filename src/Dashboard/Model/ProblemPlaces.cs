@@ -21,6 +21,7 @@ public static class ProblemPlaces
         ProblemKinds.ReaderStuck or ProblemKinds.ReaderBehind => Addresses.Replication,
         ProblemKinds.LogUntrimmed => Addresses.Topology,
         ProblemKinds.RedisAway => Addresses.Cache,
+        ProblemKinds.RunsStuck => Addresses.Workflows,
         ProblemKinds.ApprovalsOpen => Addresses.Approvals,
         ProblemKinds.GlassBroken => Addresses.Audit,
         ProblemKinds.BackupOld => Addresses.Backups,

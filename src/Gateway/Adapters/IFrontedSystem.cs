@@ -57,7 +57,7 @@ internal sealed record Plan(IReadOnlyList<SystemChange> Changes, Func<Task> Appl
     public static RefusedRequestException Refuse(string why) => new(new ProblemResult(Refused, why));
 }
 
-internal sealed class SystemFailure(SystemGap gap) : Exception($"{gap.What}: {gap.Why}")
+internal sealed class SystemFailure(SystemGap gap) : Exception($"{gap.Request}: {gap.Why}")
 {
     public SystemGap Gap => gap;
 }

@@ -3,6 +3,7 @@ using Quorate.Core.StateMachine.Kv;
 using Quorate.Core.StateMachine.Queues;
 using Quorate.Core.StateMachine.Sessions;
 using Quorate.Core.StateMachine.Transactions;
+using Quorate.Core.StateMachine.Workflows;
 
 namespace Quorate.Gateway.Api;
 
@@ -63,6 +64,7 @@ internal sealed class Owner(string account, string? provider, Action<string, str
     {
         SessionOpen open => open with { Name = open.Name + Suffix },
         QueueDequeue dequeue => dequeue with { Consumer = dequeue.Consumer + Suffix },
+        TaskTake take => take with { Worker = take.Worker + Suffix },
         Batch batch => new Batch([.. batch.Commands.Select(Bind)]),
         _ => command,
     };
@@ -82,6 +84,7 @@ internal sealed class Owner(string account, string? provider, Action<string, str
         QueueAck ack => [.. ack.Receipts.Select(receipt => Message(ack.Name, receipt))],
         QueueNack nack => [.. nack.Receipts.Select(receipt => Message(nack.Name, receipt))],
         QueueExtend extend => [.. extend.Receipts.Select(receipt => Message(extend.Name, receipt))],
+        TaskReport report => [new(AccessAreas.Workflows, report.Queue, state => state.Workflows.WorkerOf(report.Queue, report.Token))],
         BlobUploadAbort abort => [Upload(abort.Id)],
         Batch batch => [.. batch.Commands.SelectMany(ThingsOf)],
         Transaction transaction => [.. transaction.Then.Concat(transaction.Else).SelectMany(ThingsOf)],

@@ -7,9 +7,9 @@ namespace Quorate.Gateway.Approvals;
 /// <summary>What waits for somebody else to agree.</summary>
 internal static class ApprovalEndpoints
 {
-    private static readonly ProblemKind NotFound = new(ErrorCodes.ApprovalNotFound, Status404NotFound, "Nobody waits for this approval any more");
+    public static readonly ProblemKind NotFound = new(ErrorCodes.ApprovalNotFound, Status404NotFound, "Nobody waits for this approval any more");
 
-    private static ProblemResult Gone => new(NotFound, "It was used, rejected, or 15 minutes have passed.");
+    public static ProblemResult Gone => new(NotFound, "There is none of this number for you. A request is gone once it is used or rejected, or after 15 minutes; a proposal a week after its end.");
 
     public static void Map(IEndpointRouteBuilder routes)
     {

@@ -33,6 +33,7 @@ internal static class ApprovalFeature
     public static WebApplicationBuilder AddApprovals(this WebApplicationBuilder builder)
     {
         builder.Services.AddSingleton<ApprovalRules>().AddRoutes(ApprovalEndpoints.Map).AddResults(ApprovalEndpoints.ProblemOf, ApprovalEndpoints.OutcomeOf);
+        builder.Services.AddRoutes(ProposalEndpoints.Map).AddResults(ProposalEndpoints.ProblemOf, ProposalEndpoints.OutcomeOf);
         return builder;
     }
 

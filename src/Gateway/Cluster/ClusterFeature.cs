@@ -16,6 +16,7 @@ internal static class ClusterFeature
         .AddSingleton<ConsistencyCheck>()
         .AddHostedService<MetricsSampler>()
         .AddHostedService<DiskWatch>()
+        .AddHostedService<ClusterGrowth>()
         .AddRoutes(ClusterEndpoints.Map)
         .AddRoutes(MemberEndpoints.Map)
         .AddRoutes(HealthEndpoints.Map)

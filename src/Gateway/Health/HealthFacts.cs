@@ -42,6 +42,8 @@ internal sealed record HealthFacts(
     /// <summary>Those that still need votes.</summary>
     public IReadOnlyList<ApprovalFacts> Approvals { get; init; } = [];
 
+    public int StuckRuns { get; init; }
+
     public IReadOnlyList<Emergency> Emergencies { get; init; } = [];
 
     public IReadOnlyList<SystemPicture> Systems { get; init; } = [];

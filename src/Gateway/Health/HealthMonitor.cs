@@ -1,6 +1,7 @@
 using Quorate.Core.Raft;
 using Quorate.Core.StateMachine.Locks;
 using Quorate.Core.StateMachine.Queues;
+using Quorate.Core.StateMachine.Workflows;
 using Quorate.Gateway.Archive;
 using Quorate.Gateway.Backups;
 using Quorate.Gateway.Blobs;
@@ -119,6 +120,7 @@ internal sealed class HealthMonitor(
             Certificates = certificates.Ends(),
             Archive = archive.Status,
             Channels = [.. channels.All.Where(channel => now - channel.RetryAt < HealthRules.Recently).Select(channel => channel.View)],
+            StuckRuns = cluster.Peek(state => state.Workflows.Count(RunStatus.Stuck)),
             Approvals = cluster.Peek(state => state.Approvals.All().Where(approval => !approval.IsGiven).Select(approval => new ApprovalFacts(approval.Account, approval.Subject)).ToList()),
         };
     }

@@ -107,6 +107,8 @@ internal static partial class HealthRules
             "archive.is_behind", "Check the database. What waits in the buffer is written once it is back."),
         new(ProblemKinds.ChannelFailing, ProblemSeverities.Warning, Restart, FailingChannels,
             "channel.is_failing", "Check its address, then send a test."),
+        new(ProblemKinds.RunsStuck, ProblemSeverities.Warning, AtOnce, StuckRuns,
+            "cluster.stuck_runs > 0", "Mend what the compensation failed on, then resume the run."),
         new(ProblemKinds.ApprovalsOpen, ProblemSeverities.Warning, AtOnce, OpenApprovals,
             "cluster.open_approvals > 0", "Agree or refuse within 15 minutes."),
         new(ProblemKinds.DeletionsHeld, ProblemSeverities.Info, AtOnce, HeldDeletions,
@@ -232,6 +234,8 @@ internal static partial class HealthRules
     private static IEnumerable<Finding> Emergencies(HealthFacts facts) =>
         from emergency in facts.Emergencies.DistinctBy(each => each.Account)
         select new Finding(emergency.Account, $"{emergency.Account} broke the glass, and is an administrator who needs no approvals.", Detail: emergency.Reason);
+
+    private static IEnumerable<Finding> StuckRuns(HealthFacts facts) => facts.StuckRuns > 0 ? [new(null, $"{Many(facts.StuckRuns, "workflow run")} could not be undone.", facts.StuckRuns)] : [];
 
     private static IEnumerable<Finding> OpenApprovals(HealthFacts facts) => facts.Approvals is [var first, ..]
         ? [new(null, $"{first.Account} asks somebody else to agree{(facts.Approvals.Count > 1 ? $", and {Many(facts.Approvals.Count - 1, "request")} more" : "")}.", facts.Approvals.Count)]

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
+using Quorate.Client.Coordination;
 using Quorate.Engines.Connections;
 using Quorate.Node;
 using Quorate.Node.Transport;
@@ -36,6 +37,9 @@ public sealed record ClusterOptions(
     /// <summary>The replicated state that each embedded node can hold, <c>Cluster:QuotaBytes</c>; null: as its share of the memory allows.</summary>
     public long? QuotaBytes { get; init; }
 
+    /// <summary>A cluster was asked for in so many words: a directory that a single node began gets the nodes that it lacks.</summary>
+    public bool Grows { get; init; }
+
     /// <summary>Copies of a replicated state in this process, which share its memory.</summary>
     public int Copies { get; init; } = 1;
 
@@ -50,7 +54,8 @@ public sealed record ClusterOptions(
     {
         var members = ParseMembers(configuration["Cluster:Members"], errors);
         var log = Secrets.ReadConnection(configuration, Secrets.Log, errors, ConnectionString.Etcd, ConnectionString.Kafka);
-        var embedded = Number(configuration, "Cluster:Embedded:Nodes", members.Count > 0 || log is not null ? 0 : 3, errors);
+        var isSingle = Deployment.Read(configuration, DeploymentMode.Cluster, errors).Mode == DeploymentMode.SingleNode;
+        var embedded = Number(configuration, "Cluster:Embedded:Nodes", members.Count > 0 || log is not null ? 0 : isSingle ? 1 : 3, errors);
         Require(
             embedded is >= 0 and <= MaxEmbeddedNodes,
             $"Cluster:Embedded:Nodes must be 0 to {MaxEmbeddedNodes}, but is {embedded}.");
@@ -107,6 +112,7 @@ public sealed record ClusterOptions(
             QuotaBytes = quota,
             Tls = tls,
             Log = log,
+            Grows = embedded > 1 && !string.IsNullOrEmpty(configuration[Deployment.ModeKey]),
         };
 
         void Require(bool holds, string sentence)

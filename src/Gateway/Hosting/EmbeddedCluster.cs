@@ -33,6 +33,8 @@ public sealed class EmbeddedCluster : IDisposable
 
     public IReadOnlyList<QuorateNode> Nodes => _nodes;
 
+    public bool BeganAlone => _roster.Founders.Count == 1;
+
     public QuorateNode? Find(string id) => _nodes.FirstOrDefault(node => node.Id.Value == id);
 
     public IReadOnlyList<INodeLink> CreateLinks() => [.. _nodes.Select(node => new InProcessNodeLink(node))];
@@ -46,6 +48,12 @@ public sealed class EmbeddedCluster : IDisposable
         foreach (var node in _nodes)
         {
             Start(node);
+        }
+
+        if (_nodes is [{ Host.Membership.Voters.Count: 1 } only])
+        {
+            // There is no other leader that it could hear from within an election timeout.
+            _ = new InProcessNodeLink(only).CampaignAsync(CancellationToken.None);
         }
     }
 

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.Configuration.Memory;
 using Quorate.Node.Storage;
 
 namespace Quorate.Gateway.Hosting;
@@ -19,7 +20,7 @@ internal static class GatewayHostExtensions
         var local = Path.Combine(Environment.CurrentDirectory, "appsettings.json");
         if (File.Exists(local) && Path.GetFullPath(Environment.CurrentDirectory) != Path.GetFullPath(AppContext.BaseDirectory).TrimEnd('/'))
         {
-            // Below environment and command line, above the file shipped with the program.
+            // Below environment and command line.
             var sources = builder.Configuration.Sources;
             sources.Insert(Math.Min(1, sources.Count), new Microsoft.Extensions.Configuration.Json.JsonConfigurationSource
             {
@@ -37,6 +38,12 @@ internal static class GatewayHostExtensions
             options.TimestampFormat = "HH:mm:ss.fff ";
         });
         builder.Logging.SetMinimumLevel(LogLevel.Warning);
+
+        // Not in a file beside the program, which would take the place of the settings of an application that embeds it.
+        builder.Configuration.Sources.Insert(0, new MemoryConfigurationSource
+        {
+            InitialData = [new("Logging:LogLevel:Microsoft.AspNetCore.DataProtection", "Error"), new("Logging:LogLevel:Microsoft.AspNetCore.Authentication.OpenIdConnect", "None")],
+        });
 
         // It tells of each request, and of a start that fails, which this process says in a sentence. As long as it might, the framework begins an activity for each, which every wait then carries along.
         builder.Logging.AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.None);

@@ -87,7 +87,9 @@ internal sealed class RegionsElsewhere(RegionsOptions options, TimeProvider time
             $"{request.PathBase}{request.Path}{request.QueryString}",
             [.. Lines(request.Headers), new ApiHeader(HeaderNames.Via, $"{request.Protocol[5..]} {_self}"), .. CallerElsewhere.Of(request.HttpContext) is { } caller ? (ApiHeader[])[new(CallerElsewhere.Header, caller)] : []],
             body.GetBuffer().AsMemory(0, (int)body.Length));
-        var way = _ways.GetOrAdd(region, id => new Way(RegionAgents.CreateLink(options, id)));
+        var way = _ways.GetOrAdd(region, id => options.Peers.ContainsKey(id)
+            ? new Way(RegionAgents.CreateLink(options, id))
+            : throw new RefusedRequestException(new ProblemResult(ApiProblems.RegionUnavailable, $"{id} is reached through a topic only. Ask its own gateway.")));
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(patience);
         try

@@ -16,6 +16,8 @@ internal static class SettingsFeature
         ("Gateway:Http2Urls", null),
         ("Gateway:AllowedOrigins", null),
         ("Gateway:MaxPayloadBytes", "1048576"),
+        ("Deployment:Mode", "Cluster"),
+        ("Consensus:Algorithm", "Raft"),
         ("Cluster:DataDirectory", "./data"),
         ("Cluster:Embedded:Nodes", "3"),
         ("Cluster:Members", null),

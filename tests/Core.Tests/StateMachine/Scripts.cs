@@ -77,7 +77,7 @@ internal sealed record ScriptStep(string Kind, int A, int B, int C, int PassMs)
             "unlimit" => new LimitDelete($"limit{A % 2}"),
             "permits" => new LimitTake($"limit{A % 2}", $"key{B % 3}", Block(state), C % 5, C, B % 4, B % 8, C % 40),
             "quota" => new QuotaSet(3_000 + (40 * A)),
-            _ => (Command?)QueueSteps.Resolve(this, state) ?? DocumentSteps.Resolve(this, state) ?? BlobSteps.Resolve(this, state),
+            _ => (Command?)QueueSteps.Resolve(this, state) ?? DocumentSteps.Resolve(this, state) ?? BlobSteps.Resolve(this, state) ?? WorkflowSteps.Resolve(this, state),
         };
     }
 
@@ -144,7 +144,7 @@ internal static class Scripts
 
     private static readonly (int Weight, string Kind)[] LimitKinds = [(1, "raise"), (1, "limit"), (4, "permits")];
 
-    private static readonly (int Weight, string Kind)[] OtherKinds = [(6, "put"), (2, "delete"), (2, "txn"), (1, "register"), (1, "retire"), (4, "count"), (3, "bind"), .. CacheKinds, .. ElectionKinds, .. EventKinds, .. LimitKinds, .. BarrierKinds];
+    private static readonly (int Weight, string Kind)[] OtherKinds = [(6, "put"), (2, "delete"), (2, "txn"), (1, "register"), (1, "retire"), (4, "count"), (3, "bind"), .. CacheKinds, .. ElectionKinds, .. EventKinds, .. LimitKinds, .. BarrierKinds, .. WorkflowSteps.Kinds];
 
     public static Gen<ScriptStep[]> Locks { get; } = Of(LockKinds);
 
@@ -163,6 +163,8 @@ internal static class Scripts
     public static Gen<ScriptStep[]> Elections { get; } = Of([.. ElectionKinds, (1, "open"), (1, "alive"), (1, "close"), (1, "clock")]);
 
     public static Gen<ScriptStep[]> Barriers { get; } = Of([.. BarrierKinds, (1, "open"), (1, "alive"), (1, "close"), (1, "clock")]);
+
+    public static Gen<ScriptStep[]> Workflows { get; } = Of([.. WorkflowSteps.Kinds, (1, "withdraw"), (1, "clock")]);
 
     public static Gen<ScriptStep[]> Events { get; } = Of(EventKinds);
 

@@ -50,6 +50,7 @@ internal static class StateInvariants
             Barrier(barrier, state);
         }
 
+        WorkflowSteps.Check(state);
         Events(state.Events);
         Sessions(state, now);
         Terms(state.Terms);

@@ -17,6 +17,7 @@ public sealed class TableProperties
         ["elections"] = Scripts.Elections,
         ["limits"] = Scripts.Limits,
         ["barriers"] = Scripts.Barriers,
+        ["workflows and proposals"] = Scripts.Workflows,
         ["events"] = Scripts.Events,
         ["documents and blobs"] = Scripts.Documents,
         ["transactions"] = Scripts.Transactions,
@@ -106,6 +107,7 @@ public sealed class TableProperties
         .. state.Locks.Range("").SelectMany(each => each.Waits).Select(wait => wait.Ticket),
         .. state.Queues.Range("").SelectMany(queue => queue.Waits()).Select(wait => wait.Ticket),
         .. state.Barriers.Range("").SelectMany(barrier => barrier.Waiting).Select(party => party.Ticket),
+        .. Enumerable.Range(1, (int)state.AppliedIndex.Value).Where(ticket => state.Workflows.WaitOf("q", ticket) is not null),
     ];
 
     /// <summary>What no snapshot holds, because it follows from what it holds.</summary>

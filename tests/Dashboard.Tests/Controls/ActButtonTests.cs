@@ -32,6 +32,6 @@ public partial class ActButtonTests : ConsoleContext
         Assert.Equal([], acting.Where(texts => !texts.Any(text => text.Contains(" Needs=\"", StringComparison.Ordinal))).Select(texts => texts.Key));
     }
 
-    [GeneratedRegex(@"Client(\.In\([^)]*\))?\.(?!Get|List|Browse)\w+Async")]
+    [GeneratedRegex(@"Client(\.In\([^)]*\))?\.(?!Get|List|Browse|Inspect)\w+Async")]
     private static partial Regex Change();
 }

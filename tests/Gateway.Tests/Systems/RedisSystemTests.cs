@@ -86,7 +86,7 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
         await using var system = await Fronted.AddAsync(gateways, $"rediss://reader:secret@{address}&ca={certificate}");
 
         Assert.Single(await system.RowsAsync<SystemLock>());
-        Assert.Equal([($"LLEN at 127.0.0.1:{port}", true)], system.Watch.View.Gaps.Select(gap => (gap.What, gap.IsDenied)));
+        Assert.Equal([($"LLEN at 127.0.0.1:{port}", true)], system.Watch.View.Gaps.Select(gap => (gap.Request, gap.IsDenied)));
         Assert.Equal(SystemFreshness.Denied, (await gateways.Admin.TestSystemAsync($"rediss://reader:wrong@{address}&ca={certificate}")).Freshness);
         await RefusedAsync(ErrorCodes.SystemUnavailable, gateways.Admin.PutSystemAsync("untrusted", $"rediss://reader:secret@{address}"));
         Assert.DoesNotContain("secret", (await gateways.Plain.Api.GetAsync(Routes.Systems)).Ok().Text + Gateway.Systems.SystemSet.Kept.Read(gateways.Plain.Cluster)[system.Name].Value);

@@ -18,6 +18,17 @@ public sealed class ClusterClientTests : IAsyncDisposable
     public async ValueTask DisposeAsync() => await _client.DisposeAsync();
 
     [Fact]
+    public void Read_that_a_silent_leader_was_asked_goes_to_its_successor()
+    {
+        FirstLeads();
+        _ = _client.ReadAsync(state => state.AppliedIndex, default);
+
+        _second.Lead(term: 2);
+
+        Assert.Equal((1, 1), (_first.Reads.Count, _second.Reads.Count));
+    }
+
+    [Fact]
     public void Execute_before_anything_of_the_log_has_come_is_proposed_after_it()
     {
         _first.Lead(term: 1);

@@ -23,9 +23,9 @@ internal sealed class ScriptedLink(string id) : INodeLink
 
     public void Propose(Term term, ReadOnlyMemory<byte> command, long number) => Proposals.Add((term, command, number));
 
-    public void ReadIndex(long number)
-    {
-    }
+    public List<long> Reads { get; } = [];
+
+    public void ReadIndex(long number) => Reads.Add(number);
 
     public void Flush(bool crowded)
     {

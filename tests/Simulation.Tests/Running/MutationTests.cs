@@ -43,6 +43,10 @@ public class MutationTests
         [Mutation.GrantOutlivesWithdrawal] = [Invariant.NothingForTheGone],
         [Mutation.BoundIgnored] = [Invariant.CountersInBounds],
         [Mutation.KeyOutlivesSession] = [Invariant.KeysEndWithSessions],
+        [Mutation.LateReportAccepted] = [Invariant.Linearizability],
+        [Mutation.FinishedStepRunsAgain] = [Invariant.Linearizability],
+        [Mutation.ProposalCommitsEarly] = [Invariant.Linearizability],
+        [Mutation.ProposedChangeDropped] = [Invariant.ProposalCarriedOut],
         [Mutation.BarrierOpensEarly] = [Invariant.BarrierTogether],
         [Mutation.FormatNotUnderstood] = [Invariant.FormatIsUnderstood],
     };

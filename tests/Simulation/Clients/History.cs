@@ -16,6 +16,8 @@ internal sealed class History
         Keys = new(this, "key", new KeyModel());
         Locks = new(this, "lock", new LockModel());
         Queues = new(this, "queue", new QueueModel(), QueueHistory.Reduce);
+        Steps = new(this, "step", new StepModel());
+        Proposals = new(this, "proposal", new ProposalModel());
     }
 
     public ObjectHistories<string, KeyOperation> Keys { get; }
@@ -24,8 +26,12 @@ internal sealed class History
 
     public ObjectHistories<ValueList<QueuedMessage>, QueueOperation> Queues { get; }
 
+    public ObjectHistories<(long Token, bool IsDone), StepOperation> Steps { get; }
+
+    public ObjectHistories<(uint Yes, uint No), VoteOperation> Proposals { get; }
+
     /// <summary>Operations that were answered.</summary>
-    public long Completed => Keys.Completed + Locks.Completed + Queues.Completed;
+    public long Completed => Keys.Completed + Locks.Completed + Queues.Completed + Steps.Completed + Proposals.Completed;
 
     /// <summary>A client calls, or is answered. The answer is the moment, which orders the events of a run.</summary>
     public long Call() => ++_moment;
@@ -36,5 +42,7 @@ internal sealed class History
         Keys.Check(budget);
         Locks.Check(budget);
         Queues.Check(budget);
+        Steps.Check(budget);
+        Proposals.Check(budget);
     }
 }

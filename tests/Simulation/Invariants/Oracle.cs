@@ -14,6 +14,7 @@ internal sealed class Oracle
     private readonly Dictionary<long, string> _hashes = [];
     private readonly List<StateEvent> _events = [];
     private readonly LockWatch _locks = new();
+    private readonly WorkflowWatch _workflows = new();
     private readonly RetryWatch _retries = new();
     private readonly WithdrawalWatch _withdrawals = new();
     private readonly HashSet<string> _keys = [];
@@ -65,6 +66,7 @@ internal sealed class Oracle
         Events.Applied(_events);
         Keys.Applied(_events);
         Counters.Applied(State);
+        _workflows.Applied(State, _events);
     }
 
     public void Compare(NodeId node, FrozenState state, LogIndex index)

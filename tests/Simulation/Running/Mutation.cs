@@ -85,4 +85,16 @@ internal enum Mutation : byte
 
     /// <summary>A node says that it understands commands that it does not.</summary>
     FormatNotUnderstood,
+
+    /// <summary>A report with an earlier token completes the step.</summary>
+    LateReportAccepted,
+
+    /// <summary>A step that was reported as done goes back into its queue.</summary>
+    FinishedStepRunsAgain,
+
+    /// <summary>A proposal commits when one vote is still missing.</summary>
+    ProposalCommitsEarly,
+
+    /// <summary>A proposal commits without its change.</summary>
+    ProposedChangeDropped,
 }

@@ -1,6 +1,7 @@
 using Quorate.Core.Raft;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Simulation.Clients;
+using Quorate.Simulation.Invariants;
 using Quorate.Simulation.Nodes;
 using Quorate.Simulation.Time;
 
@@ -53,6 +54,14 @@ internal sealed class Simulation
         if (seed % Others is 0 or 2)
         {
             _ = new SimStranger(_world, _random.Fork());
+        }
+
+        if (mutation >= Mutation.LateReportAccepted || (mutation == Mutation.None && seed % 3 == 1))
+        {
+            for (var number = 1; number <= 3; number++)
+            {
+                _ = new SimFlowWorker(_world, number, _world.Gateways[number % _world.Gateways.Count], _random.Fork());
+            }
         }
 
         if (seed % Others == 0 || mutation == Mutation.FormatNotUnderstood)
@@ -124,6 +133,7 @@ internal sealed class Simulation
         RequireBy(_world.Time.Now + ProgressLimit, () => _world.Clients.All(client => client.HasFinished), "not every client gets a write through");
         RequireBy(_world.Time.Now + ProgressLimit, () => !_world.Gateways.Exists(gateway => gateway.IsWithdrawing), "not everybody who has gone is withdrawn");
         RequireBy(_world.Time.Now + ConvergenceLimit, () => !_world.Nodes.Exists(IsStillEmpty), "not every node with a new disk has taken the place of the old one");
+        RequireBy(_world.Time.Now + ConvergenceLimit, () => WorkflowWatch.AllHaveEnded(_world.Check.Oracle.State), "not every run of a workflow ends");
         var everything = _world.Check.HighestCommit;
         RequireBy(
             _world.Time.Now + ConvergenceLimit,

@@ -36,6 +36,12 @@ internal enum Invariant
     /// <summary>The parties of a barrier go on together, all that it is for, and nobody is inside once all have left.</summary>
     BarrierTogether,
 
+    /// <summary>Each step of a run is recorded as finished once, and none is lost.</summary>
+    StepOnce,
+
+    /// <summary>A proposal's change is carried out exactly when it commits.</summary>
+    ProposalCarriedOut,
+
     /// <summary>Of a transaction everything is seen, or nothing.</summary>
     TransactionsWhole,
 

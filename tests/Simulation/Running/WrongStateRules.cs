@@ -1,5 +1,6 @@
 using Quorate.Core.Codec;
 using Quorate.Core.StateMachine;
+using Quorate.Core.StateMachine.Approvals;
 using Quorate.Core.StateMachine.Barriers;
 using Quorate.Core.StateMachine.Counters;
 using Quorate.Core.StateMachine.Elections;
@@ -9,6 +10,7 @@ using Quorate.Core.StateMachine.Limits;
 using Quorate.Core.StateMachine.Locks;
 using Quorate.Core.StateMachine.Queues;
 using Quorate.Core.StateMachine.Transactions;
+using Quorate.Core.StateMachine.Workflows;
 
 namespace Quorate.Simulation.Running;
 
@@ -38,6 +40,15 @@ internal sealed class WrongStateRules(Mutation mutation) : StateRules
                 return base.Apply(campaign, state, context) is CommandResult.ElectionStanding { Token: null } standing
                     ? standing with { Position = 0, Token = state.Elections.Get(campaign.Name)!.Leader!.Token }
                     : base.Apply(campaign, state, context);
+            case (Mutation.LateReportAccepted, TaskComplete report):
+                var step = state.Workflows.Runs("").SelectMany(run => run.Steps).FirstOrDefault(step => step.History.Any(each => each.Number == report.Token));
+                return base.Apply(report with { Token = step?.Number ?? 0 }, state, context);
+            case (Mutation.FinishedStepRunsAgain, TaskComplete report) when report.Token % 3 == 0:
+                return base.Apply(new TaskGiveBack(report.Queue, report.Token, HadEffect: true), state, context);
+            case (Mutation.ProposalCommitsEarly, ProposalOpen open):
+                return base.Apply(open with { Quorum = open.Quorum - 1 }, state, context);
+            case (Mutation.ProposedChangeDropped, ProposalOpen open):
+                return base.Apply(open with { Change = default }, state, context);
             case (Mutation.BoundIgnored, CounterAdd add):
                 return base.Apply(add with { Min = null, Max = null }, state, context);
             case (Mutation.KeyOutlivesSession, KvPutInSession put):

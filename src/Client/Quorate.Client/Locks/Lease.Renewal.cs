@@ -27,7 +27,7 @@ public abstract partial class Lease
                     _deadline = DeadlineFrom(sentAt);
                     break;
                 case Renewal.Refused:
-                    throw Loss();
+                    throw Refused();
             }
         }
 

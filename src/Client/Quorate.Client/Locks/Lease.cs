@@ -116,6 +116,17 @@ public abstract partial class Lease : IAsyncDisposable
     /// <summary>What <see cref="ThrowIfLost"/> throws.</summary>
     protected abstract LockLostException Loss();
 
+    /// <summary>The servers have said that it is not held.</summary>
+    private protected LockLostException Refused()
+    {
+        lock (_gate)
+        {
+            Lose();
+        }
+
+        return Loss();
+    }
+
     private long DeadlineFrom(long sentAt) =>
         sentAt + (long)((_timing.Ttl - _timing.Margin).TotalSeconds * _clock.TimestampFrequency);
 

@@ -33,6 +33,19 @@ public sealed class LockClient
         return await StartedAsync(new LockHandle(_client, _clock, granted, options, sentAt), cancellation);
     }
 
+    /// <summary>As <see cref="AcquireAsync"/>, but null instead of <c>lock_held</c>.</summary>
+    public async Task<LockHandle?> TryAcquireAsync(string name, LockOptions? options = null, CancellationToken cancellation = default)
+    {
+        try
+        {
+            return await AcquireAsync(name, options, cancellation);
+        }
+        catch (QuorateException refused) when (refused.Code == ErrorCodes.LockHeld)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Takes up to 64 locks in one step: all of them or none, and while it waits it holds nothing.</summary>
     /// <param name="locks">Each named once; where the mode is left out, it is the one of <paramref name="options"/>.</param>
     /// <exception cref="QuorateException">As for one lock; it names those that somebody else holds.</exception>

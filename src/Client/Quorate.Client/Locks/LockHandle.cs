@@ -4,11 +4,13 @@ namespace Quorate.Client;
 public sealed class LockHandle : Lease
 {
     private readonly QuorateClient _client;
+    private readonly TimeSpan _ttl;
+    private long? _longerMs;
 
     internal LockHandle(QuorateClient client, TimeProvider clock, AcquireLockResponse granted, LockOptions options, long sentAt)
         : base(options.Timing, clock, sentAt)
     {
-        _client = client;
+        (_client, _ttl) = (client, options.Ttl);
         Owner = granted.Owner;
         Fence = new LockFence(granted.Name, granted.FencingToken);
     }
@@ -20,11 +22,28 @@ public sealed class LockHandle : Lease
     /// <summary>For <see cref="QuorateClient.With"/> and for resources that check tokens themselves.</summary>
     public LockFence Fence { get; }
 
+    /// <summary>Renews it now, and from now on, for longer than it was taken for. A shorter time renews it for as long as before: somebody may count on that.</summary>
+    /// <exception cref="LockLostException">It is not held any more.</exception>
+    public async Task ExtendAsync(TimeSpan ttl, CancellationToken cancellation = default)
+    {
+        new LeaseTiming(ttl).Validate();
+        ThrowIfLost();
+        _longerMs = ttl > _ttl ? (long)ttl.TotalMilliseconds : null;
+        try
+        {
+            await _client.RenewLockAsync(Name, new RenewLockRequest(Owner, Fence.Token, _longerMs ?? (long)_ttl.TotalMilliseconds), cancellation);
+        }
+        catch (QuorateException refused) when (refused.Code == ErrorCodes.StaleToken)
+        {
+            throw Refused();
+        }
+    }
+
     protected override async Task<Renewal> RenewAsync(CancellationToken cancellation)
     {
         try
         {
-            await _client.RenewLockAsync(Name, new RenewLockRequest(Owner, Fence.Token), cancellation);
+            await _client.RenewLockAsync(Name, new RenewLockRequest(Owner, Fence.Token, _longerMs), cancellation);
             return Renewal.Renewed;
         }
         catch (QuorateException refused) when (refused.Code == ErrorCodes.StaleToken)

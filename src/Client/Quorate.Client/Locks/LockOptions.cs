@@ -3,6 +3,9 @@ namespace Quorate.Client;
 /// <summary>How a lock is taken and kept.</summary>
 public sealed record LockOptions
 {
+    /// <summary>The most that <see cref="Wait"/> can be.</summary>
+    public static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(10);
+
     /// <summary>Who holds it; null (default): an owner of its own for each handle, which no other handle can re-enter.</summary>
     public string? Owner { get; init; }
 

@@ -21,6 +21,7 @@ using Quorate.Core.StateMachine.Regions.Exchange;
 using Quorate.Core.StateMachine.Replication;
 using Quorate.Core.StateMachine.Sessions;
 using Quorate.Core.StateMachine.Terms;
+using Quorate.Core.StateMachine.Workflows;
 
 namespace Quorate.Core.StateMachine;
 
@@ -38,10 +39,11 @@ public sealed partial class ClusterState
         BlobExchange = new BlobExchange(Blobs, Documents, Regions);
         SourceCopy = new SourceCopy(Sync, Documents, Blobs);
         Grants = new GrantTable(Elections);
+        Workflows = new WorkflowTable(Approvals);
         _tables =
         [
             Terms, Nodes, Quota, Sessions, Retries, Grants, Locks, Queues, Elections, Events, Documents, Sync, Blobs, Regions, Outbox, Inbox, Coordinator, Kv, Cache,
-            Formats, Counters, Limits, Barriers, Access, Approvals, GatewayRecords,
+            Formats, Counters, Limits, Barriers, Access, Approvals, GatewayRecords, Workflows,
         ];
     }
 
@@ -62,6 +64,8 @@ public sealed partial class ClusterState
     public ApprovalTable Approvals { get; } = new();
 
     public GatewayRecordTable GatewayRecords { get; } = new();
+
+    public WorkflowTable Workflows { get; }
 
     public EventTable Events { get; } = new();
 

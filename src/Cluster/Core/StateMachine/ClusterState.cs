@@ -85,6 +85,7 @@ public sealed partial class ClusterState
                 break;
             case EntryKind.TermStart:
                 Terms.Apply(RaftDataCodec.DecodeTermStart(entry.Data), entry.Term, context);
+                Workflows.EndWaits(context);
                 break;
             case EntryKind.Membership:
                 events.Add(new StateEvent.MembershipChanged(RaftDataCodec.DecodeMembership(entry.Data)));

@@ -40,6 +40,9 @@ public abstract class StateTable
 /// <param name="Tag">Says what it holds, and so which table takes it in. Part of the format: never reuse one.</param>
 internal readonly record struct SnapshotRecord(byte Tag, Action<ByteWriter> Write)
 {
+    /// <summary>None as long as nothing was counted: a state that does not use a table has the bytes that it had before there was one.</summary>
+    public static IEnumerable<SnapshotRecord> OfCounter(byte tag, long count) => count == 0 ? [] : [new(tag, writer => writer.VarInt(count))];
+
     /// <summary>One record for each value, in the order of the keys.</summary>
     public static IEnumerable<SnapshotRecord> Of<TKey, TValue>(byte tag, CowTree<TKey, TValue>.Frozen items, Action<ByteWriter, TValue> write) =>
         items.All().Select(pair => new SnapshotRecord(tag, writer => write(writer, pair.Value)));

@@ -211,6 +211,8 @@ public sealed partial class ClusterClient : ILinkEvents, IAsyncDisposable
                     _leader.Unfollow();
                 }
 
+                // The leader before may be paused or cut off, and never answer the reads that it was asked.
+                FailOverReads();
                 _leader = link;
                 _leaderTerm = status.Term;
                 link.Follow(_mirror.AppliedIndex);

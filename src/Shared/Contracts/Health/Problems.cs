@@ -121,6 +121,9 @@ public static class ProblemKinds
     /// <summary>Somebody asks others to agree to what he wants to do. Value: how many requests wait.</summary>
     public const string ApprovalsOpen = "approvals_open";
 
+    /// <summary>Runs of workflows could not undo what they did.</summary>
+    public const string RunsStuck = "runs_stuck";
+
     /// <summary>Somebody has made himself an administrator for an emergency. Subject: who; detail: his reason.</summary>
     public const string GlassBroken = "glass_broken";
 

@@ -82,4 +82,9 @@ public static class ErrorCodes
     public const string SystemUnavailable = "system_unavailable";
     public const string ActionNotAllowed = "action_not_allowed";
     public const string ActionRefused = "action_refused";
+
+    public const string WorkflowNotFound = "workflow_not_found";
+    public const string RunConflict = "run_conflict";
+    public const string LeaseLost = "lease_lost";
+    public const string ProposalConflict = "proposal_conflict";
 }

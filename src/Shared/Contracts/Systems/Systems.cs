@@ -48,9 +48,9 @@ public sealed record SystemView(
     public const string Own = "quorate";
 }
 
-/// <param name="What">The command or request.</param>
+/// <param name="Request">The command or request.</param>
 /// <param name="IsDenied">The credentials lack the permission for it.</param>
-public sealed record SystemGap(string What, string Why, bool IsDenied = false);
+public sealed record SystemGap(string Request, string Why, bool IsDenied = false);
 
 public static class SystemFreshness
 {
@@ -120,7 +120,7 @@ public sealed record SystemActionRequest(string? Topic = null, string? To = null
 /// <param name="Id">Stands for the request and for what was seen.</param>
 public sealed record SystemPreview(string Id, IReadOnlyList<SystemChange> Changes);
 
-/// <param name="What">A partition, a member or a message.</param>
+/// <param name="Subject">A partition, a member or a message.</param>
 /// <param name="Before">Null: nothing.</param>
 /// <param name="After">Null: nothing.</param>
-public sealed record SystemChange(string What, string? Before, string? After);
+public sealed record SystemChange(string Subject, string? Before, string? After);

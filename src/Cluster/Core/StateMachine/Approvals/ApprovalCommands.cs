@@ -16,10 +16,10 @@ public sealed record ApprovalOpen(
     internal override long Growth(ClusterState state, in ApplyContext context) => ApprovalTable.SizeOf(Subject, Content);
 }
 
-/// <summary>Agrees, or says no, which ends it.</summary>
+/// <summary>Agrees, or says no. One no ends a request; a proposal ends when its quorum is out of reach.</summary>
 public sealed record ApprovalVote(long Id, string Account, bool Agrees) : Command
 {
-    internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Approvals.Apply(this, context);
+    internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Approvals.Apply(this, state, context);
 }
 
 /// <summary>Makes use of an approval, which is good once.</summary>
@@ -47,6 +47,12 @@ public abstract record ApprovalResult : CommandResult
     public sealed record NoVote : ApprovalResult;
 
     public sealed record Used : ApprovalResult;
+
+    /// <summary>Where a proposal stands afterwards.</summary>
+    public sealed record Stands(long Id, ProposalStatus Status, int Missing) : ApprovalResult;
+
+    /// <summary>The proposal is in no state for it, or the voter has voted otherwise.</summary>
+    public sealed record Conflict(ProposalStatus Status) : ApprovalResult;
 }
 
 /// <summary>Somebody asks for an approval, has voted, or it has ended.</summary>

@@ -1,8 +1,8 @@
 namespace Quorate.Core.StateMachine.Approvals;
 
-/// <param name="Id">Log index of the request for it.</param>
+/// <param name="Id">Greater than that of every approval before it.</param>
 /// <param name="Agreed">Who has agreed, in the order of their votes.</param>
-/// <param name="ExpiresAt">When it ends, approved or not.</param>
+/// <param name="ExpiresAt">When it ends, approved or not; of a proposal that has ended: when it is forgotten.</param>
 public sealed record Approval(
     long Id,
     string Account,
@@ -17,15 +17,23 @@ public sealed record Approval(
     LeaseTime ExpiresAt)
 {
     public bool IsGiven => Agreed.Count >= Quorum;
+
+    public int Missing => Math.Max(0, Quorum - Agreed.Count);
+
+    /// <summary>Null: it is for a request, which whoever asked sends again.</summary>
+    public Proposal? Proposal { get; init; }
+
+    /// <summary>Nobody is the second person for a request of their own.</summary>
+    public bool MayVote(string account) => Proposal is null ? account != Account && (Voters.Count == 0 || Voters.Contains(account)) : Voters.Contains(account);
 }
 
-/// <summary>What several people have to agree to, before one of them does it. What that is, is the gateways' business.</summary>
-public sealed class ApprovalTable : StateTable
+/// <summary>What several people have to agree to, before it is done: a request that a gateway holds up, or a proposal.</summary>
+public sealed partial class ApprovalTable : StateTable
 {
     private readonly CowTree<long, Approval> _approvals = new(Comparer<long>.Default, approval => SizeOf(approval.Subject, approval.Content));
     private readonly ExpiryIndex<long> _expiry = new(Comparer<long>.Default);
 
-    internal override long Size => _approvals.Bytes;
+    internal override long Size => _approvals.Bytes + _proposals.Bytes;
 
     internal override LeaseTime? NextDue => _expiry.NextDue;
 
@@ -41,17 +49,22 @@ public sealed class ApprovalTable : StateTable
 
     internal static long SizeOf(string subject, ReadOnlyMemory<byte> content) => StateSize.Of(subject) + content.Length;
 
-    internal override IEnumerable<SnapshotRecord> Freeze() => SnapshotRecord.Of(ApprovalFormat.ApprovalTag, _approvals.Freeze(), ApprovalFormat.Write);
+    internal override IEnumerable<SnapshotRecord> Freeze() => SnapshotRecord.Of(ApprovalFormat.ApprovalTag, _approvals.Freeze(), ApprovalFormat.Write)
+        .Concat(SnapshotRecord.Of(ApprovalFormat.ProposalTag, _proposals.Freeze(), ApprovalFormat.WriteProposal)).Concat(SnapshotRecord.OfCounter(ApprovalFormat.LastIdTag, _lastId));
 
     internal override bool Restore(byte tag, ref ByteReader reader)
     {
-        if (tag != ApprovalFormat.ApprovalTag)
+        switch (tag)
         {
-            return false;
+            case ApprovalFormat.ApprovalTag or ApprovalFormat.ProposalTag:
+                Store(ApprovalFormat.ReadApproval(ref reader) with { Proposal = tag == ApprovalFormat.ProposalTag ? ApprovalFormat.ReadProposal(ref reader) : null });
+                return true;
+            case ApprovalFormat.LastIdTag:
+                _lastId = reader.VarInt();
+                return true;
+            default:
+                return false;
         }
-
-        Store(ApprovalFormat.ReadApproval(ref reader));
-        return true;
     }
 
     internal CommandResult Apply(ApprovalOpen open, in ApplyContext context)
@@ -61,22 +74,26 @@ public sealed class ApprovalTable : StateTable
             return new ApprovalResult.Waits(known.Id);
         }
 
-        Store(new Approval(
-            context.Index, open.Account, open.Subject, open.Content, open.Fingerprint, open.Voters, open.Quorum, [], context.Reason, context.Time, context.Lease.AddMs(open.TtlMs)));
-        context.Events.Add(new ApprovalChanged(context.Index));
-        return new ApprovalResult.Waits(context.Index);
+        var id = context.Format < ApprovalFormat.ProposalsSince ? context.Index : NextId(context);
+        Change(new Approval(id, open.Account, open.Subject, open.Content, open.Fingerprint, open.Voters, open.Quorum, [], context.Reason, context.Time, context.Lease.AddMs(open.TtlMs)), context);
+        return new ApprovalResult.Waits(id);
     }
 
-    internal CommandResult Apply(ApprovalVote vote, in ApplyContext context)
+    internal CommandResult Apply(ApprovalVote vote, ClusterState state, in ApplyContext context)
     {
-        if (Get(vote.Id) is not { } approval)
+        if ((Get(vote.Id) ?? GetProposal(vote.Id)) is not { } approval)
         {
             return new ApprovalResult.NotFound();
         }
 
-        if (vote.Account == approval.Account || (approval.Voters.Count > 0 && !approval.Voters.Contains(vote.Account)))
+        if (!approval.MayVote(vote.Account))
         {
             return new ApprovalResult.NoVote();
+        }
+
+        if (approval.Proposal is { } proposal)
+        {
+            return Vote(approval, proposal, vote, state, context);
         }
 
         if (!vote.Agrees)
@@ -87,12 +104,10 @@ public sealed class ApprovalTable : StateTable
 
         if (!approval.Agreed.Contains(vote.Account))
         {
-            approval = approval with { Agreed = [.. approval.Agreed, vote.Account] };
-            _approvals.Set(approval.Id, approval);
-            context.Events.Add(new ApprovalChanged(approval.Id));
+            approval = Change(approval with { Agreed = [.. approval.Agreed, vote.Account] }, context);
         }
 
-        return new ApprovalResult.Voted(Math.Max(0, approval.Quorum - approval.Agreed.Count));
+        return new ApprovalResult.Voted(approval.Missing);
     }
 
     internal CommandResult Apply(ApprovalUse use, in ApplyContext context)
@@ -110,20 +125,35 @@ public sealed class ApprovalTable : StateTable
     {
         while (_expiry.TryTakeDue(context.Over, out var id))
         {
-            _approvals.Remove(id);
-            context.Events.Add(new ApprovalChanged(id));
+            if (GetProposal(id) is { Proposal.IsOpen: true } open)
+            {
+                Decide(open, ProposalStatus.Expired, context);
+            }
+            else if ((Get(id) ?? GetProposal(id)) is { } over)
+            {
+                End(over, context);
+            }
         }
+    }
+
+    private CowTree<long, Approval> TreeOf(Approval approval) => approval.Proposal is null ? _approvals : _proposals;
+
+    private Approval Change(Approval approval, in ApplyContext context)
+    {
+        Store(approval);
+        context.Events.Add(new ApprovalChanged(approval.Id));
+        return approval;
     }
 
     private void Store(Approval approval)
     {
-        _approvals.Set(approval.Id, approval);
+        TreeOf(approval).Set(approval.Id, approval);
         _expiry.Add(approval.ExpiresAt, approval.Id);
     }
 
     private void End(Approval approval, in ApplyContext context)
     {
-        _approvals.Remove(approval.Id);
+        TreeOf(approval).Remove(approval.Id);
         _expiry.Remove(approval.ExpiresAt, approval.Id);
         context.Events.Add(new ApprovalChanged(approval.Id));
     }

@@ -1,0 +1,77 @@
+using Microsoft.Extensions.Configuration;
+
+namespace Quorate.Client.Coordination;
+
+public enum DeploymentMode
+{
+    /// <summary>One durable node in this process.</summary>
+    SingleNode,
+    Cluster,
+}
+
+public enum ConsensusAlgorithm
+{
+    /// <summary>There is nobody to agree with: what is on this disk is committed.</summary>
+    None,
+    Raft,
+
+    /// <summary>An etcd or a Kafka keeps the log.</summary>
+    Log,
+}
+
+/// <summary>Where the state is kept: <c>Deployment:Mode</c> and <c>Consensus:Algorithm</c>, for applications and gateways alike.</summary>
+public sealed record Deployment(DeploymentMode Mode, ConsensusAlgorithm Algorithm)
+{
+    public const string ModeKey = "Deployment:Mode";
+    public const string AlgorithmKey = "Consensus:Algorithm";
+
+    /// <summary>An application that talks to gateways has their addresses here.</summary>
+    public const string GatewayKey = "ConnectionStrings:Quorate";
+
+    private const string LogKey = "Cluster:Log";
+
+    /// <summary>What is left out follows from the rest.</summary>
+    /// <param name="otherwise">The mode where nothing tells.</param>
+    /// <param name="errors">Gets what is wrong, each with its key and what would be right.</param>
+    public static Deployment Read(IConfiguration configuration, DeploymentMode otherwise, ICollection<string> errors)
+    {
+        var (named, algorithm) = (Word<DeploymentMode>(ModeKey), Word<ConsensusAlgorithm>(AlgorithmKey));
+        var hasLog = Has(LogKey) || Has(LogKey + "File");
+        var others = hasLog ? LogKey : Array.Find([GatewayKey, "Cluster:Members", "Cluster:Embedded:Nodes"], key => Has(key) && configuration[key] != "1");
+        var mode = named ?? (algorithm is ConsensusAlgorithm.None ? DeploymentMode.SingleNode : algorithm is null && others is null ? otherwise : DeploymentMode.Cluster);
+        var deployment = new Deployment(mode, algorithm ?? (mode == DeploymentMode.SingleNode ? ConsensusAlgorithm.None : hasLog ? ConsensusAlgorithm.Log : ConsensusAlgorithm.Raft));
+        var error = deployment switch
+        {
+            (DeploymentMode.SingleNode, not ConsensusAlgorithm.None) or (DeploymentMode.Cluster, ConsensusAlgorithm.None) =>
+                $"{ModeKey}={mode} does not go with {AlgorithmKey}={algorithm}. There are SingleNode with None, and Cluster with Raft or Log.",
+            (DeploymentMode.SingleNode, _) when others is not null => $"{ModeKey}={mode} is one node in this process: remove {others}, or choose Cluster.",
+            (_, ConsensusAlgorithm.Raft) when hasLog => $"{LogKey} is for {AlgorithmKey}=Log.",
+            (_, ConsensusAlgorithm.Log) when !hasLog && !Has(GatewayKey) => $"{AlgorithmKey}=Log needs {LogKey}, such as etcd://host:2379/quorate.",
+            _ => null,
+        };
+        if (error is not null)
+        {
+            errors.Add(error);
+        }
+
+        return deployment;
+
+        bool Has(string key) => !string.IsNullOrEmpty(configuration[key]);
+
+        T? Word<T>(string key)
+            where T : struct, Enum
+        {
+            if (Enum.GetNames<T>().Contains(configuration[key], StringComparer.OrdinalIgnoreCase))
+            {
+                return Enum.Parse<T>(configuration[key]!, ignoreCase: true);
+            }
+
+            if (Has(key))
+            {
+                errors.Add($"{key} is '{configuration[key]}', which does not exist in this version. These do: {string.Join(", ", Enum.GetNames<T>())}.");
+            }
+
+            return null;
+        }
+    }
+}

@@ -1,0 +1,37 @@
+namespace Quorate.Client;
+
+/// <summary>Where the gateways are, and who calls.</summary>
+public sealed class QuorateConnection
+{
+    private QuorateConnection(Uri[] gateways, string? token) => (Gateways, Token) = (gateways, token);
+
+    public IReadOnlyList<Uri> Gateways { get; }
+
+    public string? Token { get; }
+
+    /// <param name="text">As in <c>https://a:5080,https://b:5080;token=…</c>. The token may be left out.</param>
+    /// <exception cref="FormatException">Says what is wrong, and never repeats the text: it may hold a secret.</exception>
+    public static QuorateConnection Parse(string text)
+    {
+        const StringSplitOptions Tidy = StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries;
+        const string TokenIs = "token=";
+        if (text.Split(';', Tidy) is not [var first, .. { Length: <= 1 } rest] || first.Split(',', Tidy) is not [_, ..] addresses || !rest.All(part => part.StartsWith(TokenIs, StringComparison.OrdinalIgnoreCase)))
+        {
+            throw new FormatException("A connection to Quorate is written as https://a:5080,https://b:5080;token=…, with or without the token.");
+        }
+
+        return new([.. addresses.Select(Gateway)], rest is [{ Length: > 6 } token] ? token[TokenIs.Length..] : null);
+
+        static Uri Gateway(string address, int place) => Uri.TryCreate(address, UriKind.Absolute, out var url) && url is { Scheme: "http" or "https", PathAndQuery: "/", UserInfo: "" }
+            ? url
+            : throw new FormatException($"Gateway {place + 1} of the connection to Quorate must be http://host:port or https://host:port.");
+    }
+
+    /// <summary>A client that goes from gateway to gateway (<see cref="FailoverHandler"/>). It has no time limit, since a lock may be waited for.</summary>
+    public HttpClient CreateHttpClient() =>
+        new(new FailoverHandler(Gateways) { InnerHandler = new SocketsHttpHandler { ConnectTimeout = TimeSpan.FromSeconds(3), PooledConnectionLifetime = TimeSpan.FromMinutes(5) } })
+        {
+            BaseAddress = Gateways[0],
+            Timeout = Timeout.InfiniteTimeSpan,
+        };
+}

@@ -1,0 +1,55 @@
+namespace Quorate.Client;
+
+/// <summary>How a worker takes its work.</summary>
+public sealed record WorkerOptions
+{
+    /// <summary>As operators see it. Default: the machine's name and the process's id.</summary>
+    public string Name { get; init; } = $"{Environment.MachineName}/{Environment.ProcessId}";
+
+    /// <summary>How long after this worker's death another gets its work: 100 ms to a day. It is renewed while the handler runs.</summary>
+    public TimeSpan Lease { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>Handlers that run at a time, from 1.</summary>
+    public int Concurrency { get; init; } = 1;
+
+    /// <summary>Is told what a handler throws and what cannot be reached. The worker goes on.</summary>
+    public Action<Exception>? OnError { get; init; }
+
+    internal long LeaseMs => (long)Lease.TotalMilliseconds;
+
+    /// <summary>Repeats a turn in each lane until it is stopped. What one lane throws stops the others.</summary>
+    internal async Task RunAsync(Func<CancellationToken, Task> turn, CancellationToken stop)
+    {
+        new LeaseTiming(Lease).Validate();
+        ArgumentOutOfRangeException.ThrowIfLessThan(Concurrency, 1);
+        try
+        {
+            await Parallel.ForAsync(0, Concurrency, new ParallelOptions { MaxDegreeOfParallelism = Concurrency, CancellationToken = stop }, async (_, cancel) =>
+            {
+                while (!cancel.IsCancellationRequested)
+                {
+                    await turn(cancel);
+                }
+            });
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            // As it was asked to.
+        }
+    }
+
+    /// <summary>Delivers a report, if that can be done within a lease's time, or within five seconds of a stop. Otherwise the work goes to another worker.</summary>
+    internal async Task ReportAsync<T>(Func<CancellationToken, Task<T>> report, CancellationToken stop)
+    {
+        using var patience = new CancellationTokenSource(Lease);
+        using var hurry = stop.Register(() => patience.CancelAfter(TimeSpan.FromSeconds(5)));
+        try
+        {
+            await Outages.OutlastAsync(report, patience.Token, OnError);
+        }
+        catch (Exception error) when (error is OperationCanceledException or QuorateException { Problem.Status: 409 })
+        {
+            OnError?.Invoke(error);
+        }
+    }
+}

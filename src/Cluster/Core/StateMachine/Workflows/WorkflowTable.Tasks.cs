@@ -1,0 +1,132 @@
+namespace Quorate.Core.StateMachine.Workflows;
+
+/// <summary>A worker that waits for a task.</summary>
+internal sealed record TaskWait(long Ticket, string Queue, string Worker, long LeaseMs, HlcTimestamp Since, LeaseTime Until);
+
+/// <summary>A place in a task queue.</summary>
+internal readonly record struct QueuePlace(string Queue, long Number) : IComparable<QueuePlace>
+{
+    public static Comparer<QueuePlace> Order => Comparer<QueuePlace>.Default;
+
+    public int CompareTo(QueuePlace other) => string.CompareOrdinal(Queue, other.Queue) is not 0 and var order ? order : Number.CompareTo(other.Number);
+}
+
+/// <summary>Task queues: first in, first out, for tasks and for the workers that wait for them.</summary>
+public sealed partial class WorkflowTable
+{
+    /// <summary>Workers that may wait, at all queues together.</summary>
+    private const int MaxWaiters = 50_000;
+
+    private readonly CowTree<QueuePlace, (string Run, int Step)> _ready = new(QueuePlace.Order);
+    private readonly CowTree<QueuePlace, (string Run, int Step)> _leased = new(QueuePlace.Order);
+    private readonly CowTree<QueuePlace, TaskWait> _waits = new(QueuePlace.Order, wait => StateSize.Of(wait.Queue + wait.Worker));
+    private readonly ExpiryIndex<QueuePlace> _waitDue = new(QueuePlace.Order);
+
+    public bool IsLeased(string queue, long token) => _leased.TryGet(new(queue, token), out _);
+
+    /// <summary>Who has the task with this token; null: nobody.</summary>
+    public string? WorkerOf(string queue, long token) => _leased.TryGet(new(queue, token), out var task) ? Find(task.Run)!.Steps[task.Step].History[^1].Detail : null;
+
+    internal TaskWait? WaitOf(string queue, long ticket) => _waits.TryGet(new(queue, ticket), out var wait) ? wait : null;
+
+    internal CommandResult Apply(TaskTake take, in ApplyContext context)
+    {
+        if (Lease(take.Queue, take.Worker, take.LeaseMs, context) is { } task)
+        {
+            return task;
+        }
+
+        if (take.WaitMs <= 0 || _waits.Count >= MaxWaiters)
+        {
+            return take.WaitMs <= 0 ? new WorkflowResult.NoTask() : new WorkflowResult.TooManyWaiters(MaxWaiters);
+        }
+
+        Store(new TaskWait(context.Index, take.Queue, take.Worker, take.LeaseMs, context.Time, context.Lease.AddMs(take.WaitMs)));
+        return new WorkflowResult.Waiting(context.Index);
+    }
+
+    internal CommandResult Apply(TaskCancelWait cancel, in ApplyContext context)
+    {
+        if (WaitOf(cancel.Queue, cancel.Ticket) is { } wait)
+        {
+            End(wait, new WorkflowResult.NoTask(), context);
+        }
+
+        return new WorkflowResult.NoTask();
+    }
+
+    internal CommandResult Apply(TaskReport report, in ApplyContext context)
+    {
+        if (!_leased.TryGet(new(report.Queue, report.Token), out var task) || Find(task.Run) is not { } run || run.Steps[task.Step].Due <= context.Over)
+        {
+            return new WorkflowResult.LeaseLost();
+        }
+
+        var change = Change(run, context);
+        switch (report)
+        {
+            case TaskComplete complete:
+                change.Complete(task.Step, complete.Output.ToArray());
+                return Accept(change, context);
+            case TaskFail fail:
+                change.Fail(task.Step, fail.Error, fail.Retry, fail.HadEffect);
+                return Accept(change, context);
+            case TaskGiveBack back:
+                change.GiveBack(task.Step, back.HadEffect);
+                return Accept(change, context);
+            case TaskRenew renew when change.IsWanted(task.Step):
+                var until = change.Renew(task.Step, renew.LeaseMs);
+                Replace(run, change.Run);
+                return new WorkflowResult.Renewed(until);
+            default:
+                return new WorkflowResult.LeaseLost();
+        }
+    }
+
+    /// <summary>
+    /// Has workers ask again. One that died with its gateway still seems to wait, and would cost a task a lease and an attempt: that is likely at the start of a term, and when a
+    /// worker of its name has let a lease end.
+    /// </summary>
+    internal void EndWaits(in ApplyContext context) => EndWaits(_waits.All(), context);
+
+    private void EndWaits(IEnumerable<KeyValuePair<QueuePlace, TaskWait>> waits, ApplyContext context) => waits.ToList().ForEach(wait => End(wait.Value, new WorkflowResult.NoTask(), context));
+
+    private static T? First<T>(CowTree<QueuePlace, T> places, string queue) => places.From(new(queue, 0)).FirstOrDefault() is var first && first.Key.Queue == queue ? first.Value : default;
+
+    private CowTree<QueuePlace, (string Run, int Step)>? TasksThatAre(StepStatus status) => status == StepStatus.Ready ? _ready : status == StepStatus.Running ? _leased : null;
+
+    private WorkflowResult.Taken? Lease(string queue, string worker, long leaseMs, in ApplyContext context)
+    {
+        if (First(_ready, queue) is not ({ } run, var step))
+        {
+            return null;
+        }
+
+        var change = Change(Find(run)!, context);
+        change.Lease(step, worker, leaseMs);
+        var task = change.Run.TaskOf(step);
+        Store(change, context);
+        return task;
+    }
+
+    private void ServeWaiting(string queue, in ApplyContext context)
+    {
+        if (First(_waits, queue) is { } wait && Lease(queue, wait.Worker, wait.LeaseMs, context) is { } task)
+        {
+            End(wait, task, context);
+        }
+    }
+
+    private void Store(TaskWait wait)
+    {
+        _waits.Set(new(wait.Queue, wait.Ticket), wait);
+        _waitDue.Add(wait.Until, new(wait.Queue, wait.Ticket));
+    }
+
+    private void End(TaskWait wait, WorkflowResult result, in ApplyContext context)
+    {
+        _waits.Remove(new(wait.Queue, wait.Ticket));
+        _waitDue.Remove(wait.Until, new(wait.Queue, wait.Ticket));
+        context.Events.Add(new TaskWaitEnded(wait.Ticket, result));
+    }
+}

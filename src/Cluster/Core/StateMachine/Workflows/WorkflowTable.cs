@@ -1,0 +1,199 @@
+using System.Globalization;
+using Quorate.Core.StateMachine.Approvals;
+
+namespace Quorate.Core.StateMachine.Workflows;
+
+/// <summary>Workflows and their runs. Only these are stored, and who waits for a task; queues, leases and timers are indexes over the steps, and so cannot disagree with them.</summary>
+public sealed partial class WorkflowTable : StateTable
+{
+    /// <summary>Runs whose time comes within one entry. The rest follows with the next, so that they do not hold up everything else.</summary>
+    private const int MaxDuePerEntry = 1000;
+
+    private readonly CowTree<string, Workflow> _workflows = new(StringComparer.Ordinal, workflow => workflow.Size);
+    private readonly CowTree<string, WorkflowRun> _runs = new(StringComparer.Ordinal, run => run.Size);
+    private readonly ExpiryIndex<string> _due = new(StringComparer.Ordinal);
+    private readonly CowTree<(long Proposal, long Run, int Step), string> _awaited = new(Comparer<(long, long, int)>.Default);
+    private readonly int[] _counts = new int[(int)RunStatus.Stuck + 1];
+    private readonly ApprovalTable _approvals;
+
+    // What follows from a change of one run for others. Empty between entries.
+    private readonly Queue<long> _endedProposals = new();
+    private readonly Queue<string> _filledQueues = new();
+    private long _lastNumber;
+
+    internal WorkflowTable(ApprovalTable approvals)
+    {
+        _approvals = approvals;
+        approvals.ProposalEnded = (id, context) =>
+        {
+            _endedProposals.Enqueue(id);
+            Settle(context);
+        };
+    }
+
+    internal override long Size => _workflows.Bytes + _runs.Bytes + _waits.Bytes;
+
+    internal override LeaseTime? NextDue => _due.NextDue is not { } due || _waitDue.NextDue < due ? _waitDue.NextDue : due;
+
+    internal override StateFormat? Format => WorkflowFormat.Declare;
+
+    public Workflow? Get(string name) => _workflows.TryGet(name, out var workflow) ? workflow : null;
+
+    public WorkflowRun? GetRun(string workflow, string id) => Find(WorkflowRun.KeyOf(workflow, id));
+
+    /// <summary>Workflows by name with a prefix, after <paramref name="from"/>. The table must not change meanwhile.</summary>
+    public IEnumerable<Workflow> Range(string prefix, string? from = null) => _workflows.Range(prefix, from);
+
+    /// <summary>As <see cref="Range"/>, by <see cref="WorkflowRun.Key"/>.</summary>
+    public IEnumerable<WorkflowRun> Runs(string prefix, string? from = null) => _runs.Range(prefix, from);
+
+    public int Count(RunStatus status) => _counts[(int)status];
+
+    internal override IEnumerable<SnapshotRecord> Freeze() => WorkflowRecords.Of(_lastNumber, _workflows.Freeze(), _runs.Freeze(), _waits.Freeze());
+
+    internal override bool Restore(byte tag, ref ByteReader reader)
+    {
+        switch (tag)
+        {
+            case WorkflowRecords.NumberTag:
+                _lastNumber = reader.VarInt();
+                return true;
+            case WorkflowRecords.WorkflowTag:
+                var workflow = WorkflowRecords.ReadWorkflow(ref reader);
+                _workflows.Set(workflow.Name, workflow);
+                return true;
+            case WorkflowRecords.RunTag:
+                Replace(null, WorkflowRecords.ReadRun(ref reader));
+                _filledQueues.Clear();
+                return true;
+            case WorkflowRecords.WaitTag:
+                Store(WorkflowRecords.ReadWait(ref reader));
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    internal CommandResult Apply(WorkflowDefine define)
+    {
+        if (!define.Workflow.IsValid)
+        {
+            return new WorkflowResult.Invalid("steps", $"A workflow has 1 to {Workflow.MaxSteps} steps, each behind those that it comes after.");
+        }
+
+        var known = Get(define.Workflow.Name);
+        if (known is null || !CommandCodec.Body(new WorkflowDefine(known with { Version = define.Workflow.Version })).SequenceEqual(CommandCodec.Body(define)))
+        {
+            known = define.Workflow with { Version = (known?.Version ?? 0) + 1 };
+            _workflows.Set(known.Name, known);
+        }
+
+        return new WorkflowResult.Defined(known.Version);
+    }
+
+    internal CommandResult Apply(WorkflowDelete delete) => _workflows.Remove(delete.Name) ? new CommandResult.Done() : new WorkflowResult.NotFound();
+
+    internal CommandResult Apply(RunStart start, in ApplyContext context)
+    {
+        var id = start.Id ?? string.Create(CultureInfo.InvariantCulture, $"~{context.Index}");
+        if (GetRun(start.Workflow, id) is { } known)
+        {
+            return known.Input.Span.SequenceEqual(start.Input.Span) ? Accepted(known, changed: false) : new WorkflowResult.Conflict("A run of this id was started with another input.");
+        }
+
+        if (Get(start.Workflow) is not { } workflow)
+        {
+            return new WorkflowResult.NotFound();
+        }
+
+        var awaiting = workflow.Steps.Where(step => step.Kind == StepKind.Proposal).ToList();
+        if (awaiting.Count != start.Proposals.Count || !awaiting.All(step => ProposalOf(step) is { } proposal && _approvals.GetProposal(proposal) is not null))
+        {
+            return new WorkflowResult.Invalid("proposals", $"'proposals' must name a proposal that exists for exactly these steps: [{string.Join(", ", awaiting.Select(step => step.Name))}].");
+        }
+
+        var run = new WorkflowRun(
+            workflow, id, NextNumber(context.Index), start.Input.ToArray(), context.Time, [.. workflow.Steps.Select(step => new StepState([], Proposal: ProposalOf(step)))],
+            Due: workflow.TimeoutMs is { } limit ? context.Lease.AddMs(limit) : null);
+        return Accept(Change(run, context), context);
+
+        long? ProposalOf(WorkflowStep step) => start.Proposals.FirstOrDefault(each => each.Step == step.Name)?.Id;
+    }
+
+    internal CommandResult Apply(RunCommand command, in ApplyContext context)
+    {
+        if (GetRun(command.Workflow, command.Id) is not { } run)
+        {
+            return new WorkflowResult.NotFound();
+        }
+
+        var change = Change(run, context);
+        switch (command)
+        {
+            case RunSignal signal:
+                return Signal(change, signal, context);
+            case RunCancel when run.IsCancelled:
+                return Accepted(run, changed: false);
+            case RunCancel when run.Status == RunStatus.Running:
+                change.Stop(context.Reason, isCancelled: true);
+                return Accept(change, context);
+            case RunResume when run.CanResume:
+                change.Resume();
+                return Accept(change, context);
+            case RunResume when run.Status == RunStatus.Failed:
+                return new WorkflowResult.Conflict("Steps of the run were undone. Start a new one.");
+            case RunDelete when run.HasEnded:
+                Forget(run, context);
+                return Accepted(run, changed: true);
+            default:
+                return Conflict(run);
+        }
+    }
+
+    internal override void ExpireDue(in ApplyContext context)
+    {
+        for (var count = 0; count < MaxDuePerEntry && _due.TryTakeDue(context.Over, out var key); count++)
+        {
+            var run = Find(key)!;
+            if (run.HasEnded)
+            {
+                Forget(run, context);
+                continue;
+            }
+
+            var change = Change(run, context);
+            if (change.Expire() is var (queue, worker))
+            {
+                EndWaits(_waits.From(new(queue, 0)).TakeWhile(wait => wait.Key.Queue == queue).Where(wait => wait.Value.Worker == worker.Detail && wait.Value.Since <= worker.At), context);
+            }
+
+            Accept(change, context);
+        }
+
+        while (_waitDue.TryTakeDue(context.Over, out var wait))
+        {
+            Apply(new TaskCancelWait(wait.Queue, wait.Number), context);
+        }
+    }
+
+    private static WorkflowResult.Accepted Accepted(WorkflowRun run, bool changed) => new(run.Workflow.Name, run.Id, run.Status, changed);
+
+    private static WorkflowResult.Conflict Conflict(WorkflowRun run) => new($"The run is {run.Status.ToString().ToLowerInvariant()}.");
+
+    private WorkflowResult Signal(RunTransitions change, RunSignal signal, in ApplyContext context)
+    {
+        var (run, step) = (change.Run, change.Run.Workflow.IndexOf(signal.Step));
+        if (step < 0 || run.Workflow.Steps[step].Kind != StepKind.Signal)
+        {
+            return new WorkflowResult.Invalid("step", $"The run has no step '{signal.Step}' that waits for a signal.");
+        }
+
+        if (run.Steps[step].Output is { } given)
+        {
+            return given.Span.SequenceEqual(signal.Payload.Span) ? Accepted(run, changed: false) : new WorkflowResult.Conflict("The signal was given already, with another payload.");
+        }
+
+        change.Signal(step, signal.Payload.ToArray());
+        return run.Status == RunStatus.Running ? Accept(change, context) : Conflict(run);
+    }
+}

@@ -1,0 +1,125 @@
+using Microsoft.OpenApi;
+using Quorate.Core.StateMachine.Approvals;
+using Quorate.Gateway.Api.OpenApi;
+using Quorate.Gateway.Permissions;
+using static Microsoft.AspNetCore.Http.StatusCodes;
+
+namespace Quorate.Gateway.Approvals;
+
+/// <summary>Changes that named voters decide about.</summary>
+internal static class ProposalEndpoints
+{
+    private const string Waiting = "waiting";
+
+    private static readonly ProblemKind Conflict = new(ErrorCodes.ProposalConflict, Status409Conflict, "The proposal is in no state for it");
+    private static readonly ParameterDoc WaitingDoc = new(Waiting, ParameterLocation.Query, "true: only those that wait for the caller's vote.") { Type = JsonSchemaType.Boolean };
+
+    public static void Map(IEndpointRouteBuilder routes)
+    {
+        var proposals = routes.MapGroup(Routes.Proposals).WithTags("Proposals").NeedsAccount();
+        proposals.MapQuery("", ListProposals).WithMetadata(WaitingDoc);
+        proposals.MapCommand(HttpMethods.Post, "", Propose).NeedsPartOf(AccessAreas.Proposals);
+
+        var one = proposals.MapGroup("/{id}").CatchesUp();
+        one.MapQuery("", GetProposal, ApprovalEndpoints.NotFound);
+        one.MapCommand(HttpMethods.Post, "/vote", VoteOnProposal, ApprovalEndpoints.NotFound, Conflict);
+        one.MapCommand(HttpMethods.Post, "/commit", CommitProposal, ApprovalEndpoints.NotFound, Conflict);
+        one.MapCommand(HttpMethods.Post, "/withdraw", WithdrawProposal, ApprovalEndpoints.NotFound, Conflict);
+    }
+
+    public static ProblemResult? ProblemOf(CommandResult result, LeaseCalendar calendar) => result is ApprovalResult.Conflict { Status: var status }
+        ? new(Conflict, $"The proposal is {WordOf(status)}. A vote is final, committing takes the quorum, and what has ended stays so.")
+        : null;
+
+    public static Outcome? OutcomeOf(CommandResult result, LeaseCalendar calendar) => result is ApprovalResult.Stands stands ? new("proposal_stands", ResponseOf(stands)) : null;
+
+    /// <summary>Lists proposals: one's own, those for which one is a voter, and those whose subjects one may read.</summary>
+    private static Query<Page<ProposalView>> ListProposals(TableQuery<Approval, ProposalsTable> query, HttpContext context)
+    {
+        var waiting = QueryFilters.Word(context, Waiting, ["true", "false"]) == "true";
+        return query.Answer(
+            (state, _, after) => state.Approvals.Proposals(long.TryParse(after, out var id) ? id : 0).Where(each => Sees(context, each) && (!waiting || MayVoteAs(context, each).Any())),
+            (each, calendar) => ViewOf(each, calendar, context));
+    }
+
+    /// <summary>Shows what is proposed, who has voted, and what became of it.</summary>
+    private static Query<ProposalView> GetProposal(NumberSegment id, HttpContext context) =>
+        Query.Of(state => Find(state, id, context), (found, calendar) => ViewOf(found, calendar, context), new ApprovalResult.NotFound());
+
+    /// <summary>Proposes a change. It cannot be altered afterwards: the cluster keeps it and carries it out, once, when enough voters agree in time.</summary>
+    private static Execute<ProposalResponse> Propose(ProposalBody body) => Run(body.Command);
+
+    /// <summary>Votes. A vote is final; the same again changes nothing.</summary>
+    private static Execute<ProposalResponse> VoteOnProposal(NumberSegment id, VoteRequest request, ClusterClient cluster, HttpContext context)
+    {
+        var agrees = request.Agrees ?? throw new InvalidArgumentException("agrees", "'agrees' must be true or false.");
+        var voter = context.Caller()?.Person ?? Names.Require("voter", request.Voter);
+        return (request.Voter ?? voter) == voter
+            ? Run(new ApprovalVote(Require(id, cluster, context).Id, voter, agrees))
+            : throw new RefusedRequestException(new ProblemResult(AccessProblems.NotAllowed, $"Nobody votes for somebody else: you vote as '{voter}'.") { Field = "voter" });
+    }
+
+    /// <summary>Carries out a proposal that has its quorum. For whoever proposed it, or manages its subject.</summary>
+    private static Execute<ProposalResponse> CommitProposal(NumberSegment id, ClusterClient cluster, HttpContext context) => Close(Require(id, cluster, context), commits: true, context);
+
+    /// <summary>Ends a proposal that is open. For whoever proposed it, or manages its subject.</summary>
+    private static Execute<ProposalResponse> WithdrawProposal(NumberSegment id, ClusterClient cluster, HttpContext context) => Close(Require(id, cluster, context), commits: false, context);
+
+    private static Execute<ProposalResponse> Close(Approval proposal, bool commits, HttpContext context)
+    {
+        if (proposal.Account != context.Caller()?.Person)
+        {
+            context.Rights().Require(AccessAreas.Proposals, AccessLevels.Manage, proposal.Subject);
+        }
+
+        return Run(new ProposalClose(proposal.Id, commits));
+    }
+
+    private static Execute<ProposalResponse> Run(Command command) => Execute.Command(command, (ApprovalResult.Stands stands) => ResponseOf(stands));
+
+    private static Approval Require(NumberSegment id, ClusterClient cluster, HttpContext context) =>
+        cluster.Peek(state => Find(state, id, context)) ?? throw new RefusedRequestException(ApprovalEndpoints.Gone);
+
+    private static Approval? Find(ClusterState state, NumberSegment id, HttpContext context) => state.Approvals.GetProposal(id.Value) is { } found && Sees(context, found) ? found : null;
+
+    private static bool Sees(HttpContext context, Approval proposal) =>
+        context.Rights().Reads(AccessAreas.Proposals, proposal.Subject) || proposal.Voters.Append(proposal.Account).Contains(context.Caller()?.Person);
+
+    private static IEnumerable<string> MayVoteAs(HttpContext context, Approval approval) => approval.Proposal is { Status: ProposalStatus.Pending } proposal
+        ? approval.Voters.Where(voter => (context.Caller()?.Person ?? voter) == voter && !approval.Agreed.Contains(voter) && !proposal.Refused.Contains(voter))
+        : [];
+
+    private static string WordOf(ProposalStatus status) => status.ToString().ToLowerInvariant();
+
+    private static ProposalResponse ResponseOf(ApprovalResult.Stands stands) => new(stands.Id, WordOf(stands.Status), stands.Missing);
+
+    private static ProposalView ViewOf(Approval approval, LeaseCalendar calendar, HttpContext context)
+    {
+        var (proposal, isOfWorkflow) = (approval.Proposal!, approval.Account.Length == 0);
+        var content = isOfWorkflow ? new(null, Payloads.ViewOf(approval.Content)) : JsonSerializer.Deserialize<ProposalContent>(approval.Content.Span, ContractJson.Options)!;
+        var error = proposal.Refusal switch
+        {
+            null => null,
+            CommandResult.TransactionDone => "A condition of the change did not hold any more.",
+
+            // The code alone: the details may tell what a voter is not allowed to read.
+            var refusal => $"The change was refused: {context.RequestServices.GetRequiredService<ResultViews>().WordOf(refusal, calendar)}.",
+        };
+        return new(
+            approval.Id, approval.Subject, WordOf(proposal.Status), isOfWorkflow ? null : approval.Account, approval.Reason, content.Change, content.Payload, approval.Voters, approval.Quorum,
+            approval.Agreed, proposal.Refused, Times.Of(approval.CreatedAt), proposal.IsOpen ? Times.Of(approval.ExpiresAt, calendar) : null, error, [.. MayVoteAs(context, approval)]);
+    }
+
+    private sealed class ProposalsTable : ITable<Approval>
+    {
+        public static string Name => "id";
+
+        public static bool HasPrefix => false;
+
+        public static IReadOnlyDictionary<string, Func<Approval, long?>> Figures { get; } = new Dictionary<string, Func<Approval, long?>> { ["createdAt"] = each => each.CreatedAt.UnixMs };
+
+        public static string NameOf(Approval item) => item.Id.ToString("D19", CultureInfo.InvariantCulture);
+
+        public static IEnumerable<string?> TextsOf(Approval item) => [item.Subject, item.Account, WordOf(item.Proposal!.Status), .. item.Voters];
+    }
+}

@@ -1,0 +1,154 @@
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Hosting.Internal;
+using Quorate.Client.Coordination;
+using Quorate.Gateway.Access;
+using Quorate.Gateway.Approvals;
+using Quorate.Gateway.Cluster;
+using Quorate.Gateway.Events;
+using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Http;
+using Quorate.Gateway.Kv;
+using Quorate.Gateway.Live;
+using Quorate.Gateway.Locks;
+using Quorate.Gateway.Queues;
+using Quorate.Gateway.Sessions;
+using Quorate.Gateway.Workflows;
+
+namespace Quorate.Gateway;
+
+/// <summary>The gateway's API inside an application, which is its only caller: no HTTP port, no sign-in, no console, no archive.</summary>
+/// <remarks>Compiling all routes takes longer than everything else of a start, so those of a feature are compiled when it is first called.</remarks>
+public sealed class InProcessGateway
+{
+    private readonly WebApplication _app;
+    private readonly Lock _compiling = new();
+    private readonly Lazy<IHostedService[]> _background;
+    private readonly Lazy<RequestDelegate> _everything;
+    private readonly (PathString Path, Lazy<RequestDelegate> Routes)[] _features;
+
+    private InProcessGateway(WebApplication app)
+    {
+        _app = app;
+        _background = new(StartBackground);
+        _everything = Compile(
+            routes =>
+            {
+                _ = _background.Value;
+                app.Services.GetServices<FeatureRoutes>().ToList().ForEach(feature => feature.Map(routes));
+            },
+            otherwise: null);
+        (string Path, Action<IEndpointRouteBuilder> Map)[] features =
+        [
+            (Routes.Locks, LockEndpoints.Map), (Routes.Kv, KvEndpoints.Map), (Routes.Queues, QueueEndpoints.Map), (Routes.Sessions, SessionEndpoints.Map), (Routes.Events, EventEndpoints.Map),
+            (Routes.WatchEvents, WatchEndpoints.Map), (Routes.Workflows, WorkflowEndpoints.Map), (Routes.TaskQueues, TaskEndpoints.Map), (Routes.Proposals, ProposalEndpoints.Map),
+            (Routes.Cluster, routes =>
+            {
+                _ = _background.Value;
+                ClusterEndpoints.Map(routes);
+            }),
+        ];
+        _features = Array.ConvertAll(features, feature => (new PathString(feature.Path), Compile(feature.Map, _everything)));
+    }
+
+    /// <summary>Starts the nodes, or connects to them or to the log. Disposing the client stops everything.</summary>
+    /// <param name="configuration">Its sections <c>Deployment</c>, <c>Consensus</c> and <c>Cluster</c> are read as a gateway reads them. The others are the application's.</param>
+    /// <exception cref="StartupException">The configuration is wrong, or the data directory cannot be used.</exception>
+    public static HttpClient Open(IConfiguration configuration, ILoggerFactory loggers)
+    {
+        // The formats of the log take as long to set up as the services do.
+        _ = Task.Run(() => new ClusterState().WouldRefuse(new Batch([])));
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.Configuration.AddInMemoryCollection(configuration.GetSection("Cluster").AsEnumerable());
+        builder.Configuration[Deployment.ModeKey] = Deployment.Read(configuration, DeploymentMode.SingleNode, []).Mode.ToString();
+        builder.Configuration[GatewayConfiguration.ModeKey] = GatewayConfiguration.None;
+        builder.Configuration["Archive:Enabled"] = bool.FalseString;
+        Secrets.ReadFiles(builder.Configuration);
+        builder.AddOwnAddress();
+        builder.AddCluster().AddFeatures().AddAccess().AddApprovals().Services
+            .AddSingleton<IServer, NoServer>().AddSingleton<IDataProtectionProvider, EphemeralDataProtectionProvider>()
+            .AddRoutingCore().AddHandlers().AddRoutes(WatchEndpoints.Map);
+        builder.Logging.AddProvider(new OwnLoggers(loggers)).SetMinimumLevel(LogLevel.Warning);
+        var gateway = new InProcessGateway(builder.Build());
+        try
+        {
+            return gateway.Start();
+        }
+        catch
+        {
+            gateway.Stop();
+            throw;
+        }
+    }
+
+    private HttpClient Start()
+    {
+        // Meanwhile, since most of what it costs is the framework's own start, whichever feature comes first.
+        _ = Task.Run(() => _features[0].Routes.Value);
+        var services = _app.Services;
+        services.GetRequiredService<RegionSet>().Start();
+        ((ApplicationLifetime)_app.Lifetime).NotifyStarted();
+        if (services.GetRequiredService<ClusterOptions>().Grows)
+        {
+            _ = _background.Value;
+        }
+
+        var problems = new ProblemMiddleware(
+            context => (Array.Find(_features, feature => context.Request.Path.StartsWithSegments(feature.Path)).Routes ?? _everything).Value(context), services.GetRequiredService<ILogger<ProblemMiddleware>>());
+        var here = new Uri("http://localhost");
+        return new HttpClient(new Client.FailoverHandler([here]) { InnerHandler = new InProcessHandler(problems.InvokeAsync, services, Stop) }) { BaseAddress = here, Timeout = Timeout.InfiniteTimeSpan };
+    }
+
+    private void Stop() => Task.Run(async () =>
+    {
+        _app.Lifetime.StopApplication();
+        await Task.WhenAll(_background.IsValueCreated ? _background.Value.Select(service => service.StopAsync(CancellationToken.None)) : []);
+        await _app.DisposeAsync();
+    }).GetAwaiter().GetResult();
+
+    /// <summary>Not by the host, which would take the process's signals for itself.</summary>
+    private IHostedService[] StartBackground()
+    {
+        IHostedService[] own = [.. _app.Services.GetServices<IHostedService>().Where(service => service.GetType().Assembly == typeof(InProcessGateway).Assembly)];
+        Task.WaitAll(own.Select(service => service.StartAsync(CancellationToken.None)));
+        return own;
+    }
+
+    private Lazy<RequestDelegate> Compile(Action<IEndpointRouteBuilder> map, Lazy<RequestDelegate>? otherwise) => new(() =>
+    {
+        // All pipelines add their routes to one list of the framework's.
+        using var alone = _compiling.EnterScope();
+        var pipeline = new ApplicationBuilder(_app.Services).UseRouting().UseEndpoints(map);
+        if (otherwise is not null)
+        {
+            pipeline.Run(context => otherwise.Value(context));
+        }
+
+        return pipeline.Build();
+    });
+
+    private sealed class NoServer : IServer
+    {
+        public IFeatureCollection Features { get; } = new FeatureCollection();
+
+        public Task StartAsync<TContext>(IHttpApplication<TContext> application, CancellationToken cancellationToken)
+            where TContext : notnull => Task.CompletedTask;
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public void Dispose()
+        {
+        }
+    }
+
+    /// <summary>The application's.</summary>
+    private sealed class OwnLoggers(ILoggerFactory loggers) : ILoggerProvider
+    {
+        public ILogger CreateLogger(string categoryName) => loggers.CreateLogger(categoryName);
+
+        public void Dispose()
+        {
+        }
+    }
+}

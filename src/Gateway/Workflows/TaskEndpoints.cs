@@ -1,0 +1,52 @@
+using Quorate.Core.StateMachine.Workflows;
+using Quorate.Gateway.Permissions;
+
+namespace Quorate.Gateway.Workflows;
+
+/// <summary>What workers call.</summary>
+internal static class TaskEndpoints
+{
+    private const int KeptError = 500;
+
+    public static void Map(IEndpointRouteBuilder routes)
+    {
+        var queue = routes.MapGroup(Routes.TaskQueues + "/{name}").WithTags("Workflows").Needs(AccessAreas.Workflows);
+        queue.MapCommand(HttpMethods.Post, "/take", TakeTask, WorkflowFeature.LeaseLost);
+        queue.MapCommand(HttpMethods.Post, "/renew", RenewTask, WorkflowFeature.LeaseLost);
+        queue.MapCommand(HttpMethods.Post, "/complete", CompleteTask, WorkflowFeature.LeaseLost);
+        queue.MapCommand(HttpMethods.Post, "/fail", FailTask, WorkflowFeature.LeaseLost);
+        queue.MapCommand(HttpMethods.Post, "/release", ReleaseTask, WorkflowFeature.LeaseLost);
+    }
+
+    /// <summary>Leases the oldest task of a queue. Closing the connection withdraws a worker that waits.</summary>
+    private static Execute<TakeTaskResponse> TakeTask(SegmentName name, TakeTaskRequest request) => Execute.Command(
+        new TaskTake(name.Value, Names.Require("worker", request.Worker), WorkflowRequests.LeaseOf(request.LeaseMs), Durations.Require("waitMs", request.WaitMs, 0, WorkflowEndpoints.MaxWaitMs) ?? 0),
+        (WorkflowResult result, LeaseCalendar calendar) => result switch
+        {
+            WorkflowResult.Taken task => new TakeTaskResponse(WorkflowViews.Of(name.Value, task, calendar)),
+            WorkflowResult.NoTask => new TakeTaskResponse(null),
+            _ => null,
+        });
+
+    /// <summary>Extends a task's lease. It is refused once the run has stopped: that is how a worker hears of it.</summary>
+    private static Execute<RenewTaskResponse> RenewTask(SegmentName name, RenewTaskRequest request) => Execute.Command(
+        new TaskRenew(name.Value, TokenOf(request.FencingToken), WorkflowRequests.LeaseOf(request.LeaseMs)),
+        (WorkflowResult.Renewed renewed, LeaseCalendar calendar) => new RenewTaskResponse(Times.Of(renewed.Until, calendar)));
+
+    /// <summary>Reports a task as done. The steps that come after it begin in the same step of the log.</summary>
+    private static Execute<RunResponse> CompleteTask(SegmentName name, CompleteTaskRequest request) =>
+        WorkflowEndpoints.Run(new TaskComplete(name.Value, TokenOf(request.FencingToken), Payloads.Require("output", request.Output)));
+
+    /// <summary>Reports that an attempt has failed.</summary>
+    private static Execute<RunResponse> FailTask(SegmentName name, FailTaskRequest request) => WorkflowEndpoints.Run(new TaskFail(
+        name.Value,
+        TokenOf(request.FencingToken),
+        string.Concat((request.Error ?? throw new InvalidArgumentException("error", "'error' is required.")).EnumerateRunes().Take(KeptError)),
+        request.Retry ?? true,
+        request.HadEffect ?? false));
+
+    /// <summary>Leaves a task to another worker, as one does that shuts down. The attempt does not count.</summary>
+    private static Execute<RunResponse> ReleaseTask(SegmentName name, ReleaseTaskRequest request) => WorkflowEndpoints.Run(new TaskGiveBack(name.Value, TokenOf(request.FencingToken), HadEffect: true));
+
+    private static long TokenOf(long token) => token > 0 ? token : throw new InvalidArgumentException("fencingToken", "'fencingToken' is required: the one that came with the task.");
+}

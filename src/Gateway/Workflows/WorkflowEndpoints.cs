@@ -1,0 +1,118 @@
+using Microsoft.OpenApi;
+using Quorate.Core.StateMachine.Workflows;
+using Quorate.Gateway.Api.OpenApi;
+using Quorate.Gateway.Live;
+using Quorate.Gateway.Permissions;
+
+namespace Quorate.Gateway.Workflows;
+
+/// <summary>Workflows and their runs.</summary>
+internal static class WorkflowEndpoints
+{
+    public const int MaxWaitMs = 600_000;
+
+    private static readonly string[] Statuses = [.. Enum.GetValues<RunStatus>().Select(status => WorkflowViews.WordOf(status))];
+    private static readonly ParameterDoc Status = new("status", ParameterLocation.Query, $"{ClosedSet.Describe(Statuses)}: only such runs.");
+    private static readonly ParameterDoc Wait = new("waitMs", ParameterLocation.Query, "How long to wait for the run's end. Default 0.") { Type = JsonSchemaType.Integer, Minimum = 0, Maximum = MaxWaitMs };
+    private static readonly ParameterDoc After = new("after", ParameterLocation.Query, "Waits only until the run's revision is greater than this.") { Type = JsonSchemaType.Integer, Minimum = 0 };
+
+    public static void Map(IEndpointRouteBuilder routes)
+    {
+        var (notFound, conflict) = (WorkflowFeature.NotFound, WorkflowFeature.Conflict);
+        var all = routes.MapGroup("").WithTags("Workflows").Needs(AccessAreas.Workflows);
+        all.MapQuery(Routes.Workflows, ListWorkflows);
+        all.MapQuery(Routes.Runs, ListRuns).WithMetadata(Status);
+
+        var workflow = all.MapGroup(Routes.Workflows + "/{name}");
+        workflow.MapQuery("", GetWorkflow, notFound);
+        workflow.MapCommand(HttpMethods.Put, "", PutWorkflow);
+        workflow.MapCommand(HttpMethods.Delete, "", DeleteWorkflow, notFound).Needs(AccessAreas.Workflows, AccessLevels.Manage);
+        workflow.MapCommand(HttpMethods.Post, "/runs", StartRun, notFound, conflict);
+
+        var run = workflow.MapGroup("/runs/{id}");
+        run.MapQuery("", GetRun, notFound).WithMetadata(Wait, After);
+        run.MapCommand(HttpMethods.Delete, "", DeleteRun, notFound, conflict).Needs(AccessAreas.Workflows, AccessLevels.Manage);
+        run.MapCommand(HttpMethods.Post, "/signals/{step}", SignalRun, notFound, conflict);
+        run.MapCommand(HttpMethods.Post, "/cancel", CancelRun, notFound, conflict);
+        run.MapCommand(HttpMethods.Post, "/resume", ResumeRun, notFound, conflict);
+    }
+
+    public static Execute<RunResponse> Run(Command command) => Execute.Command(command, (WorkflowResult.Accepted accepted) => WorkflowViews.Of(accepted));
+
+    /// <summary>Lists the workflows that are defined, by name.</summary>
+    private static Query<Page<WorkflowView>> ListWorkflows(TableQuery<Workflow, WorkflowsTable> query) =>
+        query.Answer((state, prefix, after) => state.Workflows.Range(prefix, after), (workflow, _) => WorkflowViews.Of(workflow));
+
+    /// <summary>Shows a workflow's definition.</summary>
+    private static Query<WorkflowView> GetWorkflow(SegmentName name) => Query.Of(state => state.Workflows.Get(name.Value), (workflow, _) => WorkflowViews.Of(workflow), new WorkflowResult.NotFound());
+
+    /// <summary>Defines a workflow for the runs that start from now on. The same definition again changes nothing. The caller must be allowed to write its task queues.</summary>
+    private static Execute<WorkflowView> PutWorkflow(SegmentName name, WorkflowDefinition definition, HttpContext context)
+    {
+        var workflow = WorkflowRequests.ToWorkflow(name.Value, definition);
+        foreach (var queue in workflow.Steps.SelectMany(step => new[] { step.Queue, step.Compensation }).Where(queue => !string.IsNullOrEmpty(queue)))
+        {
+            context.Rights().Require(AccessAreas.Workflows, AccessLevels.Write, queue);
+        }
+
+        return Execute.Command(new WorkflowDefine(workflow), (WorkflowResult.Defined defined) => WorkflowViews.Of(workflow with { Version = defined.Version }));
+    }
+
+    /// <summary>Forgets a workflow's definition. Its runs go on.</summary>
+    private static Execute<DeletedResponse> DeleteWorkflow(SegmentName name) => Execute.Command(new WorkflowDelete(name.Value), (CommandResult.Done _) => new DeletedResponse(name.Value, true));
+
+    /// <summary>Lists runs, by the names of their workflows and their ids.</summary>
+    private static Query<Page<RunSummary>> ListRuns(TableQuery<WorkflowRun, RunsTable> query, HttpContext context)
+    {
+        RunStatus? status = QueryFilters.Word(context, Status.Name, Statuses) is { } word ? Enum.Parse<RunStatus>(word, ignoreCase: true) : null;
+        return query.Answer((state, prefix, after) => state.Workflows.Runs(prefix, after).Where(run => status is null || run.Status == status), (run, _) => WorkflowViews.SummaryOf(run));
+    }
+
+    /// <summary>Starts a run, unless there is one of that id.</summary>
+    private static Execute<RunResponse> StartRun(SegmentName name, StartRunRequest request) => Run(new RunStart(
+        name.Value,
+        request.Id switch
+        {
+            null => null,
+            ['~', ..] => throw new InvalidArgumentException("id", "'id' must not begin with '~', as the ids do that the cluster gives."),
+            var id => Names.Require("id", id),
+        },
+        Payloads.Require("input", request.Input),
+        [.. request.Proposals?.Select(each => new AwaitedProposal(Names.Require("proposals", each.Key), each.Value)) ?? []]));
+
+    /// <summary>Shows where a run stands, with the history of each step. It can wait for the run's next change, or for its end.</summary>
+    private static Query<RunView> GetRun(SegmentName name, SegmentName id, HttpContext context)
+    {
+        var (wait, after) = (Durations.Require(Wait.Name, Number(Wait.Name), 0, MaxWaitMs), Number(After.Name));
+        return new(async (cluster, cancel) =>
+        {
+            var run = await cluster.ReadAsync(Read, cancel);
+            if (wait > 0)
+            {
+                run = await context.RequestServices.GetRequiredService<ChangeFeed>()
+                    .ReadUntilAsync(Read, found => found is null || found.HasEnded || found.Revision > after, TimeSpan.FromMilliseconds(wait.Value), cancel);
+            }
+
+            return run is null ? new Refusal(new WorkflowResult.NotFound()) : Answer.Of(WorkflowViews.Of(run, cluster.Calendar));
+        });
+
+        WorkflowRun? Read(ClusterState state) => state.Workflows.GetRun(name.Value, id.Value);
+
+        long? Number(string field) => QueryFilters.Text(context, field) is not { } text ? null
+            : long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number
+            : throw new InvalidArgumentException(field, $"'{field}' must be a number from 0, but is '{text}'.");
+    }
+
+    /// <summary>Gives a step the signal that it waits for. One that comes early is kept.</summary>
+    private static Execute<RunResponse> SignalRun(SegmentName name, SegmentName id, SegmentName step, SignalRunRequest request) =>
+        Run(new RunSignal(name.Value, id.Value, step.Value, Payloads.Require("payload", request.Payload)));
+
+    /// <summary>Stops a run, and has what it did undone, the latest first.</summary>
+    private static Execute<RunResponse> CancelRun(SegmentName name, SegmentName id) => Run(new RunCancel(name.Value, id.Value));
+
+    /// <summary>Goes on with the step or the compensation that has failed. What is completed stays so.</summary>
+    private static Execute<RunResponse> ResumeRun(SegmentName name, SegmentName id) => Run(new RunResume(name.Value, id.Value));
+
+    /// <summary>Forgets a run that has ended. Its id is free again.</summary>
+    private static Execute<RunResponse> DeleteRun(SegmentName name, SegmentName id) => Run(new RunDelete(name.Value, id.Value));
+}

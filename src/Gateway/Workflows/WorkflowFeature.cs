@@ -1,0 +1,44 @@
+using System.Diagnostics.Metrics;
+using Quorate.Core.StateMachine.Workflows;
+using Quorate.Gateway.Metrics;
+using static Microsoft.AspNetCore.Http.StatusCodes;
+
+namespace Quorate.Gateway.Workflows;
+
+internal static class WorkflowFeature
+{
+    public static readonly ProblemKind NotFound = new(ErrorCodes.WorkflowNotFound, Status404NotFound, "There is no such workflow or run");
+    public static readonly ProblemKind Conflict = new(ErrorCodes.RunConflict, Status409Conflict, "The run is in no state for it");
+    public static readonly ProblemKind LeaseLost = new(ErrorCodes.LeaseLost, Status409Conflict, "The task is not the worker's any more");
+
+    public static IServiceCollection AddWorkflows(this IServiceCollection services) => services
+        .AddRoutes(WorkflowEndpoints.Map).AddRoutes(TaskEndpoints.Map).AddResults(ProblemOf, OutcomeOf).AddInstruments<WorkflowMeter>();
+
+    private static ProblemResult? ProblemOf(CommandResult result, LeaseCalendar calendar) => result switch
+    {
+        WorkflowResult.NotFound => new(NotFound, "The workflow is not defined, or has no run of this id. A run is forgotten 'keepMs' after its end."),
+        WorkflowResult.Invalid invalid => new(ApiProblems.InvalidArgument, invalid.Reason) { Field = invalid.Field },
+        WorkflowResult.Conflict conflict => new(Conflict, conflict.Reason),
+        WorkflowResult.LeaseLost => new(LeaseLost, "Its lease has ended, it was reported already, or its run has stopped. Stop working on it."),
+        WorkflowResult.TooManyWaiters many => ApiProblems.Overload($"{many.Limit} workers wait for tasks already."),
+        _ => null,
+    };
+
+    private static Outcome? OutcomeOf(CommandResult result, LeaseCalendar calendar) => result switch
+    {
+        WorkflowResult.Defined defined => new("workflow_defined", new { defined.Version }),
+        WorkflowResult.Accepted accepted => new("run_accepted", WorkflowViews.Of(accepted)),
+        WorkflowResult.Taken task => new("task_taken", new { task.Workflow, task.Run, task.Step, FencingToken = task.Token }),
+        WorkflowResult.NoTask => new("no_task", new { }),
+        WorkflowResult.Renewed renewed => new("task_renewed", new { ExpiresAt = Times.Of(renewed.Until, calendar) }),
+        _ => null,
+    };
+
+    private sealed class WorkflowMeter(ClusterClient cluster) : IInstruments
+    {
+        public void Register(Meter meter) => meter.CreateObservableGauge(
+            "quorate_workflow_runs",
+            () => Enum.GetValues<RunStatus>().Select(status => new Measurement<int>(cluster.Peek(state => state.Workflows.Count(status)), KeyValuePair.Create("status", (object?)WorkflowViews.WordOf(status)))),
+            description: "Runs of workflows that are kept, by status.");
+    }
+}
