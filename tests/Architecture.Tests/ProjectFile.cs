@@ -5,7 +5,7 @@ namespace Quorate.Architecture.Tests;
 /// <summary>What a project file says about itself and its dependencies.</summary>
 internal sealed record ProjectFile(string Path, string Name, string AssemblyName, IReadOnlyList<string> Projects, IReadOnlyList<string> Packages)
 {
-    private static readonly string[] Folders = ["src", "tests", "e2e", "bench"];
+    private static readonly string[] Folders = ["src", "tests", "e2e", "bench", "samples"];
 
     public static IReadOnlyList<ProjectFile> All { get; } =
         [.. Folders.SelectMany(folder => Repository.Files(folder, "*.csproj")).Select(Load)];

@@ -181,12 +181,18 @@ public abstract class Scenarios(Application application) : IDisposable
     {
         await Client.CreateCollectionAsync("orders");
         await Client.PutDocumentAsync("orders", "a", One);
+        Assert.Equal("ttlMs", (await Assert.ThrowsAsync<QuorateException>(() => Client.PutKeyAsync("k", One, ttlMs: -1))).Problem.Field);
+        if (application is Application.Log)
+        {
+            // Blobs need nodes.
+            return;
+        }
+
         await Client.PutBlobAsync("b", new MemoryStream(new byte[300_000]));
         using var content = new MemoryStream();
         await (await Client.GetBlobAsync("b")).CopyToAsync(content);
 
         Assert.Equal(300_000, content.Length);
-        Assert.Equal("ttlMs", (await Assert.ThrowsAsync<QuorateException>(() => Client.PutKeyAsync("k", One, ttlMs: -1))).Problem.Field);
     }
 
     private T Get<T>()

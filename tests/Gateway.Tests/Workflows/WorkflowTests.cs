@@ -28,7 +28,7 @@ public sealed class WorkflowTests(GuardedFixture gateways) : IDisposable
         (await _api.PutAsync(Routes.Workflow("bad"), $$"""{"steps":[{{steps}}]}""")).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, field);
 
     [Theory]
-    [InlineData("change", """{"then":[],"then":[{"op":"delete","key":"k"}]}""")]
+    [InlineData("change.then", """{"then":[],"then":[{"op":"delete","key":"k"}]}""")]
     [InlineData("change", """{"else":[{"op":"delete","key":"k"}]}""")]
     [InlineData("change.then[0].key", """{"then":[{"op":"delete"}]}""")]
     public async Task Change_ThatIsNotOneThing_IsRefused(string field, string change) =>
