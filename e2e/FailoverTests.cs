@@ -16,10 +16,12 @@ public sealed class FailoverTests(Chromium browser)
         await Expect(tab.TestId($"node-card-{first}")).ToHaveAttributeAsync("data-role", NodeRoles.Leader);
         await writer.ExpectProgressAsync();
 
+        await FrameAsync(1);
         await tab.TestId($"node-stop-{first}").ClickAsync();
         var consequences = tab.TestId("confirm-consequences");
         await Expect(consequences).ToContainTextAsync("2 of 3 voters remain; writes go on; the next failure stops writes.");
         await Expect(consequences).ToContainTextAsync($"{first} leads now.");
+        await FrameAsync(2);
         await tab.ConfirmAsync(reason: "failover drill");
 
         await Expect(tab.TestId($"node-card-{first}")).ToHaveAttributeAsync("data-health", NodeHealths.Stopped);
@@ -29,6 +31,7 @@ public sealed class FailoverTests(Chromium browser)
         Assert.Equal(second, await gateway.LeaderAsync());
         await writer.ExpectProgressAsync();
 
+        await FrameAsync(3);
         await tab.TestId($"node-stop-{second}").ClickAsync();
         await Expect(consequences).ToContainTextAsync("1 of 3 voters remain: no quorum. Every write is refused until a majority is back.");
         await tab.TestId("confirm-cancel").ClickAsync();
@@ -41,6 +44,12 @@ public sealed class FailoverTests(Chromium browser)
         await writer.ExpectProgressAsync();
         await writer.ExpectNothingLostAsync();
         await tab.ExpectNotReloadedAsync();
+        await FrameAsync(4);
+
+        // For the README: convert -delay 200 failover-?.png -resize 1100x -layers Optimize failover.gif
+        Task FrameAsync(int number) => Look.WantsPictures
+            ? tab.Page.ScreenshotAsync(new() { Path = Path.Combine(Paths.Screenshots, $"failover-{number}.png"), Animations = ScreenshotAnimations.Disabled })
+            : Task.CompletedTask;
     }
 
     [BrowserFact]

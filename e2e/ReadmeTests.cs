@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Quorate.EndToEnd;
 
-/// <summary>Runs the tour of README.md as it stands there, but for the port.</summary>
+/// <summary>Runs the tour of docs/START.md as it stands there, but for the port.</summary>
 public sealed partial class ReadmeTests
 {
     private const string DefaultAddress = "localhost:5080";
@@ -45,10 +45,15 @@ public sealed partial class ReadmeTests
     }
 
     [Fact]
-    public void Links_ofTheReadme_leadToFiles()
+    public void Links_ofAllDocuments_leadToFiles()
     {
-        var missing = Link().Matches(Readme()).Select(link => link.Groups[1].Value)
-            .Where(link => !link.Contains("://") && !Path.Exists(Path.Combine(Paths.Repository, link)));
+        var missing =
+            from folder in (string[])["", "docs", "docs/adr", "bench"]
+            from file in Directory.EnumerateFiles(Path.Combine(Paths.Repository, folder), "*.md")
+            from link in Link().Matches(File.ReadAllText(file))
+            let target = link.Groups[1].Value.Split('#')[0]
+            where !target.Contains("://") && !Path.Exists(Path.Combine(Paths.Repository, folder, target))
+            select $"{Path.GetFileName(file)}: {target}";
         Assert.Empty(missing);
     }
 
@@ -75,7 +80,7 @@ public sealed partial class ReadmeTests
         return [.. Fence().Matches(section).Select(block => block.Groups[1].Value)];
     }
 
-    private static string Readme() => File.ReadAllText(Path.Combine(Paths.Repository, "README.md"));
+    private static string Readme() => File.ReadAllText(Path.Combine(Paths.Repository, "docs/START.md"));
 
     [GeneratedRegex(@"^```\w*\n(.*?)^```", RegexOptions.Multiline | RegexOptions.Singleline)]
     private static partial Regex Fence();

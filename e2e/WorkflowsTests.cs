@@ -60,7 +60,7 @@ public sealed class WorkflowsTests(SharedGateway shared, Chromium browser)
                 Assert.False(await tab.Page.EvaluateAsync<bool>("document.documentElement.scrollWidth > innerWidth"), $"{path} is too wide");
                 if (look == Look.Chinese)
                 {
-                    Assert.Empty((await tab.Page.Locator("main").RunAxe()).Violations.Select(found => $"{path}: {found.Id} {found.Nodes[0].Html}"));
+                    Assert.Empty((await tab.Page.RunAxe()).Violations.Select(found => $"{path}: {found.Id} {found.Nodes[0].Html}"));
                 }
             }
         }

@@ -10,10 +10,11 @@ namespace Quorate.Gateway;
 internal static class GatewayApplication
 {
     /// <param name="args">As on the command line, with the names of the settings.</param>
+    /// <param name="application">The assembly with which the console's files were published; null: this one.</param>
     /// <exception cref="StartupException">The configuration is wrong; lists every error.</exception>
-    public static WebApplicationBuilder CreateBuilder(string[] args)
+    public static WebApplicationBuilder CreateBuilder(string[] args, string? application = null)
     {
-        var builder = GatewayHostExtensions.CreateBuilder(args);
+        var builder = GatewayHostExtensions.CreateBuilder(args, application);
         var address = builder.AddOwnAddress();
         builder.AddCluster();
         builder.AddFeatures();

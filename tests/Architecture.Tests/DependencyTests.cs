@@ -19,6 +19,7 @@ public sealed class DependencyTests
 
     private static readonly Dictionary<string, string[]> Allowed = new()
     {
+        ["Quorate.Cli"] = [Core, Contracts, Client, Node, Gateway],
         [Core] = [],
         [Contracts] = [],
         [Client] = [Contracts],

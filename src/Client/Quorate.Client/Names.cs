@@ -1,6 +1,6 @@
 using System.Collections;
 using System.Collections.Concurrent;
-using System.Reflection;
+using System.Text.Json.Serialization.Metadata;
 
 namespace Quorate.Client;
 
@@ -13,16 +13,15 @@ internal static class Names
 {
     private const int BadRequest = 400;
 
-    private static readonly ConcurrentDictionary<Type, PropertyInfo[]> Members = new();
+    private static readonly ConcurrentDictionary<Type, JsonPropertyInfo[]> Members = new();
 
     /// <param name="path">With each name as one escaped segment, and perhaps a query.</param>
     /// <exception cref="QuorateException"><c>invalid_argument</c>, as the gateway would answer.</exception>
     public static void Require(string path, object? body)
     {
-        var route = path.AsSpan(1, (path.IndexOf('?') is var query and >= 0 ? query : path.Length) - 1);
-        foreach (var segment in route.Split('/'))
+        foreach (var segment in path.Split('?')[0].Split('/').Skip(1))
         {
-            Require(route[segment]);
+            Require(segment);
         }
 
         RequireIn(body);
@@ -31,9 +30,9 @@ internal static class Names
     /// <summary>Checks what a body, or a part of it, marks as a <see cref="NameAttribute"/>; a member that is left out names nothing.</summary>
     private static void RequireIn(object? part)
     {
-        foreach (var member in part is null ? [] : Members.GetOrAdd(part.GetType(), type => [.. type.GetProperties().Where(HasNames)]))
+        foreach (var member in part is null ? [] : Members.GetOrAdd(part.GetType(), type => [.. ClientJson.Contract.GetTypeInfo(type).Properties.Where(HasNames)]))
         {
-            switch (member.GetValue(part))
+            switch (member.Get?.Invoke(part!))
             {
                 case string name:
                     Require(name);
@@ -50,10 +49,10 @@ internal static class Names
     }
 
     /// <summary>Whether a member is a name, or a list of parts that may have some.</summary>
-    private static bool HasNames(PropertyInfo member) =>
-        member.IsDefined(typeof(NameAttribute)) || (member.PropertyType.GenericTypeArguments is [var part] && part.Assembly == typeof(Routes).Assembly);
+    private static bool HasNames(JsonPropertyInfo member) =>
+        member.AttributeProvider?.IsDefined(typeof(NameAttribute), inherit: true) == true || (member.PropertyType.GenericTypeArguments is [var part] && part.Assembly == typeof(Routes).Assembly);
 
-    private static void Require(ReadOnlySpan<char> name)
+    private static void Require(string name)
     {
         if (name is "" or "." or "..")
         {

@@ -34,4 +34,16 @@ public sealed partial class QuorateClient
     /// <exception cref="QuorateException"><c>not_found</c> where fault injection is off.</exception>
     public Task<NodeFault> ActOnNodeAsync(string node, string action, string? reason = null, CancellationToken cancellation = default) =>
         SendAsync<NodeFault>(Request(HttpMethod.Post, Routes.NodeFault(node, action), reason: reason), cancellation);
+
+    /// <summary>What needs somebody, the worst first, each with advice.</summary>
+    public Task<ProblemsView> GetProblemsAsync(CancellationToken cancellation = default) => GetAsync<ProblemsView>(Routes.Problems, cancellation);
+
+    /// <summary>Writes a consistent backup of the whole state and all blobs, as a tar archive.</summary>
+    /// <exception cref="IOException">It broke off; what was written is of no use.</exception>
+    public async Task BackUpAsync(Stream target, CancellationToken cancellation = default)
+    {
+        using var request = Request(HttpMethod.Get, WithQuery(Routes.Backup, ("blobs", "true")));
+        using var response = await AnswerAsync(request, cancellation);
+        await (await response.Content.ReadAsStreamAsync(cancellation)).CopyToAsync(target, cancellation);
+    }
 }

@@ -47,6 +47,10 @@ public sealed partial class QuorateClient
     public Task<Page<KeyRevisionView>> GetKeyHistoryAsync(string key, int? limit = null, string? cursor = null, CancellationToken cancellation = default) =>
         ListAsync<KeyRevisionView>(Routes.KeyHistory(key), prefix: null, limit, cursor, cancellation);
 
+    /// <summary>One revision of a key, with its whole value.</summary>
+    public Task<KeyRevisionView> GetKeyRevisionAsync(string key, long revision, CancellationToken cancellation = default) =>
+        GetAsync<KeyRevisionView>($"{Routes.KeyHistory(key)}/{revision}", cancellation);
+
     /// <summary>Compares, then does all of one branch. A transaction whose conditions do not hold is no error: see <see cref="TransactionResponse.Succeeded"/>.</summary>
     /// <exception cref="QuorateException">An operation could not be carried out, and so nothing was: the problem's <c>field</c> names it, such as <c>then[2]</c>.</exception>
     public Task<TransactionResponse> RunTransactionAsync(TransactionRequest request, string? reason = null, CancellationToken cancellation = default) =>

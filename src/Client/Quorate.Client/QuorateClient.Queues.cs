@@ -27,7 +27,7 @@ public sealed partial class QuorateClient
     /// <exception cref="QuorateException"><c>queue_full</c> when the queue rejects what does not fit; nothing was enqueued.</exception>
     public Task<EnqueueResponse> EnqueueAsync(
         string name, IReadOnlyList<NewQueueMessage> messages, string? reason = null, CancellationToken cancellation = default) =>
-        SendAsync<EnqueueResponse>(Request(HttpMethod.Post, $"{Routes.Queue(name)}/messages", new EnqueueRequest(messages), reason), cancellation);
+        SendAsync<EnqueueResponse>(Request(HttpMethod.Post, $"{Routes.Queue(name)}/messages", new EnqueueRequest([.. messages.Select(QueueConsumer.Traced)]), reason), cancellation);
 
     /// <param name="state">One of <see cref="MessageStates"/>.</param>
     public Task<Page<QueueMessageView>> BrowseQueueAsync(

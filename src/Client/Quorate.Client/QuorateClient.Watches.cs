@@ -1,4 +1,3 @@
-using System.Net.ServerSentEvents;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 
@@ -6,6 +5,9 @@ namespace Quorate.Client;
 
 public sealed partial class QuorateClient
 {
+    /// <summary>A gateway that has nothing to tell sends a comment well within this time.</summary>
+    private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(40);
+
     /// <summary>Follows a route of server-sent events, such as <see cref="Routes.WatchKeys"/>: a snapshot, then changes. Once it has begun it outlasts outages, and goes on where it was.</summary>
     public async IAsyncEnumerable<LiveMessage> WatchAsync(string route, [EnumeratorCancellation] CancellationToken cancellation = default)
     {
@@ -13,10 +15,10 @@ public sealed partial class QuorateClient
         for (var isFirst = true; ; isFirst = false)
         {
             using var response = await (isFirst ? ConnectAsync(cancellation) : Outages.OutlastAsync(ConnectAsync, cancellation));
-            await using var events = SseParser.Create(await response.Content.ReadAsStreamAsync(cancellation)).EnumerateAsync(cancellation).GetAsyncEnumerator(cancellation);
-            while (await NextAsync(events))
+            using var lines = new StreamReader(await response.Content.ReadAsStreamAsync(cancellation));
+            while (await NextAsync(lines) is { } data)
             {
-                var message = JsonSerializer.Deserialize<LiveMessage>(events.Current.Data, ContractJson.Options)!;
+                var message = JsonSerializer.Deserialize(data, ClientJson.Of<LiveMessage>())!;
                 version = message.Kind == LiveKinds.Missed ? version : message.Version;
                 yield return message;
             }
@@ -30,15 +32,24 @@ public sealed partial class QuorateClient
             return await AnswerAsync(request, cancel);
         }
 
-        static async Task<bool> NextAsync(IAsyncEnumerator<SseItem<string>> events)
+        async Task<string?> NextAsync(StreamReader lines)
         {
+            const string Data = "data:";
+            using var silence = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
             try
             {
-                return await events.MoveNextAsync();
+                string? line;
+                do
+                {
+                    silence.CancelAfter(LongestSilence);
+                    line = await lines.ReadLineAsync(silence.Token);
+                }
+                while (line?.StartsWith(Data, StringComparison.Ordinal) == false);
+                return line?[Data.Length..];
             }
             catch (Exception error) when (Outages.IsTransient(error))
             {
-                return false;
+                return null;
             }
         }
     }

@@ -18,8 +18,6 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
 {
     private const int MaxErrorBodyChars = 512;
 
-    private static readonly JsonSerializerOptions Bodies = new(ContractJson.Options) { Converters = { new CompactValues() } };
-
     private LockFence? _fence;
 
     /// <summary>Locks as handles that renew themselves.</summary>
@@ -48,7 +46,7 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
         var request = new HttpRequestMessage(method, path);
         if (body is not null)
         {
-            request.Content = JsonContent.Create(body, body.GetType(), options: Bodies);
+            request.Content = JsonContent.Create(body, ClientJson.Contract.GetTypeInfo(body.GetType()));
         }
 
         if (!string.IsNullOrWhiteSpace(reason))
@@ -63,7 +61,7 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
     {
         using var request = message;
         using var response = await AnswerAsync(request, cancellation);
-        return await response.Content.ReadFromJsonAsync<T>(ContractJson.Options, cancellation)
+        return await response.Content.ReadFromJsonAsync(ClientJson.Of<T>(), cancellation)
             ?? throw new JsonException($"{request.Method} {request.RequestUri} answered null instead of {typeof(T).Name}.");
     }
 
@@ -105,7 +103,7 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
 
     private static async Task<Problem> ReadApprovalAsync(HttpResponseMessage response, CancellationToken cancellation)
     {
-        var approval = (await response.Content.ReadFromJsonAsync<ApprovalView>(ContractJson.Options, cancellation))!;
+        var approval = (await response.Content.ReadFromJsonAsync(ClientJson.Of<ApprovalView>(), cancellation))!;
         return QuorateException.ProblemOf(
             (int)response.StatusCode, "Somebody else has to agree", $"Approval {approval.Id} waits for somebody else until {approval.ExpiresAt:HH:mm} UTC. Send the request again afterwards.",
             QuorateException.ApprovalNeeded);
@@ -117,7 +115,7 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
         var body = await response.Content.ReadAsStringAsync(cancellation);
         try
         {
-            if (JsonSerializer.Deserialize<Problem>(body, ContractJson.Options) is { Code: not null } problem)
+            if (JsonSerializer.Deserialize(body, ClientJson.Of<Problem>()) is { Code: not null } problem)
             {
                 return problem;
             }

@@ -82,7 +82,7 @@ internal static class ProposalEndpoints
 
     private static Approval? Find(ClusterState state, NumberSegment id, HttpContext context) => state.Approvals.GetProposal(id.Value) is { } found && Sees(context, found) ? found : null;
 
-    private static bool Sees(HttpContext context, Approval proposal) =>
+    public static bool Sees(HttpContext context, Approval proposal) =>
         context.Rights().Reads(AccessAreas.Proposals, proposal.Subject) || proposal.Voters.Append(proposal.Account).Contains(context.Caller()?.Person);
 
     private static IEnumerable<string> MayVoteAs(HttpContext context, Approval approval) => approval.Proposal is { Status: ProposalStatus.Pending } proposal

@@ -9,13 +9,13 @@ namespace Quorate.Gateway.Hosting;
 internal static class GatewayHostExtensions
 {
     /// <summary>Makes the builder: settings beside the program and in the working directory, quiet logs, the configured listeners.</summary>
-    public static WebApplicationBuilder CreateBuilder(string[] args)
+    public static WebApplicationBuilder CreateBuilder(string[] args, string? application = null)
     {
         var builder = WebApplication.CreateBuilder(new WebApplicationOptions
         {
             Args = args,
             ContentRootPath = AppContext.BaseDirectory,
-            ApplicationName = typeof(GatewayHostExtensions).Assembly.GetName().Name,
+            ApplicationName = application ?? typeof(GatewayHostExtensions).Assembly.GetName().Name,
         });
         var local = Path.Combine(Environment.CurrentDirectory, "appsettings.json");
         if (File.Exists(local) && Path.GetFullPath(Environment.CurrentDirectory) != Path.GetFullPath(AppContext.BaseDirectory).TrimEnd('/'))

@@ -14,12 +14,18 @@ internal sealed class InProcessHandler(RequestDelegate pipeline, IServiceProvide
     {
         cancellationToken.ThrowIfCancellationRequested();
         var (body, aborted) = (new Pipe(new PipeOptions(useSynchronizationContext: false)), new CancellationTokenSource());
-        var context = new DefaultHttpContext { RequestServices = services, RequestAborted = aborted.Token };
-        var exchange = new Exchange(request.Content is not null);
+        var context = new DefaultHttpContext { RequestServices = services };
+        var exchange = new Exchange(request.Content is not null, aborted);
+        context.Features.Set<IHttpRequestLifetimeFeature>(exchange);
         context.Features.Set<IHttpRequestBodyDetectionFeature>(exchange);
         context.Features.Set<IHttpResponseFeature>(exchange);
         (context.Request.Method, context.Request.Path, context.Request.QueryString) = (request.Method.Method, new PathString(request.RequestUri!.AbsolutePath), new QueryString(request.RequestUri.Query));
-        context.Request.Body = request.Content is null ? Stream.Null : await request.Content.ReadAsStreamAsync(cancellationToken);
+        context.Request.Body = request.Content switch
+        {
+            null => Stream.Null,
+            StreamContent once => await once.ReadAsStreamAsync(cancellationToken),
+            var repeatable => new MemoryStream(await repeatable.ReadAsByteArrayAsync(cancellationToken)),
+        };
         context.Response.Body = body.Writer.AsStream();
         foreach (var (name, values) in request.Headers.NonValidated.Concat(request.Content?.Headers.NonValidated ?? default))
         {
@@ -70,7 +76,7 @@ internal sealed class InProcessHandler(RequestDelegate pipeline, IServiceProvide
     }
 
     /// <summary>What was granted to a caller is withdrawn when a request completes whose answer has not started.</summary>
-    private sealed class Exchange(bool canHaveBody) : HttpResponseFeature, IHttpRequestBodyDetectionFeature
+    private sealed class Exchange(bool canHaveBody, CancellationTokenSource aborted) : HttpResponseFeature, IHttpRequestLifetimeFeature, IHttpRequestBodyDetectionFeature
     {
         private readonly Stack<Func<Task>> _onCompleted = new();
 
@@ -79,6 +85,10 @@ internal sealed class InProcessHandler(RequestDelegate pipeline, IServiceProvide
         public Task<ReadResult> FirstBytes { get; set; } = null!;
 
         public override bool HasStarted => FirstBytes.IsCompletedSuccessfully;
+
+        public CancellationToken RequestAborted { get; set; } = aborted.Token;
+
+        public void Abort() => aborted.Cancel();
 
         public override void OnCompleted(Func<object, Task> callback, object state) => _onCompleted.Push(() => callback(state));
 

@@ -11,7 +11,7 @@ internal static class TaskEndpoints
     public static void Map(IEndpointRouteBuilder routes)
     {
         var queue = routes.MapGroup(Routes.TaskQueues + "/{name}").WithTags("Workflows").Needs(AccessAreas.Workflows);
-        queue.MapCommand(HttpMethods.Post, "/take", TakeTask, WorkflowFeature.LeaseLost);
+        queue.MapCommand(HttpMethods.Post, "/take", TakeTask);
         queue.MapCommand(HttpMethods.Post, "/renew", RenewTask, WorkflowFeature.LeaseLost);
         queue.MapCommand(HttpMethods.Post, "/complete", CompleteTask, WorkflowFeature.LeaseLost);
         queue.MapCommand(HttpMethods.Post, "/fail", FailTask, WorkflowFeature.LeaseLost);
@@ -19,11 +19,11 @@ internal static class TaskEndpoints
     }
 
     /// <summary>Leases the oldest task of a queue. Closing the connection withdraws a worker that waits.</summary>
-    private static Execute<TakeTaskResponse> TakeTask(SegmentName name, TakeTaskRequest request) => Execute.Command(
+    private static Execute<TakeTaskResponse> TakeTask(SegmentName name, TakeTaskRequest request, ClusterClient cluster) => Execute.Command(
         new TaskTake(name.Value, Names.Require("worker", request.Worker), WorkflowRequests.LeaseOf(request.LeaseMs), Durations.Require("waitMs", request.WaitMs, 0, WorkflowEndpoints.MaxWaitMs) ?? 0),
         (WorkflowResult result, LeaseCalendar calendar) => result switch
         {
-            WorkflowResult.Taken task => new TakeTaskResponse(WorkflowViews.Of(name.Value, task, calendar)),
+            WorkflowResult.Taken task => new TakeTaskResponse(WorkflowViews.Of(name.Value, task, cluster.Peek(state => state.Workflows.GetRun(task.Workflow, task.Run)?.Workflow), calendar)),
             WorkflowResult.NoTask => new TakeTaskResponse(null),
             _ => null,
         });

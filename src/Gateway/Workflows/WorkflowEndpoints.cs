@@ -1,6 +1,7 @@
 using Microsoft.OpenApi;
 using Quorate.Core.StateMachine.Workflows;
 using Quorate.Gateway.Api.OpenApi;
+using Quorate.Gateway.Approvals;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Permissions;
 
@@ -69,16 +70,21 @@ internal static class WorkflowEndpoints
     }
 
     /// <summary>Starts a run, unless there is one of that id.</summary>
-    private static Execute<RunResponse> StartRun(SegmentName name, StartRunRequest request) => Run(new RunStart(
-        name.Value,
-        request.Id switch
+    private static async Task<Execute<RunResponse>> StartRun(SegmentName name, StartRunRequest request, ClusterClient cluster, HttpContext context)
+    {
+        if (request.Id is not null && Names.Require("id", request.Id).StartsWith('~'))
         {
-            null => null,
-            ['~', ..] => throw new InvalidArgumentException("id", "'id' must not begin with '~', as the ids do that the cluster gives."),
-            var id => Names.Require("id", id),
-        },
-        Payloads.Require("input", request.Input),
-        [.. request.Proposals?.Select(each => new AwaitedProposal(Names.Require("proposals", each.Key), each.Value)) ?? []]));
+            throw new InvalidArgumentException("id", "'id' must not begin with '~', as the ids do that the cluster gives.");
+        }
+
+        AwaitedProposal[] awaited = [.. request.Proposals?.Select(each => new AwaitedProposal(Names.Require("proposals", each.Key), each.Value)) ?? []];
+        if (awaited.Length > 0 && !await cluster.ReadAsync(state => awaited.All(each => state.Approvals.GetProposal(each.Id) is { } found && ProposalEndpoints.Sees(context, found)), context.RequestAborted))
+        {
+            throw new InvalidArgumentException("proposals", "'proposals' names one that does not exist, or that you may not see.");
+        }
+
+        return Run(new RunStart(name.Value, request.Id, Payloads.Require("input", request.Input), awaited));
+    }
 
     /// <summary>Shows where a run stands, with the history of each step. It can wait for the run's next change, or for its end.</summary>
     private static Query<RunView> GetRun(SegmentName name, SegmentName id, HttpContext context)

@@ -23,9 +23,9 @@ internal static class WorkflowViews
 
     public static IEnumerable<string> ActiveSteps(WorkflowRun run) => run.Workflow.Steps.Where((_, place) => run.Steps[place].IsActive).Select(step => step.Name);
 
-    public static WorkflowTask Of(string queue, WorkflowResult.Taken task, LeaseCalendar calendar) => new(
+    public static WorkflowTask Of(string queue, WorkflowResult.Taken task, Workflow? workflow, LeaseCalendar calendar) => new(
         queue, task.Workflow, task.Run, task.Step, task.Compensates, task.Attempt, task.IdempotencyKey, task.Token, Times.Of(task.Until, calendar), Payloads.ViewOf(task.Input),
-        task.Outputs.ToDictionary(each => each.Step, each => Payloads.ViewOf(each.Output) ?? Null));
+        task.Outputs.ToDictionary(each => each.Step, each => Payloads.ViewOf(each.Output) ?? Null), workflow?.Steps.FirstOrDefault(step => step.Name == task.Step)?.TimeoutMs);
 
     private static StepTransitionView Of(StepTransition each) => new(Times.Of(each.At), WordOf(each.Status), each.Compensates, each.Detail, each.Status == StepStatus.Running ? each.Number : null);
 

@@ -15,7 +15,6 @@ public static class ContractJson
         options.PropertyNameCaseInsensitive = true;
         options.DefaultIgnoreCondition = JsonIgnoreCondition.Never;
         options.NumberHandling = JsonNumberHandling.Strict;
-        options.RespectRequiredConstructorParameters = false;
         return options;
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Quorate.Client.Coordination;
@@ -132,6 +133,33 @@ public abstract class Scenarios(Application application) : IDisposable
             taken.SetResult(task);
             await Task.Delay(Timeout.Infinite, cancel);
             return null;
+        }
+    }
+
+    [Fact]
+    public async Task Consumer_WorksInTheSendersTrace_Acks_Extends_AndGivesBackWhenStopped()
+    {
+        using var listener = new ActivityListener { ShouldListenTo = source => source.Name == "Quorate.Client", Sample = (ref _) => ActivitySamplingResult.AllData };
+        ActivitySource.AddActivityListener(listener);
+        await Client.PutQueueAsync("mail", new());
+        var sending = new Activity("send").Start();
+        await Client.EnqueueAsync("mail", [new(One), new(Two)]);
+        sending.Stop();
+        var seen = new ConcurrentQueue<(ActivityTraceId? Trace, DateTimeOffset Until)>();
+        var consumer = Client.ConsumeAsync("mail", HandleAsync, new() { Lease = TimeSpan.FromSeconds(5) }, _limit.Token);
+        await Eventually.HoldsAsync(async () => seen.Count == 2 && (await Client.BrowseQueueAsync("mail", MessageStates.InFlight)).Items.Any(held => held.DueAt > seen.Last().Until.AddSeconds(1)));
+
+        await _limit.CancelAsync();
+        await consumer;
+
+        Assert.Equal([sending.TraceId, sending.TraceId], seen.Select(each => each.Trace));
+        Assert.Empty((await Client.BrowseQueueAsync("mail", MessageStates.InFlight)).Items);
+        Assert.Equal(2, Assert.Single((await Client.DequeueAsync("mail", new(Max: 2))).Messages).Body.GetInt32());
+
+        Task HandleAsync(DeliveredMessage message, CancellationToken cancel)
+        {
+            seen.Enqueue((Activity.Current?.TraceId, message.VisibleAt));
+            return Task.Delay(seen.Count == 1 ? 0 : Timeout.Infinite, cancel);
         }
     }
 

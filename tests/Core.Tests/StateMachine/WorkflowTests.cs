@@ -22,9 +22,9 @@ public sealed class WorkflowTests
         Start(Step("a"));
         var first = Take()!;
         Pass(LeaseMs);
-        Pass(99);
+        Pass(98);
         Assert.Null(Take());
-        Pass(0);
+        Pass(1);
         var second = Take()!;
 
         Assert.Equal((first.IdempotencyKey, 2, true), (second.IdempotencyKey, second.Attempt, second.Token > first.Token));
@@ -38,9 +38,9 @@ public sealed class WorkflowTests
     {
         Start(Step("a") with { TimeoutMs = 1500, MaxAttempts = 1 });
         Apply(new TaskRenew("q", Take()!.Token, 60_000));
-        Pass(1499);
+        Pass(1498);
         Assert.Equal(RunStatus.Running, Run.Status);
-        Pass(0);
+        Pass(1);
 
         Assert.Equal("a: The attempt's time limit has passed.", Run.Error);
     }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace Quorate.Client.Coordination;
 
@@ -12,7 +13,7 @@ internal sealed class NodeManager(QuorateClient client) : INodeManager
         ArgumentException.ThrowIfNullOrEmpty(node.Id);
         var (key, lifetime, sentAt) = (Prefix + node.Id, ttl ?? TimeSpan.FromSeconds(15), BootClock.Instance.GetTimestamp());
         var session = await client.OpenSessionAsync(new((long)lifetime.TotalMilliseconds, key), cancellation);
-        var written = await client.PutKeyAsync(key, JsonSerializer.SerializeToElement(node, ContractJson.Options), sessionId: session.Id, cancellation: cancellation);
+        var written = await client.PutKeyAsync(key, JsonSerializer.SerializeToElement(node, NodeJson.Default.NodeInfo), sessionId: session.Id, cancellation: cancellation);
         var registration = new RenewedLease(new(key, written.Revision), lifetime, sentAt, RenewAsync, cancel => client.CloseSessionAsync(session.Id, cancellation: cancel));
         await registration.StartAsync(cancellation);
         return registration;
@@ -28,7 +29,7 @@ internal sealed class NodeManager(QuorateClient client) : INodeManager
     {
         var keys = await Answers.AllAsync(cursor => client.ListKeysAsync(Prefix, Answers.PageSize, cursor, cancellation: cancellation));
         var values = await Task.WhenAll(keys.Select(async key => key.Value ?? (await client.GetKeyAsync(key.Key, cancellation).OrNullAsync())?.Value));
-        return [.. values.Select(value => value?.Deserialize<NodeInfo>(ContractJson.Options)).OfType<NodeInfo>()];
+        return [.. values.Select(value => value?.Deserialize(NodeJson.Default.NodeInfo)).OfType<NodeInfo>()];
     }
 
     public async Task<NodeHealth> CheckHealthAsync(string node, CancellationToken cancellation = default) =>
@@ -48,3 +49,7 @@ internal sealed class NodeManager(QuorateClient client) : INodeManager
 
     public Task<Subscription<BusEventView>> ListenAsync(CancellationToken cancellation = default) => client.SubscribeEventsAsync(Topic, cancellation);
 }
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
+[JsonSerializable(typeof(NodeInfo))]
+internal sealed partial class NodeJson : JsonSerializerContext;

@@ -147,7 +147,7 @@ public sealed class LiveFeed(LiveFeedOptions options, TimeProvider time) : ILive
                 http.SkipNegotiation = region is null;
                 http.AccessTokenProvider = () => Task.FromResult(options.AccessToken());
             })
-            .AddJsonProtocol(json => json.PayloadSerializerOptions = ContractJson.Options)
+            .AddJsonProtocol(json => json.PayloadSerializerOptions = ClientJson.Contract)
             .Build();
     }
 }

@@ -48,12 +48,12 @@ public sealed class Subscription<T> : IAsyncEnumerable<T>, IAsyncDisposable
                 }
 
                 // A snapshot, as at the start and after a gap, has events of the past. Local ones have no number.
-                foreach (var item in message.Payload.Deserialize<BusPayload>(ContractJson.Options)!.Events.Where(item => item.Id is null || item.Id > seen).Select(select).OfType<T>())
+                foreach (var item in message.Payload.Deserialize(ClientJson.Of<BusPayload>())!.Events.Where(item => item.Id is null || item.Id > seen).Select(select).OfType<T>())
                 {
                     await _items.Writer.WriteAsync(item, _left.Token);
                 }
 
-                seen = message.Version;
+                seen = Math.Max(seen ?? 0, message.Version);
             }
         }
         catch (Exception error)

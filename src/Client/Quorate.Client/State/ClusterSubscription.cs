@@ -26,7 +26,7 @@ internal sealed class ClusterSubscription(ClusterSyncOptions options, string top
             }
 
             // After a gap the feed begins anew with events of which some were seen.
-            foreach (var item in messages.Current.Payload.Deserialize<BusPayload>(ContractJson.Options)!.Events)
+            foreach (var item in messages.Current.Payload.Deserialize(ClientJson.Of<BusPayload>())!.Events)
             {
                 if (item.Id > last)
                 {

@@ -20,7 +20,7 @@ public sealed partial class DistributedSync<T>
         {
             try
             {
-                Receive(message.Deserialize<SyncMessage>(ContractJson.Options)!);
+                Receive(message.Deserialize(ClientJson.Of<SyncMessage>())!);
             }
             catch (JsonException)
             {

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 
@@ -8,6 +9,7 @@ namespace Quorate.Client;
 /// <see cref="Current"/> never waits and may be behind: by the time of a message as a rule, and by at most a refresh where messages are lost.
 /// While the backend is away it stays what it was; <see cref="ConfirmedAt"/> says how old it may be.
 /// </remarks>
+[RequiresUnreferencedCode(SyncMessage.ByReflection), RequiresDynamicCode(SyncMessage.ByReflection)]
 public sealed partial class DistributedSync<T> : IAsyncDisposable
 {
     private readonly ISyncBackend _backend;

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 
 namespace Quorate.Client;
@@ -11,6 +12,7 @@ namespace Quorate.Client;
 /// whether it is one of many (<see cref="Local"/>).
 /// </remarks>
 /// <param name="backend">Belongs to the caller, who disposes of it last.</param>
+[RequiresUnreferencedCode(SyncMessage.ByReflection), RequiresDynamicCode(SyncMessage.ByReflection)]
 public sealed class SyncService(ISyncBackend backend, SyncOptions? options = null, TimeProvider? time = null)
 {
     private readonly SyncOptions _options = options ?? new SyncOptions();

@@ -17,8 +17,10 @@ public sealed record TakeTaskResponse(WorkflowTask? Task);
 /// <param name="FencingToken">Greater than that of every task before it. Reports name it.</param>
 /// <param name="Input">Of the run.</param>
 /// <param name="Outputs">By step: of those that it comes directly after, and for a compensation the step's own.</param>
+/// <param name="TimeoutMs">From when it was taken, its lease is not renewed beyond this; null: no limit.</param>
 public sealed record WorkflowTask(
-    string Queue, string Workflow, string Run, string Step, bool Compensates, int Attempt, string IdempotencyKey, long FencingToken, DateTimeOffset ExpiresAt, JsonElement? Input, IReadOnlyDictionary<string, JsonElement> Outputs);
+    string Queue, string Workflow, string Run, string Step, bool Compensates, int Attempt, string IdempotencyKey, long FencingToken, DateTimeOffset ExpiresAt,
+    JsonElement? Input, IReadOnlyDictionary<string, JsonElement> Outputs, long? TimeoutMs);
 
 /// <param name="Output">For the steps that come directly after it. At most 65,536 bytes.</param>
 /// <example>{ "fencingToken": 42, "output": { "receipt": "r-77" } }</example>

@@ -75,7 +75,7 @@ public sealed partial class ExampleTests(ExampleTests.Cluster cluster) : IClassF
     {
         Assert.Empty(new SchemaCheck(Api).Errors(BodyOf(operation)!.Value.GetProperty("schema"), example));
 
-        var path = Placeholder().Replace(operation.Path, match => match.Value == "{region}" ? cluster.Gateway.Service<Gateway.Hosting.RegionSet>().First.Id : "orders");
+        var path = Placeholder().Replace(operation.Path.Replace("proposals/{id}", "proposals/1"), match => match.Value == "{region}" ? cluster.Gateway.Service<Gateway.Hosting.RegionSet>().First.Id : "orders");
         var answer = await cluster.Gateway.Api.SendAsync(new HttpMethod(operation.Method), path, ApiClient.Json(example.GetRawText()));
 
         // What it is about may not exist, or be held with another token: that is no mistake of the example's.

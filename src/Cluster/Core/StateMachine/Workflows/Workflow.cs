@@ -43,6 +43,9 @@ public sealed record Workflow(string Name, IReadOnlyList<WorkflowStep> Steps, lo
 
     internal bool IsValid => Steps.Count is > 0 and <= MaxSteps && Steps.Index().All(step => step.Item.After.All(before => before >= 0 && before < step.Index));
 
+    /// <summary>What a run adds to the state before any output: each of its approvals has a copy of the input.</summary>
+    internal long GrowthOfRun(int inputBytes) => (3 * Size) + ((long)inputBytes * (1 + Steps.Count(step => step.Kind == StepKind.Approval)));
+
     /// <summary>The place of a step; -1 when there is none of that name.</summary>
     public int IndexOf(string step) => Steps.Index().FirstOrDefault(each => each.Item.Name == step, (-1, null!)).Index;
 }

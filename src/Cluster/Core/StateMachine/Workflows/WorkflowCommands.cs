@@ -22,7 +22,7 @@ public sealed record RunStart(string Workflow, string? Id, ReadOnlyMemory<byte> 
 {
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Workflows.Apply(this, context);
 
-    internal override long Growth(ClusterState state, in ApplyContext context) => StateSize.Of(Workflow + Id) + Input.Length + (state.Workflows.Get(Workflow)?.Size ?? 0);
+    internal override long Growth(ClusterState state, in ApplyContext context) => StateSize.Of(Workflow + Id) + (state.Workflows.Get(Workflow)?.GrowthOfRun(Input.Length) ?? 0);
 }
 
 public sealed record AwaitedProposal(string Step, long Id);
@@ -42,7 +42,11 @@ public sealed record RunSignal(string Workflow, string Id, string Step, ReadOnly
 public sealed record RunCancel(string Workflow, string Id) : RunCommand(Workflow, Id);
 
 /// <summary>Goes on with the step, or the compensation, that has failed.</summary>
-public sealed record RunResume(string Workflow, string Id) : RunCommand(Workflow, Id);
+public sealed record RunResume(string Workflow, string Id) : RunCommand(Workflow, Id)
+{
+    internal override long Growth(ClusterState state, in ApplyContext context) =>
+        state.Workflows.GetRun(Workflow, Id) is { Status: RunStatus.Failed } run ? run.Workflow.GrowthOfRun(run.Input.Length) : 0;
+}
 
 /// <summary>Forgets a run that has ended.</summary>
 public sealed record RunDelete(string Workflow, string Id) : RunCommand(Workflow, Id);
@@ -64,7 +68,7 @@ public sealed record TaskTake(string Queue, string Worker, long LeaseMs, long Wa
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Workflows.Apply(this, context);
 
     internal override CommandResult AsOfNow(CommandResult answer, ClusterState state) =>
-        answer is WorkflowResult.Taken taken && !state.Workflows.IsLeased(Queue, taken.Token) ? new WorkflowResult.LeaseLost() : answer;
+        answer is WorkflowResult.Taken taken && !state.Workflows.IsLeased(Queue, taken.Token) ? new WorkflowResult.NoTask() : answer;
 
     internal override IEnumerable<Command> Undo(CommandResult result) =>
         result is WorkflowResult.Waiting waiting ? [new TaskCancelWait(Queue, waiting.Ticket)] : TaskGiveBack.Of(Queue, result);

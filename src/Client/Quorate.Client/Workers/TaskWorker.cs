@@ -10,7 +10,7 @@ public static class TaskWorker
 {
     /// <summary>Works on a queue's tasks until <paramref name="stop"/>, over any outage. A task that is interrupted is given back.</summary>
     /// <param name="handler">
-    /// Returns the step's output, if it has one. An exception fails the attempt. Its token is cancelled on a stop, and when a renewal finds that the run has stopped or the lease has ended.
+    /// Returns the step's output, if it has one. An exception fails the attempt. Its token is cancelled on a stop, at the time limit, and when a renewal finds that the run has stopped or the lease has ended.
     /// </param>
     /// <exception cref="QuorateException">The caller may not take tasks there.</exception>
     public static Task WorkAsync(
@@ -35,11 +35,12 @@ public static class TaskWorker
         var (queue, token) = (task.Queue, task.FencingToken);
         await using var lease = new RenewedLease(new(queue, token), options.Lease, sentAt, async cancel => await client.RenewTaskAsync(queue, new(token, options.LeaseMs), cancel) is not null);
         using var interrupted = CancellationTokenSource.CreateLinkedTokenSource(stop, lease.LostToken);
+        interrupted.CancelAfter(task.TimeoutMs is <= int.MaxValue and { } limit ? (int)limit : Timeout.Infinite);
         JsonElement? output;
         try
         {
             await lease.StartAsync(stop);
-            output = await handler(task, interrupted.Token);
+            output = (await handler(task, interrupted.Token))?.Clone();
         }
         catch (Exception) when (stop.IsCancellationRequested || !lease.IsHeld)
         {

@@ -1,0 +1,122 @@
+namespace Quorate.EndToEnd;
+
+public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal>
+{
+    private const string Stubborn = """
+        quorate lock $name --ttl 3s -- sh -c 'trap "" TERM; sleep 300 & echo $! > child; wait' & holder=$!
+        await test -s child
+        export -f gone
+
+        """;
+
+    [Fact]
+    public async Task Manual_asPrinted_works() => Assert.Matches(
+        """3 of 3 voters.*consistency +ok.*migrate \d+ leading.*a mistake.* \{"limit":100} Deleted.*mail 1 mail 2 quorate-.*rollback$""",
+        await terminal.RunAsync(string.Concat(Terminal.Blocks("docs/CLI.md")) + "COMP_LINE='quorate kv ro' COMP_POINT=13 _quorate quorate ro; echo $COMPREPLY"));
+
+    /// <summary>As printed, but for the port and the home directory, and without building again.</summary>
+    [Fact]
+    public async Task Readme_installsTheTool_whichServesTheConsole_andGuardsAJob()
+    {
+        var (address, built) = ($"localhost:{FreePort.Next()}", $"--no-build -c {Directory.GetParent(Paths.GatewayAssembly)!.Parent!.Name}");
+        var blocks = Terminal.Blocks("README.md");
+        var script = $"""
+            cd {Paths.Repository}; unset QUORATE_URL QUORATE_TOKEN
+            {blocks[0]}
+            PATH=$QUORATE_HOME/tools:$PATH
+            quorate dev --urls http://{address} > $QUORATE_HOME/banner &
+            await grep http $QUORATE_HOME/banner
+            for file in _framework/blazor.web.js _content/MudBlazor/MudBlazor.min.css; do [ $(curl -sf {address}/$file | wc -c) -gt 1000 ]; done
+            {blocks[1]}{blocks[2]}
+            kill $!; wait $!
+            """;
+
+        Assert.Contains(await File.ReadAllTextAsync(Paths.Repository + "samples/Hello/Program.cs"), await File.ReadAllTextAsync(Paths.Repository + "README.md"));
+        Assert.Matches(@"(Only I am here, with token \d+\. ){2}.*fencingToken", await terminal.RunAsync(script
+            .Replace("dotnet pack", $"dotnet pack {built}").Replace("dotnet run", $"dotnet run {built}").Replace("--global", "--tool-path $QUORATE_HOME/tools")
+            .Replace("~/.quorate", "$QUORATE_HOME").Replace("localhost:5080", address)));
+    }
+
+    [Theory]
+    [InlineData("STOP", "0 76")]
+    [InlineData("KILL", "0 137")]
+    public async Task Command_whoseGuardIsPausedOrKilled_isGoneBeforeTheNextBegins(string signal, string codes) => Assert.Equal(codes, await terminal.RunAsync($"""
+        name={signal}; {Stubborn}
+        kill -{signal} $holder
+        code quorate lock $name -- bash -c 'gone child'
+        kill -CONT $holder || true
+        code wait $holder
+        """));
+
+    [Fact]
+    public async Task Command_whoseLockIsTakenAway_isStopped() => Assert.Equal("76", await terminal.RunAsync($"""
+        name=taken; {Stubborn}
+        curl -sf -X DELETE $QUORATE_URL/api/v1/locks/taken --oauth2-bearer $QUORATE_TOKEN >&2
+        code wait $holder
+        await gone child
+        """));
+
+    [Fact]
+    public async Task Signal_reachesTheWholeGroup_andTheNextCandidateLeads() => Assert.Equal("75 7 heard next", await terminal.RunAsync("""
+        quorate elect e --ttl 1h -- sh -c 'trap "wait; exit 7" USR1; (trap "echo heard > inner; exit" USR1; touch ready; sleep 300 & wait) & wait' & leader=$!
+        await test -e ready
+        code quorate elect e --wait 100ms -- true
+        kill -USR1 $leader
+        code wait $leader
+        cat inner
+        quorate elect e --try -- echo next
+        """));
+
+    [Fact]
+    public async Task ExitCodes_areAsListed() => Assert.Equal("3 127 75 64 64 66 65 77 @a --try piped", await terminal.RunAsync("""
+        code quorate lock a -- sh -c 'exit 3'
+        code quorate lock a -- no-such-program
+        code quorate lock a -- quorate lock a --try -- true
+        code quorate lock a --ttl soon -- true
+        code quorate kv put a '{"cut":'
+        code quorate kv get a
+        code quorate kv put a 1 --if-revision 1
+        QUORATE_TOKEN=wrong code quorate status
+        echo piped | quorate lock a -- xargs echo @a --try
+        """));
+
+    [Fact]
+    public async Task Streams_goIntoPipes_andEndWithThem() => Assert.Equal("w/a w.x", await terminal.RunAsync("""
+        quorate kv watch w/ | head -1 | cut -f3 > keys && touch ended &
+        quorate events tail 'w.*' --count 1 | cut -f2 > events &
+        until [ -e ended -a -s events ]; do
+          quorate kv put w/a 1 >&2
+          curl -s $QUORATE_URL/api/v1/events/w.x --oauth2-bearer $QUORATE_TOKEN --json '{"payload":1}' >&2
+        done
+        cat keys events
+        """));
+
+    [Fact]
+    public Task Backup_toADirectory_isRestoredWithItsBlobs() => RehearseAsync("store/bucket/daily", "");
+
+    [ServerFact("rclone")]
+    public Task Backup_toS3_isRestoredWithItsBlobs() => RehearseAsync("s3://bucket/daily", $"""
+        port={FreePort.Next()}
+        export AWS_ACCESS_KEY_ID=key AWS_SECRET_ACCESS_KEY=secret AWS_REGION=us-east-1 AWS_ENDPOINT_URL=http://127.0.0.1:$port
+        rclone serve s3 store --addr 127.0.0.1:$port --auth-key key,secret &
+        await curl $AWS_ENDPOINT_URL
+        """);
+
+    private async Task RehearseAsync(string place, string prepare) => Assert.Equal("2 late content", await terminal.RunAsync($"""
+        mkdir -p store/bucket/daily; touch store/bucket/daily/foreign.tar
+        {prepare}
+        quorate backup {place} --every 1h > first &
+        await test -s first
+        quorate kv put saved late >&2
+        curl -sf -X PUT $QUORATE_URL/api/v1/blobs/saved --oauth2-bearer $QUORATE_TOKEN -H content-type:text/plain -d content >&2
+        quorate backup {place} --keep 1 >&2
+        ls store/bucket/daily | wc -l
+        quorate restore {place} --data dev/n1 >&2
+        export QUORATE_URL=http://127.0.0.1:{FreePort.Next()}
+        quorate dev --nodes 1 --urls $QUORATE_URL --Auth:Mode None --Archive:Enabled false >&2 &
+        await quorate status
+        quorate kv get saved
+        curl -sf $QUORATE_URL/api/v1/blobs/saved
+        kill $!; wait $!
+        """));
+}

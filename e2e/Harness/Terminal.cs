@@ -1,0 +1,50 @@
+using System.Diagnostics;
+using System.Text.RegularExpressions;
+
+namespace Quorate.EndToEnd.Harness;
+
+/// <summary>A shell in an empty directory that has <c>quorate</c> and the recipes on its path, and a gateway to talk to.</summary>
+public sealed class Terminal : IAsyncLifetime
+{
+    /// <summary><c>await</c> waits for a condition, <c>code</c> prints an exit code, and <c>gone</c> says whether the process has ended whose id is in a file.</summary>
+    private const string Words = """
+        set -eo pipefail
+        trap 'kill -9 $(jobs -p) 2>/dev/null || true' EXIT
+        await() { until "$@" >/dev/null 2>&1; do sleep 0.05; done; }
+        code() { "$@" >&2 && echo 0 || echo $?; }
+        gone() { ! grep -qs '^State:.[^Z]' /proc/$(cat $1)/status; }
+
+        """;
+
+    internal Gateway Gateway { get; private set; } = null!;
+
+    /// <summary>The shell's blocks of a document.</summary>
+    public static string[] Blocks(string document) =>
+        [.. Regex.Matches(File.ReadAllText(Path.Combine(Paths.Repository, document)), "```sh\n(.*?)```", RegexOptions.Singleline).Select(block => block.Groups[1].Value)];
+
+    public async Task InitializeAsync() => Gateway = await Gateway.StartAsDeliveredAsync("--Archive:Enabled", "false");
+
+    public async Task DisposeAsync() => await Gateway.DisposeAsync();
+
+    /// <summary>Runs a script that must succeed; its output, with spaces for line breaks.</summary>
+    public async Task<string> RunAsync(string script)
+    {
+        using var home = new TempDirectory();
+        using var shell = Process.Start(new ProcessStartInfo("bash", ["-c", "exec >.out 2>.errors </dev/null\n" + Words + script])
+        {
+            WorkingDirectory = home.Path,
+            Environment =
+            {
+                ["PATH"] = $"{Path.GetDirectoryName(Paths.Built("src/Cli", "quorate"))}:{Paths.Repository}samples/recipes:{Environment.GetEnvironmentVariable("PATH")}",
+                ["QUORATE_HOME"] = home.Path,
+                ["QUORATE_URL"] = Gateway.Address.GetLeftPart(UriPartial.Authority),
+                ["QUORATE_TOKEN"] = Gateway.Token,
+            },
+        })!;
+        await Task.WhenAny(shell.WaitForExitAsync(), Task.Delay(TimeSpan.FromMinutes(3)));
+        shell.Kill(entireProcessTree: true);
+        var output = await File.ReadAllTextAsync(Path.Combine(home.Path, ".out"));
+        Assert.True(shell is { HasExited: true, ExitCode: 0 }, output + await File.ReadAllTextAsync(Path.Combine(home.Path, ".errors")));
+        return output.Trim().ReplaceLineEndings(" ");
+    }
+}

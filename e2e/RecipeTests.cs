@@ -1,0 +1,69 @@
+namespace Quorate.EndToEnd;
+
+/// <summary>The scripts of samples/recipes.</summary>
+public sealed class RecipeTests(Terminal terminal) : IClassFixture<Terminal>
+{
+    [Fact]
+    public async Task Cron_runsOncePerPeriod() => Assert.Equal("ran 3", await terminal.RunAsync("""
+        export PERIOD=first
+        cron.sh job echo ran & cron.sh job echo ran; wait $!
+        cron.sh job echo ran
+        PERIOD=second code cron.sh job sh -c 'exit 3'
+        """));
+
+    [Fact]
+    public async Task Deployment_waitsForTheOneBefore() => Assert.Equal("first second", await terminal.RunAsync("""
+        deploy.sh production sh -c 'touch begun; until [ -e go ]; do sleep 0.05; done; echo first' &
+        await test -e begun
+        deploy.sh production echo second &
+        await sh -c 'curl $QUORATE_URL/api/v1/locks/deploy%2Fproduction --oauth2-bearer $QUORATE_TOKEN | grep -F "waiters\":[{"'
+        touch go; wait
+        """));
+
+    [Fact]
+    public async Task Reboots_ofTwoOperators_areTwoAtATime() => Assert.Equal("2 3", await terminal.RunAsync("""
+        mkdir down; printf '#!/bin/sh\ntouch down/$1; until [ -e go ]; do sleep 0.05; done' > reboot; chmod +x reboot
+        rolling-reboot.sh 2 ./reboot a b & rolling-reboot.sh 2 ./reboot c &
+        await sh -c '[ $(ls down | wc -l) -ge 2 ] && curl $QUORATE_URL/api/v1/locks/reboot --oauth2-bearer $QUORATE_TOKEN | grep -F "waiters\":[{"'
+        ls down | wc -l; touch go; wait; ls down | wc -l
+        """));
+
+    [Fact]
+    public async Task Rollout_thatFailsItsCheck_isTakenBack_howeverLargeTheValue() => Assert.Equal("0 1", await terminal.RunAsync("""
+        seq 20000 > good
+        code rollout.sh config true < good
+        echo bad | code rollout.sh config false
+        quorate kv get config | cmp - good
+        """));
+
+    [Fact]
+    public async Task Job_thatFailsTwice_waitsForItsRedrive() => Assert.EndsWith("made cat.png 1 mended broken.png", await terminal.RunAsync("jobs.sh"));
+
+    [Fact]
+    public async Task Sale_ofTheLastPiece_isShippedOnce()
+    {
+        var client = terminal.Gateway.Client;
+        await client.SetCounterAsync("stock", 1);
+        await client.PutQueueAsync("shipping", new());
+
+        Assert.Equal("0 0 22", await terminal.RunAsync("code sell.sh 1; code sell.sh 1; code sell.sh 2"));
+        Assert.Single((await client.DequeueAsync("shipping", new(Max: 10))).Messages);
+    }
+
+    [PostgresFact]
+    public async Task Write_withAnEarlierToken_isRefused()
+    {
+        await using var postgres = new LocalPostgres();
+        await postgres.StartAsync();
+        var connection = new Npgsql.NpgsqlConnectionStringBuilder(postgres.Connection());
+
+        Assert.Equal("0 3 2", await terminal.RunAsync($"""
+            export PGHOST={connection.Host} PGPORT={connection.Port} PGUSER={connection.Username}
+            psql -q -f {Paths.Repository}src/Client/Quorate.Client.PostgreSql/fence.sql -c 'create table prices as select 0 as cents'
+            paused=$(quorate lock prices -- env | grep -E '^QUORATE_(LOCK|FENCING)')
+            code quorate lock prices -- fenced-write.sh 'update prices set cents = 2'
+            code env $paused fenced-write.sh 'update prices set cents = 1'
+            psql -Atc 'select cents from prices'
+            """));
+    }
+}

@@ -1,0 +1,62 @@
+using Quorate.Node.Commands;
+using static Quorate.Cli.Syntax;
+
+namespace Quorate.Cli;
+
+internal static class BackupCommands
+{
+    private static readonly Argument<string> Place = Word("place", "A directory, s3://bucket/folder, or a file in either whose name ends with .tar.");
+    private static readonly Option<int?> Keep = Flag<int?>("--keep", "After a backup has succeeded, delete all but the newest so many. Default: delete none.");
+    private static readonly Option<TimeSpan?> Every = Duration("--every", "Go on, with this pause between backups. One that fails is tried again within a minute.");
+    private static readonly Option<string> Data = new("--data") { Description = "The empty data directory of the node that founds the restored cluster.", Required = true };
+
+    public static Command Backup() => new Command("backup", "Saves the whole state, blobs included.") { Place, Keep, Every }.Runs(async call =>
+    {
+        if (call.Get(Keep) < 1 || call.Get(Every) is { TotalSeconds: < 1 } or { TotalDays: > 31 })
+        {
+            throw new ExitException(Exit.Usage, "--keep must be at least 1, and --every from 1s to 31d.");
+        }
+
+        var (store, name) = Open(call.Get(Place));
+        while (call.Get(Every) is { } pause)
+        {
+            try
+            {
+                await BackUpAsync(call, store, name);
+            }
+            catch (Exception error) when (ExitException.CodeOf(error) is Exit.Unavailable or Exit.Failed)
+            {
+                Call.Complain(error.Message);
+                pause = TimeSpan.FromMinutes(Math.Min(1, pause.TotalMinutes));
+            }
+
+            await Task.Delay(pause, call.Stop);
+        }
+
+        await BackUpAsync(call, store, name);
+    });
+
+    public static Command Restore() => new Command("restore", "Prepares a node's data directory from a backup: of several, the newest. The other nodes start empty, and join.") { Place, Data }.Runs(async call =>
+    {
+        var (store, name) = Open(call.Get(Place));
+        name ??= (await store.BackupsAsync(call.Stop)).FirstOrDefault() ?? throw new ExitException(Exit.NotFound, $"There is no backup in {call.Get(Place)}.");
+        await store.ReadAsync(
+            name, file => call.Exit = NodeCommandLine.Run(["restore", "--from", file, "--data", call.Get(Data)!, "--reason", call.Reason ?? name]) == 0 ? Exit.Done : Exit.Failed, call.Stop);
+    });
+
+    private static (BackupStore Store, string? Name) Open(string place) => Path.GetFileName(place) is [.., '.', 't', 'a', 'r'] name
+        ? (BackupStore.At(place == name ? "." : place[..^name.Length]), name)
+        : (BackupStore.At(place), null);
+
+    private static async Task BackUpAsync(Call call, BackupStore store, string? name)
+    {
+        name ??= BackupStore.NewName();
+        await store.WriteAsync(name, file => call.Client.BackUpAsync(file, call.Stop), call.Stop);
+        foreach (var old in call.Get(Keep) is { } keep ? (await store.BackupsAsync(call.Stop)).Where(each => each != name).Skip(keep - 1) : [])
+        {
+            await store.DeleteAsync(old, call.Stop);
+        }
+
+        call.Print(new { Name = name }, name);
+    }
+}

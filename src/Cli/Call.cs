@@ -1,0 +1,79 @@
+using System.Globalization;
+using System.Text.Encodings.Web;
+using Spectre.Console;
+
+namespace Quorate.Cli;
+
+/// <summary>One run of a command: what it was given, the cluster that it talks to, and how it answers.</summary>
+internal sealed class Call(ParseResult parsed, Signals signals)
+{
+    public static readonly Option<string> Url = new("--url") { Description = "Gateways, separated by commas; their token is QUORATE_TOKEN. Default: QUORATE_URL, or the context's.", Recursive = true };
+    public static readonly Option<string> ContextName = new("--context") { Description = "A context other than the current one.", Recursive = true };
+    public static readonly Option<string> Why = new("--reason") { Description = "Why something is changed, for its history and the audit.", Recursive = true };
+    public static readonly Option<string> Format = new Option<string>("--output", "-o") { Description = "For people (default), or a line of JSON for each answer.", Recursive = true }.AcceptOnlyFromAmong("table", "json");
+
+    private static readonly JsonSerializerOptions Json = new(ContractJson.Options) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
+    /// <summary>A context's token goes to that context's gateways only.</summary>
+    public QuorateClient Client => field ??= ((Get(Url) ?? (Get(ContextName) is null ? Environment.GetEnvironmentVariable("QUORATE_URL") : null)) is { Length: > 0 } url
+        ? new Context(url)
+        : Contexts.Load().Choose(Get(ContextName))).Connect();
+
+    public Signals Signals => signals;
+
+    public CancellationToken Stop => signals.Stop;
+
+    public string? Reason => Get(Why);
+
+    public IReadOnlyList<string> Rest => parsed.UnmatchedTokens;
+
+    public Exit Exit { get; set; }
+
+    public static string JsonOf(object? value) => JsonSerializer.Serialize(value, Json);
+
+    /// <summary>A string without its quotes, anything else as JSON.</summary>
+    public static string TextOf(JsonElement? value) => value is { ValueKind: JsonValueKind.String } text ? text.GetString()! : JsonOf(value);
+
+    public static void Complain(string sentence) => Console.Error.WriteLine($"quorate: {Cell(sentence)}");
+
+    public T? Get<T>(Option<T> option) => parsed.GetValue(option);
+
+    public T Get<T>(Argument<T> argument) => parsed.GetValue(argument)!;
+
+    public void Print(object answer, string line) => Console.WriteLine(Get(Format) == "json" ? JsonOf(answer) : line);
+
+    /// <summary>One line of a table that has no end.</summary>
+    public void PrintRow(object answer, params object?[] cells)
+    {
+        Print(answer, string.Join('\t', cells.Select(Cell)));
+        if (Signals.IsOutputClosed())
+        {
+            Environment.Exit((int)Exit.Done);
+        }
+    }
+
+    public void PrintTable(object answer, string[] columns, IEnumerable<object?[]> rows, string? headline = null)
+    {
+        if (Get(Format) == "json" || headline is not null)
+        {
+            Print(answer, headline!);
+        }
+
+        if (Get(Format) != "json")
+        {
+            // Into a pipe a row is one line, however long.
+            AnsiConsole.Profile.Width = Console.IsOutputRedirected || AnsiConsole.Profile.Width < 20 ? 1_000_000 : AnsiConsole.Profile.Width;
+            var table = new Table().NoBorder().AddColumns([.. columns.Select(column => new TableColumn($"[bold]{column}[/]").PadRight(2))]);
+            AnsiConsole.Write(rows.Aggregate(table, (_, row) => table.AddRow(row.Select(cell => new Text(Cell(cell))))));
+        }
+    }
+
+    /// <summary>What others wrote must not steer the terminal.</summary>
+    private static string Cell(object? value) => string.Concat((value switch
+    {
+        null => "-",
+        JsonElement json => JsonOf(json),
+        DateTimeOffset time => time.ToString("u", CultureInfo.InvariantCulture),
+        _ => Convert.ToString(value, CultureInfo.InvariantCulture)!,
+    }).Select(character => char.IsControl(character) ? '\uFFFD' : character));
+}

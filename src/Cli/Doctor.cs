@@ -1,0 +1,87 @@
+using System.IO.Compression;
+using static Quorate.Cli.Syntax;
+
+namespace Quorate.Cli;
+
+/// <summary>Checks the way to the cluster, and adds what the gateway's own rules have found.</summary>
+internal sealed class Doctor(Call call)
+{
+    private const string Ok = "ok";
+
+    private static readonly Option<string> Bundle = Flag<string>("--bundle", "Also write all that was read into this zip file, for whoever helps. It has names, but no values and no secrets.");
+
+    private readonly List<Finding> _findings = [];
+    private readonly Dictionary<string, object> _read = [];
+
+    public static Command Create() => new Command("doctor", "Checks the cluster, and says what to do. Exits with 1 when something is critical.") { Bundle }.Runs(call => new Doctor(call).RunAsync());
+
+    private async Task RunAsync()
+    {
+        var (client, stop) = (call.Client, call.Stop);
+        if (await ReadAsync("sign-in", client.GetIdentityAsync(stop)) is { } identity)
+        {
+            Note("sign-in", identity.Account is not null, ProblemSeverities.Warning, identity.Account is { } account ? $"You are {account}." : "Everybody may do everything.", "Remove Auth:Mode=None.");
+            await CheckClusterAsync(client, stop);
+        }
+
+        call.PrintTable(_findings, ["CHECK", "RESULT", "FINDING", "WHAT TO DO"], _findings.Select(each => new object?[] { each.Check, each.Result, each.Message, each.Advice }));
+        call.Exit = _findings.Exists(each => each.Result == ProblemSeverities.Critical) ? Exit.Failed : Exit.Done;
+        if (call.Get(Bundle) is { } path)
+        {
+            await using var zip = new ZipArchive(PrivateFile.Create(path), ZipArchiveMode.Create);
+            foreach (var (name, answer) in _read.Append(new("findings", _findings)))
+            {
+                await using var entry = new StreamWriter(zip.CreateEntry($"{name}.json").Open());
+                await entry.WriteAsync(Call.JsonOf(answer));
+            }
+        }
+    }
+
+    private async Task CheckClusterAsync(QuorateClient client, CancellationToken stop)
+    {
+        if (await ReadAsync("cluster", client.GetClusterAsync(stop)) is not { } cluster)
+        {
+            return;
+        }
+
+        var skew = (DateTimeOffset.UtcNow - cluster.At).Duration();
+        Note(
+            "quorum", cluster is { HasQuorum: true, FaultTolerance: > 0 }, cluster.HasQuorum ? ProblemSeverities.Warning : ProblemSeverities.Critical, ClusterCommands.Summary(cluster),
+            "Start the nodes that are down ('quorate status'), or add some ('quorate members add').");
+        Note("clock", skew.TotalSeconds < 5, ProblemSeverities.Warning, $"This machine and the gateway are {skew.TotalSeconds:0} s apart.", "Run NTP on both.");
+        if (cluster.HasQuorum && await ReadAsync("consistency", client.CheckConsistencyAsync(stop)) is { } report)
+        {
+            Note(
+                "consistency", report.Consistent is not false, ProblemSeverities.Critical, $"{report.Nodes.Count(node => node.Hash is not null)} copies were compared at index {report.Index}.",
+                "They differ. Back up, then start the odd node with an empty directory.");
+        }
+
+        _findings.AddRange((await ReadAsync("problems", client.GetProblemsAsync(stop)))?.Items.Select(problem => new Finding(problem.Kind, problem.Severity, problem.Message, problem.Advice)) ?? []);
+        if (call.Get(Bundle) is not null)
+        {
+            await ReadAsync("settings", client.GetSettingsAsync(stop));
+            await ReadAsync("beliefs", client.GetBeliefsAsync(stop));
+            await ReadAsync("timeline", client.GetTimelineAsync(cancellation: stop));
+        }
+    }
+
+    private void Note(string check, bool holds, string severity, string message, string advice) => _findings.Add(new(check, holds ? Ok : severity, message, holds ? null : advice));
+
+    private async Task<T?> ReadAsync<T>(string check, Task<T> answer)
+        where T : class
+    {
+        try
+        {
+            return (T)(_read[check] = await answer);
+        }
+        catch (Exception error) when (ExitException.CodeOf(error) is { } code)
+        {
+            Note(check, holds: false, ProblemSeverities.Critical, error.Message, code == Exit.Denied
+                ? "Get a token that may read the cluster, then 'quorate login'."
+                : "Check the address ('quorate context'), and that the gateway runs. 'quorate dev' starts one.");
+            return null;
+        }
+    }
+
+    private sealed record Finding(string Check, string Result, string Message, string? Advice);
+}

@@ -1,0 +1,89 @@
+using static Quorate.Cli.Syntax;
+
+namespace Quorate.Cli;
+
+internal static class KvCommands
+{
+    private static readonly Argument<string> Key = Word("key", "Such as shop/limit.");
+    private static readonly Argument<string> Prefix = Word("prefix", "Default: all keys.", isOptional: true);
+    private static readonly Argument<string> Value = Word("value", "JSON, or else text. Default: the standard input.", isOptional: true);
+    private static readonly Argument<long?> Revision = new("revision") { Description = "From the history. Default: the value before the last change.", Arity = ArgumentArity.ZeroOrOne };
+    private static readonly Option<bool> AsString = Flag<bool>("--string", "Store the value as text, whatever it looks like.");
+    private static readonly Option<long?> IfRevision = Flag<long?>("--if-revision", "Only if the key has this revision; 0: only if there is none.");
+    private static readonly Option<TimeSpan?> Ttl = Duration("--ttl", "Delete it after so long.");
+
+    public static Command Create() => new("kv", "Keys and their values.")
+    {
+        new Command("get", "Prints a value.") { Key }.Runs(GetAsync),
+        new Command("put", "Writes a value, and prints its revision.") { Key, Value, AsString, IfRevision, Ttl }.Runs(PutAsync),
+        new Command("delete", "Deletes a key.") { Key, IfRevision }
+            .Runs(async call => call.Print(await call.Client.DeleteKeyAsync(call.Get(Key), call.Get(IfRevision), call.Reason, call.Stop), "Deleted.")),
+        new Command("list", "Lists keys.") { Prefix }.Runs(ListAsync),
+        new Command("watch", "Prints the keys as they are, then each change.") { Prefix }.Runs(WatchAsync),
+        new Command("history", "Lists the revisions of a key that are kept, newest first.") { Key }.Runs(HistoryAsync),
+        new Command("rollback", "Writes an earlier value again, unless somebody changes the key meanwhile.") { Key, Revision }.Runs(RollBackAsync),
+    };
+
+    private static async Task GetAsync(Call call)
+    {
+        var key = await call.Client.GetKeyAsync(call.Get(Key), call.Stop);
+        call.Print(key, Call.TextOf(key.Value));
+    }
+
+    private static async Task PutAsync(Call call) =>
+        await WriteAsync(call, ValueOf(await OrInputAsync(call.Get(Value), call.Stop), call.Get(AsString)), call.Get(IfRevision), call.Get(Ttl), call.Reason);
+
+    private static async Task ListAsync(Call call)
+    {
+        var keys = await KeysAsync(call);
+        call.PrintTable(keys, ["KEY", "REVISION", "MODIFIED", "VALUE"], keys.Select(key => new object?[] { key.Key, key.Revision, key.ModifiedAt, key.Truncated ? $"({key.Size} bytes)" : key.Value }));
+    }
+
+    private static async Task WatchAsync(Call call)
+    {
+        await foreach (var message in call.Client.WatchAsync($"{Routes.WatchKeys}?prefix={Uri.EscapeDataString(call.Get(Prefix) ?? "")}", call.Stop))
+        {
+            if (message.Kind == LiveKinds.Missed)
+            {
+                Call.Complain("Changes were missed. The keys follow as they are now.");
+                continue;
+            }
+
+            var payload = message.Payload.Deserialize<KvWatchPayload>(ContractJson.Options)!;
+            foreach (var key in message.Kind == LiveKinds.Snapshot && payload.Total > payload.Items.Count ? await KeysAsync(call) : payload.Items)
+            {
+                call.PrintRow(key, key.Revision, "is", key.Key, key.Value);
+            }
+
+            foreach (var change in payload.Changes)
+            {
+                call.PrintRow(change, change.Revision, change.Change, change.Key, change.Item?.Value);
+            }
+        }
+    }
+
+    private static async Task HistoryAsync(Call call)
+    {
+        var history = await RevisionsAsync(call);
+        call.PrintTable(history, ["REVISION", "CHANGE", "AT", "REASON", "VALUE"], history.Select(each => new object?[] { each.Revision, each.Change, each.At, each.Reason, each.Value }));
+    }
+
+    private static async Task RollBackAsync(Call call)
+    {
+        var history = await RevisionsAsync(call);
+        var wanted = (call.Get(Revision) is { } number ? history.Where(each => each.Revision == number) : history.Skip(1)).FirstOrDefault(each => each.Change == KeyChangeKinds.Put)
+            ?? throw new ExitException(Exit.NotFound, $"The history of '{call.Get(Key)}' has no such value.");
+        wanted = await call.Client.GetKeyRevisionAsync(call.Get(Key), wanted.Revision, call.Stop);
+        await WriteAsync(call, wanted.Value, history[0].Change == KeyChangeKinds.Put ? history[0].Revision : 0, ttl: null, call.Reason ?? $"rollback to revision {wanted.Revision}");
+    }
+
+    private static async Task WriteAsync(Call call, JsonElement? value, long? ifRevision, TimeSpan? ttl, string? reason)
+    {
+        var written = await call.Client.PutKeyAsync(call.Get(Key), value, ifRevision, (long?)ttl?.TotalMilliseconds, reason, cancellation: call.Stop);
+        call.Print(written, $"{written.Revision}");
+    }
+
+    private static Task<IReadOnlyList<KeyView>> KeysAsync(Call call) => Answers.AllAsync(cursor => call.Client.ListKeysAsync(call.Get(Prefix), Answers.PageSize, cursor, cancellation: call.Stop));
+
+    private static Task<IReadOnlyList<KeyRevisionView>> RevisionsAsync(Call call) => Answers.AllAsync(cursor => call.Client.GetKeyHistoryAsync(call.Get(Key), cursor: cursor, cancellation: call.Stop));
+}

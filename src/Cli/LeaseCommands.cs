@@ -1,0 +1,67 @@
+using System.Diagnostics;
+using static Quorate.Cli.Syntax;
+
+namespace Quorate.Cli;
+
+/// <summary>Commands that run another while they hold something.</summary>
+internal static class LeaseCommands
+{
+    private const string TokenVariable = "QUORATE_FENCING_TOKEN";
+
+    private static readonly Argument<string> Name = Word("name", "The same for all who compete.");
+    private static readonly Argument<string[]> Guarded = new("command") { Description = $"After --. It finds its fencing token in {TokenVariable}, and its exit code is returned.", Arity = ArgumentArity.OneOrMore };
+    private static readonly Option<bool> Try = Flag<bool>("--try", "Do not wait: exit with 75 when somebody else has it.");
+    private static readonly Option<TimeSpan?> Wait = Duration("--wait", "Wait at most so long, then exit with 75. Default: for ever.");
+    private static readonly Option<TimeSpan?> Ttl = Duration("--ttl", "How long it outlives this process, 1s to 1d. It is renewed meanwhile. Default: 15s.");
+
+    public static Command Lock()
+    {
+        var permits = Flag<int?>("--permits", "So many may run at a time. Default: one.");
+        return new Command("lock", "Runs a command while holding a lock, and stops it before the lock can go to somebody else.") { Name, Guarded, Try, Wait, Ttl, permits }.Runs(async call =>
+        {
+            var options = new LockOptions { Ttl = TtlOf(call.Get(Ttl)), Permits = call.Get(permits) };
+            await using var held = await WaitForAsync(call, LockOptions.LongestWait, wait => call.Client.Locks.TryAcquireAsync(call.Get(Name), options with { Wait = wait }, call.Stop));
+            call.Exit = (Exit)await Supervisor.GuardAsync(held, options.Ttl, call.Get(Guarded), new() { ["QUORATE_LOCK"] = held.Name, [TokenVariable] = held.Fence.Token }, call.Signals);
+        });
+    }
+
+    public static Command Elect() => new Command("elect", "Stands in an election, and runs a command for as long as it leads.") { Name, Guarded, Try, Wait, Ttl }.Runs(async call =>
+    {
+        var (client, name, ttl, sentAt) = (call.Client, call.Get(Name), TtlOf(call.Get(Ttl)), 0L);
+        var stand = new CampaignRequest($"{Environment.MachineName}/{Environment.ProcessId}/{Guid.NewGuid():N}", TtlMs: (long)ttl.TotalMilliseconds);
+        try
+        {
+            var won = await WaitForAsync(call, TimeSpan.FromSeconds(Math.Min(ttl.TotalSeconds / 3, 20)), async wait =>
+            {
+                sentAt = BootClock.Instance.GetTimestamp();
+                return await client.CampaignAsync(name, stand with { WaitMs = (long)wait.TotalMilliseconds }, call.Stop) is { Elected: true } elected ? elected : null;
+            });
+            var token = won.FencingToken!.Value;
+            await using var term = new RenewedLease(new(name, token), ttl, sentAt, async cancel => await client.RenewTermAsync(name, new(stand.Candidate, token), cancel) is not null);
+            await term.StartAsync(call.Stop);
+            call.Exit = (Exit)await Supervisor.GuardAsync(term, ttl, call.Get(Guarded), new() { ["QUORATE_ELECTION"] = name, [TokenVariable] = token }, call.Signals);
+        }
+        finally
+        {
+            // Otherwise its time to live ends it.
+            await Task.WhenAny(client.ResignAsync(name, new(stand.Candidate, null)), Task.Delay(TimeSpan.FromSeconds(5)));
+        }
+    });
+
+    public static TimeSpan TtlOf(TimeSpan? given) =>
+        given < TimeSpan.FromSeconds(1) || given > TimeSpan.FromDays(1) ? throw new ExitException(Exit.Usage, "--ttl must be from 1s to 1d.") : given ?? TimeSpan.FromSeconds(15);
+
+    private static async Task<T> WaitForAsync<T>(Call call, TimeSpan longest, Func<TimeSpan, Task<T?>> ask)
+    {
+        var (patience, waited) = (call.Get(Try) ? TimeSpan.Zero : call.Get(Wait) ?? TimeSpan.MaxValue, Stopwatch.StartNew());
+        do
+        {
+            if (await ask(TimeSpan.FromTicks(Math.Clamp((patience - waited.Elapsed).Ticks, 0, longest.Ticks))) is { } granted)
+            {
+                return granted;
+            }
+        }
+        while (waited.Elapsed < patience);
+        throw new ExitException(Exit.Busy, $"Somebody else has '{call.Get(Name)}'.");
+    }
+}

@@ -1,0 +1,93 @@
+using static Quorate.Cli.Syntax;
+
+namespace Quorate.Cli;
+
+/// <summary>Queues and events.</summary>
+internal static class MessageCommands
+{
+    private static readonly Argument<string> Name = Word("queue", "Its name.");
+    private static readonly Argument<string> Body = Word("body", "JSON, or else text. Default: a message for each line of the standard input.", isOptional: true);
+    private static readonly Option<bool> AsString = Flag<bool>("--string", "Send text, whatever it looks like.");
+    private static readonly Option<int?> Priority = Flag<int?>("--priority", "0 to 9; the highest is delivered first.");
+    private static readonly Option<TimeSpan?> Delay = Duration("--delay", "Deliver only after so long.");
+    private static readonly Option<int?> MaxDeliveries = Flag<int?>("--max-deliveries", "After so many failures a message is a dead letter. Default: 5.");
+    private static readonly Option<string> Exec = Flag<string>("--exec", "A shell command that gets the body as its input. Exit code 0 acks the message; any other gives it back. Default: print it.");
+    private static readonly Option<uint?> Count = Flag<uint?>("--count", "Stop after so many. Default: at a signal.");
+    private static readonly Option<TimeSpan?> Ttl = Duration("--ttl", "How long a message stays invisible after this process has died. Default: 15s.");
+    private static readonly Argument<string> Pattern = Word("pattern", "Of topics, such as 'order.*'. Default: all.", isOptional: true);
+
+    public static Command Queue() => new("queue", "Message queues.")
+    {
+        new Command("create", "Creates a queue, or gives one these settings.") { Name, MaxDeliveries }
+            .Runs(async call => call.Print(await call.Client.PutQueueAsync(call.Get(Name), new(call.Get(MaxDeliveries)), call.Reason, call.Stop), "Ready.")),
+        new Command("send", "Sends messages, and prints their ids.") { Name, Body, AsString, Priority, Delay }.Runs(SendAsync),
+        new Command("consume", "Handles messages, one at a time.") { Name, Exec, Count, Ttl }.Runs(ConsumeAsync),
+        new Command("redrive", "Makes the dead letters ready again, and prints how many.") { Name }.Runs(RedriveAsync),
+    };
+
+    public static Command Events() => new("events", "The event bus.") { new Command("tail", "Prints events as they are published.") { Pattern, Count }.Runs(TailAsync) };
+
+    private static async Task SendAsync(Call call)
+    {
+        using TextReader lines = call.Get(Body) is null or "-" ? Console.In : TextReader.Null;
+        for (var body = lines == TextReader.Null ? call.Get(Body) : ""; body is not null; body = await Task.Run(lines.ReadLine).WaitAsync(call.Stop))
+        {
+            if (body.Length > 0)
+            {
+                var message = new NewQueueMessage(ValueOf(body, call.Get(AsString)), call.Get(Priority), (long?)call.Get(Delay)?.TotalMilliseconds);
+                var sent = (await call.Client.EnqueueAsync(call.Get(Name), [message], call.Reason, call.Stop)).Messages[0];
+                call.Print(sent, $"{sent.Id}");
+            }
+        }
+    }
+
+    private static async Task ConsumeAsync(Call call)
+    {
+        var (left, options) = (call.Get(Count), new WorkerOptions { Lease = LeaseCommands.TtlOf(call.Get(Ttl)), OnError = error => Call.Complain(error.Message) });
+        using var enough = CancellationTokenSource.CreateLinkedTokenSource(call.Stop, new CancellationToken(left == 0));
+        await call.Client.ConsumeAsync(call.Get(Name), HandleAsync, options, enough.Token);
+
+        async Task HandleAsync(DeliveredMessage message, Lease lease, CancellationToken _)
+        {
+            if (--left == 0 || Signals.IsOutputClosed())
+            {
+                await enough.CancelAsync();
+            }
+
+            if (call.Get(Exec) is not { } command)
+            {
+                call.Print(message, Signals.IsOutputClosed() ? throw new IOException("Nobody reads the output any more.") : Call.TextOf(message.Body));
+                return;
+            }
+
+            var variables = new Dictionary<string, object?> { ["QUORATE_MESSAGE_ID"] = message.Id, ["QUORATE_DELIVERIES"] = message.Deliveries, ["TRACEPARENT"] = message.Headers.GetValueOrDefault("traceparent") };
+            string[] shell = OperatingSystem.IsWindows() ? ["cmd.exe", "/c", command] : ["/bin/sh", "-c", command];
+            if (await Supervisor.GuardAsync(lease, options.Lease, shell, variables, call.Signals, Call.TextOf(message.Body)) is not 0 and var code)
+            {
+                throw new ExitException(Exit.Failed, $"Message {message.Id} is given back: the command exited with {code}.");
+            }
+        }
+    }
+
+    private static async Task RedriveAsync(Call call)
+    {
+        // No more than were dead at first: a consumer may bury them as fast as they come back.
+        var last = await call.Client.RedriveQueueAsync(call.Get(Name), new(), call.Reason, call.Stop);
+        var (moved, all) = (last.Moved, last.Moved + last.Remaining);
+        for (; moved < all && last.Moved > 0; moved += last.Moved)
+        {
+            last = await call.Client.RedriveQueueAsync(call.Get(Name), new(), call.Reason, call.Stop);
+        }
+
+        call.Print(last with { Moved = moved }, $"{moved}");
+    }
+
+    private static async Task TailAsync(Call call)
+    {
+        await using var events = await call.Client.SubscribeEventsAsync(call.Get(Pattern) ?? "#", call.Stop);
+        await foreach (var item in (call.Get(Count) is { } count ? events.Take((int)count) : events).WithCancellation(call.Stop))
+        {
+            call.PrintRow(item, item.At, item.Topic, item.Payload);
+        }
+    }
+}

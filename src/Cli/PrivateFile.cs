@@ -1,0 +1,38 @@
+namespace Quorate.Cli;
+
+/// <summary>Files for this user's eyes only.</summary>
+internal static class PrivateFile
+{
+    public static FileStream Create(string path)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);
+        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
+        if (!OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        }
+
+        return new FileStream(path, options);
+    }
+
+    /// <summary>The file has its name only once all of it is on disk.</summary>
+    public static async Task WriteAsync(string path, Func<Stream, Task> write)
+    {
+        var partial = $"{path}.{Environment.ProcessId}.partial";
+        var file = Create(partial);
+        try
+        {
+            await using (file)
+            {
+                await write(file);
+                file.Flush(flushToDisk: true);
+            }
+
+            File.Move(partial, path, overwrite: true);
+        }
+        finally
+        {
+            File.Delete(partial);
+        }
+    }
+}

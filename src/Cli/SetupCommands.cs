@@ -1,0 +1,86 @@
+using Quorate.Gateway;
+using Quorate.Gateway.Hosting;
+using Spectre.Console;
+using static Quorate.Cli.Syntax;
+
+namespace Quorate.Cli;
+
+/// <summary>Getting a cluster to talk to.</summary>
+internal static class SetupCommands
+{
+    private const string DevContext = "dev";
+
+    private static readonly Dictionary<string, string> Completions = new()
+    {
+        ["bash"] = """_quorate() { local line=${COMP_LINE:0:COMP_POINT}; COMPREPLY=($(compgen -W "$(quorate '[suggest]' "${line#* }")" -- "$2")); }; complete -o default -F _quorate quorate""",
+        ["zsh"] = """_quorate() { compadd -- ${(f)"$(quorate '[suggest]' "${words[2,CURRENT]}")"} }; compdef _quorate quorate""",
+        ["fish"] = """complete -c quorate -f -a '(quorate "[suggest]" (commandline -cp | string split -m1 -f2 " "))'""",
+    };
+
+    public static Command Dev() => new Command("dev", "Starts three nodes and the console, as the context 'dev'. Takes a gateway's options, such as --demo, --urls and --data.") { TreatUnmatchedTokensAsErrors = false }
+        .Runs(async call => call.Exit = (Exit)await GatewayProcess.RunAsync(["--data", Path.Combine(Contexts.Home, DevContext), .. call.Rest], arguments =>
+        {
+            var app = GatewayApplication.CreateBuilder(arguments, "quorate").BuildGateway();
+            call.Stop.Register(app.Lifetime.StopApplication);
+            app.Lifetime.ApplicationStarted.Register(() =>
+            {
+                var contexts = Contexts.Load();
+                contexts.All[DevContext] = new(app.Urls.First(), TokenFile: Path.GetFullPath(Path.Combine(GatewayConfiguration.DataDirectory(app.Configuration), "admin-token")));
+                (contexts with { Current = contexts.Current ?? DevContext }).SaveAsync().GetAwaiter().GetResult();
+                if (contexts.Current is not (null or DevContext))
+                {
+                    Call.Complain($"Commands still go to '{contexts.Current}'. 'quorate context use dev' changes that.");
+                }
+            });
+            return app;
+        }));
+
+    public static Command Login()
+    {
+        var (url, name) = (Word("url", "Gateways, separated by commas."), Flag<string>("--name", "Of the context. Default: the first gateway's host."));
+        return new Command("login", "Checks a token, typed or piped in, and keeps it as the current context.") { url, name }.Runs(async call =>
+        {
+            var host = QuorateConnection.Parse(call.Get(url)).Gateways[0].Host;
+            var token = await (Console.IsInputRedirected ? OrInputAsync(null, call.Stop) : AnsiConsole.PromptAsync(new TextPrompt<string>("Token (the console has them under Access):").Secret(), call.Stop));
+            var contexts = Contexts.Load() with { Current = call.Get(name) ?? host };
+            var identity = await (contexts.All[contexts.Current] = new(call.Get(url), token)).Connect().GetIdentityAsync(call.Stop);
+            await contexts.SaveAsync();
+            call.Print(identity, $"You are {identity.Account ?? "anybody"} in the context '{contexts.Current}'.");
+        });
+    }
+
+    public static Command Context()
+    {
+        var name = Word("name", "Of the context.");
+        name.CompletionSources.Add(_ => Contexts.Load().All.Keys);
+        return new Command("context", "Lists the clusters that you have logged in to, or chooses one.")
+        {
+            new Command("use", "Makes a context the current one.") { name }.Runs(call => (Having(call) with { Current = call.Get(name) }).SaveAsync()),
+            new Command("delete", "Forgets a context and its token.") { name }.Runs(call =>
+            {
+                var contexts = Having(call);
+                contexts.All.Remove(call.Get(name));
+                return (contexts.Current == call.Get(name) ? contexts with { Current = null } : contexts).SaveAsync();
+            }),
+        }.Runs(call =>
+        {
+            var contexts = Contexts.Load();
+            var rows = contexts.All.Select(each => new { Name = each.Key, Url = each.Value.Url.Split(';')[0], Current = each.Key == contexts.Current }).ToList();
+            call.PrintTable(rows, ["NAME", "URL", "CURRENT"], rows.Select(row => new object?[] { row.Name, row.Url, row.Current ? "*" : "" }));
+            return Task.CompletedTask;
+        });
+
+        Contexts Having(Call call)
+        {
+            var contexts = Contexts.Load();
+            contexts.Choose(call.Get(name));
+            return contexts;
+        }
+    }
+
+    public static Command Completion()
+    {
+        var shell = Word("shell", "As in: source <(quorate completion bash)").AcceptOnlyFromAmong([.. Completions.Keys]);
+        return new Command("completion", "Prints the script with which a shell completes commands.") { shell }.Runs(call => Console.Out.WriteLineAsync(Completions[call.Get(shell)]));
+    }
+}

@@ -1,0 +1,70 @@
+using System.Runtime.InteropServices;
+
+namespace Quorate.Cli;
+
+/// <summary>Takes the signals that would end this process, so that it can pass them on and give back what it holds.</summary>
+internal sealed class Signals : IDisposable
+{
+    public const int Kill = 9;
+    public const int Terminate = 15;
+
+    private const int BrokenPipe = 13;
+
+    private readonly CancellationTokenSource _stop = new();
+    private readonly PosixSignalRegistration[] _registrations;
+
+    public Signals()
+    {
+        int[] users = OperatingSystem.IsWindows() ? [] : OperatingSystem.IsLinux() ? [10, 12] : [30, 31];
+        _registrations = [On(PosixSignal.SIGHUP, 1), On(PosixSignal.SIGINT, 2), On(PosixSignal.SIGQUIT, 3), On(PosixSignal.SIGTERM, Terminate), .. users.Select(number => On((PosixSignal)number, number))];
+    }
+
+    public event Action<int>? Received;
+
+    /// <summary>Cancelled by the first signal.</summary>
+    public CancellationToken Stop => _stop.Token;
+
+    public int Last { get; private set; }
+
+    /// <param name="process">Negative: a process group; 0: this process's.</param>
+    /// <returns>Whether there is such a process.</returns>
+    public static bool Send(int process, int number) => !OperatingSystem.IsWindows() && kill(process, number) == 0;
+
+    /// <summary>Makes this process the leader of a new session and process group, whose children end at a broken pipe as programs expect to: .NET ignores that signal.</summary>
+    public static void LeadGroup()
+    {
+        if (!OperatingSystem.IsWindows())
+        {
+            _ = setsid() >= 0 ? signal(BrokenPipe, 0) : throw new InvalidOperationException("No process group could be made.");
+        }
+    }
+
+    /// <summary>Whether whoever read the standard output has gone, as <c>head</c> does. .NET writes on without a word.</summary>
+    public static bool IsOutputClosed()
+    {
+        // A pollfd for descriptor 1 that asks for no events: errors are told all the same.
+        var output = 1L;
+        return OperatingSystem.IsLinux() && poll(ref output, 1, 0) > 0;
+    }
+
+    public void Dispose() => Array.ForEach(_registrations, registration => registration.Dispose());
+
+    [DllImport("libc")]
+    private static extern int kill(int process, int number);
+
+    [DllImport("libc")]
+    private static extern int setsid();
+
+    [DllImport("libc")]
+    private static extern nint signal(int number, nint handler);
+
+    [DllImport("libc")]
+    private static extern int poll(ref long descriptors, nuint count, int timeoutMs);
+
+    private PosixSignalRegistration On(PosixSignal name, int number) => PosixSignalRegistration.Create(name, context =>
+    {
+        (context.Cancel, Last) = (true, number);
+        Received?.Invoke(number);
+        _ = _stop.CancelAsync();
+    });
+}

@@ -1,0 +1,87 @@
+using System.Diagnostics;
+
+namespace Quorate.Client;
+
+/// <summary>Takes messages, keeps them invisible to others while a handler works, and settles them.</summary>
+public static class QueueConsumer
+{
+    private static readonly ActivitySource Source = new("Quorate.Client");
+
+    /// <summary>Handles a queue's messages until <paramref name="stop"/>, over any outage, each within the trace in which it was sent.</summary>
+    /// <param name="handler">
+    /// When it returns the message is acked. When it throws the message comes again after 1, 2, 4 … 64 seconds, until the queue counts it as dead. Its token is cancelled on a stop, which gives the
+    /// message back at once, and when the message may have gone to somebody else.
+    /// </param>
+    /// <exception cref="QuorateException">There is no such queue, or the caller may not take from it.</exception>
+    public static Task ConsumeAsync(this QuorateClient client, string queue, Func<DeliveredMessage, CancellationToken, Task> handler, WorkerOptions? options = null, CancellationToken stop = default) =>
+        client.ConsumeAsync(queue, (message, _, cancel) => handler(message, cancel), options ?? new(), stop);
+
+    internal static Task ConsumeAsync(this QuorateClient client, string queue, Func<DeliveredMessage, Lease, CancellationToken, Task> handler, WorkerOptions options, CancellationToken stop)
+    {
+        return options.RunAsync(TakeAsync, stop);
+
+        async Task TakeAsync(CancellationToken cancel)
+        {
+            var sentAt = BootClock.Instance.GetTimestamp();
+            try
+            {
+                if (await Outages.OutlastAsync(each => client.DequeueAsync(queue, new(Max: 1, options.LeaseMs, Outages.LongPollMs, options.Name), each), cancel, options.OnError) is { Messages: [var message] })
+                {
+                    await HandleAsync(message, sentAt, cancel);
+                }
+            }
+            catch (QuorateException lost) when (lost.Problem.Status == 409)
+            {
+                // The answer was lost, and what it had has gone to somebody else since.
+                options.OnError?.Invoke(lost);
+            }
+        }
+
+        async Task HandleAsync(DeliveredMessage message, long sentAt, CancellationToken cancel)
+        {
+            string[] receipts = [message.Receipt];
+            await using var lease = new RenewedLease(new(queue, message.Id), options.Lease, sentAt, async each => (await client.ExtendAsync(queue, new(receipts, options.LeaseMs), each)).Count > 0);
+            using var interrupted = CancellationTokenSource.CreateLinkedTokenSource(cancel, lease.LostToken);
+            using var span = StartSpan(queue, message);
+            try
+            {
+                await lease.StartAsync(cancel);
+                await handler(message, lease, interrupted.Token);
+            }
+            catch (Exception error)
+            {
+                span?.SetStatus(ActivityStatusCode.Error, error.Message);
+                options.OnError?.Invoke(error);
+                await options.ReportAsync(each => client.NackAsync(queue, new(receipts, cancel.IsCancellationRequested ? 0 : 1000 << Math.Min(message.Deliveries - 1, 6)), each), cancel);
+                return;
+            }
+
+            await options.ReportAsync(each => client.AckAsync(queue, receipts, each), cancel);
+        }
+    }
+
+    /// <summary>With the W3C trace context of the moment among its headers, unless it has one.</summary>
+    internal static NewQueueMessage Traced(NewQueueMessage message)
+    {
+        if (Activity.Current is not { IdFormat: ActivityIdFormat.W3C, Id: { } id } span)
+        {
+            return message;
+        }
+
+        var headers = message.Headers?.ToDictionary() ?? [];
+        if (headers.TryAdd("traceparent", id) && span.TraceStateString is { } state)
+        {
+            headers["tracestate"] = state;
+        }
+
+        return message with { Headers = headers };
+    }
+
+    /// <summary>Named as OpenTelemetry's conventions for messaging have it.</summary>
+    private static Activity? StartSpan(string queue, DeliveredMessage message)
+    {
+        ActivityContext.TryParse(message.Headers.GetValueOrDefault("traceparent"), message.Headers.GetValueOrDefault("tracestate"), isRemote: true, out var sender);
+        return Source.StartActivity(
+            $"process {queue}", ActivityKind.Consumer, sender, [new("messaging.system", "quorate"), new("messaging.operation.name", "process"), new("messaging.destination.name", queue), new("messaging.message.id", $"{message.Id}")]);
+    }
+}
