@@ -20,7 +20,7 @@ public sealed record Problem(
 {
     /// <summary>Members beyond the common ones, as the description of the API types them for each code.</summary>
     [JsonExtensionData]
-    public IDictionary<string, JsonElement>? Extensions { get; init; }
+    public IDictionary<string, JsonElement>? Extensions { get; set; }
 }
 
 /// <summary>What there is instead of the expected revision.</summary>
