@@ -1,8 +1,11 @@
+using System.Collections.Concurrent;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Hosting.Internal;
 using Quorate.Client.Coordination;
+using Quorate.Engines.Links;
+using Quorate.Engines.Logs;
 using Quorate.Gateway.Access;
 using Quorate.Gateway.Approvals;
 using Quorate.Gateway.Cluster;
@@ -22,16 +25,18 @@ namespace Quorate.Gateway;
 /// <remarks>Compiling all routes takes longer than everything else of a start, so those of a feature are compiled when it is first called.</remarks>
 public sealed class InProcessGateway
 {
+    private static readonly ConcurrentDictionary<string, MemoryEngine> Memories = new();
+
     private readonly WebApplication _app;
     private readonly Lock _compiling = new();
     private readonly Lazy<IHostedService[]> _background;
     private readonly Lazy<RequestDelegate> _everything;
     private readonly (PathString Path, Lazy<RequestDelegate> Routes)[] _features;
 
-    private InProcessGateway(WebApplication app)
+    private InProcessGateway(WebApplication app, bool isInMemory)
     {
         _app = app;
-        _background = new(StartBackground);
+        _background = new(() => StartBackground(isInMemory));
         _everything = Compile(
             routes =>
             {
@@ -55,7 +60,18 @@ public sealed class InProcessGateway
     /// <summary>Starts the nodes, or connects to them or to the log. Disposing the client stops everything.</summary>
     /// <param name="configuration">Its sections <c>Deployment</c>, <c>Consensus</c> and <c>Cluster</c> are read as a gateway reads them. The others are the application's.</param>
     /// <exception cref="StartupException">The configuration is wrong, or the data directory cannot be used.</exception>
-    public static HttpClient Open(IConfiguration configuration, ILoggerFactory loggers)
+    public static HttpClient Open(IConfiguration configuration, ILoggerFactory loggers) => Create(configuration, loggers, memory: null);
+
+    /// <summary>Runs on a log in memory.</summary>
+    /// <param name="cluster">Gateways that give the same name share the log; null: it has its own.</param>
+    public static HttpClient OpenInMemory(string? cluster, ILoggerFactory loggers)
+    {
+        // Configured as for any other log, so that no nodes start. Nobody connects to the address.
+        using var settings = new ConfigurationManager { [Secrets.Log] = "etcd://memory:2379", ["Cluster:DataDirectory"] = Path.Combine(Path.GetTempPath(), $"quorate-memory-{Guid.NewGuid():N}") };
+        return Create(settings, loggers, cluster is null ? new() : Memories.GetOrAdd(cluster, _ => new()));
+    }
+
+    private static HttpClient Create(IConfiguration configuration, ILoggerFactory loggers, MemoryEngine? memory)
     {
         // The formats of the log take as long to set up as the services do.
         _ = Task.Run(() => new ClusterState().WouldRefuse(new Batch([])));
@@ -70,7 +86,12 @@ public sealed class InProcessGateway
             .AddSingleton<IServer, NoServer>().AddSingleton<IDataProtectionProvider, EphemeralDataProtectionProvider>()
             .AddRoutingCore().AddHandlers().AddRoutes(WatchEndpoints.Map);
         builder.Logging.AddProvider(new OwnLoggers(loggers)).SetMinimumLevel(LogLevel.Warning);
-        var gateway = new InProcessGateway(builder.Build());
+        if (memory is not null)
+        {
+            builder.Services.AddSingleton(_ => new LogLink(memory, new LogLinkOptions($"memory-{Guid.NewGuid():N}")).Cluster);
+        }
+
+        var gateway = new InProcessGateway(builder.Build(), memory is not null);
         try
         {
             return gateway.Start();
@@ -107,10 +128,12 @@ public sealed class InProcessGateway
         await _app.DisposeAsync();
     }).GetAwaiter().GetResult();
 
-    /// <summary>Not by the host, which would take the process's signals for itself.</summary>
-    private IHostedService[] StartBackground()
+    /// <summary>Not by the host, which would take the process's signals for itself. In memory only the topology is kept up: the others keep records in files.</summary>
+    private IHostedService[] StartBackground(bool isInMemory)
     {
-        IHostedService[] own = [.. _app.Services.GetServices<IHostedService>().Where(service => service.GetType().Assembly == typeof(InProcessGateway).Assembly)];
+        IHostedService[] own = isInMemory
+            ? [_app.Services.GetRequiredService<ClusterMonitor>()]
+            : [.. _app.Services.GetServices<IHostedService>().Where(service => service.GetType().Assembly == typeof(InProcessGateway).Assembly)];
         Task.WaitAll(own.Select(service => service.StartAsync(CancellationToken.None)));
         return own;
     }

@@ -12,6 +12,8 @@ public sealed class DependencyTests
     private const string ClientPostgreSql = "Quorate.Client.PostgreSql";
     private const string ClientRedis = "Quorate.Client.Redis";
     private const string ClientKafka = "Quorate.Client.Kafka";
+    private const string Extensions = "Quorate.Extensions";
+    private const string AspireHosting = "Quorate.Aspire.Hosting";
     private const string Engines = "Quorate.Engines";
     private const string Node = "Quorate.Node";
     private const string Gateway = "Quorate.Gateway";
@@ -24,6 +26,8 @@ public sealed class DependencyTests
         [Client] = [Contracts],
         [ClientPostgreSql] = [Client, Contracts],
         [ClientRedis] = [Client, Contracts],
+        [Extensions] = [Client, Contracts],
+        [AspireHosting] = [],
         [Node] = [Core, Contracts],
         [Engines] = [Core, Contracts, Node],
         [ClientKafka] = [Client, Contracts, Core, Node, Engines],

@@ -13,7 +13,10 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
     /// <summary>For how long after a request's first failure it is sent again.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(10);
 
-    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+        QuorateTelemetry.ObserveAsync(request, () => SendUntilAnsweredAsync(request, cancellationToken));
+
+    private async Task<HttpResponseMessage> SendUntilAnsweredAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         // A stream can be read only once.
         var isRepeatable = request.Content is null or JsonContent;
@@ -49,6 +52,7 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
             }
 
             await Task.Delay(Random.Shared.Next(Math.Min(1000, 100 * (attempt / gateways.Count))), cancellationToken);
+            QuorateTelemetry.Retries.Add(1);
         }
 
         bool MovesOn(int from)

@@ -28,8 +28,10 @@ public sealed class QuorateConnection
     }
 
     /// <summary>A client that goes from gateway to gateway (<see cref="FailoverHandler"/>). It has no time limit, since a lock may be waited for.</summary>
-    public HttpClient CreateHttpClient() =>
-        new(new FailoverHandler(Gateways) { InnerHandler = new SocketsHttpHandler { ConnectTimeout = TimeSpan.FromSeconds(3), PooledConnectionLifetime = TimeSpan.FromMinutes(5) } })
+    public HttpClient CreateHttpClient() => CreateHttpClient(new QuorateOptions());
+
+    internal HttpClient CreateHttpClient(QuorateOptions options) =>
+        new(new FailoverHandler(Gateways) { Patience = options.RetryFor, InnerHandler = new SocketsHttpHandler { ConnectTimeout = options.ConnectTimeout, PooledConnectionLifetime = TimeSpan.FromMinutes(5) } })
         {
             BaseAddress = Gateways[0],
             Timeout = Timeout.InfiniteTimeSpan,

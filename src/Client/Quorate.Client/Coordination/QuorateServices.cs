@@ -1,7 +1,9 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Options;
 
 namespace Quorate.Client.Coordination;
 
@@ -10,13 +12,41 @@ namespace Quorate.Client.Coordination;
 /// </summary>
 public static class QuorateServices
 {
+    // By name, so that an application that only talks to gateways ships no server.
+    private const string Server = "Quorate.Gateway.InProcessGateway, Quorate.Gateway";
+
     /// <summary>For gateways that run elsewhere.</summary>
     /// <param name="connection">See <see cref="QuorateConnection.Parse"/>.</param>
     /// <exception cref="FormatException">It is none.</exception>
-    public static IServiceCollection AddQuorate(this IServiceCollection services, string connection)
+    public static IServiceCollection AddQuorate(this IServiceCollection services, string connection, Action<QuorateOptions>? configure = null)
     {
-        var parsed = QuorateConnection.Parse(connection);
-        return services.AddOver(_ => parsed.CreateHttpClient(), parsed.Token);
+        QuorateConnection.Parse(connection);
+        return services.AddQuorate(options =>
+        {
+            options.Connection = connection;
+            configure?.Invoke(options);
+        });
+    }
+
+    /// <summary>For gateways that run elsewhere. Wrong options stop the host's start with an <see cref="OptionsValidationException"/> that lists every error.</summary>
+    public static IServiceCollection AddQuorate(this IServiceCollection services, Action<QuorateOptions> configure)
+    {
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<QuorateOptions>, Validation>());
+        services.AddOptions<QuorateOptions>().Configure(configure).ValidateOnStart();
+        return services.AddOver(provider => Connection(provider).CreateHttpClient(Options(provider)), provider => Options(provider).Token is { Length: > 0 } token ? token : Connection(provider).Token);
+
+        static QuorateOptions Options(IServiceProvider provider) => provider.GetRequiredService<IOptions<QuorateOptions>>().Value;
+        static QuorateConnection Connection(IServiceProvider provider) => QuorateConnection.Parse(Options(provider).Connection!);
+    }
+
+    /// <summary>For tests: the real API and state machine over a log in memory, without a port. It replaces an earlier <c>AddQuorate</c>.</summary>
+    /// <param name="cluster">Providers that give the same name share their state as replicas do, until the process ends. Null: a state of its own.</param>
+    /// <exception cref="InvalidOperationException">The project does not reference Quorate.Gateway.</exception>
+    public static IServiceCollection AddQuorateInMemory(this IServiceCollection services, string? cluster = null)
+    {
+        var open = Type.GetType(Server)?.GetMethod("OpenInMemory")!.CreateDelegate<Func<string?, ILoggerFactory, HttpClient>>()
+            ?? throw new InvalidOperationException("To run Quorate in memory, reference Quorate.Gateway from the test project.");
+        return services.RemoveAll<IValidateOptions<QuorateOptions>>().AddOver(provider => open(cluster, provider.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance), token: null);
     }
 
     /// <summary>
@@ -38,18 +68,22 @@ public static class QuorateServices
             return services.AddQuorate(connection);
         }
 
-        // By name, so that an application that only talks to gateways ships no server.
-        var open = Type.GetType("Quorate.Gateway.InProcessGateway, Quorate.Gateway")?.GetMethod("Open")!.CreateDelegate<Func<IConfiguration, ILoggerFactory, HttpClient>>()
+        var open = Type.GetType(Server)?.GetMethod("Open")!.CreateDelegate<Func<IConfiguration, ILoggerFactory, HttpClient>>()
             ?? throw new InvalidOperationException($"To run Quorate in this process, reference Quorate.Gateway. To talk to a gateway, set {Deployment.GatewayKey}.");
         return services.AddOver(provider => open(configuration, provider.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance), token: null);
     }
 
-    private static IServiceCollection AddOver(this IServiceCollection services, Func<IServiceProvider, HttpClient> connect, string? token) => services
+    private static IServiceCollection AddOver(this IServiceCollection services, Func<IServiceProvider, HttpClient> connect, Func<IServiceProvider, string?>? token) => services
         .AddKeyedSingleton(nameof(Quorate), (provider, _) => connect(provider))
-        .AddSingleton(provider => new QuorateClient(provider.GetRequiredKeyedService<HttpClient>(nameof(Quorate)), token))
+        .AddSingleton(provider => new QuorateClient(provider.GetRequiredKeyedService<HttpClient>(nameof(Quorate)), token?.Invoke(provider)))
         .AddSingleton<IConsensusEngine, ConsensusEngine>()
         .AddSingleton<INodeManager, NodeManager>()
         .AddSingleton<IStateSynchronizer, StateSynchronizer>()
         .AddSingleton<IDistributedLock, DistributedLock>()
         .AddSingleton<IClusterEventBus, ClusterEventBus>();
+
+    private sealed class Validation : IValidateOptions<QuorateOptions>
+    {
+        public ValidateOptionsResult Validate(string? name, QuorateOptions options) => options.Errors() is [_, ..] errors ? ValidateOptionsResult.Fail(errors) : ValidateOptionsResult.Success;
+    }
 }

@@ -1,0 +1,45 @@
+namespace Quorate.Client;
+
+/// <summary>How an application reaches its gateways. Checked when the host starts; without a host, when the client is first resolved.</summary>
+public sealed class QuorateOptions
+{
+    private static readonly TimeSpan Longest = TimeSpan.FromHours(1);
+
+    /// <summary>As in <c>https://a:5080,https://b:5080;token=…</c>.</summary>
+    public string? Connection { get; set; }
+
+    /// <summary>Takes the place of the token in <see cref="Connection"/>, where secrets are kept apart.</summary>
+    public string? Token { get; set; }
+
+    /// <summary>For how long after its first failure a request is sent again: 0 (never) to an hour; default 10 s.</summary>
+    public TimeSpan RetryFor { get; set; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>How long a gateway has to accept a connection before the next is tried: up to an hour; default 3 s.</summary>
+    public TimeSpan ConnectTimeout { get; set; } = TimeSpan.FromSeconds(3);
+
+    internal List<string> Errors()
+    {
+        var errors = new List<string>();
+        try
+        {
+            QuorateConnection.Parse(Connection ?? "");
+        }
+        catch (FormatException error)
+        {
+            errors.Add($"{nameof(Connection)}: {error.Message}");
+        }
+
+        Require(Token?.All(c => c is > ' ' and <= '~') != false, $"{nameof(Token)} has a space, a line break or another character that no token has.");
+        Require(RetryFor >= TimeSpan.Zero && RetryFor <= Longest, $"{nameof(RetryFor)} must be 0 to an hour, but is {RetryFor}.");
+        Require(ConnectTimeout > TimeSpan.Zero && ConnectTimeout <= Longest, $"{nameof(ConnectTimeout)} must be more than 0 and at most an hour, but is {ConnectTimeout}.");
+        return errors;
+
+        void Require(bool holds, string sentence)
+        {
+            if (!holds)
+            {
+                errors.Add(sentence);
+            }
+        }
+    }
+}

@@ -1,0 +1,76 @@
+using System.Text.Json;
+using Microsoft.Extensions.Caching.Distributed;
+
+namespace Quorate.Extensions;
+
+/// <summary>Quorate's cache as an <see cref="IDistributedCache"/>. A read sees every write that was acknowledged before it, at whichever gateway.</summary>
+internal sealed class QuorateCache(QuorateClient client, string prefix) : IDistributedCache
+{
+    /// <summary>While this is set, writes are left out: a HybridCache has no other way to forget something in its memory alone.</summary>
+    public static readonly AsyncLocal<bool> IsMuted = new();
+
+    private static readonly TimeSpan LongestLife = TimeSpan.FromDays(365);
+
+    public byte[]? Get(string key) => Calls.Block(() => GetAsync(key));
+
+    public void Set(string key, byte[] value, DistributedCacheEntryOptions options) => Calls.Block(() => SetAsync(key, value, options));
+
+    public void Refresh(string key) => Get(key);
+
+    public void Remove(string key) => Calls.Block(() => RemoveAsync(key));
+
+    public Task<byte[]?> GetAsync(string key, CancellationToken token = default) => Calls.InTimeAsync(cancel => ReadAsync(Calls.Name(key, prefix), cancel), token);
+
+    public Task SetAsync(string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token = default)
+    {
+        ArgumentNullException.ThrowIfNull(value);
+        ArgumentNullException.ThrowIfNull(options);
+        var now = DateTimeOffset.UtcNow;
+        var life = options.AbsoluteExpirationRelativeToNow ?? options.AbsoluteExpiration - now;
+        if (life <= TimeSpan.Zero)
+        {
+            throw new ArgumentOutOfRangeException(nameof(options), options.AbsoluteExpiration, "The absolute expiration must be in the future.");
+        }
+
+        var entry = new Entry(value, options.SlidingExpiration, now + (life > LongestLife ? LongestLife : life));
+        return WriteAsync(cancel => client.PutCachedAsync(Calls.Name(key, prefix), JsonSerializer.SerializeToElement(entry, StoredJson.Default.Entry), entry.TtlMs(), cancellation: cancel), token);
+    }
+
+    public Task RefreshAsync(string key, CancellationToken token = default) => GetAsync(key, token);
+
+    public Task RemoveAsync(string key, CancellationToken token = default) => WriteAsync(cancel => client.DeleteCachedAsync(Calls.Name(key, prefix), cancellation: cancel), token);
+
+    private static Task WriteAsync<T>(Func<CancellationToken, Task<T>> write, CancellationToken token) => IsMuted.Value ? Task.CompletedTask : Calls.InTimeAsync(write, token);
+
+    private async Task<byte[]?> ReadAsync(string name, CancellationToken cancellation)
+    {
+        var read = await client.GetCachedAsync(name, fresh: true, cancellation).OrNullAsync();
+        var entry = read?.Value.Deserialize(StoredJson.Default.Entry);
+        if (entry is not { Sliding: not null })
+        {
+            return entry?.Data;
+        }
+
+        if (entry.Until <= DateTimeOffset.UtcNow)
+        {
+            return null;
+        }
+
+        try
+        {
+            await client.ProlongCachedAsync(read!, entry.TtlMs()!.Value, cancellation);
+        }
+        catch (QuorateException refused) when (refused.Code == ErrorCodes.RevisionMismatch)
+        {
+            // Somebody wrote, prolonged or removed it meanwhile, and that stands.
+        }
+
+        return entry.Data;
+    }
+
+    /// <param name="Until">When it ends, however often it is read.</param>
+    internal sealed record Entry(byte[] Data, TimeSpan? Sliding, DateTimeOffset? Until)
+    {
+        public long? TtlMs() => new[] { Sliding, Until - DateTimeOffset.UtcNow }.Min() is { } left ? (long)Math.Clamp(left.TotalMilliseconds, 1, LongestLife.TotalMilliseconds) : null;
+    }
+}

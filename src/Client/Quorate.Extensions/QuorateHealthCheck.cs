@@ -1,0 +1,24 @@
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+namespace Quorate.Extensions;
+
+internal sealed class QuorateHealthCheck(QuorateClient client, TimeSpan timeout) : IHealthCheck
+{
+    public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
+    {
+        try
+        {
+            return await Calls.InTimeAsync(AskAsync, cancellationToken, timeout);
+        }
+        catch (Exception error) when (error is QuorateException || Calls.IsOutage(error))
+        {
+            return new HealthCheckResult(context.Registration.FailureStatus, error.Message);
+        }
+    }
+
+    private async Task<HealthCheckResult> AskAsync(CancellationToken cancellation)
+    {
+        await client.RequireReadyAsync(cancellation);
+        return HealthCheckResult.Healthy("A gateway answers, and a quorum confirms the leader.");
+    }
+}
