@@ -28,7 +28,7 @@ public sealed class FailoverTests
     private static (QuorateClient, List<(string Host, string? Key)>) Connect(bool hangs)
     {
         var network = new FakeNetwork(hangs);
-        var handler = new FailoverHandler([new("http://a"), new("http://b")]) { InnerHandler = network, Patience = TimeSpan.FromMilliseconds(50) };
+        var handler = new FailoverHandler([new("http://a"), new("http://b")]) { InnerHandler = network, AnswerLimit = TimeSpan.FromMilliseconds(50) };
         return (new(new HttpClient(handler) { BaseAddress = new("http://a") }), network.Seen);
     }
 

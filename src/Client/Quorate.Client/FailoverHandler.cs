@@ -12,7 +12,8 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
 {
     private static readonly string[] AppliedOnce =
     [
-        Routes.Kv, Routes.Locks, Routes.Queues, Routes.Elections, Routes.Counters, Routes.Barriers, Routes.Sessions, Routes.Events, Routes.Transactions, Routes.Batch, Routes.Workflows, Routes.TaskQueues, Routes.Proposals,
+        Routes.Kv, Routes.Cache, Routes.Locks, Routes.Queues, Routes.Elections, Routes.Counters, Routes.Barriers, Routes.Sessions, Routes.Events, Routes.Transactions, Routes.Batch,
+        Routes.Workflows, Routes.TaskQueues, Routes.Proposals,
     ];
 
     /// <summary>They do no harm twice, and their keys would push others out of the cluster's memory.</summary>
@@ -22,10 +23,16 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
 
     private int _current;
 
-    /// <summary>For how long a request is sent again, and how long a gateway has for one that waits for nothing.</summary>
+    /// <summary>How long a gateway has for a request that waits for nothing.</summary>
+    public TimeSpan AnswerLimit { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>For how long a request is sent again. Each gateway is tried once in any case.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(10);
 
-    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+        QuorateTelemetry.ObserveAsync(request, () => SendUntilAnsweredAsync(request, cancellationToken));
+
+    private async Task<HttpResponseMessage> SendUntilAnsweredAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         var (target, verb) = (request.RequestUri!.PathAndQuery, request.Method == HttpMethod.Post ? request.RequestUri.Segments[^1].Split(':')[^1] : "");
         var isOfState = request.Content is null or JsonContent && AppliedOnce.Any(route => target.StartsWith(route, StringComparison.Ordinal));
@@ -43,7 +50,7 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
             var (place, asked) = (Volatile.Read(ref _current), Stopwatch.StartNew());
             request.RequestUri = new Uri(gateways[place], target);
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            limit.CancelAfter(isPrompt ? Patience : Timeout.InfiniteTimeSpan);
+            limit.CancelAfter(isPrompt ? AnswerLimit : Timeout.InfiniteTimeSpan);
             try
             {
                 var response = await base.SendAsync(request, limit.Token);
@@ -69,11 +76,12 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
             }
 
             await Task.Delay(Random.Shared.Next(Math.Min(1000, 100 * (attempt / gateways.Count))), cancellationToken);
+            QuorateTelemetry.Retries.Add(1);
 
             bool MovesOn()
             {
                 Interlocked.CompareExchange(ref _current, (place + 1) % gateways.Count, place);
-                if (!isPrompt && asked.Elapsed > Patience / 2)
+                if (!isPrompt && asked.Elapsed > AnswerLimit / 2)
                 {
                     // It was served until now.
                     failing.Restart();

@@ -5,8 +5,6 @@ namespace Quorate.Client;
 /// <summary>Takes messages, keeps them invisible to others while a handler works, and settles them.</summary>
 public static class QueueConsumer
 {
-    private static readonly ActivitySource Source = new("Quorate.Client");
-
     /// <summary>Handles a queue's messages until <paramref name="stop"/>, over any outage, each within the trace in which it was sent.</summary>
     /// <param name="handler">
     /// When it returns the message is acked. When it throws the message comes again after 1, 2, 4 … 64 seconds, until the queue counts it as dead. Its token is cancelled on a stop, which gives the
@@ -81,7 +79,7 @@ public static class QueueConsumer
     private static Activity? StartSpan(string queue, DeliveredMessage message)
     {
         ActivityContext.TryParse(message.Headers.GetValueOrDefault("traceparent"), message.Headers.GetValueOrDefault("tracestate"), isRemote: true, out var sender);
-        return Source.StartActivity(
+        return QuorateTelemetry.Source.StartActivity(
             $"process {queue}", ActivityKind.Consumer, sender, [new("messaging.system", "quorate"), new("messaging.operation.name", "process"), new("messaging.destination.name", queue), new("messaging.message.id", $"{message.Id}")]);
     }
 }

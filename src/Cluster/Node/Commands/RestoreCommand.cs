@@ -31,7 +31,9 @@ internal static class RestoreCommand
             return Restore(from, directory, output, reason);
         }
 
-        var snapshot = Path.GetFullPath(directory).TrimEnd(Path.DirectorySeparatorChar) + ".snapshot";
+        // Inside the directory: where that is a volume, nothing beside it can be written.
+        PrivateFiles.Claim(directory);
+        var snapshot = Path.Combine(directory, "restoring");
         try
         {
             BackupArchive.ExtractSnapshot(from, snapshot);
