@@ -1,0 +1,70 @@
+"""Writes the clients' types from docs/openapi.json: those that their sources name as `api.Name`, and what these refer to.
+
+With --check it writes nothing, and fails when a file is out of date.
+"""
+
+import json
+import re
+import sys
+from pathlib import Path
+
+CLIENTS = Path(__file__).resolve().parent
+SCHEMAS = json.loads((CLIENTS.parent / "docs/openapi.json").read_text("utf-8"))["components"]["schemas"]
+NOTE = "Generated from docs/openapi.json by clients/generate.py. Do not edit."
+
+TYPESCRIPT = {
+    "file": "typescript/src/api.ts", "head": f"// {NOTE}\n", "record": "\nexport interface {name} {{\n{members}}}\n",
+    "required": "{comment}  {name}: {type};\n", "optional": "{comment}  {name}?: {type};\n", "comment": "  /** {} */\n",
+    "string": "string", "integer": "number", "number": "number", "boolean": "boolean", "any": "unknown", "nullable": "{} | null",
+    "array": "Array<{}>", "object": "Record<string, {}>", "enum": "{}", "or": " | ",
+}
+PYTHON = {
+    "file": "python/quorate/api.py", "head": f'"""{NOTE}"""\n\nfrom typing import Any, Literal, NotRequired, TypedDict\n',
+    "record": "\n\nclass {name}(TypedDict):\n{members}",
+    "required": "{comment}    {name}: {type}\n", "optional": "{comment}    {name}: NotRequired[{type}]\n", "comment": "    #: {}\n",
+    "string": "str", "integer": "int", "number": "float", "boolean": "bool", "any": "Any", "nullable": "{} | None",
+    "array": "list[{}]", "object": "dict[str, {}]", "enum": "Literal[{}]", "or": ", ",
+}
+
+
+def generate(language, names):
+    records = {}  # Each after those that it refers to, as Python needs them.
+
+    def record(name):
+        if name not in records:
+            schema = SCHEMAS[name]
+            members = (member(key, value, key in schema.get("required", [])) for key, value in schema["properties"].items())
+            records[name] = language["record"].format(name=name, members="".join(members))
+        return name
+
+    def member(name, schema, required):
+        text = "" if "enum" in schema else " ".join(schema.get("description", "").split())
+        return language["required" if required else "optional"].format(name=name, type=type_of(schema), comment=text and language["comment"].format(text))
+
+    def type_of(schema):
+        match schema:
+            case {"$ref": reference} | {"allOf": [{"$ref": reference}]}:
+                text = record(reference.split("/")[-1])
+            case {"enum": words}:
+                text = language["enum"].format(language["or"].join(json.dumps(word) for word in words if word is not None))
+            case {"type": kind, "items": inner} | {"type": kind, "additionalProperties": inner}:
+                text = language[kind].format(type_of(inner))
+            case {"type": kind}:
+                text = language[kind]
+            case _:
+                return language["any"]
+        return language["nullable"].format(text) if schema.get("nullable") else text
+
+    for name in sorted(names):
+        record(name)
+    return language["head"] + "".join(records.values())
+
+
+for language in TYPESCRIPT, PYTHON:
+    file = CLIENTS / language["file"]
+    sources = "".join(source.read_text("utf-8") for source in file.parent.glob("*" + file.suffix) if source != file)
+    types = generate(language, re.findall(r"\bapi\.([A-Z]\w+)", sources))
+    if "--check" not in sys.argv:
+        file.write_text(types, "utf-8")
+    elif file.read_text("utf-8") != types:
+        sys.exit(f"clients/{language['file']} is not as docs/openapi.json says. Run: python3 clients/generate.py")

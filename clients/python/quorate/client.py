@@ -1,0 +1,156 @@
+import logging
+import math
+import os
+import socket
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager, suppress
+from functools import partial
+from inspect import iscoroutinefunction
+from threading import Event
+from time import monotonic
+from typing import Any, NamedTuple, cast
+from urllib.parse import quote
+
+from . import api
+from .connection import Connection, QuorateError, segment
+from .lease import Grant, Lease, Lock
+
+TTL = 30.0
+LONGEST_WAIT = 50.0  # Proxies often cut a request after a minute.
+POLL = 5.0  # How soon an idle consumer sees that it is to stop.
+OUTAGE_PAUSE = 1.0
+GIVE_BACK = 2.0
+
+log = logging.getLogger("quorate")
+
+
+class WatchEvent(NamedTuple):
+    """A snapshot's `items`, of `total`, replace all that was known; any other event has `changes`."""
+
+    snapshot: bool
+    version: int
+    items: list[api.KeyView]
+    total: int
+    changes: list[api.KvWatchChange]
+
+
+class Quorate(Connection):
+    """A client that threads may share. Durations are in seconds."""
+
+    def get(self, key: str) -> api.KeyView | None:
+        """None when there is no such key."""
+        try:
+            return cast(api.KeyView, self.request("GET", f"kv/{segment(key)}"))
+        except QuorateError as error:
+            if error.code != "key_not_found":
+                raise
+            return None
+
+    def put(self, key: str, value: object, *, ttl: float | None = None, headers: Mapping[str, str] | None = None) -> api.PutKeyResponse:
+        body = api.PutKeyRequest(value=value, ttlMs=None if ttl is None else ms(ttl))
+        return cast(api.PutKeyResponse, self.request("PUT", f"kv/{segment(key)}", body, headers=headers))
+
+    def delete(self, key: str, *, headers: Mapping[str, str] | None = None) -> api.DeleteKeyResponse:
+        return cast(api.DeleteKeyResponse, self.request("DELETE", f"kv/{segment(key)}", headers=headers))
+
+    def put_queue(self, queue: str, settings: api.QueueConfiguration | None = None) -> None:
+        """Creates a queue, or changes how it behaves; what is left out has its default."""
+        self.request("PUT", f"queues/{segment(queue)}", settings or {})
+
+    def enqueue(self, queue: str, messages: list[api.NewQueueMessage], *, headers: Mapping[str, str] | None = None) -> api.EnqueueResponse:
+        """All of the messages, or none."""
+        return cast(api.EnqueueResponse, self.request("POST", f"queues/{segment(queue)}/messages", api.EnqueueRequest(messages=messages), headers=headers))
+
+    @contextmanager
+    def lock(self, name: str, *, ttl: float = TTL, wait: float = math.inf, shared: bool = False, permits: int | None = None, take: int | None = None) -> Iterator[Lock]:
+        """Holds a lock for a `with` block. Raises `lock_held` after `wait`, and LeaseLostError when it was not held to the end."""
+        path, owner, end = f"locks/{segment(name)}", identity(), monotonic() + wait
+        body = api.AcquireLockRequest(owner=owner, ttlMs=ms(ttl), mode="shared" if shared else None, permits=permits, take=take)
+        while True:
+            asked_at = monotonic()
+            try:
+                grant: api.AcquireLockResponse = self._wait(f"{path}/acquire", body, end - asked_at, once=True)
+                break
+            except QuorateError as error:
+                # Stale: granted to an attempt whose answer was lost, and over since.
+                if error.code != "stale_token" and not (error.code == "lock_held" and monotonic() < end):
+                    raise
+        token = grant["fencingToken"]
+        renew = partial(self.request, "POST", f"{path}/renew", api.RenewLockRequest(owner=owner, fencingToken=token))
+        try:
+            with Lock(name, ttl, asked_at, renew, token) as lock:
+                yield lock
+        finally:
+            self._give_back(f"{path}/release", api.ReleaseLockRequest(owner=owner, fencingToken=token))
+
+    @contextmanager
+    def leader(self, election: str, *, ttl: float = TTL, value: object = None) -> Iterator[Grant]:
+        """Waits to be elected, and leads for a `with` block. Raises LeaseLostError when the term ended before the block."""
+        path, candidate, token = f"elections/{segment(election)}", identity(), None
+        try:
+            while token is None:  # Standing again in time keeps the place.
+                asked_at = monotonic()
+                standing: api.CampaignResponse = self._wait(f"{path}/campaign", api.CampaignRequest(candidate=candidate, value=value, ttlMs=ms(ttl)), ttl / 3)
+                token = standing["fencingToken"]
+            renew = partial(self.request, "POST", f"{path}/renew", api.RenewTermRequest(candidate=candidate, fencingToken=token))
+            with Grant(election, ttl, asked_at, renew, token) as term:
+                yield term
+        finally:
+            self._give_back(f"{path}/resign", api.ResignRequest(candidate=candidate))
+
+    def consume(
+        self, queue: str, handle: Callable[[api.DeliveredMessage, Lease], object], *, stop: Event | None = None, visibility: float = TTL, retry_delay: float = 1,
+    ) -> None:
+        """Handles one message after the other until `stop` is set: acked when the handler returns, given back when it raises."""
+        if iscoroutinefunction(handle):
+            raise TypeError("The handler must not be async: its messages would be acked before it has run.")
+        path, stop = f"queues/{segment(queue)}", stop or Event()
+        body = api.DequeueRequest(max=1, visibilityMs=ms(visibility), consumer=identity())
+        while not stop.is_set():
+            asked_at = monotonic()
+            try:
+                answer: api.DequeueResponse = self._wait(f"{path}/dequeue", body, POLL, retry=0)
+            except QuorateError as error:
+                if not error.transient:
+                    raise
+                log.warning("Waiting for %r: %s", queue, error)
+                stop.wait(OUTAGE_PAUSE)
+                continue
+            for message in answer["messages"]:
+                receipts = [message["receipt"]]
+                renew = partial(self.request, "POST", f"{path}/extend", api.ExtendRequest(receipts=receipts, visibilityMs=ms(visibility)))
+                try:
+                    with Lease(f"{queue}#{message['id']}", visibility, asked_at, renew) as lease:
+                        handle(message, lease)
+                    self.request("POST", f"{path}/ack", api.AckRequest(receipts=receipts))
+                except BaseException as error:
+                    exits = not isinstance(error, Exception)
+                    self._give_back(f"{path}/nack", api.NackRequest(receipts=receipts, delayMs=0 if exits or stop.is_set() else ms(retry_delay)))
+                    if exits:
+                        raise
+                    log.exception("Message %d of %r was not acked", message["id"], queue)
+
+    def watch(self, prefix: str, *, after: int | None = None) -> Iterator[WatchEvent]:
+        """The keys with a prefix, then every change of them. `after` is the `version` of an event to go on from."""
+        for message in self._stream(f"kv:watch?prefix={quote(prefix)}", after):
+            payload: api.KvWatchPayload = message["payload"]
+            event = WatchEvent(message["kind"] == "snapshot", message["version"], payload["items"], payload["total"], payload["changes"])
+            if event.snapshot or event.changes:
+                yield event
+
+    def _wait(self, path: str, body: Mapping[str, object], wait: float, *, once: bool = False, retry: float | None = None) -> Any:
+        wait = min(max(0, wait), LONGEST_WAIT)
+        return self.request("POST", path, dict(body, waitMs=ms(wait)), timeout=self._timeout + wait, once=once, retry=retry)
+
+    def _give_back(self, path: str, body: object) -> None:
+        with suppress(QuorateError):  # What cannot be given back ends by itself.
+            self.request("POST", path, body, once=False, timeout=GIVE_BACK, retry=GIVE_BACK)
+
+
+def identity() -> str:
+    """Another for each call: owners are reentrant, and two threads of a process must keep each other out."""
+    return f"{socket.gethostname()}:{os.getpid()}:{os.urandom(6).hex()}"
+
+
+def ms(seconds: float) -> int:
+    return math.ceil(seconds * 1000)

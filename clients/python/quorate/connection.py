@@ -1,0 +1,122 @@
+import json
+import math
+import os
+import random
+import time
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from http.client import HTTPException, HTTPResponse
+from typing import Any
+from urllib.error import HTTPError
+from urllib.parse import quote
+from urllib.request import Request, urlopen
+from uuid import uuid4
+
+from . import api
+
+FIRST_PAUSE = 0.05
+LONGEST_PAUSE = 2.0
+SILENCE = 40.0  # A stream says something every 15 seconds.
+
+
+class QuorateError(Exception):
+    """What a gateway refused, or, with the code `unreachable`, that none answered."""
+
+    def __init__(self, message: str, status: int = 0, problem: api.Problem | None = None, retry_after: float = 0) -> None:
+        super().__init__(message)
+        self.status, self.problem, self.retry_after = status, problem, retry_after
+        self.code = problem["code"] if problem else "unreachable"
+        self.transient = status in (0, 408, 502, 503, 504) or self.code == "overloaded"
+
+
+class Connection:
+    """Talks to one gateway until it fails, then to the next."""
+
+    def __init__(self, url: str | Sequence[str] | None = None, token: str | None = None, *, timeout: float = 5, retry: float = 30) -> None:
+        """`url` names gateways of one cluster. `timeout` is for one attempt; `retry` is how long a request is repeated after its first failure."""
+        url = url or os.environ.get("QUORATE_URL") or "http://localhost:5080"
+        self._urls = [each.strip().rstrip("/") for each in (url.split(",") if isinstance(url, str) else url)]
+        if not all(each.startswith(("http://", "https://")) for each in self._urls):
+            raise ValueError(f"A gateway's address begins with http:// or https://, but url is {url!r}.")
+        self._token = (os.environ.get("QUORATE_TOKEN", "") if token is None else token).strip()
+        self._timeout, self._retry, self._current = timeout, retry, 0
+
+    def request(
+        self, method: str, path: str, body: object = None, *,
+        headers: Mapping[str, str] | None = None, timeout: float | None = None, retry: float | None = None, once: bool = True,
+    ) -> Any:
+        """Any JSON operation, by its path below `/api/v1/`. All attempts of a write have the same idempotency key; with `once=False`, none."""
+        data = None if body is None else json.dumps(body, allow_nan=False, ensure_ascii=False, separators=(",", ":")).encode()
+        key = {"Idempotency-Key": str(uuid4())} if once and method != "GET" else {}
+        end, pauses, untried = math.inf, back_off(), len(self._urls)
+        while True:
+            try:
+                with self._open(method, path, data, {**key, **(headers or {})}, timeout or self._timeout) as response:
+                    return json.loads(response.read() or "null")
+            except QuorateError as error:
+                now = time.monotonic()
+                end = min(end, now + (self._retry if retry is None else retry))
+                if not error.transient or now >= end:
+                    raise
+                untried -= 1  # Retry-After speaks for one gateway: the others are asked first.
+                time.sleep(min(end - now, max(next(pauses), 0 if untried > 0 else error.retry_after)))
+
+    def _stream(self, path: str, after: int | None) -> Iterator[api.LiveMessage]:
+        """Server-sent events, resumed after every cut."""
+        pauses = back_off()
+        while True:
+            try:
+                with self._open("GET", path, None, {} if after is None else {"Last-Event-ID": str(after)}, SILENCE) as response:
+                    for line in response:
+                        if line.startswith(b"data:"):
+                            message: api.LiveMessage = json.loads(line.removeprefix(b"data:"))
+                            if message["kind"] != "missed":  # A snapshot follows.
+                                after, pauses = message["version"], back_off()
+                                yield message
+            except QuorateError as error:
+                if not error.transient:
+                    raise
+            time.sleep(next(pauses))
+
+    @contextmanager
+    def _open(self, method: str, path: str, data: bytes | None, headers: dict[str, str], timeout: float) -> Iterator[HTTPResponse]:
+        """One attempt. Whatever goes wrong with it, also while the answer is read, is a QuorateError."""
+        current = self._current
+        url = self._urls[current]
+        request = Request(f"{url}/api/v1/{path}", data, headers, method=method)
+        if data is not None:
+            request.add_header("Content-Type", "application/json")
+        if self._token:
+            request.add_unredirected_header("Authorization", f"Bearer {self._token}")
+        try:
+            try:
+                with urlopen(request, timeout=timeout) as response:
+                    yield response
+                return
+            except HTTPError as answer:
+                error = refusal(url, answer)
+        except (OSError, HTTPException, json.JSONDecodeError, UnicodeDecodeError) as cause:
+            error = QuorateError(f"{url} does not answer: {cause}")
+        if error.transient and self._current == current:
+            self._current = (current + 1) % len(self._urls)
+        raise error
+
+
+def refusal(url: str, answer: HTTPError) -> QuorateError:
+    with answer:
+        problem = json.loads(answer.read() or "null") if "problem+json" in answer.headers.get("Content-Type", "") else None
+    after = answer.headers.get("Retry-After", "")
+    return QuorateError(problem["detail"] if problem else f"{url} answers {answer.code}.", answer.code, problem, int(after) if after.isdigit() else 0)
+
+
+def back_off() -> Iterator[float]:
+    pause = FIRST_PAUSE
+    while True:
+        yield random.uniform(pause / 2, pause)
+        pause = min(2 * pause, LONGEST_PAUSE)
+
+
+def segment(name: str) -> str:
+    if name in ("", ".", ".."):
+        raise ValueError(f"{name!r} cannot be a name: a URL does not carry it.")
+    return quote(name, safe="")

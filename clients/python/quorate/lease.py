@@ -1,0 +1,91 @@
+import math
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from threading import Event, Thread
+from time import monotonic
+from typing import TypeVar
+
+from .connection import QuorateError, segment
+
+TRUSTED = 0.9  # The part of a time to live that its holder counts on; the rest is for stopping, and for stopwatches that differ.
+RENEWED_AFTER = 1 / 3
+ATTEMPT = 1 / 4  # One attempt to renew: short enough to leave time for another gateway.
+
+AnyLease = TypeVar("AnyLease", bound="Lease")
+
+
+class LeaseLostError(Exception):
+    """A lock, a term or a message could not be kept: somebody else may have it."""
+
+
+@dataclass(eq=False, repr=False)
+class Lease:
+    """Renewed by a thread. It counts from when a request was sent, not answered, and so ends here before it does in the cluster."""
+
+    name: str
+    _ttl: float
+    _asked_at: float
+    _renew: Callable[..., object]
+    _ended: Event = field(default_factory=Event, init=False)
+    _cause: QuorateError | None = field(default=None, init=False)
+
+    @property
+    def held(self) -> bool:
+        """Once false, it stays so."""
+        if self._until(TRUSTED) <= 0:
+            self._ended.set()
+        return not self._ended.is_set()
+
+    def check(self) -> None:
+        """Raises LeaseLostError unless it is held."""
+        if not self.held:
+            raise LeaseLostError(f"The lease on {self.name!r} was lost.") from self._cause
+
+    def wait_lost(self, timeout: float = math.inf) -> bool:
+        """Sleeps until it is lost or the time is up, and says whether it is lost."""
+        end = monotonic() + timeout
+        while self.held and monotonic() < end:
+            self._ended.wait(min(end - monotonic(), self._until(TRUSTED)))
+        return not self.held
+
+    def __enter__(self: AnyLease) -> AnyLease:
+        if self._until(RENEWED_AFTER) <= 0:  # After a long wait nobody knows how old the grant is.
+            self._extend(self._ttl)
+        self.check()
+        Thread(target=self._keep, name=f"quorate {self.name}", daemon=True).start()
+        return self
+
+    def __exit__(self, failure: object, *_: object) -> None:
+        if failure is None:
+            self.check()
+        self._ended.set()
+
+    def _until(self, part: float) -> float:
+        return self._asked_at + part * self._ttl - monotonic()
+
+    def _keep(self) -> None:
+        while not self.wait_lost(self._until(RENEWED_AFTER)):
+            self._extend(self._until(TRUSTED))
+
+    def _extend(self, retry: float) -> None:
+        now = monotonic()
+        try:
+            self._renew(once=False, timeout=ATTEMPT * self._ttl, retry=retry)
+            self._asked_at = now
+        except QuorateError as error:
+            self._cause = error
+            self._ended.set()
+
+
+@dataclass(eq=False, repr=False)
+class Grant(Lease):
+    """The lease on a lock, or on the lead of an election."""
+
+    fencing_token: int
+
+
+class Lock(Grant):
+    @property
+    def fence(self) -> dict[str, str]:
+        """Headers for writes that may happen only while the lock is held."""
+        return {"X-Fencing": f"{segment(self.name)}:{self.fencing_token}"}

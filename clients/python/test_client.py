@@ -1,0 +1,127 @@
+"""Against the gateway at QUORATE_URL."""
+
+import os
+import socket
+import sys
+import unittest
+from contextlib import contextmanager, suppress
+from select import select
+from socketserver import ThreadingTCPServer
+from threading import Event, Thread
+from urllib.parse import quote, urlsplit
+from uuid import uuid4
+
+from quorate import LeaseLostError, Quorate, QuorateError
+
+URL = os.environ["QUORATE_URL"]
+TTL = 2
+direct = Quorate()
+
+
+class Line(ThreadingTCPServer):
+    """A way to the gateway. When it is "deaf", a connection breaks as the answer comes; when "silent", it stays open and nothing passes."""
+
+    daemon_threads = True
+    state = "up"
+
+    def __init__(self):
+        super().__init__(("127.0.0.1", 0), None)
+        self.url = f"http://127.0.0.1:{self.server_address[1]}"
+        Thread(target=self.serve_forever, args=[0.01], daemon=True).start()
+
+    def finish_request(self, near, _):
+        with suppress(OSError), socket.create_connection((urlsplit(URL).hostname, urlsplit(URL).port)) as far:
+            while True:
+                source = select([near, far], [], [])[0][0]
+                if not (data := source.recv(65536)) or (source is far and self.state == "deaf"):
+                    return
+                if self.state != "silent":
+                    (far if source is near else near).sendall(data)
+
+
+class ClientTests(unittest.TestCase):
+    def setUp(self):
+        self.name = f"a/ü %:{uuid4()}"
+        self.segment = quote(self.name, safe="")
+        self.line = self.enterContext(Line())
+        self.addCleanup(self.line.shutdown)
+        self.client = Quorate([self.line.url, URL])
+
+    @contextmanager
+    def refused(self, code):
+        with self.assertRaises(QuorateError) as caught:
+            yield
+        self.assertEqual(code, caught.exception.code)
+
+    def dequeue(self, wait=0):
+        return direct.request("POST", f"queues/{self.segment}/dequeue", {"waitMs": int(wait * 1000)}, timeout=30)["messages"]
+
+    def test_write_whose_answer_is_lost_happens_once(self):
+        self.line.state = "deaf"
+        self.client.put(self.name, 1)
+        self.assertEqual(1, direct.get(self.name)["version"])
+
+    def test_errors_say_what_is_wrong(self):
+        with self.refused("unauthorized"):
+            next(Quorate(token="wrong").watch("a"))
+        with self.refused("unauthorized"):
+            Quorate(token="wrong").consume("a", print)
+        with self.refused("unreachable"):
+            Quorate("http://127.0.0.1:2", retry=0.1).get("a")
+        self.assertRaises(ValueError, direct.get, "..")
+        self.assertIsNone(direct.get(self.name))
+
+    def test_lock_outlasts_its_ttl_and_a_gateway_that_hangs_and_its_fence_ends_with_it(self):
+        with self.client.lock(self.name, ttl=TTL) as lock:
+            self.line.state = "silent"
+            with self.refused("lock_held"), direct.lock(self.name, wait=1.2 * TTL):
+                pass
+            direct.put(self.name, 1, headers=lock.fence)
+        with self.refused("stale_token"):
+            direct.put(self.name, 2, headers=lock.fence)
+
+    def test_lock_keeps_out_its_own_client_and_is_released_when_the_block_raises(self):
+        with self.refused("lock_held"), direct.lock(self.name), direct.lock(self.name, wait=0):
+            pass
+        with direct.lock(self.name, wait=0, permits=2), direct.lock(self.name, wait=0, permits=2):
+            pass
+
+    def test_leader_that_is_cut_off_knows_before_its_successor_begins(self):
+        with self.assertRaises(LeaseLostError), Quorate(self.line.url).leader(self.name, ttl=TTL) as first:
+            self.line.state = "silent"
+            with direct.leader(self.name, ttl=TTL) as second:
+                self.assertFalse(first.held)
+                self.assertFalse(second.wait_lost(TTL))
+            self.line.state = "up"
+        self.assertGreater(second.fencing_token, first.fencing_token)
+        self.assertIsNone(direct.request("GET", f"elections/{self.segment}")["leader"])
+
+    def test_message_comes_again_after_a_failure_stays_hidden_during_work_and_is_acked(self):
+        def handle(message, _):
+            if message["deliveries"] == 1:
+                raise RuntimeError
+            stop.set()
+            self.assertEqual([], self.dequeue(1.2 * TTL))
+
+        stop = Event()
+        direct.put_queue(self.name)
+        direct.enqueue(self.name, [{"body": 1}])
+        with self.assertLogs("quorate"):
+            direct.consume(self.name, handle, stop=stop, visibility=TTL, retry_delay=0)
+        self.assertEqual(1, direct.request("GET", f"queues/{self.segment}")["counters"]["acked"])
+
+    def test_consumer_that_exits_gives_its_message_back(self):
+        direct.put_queue(self.name)
+        direct.enqueue(self.name, [{"body": 1}])
+        self.assertRaises(SystemExit, direct.consume, self.name, lambda *_: sys.exit())
+        self.assertEqual(1, len(self.dequeue()))
+
+    def test_watch_goes_on_where_it_was_cut(self):
+        events, seen = self.client.watch(self.name), []
+        self.assertTrue(next(events).snapshot)
+        self.line.state = "deaf"
+        direct.put(self.name, "ü" * 9000)
+        direct.delete(self.name)
+        while len(seen) < 2 and not (event := next(events)).snapshot:
+            seen += [change["change"] for change in event.changes]
+        self.assertEqual(["put", "deleted"], seen)

@@ -1,0 +1,165 @@
+import { randomUUID } from "node:crypto";
+import { hostname } from "node:os";
+import type * as api from "./api.js";
+import { Connection, hasCode, isTransient, type RequestOptions } from "./connection.js";
+import { hold } from "./lease.js";
+import { pause } from "./signals.js";
+
+const TTL_MS = 30_000;
+/** Proxies often cut a request after a minute. */
+const LONGEST_WAIT_MS = 50_000;
+const OUTAGE_PAUSE_MS = 1_000;
+const GIVE_BACK_MS = 2_000;
+
+export interface Grant {
+  fencingToken: number;
+  /** Aborted before somebody else can be given the same, unless an operator takes it away; and with the caller's own signal. */
+  signal: AbortSignal;
+}
+
+export interface LockGrant extends Grant {
+  /** Headers for writes that may happen only while the lock is held. */
+  fence: Record<string, string>;
+}
+
+export interface LeaseOptions {
+  /** How long it outlasts a holder that has died. Default 30,000. */
+  ttlMs?: number;
+  signal?: AbortSignal;
+}
+
+export interface LockOptions extends LeaseOptions, Pick<api.AcquireLockRequest, "mode" | "permits" | "take"> {
+  /** After this long the error is `lock_held`; 0 only tries. Default: no limit. */
+  waitMs?: number;
+}
+
+export interface LeaderOptions extends LeaseOptions, Pick<api.CampaignRequest, "value"> {}
+
+export interface ConsumeOptions {
+  /** How long a message stays with a consumer that has died. Default 30,000. */
+  visibilityMs?: number;
+  /** Until a message whose handler threw is delivered again. Default 1,000. */
+  retryDelayMs?: number;
+  /** Told of outages, and of messages that were not acked. Default: `console.error`. */
+  onError?: (error: unknown) => void;
+  signal?: AbortSignal;
+}
+
+export interface WatchEvent extends api.KvWatchPayload, Pick<api.LiveMessage, "version"> {
+  /** Whether `items` replaces all that was known; otherwise there are `changes`. */
+  snapshot: boolean;
+}
+
+export class Quorate extends Connection {
+  /** Undefined when there is no such key. */
+  async get(key: string, options?: RequestOptions): Promise<api.KeyView | undefined> {
+    return this.request<api.KeyView>("GET", `kv/${segment(key)}`, undefined, options).catch(error => (hasCode(error, "key_not_found") ? undefined : Promise.reject(error)));
+  }
+
+  async put(key: string, value: unknown, options: RequestOptions & Pick<api.PutKeyRequest, "ttlMs"> = {}): Promise<api.PutKeyResponse> {
+    return this.request("PUT", `kv/${segment(key)}`, { value, ttlMs: options.ttlMs } satisfies api.PutKeyRequest, options);
+  }
+
+  async delete(key: string, options?: RequestOptions): Promise<api.DeleteKeyResponse> {
+    return this.request("DELETE", `kv/${segment(key)}`, undefined, options);
+  }
+
+  /** Creates a queue, or changes how it behaves; what is left out has its default. */
+  async putQueue(queue: string, settings: api.QueueConfiguration = {}, options?: RequestOptions): Promise<void> {
+    await this.request("PUT", `queues/${segment(queue)}`, settings, options);
+  }
+
+  /** All of the messages, or none. */
+  async enqueue(queue: string, messages: api.NewQueueMessage[], options?: RequestOptions): Promise<api.EnqueueResponse> {
+    return this.request("POST", `queues/${segment(queue)}/messages`, { messages } satisfies api.EnqueueRequest, options);
+  }
+
+  /** Does the work under a lock. Throws `LeaseLostError` when that was not held to the end. */
+  async lock<T>(name: string, work: (lock: LockGrant) => T | Promise<T>, { ttlMs = TTL_MS, waitMs = Infinity, signal, mode, permits, take }: LockOptions = {}): Promise<T> {
+    const [path, owner, end] = [`locks/${segment(name)}`, identity(), performance.now() + waitMs];
+    for (;;) {
+      const askedAt = performance.now();
+      const grant = await this.#wait<api.AcquireLockRequest, api.AcquireLockResponse>(`${path}/acquire`, { owner, ttlMs, mode, permits, take }, end - askedAt, { signal }).catch(error => {
+        // Stale: granted to an attempt whose answer was lost, and over since.
+        if (!hasCode(error, "stale_token") && !(hasCode(error, "lock_held") && performance.now() < end)) throw error;
+      });
+      if (!grant) continue;
+
+      const { fencingToken } = grant;
+      const held: api.RenewLockRequest & api.ReleaseLockRequest = { owner, fencingToken };
+      const fence = { "X-Fencing": `${segment(name)}:${fencingToken}` };
+      const renew = (options: RequestOptions) => this.request("POST", `${path}/renew`, held, options);
+      return hold({ what: `The lock '${name}'`, ttlMs, askedAt, renew }, signal, signal => work({ fencingToken, fence, signal })).finally(() => this.#giveBack(`${path}/release`, held));
+    }
+  }
+
+  /** Waits to be elected, does the work and resigns. Throws `LeaseLostError` when the term ended before the work. */
+  async leader<T>(election: string, work: (term: Grant) => T | Promise<T>, { ttlMs = TTL_MS, value, signal }: LeaderOptions = {}): Promise<T> {
+    const [path, candidate] = [`elections/${segment(election)}`, identity()];
+    try {
+      for (;;) {
+        // Standing again in time keeps the place.
+        const askedAt = performance.now();
+        const { fencingToken } = await this.#wait<api.CampaignRequest, api.CampaignResponse>(`${path}/campaign`, { candidate, value, ttlMs }, ttlMs / 3, { signal, idempotencyKey: null });
+        if (fencingToken === null) continue;
+
+        const renew = (options: RequestOptions) => this.request("POST", `${path}/renew`, { candidate, fencingToken } satisfies api.RenewTermRequest, options);
+        return await hold({ what: `The lead of '${election}'`, ttlMs, askedAt, renew }, signal, signal => work({ fencingToken, signal }));
+      }
+    } finally {
+      await this.#giveBack(`${path}/resign`, { candidate } satisfies api.ResignRequest);
+    }
+  }
+
+  /** Handles one message after the other until the signal is aborted: acked when the handler returns, given back when it throws. */
+  async consume(queue: string, handle: (message: api.DeliveredMessage, signal: AbortSignal) => unknown, options: ConsumeOptions = {}): Promise<void> {
+    const { visibilityMs = TTL_MS, retryDelayMs = 1_000, onError = console.error, signal } = options;
+    const [path, consumer] = [`queues/${segment(queue)}`, identity()];
+    while (!signal?.aborted) {
+      const askedAt = performance.now();
+      const answer = await this.#wait<api.DequeueRequest, api.DequeueResponse>(`${path}/dequeue`, { max: 1, visibilityMs, consumer }, Infinity, { signal, idempotencyKey: null }).catch(async error => {
+        if (signal?.aborted) return;
+        if (!isTransient(error)) throw error;
+        onError(error);
+        await pause(OUTAGE_PAUSE_MS, signal);
+      });
+      for (const message of answer?.messages ?? []) {
+        const receipts = [message.receipt];
+        const renew = (options: RequestOptions) => this.request("POST", `${path}/extend`, { receipts, visibilityMs } satisfies api.ExtendRequest, options);
+        try {
+          await hold({ what: `Message ${message.id} of '${queue}'`, ttlMs: visibilityMs, askedAt, renew }, signal, signal => handle(message, signal));
+          await this.request("POST", `${path}/ack`, { receipts } satisfies api.AckRequest);
+        } catch (error) {
+          await this.#giveBack(`${path}/nack`, { receipts, delayMs: signal?.aborted ? 0 : retryDelayMs } satisfies api.NackRequest);
+          if (!signal?.aborted) onError(error);
+        }
+      }
+    }
+  }
+
+  /** The keys with a prefix, then every change of them. `after` is the `version` of an event to go on from. */
+  async *watch(prefix: string, { after, signal }: { after?: number; signal?: AbortSignal } = {}): AsyncGenerator<WatchEvent> {
+    for await (const { kind, version, payload } of this.stream(`kv:watch?prefix=${encodeURIComponent(prefix)}`, after, signal)) {
+      const event = { ...(payload as api.KvWatchPayload), version, snapshot: kind === "snapshot" };
+      if (event.snapshot || event.changes.length > 0) yield event;
+    }
+  }
+
+  #wait<Request, Answer>(path: string, body: Request, ms: number, options: RequestOptions): Promise<Answer> {
+    const waitMs = Math.ceil(Math.min(Math.max(0, ms), LONGEST_WAIT_MS));
+    return this.request("POST", path, { ...body, waitMs }, { ...options, timeoutMs: this.timeoutMs + waitMs });
+  }
+
+  /** What cannot be given back ends by itself. */
+  async #giveBack(path: string, body: unknown) {
+    await this.request("POST", path, body, { idempotencyKey: null, timeoutMs: GIVE_BACK_MS, retryMs: GIVE_BACK_MS }).catch(() => {});
+  }
+}
+
+/** Another for each call: owners are reentrant, and two tasks of a process must keep each other out. */
+const identity = () => `${hostname()}:${process.pid}:${randomUUID().slice(0, 13)}`;
+
+function segment(name: string) {
+  if (["", ".", ".."].includes(name)) throw new TypeError(`'${name}' cannot be a name: a URL does not carry it.`);
+  return encodeURIComponent(name);
+}

@@ -1,0 +1,134 @@
+import { randomUUID } from "node:crypto";
+import type * as api from "./api.js";
+import { Deadline, pause } from "./signals.js";
+
+const FIRST_PAUSE_MS = 50;
+const LONGEST_PAUSE_MS = 2_000;
+/** A stream says something every 15 seconds. */
+const SILENCE_MS = 40_000;
+
+export interface Options {
+  /** Gateways of one cluster, as a list or with commas between them. Default: `QUORATE_URL`, or `http://localhost:5080`. */
+  url?: string | string[];
+  /** Default: `QUORATE_TOKEN`. */
+  token?: string;
+  /** For one attempt. Default 5,000. */
+  timeoutMs?: number;
+  /** How long a request is repeated after its first failure. Default 30,000. */
+  retryMs?: number;
+}
+
+export interface RequestOptions extends Pick<Options, "timeoutMs" | "retryMs"> {
+  headers?: Record<string, string>;
+  signal?: AbortSignal;
+  /** Default: a new one for each write. Null for what can be done twice without harm. */
+  idempotencyKey?: string | null;
+}
+
+/** What a gateway refused, or, with the code `unreachable`, that none answered. */
+export class QuorateError extends Error {
+  override readonly name = "QuorateError";
+  readonly code: api.Problem["code"] | "unreachable";
+
+  /** @param status 0 when there was no answer. */
+  constructor(message: string, readonly status = 0, readonly problem?: api.Problem & Record<string, unknown>, readonly retryAfterMs = 0) {
+    super(message);
+    this.code = problem?.code ?? "unreachable";
+  }
+}
+
+export const hasCode = (error: unknown, ...codes: QuorateError["code"][]) => error instanceof QuorateError && codes.includes(error.code);
+
+export const isTransient = (error: unknown) => error instanceof QuorateError && ([0, 408, 502, 503, 504].includes(error.status) || error.code === "overloaded");
+
+const backOff = (failures: number) => Math.min(FIRST_PAUSE_MS * 2 ** failures, LONGEST_PAUSE_MS) * (1 - Math.random() / 2);
+
+/** Talks to one gateway until it fails, then to the next. */
+export class Connection {
+  protected readonly timeoutMs: number;
+  readonly #retryMs: number;
+  readonly #urls: string[];
+  readonly #token?: string;
+
+  constructor({ url = process.env.QUORATE_URL || "http://localhost:5080", token = process.env.QUORATE_TOKEN, timeoutMs = 5_000, retryMs = 30_000 }: Options = {}) {
+    this.#urls = String(url).split(",").map(each => each.trim().replace(/\/+$/, ""));
+    if (!this.#urls.every(each => /^https?:\/\/./.test(each))) throw new TypeError(`A gateway's address begins with http:// or https://, but url is '${url}'.`);
+    this.#token = token?.trim();
+    this.timeoutMs = timeoutMs;
+    this.#retryMs = retryMs;
+  }
+
+  /** Any JSON operation, by its path below `/api/v1/`. All attempts of a write have the same idempotency key, so it happens once. */
+  async request<T = unknown>(method: string, path: string, body?: unknown, options: RequestOptions = {}): Promise<T> {
+    const { signal, timeoutMs = this.timeoutMs, retryMs = this.#retryMs, idempotencyKey = method === "GET" ? null : randomUUID() } = options;
+    const request = { method, body: JSON.stringify(body), headers: this.#headers(options.headers) };
+    if (body !== undefined) request.headers.set("Content-Type", "application/json");
+    if (idempotencyKey && !request.headers.has("Idempotency-Key")) request.headers.set("Idempotency-Key", idempotencyKey);
+    let end: number | undefined;
+    for (let failures = 0; ; failures++) {
+      const [url] = this.#urls;
+      const attempt = new Deadline(signal).in(timeoutMs);
+      try {
+        const response = await send(url, path, { ...request, signal: attempt.signal });
+        return JSON.parse((await response.text()) || "null");
+      } catch (caught) {
+        signal?.throwIfAborted();
+        const error = this.#leave(url, caught);
+        const left = (end ??= performance.now() + retryMs) - performance.now();
+        if (left <= 0) throw error;
+        // Retry-After speaks for one gateway: the others are asked first.
+        await pause(Math.min(left, Math.max(backOff(failures), failures + 1 < this.#urls.length ? 0 : error.retryAfterMs)), signal);
+      } finally {
+        attempt.abort();
+      }
+    }
+  }
+
+  /** Server-sent events, resumed after every cut. */
+  protected async *stream(path: string, after?: number, signal?: AbortSignal): AsyncGenerator<api.LiveMessage> {
+    for (let failures = 0; !signal?.aborted; await pause(backOff(failures++), signal)) {
+      const [url] = this.#urls;
+      const headers = this.#headers(after === undefined ? {} : { "Last-Event-ID": `${after}` });
+      const attempt = new Deadline(signal).in(SILENCE_MS);
+      try {
+        const response = await send(url, path, { headers, signal: attempt.signal });
+        let rest = "";
+        for await (const text of response.body!.pipeThrough(new TextDecoderStream())) {
+          attempt.in(SILENCE_MS);
+          const lines = (rest + text).split("\n");
+          rest = lines.pop()!;
+          for (const line of lines.filter(each => each.startsWith("data:"))) {
+            const message: api.LiveMessage = JSON.parse(line.slice("data:".length));
+            if (message.kind === "missed") continue; // A snapshot follows.
+            [after, failures] = [message.version, 0];
+            yield message;
+          }
+        }
+      } catch (error) {
+        if (!signal?.aborted) this.#leave(url, error);
+      } finally {
+        attempt.abort();
+      }
+    }
+  }
+
+  #headers(more?: Record<string, string>) {
+    return new Headers({ ...(this.#token && { Authorization: `Bearer ${this.#token}` }), ...more });
+  }
+
+  /** Goes on to the next gateway, or throws where that would not help. */
+  #leave(url: string, caught: unknown): QuorateError {
+    const error = caught instanceof QuorateError ? caught : new QuorateError(`${url} does not answer: ${(caught as Error).cause ?? caught}`);
+    if (!isTransient(error)) throw error;
+    if (this.#urls[0] === url) this.#urls.push(this.#urls.shift()!);
+    return error;
+  }
+}
+
+async function send(url: string, path: string, request: RequestInit): Promise<Response> {
+  const response = await fetch(`${url}/api/v1/${path}`, request);
+  if (response.ok) return response;
+  const text = await response.text();
+  const problem = text && response.headers.get("Content-Type")?.includes("problem+json") ? JSON.parse(text) : undefined;
+  throw new QuorateError(problem?.detail ?? `${url} answers ${response.status}.`, response.status, problem, 1000 * Number(response.headers.get("Retry-After")) || 0);
+}

@@ -1,0 +1,4 @@
+export type * from "./api.js";
+export * from "./client.js";
+export { QuorateError, type Options, type RequestOptions } from "./connection.js";
+export { LeaseLostError } from "./lease.js";
