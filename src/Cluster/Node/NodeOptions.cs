@@ -1,4 +1,5 @@
 using System.Globalization;
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Node.Access;
 using Quorate.Node.Blobs;
 using Quorate.Node.Hosting;
@@ -57,6 +58,12 @@ public sealed record NodeOptions
     /// </summary>
     public long? QuotaBytes { get; init; }
 
+    /// <summary>
+    /// The version that this node, when it leads, raises the log's format to once all members understand it; null: the format stays, and with it the way back to the earlier
+    /// version. A new cluster takes the newest in any case.
+    /// </summary>
+    public int? Format { get; init; } = FormatTable.Newest;
+
     public BlobOptions Blobs { get; init; } = new();
 
     /// <summary>Milliseconds of one tick: a fifth of the heartbeat, between 1 and 10.</summary>
@@ -78,6 +85,7 @@ public sealed record NodeOptions
             Invariant($"election timeout must end above where it begins and at 60,000 ms at most, but is {ElectionTimeoutMinMs}-{ElectionTimeoutMaxMs} ms"));
         Require(
             QuotaBytes is null or >= MemoryPlan.LeastQuota, Invariant($"quota must be at least {MemoryPlan.LeastQuota} bytes, but is {QuotaBytes}"));
+        Require(Format is null || (Format >= 1 && Format <= FormatTable.Newest), Invariant($"format must be 1 to {FormatTable.Newest} with this version, but is {Format}"));
         Require(Founders.Count == 0 || Founders.Contains(Id), $"id '{Id}' is not among the peers {string.Join(", ", Founders)}");
         return errors;
 
@@ -104,7 +112,8 @@ public sealed record NodeOptions
         }),
         founders,
         Memory.Fit(Snapshots),
-        QuotaBytes ?? Memory.Quota);
+        QuotaBytes ?? Memory.Quota,
+        Format ?? 1);
 
     internal TransportOptions ToTransportOptions() =>
         new() { Node = new NodeId(Id), Listen = Listen, Secret = Secret, Tls = Tls };

@@ -21,8 +21,9 @@ internal static class ClusterProblems
                 ApiProblems.QuotaExceeded,
                 $"The replicated state has {exceeded.Bytes} of {exceeded.Quota} bytes, and this write would let it grow beyond. Nothing was changed. Delete what is not needed, or give every node more memory.")
             .With("quotaBytes", exceeded.Quota),
-        CommandResult.FormatTooNew => new(
-            ApiProblems.ClusterUpgrading, "Some node does not understand this request yet. Nothing was changed. Try again when all nodes run the same version.")
+        CommandResult.FormatTooNew tooNew => new(
+            ApiProblems.ClusterUpgrading,
+            $"This request needs version {tooNew.Since} of the log's format, and the cluster writes {tooNew.Version}. Nothing was changed. Finish the upgrade: all nodes run the new version, with --format {tooNew.Since}.")
         {
             RetryAfterMs = UpgradingRetryMs,
         },

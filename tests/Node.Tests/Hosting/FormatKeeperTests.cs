@@ -35,6 +35,14 @@ public sealed class FormatKeeperTests
         Assert.Null(FormatKeeper.Wanted(_node, version: 1, newest: 2));
     }
 
+    [Fact]
+    public void IsNew_WhileTheLogIsReplayed_IsNotBelieved()
+    {
+        Assert.False(FormatKeeper.IsNew(_node, new(0, 0, Format: 1, new Term(_node.Term.Value - 1))));
+        Assert.False(FormatKeeper.IsNew(_node, new(0, 0, Format: 5, _node.Term)));
+        Assert.True(FormatKeeper.IsNew(_node, new(0, 0, Format: 1, _node.Term)));
+    }
+
     private void Report(NodeId member, int later) =>
         _node.Step(new HeartbeatResponse(GroupId.Default, member, Leader, _node.Term, 0, new MemberReport(1, HasRoom: true, 0, later)));
 }

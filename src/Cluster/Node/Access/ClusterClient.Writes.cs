@@ -68,10 +68,11 @@ public sealed partial class ClusterClient
     /// <summary>As <see cref="ExecuteAsync"/>, for somebody who may find only afterwards that the caller has gone: see <see cref="Withdraw(long)"/>.</summary>
     public async Task<(CommandResult Result, long Request)> RequestAsync(Command command, WriteOptions options, CancellationToken cancel)
     {
-        // Of a full state it is asked first, and in an upgrade, so that what is refused anyway does not fill the log. A retry may have an answer already: it goes the long way.
-        if ((_mirror.Quota.Level == QuotaLevel.Full || _mirror.Formats.Version < FormatTable.Newest) && options is { Session: null, IdempotencyKey: null, Fence: null }
-            && Peek(state => state.WouldRefuse(command)) is not null
-            && await ReadAsync(state => state.WouldRefuse(command), cancel) is { } refusal)
+        // Of a full state it is asked first, and in an upgrade, so that what is refused anyway stays out of the log.
+        // A retry may have an answer already, and goes the long way; but not one of what the format has never allowed.
+        CommandResult? Refusal(ClusterState state) => options is { Session: null, IdempotencyKey: null, Fence: null } ? state.WouldRefuse(command) : state.Formats.Refuse(command);
+        if ((_mirror.Quota.Level == QuotaLevel.Full || _mirror.Formats.Version < FormatTable.Newest)
+            && Peek(Refusal) is not null && await ReadAsync(Refusal, cancel) is { } refusal)
         {
             return (refusal, 0);
         }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Net.Sockets;
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Node.Transport;
 using Command = System.CommandLine.Command;
 
@@ -27,6 +28,12 @@ internal sealed class RunOptions
         Description = "The replicated state that this node can hold: from 1048576. The smallest voter's is the quota of the cluster. Default: three tenths of the memory there is.",
     };
 
+    private readonly Option<string> _format = new("--format")
+    {
+        HelpName = "VERSION",
+        Description = $"Finishes an upgrade: the log's format is raised to this version, {FormatTable.Newest} at most, once all members understand it. There is no way back from it. Default: the format stays as it is; a new cluster has the newest.",
+    };
+
     private readonly Option<string> _secretFile = new("--secret-file")
     {
         HelpName = "FILE",
@@ -45,7 +52,7 @@ internal sealed class RunOptions
 
     public void AddTo(Command command)
     {
-        foreach (var option in (Option[])[_id, _listen, _peers, _data, _region, _heartbeat, _election, _quota, _secretFile, _tls, _join, _leaseReads, _logLevel])
+        foreach (var option in (Option[])[_id, _listen, _peers, _data, _region, _heartbeat, _election, _quota, _format, _secretFile, _tls, _join, _leaseReads, _logLevel])
         {
             command.Add(option);
         }
@@ -77,12 +84,13 @@ internal sealed class RunOptions
             Founders = joins ? [] : [.. peers.Keys.Select(peer => peer.Value)],
             DataDirectory = Text(parsed, _data) ?? ".",
             Region = Text(parsed, _region) ?? "",
-            HeartbeatMs = ReadNumber(_heartbeat, Text(parsed, _heartbeat), errors),
+            HeartbeatMs = ReadNumber(_heartbeat, Text(parsed, _heartbeat), errors) ?? 50,
             ElectionTimeoutMinMs = election.Min,
             ElectionTimeoutMaxMs = election.Max,
             Secret = secret,
             Tls = tls,
             QuotaBytes = ReadBytes(_quota, Text(parsed, _quota), errors),
+            Format = ReadNumber(_format, Text(parsed, _format), errors),
             LeaseReads = parsed.GetResult(_leaseReads) is { Implicit: false },
         };
         errors.AddRange(options.Validate());
@@ -171,12 +179,11 @@ internal sealed class RunOptions
         return preset;
     }
 
-    private static int ReadNumber(Option option, string? text, List<string> errors)
+    private static int? ReadNumber(Option option, string? text, List<string> errors)
     {
-        const int preset = 50;
         if (text is null)
         {
-            return preset;
+            return null;
         }
 
         if (TryParse(text, out var number))
@@ -185,7 +192,7 @@ internal sealed class RunOptions
         }
 
         errors.Add($"{option.Name}: '{text}' is not a number");
-        return preset;
+        return null;
     }
 
     private static long? ReadBytes(Option option, string? text, List<string> errors)

@@ -1,5 +1,6 @@
 using Quorate.Core.Clocks;
 using Quorate.Core.StateMachine.Audit;
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Nodes;
 using Quorate.Node.Diagnostics;
 
@@ -40,6 +41,7 @@ internal sealed class Applier : IDisposable
     private Membership _membership;
     private long _recentBytes;
     private long _appliedIndex;
+    private long _appliedTerm;
     private long _nextDue;
     private long _stateBytes;
     private long _quota;
@@ -68,7 +70,8 @@ internal sealed class Applier : IDisposable
 
     public LeaseTime? NextDue => Volatile.Read(ref _nextDue) is > 0 and var due ? new LeaseTime(due) : null;
 
-    public StateFill Fill => new(Volatile.Read(ref _stateBytes), Volatile.Read(ref _quota), Volatile.Read(ref _format));
+    public StateFill Fill => new(
+        Term: new(Volatile.Read(ref _appliedTerm)), Bytes: Volatile.Read(ref _stateBytes), Quota: Volatile.Read(ref _quota), Format: Volatile.Read(ref _format));
 
     public int QueueLength => _work.Count;
 
@@ -232,6 +235,12 @@ internal sealed class Applier : IDisposable
                 _state.Apply(entry, _events, out _);
                 OnApplied();
             }
+
+            // It would pass over what it does not understand, and hold another state than the others.
+            if (_state.Formats.Version > FormatTable.Newest)
+            {
+                throw new NotSupportedException($"The log's format is version {_state.Formats.Version}, and this node understands {FormatTable.Newest}. Upgrade it.");
+            }
         }
 
         foreach (var entry in entries)
@@ -308,5 +317,8 @@ internal sealed class Applier : IDisposable
         Volatile.Write(ref _stateBytes, _state.Bytes);
         Volatile.Write(ref _quota, _state.Quota.Bytes);
         Volatile.Write(ref _format, _state.Formats.Version);
+
+        // Written last and read first, so that no term is seen with a format from before it.
+        Volatile.Write(ref _appliedTerm, _state.AppliedTerm.Value);
     }
 }

@@ -2,12 +2,21 @@ using Quorate.Core.StateMachine.Formats;
 
 namespace Quorate.Node.Hosting;
 
-/// <summary>Lets a cluster write a newer format once every member understands it, as at the end of a rolling upgrade.</summary>
+/// <summary>
+/// Lets a cluster write a newer format once every member understands it and the operator allows it. Until then the earlier version can read all that is written, and
+/// every node can go back to it.
+/// </summary>
 public static class FormatKeeper
 {
+    /// <summary>
+    /// Whether the format was never raised: such a cluster has nothing to go back to, and waits for no operator. While a log is replayed every cluster looks so;
+    /// only a state that has reached the leader's own term tells.
+    /// </summary>
+    public static bool IsNew(RaftNode node, StateFill state) => state.Format == 1 && state.Term == node.Term;
+
     /// <summary>The version to raise the format to; null when there is nothing to do, and on a node that does not lead.</summary>
     /// <param name="version">The version that the cluster writes; see <see cref="FormatTable.Version"/>.</param>
-    /// <param name="newest">What this node understands.</param>
+    /// <param name="newest">What this node understands, and may raise it to.</param>
     public static int? Wanted(RaftNode node, int version, int newest)
     {
         if (node.Role != RaftRole.Leader || newest <= version)

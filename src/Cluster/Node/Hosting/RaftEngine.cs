@@ -42,6 +42,9 @@ public interface IEngineWorld
     /// <summary>The newest version of the log's format that this program understands.</summary>
     int Format => FormatTable.Newest;
 
+    /// <summary>The version that the format of a cluster that is not new may be raised to.</summary>
+    int AllowedFormat => Format;
+
     /// <summary>What the replicated state counts for, and the quota that it is held to.</summary>
     StateFill Fill => new(Bytes: 0, Quota: 0, Format: 1);
 }
@@ -49,7 +52,8 @@ public interface IEngineWorld
 /// <param name="Bytes">See <see cref="Core.StateMachine.ClusterState.Bytes"/>.</param>
 /// <param name="Quota">0: there is none.</param>
 /// <param name="Format">The version of the log's format that the cluster writes.</param>
-public readonly record struct StateFill(long Bytes, long Quota, int Format);
+/// <param name="Term">Of the last entry applied; the rest is at least as new.</param>
+public readonly record struct StateFill(long Bytes, long Quota, int Format, Term Term = default);
 
 /// <summary>
 /// The only place where save-before-send lives: feeds one <see cref="RaftNode"/> and carries out what it answers, in the order
@@ -137,7 +141,8 @@ public sealed class RaftEngine(RaftNode node, IEngineWorld world)
 
     private void KeepFormat()
     {
-        if (FormatKeeper.Wanted(node, world.Fill.Format, world.Format) is { } format
+        var state = world.Fill;
+        if (FormatKeeper.Wanted(node, state.Format, FormatKeeper.IsNew(node, state) ? world.Format : world.AllowedFormat) is { } format
             && _formatProposed != (format, node.Term)
             && node.Propose(CommandCodec.Encode(new CommandEnvelope(default, new FormatRaise(format))), node.Term).Status == ProposeStatus.Accepted)
         {

@@ -105,6 +105,8 @@ public sealed partial class RaftHost : IEngineWorld, IStateReader, IDisposable
 
     public long Capacity => _options.Capacity;
 
+    public int AllowedFormat => _options.AllowedFormat;
+
     public StateFill Fill => _applier.Fill;
 
     public IReadOnlyList<PeerCard> Connected => _connected();
@@ -296,4 +298,5 @@ public sealed partial class RaftHost : IEngineWorld, IStateReader, IDisposable
 /// <summary>How a group runs on this node.</summary>
 /// <param name="Founders">The voters a new cluster begins with; empty for a node that will be added to a running one.</param>
 /// <param name="Capacity">The replicated state that it can hold, in bytes; 0: it names no limit.</param>
-public sealed record RaftHostOptions(RaftConfig Raft, IReadOnlyList<NodeId> Founders, SnapshotPolicy Snapshots, long Capacity = 0);
+/// <param name="AllowedFormat">See <see cref="IEngineWorld.AllowedFormat"/>.</param>
+public sealed record RaftHostOptions(RaftConfig Raft, IReadOnlyList<NodeId> Founders, SnapshotPolicy Snapshots, long Capacity = 0, int AllowedFormat = 1);

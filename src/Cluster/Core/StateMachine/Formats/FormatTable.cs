@@ -40,7 +40,7 @@ public sealed class FormatTable : StateTable
     public int Version { get; private set; } = 1;
 
     /// <summary>What a command is answered that came with a later version; null: it is carried out. An older node does nothing with it either.</summary>
-    internal CommandResult.FormatTooNew? Refuse(Command command) =>
+    public CommandResult.FormatTooNew? Refuse(Command command) =>
         Version < Newest && command.Since is var since && since > Version ? new CommandResult.FormatTooNew(since, Version) : null;
 
     internal CommandResult Apply(FormatRaise raise)
