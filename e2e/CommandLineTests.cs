@@ -3,7 +3,7 @@ namespace Quorate.EndToEnd;
 public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal>
 {
     private const string Stubborn = """
-        quorate lock $name --ttl 3s -- sh -c 'trap "" TERM; sleep 300 & echo $! > child; wait' & holder=$!
+        quorate lock $name --ttl 3s -- sh -c 'trap "" TERM; timeout 300 sleep 300 & echo $! > child; wait' & holder=$!
         await test -s child
         export -f gone
 
@@ -68,12 +68,14 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
         """));
 
     [Fact]
-    public async Task ExitCodes_areAsListed() => Assert.Equal("3 127 75 64 64 66 65 77 @a --try piped", await terminal.RunAsync("""
+    public async Task ExitCodes_areAsListed() => Assert.Equal("3 127 75 64 64 64 64 66 65 77 @a --try piped", await terminal.RunAsync("""
         code quorate lock a -- sh -c 'exit 3'
         code quorate lock a -- no-such-program
         code quorate lock a -- quorate lock a --try -- true
         code quorate lock a --ttl soon -- true
         code quorate kv put a '{"cut":'
+        code quorate kv put a --strnig
+        code quorate lock -- echo true
         code quorate kv get a
         code quorate kv put a 1 --if-revision 1
         QUORATE_TOKEN=wrong code quorate status

@@ -27,6 +27,9 @@ internal sealed class Call(ParseResult parsed, Signals signals)
 
     public IReadOnlyList<string> Rest => parsed.UnmatchedTokens;
 
+    /// <summary>What stands after <c>--</c>.</summary>
+    public IEnumerable<string> Verbatim => parsed.Tokens.SkipWhile(token => token.Type != System.CommandLine.Parsing.TokenType.DoubleDash).Skip(1).Select(token => token.Value);
+
     public Exit Exit { get; set; }
 
     public static string JsonOf(object? value) => JsonSerializer.Serialize(value, Json);

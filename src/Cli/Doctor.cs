@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using Quorate.Core.StateMachine.Formats;
 using static Quorate.Cli.Syntax;
 
 namespace Quorate.Cli;
@@ -56,10 +57,16 @@ internal sealed class Doctor(Call call)
                 "They differ. Back up, then start the odd node with an empty directory.");
         }
 
+        if (int.TryParse((await ReadAsync("settings", client.GetSettingsAsync(stop)))?.Items.FirstOrDefault(setting => setting.Key == "format")?.Value, out var format))
+        {
+            Note(
+                "upgrade", format >= FormatTable.Newest, ProblemSeverities.Info, $"The log has format {format}; this version knows {FormatTable.Newest}.",
+                $"Once all nodes are upgraded and need not go back, restart them with --format {FormatTable.Newest}.");
+        }
+
         _findings.AddRange((await ReadAsync("problems", client.GetProblemsAsync(stop)))?.Items.Select(problem => new Finding(problem.Kind, problem.Severity, problem.Message, problem.Advice)) ?? []);
         if (call.Get(Bundle) is not null)
         {
-            await ReadAsync("settings", client.GetSettingsAsync(stop));
             await ReadAsync("beliefs", client.GetBeliefsAsync(stop));
             await ReadAsync("timeline", client.GetTimelineAsync(cancellation: stop));
         }

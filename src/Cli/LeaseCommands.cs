@@ -8,6 +8,9 @@ internal static class LeaseCommands
 {
     private const string TokenVariable = "QUORATE_FENCING_TOKEN";
 
+    /// <summary>For the answer, beyond the time that is waited: enough to pass over a gateway that cannot be reached.</summary>
+    private static readonly TimeSpan Slack = TimeSpan.FromSeconds(8);
+
     private static readonly Argument<string> Name = Word("name", "The same for all who compete.");
     private static readonly Argument<string[]> Guarded = new("command") { Description = $"After --. It finds its fencing token in {TokenVariable}, and its exit code is returned.", Arity = ArgumentArity.OneOrMore };
     private static readonly Option<bool> Try = Flag<bool>("--try", "Do not wait: exit with 75 when somebody else has it.");
@@ -20,7 +23,7 @@ internal static class LeaseCommands
         return new Command("lock", "Runs a command while holding a lock, and stops it before the lock can go to somebody else.") { Name, Guarded, Try, Wait, Ttl, permits }.Runs(async call =>
         {
             var options = new LockOptions { Ttl = TtlOf(call.Get(Ttl)), Permits = call.Get(permits) };
-            await using var held = await WaitForAsync(call, LockOptions.LongestWait, wait => call.Client.Locks.TryAcquireAsync(call.Get(Name), options with { Wait = wait }, call.Stop));
+            await using var held = await WaitForAsync(call, LockOptions.LongestWait, (wait, cancel) => call.Client.Locks.TryAcquireAsync(call.Get(Name), options with { Wait = wait }, cancel));
             call.Exit = (Exit)await Supervisor.GuardAsync(held, options.Ttl, call.Get(Guarded), new() { ["QUORATE_LOCK"] = held.Name, [TokenVariable] = held.Fence.Token }, call.Signals);
         });
     }
@@ -31,10 +34,10 @@ internal static class LeaseCommands
         var stand = new CampaignRequest($"{Environment.MachineName}/{Environment.ProcessId}/{Guid.NewGuid():N}", TtlMs: (long)ttl.TotalMilliseconds);
         try
         {
-            var won = await WaitForAsync(call, TimeSpan.FromSeconds(Math.Min(ttl.TotalSeconds / 3, 20)), async wait =>
+            var won = await WaitForAsync(call, TimeSpan.FromSeconds(Math.Min(ttl.TotalSeconds / 3, 20)), async (wait, cancel) =>
             {
                 sentAt = BootClock.Instance.GetTimestamp();
-                return await client.CampaignAsync(name, stand with { WaitMs = (long)wait.TotalMilliseconds }, call.Stop) is { Elected: true } elected ? elected : null;
+                return await client.CampaignAsync(name, stand with { WaitMs = (long)wait.TotalMilliseconds }, cancel) is { Elected: true } elected ? elected : null;
             });
             var token = won.FencingToken!.Value;
             await using var term = new RenewedLease(new(name, token), ttl, sentAt, async cancel => await client.RenewTermAsync(name, new(stand.Candidate, token), cancel) is not null);
@@ -51,17 +54,42 @@ internal static class LeaseCommands
     public static TimeSpan TtlOf(TimeSpan? given) =>
         given < TimeSpan.FromSeconds(1) || given > TimeSpan.FromDays(1) ? throw new ExitException(Exit.Usage, "--ttl must be from 1s to 1d.") : given ?? TimeSpan.FromSeconds(15);
 
-    private static async Task<T> WaitForAsync<T>(Call call, TimeSpan longest, Func<TimeSpan, Task<T?>> ask)
+    /// <summary>Asks for as long as the caller would wait, over any outage.</summary>
+    private static async Task<T> WaitForAsync<T>(Call call, TimeSpan longest, Func<TimeSpan, CancellationToken, Task<T?>> ask)
     {
-        var (patience, waited) = (call.Get(Try) ? TimeSpan.Zero : call.Get(Wait) ?? TimeSpan.MaxValue, Stopwatch.StartNew());
-        do
+        if (!call.Verbatim.SequenceEqual(call.Get(Guarded)))
         {
-            if (await ask(TimeSpan.FromTicks(Math.Clamp((patience - waited.Elapsed).Ticks, 0, longest.Ticks))) is { } granted)
+            throw new ExitException(Exit.Usage, "One name comes first, then --, then the command.");
+        }
+
+        var (patience, waited) = (call.Get(Try) ? TimeSpan.Zero : call.Get(Wait) ?? TimeSpan.MaxValue, Stopwatch.StartNew());
+        while (true)
+        {
+            var (wait, failure) = (TimeSpan.FromTicks(Math.Clamp((patience - waited.Elapsed).Ticks, 0, longest.Ticks)), (string?)null);
+            using var limit = CancellationTokenSource.CreateLinkedTokenSource(call.Stop);
+            limit.CancelAfter(wait + Slack);
+            try
             {
-                return granted;
+                if (await ask(wait, limit.Token) is { } granted)
+                {
+                    return granted;
+                }
+            }
+            catch (Exception error) when (Outages.IsTransient(error) && !call.Stop.IsCancellationRequested)
+            {
+                failure = error is OperationCanceledException ? "No gateway with a quorum answers. 'quorate doctor' finds out why." : error.Message;
+            }
+
+            if (waited.Elapsed >= patience)
+            {
+                throw new ExitException(failure is null ? Exit.Busy : Exit.Unavailable, failure ?? $"Somebody else has '{call.Get(Name)}'.");
+            }
+
+            if (failure is not null)
+            {
+                Call.Complain($"Still waiting. {failure}");
+                await Task.Delay(TimeSpan.FromSeconds(1), call.Stop);
             }
         }
-        while (waited.Elapsed < patience);
-        throw new ExitException(Exit.Busy, $"Somebody else has '{call.Get(Name)}'.");
     }
 }

@@ -29,7 +29,7 @@ internal static class MessageCommands
 
     private static async Task SendAsync(Call call)
     {
-        using TextReader lines = call.Get(Body) is null or "-" ? Console.In : TextReader.Null;
+        using TextReader lines = call.Get(Body) is null or "-" ? Input : TextReader.Null;
         for (var body = lines == TextReader.Null ? call.Get(Body) : ""; body is not null; body = await Task.Run(lines.ReadLine).WaitAsync(call.Stop))
         {
             if (body.Length > 0)

@@ -12,9 +12,9 @@ internal static class SetupCommands
 
     private static readonly Dictionary<string, string> Completions = new()
     {
-        ["bash"] = """_quorate() { local line=${COMP_LINE:0:COMP_POINT}; COMPREPLY=($(compgen -W "$(quorate '[suggest]' "${line#* }")" -- "$2")); }; complete -o default -F _quorate quorate""",
-        ["zsh"] = """_quorate() { compadd -- ${(f)"$(quorate '[suggest]' "${words[2,CURRENT]}")"} }; compdef _quorate quorate""",
-        ["fish"] = """complete -c quorate -f -a '(quorate "[suggest]" (commandline -cp | string split -m1 -f2 " "))'""",
+        ["bash"] = """_quorate() { COMPREPLY=($(compgen -W "$(quorate "[suggest:$COMP_POINT]" "$COMP_LINE")" -- "$2")); }; complete -o default -F _quorate quorate""",
+        ["zsh"] = """_quorate() { local line="${words[1,CURRENT]}"; compadd -- ${(f)"$(quorate "[suggest:${#line}]" "$line")"} }; compdef _quorate quorate""",
+        ["fish"] = """complete -c quorate -f -a '(quorate "[suggest:"(commandline -cp | string length)"]" (commandline -cp))'""",
     };
 
     public static Command Dev() => new Command("dev", "Starts three nodes and the console, as the context 'dev'. Takes a gateway's options, such as --demo, --urls and --data.") { TreatUnmatchedTokensAsErrors = false }

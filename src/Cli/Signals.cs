@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Runtime.InteropServices;
 
 namespace Quorate.Cli;
@@ -5,6 +6,7 @@ namespace Quorate.Cli;
 /// <summary>Takes the signals that would end this process, so that it can pass them on and give back what it holds.</summary>
 internal sealed class Signals : IDisposable
 {
+    public const int Interrupt = 2;
     public const int Kill = 9;
     public const int Terminate = 15;
 
@@ -16,7 +18,7 @@ internal sealed class Signals : IDisposable
     public Signals()
     {
         int[] users = OperatingSystem.IsWindows() ? [] : OperatingSystem.IsLinux() ? [10, 12] : [30, 31];
-        _registrations = [On(PosixSignal.SIGHUP, 1), On(PosixSignal.SIGINT, 2), On(PosixSignal.SIGQUIT, 3), On(PosixSignal.SIGTERM, Terminate), .. users.Select(number => On((PosixSignal)number, number))];
+        _registrations = [On(PosixSignal.SIGHUP, 1), On(PosixSignal.SIGINT, Interrupt), On(PosixSignal.SIGQUIT, 3), On(PosixSignal.SIGTERM, Terminate), .. users.Select(number => On((PosixSignal)number, number))];
     }
 
     public event Action<int>? Received;
@@ -26,9 +28,25 @@ internal sealed class Signals : IDisposable
 
     public int Last { get; private set; }
 
-    /// <param name="process">Negative: a process group; 0: this process's.</param>
+    /// <param name="process">Negative: a process group.</param>
     /// <returns>Whether there is such a process.</returns>
     public static bool Send(int process, int number) => !OperatingSystem.IsWindows() && kill(process, number) == 0;
+
+    /// <summary>To a leader's group, and first to the other groups of its session, such as <c>timeout</c> makes.</summary>
+    /// <returns>Whether anybody is in it.</returns>
+    public static bool SendToSession(int leader, int number) => !OperatingSystem.IsWindows()
+        && Process.GetProcesses().Where(each => getsid(each.Id) == leader).Select(each => getpgid(each.Id)).Where(group => group > 1 && group != leader)
+            .Distinct().Append(leader).Count(group => Send(-group, number)) > 0;
+
+    /// <summary>A shell ends its loop only when a command has died of the interrupt.</summary>
+    public static void DieOfInterrupt()
+    {
+        if (!OperatingSystem.IsWindows())
+        {
+            signal(Interrupt, 0);
+            Send(Environment.ProcessId, Interrupt);
+        }
+    }
 
     /// <summary>Makes this process the leader of a new session and process group, whose children end at a broken pipe as programs expect to: .NET ignores that signal.</summary>
     public static void LeadGroup()
@@ -48,6 +66,12 @@ internal sealed class Signals : IDisposable
     }
 
     public void Dispose() => Array.ForEach(_registrations, registration => registration.Dispose());
+
+    [DllImport("libc")]
+    private static extern int getsid(int process);
+
+    [DllImport("libc")]
+    private static extern int getpgid(int process);
 
     [DllImport("libc")]
     private static extern int kill(int process, int number);

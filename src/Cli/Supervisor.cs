@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.IO.Pipes;
+using System.Runtime.InteropServices;
 
 namespace Quorate.Cli;
 
@@ -32,26 +33,28 @@ internal static class Supervisor
             start.Environment[name] = value?.ToString();
         }
 
+        // Ctrl+Z would stop the renewals, and not the command.
+        using var awake = OperatingSystem.IsWindows() ? null : PosixSignalRegistration.Create(PosixSignal.SIGTSTP, context => context.Cancel = true);
         using var supervisor = Process.Start(start)!;
         pipe.DisposeLocalCopyOfClientHandle();
         signals.Received += Forward;
         _ = input is null ? null : FeedAsync(supervisor.StandardInput, input);
         var wasLate = await TellAsync(new BinaryWriter(pipe), lease, ttl / 4, supervisor.WaitForExitAsync());
 
-        Signals.Send(-supervisor.Id, Signals.Terminate);
-        for (var waited = 0; waited < LastGraceMs && lease.IsHeld && Signals.Send(-supervisor.Id, 0); waited += TickMs)
+        Signals.SendToSession(supervisor.Id, Signals.Terminate);
+        for (var waited = 0; waited < LastGraceMs && lease.IsHeld && Signals.SendToSession(supervisor.Id, 0); waited += TickMs)
         {
             await Task.Delay(TickMs);
         }
 
-        Signals.Send(-supervisor.Id, Signals.Kill);
+        Signals.SendToSession(supervisor.Id, Signals.Kill);
         signals.Received -= Forward;
         return wasLate && supervisor.ExitCode == (int)Exit.Signalled + Signals.Kill
             ? throw new ExitException(Exit.LeaseLost, "The lease was taken away or could not be renewed, so the command was stopped.")
             : supervisor.ExitCode;
 
         // In its first moments it leads no group yet.
-        void Forward(int number) => _ = Signals.Send(-supervisor.Id, number) || Signals.Send(supervisor.Id, number);
+        void Forward(int number) => _ = Signals.SendToSession(supervisor.Id, number) || Signals.Send(supervisor.Id, number);
     }
 
     /// <summary>The supervisor's own side.</summary>
@@ -77,7 +80,8 @@ internal static class Supervisor
 
         try
         {
-            using var child = Process.Start(Resolve(command[0]), command[1..]);
+            // Found and started as by a shell. .NET would prefer a file of that name in the working directory.
+            using var child = OperatingSystem.IsWindows() ? Process.Start(command[0], command[1..]) : Process.Start("/bin/sh", ["-c", "exec \"$@\"", "quorate", .. command]);
             var exit = child.WaitForExitAsync();
             while (!listening.IsCompleted && Environment.TickCount64 < terminateAt)
             {
@@ -87,9 +91,9 @@ internal static class Supervisor
                 }
             }
 
-            Signals.Send(0, Signals.Terminate);
+            Signals.SendToSession(Environment.ProcessId, Signals.Terminate);
             child.WaitForExit((int)Math.Clamp(killAt - Environment.TickCount64, 0, listening.IsCompleted ? LastGraceMs : int.MaxValue));
-            Signals.Send(0, Signals.Kill);
+            Signals.SendToSession(Environment.ProcessId, Signals.Kill);
 
             // Only Windows, which has no process groups, comes this far.
             child.Kill(entireProcessTree: true);
@@ -97,14 +101,10 @@ internal static class Supervisor
         }
         catch (Win32Exception error)
         {
-            Call.Complain($"{command[0]}: {new Win32Exception(error.NativeErrorCode).Message}");
+            Call.Complain($"{command[0]}: {error.Message}");
             return (int)Exit.CannotRun;
         }
     }
-
-    /// <summary>As a shell does. .NET would prefer a file of that name in the working directory.</summary>
-    private static string Resolve(string program) => OperatingSystem.IsWindows() ? program : Path.GetFullPath(program.Contains('/') ? program
-        : (Environment.GetEnvironmentVariable("PATH") ?? "/usr/bin:/bin").Split(':').Select(folder => Path.Combine(folder, program)).FirstOrDefault(File.Exists) ?? throw new Win32Exception(2));
 
     /// <returns>Whether a deadline passed, or the lease was lost, before the exit.</returns>
     private static async Task<bool> TellAsync(BinaryWriter deadlines, Lease lease, TimeSpan grace, Task exit)

@@ -1,4 +1,6 @@
+using System.CommandLine.Parsing;
 using System.Globalization;
+using System.Text;
 
 namespace Quorate.Cli;
 
@@ -6,6 +8,9 @@ namespace Quorate.Cli;
 internal static class Syntax
 {
     private static readonly Dictionary<string, double> UnitMs = new() { ["ms"] = 1, [""] = 1000, ["s"] = 1000, ["m"] = 60_000, ["h"] = 3_600_000, ["d"] = 86_400_000 };
+
+    /// <summary>Without a byte order mark. What is no UTF-8 is refused, and not stored as something else.</summary>
+    public static TextReader Input => field ??= new StreamReader(Console.OpenStandardInput(), new UTF8Encoding(true, throwOnInvalidBytes: true));
 
     public static Command Runs(this Command command, Func<Call, Task> action)
     {
@@ -15,18 +20,25 @@ internal static class Syntax
             var call = new Call(parsed, signals);
             try
             {
+                RefuseSlips(parsed);
                 await action(call);
-                return (int)call.Exit;
             }
             catch (OperationCanceledException) when (signals.Stop.IsCancellationRequested)
             {
-                return (int)Exit.Signalled + signals.Last;
+                call.Exit = Exit.Signalled + signals.Last;
             }
             catch (Exception error) when (ExitException.CodeOf(error) is { } code)
             {
                 Call.Complain(error.Message);
-                return (int)code;
+                call.Exit = code;
             }
+
+            if (signals.Last == Signals.Interrupt && call.Exit == Exit.Signalled + Signals.Interrupt)
+            {
+                Signals.DieOfInterrupt();
+            }
+
+            return (int)call.Exit;
         });
         return command;
     }
@@ -68,5 +80,20 @@ internal static class Syntax
     }
 
     /// <summary>An argument, or all of the standard input where it is left out or <c>-</c>.</summary>
-    public static async Task<string> OrInputAsync(string? argument, CancellationToken stop) => argument is null or "-" ? (await Task.Run(Console.In.ReadToEnd).WaitAsync(stop)).TrimEnd('\r', '\n') : argument;
+    public static async Task<string> OrInputAsync(string? argument, CancellationToken stop) => argument is null or "-" ? (await Task.Run(Input.ReadToEnd).WaitAsync(stop)).TrimEnd('\r', '\n') : argument;
+
+    /// <summary>The parser takes a mistyped option for a name or a value, and the runtime replaces bytes that are no UTF-8.</summary>
+    private static void RefuseSlips(ParseResult parsed)
+    {
+        var words = parsed.CommandResult.Children.OfType<ArgumentResult>().SelectMany(argument => argument.Tokens);
+        if (parsed.Tokens.TakeWhile(token => token.Type != TokenType.DoubleDash).Intersect(words).FirstOrDefault(word => word.Value is ['-', not (>= '0' and <= '9'), ..]) is { } slip)
+        {
+            throw new ExitException(Exit.Usage, $"There is no option {slip.Value}. What only looks like one goes after --.");
+        }
+
+        if (parsed.Tokens.Any(token => token.Value.Contains('\uFFFD')))
+        {
+            throw new ExitException(Exit.Usage, "An argument is no UTF-8.");
+        }
+    }
 }
