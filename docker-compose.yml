@@ -1,68 +1,120 @@
-# Three nodes and a gateway, with a Redis and a Kafka that its console shows, each a container of its own. Build the images first, with the SDK alone:
+# Three nodes, two gateways behind a proxy, PostgreSQL for the history, Redis behind the cache, and a Kafka that the console shows.
 #
-#   dotnet publish src/Cluster/Node -t:PublishContainer -p:ContainerRepository=quorate/node
-#   dotnet publish src/Gateway -t:PublishContainer -p:ContainerRepository=quorate/gateway
-#   export QUORATE_SECRET=$(openssl rand -hex 32)
-#   docker-compose up
+#   docker compose up
 #
-# The containers share the host's network and keep to its loopback address, as long as there are no certificates. The console is on http://localhost:5080;
-# `docker-compose logs gateway` has the link that signs in.
+# The console is at https://localhost:8443; gateway1 prints the link that signs in. docs/DEPLOY.md says more, and deploy/local.sh starts the same without containers.
+name: quorate
+
+x-peers: &peers n1=n1:7000,n2=n2:7000,n3=n3:7000
 
 x-node: &node
-  image: quorate/node:latest
-  network_mode: host
+  build: &node-image { context: ., dockerfile: deploy/compose/Dockerfile, target: node }
   restart: unless-stopped
-  environment:
-    QUORATE_SECRET: ${QUORATE_SECRET:?set it to a long random text}
+  depends_on: &prepared
+    prepare: { condition: service_completed_successfully }
 
-x-peers: &peers n1=127.0.0.1:7001,n2=127.0.0.1:7002,n3=127.0.0.1:7003
+x-gateway: &gateway
+  build: { context: ., dockerfile: deploy/compose/Dockerfile, target: gateway }
+  restart: unless-stopped
+  depends_on:
+    <<: *prepared
+    postgres: { condition: service_healthy }
+  environment:
+    # The proxy's port, so that the link which a gateway prints is right; and one for the health check.
+    urls: https://0.0.0.0:8443;http://127.0.0.1:5080
+    Cluster__Members: *peers
+    Cluster__DataDirectory: /data
+    Cluster__SecretFile: /secrets/secret
+    Cluster__Tls: /secrets
+    Gateway__Tls: /secrets
+    Gateway__BehindProxy: "true"
+    Gateway__Proxies: 10.0.0.0/8,172.16.0.0/12,192.168.0.0/16
+    ConnectionStrings__ArchiveFile: /secrets/archive
+    ConnectionStrings__Redis: redis:6379
+    Systems__redis: redis://redis:6379
+    Systems__kafka: kafka://kafka:9092
 
 services:
+  # Ends when it has made certificates and passwords. Every other service sees its own only.
+  prepare:
+    build: *node-image
+    user: root
+    healthcheck: { disable: true }
+    entrypoint: [sh, -ec]
+    command:
+      - |
+        sh /prepare.sh /secrets /app/quorate-node.dll postgres:5432
+        chown -R 1654 /secrets
+        chmod -R a+rX /secrets/postgres
+    volumes:
+      - ./deploy/compose/prepare.sh:/prepare.sh:ro,z
+      - authority:/secrets
+      - n1-secrets:/secrets/n1
+      - n2-secrets:/secrets/n2
+      - n3-secrets:/secrets/n3
+      - gateway-secrets:/secrets/gateway
+      - proxy-secrets:/secrets/localhost
+      - postgres-secrets:/secrets/postgres
   n1:
     <<: *node
-    command: [--id, n1, --listen, "127.0.0.1:7001", --peers, *peers, --data, /data]
-    volumes: [n1:/data]
+    command: [--id, n1, --peers, *peers, --listen, "0.0.0.0:7000", --probes, "127.0.0.1:7080", --data, /data, --tls, /secrets, --secret-file, /secrets/secret]
+    volumes: ["n1:/data", "n1-secrets:/secrets:ro"]
   n2:
     <<: *node
-    command: [--id, n2, --listen, "127.0.0.1:7002", --peers, *peers, --data, /data]
-    volumes: [n2:/data]
+    command: [--id, n2, --peers, *peers, --listen, "0.0.0.0:7000", --probes, "127.0.0.1:7080", --data, /data, --tls, /secrets, --secret-file, /secrets/secret]
+    volumes: ["n2:/data", "n2-secrets:/secrets:ro"]
   n3:
     <<: *node
-    command: [--id, n3, --listen, "127.0.0.1:7003", --peers, *peers, --data, /data]
-    volumes: [n3:/data]
+    command: [--id, n3, --peers, *peers, --listen, "0.0.0.0:7000", --probes, "127.0.0.1:7080", --data, /data, --tls, /secrets, --secret-file, /secrets/secret]
+    volumes: ["n3:/data", "n3-secrets:/secrets:ro"]
+  gateway1:
+    <<: *gateway
+    volumes: ["gateway1:/data", "gateway-secrets:/secrets:ro"]
+  gateway2:
+    <<: *gateway
+    volumes: ["gateway2:/data", "gateway-secrets:/secrets:ro"]
+  proxy:
+    image: haproxy:3.0
+    user: "1654"
+    restart: unless-stopped
+    depends_on: *prepared
+    ports: ["127.0.0.1:8443:8443"]
+    environment: { LISTEN: ":8443", SECRETS: /secrets, GATEWAY1: "gateway1:8443", GATEWAY2: "gateway2:8443" }
+    volumes: ["./deploy/compose/haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro,z", "proxy-secrets:/secrets:ro"]
+  postgres:
+    image: postgres:15
+    restart: unless-stopped
+    depends_on: *prepared
+    environment: { POSTGRES_USER: quorate, POSTGRES_DB: postgres, POSTGRES_PASSWORD_FILE: /secrets/password }
+    healthcheck: { test: pg_isready -h 127.0.0.1 -U quorate -d postgres, interval: 5s, start_period: 1m }
+    volumes: ["postgres:/var/lib/postgresql/data", "postgres-secrets:/secrets:ro"]
   redis:
     image: redis:7
-    network_mode: host
     restart: unless-stopped
-    command: [--bind, 127.0.0.1]
+    command: [--save, ""]
   kafka:
     image: apache/kafka:3.9.0
-    network_mode: host
     restart: unless-stopped
     environment:
       KAFKA_NODE_ID: 1
       KAFKA_PROCESS_ROLES: broker,controller
-      KAFKA_LISTENERS: PLAINTEXT://127.0.0.1:9092,CONTROLLER://127.0.0.1:9093
-      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://127.0.0.1:9092
+      KAFKA_LISTENERS: PLAINTEXT://:9092,CONTROLLER://localhost:9093
+      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka:9092
       KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
-      KAFKA_CONTROLLER_QUORUM_VOTERS: 1@127.0.0.1:9093
+      KAFKA_CONTROLLER_QUORUM_VOTERS: 1@localhost:9093
       KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 1
-  gateway:
-    image: quorate/gateway:latest
-    network_mode: host
-    restart: unless-stopped
-    depends_on: [n1, n2, n3, redis, kafka]
-    environment:
-      Cluster__Members: *peers
-      Cluster__Secret: ${QUORATE_SECRET:?set it to a long random text}
-      Cluster__DataDirectory: /data
-      Systems__redis: redis://127.0.0.1:6379
-      Systems__kafka: kafka://127.0.0.1:9092
-      urls: http://localhost:5080
-    volumes: [gateway:/data]
 
 volumes:
   n1:
   n2:
   n3:
-  gateway:
+  gateway1:
+  gateway2:
+  postgres:
+  authority:
+  n1-secrets:
+  n2-secrets:
+  n3-secrets:
+  gateway-secrets:
+  proxy-secrets:
+  postgres-secrets:

@@ -32,6 +32,8 @@ install_missing() {
   need curl curl "the end-to-end tests"
   need etcd etcd-server "etcd as the log, and in the console"
   need etcdctl etcd-client "the same"
+  need haproxy haproxy "the proxy before two gateways"
+  need systemd-analyze systemd "checking the units"
   need java default-jre-headless "a Kafka broker"
   need npm npm "clients in JavaScript and TypeScript"
   need promtool prometheus "the rules for Prometheus"
@@ -47,6 +49,14 @@ install_missing() {
   else
     say "Not installed, so some tests are skipped: ${missing[*]#*|}"
   fi
+}
+
+# Debian has no Helm. Without it the tests of the chart are skipped.
+install_helm() {
+  PATH=$PATH:$PWD/artifacts/helm/bin
+  command -v helm >/dev/null 2>&1 && return
+  command -v micromamba >/dev/null 2>&1 && micromamba create -y -q -p "$PWD/artifacts/helm" -c conda-forge kubernetes-helm >/dev/null ||
+    say "Not installed, so some tests are skipped: helm (the chart)"
 }
 
 count() { # attribute, trx file
@@ -118,7 +128,9 @@ judge_project() { # project file
 }
 
 command -v dotnet >/dev/null 2>&1 || give_up "The .NET 10 SDK is missing: https://dotnet.microsoft.com/download"
+PATH=$PATH:/usr/sbin
 install_missing
+install_helm
 
 rm -rf "$results" && mkdir -p "$results"
 say "Building"

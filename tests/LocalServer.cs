@@ -19,8 +19,10 @@ internal class LocalServer(string program, int port, string[] arguments) : IAsyn
 
     /// <summary>Why a test is skipped; null when the programs are there, and with <c>CI=true</c>, where it fails without them.</summary>
     public static string? WhyMissing(params string[] programs) => Environment.GetEnvironmentVariable("CI") == "true" ? null : programs
-        .Where(name => !(Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Any(folder => File.Exists(Path.Combine(folder, name))))
+        .Where(name => !IsOnPath(name))
         .Select(name => $"{name} is not installed").FirstOrDefault();
+
+    public static bool IsOnPath(string name) => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Any(folder => File.Exists(Path.Combine(folder, name)));
 
     /// <summary>Runs a program to its end.</summary>
     /// <returns>Its output.</returns>

@@ -78,8 +78,9 @@ internal static class CertsCommand
             request.CertificateExtensions.Add(hosts.Build());
         }
 
+        var first = DateTimeOffset.UtcNow - Before > authority.NotBefore ? DateTimeOffset.UtcNow - Before : authority.NotBefore;
         var last = until < authority.NotAfter ? until : authority.NotAfter;
-        return request.Create(authority, DateTimeOffset.UtcNow - Before, last, RandomNumberGenerator.GetBytes(16));
+        return request.Create(authority, first, last, RandomNumberGenerator.GetBytes(16));
     }
 
     private static void Write(string path, string text) => DurableFile.Replace(path, Encoding.ASCII.GetBytes(text.TrimEnd() + "\n"));

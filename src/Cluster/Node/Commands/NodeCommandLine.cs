@@ -127,6 +127,11 @@ internal static class NodeCommandLine
             parsed.GetRequiredValue(CertsOut),
             parsed.GetValue(CertsDays),
             [.. CertsFor.SelectMany(each => (parsed.GetValue(each.Names) ?? []).SelectMany(names => names.Split(',')).Select(name => new CertificateName(each.Role, name.Trim())))]));
+        var url = new Argument<string>("URL") { Description = "Such as http://127.0.0.1:7080/healthz/ready." };
+        var probe = new Command("probe", "Asks a node or a gateway for its health. Exit codes: 0 well, 1 not.") { url };
+        probe.SetAction(parsed => Probes.AskAsync(parsed.GetRequiredValue(url)).GetAwaiter().GetResult());
+        root.Add(probe);
+        root.Add(RunOptions.Lead());
         root.Add(certs);
         root.Add(verify);
         root.Add(restore);

@@ -31,6 +31,7 @@ internal static class RunCommand
         Warmup.Run();
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
+        using var probes = settings.Probes is { } address ? Probes.Serve(address, node) : null;
         node.Start();
         Introduce(settings, node);
 

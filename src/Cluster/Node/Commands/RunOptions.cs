@@ -7,7 +7,7 @@ using Command = System.CommandLine.Command;
 namespace Quorate.Node.Commands;
 
 /// <summary>What a node runs with.</summary>
-internal sealed record RunSettings(NodeOptions Node, IReadOnlyDictionary<NodeId, EndPoint> Peers, LogLevel LogLevel);
+internal sealed record RunSettings(NodeOptions Node, IReadOnlyDictionary<NodeId, EndPoint> Peers, LogLevel LogLevel, IPEndPoint? Probes);
 
 /// <summary>The options of the node itself. All are read as text, so that every mistake gets a sentence of its own.</summary>
 internal sealed class RunOptions
@@ -39,13 +39,19 @@ internal sealed class RunOptions
         Description = "Encrypts all connections. Directory with tls.crt, tls.key and ca.crt, as 'quorate-node certs' makes them; read again when they change. The same on every node. Default: none.",
     };
 
+    private readonly Option<string> _probes = new("--probes")
+    {
+        HelpName = "HOST:PORT",
+        Description = "Where to answer /healthz/live and /healthz/ready, in plain HTTP and to anybody. Default: nowhere.",
+    };
+
     private readonly Option<bool> _join = new("--join") { Description = "Never found a cluster with the peers, only join one that exists. Not needed: an empty node finds out. Default: off." };
     private readonly Option<bool> _leaseReads = new("--lease-reads") { Description = "Serve reads from a lease of the leader instead of asking a quorum each time. Needs clocks that drift by less than a fifth; slows the replacement of a crashed leader to the election timeout. The same on every node. Default: off." };
     private readonly Option<string> _logLevel = Optional("--log-level", "LEVEL", "information", "Least level that is logged: trace, debug, information, warning, error, critical or none.");
 
     public void AddTo(Command command)
     {
-        foreach (var option in (Option[])[_id, _listen, _peers, _data, _region, _heartbeat, _election, _quota, _secretFile, _tls, _join, _leaseReads, _logLevel])
+        foreach (var option in (Option[])[_id, _listen, _peers, _data, _region, _heartbeat, _election, _quota, _secretFile, _tls, _probes, _join, _leaseReads, _logLevel])
         {
             command.Add(option);
         }
@@ -60,7 +66,7 @@ internal sealed class RunOptions
             errors.Add("--peers names no node");
         }
 
-        var listen = ReadListen(Text(parsed, _listen), errors);
+        var listen = ReadListen(_listen, Text(parsed, _listen), errors);
         var beyond = listen is not null && !IPAddress.IsLoopback(listen.Address);
         var (secret, tls) = (ReadSecret(Text(parsed, _secretFile), errors, out var hasSecret), ReadTls(Text(parsed, _tls), errors, out var hasTls));
         if (beyond && !hasSecret && !hasTls)
@@ -86,7 +92,28 @@ internal sealed class RunOptions
             LeaseReads = parsed.GetResult(_leaseReads) is { Implicit: false },
         };
         errors.AddRange(options.Validate());
-        return new RunSettings(options, peers, ReadLevel(Text(parsed, _logLevel), errors));
+        return new RunSettings(options, peers, ReadLevel(Text(parsed, _logLevel), errors), ReadListen(_probes, Text(parsed, _probes), errors));
+    }
+
+    /// <summary>The command <c>lead</c>, which reaches the nodes with the options that they have themselves.</summary>
+    public Command Lead()
+    {
+        var target = new Argument<string>("ID") { Description = "The node that is to lead." };
+        var lead = new Command("lead", "Makes a node the leader, such as the one that is restarted last. Gives up after 30 seconds.") { target, _peers, _secretFile, _tls };
+        lead.SetAction(parsed =>
+        {
+            var (id, peers, errors) = (parsed.GetRequiredValue(target), parsed.GetRequiredValue(_peers), new List<string>());
+            if (Addresses.ParsePeers(peers, errors).Keys.All(peer => peer.Value != id))
+            {
+                errors.Add($"'{id}' is not among --peers");
+            }
+
+            var (secret, tls) = (ReadSecret(Text(parsed, _secretFile), errors, out _), ReadTls(Text(parsed, _tls), errors, out _));
+            return errors.Count > 0
+                ? NodeCommandLine.Complain(ExitCode.Configuration, errors)
+                : LeadCommand.RunAsync(new NodeId(id), peers, new() { Secret = secret, Tls = tls }).GetAwaiter().GetResult();
+        });
+        return lead;
     }
 
     private static Option<string> Required(string name, string value, string description) =>
@@ -99,7 +126,7 @@ internal sealed class RunOptions
     private static string? Text(ParseResult parsed, Option<string> option) =>
         parsed.GetResult(option) is { } result && !result.Errors.Any() && (result.Implicit || result.Tokens.Count == 1) ? parsed.GetValue(option) : null;
 
-    private static IPEndPoint? ReadListen(string? text, List<string> errors)
+    private static IPEndPoint? ReadListen(Option option, string? text, List<string> errors)
     {
         if (text is null)
         {
@@ -108,7 +135,7 @@ internal sealed class RunOptions
 
         if (!Addresses.TryParse(text, lowestPort: 0, out var address))
         {
-            errors.Add($"--listen: '{text}' is not of the form host:port with a port from 0 to 65535");
+            errors.Add($"{option.Name}: '{text}' is not of the form host:port with a port from 0 to 65535");
             return null;
         }
 
@@ -118,7 +145,7 @@ internal sealed class RunOptions
         }
         catch (SocketException e)
         {
-            errors.Add($"--listen: the host of '{text}' cannot be looked up: {e.Message}");
+            errors.Add($"{option.Name}: the host of '{text}' cannot be looked up: {e.Message}");
             return null;
         }
     }

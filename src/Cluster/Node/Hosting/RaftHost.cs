@@ -97,6 +97,13 @@ public sealed partial class RaftHost : IEngineWorld, IStateReader, IDisposable
     /// <summary>A peer said what no honest one can have said, told as the end of a sentence. Called with the engine's turn: must not block.</summary>
     public event Action<NodeId, string>? Disbelieved;
 
+    /// <summary>How far the log is committed, as a leader last said; this node may not have that much. For probes only: it is not checked.</summary>
+    internal LogIndex HeardCommit { get; private set; }
+
+    /// <summary>Whether it votes, or is the learner that it is meant to stay.</summary>
+    internal bool HasItsPlace => _options.Raft.Id is var self
+        && (Membership.IsVoter(self) || (Membership.Contains(self) && Wanted.Any(node => node.Id == self.Name.Value && !node.Voter)));
+
     public bool HasRoom => _log.HasRoom;
 
     public LeaseTime? NextDue => _applier.NextDue;
@@ -133,7 +140,11 @@ public sealed partial class RaftHost : IEngineWorld, IStateReader, IDisposable
     }
 
     /// <summary>A message from another node, for the next <see cref="Work"/>. Called by the transport.</summary>
-    public void Receive(Message message) => _inbox.Add(message);
+    public void Receive(Message message)
+    {
+        HeardCommit = message switch { AppendRequest append => append.Commit, SnapshotChunk chunk => chunk.Meta.Index, _ => HeardCommit };
+        _inbox.Add(message);
+    }
 
     /// <summary>The connection to another node was lost. Called by the transport.</summary>
     public void ConnectionLost(NodeId peer) => Post(node => node.ConnectionLost(node.Leader.Name == peer ? node.Leader : peer));

@@ -1,0 +1,22 @@
+# For `docker compose up` on a machine without the .NET SDK. The same layout as deploy/Image.targets gives, and a HEALTHCHECK, which the SDK cannot write.
+FROM --platform=$BUILDPLATFORM mcr.microsoft.com/dotnet/sdk:10.0 AS build
+WORKDIR /source
+COPY . .
+RUN dotnet publish src/Cluster/Node -o /out/node -p:UseAppHost=false \
+ && dotnet publish src/Gateway -o /out/gateway -p:UseAppHost=false
+
+FROM mcr.microsoft.com/dotnet/aspnet:10.0 AS base
+RUN install -d -o 1654 -g 1654 -m 700 /data
+USER 1654
+
+FROM base AS node
+LABEL org.opencontainers.image.title="quorate/node" org.opencontainers.image.description="A node of a Quorate cluster"
+COPY --from=build /out/node /app
+HEALTHCHECK --interval=5s --timeout=10s --start-period=2m CMD ["dotnet", "/app/quorate-node.dll", "probe", "http://127.0.0.1:7080/healthz/ready"]
+ENTRYPOINT ["dotnet", "/app/quorate-node.dll"]
+
+FROM base AS gateway
+LABEL org.opencontainers.image.title="quorate/gateway" org.opencontainers.image.description="The API and console of a Quorate cluster"
+COPY --from=build /out/gateway /app
+HEALTHCHECK --interval=5s --timeout=10s --start-period=2m CMD ["dotnet", "/app/quorate-node.dll", "probe", "http://127.0.0.1:5080/healthz/ready"]
+ENTRYPOINT ["dotnet", "/app/Quorate.Gateway.dll"]

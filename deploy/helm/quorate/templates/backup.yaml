@@ -1,0 +1,46 @@
+{{- $backup := .Values.backup }}
+{{- if $backup.enabled }}
+{{- if eq (empty $backup.s3) (empty $backup.claim) }}{{ fail "set one of backup.s3 and backup.claim" }}{{ end }}
+{{- $labels := include "quorate.labels" (list . "backup") -}}
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: {{ include "quorate.name" . }}-backup
+  labels: {{ $labels }}
+spec:
+  schedule: {{ quote $backup.schedule }}
+  concurrencyPolicy: Forbid
+  jobTemplate:
+    spec:
+      backoffLimit: 3
+      # One that hangs must not keep all later ones from starting.
+      activeDeadlineSeconds: 21600
+      template:
+        metadata:
+          labels: {{ $labels }}
+        spec:
+          {{- include "quorate.pod" (list . .Values.gateways) | nindent 10 }}
+          restartPolicy: Never
+          containers:
+            - name: backup
+              {{- include "quorate.container" (list . "cli") | nindent 14 }}
+              args: [backup, {{ $backup.s3 | default "/backups/quorate" | quote }}, --keep, {{ int $backup.keep | quote }}]
+              env:
+                - { name: QUORATE_URL, value: "https://{{ include "quorate.name" . }}.{{ .Release.Namespace }}.svc" }
+                - { name: SSL_CERT_FILE, value: /trust/ca.crt }
+                - { name: HOME, value: /tmp }
+              envFrom: [{ secretRef: { name: {{ required "backup.secret must name a secret with QUORATE_TOKEN" $backup.secret | quote }} } }]
+              resources: {{ toJson $backup.resources }}
+              volumeMounts:
+                - { name: tmp, mountPath: /tmp }
+                - { name: trust, mountPath: /trust }
+                {{- if $backup.claim }}
+                - { name: backups, mountPath: /backups }
+                {{- end }}
+          volumes:
+            - { name: tmp, emptyDir: {} }
+            - { name: trust, secret: { secretName: {{ include "quorate.secret" . }}, items: [{ key: ca.crt, path: ca.crt }] } }
+            {{- with $backup.claim }}
+            - { name: backups, persistentVolumeClaim: { claimName: {{ quote . }} } }
+            {{- end }}
+{{- end }}

@@ -1,0 +1,80 @@
+{{- $name := include "quorate.name" . }}
+{{- $labels := include "quorate.labels" (list . "gateway") -}}
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: {{ $name }}-gateway
+  labels: {{ $labels }}
+spec:
+  replicas: {{ .Values.gateways.replicas }}
+  strategy: { rollingUpdate: { maxUnavailable: 0 } }
+  selector:
+    matchLabels: {{ $labels }}
+  template:
+    metadata:
+      labels: {{ $labels }}
+    spec:
+      {{- include "quorate.pod" (list . .Values.gateways) | nindent 6 }}
+      topologySpreadConstraints:
+        - { maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway, labelSelector: { matchLabels: {{ $labels }} } }
+      {{- include "quorate.certificate" (list . "--gateways=gateway") | nindent 6 }}
+      containers:
+        - name: gateway
+          {{- include "quorate.container" (list . "gateway") | nindent 10 }}
+          args:
+            - --urls=https://0.0.0.0:8443
+            - --members={{ include "quorate.peers" . }}
+            - --data=/data/gateway
+            - --Cluster:Tls=/tls/gateway
+            - --Cluster:SecretFile=/secret/secret
+            - --Gateway:Tls=/https
+            - --Gateway:AllowedOrigins={{ include "quorate.origins" . }}
+          env:
+            - { name: HOME, value: /tmp }
+            {{- range $key, $value := .Values.gateways.settings }}
+            - { name: {{ replace ":" "__" $key | quote }}, value: {{ kindIs "string" $value | ternary $value (toJson $value) | quote }} }
+            {{- end }}
+          {{- with .Values.gateways.settingsSecret }}
+          envFrom: [{ secretRef: { name: {{ quote . }} } }]
+          {{- end }}
+          ports: [{ name: https, containerPort: 8443 }]
+          # A gateway does not answer to its pod's address.
+          {{- $asked := "port: https, scheme: HTTPS, httpHeaders: [{ name: Host, value: localhost }]" }}
+          livenessProbe: { httpGet: { path: /healthz/live, {{ $asked }} }, timeoutSeconds: 5, failureThreshold: 9 }
+          readinessProbe: { httpGet: { path: /healthz/ready, {{ $asked }} }, timeoutSeconds: 5, periodSeconds: 3 }
+          # It goes on serving until the service has stopped sending callers here.
+          lifecycle: { preStop: { exec: { command: [sleep, "5"] } } }
+          resources: {{ toJson .Values.gateways.resources }}
+          volumeMounts:
+            {{- include "quorate.mounts" . | nindent 12 }}
+            - { name: data, mountPath: /data }
+            - { name: https, mountPath: /https }
+      volumes:
+        {{- include "quorate.volumes" . | nindent 8 }}
+        - { name: data, emptyDir: {} }
+        - name: https
+          secret:
+            secretName: {{ include "quorate.secret" . }}
+            items: [{ key: tls.crt, path: tls.crt }, { key: tls.key, path: tls.key }, { key: ca.crt, path: ca.crt }]
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}
+  labels: {{ $labels }}
+spec:
+  type: {{ .Values.gateways.serviceType }}
+  # A page of the console lives in one gateway.
+  sessionAffinity: ClientIP
+  selector: {{ $labels }}
+  ports: [{ name: https, port: 443, targetPort: https, appProtocol: https }]
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ $name }}-gateway
+  labels: {{ $labels }}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {{ $labels }}

@@ -1,0 +1,55 @@
+image:
+  # Where you have pushed quorate/node, quorate/gateway and quorate/cli. Empty: they are on the machines already, and are never pulled.
+  registry: ""
+  # Empty: the chart's appVersion.
+  tag: ""
+  pullSecrets: []
+
+# A secret with `secret`, an ECDSA authority (`ca.crt`, `ca.key`), and the certificate that callers see (`tls.crt`, `tls.key`). Empty: the chart makes one, once.
+existingSecret: ""
+clusterDomain: cluster.local
+
+nodes:
+  replicas: 3
+  # required: never two in one place. preferred: also where there are too few places, as on a laptop.
+  antiAffinity: required
+  topologyKey: kubernetes.io/hostname
+  # Before an upgrade or a rollback, leadership moves to the pod that is restarted last.
+  leaderLast: true
+  storage: 10Gi
+  storageClass: ""
+  # More options of quorate-node.
+  args: []
+  # The quota of the replicated state follows from the limit.
+  resources:
+    requests: { cpu: 250m, memory: 1Gi }
+    limits: { memory: 1Gi }
+  nodeSelector: {}
+  tolerations: []
+
+gateways:
+  replicas: 2
+  serviceType: ClusterIP
+  # Addresses by which they are reached from outside, such as https://console.example.org.
+  origins: []
+  # Settings of docs/OPERATIONS.md, such as "Environment:Name": production.
+  settings: {}
+  # A secret with more of them, such as ConnectionStrings__Archive.
+  settingsSecret: ""
+  # A gateway holds a copy of the state: give it as much memory as a node.
+  resources:
+    requests: { cpu: 250m, memory: 1Gi }
+    limits: { memory: 1Gi }
+  nodeSelector: {}
+  tolerations: []
+
+backup:
+  enabled: false
+  schedule: "17 3 * * *"
+  keep: 14
+  # One of the two: s3://bucket/prefix, or the name of a PersistentVolumeClaim.
+  s3: ""
+  claim: ""
+  # A secret with the environment of `quorate backup`: QUORATE_TOKEN, and what the storage asks for.
+  secret: ""
+  resources: {}

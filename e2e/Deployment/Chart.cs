@@ -1,0 +1,20 @@
+using k8s;
+
+namespace Quorate.EndToEnd.Deployment;
+
+internal static class Chart
+{
+    public static readonly string Folder = Path.Combine(Paths.Repository, "deploy/helm/quorate");
+
+    /// <summary>Fails on a field that Kubernetes does not know.</summary>
+    public static async Task<List<object>> RenderAsync(params string[] values) => KubernetesYaml.LoadAllFromString(
+        await LocalServer.RunAsync("helm", ["template", "quorate", Folder, "--kube-version=1.30.0", .. values.Select(value => $"--set={value}")]), strict: true);
+
+    public static T One<T>(this List<object> chart) => Assert.Single(chart.OfType<T>());
+}
+
+/// <summary>Skipped without Helm also where other programs are a must: Debian has no package of it.</summary>
+internal sealed class HelmFactAttribute : FactAttribute
+{
+    public HelmFactAttribute() => Skip = LocalServer.IsOnPath("helm") ? null : "helm is not installed";
+}

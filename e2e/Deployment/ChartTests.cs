@@ -1,0 +1,90 @@
+using System.Collections.Concurrent;
+using System.Net;
+using k8s.Models;
+
+namespace Quorate.EndToEnd.Deployment;
+
+public sealed class ChartTests
+{
+    [HelmFact]
+    public async Task Chart_lints_andKeepsAQuorumThroughStartsAndDrains()
+    {
+        await LocalServer.RunAsync("helm", "lint", "--strict", Chart.Folder);
+        var chart = await Chart.RenderAsync("nodes.replicas=5");
+        var nodes = chart.One<V1StatefulSet>().Spec;
+        var (labels, node) = (nodes.Template.Metadata.Labels, nodes.Template.Spec.Containers.Single());
+        var headless = chart.OfType<V1Service>().Single(service => service.Name() == nodes.ServiceName).Spec;
+        var budget = chart.OfType<V1PodDisruptionBudget>().Single(each => each.Name() == nodes.ServiceName).Spec;
+
+        Assert.Equal(("Parallel", "None", true, "1"), (nodes.PodManagementPolicy, headless.ClusterIP, headless.PublishNotReadyAddresses, budget.MaxUnavailable.Value));
+        Assert.Equal(labels, headless.Selector);
+        Assert.Equal(labels, budget.Selector.MatchLabels);
+        Assert.Equal(labels, nodes.Template.Spec.Affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution.Single().LabelSelector.MatchLabels);
+        Assert.Equal(5, node.Args.Single(argument => argument.StartsWith("--peers")).Split(',').Length);
+        Assert.Equal($"quorate/node:{typeof(Routes).Assembly.GetName().Version!.ToString(3)}", node.Image);
+        Assert.DoesNotContain(node.VolumeMounts, mount => mount.Name == "authority");
+    }
+
+    [HelmFact]
+    public async Task Values_thatAreWrong_areNamed()
+    {
+        foreach (var (values, named) in ((string, string)[])
+            [("nodes.replicas=2", "replicas"), ("nodes.replcas=3", "replcas"), ("nodes.storage=much", "storage"), ("backup.enabled=true", "backup.s3"), ("backup.enabled=true,backup.claim=c", "QUORATE_TOKEN")])
+        {
+            var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => Chart.RenderAsync(values));
+            Assert.Contains(named, refusal.Message.Split("Error:")[1]);
+        }
+    }
+
+    [HelmFact]
+    public async Task Backups_goToABucketOrAVolume()
+    {
+        foreach (var (value, target) in ((string, string)[])[("backup.s3=s3://bucket/nightly", "s3://bucket/nightly"), ("backup.claim=kept", "/backups/quorate")])
+        {
+            var job = (await Chart.RenderAsync("backup.enabled=true,backup.secret=token,backup.keep=3", value)).One<V1CronJob>().Spec.JobTemplate.Spec.Template.Spec;
+
+            Assert.Equal(["backup", target, "--keep", "3"], job.Containers.Single().Args);
+            Assert.Equal(job.Volumes.Select(volume => volume.Name), job.Containers.Single().VolumeMounts.Select(mount => mount.Name));
+        }
+    }
+
+    [HelmFact]
+    public async Task Pods_asProcesses_areReadyWithAQuorumOnly_andTheHookMovesTheLeaderToTheFirst()
+    {
+        var (chart, ports) = (await Chart.RenderAsync(), new ConcurrentDictionary<(string, int), int>());
+        var node = chart.One<V1StatefulSet>().Spec.Template;
+        await using LocalPod first = Pod("quorate-0", node), second = Pod("quorate-1", node), third = Pod("quorate-2", node),
+            gateway = Pod("gateway", chart.One<V1Deployment>().Spec.Template), hook = Pod("hook", chart.One<V1Job>().Spec.Template);
+
+        await first.StartAsync();
+        await LivesUnreadyAsync("waits for its peers");
+        await Task.WhenAll(second.StartAsync(), third.StartAsync(), gateway.StartAsync());
+        await Task.WhenAll(first.ReadyAsync(), second.ReadyAsync(), third.ReadyAsync(), gateway.ReadyAsync());
+
+        // By the name of the service, with the chart's authority.
+        await Deadlines.EventuallyAsync(() => File.Exists(gateway.PathOf("/data/gateway/curlrc")), "the gateway has made a token");
+        Assert.Contains("quorate-2", await LocalServer.RunAsync(
+            "curl", "-fsS", "--noproxy", "*", "--cacert", gateway.PathOf("/https/ca.crt"), "-K", gateway.PathOf("/data/gateway/curlrc"),
+            "--connect-to", $"::127.0.0.1:{ports[("gateway", 8443)]}", "https://quorate.default.svc" + Routes.Cluster));
+
+        // With a new disk it cannot be the one that leads.
+        first.Kill();
+        Directory.Delete(first.PathOf("/data/node"), recursive: true);
+        await first.StartAsync();
+        await first.ReadyAsync("follower");
+        await hook.RunAsync();
+        await first.ReadyAsync("leader");
+
+        second.Kill();
+        third.Kill();
+        await LivesUnreadyAsync("knows no leader");
+
+        LocalPod Pod(string name, V1PodTemplateSpec template) => new(name, template.Spec, chart.One<V1Secret>(), (pod, port) => ports.GetOrAdd((pod, port), _ => FreePort.Next()));
+
+        async Task LivesUnreadyAsync(string why)
+        {
+            await first.AnswersAsync(first.Main.ReadinessProbe, HttpStatusCode.ServiceUnavailable, why);
+            await first.AnswersAsync(first.Main.LivenessProbe, HttpStatusCode.OK);
+        }
+    }
+}
