@@ -32,6 +32,8 @@ install_missing() {
   need curl curl "the end-to-end tests"
   need etcd etcd-server "etcd as the log, and in the console"
   need etcdctl etcd-client "the same"
+  need haproxy haproxy "the proxy before two gateways"
+  need systemd-analyze systemd "checking the units"
   need java default-jre-headless "a Kafka broker"
   need npm npm "clients in JavaScript and TypeScript"
   need python3 python3 "the client in Python"
@@ -50,6 +52,14 @@ install_missing() {
   else
     say "Not installed, so some tests are skipped: ${missing[*]#*|}"
   fi
+}
+
+# For what Debian does not have, or in too old a version.
+install_from_conda_forge() { # command, package, what for
+  PATH=$PWD/artifacts/$1/bin:$PATH
+  command -v "$1" >/dev/null 2>&1 && return
+  command -v micromamba >/dev/null 2>&1 && micromamba create -y -q -p "$PWD/artifacts/$1" -c conda-forge "$2" >/dev/null ||
+    say "Not installed, so some tests are skipped: $1 ($3)"
 }
 
 count() { # attribute, trx file
@@ -121,7 +131,10 @@ judge_project() { # project file
 }
 
 command -v dotnet >/dev/null 2>&1 || give_up "The .NET 10 SDK is missing: https://dotnet.microsoft.com/download"
+PATH=$PATH:/usr/sbin
 install_missing
+install_from_conda_forge helm kubernetes-helm "the chart"
+install_from_conda_forge rclone rclone "backups to S3"
 
 rm -rf "$results" && mkdir -p "$results"
 say "Building"

@@ -14,7 +14,7 @@ internal static class LeaseCommands
     private static readonly Argument<string> Name = Word("name", "The same for all who compete.");
     private static readonly Argument<string[]> Guarded = new("command") { Description = $"After --. It finds its fencing token in {TokenVariable}, and its exit code is returned.", Arity = ArgumentArity.OneOrMore };
     private static readonly Option<bool> Try = Flag<bool>("--try", "Do not wait: exit with 75 when somebody else has it.");
-    private static readonly Option<TimeSpan?> Wait = Duration("--wait", "Wait at most so long, then exit with 75. Default: for ever.");
+    private static readonly Option<TimeSpan?> Wait = Duration("--wait", "Wait at most so long, then exit with 75. Default: for ever, unless no gateway answers from the start.");
     private static readonly Option<TimeSpan?> Ttl = Duration("--ttl", "How long it outlives this process, 1s to 1d. It is renewed meanwhile. Default: 15s.");
 
     public static Command Lock()
@@ -80,7 +80,8 @@ internal static class LeaseCommands
                 failure = error is OperationCanceledException ? "No gateway with a quorum answers. 'quorate doctor' finds out why." : error.Message;
             }
 
-            if (waited.Elapsed >= patience)
+            // A wrong address must not pile up the jobs of a crontab.
+            if (waited.Elapsed >= patience || (failure is not null && call.Get(Wait) is null && waited.Elapsed < 2 * Slack))
             {
                 throw new ExitException(failure is null ? Exit.Busy : Exit.Unavailable, failure ?? $"Somebody else has '{call.Get(Name)}'.");
             }

@@ -94,8 +94,9 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
                 // Nobody restores the file beside the buffer without the buffer.
                 buffer.Trim(options.Connection is null ? _written : 0);
             }
-            catch (Exception error) when (!stop.IsCancellationRequested)
+            catch (Exception error)
             {
+                stop.ThrowIfCancellationRequested();
                 Fail(ref _failure, error);
                 await Task.Delay(pause, time, stop);
                 pause = pause * 2 < LongestRetry ? pause * 2 : LongestRetry;
