@@ -96,7 +96,7 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
     [Fact]
     public Task Backup_toADirectory_isRestoredWithItsBlobs() => RehearseAsync("store/bucket/daily", "");
 
-    [ServerFact("rclone")]
+    [OptionalToolFact("rclone")]
     public Task Backup_toS3_isRestoredWithItsBlobs() => RehearseAsync("s3://bucket/daily", $"""
         port={FreePort.Next()}
         export AWS_ACCESS_KEY_ID=key AWS_SECRET_ACCESS_KEY=secret AWS_REGION=us-east-1 AWS_ENDPOINT_URL=http://127.0.0.1:$port

@@ -9,3 +9,9 @@ internal class ServerFactAttribute : FactAttribute
 internal sealed class RedisFactAttribute() : ServerFactAttribute("redis-server");
 
 internal sealed class EtcdFactAttribute() : ServerFactAttribute("etcd", "etcdctl");
+
+/// <summary>A test that needs a program which Debian cannot provide. Without it the test is skipped everywhere.</summary>
+internal class OptionalToolFactAttribute : FactAttribute
+{
+    public OptionalToolFactAttribute(string program) => Skip = LocalServer.IsOnPath(program) ? null : $"{program} is not installed";
+}

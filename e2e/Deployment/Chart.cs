@@ -13,8 +13,4 @@ internal static class Chart
     public static T One<T>(this List<object> chart) => Assert.Single(chart.OfType<T>());
 }
 
-/// <summary>Skipped without Helm also where other programs are a must: Debian has no package of it.</summary>
-internal sealed class HelmFactAttribute : FactAttribute
-{
-    public HelmFactAttribute() => Skip = LocalServer.IsOnPath("helm") ? null : "helm is not installed";
-}
+internal sealed class HelmFactAttribute() : OptionalToolFactAttribute("helm");
