@@ -80,8 +80,8 @@ internal static class Supervisor
 
         try
         {
-            // Found and started as by a shell. .NET would prefer a file of that name in the working directory.
-            using var child = OperatingSystem.IsWindows() ? Process.Start(command[0], command[1..]) : Process.Start("/bin/sh", ["-c", "exec \"$@\"", "quorate", .. command]);
+            // Found on the path. .NET would prefer a file of that name in the working directory, and a shell would drop variables such as Section:Key.
+            using var child = OperatingSystem.IsWindows() ? Process.Start(command[0], command[1..]) : Process.Start("/usr/bin/env", ["--", .. command]);
             var exit = child.WaitForExitAsync();
             while (!listening.IsCompleted && Environment.TickCount64 < terminateAt)
             {

@@ -12,7 +12,8 @@ public sealed class ClientJsonTests
         var metadata = assembly.GetMetadataReader();
         var named = metadata.TypeReferences.Select(metadata.GetTypeReference).Select(type => typeof(Routes).Assembly.GetType($"{metadata.GetString(type.Namespace)}.{metadata.GetString(type.Name)}"));
         var answers = typeof(QuorateClient).GetMethods().SelectMany(method => method.ReturnType.GenericTypeArguments);
-        var records = named.Concat(answers).OfType<Type>().Where(type => type is { IsSealed: true, ContainsGenericParameters: false } && type.GetMethod("<Clone>$") is not null).ToList();
+        var rows = typeof(SystemRow).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(SystemRow))).Select(row => typeof(Page<>).MakeGenericType(row));
+        var records = named.Concat(answers).Concat(rows).OfType<Type>().Where(type => type is { IsSealed: true, ContainsGenericParameters: false } && type.GetMethod("<Clone>$") is not null).ToList();
 
         Assert.True(records.Count > 100);
         Assert.DoesNotContain(records, type => !ClientJson.Contract.TryGetTypeInfo(type, out _));

@@ -59,6 +59,8 @@ namespace Quorate.Client;
 [JsonSerializable(typeof(TransactionResponse)), JsonSerializable(typeof(TransferLeadershipRequest)), JsonSerializable(typeof(TransferLeadershipResponse))]
 [JsonSerializable(typeof(TriggerSyncRequest)), JsonSerializable(typeof(TriggerSyncResponse)), JsonSerializable(typeof(VoteRequest)), JsonSerializable(typeof(WaitGraph))]
 [JsonSerializable(typeof(WorkflowDefinition)), JsonSerializable(typeof(WorkflowView)), JsonSerializable(typeof(string[]))]
+[JsonSerializable(typeof(Page<SystemMember>)), JsonSerializable(typeof(Page<SystemLeader>)), JsonSerializable(typeof(Page<SystemLock>)), JsonSerializable(typeof(Page<SystemQueue>))]
+[JsonSerializable(typeof(Page<SystemLag>)), JsonSerializable(typeof(Page<SystemConflict>))]
 internal sealed partial class ClientJson : JsonSerializerContext
 {
     public static readonly JsonSerializerOptions Contract = ContractJson.Configure(new() { TypeInfoResolver = new ClientJson(), Converters = { new CompactValues() } });

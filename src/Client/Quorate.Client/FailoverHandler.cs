@@ -5,21 +5,21 @@ using System.Net.Http.Json;
 namespace Quorate.Client;
 
 /// <summary>
-/// Sends a request again, to the next gateway, when one cannot be reached, hangs or has no quorum, and stays with the one that answers. A write to the replicated state gets an
+/// Sends a request again, to the next gateway, when one cannot be reached, hangs or has no quorum, and stays with the one that answers. A write to one of the primitives below gets an
 /// idempotency key first, so it is applied once. Any other act is sent again only if it never left.
 /// </summary>
 public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHandler
 {
     private static readonly string[] AppliedOnce =
     [
-        Routes.Kv, Routes.Cache, Routes.Locks, Routes.Queues, Routes.Elections, Routes.Counters, Routes.Barriers, Routes.Sessions, Routes.Events, Routes.Transactions, Routes.Batch,
+        Routes.Kv, Routes.Cache, Routes.Locks, Routes.Queues, Routes.Elections, Routes.Counters, Routes.Sessions, Routes.Events, Routes.Transactions, Routes.Batch,
         Routes.Workflows, Routes.TaskQueues, Routes.Proposals,
     ];
 
     /// <summary>They do no harm twice, and their keys would push others out of the cluster's memory.</summary>
     private static readonly string[] Renewals = ["renew", "extend", "keepalive"];
 
-    private static readonly string[] Waits = ["acquire", "dequeue", "take", "campaign", "enter", "leave"];
+    private static readonly string[] Waits = ["acquire", "dequeue", "take", "campaign"];
 
     private int _current;
 
