@@ -30,7 +30,7 @@ public sealed class SeparateRegionsTests
 
             var regions = await other.GetRegionsAsync();
             Assert.Equal(("eu", true, false), (regions.Coordinator, regions.Regions.Single(region => region.Id == "us").Local, regions.Regions.Single(region => region.Id == "eu").Local));
-            Assert.All(regions.Regions, region => Assert.Equal(RegionPhases.Streaming, region.Phase));
+            await Eventually.HoldsAsync(async () => (await other.GetRegionsAsync()).Regions.All(region => region.Phase == RegionPhases.Streaming));
             // The coordinator hears what the other does, and how far it is.
             await Eventually.HoldsAsync(async () => await ElsewhereAsync(own) is { Phase: RegionPhases.Streaming } seen
                 && seen.Clock.GetValueOrDefault("us") == 1 && seen.Clock.GetValueOrDefault("eu") == 2);
