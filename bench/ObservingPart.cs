@@ -21,8 +21,8 @@ internal static class ObservingPart
         await using var etcd = await LocalEtcd.StartAsync();
         await Task.WhenAll(Enumerable.Range(0, 20).Select(i => etcd.LockAsync($"/locks/{i}")));
         await using var kafka = await OldKafka.StartAsync();
-        await Task.WhenAll(Enumerable.Range(0, 10).Select(i => kafka.FillAsync($"t{i}", 10)));
-        using var member = kafka.Join("g", "t0", offset: 1);
+        await Task.WhenAll(Enumerable.Range(0, 10).Select(i => kafka.FillAsync($"shop.orders.created-{i}", 10)));
+        using var member = kafka.Join("g", "shop.orders.created-0", offset: 1);
         using MockKafka small = Topics(100), large = Topics(10_000);
         (string What, string? Address, int? Server)[] systems =
         [
@@ -44,7 +44,7 @@ internal static class ObservingPart
             Title,
             [],
             ["A page of the deepest queues is read each second. CPU is all that a process uses, in percent of one core, its idling included. While nobody looks, a system is read a sixth as often."],
-            new Table(["System", "Commands/s", "Its CPU", "The gateway's CPU", "A page, median ms"], rows));
+            new Table(["System", "Last reading", "Commands/s", "Its CPU", "The gateway's CPU", "A page, median ms"], rows));
 
         static MockKafka Topics(int count) => new([.. Enumerable.Range(0, count).Select(i => $"t{i}")]);
     }
@@ -61,9 +61,12 @@ internal static class ObservingPart
             await Task.Delay(TimeSpan.FromSeconds(1), cancel);
         }
 
-        return [.. (await CountAsync()).Zip(before, (now, then) => now - then is { } grown ? Numbers.Show(grown / all.Elapsed.TotalSeconds) : "–"), Numbers.Show(Measure.Figures.Median(pages).Typical)];
+        var last = await SystemAsync();
+        return [string.Join("; ", [last.Freshness, .. last.Gaps.Select(gap => $"{gap.Request}: {gap.Why}")]), .. (await CountAsync()).Zip(before, (now, then) => now - then is { } grown ? Numbers.Show(grown / all.Elapsed.TotalSeconds) : "–"), Numbers.Show(Measure.Figures.Median(pages).Typical)];
 
-        async Task<double?[]> CountAsync() => [(await http.GetFromJsonAsync<Page<SystemView>>(Routes.Systems, ContractJson.Options, cancel))!.Items[^1].Commands, Cpu(server), Cpu(gateway.Id)];
+        async Task<SystemView> SystemAsync() => (await http.GetFromJsonAsync<Page<SystemView>>(Routes.Systems, ContractJson.Options, cancel))!.Items[^1];
+
+        async Task<double?[]> CountAsync() => [(await SystemAsync()).Commands, Cpu(server), Cpu(gateway.Id)];
 
         static double? Cpu(int? process) => process is { } id ? Process.GetProcessById(id).TotalProcessorTime.TotalSeconds * 100 : null;
     }
