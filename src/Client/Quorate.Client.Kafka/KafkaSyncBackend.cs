@@ -17,7 +17,7 @@ namespace Quorate.Client.Kafka;
 /// </summary>
 public sealed class KafkaSyncBackend : ISyncBackend
 {
-    private const string Prefix = "_state/";
+    private const string Prefix = StateKeys.Prefix;
 
     private readonly ConcurrentDictionary<ChannelSubscription, string> _subscriptions = new();
     private readonly LogLink _link;

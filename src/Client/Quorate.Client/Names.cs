@@ -19,11 +19,14 @@ internal static class Names
     /// <exception cref="QuorateException"><c>invalid_argument</c>, as the gateway would answer.</exception>
     public static void Require(string path, object? body)
     {
-        foreach (var segment in path.Split('?')[0].Split('/').Skip(1))
+        var rest = path.AsSpan(1, (path.IndexOf('?') is var query and >= 0 ? query : path.Length) - 1);
+        while (rest.IndexOf('/') is var end and >= 0)
         {
-            Require(segment);
+            Require(rest[..end]);
+            rest = rest[(end + 1)..];
         }
 
+        Require(rest);
         RequireIn(body);
     }
 
@@ -52,7 +55,7 @@ internal static class Names
     private static bool HasNames(JsonPropertyInfo member) =>
         member.AttributeProvider?.IsDefined(typeof(NameAttribute), inherit: true) == true || (member.PropertyType.GenericTypeArguments is [var part] && part.Assembly == typeof(Routes).Assembly);
 
-    private static void Require(string name)
+    private static void Require(ReadOnlySpan<char> name)
     {
         if (name is "" or "." or "..")
         {

@@ -85,8 +85,7 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
 
         if (_region is not null)
         {
-            var path = request.RequestUri!.OriginalString;
-            request.RequestUri = new Uri($"{path}{(path.Contains('?') ? '&' : '?')}region={Uri.EscapeDataString(_region)}", UriKind.RelativeOrAbsolute);
+            request.RequestUri = new Uri(WithQuery(request.RequestUri!.OriginalString, ("region", _region)), UriKind.RelativeOrAbsolute);
         }
 
         var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation);

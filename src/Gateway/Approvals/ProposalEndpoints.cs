@@ -38,7 +38,7 @@ internal static class ProposalEndpoints
     {
         var waiting = QueryFilters.Word(context, Waiting, ["true", "false"]) == "true";
         return query.Answer(
-            (state, _, after) => state.Approvals.Proposals(long.TryParse(after, out var id) ? id : 0).Where(each => Sees(context, each) && (!waiting || MayVoteAs(context, each).Any())),
+            (state, _, after) => state.Approvals.Proposals(Cursor.IdOf(after)).Where(each => Sees(context, each) && (!waiting || MayVoteAs(context, each).Any())),
             (each, calendar) => ViewOf(each, calendar, context));
     }
 

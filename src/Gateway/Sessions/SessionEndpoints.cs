@@ -29,7 +29,7 @@ internal static class SessionEndpoints
         query.Answer((state, prefix, after) => ClientsTable.All(state, prefix, sources, rates).Where(client => string.CompareOrdinal(client.Name, after) > 0), (client, _) => client);
 
     /// <summary>Lists the open sessions, oldest first.</summary>
-    private static Query<Page<SessionView>> ListSessions(TableQuery<Session, SessionsTable> query) => query.Answer((state, _, after) => SessionsTable.After(state, after), SessionViews.Of);
+    private static Query<Page<SessionView>> ListSessions(TableQuery<Session, SessionsTable> query) => query.Answer((state, _, after) => state.Sessions.After(Cursor.IdOf(after)), SessionViews.Of);
 
     /// <summary>Opens a session. What is bound to it ends when it is closed or not kept alive.</summary>
     private static ExecuteAs<Created<SessionView>> OpenSession(OpenSessionRequest? request)

@@ -19,8 +19,4 @@ internal sealed class SessionsTable : ITable<Session>
     public static string NameOf(Session item) => item.Id.ToString("D19", CultureInfo.InvariantCulture);
 
     public static IEnumerable<string?> TextsOf(Session item) => [SessionIds.Text(item.Id), item.Name];
-
-    /// <param name="after">As <see cref="NameOf"/> has it.</param>
-    public static IEnumerable<Session> After(ClusterState state, string? after) => state.Sessions.After(
-        after is null ? 0 : long.TryParse(after, NumberStyles.None, CultureInfo.InvariantCulture, out var id) ? id : throw Cursor.Invalid());
 }

@@ -11,7 +11,7 @@ namespace Quorate.Gateway.State;
 /// </summary>
 internal static class StateEndpoints
 {
-    public const string Prefix = "_state/";
+    public const string Prefix = StateKeys.Prefix;
 
     public static IServiceCollection AddState(this IServiceCollection services) => services.AddRoutes(Map);
 

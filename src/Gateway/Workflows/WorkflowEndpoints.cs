@@ -89,7 +89,7 @@ internal static class WorkflowEndpoints
     /// <summary>Shows where a run stands, with the history of each step. It can wait for the run's next change, or for its end.</summary>
     private static Query<RunView> GetRun(SegmentName name, SegmentName id, HttpContext context)
     {
-        var (wait, after) = (Durations.Require(Wait.Name, Number(Wait.Name), 0, MaxWaitMs), Number(After.Name));
+        var (wait, after) = (Durations.Require(Wait.Name, QueryFilters.Number(context, Wait.Name), 0, MaxWaitMs), QueryFilters.Number(context, After.Name));
         return new(async (cluster, cancel) =>
         {
             var run = await cluster.ReadAsync(Read, cancel);
@@ -103,10 +103,6 @@ internal static class WorkflowEndpoints
         });
 
         WorkflowRun? Read(ClusterState state) => state.Workflows.GetRun(name.Value, id.Value);
-
-        long? Number(string field) => QueryFilters.Text(context, field) is not { } text ? null
-            : long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number
-            : throw new InvalidArgumentException(field, $"'{field}' must be a number from 0, but is '{text}'.");
     }
 
     /// <summary>Gives a step the signal that it waits for. One that comes early is kept.</summary>

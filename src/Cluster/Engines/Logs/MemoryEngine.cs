@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Quorate.Node.Hosting;
 
 namespace Quorate.Engines.Logs;
 
@@ -23,15 +24,14 @@ public sealed class MemoryEngine : ILogEngine
     {
         private readonly Lock _gate = new();
         private readonly List<LogRecord> _records = [];
-        private TaskCompletionSource _grown = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private readonly Pulse _grown = new();
         private long _next = 1;
 
         public Task<long> AppendAsync(byte[] record, CancellationToken cancel)
         {
             using var alone = _gate.EnterScope();
             _records.Add(new(_next, record));
-            _grown.SetResult();
-            _grown = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            _grown.Beat();
             return Task.FromResult(_next++);
         }
 
@@ -66,7 +66,7 @@ public sealed class MemoryEngine : ILogEngine
         private (List<LogRecord> Records, Task Grown) Since(long from)
         {
             using var alone = _gate.EnterScope();
-            return (_records[^(int)Math.Clamp(_next - from, 0, _records.Count)..], _grown.Task);
+            return (_records[^(int)Math.Clamp(_next - from, 0, _records.Count)..], _grown.Next);
         }
     }
 }

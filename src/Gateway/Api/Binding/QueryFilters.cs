@@ -15,6 +15,12 @@ internal static class QueryFilters
         new(ToField, ParameterLocation.Query, "Only what happened before this time."),
     ];
 
+    /// <summary>Null when it is left out.</summary>
+    /// <exception cref="InvalidArgumentException">It is no whole number from 0.</exception>
+    public static long? Number(HttpContext context, string field) => Text(context, field) is not { } text ? null
+        : long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number
+        : throw new InvalidArgumentException(field, $"'{field}' must be a number from 0, but is '{text}'.");
+
     /// <exception cref="InvalidArgumentException">The text is longer than any name.</exception>
     public static string? Text(HttpContext context, string field)
     {

@@ -168,7 +168,7 @@ public sealed record RoleView(string Name, IReadOnlyList<AccessGrant> Grants, bo
 
     /// <summary>The role that writes all data with one prefix, shared state included; null when the name is none of these.</summary>
     public static RoleView? OfDeveloper(string name) => name.StartsWith(DeveloperOf, StringComparison.Ordinal) && name[DeveloperOf.Length..] is { Length: > 0 } prefix
-        ? new(name, [new(AccessAreas.Data, AccessLevels.Write, prefix), new(AccessAreas.Keys, AccessLevels.Write, $"_state/{prefix}"), new(AccessAreas.Cluster, AccessLevels.Read)], BuiltIn: true)
+        ? new(name, [new(AccessAreas.Data, AccessLevels.Write, prefix), new(AccessAreas.Keys, AccessLevels.Write, StateKeys.Prefix + prefix), new(AccessAreas.Cluster, AccessLevels.Read)], BuiltIn: true)
         : null;
 }
 

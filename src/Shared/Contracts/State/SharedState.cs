@@ -39,3 +39,9 @@ public static class StateBackends
     /// <summary>The memory of one process.</summary>
     public const string Memory = "memory";
 }
+
+public static class StateKeys
+{
+    /// <summary>What the keys begin with under which the cluster keeps shared state.</summary>
+    public const string Prefix = "_state/";
+}
