@@ -85,6 +85,6 @@ public sealed partial class ReadmeTests
     [GeneratedRegex(@"^```\w*\n(.*?)^```", RegexOptions.Multiline | RegexOptions.Singleline)]
     private static partial Regex Fence();
 
-    [GeneratedRegex(@"\]\(([^)#]+)\)")]
+    [GeneratedRegex(@"\]\(([^)]+)\)")]
     private static partial Regex Link();
 }

@@ -87,7 +87,11 @@ public abstract class Scenarios(Application application) : IDisposable
         await Client.SignalRunAsync("all", "r", "paid", Two);
         _ = Work("all", tasks, task => task is { Step: "first", Attempt: 1 } ? throw new IOException("not yet") : One);
 
+        var hasVoters = application is Application.OwnNodes or Application.Gateways;
+        await Eventually.HoldsAsync(async () => await consensus.GetLeaderAsync() is not null);
+        var term = (await Client.GetClusterAsync()).Term;
         await consensus.TriggerElectionAsync();
+        await Eventually.HoldsAsync(async () => !hasVoters || (await Client.GetClusterAsync()).Term > term);
         await consensus.VoteAsync(budget.Id, new(true, "a"));
         await consensus.VoteAsync((await state.SyncTaskAsync("all", "r", "agree"))!.Proposal!.Value, new(true, "a"));
 
@@ -99,6 +103,7 @@ public abstract class Scenarios(Application application) : IDisposable
         await Eventually.HoldsAsync(async () => await consensus.GetLeaderAsync() is not null);
         await state.ForceSyncAsync();
         Assert.NotEqual(false, (await state.CheckConsistencyAsync()).Consistent);
+        await Eventually.HoldsAsync(async () => !hasVoters || (await state.CheckConsistencyAsync()).Consistent is true);
     }
 
     [Fact]

@@ -45,6 +45,20 @@ public sealed class WorkflowTests
         Assert.Equal("a: The attempt's time limit has passed.", Run.Error);
     }
 
+    [Theory]
+    [InlineData(500L, null, "The run's time limit has passed.")]
+    [InlineData(null, 500L, "a: The step's time limit has passed.")]
+    public void Run_WhoseSignalDoesNotCome_FailsAtTheTimeLimit(long? ofRun, long? ofStep, string error)
+    {
+        Apply(new WorkflowDefine(new("w", [Step("a") with { Kind = StepKind.Signal, TimeoutMs = ofStep }], ofRun, KeepMs: 60_000, 0)));
+        Apply(new RunStart("w", "r", default, []));
+        Pass(498);
+        Assert.Equal(RunStatus.Running, Run.Status);
+        Pass(1);
+
+        Assert.Equal((RunStatus.Failed, error), (Run.Status, Run.Error));
+    }
+
     [Fact]
     public void Cancel_WaitsForWhatRuns_ThenUndoesWhatIsDoneOrInDoubt_TheLatestFirst()
     {

@@ -33,6 +33,9 @@ internal sealed class Fronted(GuardedFixture gateways) : IAsyncDisposable
         return rows;
     }
 
+    /// <summary>Waits until the gateway's rules have found a problem of this kind in it.</summary>
+    public Task AlertAsync(string kind) => UntilAsync(async () => (await Client.GetProblemsAsync()).Items.Any(problem => problem.Kind == kind && problem.Subject!.StartsWith(Name, StringComparison.Ordinal)));
+
     public Task<SystemEntries> LookAsync(string what, string target, string? position = null, DateTimeOffset? from = null, string? text = null, int? limit = null) =>
         Client.InspectSystemAsync(Name, what, target, position, from, text, limit);
 

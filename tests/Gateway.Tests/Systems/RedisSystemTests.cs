@@ -52,6 +52,12 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
         await system.ActAsync(SystemActions.Publish, "jobs", new(Value: "test"));
         Assert.Equal(("1", "254", "c", "a\nb\ntest"), (await redis.SayAsync("XLEN dead"), await redis.SayAsync("XLEN orders"), await redis.SayAsync("LRANGE failed 0 -1"), await redis.SayAsync("LRANGE jobs 0 -1")));
         await Eventually.HoldsAsync(async () => (await gateways.Admin.GetSeriesAsync($"quorate_system_lag{{system=\"{system.Name}\"}}", DateTimeOffset.UtcNow.AddMinutes(-5), DateTimeOffset.UtcNow)).Total == 1);
+        foreach (var series in (string[])["depth", "lag_seconds", "offset", "end_offset"])
+        {
+            await Eventually.HoldsAsync(async () => (await gateways.Admin.GetSeriesAsync($"quorate_system_{series}{{system=\"{system.Name}\"}}", DateTimeOffset.UtcNow.AddMinutes(-5), DateTimeOffset.UtcNow)).Total > 0);
+        }
+
+        await system.AlertAsync(ProblemKinds.ReaderStuck);
     }
 
     [RedisFact]
@@ -159,6 +165,7 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
 
         Assert.Equal([$"{one.Address}: a", $"{other.Address}: b"], Assert.Single(await system.RowsAsync<SystemConflict>()).Claims);
         Assert.Equal([SystemStates.Ok, SystemStates.Conflict], (await system.RowsAsync<SystemLock>()).Select(row => row.State));
+        await system.AlertAsync(ProblemKinds.SystemConflict);
     }
 
     [RedisFact]
@@ -193,6 +200,13 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
         {
             await Eventually.HoldsAsync(async () => (await own.GetAsync(path)).Ok().Text.Contains(system.Name));
             Assert.DoesNotContain(system.Name, (await stranger.GetAsync(path)).Ok().Text);
+        }
+
+        foreach (var prefix in (string[])[system.Name, "other"])
+        {
+            var rights = new Gateway.Permissions.Rights("viewer", [], [new(AccessAreas.Systems, AccessLevels.Read, prefix)]);
+            var live = await gateways.Plain.Service<Gateway.Live.LiveFeed>().FollowAsync([Topics.SystemRows + SystemFacets.Queues], new Dictionary<string, long>(), rights).FirstAsync();
+            Assert.Equal(prefix == system.Name, live.Payload.GetRawText().Contains("payroll"));
         }
 
         var publish = Routes.OfSystem(system.Name, "actions", SystemActions.Publish, "payroll");
