@@ -93,7 +93,7 @@ internal sealed class UserSignIn(AccessDirectory directory, RequestLimits limits
             if (user is not null)
             {
                 // Only names of accounts are recorded: what else is typed there may be a password.
-                context.Items[Admission.Key] = new Admission(null, AuditContexts.OfSignIn(context, null, "signIn") with { Resource = AuditContexts.ResourceOf(Routes.Account(user.Name)) });
+                new Admission(null, AuditContexts.OfSignIn(context, null, "signIn") with { Resource = AuditContexts.ResourceOf(Routes.Account(user.Name)) }).AttachTo(context);
             }
 
             if (password.Length > MaxPasswordLength || user?.PasswordHash is null)

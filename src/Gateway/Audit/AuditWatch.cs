@@ -8,20 +8,23 @@ namespace Quorate.Gateway.Audit;
 /// </summary>
 internal sealed class AuditWatch(RequestDelegate next, AuditReporter reporter)
 {
-    public async Task InvokeAsync(HttpContext context)
+    private Func<object, Task>? _completed;
+
+    public Task InvokeAsync(HttpContext context)
     {
-        try
+        // Also for whoever hung up: he may have got what he wanted.
+        context.Response.OnCompleted(_completed ??= state => Completed((HttpContext)state), context);
+        return next(context);
+    }
+
+    private Task Completed(HttpContext context)
+    {
+        if (!IsOrdinaryWrite(context) && context.GetEndpoint() is { } endpoint && endpoint.Metadata.GetMetadata<Need>() is { } need)
         {
-            await next(context);
+            Note(context, endpoint, need);
         }
-        finally
-        {
-            // Also of whoever hung up: he may have got what he wanted.
-            if (!IsOrdinaryWrite(context) && context.GetEndpoint() is { } endpoint && endpoint.Metadata.GetMetadata<Need>() is { } need)
-            {
-                Note(context, endpoint, need);
-            }
-        }
+
+        return Task.CompletedTask;
     }
 
     private static bool IsOrdinaryWrite(HttpContext context) => context.Response.StatusCode == StatusCodes.Status200OK && WriteHeaders.AuditOf(context) is { Level: AccessLevels.Write };

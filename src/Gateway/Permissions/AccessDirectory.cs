@@ -16,14 +16,12 @@ internal sealed class AccessDirectory : IDisposable
     private const int IdDigits = 16;
     private const int SecretDigits = 64;
 
-    private static readonly EqualityComparer<string> Seeded = EqualityComparer<string>.Create(string.Equals, text => text.GetHashCode(StringComparison.Ordinal));
-
     private readonly ClusterClient _cluster;
     private readonly TimeProvider _time;
     private ConcurrentDictionary<(AccessKind, string), Known> _known = new();
 
-    /// <summary>Tokens that were found valid, so that not every request costs a SHA-256. The comparer's hash is seeded, so the time of a lookup tells nothing of them.</summary>
-    private ConcurrentDictionary<string, Caller> _verified = new(Seeded);
+    /// <summary>Tokens that were found valid, so that not every request costs a SHA-256. By their seeded hash, so that the time of a lookup tells nothing of them.</summary>
+    private ConcurrentDictionary<int, (string Token, Caller Caller)> _verified = new();
 
     public AccessDirectory(ClusterClient cluster, TimeProvider time)
     {
@@ -51,10 +49,13 @@ internal sealed class AccessDirectory : IDisposable
     }
 
     /// <returns>Null when the token is not valid, or not any more.</returns>
-    public Caller? Find(string? token)
+    public Caller? Find(ReadOnlySpan<char> token)
     {
-        var verified = Volatile.Read(ref _verified);
-        return token is null ? null : Raised(verified.TryGetValue(token, out var caller) ? caller : Find(token, Token, AccessKind.Token) is { } known ? verified[token] = known.Caller : null);
+        var (verified, hash) = (Volatile.Read(ref _verified), string.GetHashCode(token));
+        return Raised(
+            verified.TryGetValue(hash, out var seen) && token.SequenceEqual(seen.Token) ? seen.Caller
+            : Find(token.ToString(), Token, AccessKind.Token) is { } known ? (verified[hash] = (token.ToString(), known.Caller)).Caller
+            : null);
     }
 
     /// <returns>The invitation's id, and whom it is for; null when it is not valid, or was used.</returns>
@@ -122,7 +123,7 @@ internal sealed class AccessDirectory : IDisposable
         if (change.Restored || change.Events.Any(changed => changed is AccessChanged))
         {
             Volatile.Write(ref _known, new());
-            Volatile.Write(ref _verified, new(Seeded));
+            Volatile.Write(ref _verified, new());
             Changed?.Invoke();
         }
     }

@@ -43,8 +43,8 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
         : route.IsPage ? Results.LocalRedirect($"{Routes.SignIn}?to={Uri.EscapeDataString(context.Request.Path + context.Request.QueryString)}").ExecuteAsync(context)
         : (limits.Failed(context) ?? AccessProblems.SignIn).ExecuteAsync(context));
 
-    private static string? TokenOf(HttpRequest request) =>
-        request.Headers.Authorization.ToString() is var header && header.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase) ? header[Bearer.Length..].Trim() : null;
+    private static ReadOnlySpan<char> TokenOf(HttpRequest request) =>
+        request.Headers.Authorization.ToString() is var header && header.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase) ? header.AsSpan(Bearer.Length).Trim() : [];
 
     private Task AdmitAsync(HttpContext context, Guarded route, Caller caller, bool isApi, bool isHub)
     {
@@ -60,7 +60,7 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
 
         // Whoever only reads, as followers do, also writes down how far he came.
         var level = route.Need?.LevelOf(context.Request);
-        context.Items[Admission.Key] = new Admitted(caller, level is null or AccessLevels.Read ? null : AuditContexts.Of(context, route, caller, level));
+        new Admitted(caller, level is null or AccessLevels.Read ? null : AuditContexts.Of(context, route, caller, level)).AttachTo(context, isHub);
         if (isApi && (Refuse(context, route.Endpoint, route.Need, level!, caller.Rights) ?? Refuse(context.Request.Headers, caller.Rights)) is { } refused)
         {
             return refused.ExecuteAsync(context);
@@ -117,7 +117,7 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
             context.Request.Headers.Authorization = Bearer + given;
         }
 
-        if (TokenOf(context.Request) is { } token)
+        if (TokenOf(context.Request).ToString() is { Length: > 0 } token)
         {
             if (directory.Find(token) is { } known)
             {

@@ -96,6 +96,7 @@ internal sealed class AllRegions(RegionSet regions, RegionServices services, Reg
             part.Items[key] = value;
         }
 
+        Admission.Of(context)?.AttachTo(part);
         return part;
     }
 
