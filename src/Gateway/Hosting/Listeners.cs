@@ -37,6 +37,9 @@ internal static class Listeners
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
+
+            // Each answer has another ETag, and HTTP/2's table of headers would be searched and turned over for each.
+            kestrel.AllowResponseHeaderCompression = false;
             kestrel.ConfigureEndpointDefaults(listen =>
             {
                 Judge(listen, builder.Configuration);

@@ -17,7 +17,7 @@ internal sealed class RequestLimits(IConfiguration configuration) : IDisposable
     private readonly PartitionedRateLimiter<HttpContext> _failures = PartitionedRateLimiter.Create<HttpContext, IPAddress>(
         context => RateLimitPartition.GetTokenBucketLimiter(Place(context), _ => Bucket(GatewayConfiguration.FailuresPerMinute(configuration), TimeSpan.FromMinutes(1))));
 
-    private readonly PartitionedRateLimiter<string> _requests = PerAccount(_ => Bucket(GatewayConfiguration.RequestsPerSecond(configuration), TimeSpan.FromSeconds(1)));
+    private readonly PartitionedRateLimiter<string> _requests = PerAccount(_ => new TokenBucketRateLimiter(Bucket(GatewayConfiguration.RequestsPerSecond(configuration), TimeSpan.FromSeconds(1))));
 
     /// <returns>What to answer when his account has asked too much; null when it has not.</returns>
     public ProblemResult? Asked(Caller caller)
@@ -43,14 +43,15 @@ internal sealed class RequestLimits(IConfiguration configuration) : IDisposable
         _requests.Dispose();
     }
 
-    private static PartitionedRateLimiter<string> PerAccount(Func<string, TokenBucketRateLimiterOptions> bucket) =>
-        PartitionedRateLimiter.Create<string, string>(account => RateLimitPartition.GetTokenBucketLimiter(account, bucket));
+    private static PartitionedRateLimiter<string> PerAccount(Func<string, RateLimiter> bucket) =>
+        PartitionedRateLimiter.Create<string, string>(account => RateLimitPartition.Get(account, bucket));
 
     private static ProblemResult Refusal(RateLimitLease lease, string detail) =>
         new(ApiProblems.Overloaded, detail) { RetryAfterMs = lease.TryGetMetadata(MetadataName.RetryAfter, out var wait) ? Math.Max((int)wait.TotalMilliseconds, 1) : 1000 };
 
+    /// <summary>One timer fills the buckets of all partitions.</summary>
     private static TokenBucketRateLimiterOptions Bucket(int tokens, TimeSpan period) =>
-        new() { TokenLimit = tokens, TokensPerPeriod = tokens, ReplenishmentPeriod = period, QueueLimit = 0 };
+        new() { TokenLimit = tokens, TokensPerPeriod = tokens, ReplenishmentPeriod = period, QueueLimit = 0, AutoReplenishment = false };
 
     private static IPAddress Place(HttpContext context) => context.Connection.RemoteIpAddress switch
     {

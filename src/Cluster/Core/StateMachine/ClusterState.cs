@@ -24,6 +24,9 @@ public sealed partial class ClusterState
     /// <summary>The last entry applied.</summary>
     public LogIndex AppliedIndex { get; internal set; }
 
+    /// <summary>Whether <see cref="CommandAudited"/> is among the events. No part of the state: a node that records nothing saves the work.</summary>
+    public bool TellsWhoActs { get; set; } = true;
+
     public Term AppliedTerm { get; internal set; }
 
     /// <summary>The time of that entry: the state's "now" for people and other regions.</summary>
@@ -219,9 +222,9 @@ public sealed partial class ClusterState
     /// <summary>Says who asked for it, where that is known. What is answered again was not done again.</summary>
     private CommandResult ApplyAudited(CommandEnvelope envelope, ReadOnlyMemory<byte> audit, in ApplyContext context)
     {
-        var renews = OnlyRenews(envelope.Command);
+        var isTold = TellsWhoActs && !audit.IsEmpty && !OnlyRenews(envelope.Command);
         var result = ApplyNoted(envelope, context);
-        if (!audit.IsEmpty && !renews)
+        if (isTold)
         {
             context.Events.Add(new CommandAudited(context.Index, audit, envelope.Command, result, envelope.Reason));
         }

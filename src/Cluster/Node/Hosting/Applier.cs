@@ -230,6 +230,7 @@ internal sealed class Applier : IDisposable
     {
         lock (_gate)
         {
+            _state.TellsWhoActs = NodeTraces.AreWanted;
             foreach (var entry in entries)
             {
                 _state.Apply(entry, _events, out _);
@@ -284,7 +285,7 @@ internal sealed class Applier : IDisposable
                 case StateEvent.NodesChanged:
                     SetWanted();
                     break;
-                case CommandAudited traced when NodeTraces.AreWanted && traced.Context.Trace.Length > NodeTraces.TraceDigits:
+                case CommandAudited traced when traced.Context.Trace.Length > NodeTraces.TraceDigits:
                     NodeTraces.Applied(_name, traced, DateTimeOffset.FromUnixTimeMilliseconds(_state.Time.UnixMs));
                     break;
                 case StateEvent.Marked:
