@@ -37,6 +37,9 @@ public sealed record ClusterOptions(
     /// <summary>The replicated state that each embedded node can hold, <c>Cluster:QuotaBytes</c>; null: as its share of the memory allows.</summary>
     public long? QuotaBytes { get; init; }
 
+    /// <summary>The newest format that the log is raised to, <c>Cluster:Format</c>; null: the default of embedded nodes, or of engines.</summary>
+    public int? Format { get; init; }
+
     /// <summary>A cluster was asked for in so many words: a directory that a single node began gets the nodes that it lacks.</summary>
     public bool Grows { get; init; }
 
@@ -71,6 +74,8 @@ public sealed record ClusterOptions(
             string.IsNullOrEmpty(configuration["Cluster:QuotaBytes"]) || quota is not null,
             $"Cluster:QuotaBytes must be a whole number, but is '{configuration["Cluster:QuotaBytes"]}'.");
         Require(quota is null || members.Count == 0, "Cluster:QuotaBytes is for embedded nodes: nodes run elsewhere have an option of their own, --quota-bytes.");
+        int? format = string.IsNullOrEmpty(configuration["Cluster:Format"]) ? null : Number(configuration, "Cluster:Format", 1, errors);
+        Require(format is null || members.Count == 0, "Cluster:Format is not for nodes run elsewhere: they have an option of their own, --format.");
         var (min, max) = Range(configuration["Cluster:ElectionTimeoutMs"] ?? "250-500", errors);
         var secret = Secrets.Read(configuration, "Cluster:Secret", errors);
         var tls = Secrets.ReadTls(configuration, "Cluster:Tls", errors);
@@ -101,6 +106,7 @@ public sealed record ClusterOptions(
                 ElectionTimeoutMaxMs = max,
                 Secret = secret,
                 QuotaBytes = quota,
+                Format = format,
             };
             errors.AddRange(probe.Validate().Select(error => $"Cluster: {error}."));
         }
@@ -110,6 +116,7 @@ public sealed record ClusterOptions(
             embedded, members, heartbeat, min, max, secret ?? SecretOfThisProcess(embedded), lease, followers)
         {
             QuotaBytes = quota,
+            Format = format,
             Tls = tls,
             Log = log,
             Grows = embedded > 1 && !string.IsNullOrEmpty(configuration[Deployment.ModeKey]),

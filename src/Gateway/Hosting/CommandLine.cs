@@ -15,6 +15,7 @@ public static class CommandLine
           --followers f1,f2                       read replicas inside this process, each with its own copy on disk
           --follow URL --follower ID              be a read replica of the gateway at URL instead of a gateway
           --regions eu,us,ap                      several regions inside this process, each with a cluster of its own
+          --format N                              finish an upgrade: raise the format of the log, with no way back
           --demo                                  run a labelled sample workload
           --help                                  this text
 
@@ -54,13 +55,14 @@ public static class CommandLine
           Regions:Coordinator                     the region whose cluster passes changes on
           Regions:SecretFile                      what regions prove themselves with beside certificates
           Environment:Name, Environment:Color     badge of this environment (default local, #3b82f6)
-          FaultInjection:Enabled                      stop and isolate nodes over the API (default: with embedded nodes only)
+          FaultInjection:Enabled                  stop and isolate nodes over the API (default: with embedded nodes only)
         """;
 
     private static readonly Dictionary<string, string> Short = new(StringComparer.Ordinal)
     {
         ["--data"] = "--Cluster:DataDirectory",
         ["--nodes"] = "--Cluster:Embedded:Nodes",
+        ["--format"] = "--Cluster:Format",
         ["--members"] = "--Cluster:Members",
         ["--followers"] = "--Replication:Followers",
         ["--follow"] = "--Replication:Follow",

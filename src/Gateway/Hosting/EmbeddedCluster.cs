@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Quorate.Core.Raft;
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Node;
 using Quorate.Node.Hosting;
 using Quorate.Node.Storage;
@@ -117,6 +118,7 @@ public sealed class EmbeddedCluster : IDisposable
             LeaseReads = _options.LeaseReads,
             Memory = MemoryPlan.Of(_options.Copies),
             QuotaBytes = _options.QuotaBytes,
+            Format = _options.Format ?? FormatTable.Newest - 1, // The version before can still read it.
         },
         new NodeLogger(_logs, _loggers.CreateLogger(_options.Region == ClusterOptions.LocalRegion ? $"Quorate.Node.{id}" : $"Quorate.Node.{_options.Region}.{id}")));
 

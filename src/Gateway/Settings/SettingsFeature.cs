@@ -26,6 +26,7 @@ internal static class SettingsFeature
         ("Cluster:ElectionTimeoutMs", "250-500"),
         ("Cluster:LeaseReads", "false"),
         ("Cluster:QuotaBytes", null),
+        ("Cluster:Format", null),
         ("Cluster:Secret", null),
         ("Cluster:Tls", null),
         ("Gateway:Tls", null),

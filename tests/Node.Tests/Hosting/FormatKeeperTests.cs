@@ -38,9 +38,9 @@ public sealed class FormatKeeperTests
     [Fact]
     public void IsNew_WhileTheLogIsReplayed_IsNotBelieved()
     {
-        Assert.False(FormatKeeper.IsNew(_node, new(0, 0, Format: 1, new Term(_node.Term.Value - 1))));
-        Assert.False(FormatKeeper.IsNew(_node, new(0, 0, Format: 5, _node.Term)));
-        Assert.True(FormatKeeper.IsNew(_node, new(0, 0, Format: 1, _node.Term)));
+        Assert.Equal(1, FormatKeeper.Allowed(_node, new(0, 0, Format: 1, new Term(_node.Term.Value - 1)), newest: 6, byOperator: 5));
+        Assert.Equal(5, FormatKeeper.Allowed(_node, new(0, 0, Format: 5, _node.Term), newest: 6, byOperator: 5));
+        Assert.Equal(6, FormatKeeper.Allowed(_node, new(0, 0, Format: 1, _node.Term), newest: 6, byOperator: 5));
     }
 
     private void Report(NodeId member, int later) =>

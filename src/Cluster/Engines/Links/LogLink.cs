@@ -1,7 +1,6 @@
 using Quorate.Core.Raft;
 using Quorate.Core.Sequencing;
 using Quorate.Core.StateMachine;
-using Quorate.Core.StateMachine.Formats;
 using Quorate.Engines.Connections;
 using Quorate.Engines.Logs;
 using Quorate.Node.Access;
@@ -42,7 +41,7 @@ public sealed partial class LogLink : INodeLink
     public LogLink(ILogEngine engine, LogLinkOptions options)
     {
         (_engine, _options) = (engine, options);
-        _peer = new LogPeer(new WriterCard(Random.Shared.NextInt64(), options.Name, FormatTable.Newest, options.QuotaBytes), ICommandLog.MaxPartBytes);
+        _peer = new LogPeer(new WriterCard(Random.Shared.NextInt64(), options.Name, options.Format, options.QuotaBytes), ICommandLog.MaxPartBytes);
         Cluster = new ClusterClient([this], new ClusterClientOptions { Timeout = options.Timeout });
         Cluster.Changed += OnChanged;
         _running = Task.Run(RunAsync);

@@ -1,3 +1,4 @@
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Node.Hosting;
 
 namespace Quorate.Engines.Links;
@@ -7,6 +8,9 @@ public sealed record LogLinkOptions(string Name)
 {
     /// <summary>The replicated state that this process can hold. By default 256 MiB at most: two snapshots and the log between them fit into an etcd as it comes.</summary>
     public long QuotaBytes { get; init; } = Math.Min(MemoryPlan.Of(1).Quota, 256 << 20);
+
+    /// <summary>The newest format that this process takes part in. The log has the lowest of all that write it.</summary>
+    public int Format { get; init; } = FormatTable.Newest;
 
     /// <summary>A snapshot is taken after so many bytes of log, or after half as many as the state has if that is more. Default 16 MiB.</summary>
     public long SnapshotBytes { get; init; } = 16 << 20;

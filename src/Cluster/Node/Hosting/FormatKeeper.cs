@@ -9,10 +9,10 @@ namespace Quorate.Node.Hosting;
 public static class FormatKeeper
 {
     /// <summary>
-    /// Whether the format was never raised: such a cluster has nothing to go back to, and waits for no operator. While a log is replayed every cluster looks so;
+    /// How far the format may be raised. A cluster in which it never was has nothing to go back to, and takes the newest. While a log is replayed every cluster looks so;
     /// only a state that has reached the leader's own term tells.
     /// </summary>
-    public static bool IsNew(RaftNode node, StateFill state) => state.Format == 1 && state.Term == node.Term;
+    public static int Allowed(RaftNode node, StateFill state, int newest, int byOperator) => state.Format > 1 || byOperator == newest ? byOperator : state.Term == node.Term ? newest : 1;
 
     /// <summary>The version to raise the format to; null when there is nothing to do, and on a node that does not lead.</summary>
     /// <param name="version">The version that the cluster writes; see <see cref="FormatTable.Version"/>.</param>

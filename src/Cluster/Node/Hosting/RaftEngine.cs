@@ -142,7 +142,7 @@ public sealed class RaftEngine(RaftNode node, IEngineWorld world)
     private void KeepFormat()
     {
         var state = world.Fill;
-        if (FormatKeeper.Wanted(node, state.Format, FormatKeeper.IsNew(node, state) ? world.Format : world.AllowedFormat) is { } format
+        if (FormatKeeper.Wanted(node, state.Format, FormatKeeper.Allowed(node, state, world.Format, world.AllowedFormat)) is { } format
             && _formatProposed != (format, node.Term)
             && node.Propose(CommandCodec.Encode(new CommandEnvelope(default, new FormatRaise(format))), node.Term).Status == ProposeStatus.Accepted)
         {
