@@ -29,11 +29,15 @@ public sealed class RecipeTests(Terminal terminal) : IClassFixture<Terminal>
         """));
 
     [Fact]
-    public async Task Rollout_thatFailsItsCheck_isTakenBack_howeverLargeTheValue() => Assert.Equal("0 1", await terminal.RunAsync("""
-        seq 20000 > good
+    public async Task Rollout_thatFailsItsCheck_isTakenBack_howeverLargeTheValue() => Assert.Equal("1 66 0 1 1 mended", await terminal.RunAsync("""
+        (seq 20000; echo) > good
+        echo bad | code rollout.sh config false
+        code quorate kv get config
         code rollout.sh config true < good
         echo bad | code rollout.sh config false
         quorate kv get config | cmp - good
+        echo bad | rollout.sh config sh -c 'quorate kv put config mended; false' >&2 || echo $?
+        quorate kv get config
         """));
 
     [Fact]

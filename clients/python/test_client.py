@@ -110,10 +110,11 @@ class ClientTests(unittest.TestCase):
             direct.consume(self.name, handle, stop=stop, visibility=TTL, retry_delay=0)
         self.assertEqual(1, direct.request("GET", f"queues/{self.segment}")["counters"]["acked"])
 
-    def test_consumer_that_exits_gives_its_message_back(self):
-        direct.put_queue(self.name)
+    def test_neither_a_lost_answer_nor_an_exit_uses_up_a_delivery(self):
+        direct.put_queue(self.name, {"maxDeliveries": 1})
         direct.enqueue(self.name, [{"body": 1}])
-        self.assertRaises(SystemExit, direct.consume, self.name, lambda *_: sys.exit())
+        self.line.state = "deaf"
+        self.assertRaises(SystemExit, self.client.consume, self.name, lambda *_: sys.exit())
         self.assertEqual(1, len(self.dequeue()))
 
     def test_watch_goes_on_where_it_was_cut(self):

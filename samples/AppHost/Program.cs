@@ -1,8 +1,8 @@
 // Starts a cluster, runs the sample "aspire" against it once it has a quorum, and ends as that does.
-// It needs `quorate` on the PATH, or --gateway with the path of a Quorate.Gateway.dll.
+// It needs `quorate` on the PATH.
 var builder = DistributedApplication.CreateBuilder(new DistributedApplicationOptions { Args = args, DisableDashboard = true });
 
-var quorate = builder.AddQuorate("quorate", dataDirectory: builder.Configuration["data"], command: builder.Configuration["gateway"] is { } gateway ? ["dotnet", gateway] : null);
+var quorate = builder.AddQuorate("quorate", dataDirectory: builder.Configuration["data"]);
 builder.AddProject<Projects.Integrations>("shop").WithArgs("aspire").WithReference(quorate).WaitFor(quorate);
 
 await using var app = builder.Build();

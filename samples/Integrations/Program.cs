@@ -4,6 +4,7 @@ var samples = new Dictionary<string, Func<string, Task>>
 {
     ["leader-worker"] = LeaderWorker.RunAsync,
     ["locks"] = Locks.RunAsync,
+    ["consumer"] = Consumer.RunAsync,
     ["cache"] = Cache.RunAsync,
     ["feature-flags"] = FeatureFlags.RunAsync,
     ["rate-limit"] = RateLimit.RunAsync,

@@ -1,7 +1,8 @@
 #!/bin/sh
 # Put the same line into the crontab of every machine; one of them does the job:
-#   0 3 * * * cron.sh nightly-report ./report.sh
+#   0 3 * * * /usr/local/bin/cron.sh nightly-report ./report.sh
 set -eu
+PATH=$PATH:/usr/local/bin:$HOME/.dotnet/tools # Cron gives little more than /usr/bin.
 name=$1 && shift
 
 # The lock keeps runs apart. The key keeps a machine whose clock is late from repeating a short job that is over.

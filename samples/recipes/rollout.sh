@@ -3,8 +3,10 @@
 #   rollout.sh config/shop ./smoke-test.sh < shop.json
 set -eu
 key=$1 && shift
-quorate kv put "$key" --reason "rollout"
+revision=$(quorate kv put "$key" --reason "rollout")
 if ! "$@"; then
-  quorate kv rollback "$key" --reason "the check failed"
+  # What somebody has written since stays. 66: there was no value before.
+  set -- "$key" --if-revision "$revision" --reason "the check failed"
+  quorate kv rollback "$@" || { [ $? -eq 66 ] && quorate kv delete "$@"; }
   exit 1
 fi

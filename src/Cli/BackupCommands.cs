@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Quorate.Node.Commands;
 using static Quorate.Cli.Syntax;
 
@@ -9,6 +10,9 @@ internal static class BackupCommands
     private static readonly Option<int?> Keep = Flag<int?>("--keep", "After a backup has succeeded, delete all but the newest so many. Default: delete none.");
     private static readonly Option<TimeSpan?> Every = Duration("--every", "Go on, with this pause between backups. One that fails is tried again within a minute.");
     private static readonly Option<string> Data = new("--data") { Description = "The empty data directory of the node that founds the restored cluster.", Required = true };
+    private static readonly Option<bool> Offline = Flag<bool>("--offline", "Do not ask the cluster that runs for its consent. The data directory keeps a note of that.");
+
+    private static readonly TimeSpan ConsentPatience = TimeSpan.FromSeconds(5);
 
     public static Command Backup() => new Command("backup", "Saves the whole state, blobs included.") { Place, Keep, Every }.Runs(async call =>
     {
@@ -36,13 +40,44 @@ internal static class BackupCommands
         await BackUpAsync(call, store, name);
     });
 
-    public static Command Restore() => new Command("restore", "Prepares a node's data directory from a backup: of several, the newest. The other nodes start empty, and join.") { Place, Data }.Runs(async call =>
+    public static Command Restore() => new Command("restore", "Prepares a node's data directory from a backup: of several, the newest. The other nodes start empty, and join.") { Place, Data, Offline }.Runs(async call =>
     {
         var (store, name) = Open(call.Get(Place));
         name ??= (await store.BackupsAsync(call.Stop)).FirstOrDefault() ?? throw new ExitException(Exit.NotFound, $"There is no backup in {call.Get(Place)}.");
-        await store.ReadAsync(
-            name, file => call.Exit = NodeCommandLine.Run(["restore", "--from", file, "--data", call.Get(Data)!, "--reason", call.Reason ?? name]) == 0 ? Exit.Done : Exit.Failed, call.Stop);
+        var directory = Path.GetFullPath(call.Get(Data)!);
+        await store.ReadAsync(name, RestoreAsync, call.Stop);
+
+        async Task RestoreAsync(string file)
+        {
+            await using var backup = File.OpenRead(file);
+            var consent = call.Get(Offline) ? "no cluster was asked" : await AskAsync(call, Convert.ToHexStringLower(await SHA256.HashDataAsync(backup, call.Stop)), directory);
+            call.Exit = RestoreCommand.Run(file, directory, Console.Error, $"{call.Reason ?? name} ({consent})") == ExitCode.Fine ? Exit.Done : Exit.Failed;
+            if (call.Exit == Exit.Done)
+            {
+                call.Print(new { Name = name, Data = directory }, name);
+            }
+        }
     });
+
+    /// <summary>Where the cluster still runs, a restore makes a second one that gives out the same locks: it has a say.</summary>
+    /// <returns>What came of it, for the record.</returns>
+    private static async Task<string> AskAsync(Call call, string backup, string directory)
+    {
+        try
+        {
+            await call.Client.AskToRestoreAsync(backup, new($"{Environment.MachineName}:{directory}"), call.Reason, call.Stop).WaitAsync(ConsentPatience);
+            return "the cluster agreed";
+        }
+        catch (Exception error) when (error is TimeoutException || ExitException.CodeOf(error) is Exit.Unavailable)
+        {
+            Call.Complain("No cluster with a quorum answers, so this is recorded in the data directory only.");
+            return "no cluster answered";
+        }
+        catch (QuorateException refused) when (refused.Code != QuorateException.ApprovalNeeded)
+        {
+            throw new ExitException(Exit.Denied, $"The cluster that runs does not agree: {refused.Message} If the backup is not of that one, add --offline.");
+        }
+    }
 
     private static (BackupStore Store, string? Name) Open(string place) => Path.GetFileName(place) is [.., '.', 't', 'a', 'r'] name
         ? (BackupStore.At(place == name ? "." : place[..^name.Length]), name)

@@ -21,7 +21,7 @@ internal abstract partial class BackupStore
     public abstract Task WriteAsync(string name, Func<Stream, Task> write, CancellationToken stop);
 
     /// <param name="read">Gets the path of a file.</param>
-    public abstract Task ReadAsync(string name, Action<string> read, CancellationToken stop);
+    public abstract Task ReadAsync(string name, Func<string, Task> read, CancellationToken stop);
 
     public abstract Task DeleteAsync(string name, CancellationToken stop);
 
@@ -34,7 +34,7 @@ internal abstract partial class BackupStore
     {
         public override Task WriteAsync(string name, Func<Stream, Task> write, CancellationToken stop) => PrivateFile.WriteAsync(Path.Combine(path, name), write);
 
-        public override Task ReadAsync(string name, Action<string> read, CancellationToken stop) => Task.Run(() => read(Path.Combine(path, name)), stop);
+        public override Task ReadAsync(string name, Func<string, Task> read, CancellationToken stop) => read(Path.Combine(path, name));
 
         public override Task DeleteAsync(string name, CancellationToken stop) => Task.Run(() => File.Delete(Path.Combine(path, name)), stop);
 
@@ -53,10 +53,10 @@ internal abstract partial class BackupStore
             await transfer.UploadAsync(file, bucket, prefix + name, stop);
         });
 
-        public override Task ReadAsync(string name, Action<string> read, CancellationToken stop) => TransferAsync(async (transfer, file) =>
+        public override Task ReadAsync(string name, Func<string, Task> read, CancellationToken stop) => TransferAsync(async (transfer, file) =>
         {
             await transfer.DownloadAsync(file, bucket, prefix + name, stop);
-            read(file);
+            await read(file);
         });
 
         public override Task DeleteAsync(string name, CancellationToken stop) => _s3.DeleteObjectAsync(bucket, prefix + name, stop);

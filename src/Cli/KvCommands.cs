@@ -21,7 +21,7 @@ internal static class KvCommands
         new Command("list", "Lists keys.") { Prefix }.Runs(ListAsync),
         new Command("watch", "Prints the keys as they are, then each change.") { Prefix }.Runs(WatchAsync),
         new Command("history", "Lists the revisions of a key that are kept, newest first.") { Key }.Runs(HistoryAsync),
-        new Command("rollback", "Writes an earlier value again, unless somebody changes the key meanwhile.") { Key, Revision }.Runs(RollBackAsync),
+        new Command("rollback", "Writes an earlier value again, unless somebody changes the key meanwhile.") { Key, Revision, IfRevision }.Runs(RollBackAsync),
     };
 
     private static async Task GetAsync(Call call)
@@ -36,7 +36,7 @@ internal static class KvCommands
     private static async Task ListAsync(Call call)
     {
         var keys = await KeysAsync(call);
-        call.PrintTable(keys, ["KEY", "REVISION", "MODIFIED", "VALUE"], keys.Select(key => new object?[] { key.Key, key.Revision, key.ModifiedAt, key.Truncated ? $"({key.Size} bytes)" : key.Value }));
+        call.PrintTable(keys, ["KEY", "REVISION", "MODIFIED", "VALUE"], keys.Select(key => new object?[] { key.Key, key.Revision, key.ModifiedAt, Shown(key) }));
     }
 
     private static async Task WatchAsync(Call call)
@@ -52,12 +52,12 @@ internal static class KvCommands
             var payload = message.Payload.Deserialize<KvWatchPayload>(ContractJson.Options)!;
             foreach (var key in message.Kind == LiveKinds.Snapshot && payload.Total > payload.Items.Count ? await KeysAsync(call) : payload.Items)
             {
-                call.PrintRow(key, key.Revision, "is", key.Key, key.Value);
+                call.PrintRow(key, key.Revision, "is", key.Key, Shown(key));
             }
 
             foreach (var change in payload.Changes)
             {
-                call.PrintRow(change, change.Revision, change.Change, change.Key, change.Item?.Value);
+                call.PrintRow(change, change.Revision, change.Change, change.Key, Shown(change.Item));
             }
         }
     }
@@ -65,7 +65,7 @@ internal static class KvCommands
     private static async Task HistoryAsync(Call call)
     {
         var history = await RevisionsAsync(call);
-        call.PrintTable(history, ["REVISION", "CHANGE", "AT", "REASON", "VALUE"], history.Select(each => new object?[] { each.Revision, each.Change, each.At, each.Reason, each.Value }));
+        call.PrintTable(history, ["REVISION", "CHANGE", "AT", "REASON", "VALUE"], history.Select(each => new object?[] { each.Revision, each.Change, each.At, each.Reason, each.Truncated ? Large(each.Size) : each.Value }));
     }
 
     private static async Task RollBackAsync(Call call)
@@ -74,7 +74,7 @@ internal static class KvCommands
         var wanted = (call.Get(Revision) is { } number ? history.Where(each => each.Revision == number) : history.Skip(1)).FirstOrDefault(each => each.Change == KeyChangeKinds.Put)
             ?? throw new ExitException(Exit.NotFound, $"The history of '{call.Get(Key)}' has no such value.");
         wanted = await call.Client.GetKeyRevisionAsync(call.Get(Key), wanted.Revision, call.Stop);
-        await WriteAsync(call, wanted.Value, history[0].Change == KeyChangeKinds.Put ? history[0].Revision : 0, ttl: null, call.Reason ?? $"rollback to revision {wanted.Revision}");
+        await WriteAsync(call, wanted.Value, call.Get(IfRevision) ?? (history[0].Change == KeyChangeKinds.Put ? history[0].Revision : 0), ttl: null, call.Reason ?? $"rollback to revision {wanted.Revision}");
     }
 
     private static async Task WriteAsync(Call call, JsonElement? value, long? ifRevision, TimeSpan? ttl, string? reason)
@@ -82,6 +82,10 @@ internal static class KvCommands
         var written = await call.Client.PutKeyAsync(call.Get(Key), value, ifRevision, (long?)ttl?.TotalMilliseconds, reason, cancellation: call.Stop);
         call.Print(written, $"{written.Revision}");
     }
+
+    private static object? Shown(KeyView? key) => key is { Truncated: true } ? Large(key.Size) : key?.Value;
+
+    private static string Large(long size) => $"({size} bytes)";
 
     private static Task<IReadOnlyList<KeyView>> KeysAsync(Call call) => Answers.AllAsync(cursor => call.Client.ListKeysAsync(call.Get(Prefix), Answers.PageSize, cursor, cancellation: call.Stop));
 

@@ -75,6 +75,10 @@ internal static class LeaseCommands
                     return granted;
                 }
             }
+            catch (LockLostException) when (waited.Elapsed < patience)
+            {
+                // It was over before the answer came.
+            }
             catch (Exception error) when (Outages.IsTransient(error) && !call.Stop.IsCancellationRequested)
             {
                 failure = error is OperationCanceledException ? "No gateway with a quorum answers. 'quorate doctor' finds out why." : error.Message;

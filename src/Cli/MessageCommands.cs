@@ -32,7 +32,7 @@ internal static class MessageCommands
         using TextReader lines = call.Get(Body) is null or "-" ? Input : TextReader.Null;
         for (var body = lines == TextReader.Null ? call.Get(Body) : ""; body is not null; body = await Task.Run(lines.ReadLine).WaitAsync(call.Stop))
         {
-            if (body.Length > 0)
+            if (body.Length > 0 || lines == TextReader.Null)
             {
                 var message = new NewQueueMessage(ValueOf(body, call.Get(AsString)), call.Get(Priority), (long?)call.Get(Delay)?.TotalMilliseconds);
                 var sent = (await call.Client.EnqueueAsync(call.Get(Name), [message], call.Reason, call.Stop)).Messages[0];
@@ -45,11 +45,11 @@ internal static class MessageCommands
     {
         var (left, options) = (call.Get(Count), new WorkerOptions { Lease = LeaseCommands.TtlOf(call.Get(Ttl)), OnError = error => Call.Complain(error.Message) });
         using var enough = CancellationTokenSource.CreateLinkedTokenSource(call.Stop, new CancellationToken(left == 0));
-        await call.Client.ConsumeAsync(call.Get(Name), HandleAsync, options, enough.Token);
+        await call.Client.ConsumeAsync(call.Get(Name), HandleAsync, options, enough.Token, settled: () => (--left == 0 ? enough : null)?.Cancel());
 
         async Task HandleAsync(DeliveredMessage message, Lease lease, CancellationToken _)
         {
-            if (--left == 0 || Signals.IsOutputClosed())
+            if (Signals.IsOutputClosed())
             {
                 await enough.CancelAsync();
             }

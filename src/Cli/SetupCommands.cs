@@ -8,8 +8,6 @@ namespace Quorate.Cli;
 /// <summary>Getting a cluster to talk to.</summary>
 internal static class SetupCommands
 {
-    private const string DevContext = "dev";
-
     private static readonly Dictionary<string, string> Completions = new()
     {
         ["bash"] = """_quorate() { COMPREPLY=($(compgen -W "$(quorate "[suggest:$COMP_POINT]" "$COMP_LINE")" -- "$2")); }; complete -o default -F _quorate quorate""",
@@ -17,19 +15,19 @@ internal static class SetupCommands
         ["fish"] = """complete -c quorate -f -a '(quorate "[suggest:"(commandline -cp | string length)"]" (commandline -cp))'""",
     };
 
-    public static Command Dev() => new Command("dev", "Starts three nodes and the console, as the context 'dev'. Takes a gateway's options, such as --demo, --urls and --data.") { TreatUnmatchedTokensAsErrors = false }
-        .Runs(async call => call.Exit = (Exit)await GatewayProcess.RunAsync(["--data", Path.Combine(Contexts.Home, DevContext), .. call.Rest], arguments =>
+    public static Command Dev() => new Command("dev", "Starts three nodes and the console, as the context 'dev' or that of --context. Takes a gateway's options, such as --demo, --urls and --data.") { TreatUnmatchedTokensAsErrors = false }
+        .Runs(async call => call.Exit = (Exit)await GatewayProcess.RunAsync(["--data", Path.Combine(Contexts.Home, NameOfDev(call)), .. call.Rest], arguments =>
         {
             var app = GatewayApplication.CreateBuilder(arguments, "quorate").BuildGateway();
             call.Stop.Register(app.Lifetime.StopApplication);
             app.Lifetime.ApplicationStarted.Register(() =>
             {
-                var contexts = Contexts.Load();
-                contexts.All[DevContext] = new(app.Urls.First(), TokenFile: Path.GetFullPath(Path.Combine(GatewayConfiguration.DataDirectory(app.Configuration), "admin-token")));
-                (contexts with { Current = contexts.Current ?? DevContext }).SaveAsync().GetAwaiter().GetResult();
-                if (contexts.Current is not (null or DevContext))
+                var (contexts, name) = (Contexts.Load(), NameOfDev(call));
+                contexts.All[name] = new(app.Urls.First(), TokenFile: Path.GetFullPath(Path.Combine(GatewayConfiguration.DataDirectory(app.Configuration), "admin-token")));
+                (contexts with { Current = contexts.Current ?? name }).SaveAsync().GetAwaiter().GetResult();
+                if ((contexts.Current ?? name) != name)
                 {
-                    Call.Complain($"Commands still go to '{contexts.Current}'. 'quorate context use dev' changes that.");
+                    Call.Complain($"Commands still go to '{contexts.Current}'. 'quorate context use {name}' changes that.");
                 }
             });
             return app;
@@ -55,12 +53,12 @@ internal static class SetupCommands
         name.CompletionSources.Add(_ => Contexts.Load().All.Keys);
         return new Command("context", "Lists the clusters that you have logged in to, or chooses one.")
         {
-            new Command("use", "Makes a context the current one.") { name }.Runs(call => (Having(call) with { Current = call.Get(name) }).SaveAsync()),
+            new Command("use", "Makes a context the current one.") { name }.Runs(call => SaveAsync(call, Having(call) with { Current = call.Get(name) })),
             new Command("delete", "Forgets a context and its token.") { name }.Runs(call =>
             {
                 var contexts = Having(call);
                 contexts.All.Remove(call.Get(name));
-                return (contexts.Current == call.Get(name) ? contexts with { Current = null } : contexts).SaveAsync();
+                return SaveAsync(call, contexts.Current == call.Get(name) ? contexts with { Current = null } : contexts);
             }),
         }.Runs(call =>
         {
@@ -69,6 +67,12 @@ internal static class SetupCommands
             call.PrintTable(rows, ["NAME", "URL", "CURRENT"], rows.Select(row => new object?[] { row.Name, row.Url, row.Current ? "*" : "" }));
             return Task.CompletedTask;
         });
+
+        static async Task SaveAsync(Call call, Contexts contexts)
+        {
+            await contexts.SaveAsync();
+            call.Print(new { contexts.Current }, contexts.Current is null ? "No context is current." : $"Commands go to '{contexts.Current}'.");
+        }
 
         Contexts Having(Call call)
         {
@@ -83,4 +87,6 @@ internal static class SetupCommands
         var shell = Word("shell", "As in: source <(quorate completion bash)").AcceptOnlyFromAmong([.. Completions.Keys]);
         return new Command("completion", "Prints the script with which a shell completes commands.") { shell }.Runs(call => Console.Out.WriteLineAsync(Completions[call.Get(shell)]));
     }
+
+    private static string NameOfDev(Call call) => call.Get(Call.ContextName) ?? "dev";
 }

@@ -34,9 +34,11 @@ internal sealed class Signals : IDisposable
 
     /// <summary>To a leader's group, and first to the other groups of its session, such as <c>timeout</c> makes.</summary>
     /// <returns>Whether anybody is in it.</returns>
-    public static bool SendToSession(int leader, int number) => !OperatingSystem.IsWindows()
-        && Process.GetProcesses().Where(each => getsid(each.Id) == leader).Select(each => getpgid(each.Id)).Where(group => group > 1 && group != leader)
-            .Distinct().Append(leader).Count(group => Send(-group, number)) > 0;
+    public static bool SendToSession(int leader, int number) =>
+        SessionOf(leader).Select(getpgid).Where(group => group > 1 && group != leader).Distinct().Append(leader).Count(group => Send(-group, number)) > 0;
+
+    /// <summary>The processes of a session, its leader among them.</summary>
+    public static IEnumerable<int> SessionOf(int leader) => OperatingSystem.IsWindows() ? [] : Process.GetProcesses().Select(each => each.Id).Where(each => getsid(each) == leader);
 
     /// <summary>A shell ends its loop only when a command has died of the interrupt.</summary>
     public static void DieOfInterrupt()

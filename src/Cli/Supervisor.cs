@@ -18,6 +18,8 @@ internal static class Supervisor
     /// <summary>For what the command leaves running, and for the command itself when its lease is gone without notice.</summary>
     private const int LastGraceMs = 2000;
 
+    private static readonly string[] Unchanged = ["nice", "-n", "0"];
+
     /// <summary>Runs a command while a lease is held. It gets SIGTERM when a quarter of the time to live is left, and SIGKILL at the lease's end by this machine's clock.</summary>
     /// <param name="input">Null: this process's.</param>
     /// <returns>Its exit code.</returns>
@@ -80,8 +82,8 @@ internal static class Supervisor
 
         try
         {
-            // Found on the path. .NET would prefer a file of that name in the working directory, and a shell would drop variables such as Section:Key.
-            using var child = OperatingSystem.IsWindows() ? Process.Start(command[0], command[1..]) : Process.Start("/usr/bin/env", ["--", .. command]);
+            // Found on the path. .NET would prefer a file of that name in the working directory, a shell would drop variables such as Section:Key, and env takes a path with '=' for one.
+            using var child = OperatingSystem.IsWindows() ? Process.Start(command[0], command[1..]) : Process.Start("/usr/bin/env", ["--", .. command[0].Contains('=') ? Unchanged : [], .. command]);
             var exit = child.WaitForExitAsync();
             while (!listening.IsCompleted && Environment.TickCount64 < terminateAt)
             {
@@ -92,7 +94,12 @@ internal static class Supervisor
             }
 
             Signals.SendToSession(Environment.ProcessId, Signals.Terminate);
-            child.WaitForExit((int)Math.Clamp(killAt - Environment.TickCount64, 0, listening.IsCompleted ? LastGraceMs : int.MaxValue));
+            var end = listening.IsCompleted ? Math.Min(killAt, Environment.TickCount64 + LastGraceMs) : killAt;
+            while (Environment.TickCount64 + TickMs < end && (!exit.IsCompleted || Signals.SessionOf(Environment.ProcessId).Skip(1).Any()))
+            {
+                Thread.Sleep(TickMs);
+            }
+
             Signals.SendToSession(Environment.ProcessId, Signals.Kill);
 
             // Only Windows, which has no process groups, comes this far.
@@ -117,7 +124,7 @@ internal static class Supervisor
                 var terminateAt = killAt - (long)grace.TotalMilliseconds;
                 deadlines.Write(terminateAt);
                 deadlines.Write(killAt);
-                await Task.WhenAny(exit, Task.Delay(grace / 4, lease.LostToken));
+                await Task.WhenAny(exit, Task.Delay(grace / 16, lease.LostToken));
                 wasLate |= Environment.TickCount64 >= terminateAt;
             }
 

@@ -10,7 +10,7 @@ internal static class Syntax
     private static readonly Dictionary<string, double> UnitMs = new() { ["ms"] = 1, [""] = 1000, ["s"] = 1000, ["m"] = 60_000, ["h"] = 3_600_000, ["d"] = 86_400_000 };
 
     /// <summary>Without a byte order mark. What is no UTF-8 is refused, and not stored as something else.</summary>
-    public static TextReader Input => field ??= new StreamReader(Console.OpenStandardInput(), new UTF8Encoding(true, throwOnInvalidBytes: true));
+    public static TextReader Input => field ??= new StreamReader(Console.OpenStandardInput(), new UTF8Encoding(true, throwOnInvalidBytes: true), detectEncodingFromByteOrderMarks: false);
 
     public static Command Runs(this Command command, Func<Call, Task> action)
     {
@@ -80,7 +80,10 @@ internal static class Syntax
     }
 
     /// <summary>An argument, or all of the standard input where it is left out or <c>-</c>.</summary>
-    public static async Task<string> OrInputAsync(string? argument, CancellationToken stop) => argument is null or "-" ? (await Task.Run(Input.ReadToEnd).WaitAsync(stop)).TrimEnd('\r', '\n') : argument;
+    public static async Task<string> OrInputAsync(string? argument, CancellationToken stop) => argument is null or "-" ? WithoutLastBreak(await Task.Run(Input.ReadToEnd).WaitAsync(stop)) : argument;
+
+    /// <summary>Printing adds it again, so a file comes back as it was.</summary>
+    private static string WithoutLastBreak(string text) => text.EndsWith(Environment.NewLine, StringComparison.Ordinal) ? text[..^Environment.NewLine.Length] : text;
 
     /// <summary>The parser takes a mistyped option for a name or a value, and the runtime replaces bytes that are no UTF-8.</summary>
     private static void RefuseSlips(ParseResult parsed)

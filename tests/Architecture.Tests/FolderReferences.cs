@@ -19,7 +19,8 @@ internal sealed partial class FolderReferences
 
         foreach (var (folder, code) in files)
         {
-            Of(_known, folder).UnionWith(Using().Matches(code).Select(match => match.Groups[1].Value).Where(_types.ContainsKey));
+            // Registrations stand in a namespace of the framework, which others use for its own sake.
+            Of(_known, folder).UnionWith(Using().Matches(code).Select(match => match.Groups[1].Value).Where(used => _types.ContainsKey(used) && !used.StartsWith("Microsoft.", StringComparison.Ordinal)));
             Of(_known, folder).UnionWith(Qualified().Matches(code).Select(match => Resolve(folder, match.Value)).OfType<string>());
             _known[folder].Remove(folder);
         }

@@ -1,46 +1,117 @@
+using System.IO.Pipelines;
+using System.Net;
 using System.Text.Json;
 
 namespace Quorate.Client.Tests;
 
 public sealed class FailoverTests
 {
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Write_WhoseAnswerIsLostOrLate_GoesToTheNextGatewayWithTheSameKey(bool hangs)
+    public enum Fault
     {
-        var (client, seen) = Connect(hangs);
-        await client.PutKeyAsync("k", JsonElement.Parse("1"));
+        Lost,
+        Late,
+        CutAfterHeaders,
+        StalledAfterHeaders,
+        Overloaded,
+        Frozen,
+    }
 
-        Assert.Equal(["a", "b"], seen.Select(each => each.Host));
-        Assert.NotNull(Assert.Single(seen.Select(each => each.Key).Distinct()));
+    public static TheoryData<Fault> Faults => [.. Enum.GetValues<Fault>()];
+
+    [Theory]
+    [MemberData(nameof(Faults))]
+    public async Task Write_ThatFails_GoesToTheNextGatewayWithTheSameKey(Fault fault)
+    {
+        var network = new FakeNetwork(fault);
+        await network.Connect("a", "b").PutKeyAsync("k", JsonElement.Parse("1"));
+
+        Assert.Equal(["a", "b"], network.Seen.Select(each => each.Host));
+        Assert.NotNull(Assert.Single(network.Seen.Select(each => each.Key).Distinct()));
+    }
+
+    [Fact]
+    public async Task Patience_BeginsWithTheFirstFailure()
+    {
+        var network = new FakeNetwork(Fault.Late);
+        await network.Connect("a").AcquireLockAsync("l", new("me"));
+
+        Assert.Equal(2, network.Seen.Count);
+    }
+
+    [Fact]
+    public async Task LongWait_StaysWithAGatewayThatLives_AndLeavesItWhenItFreezes()
+    {
+        var network = new FakeNetwork(Fault.Late);
+        var waiting = network.Connect("a", "b").AcquireLockAsync("l", new("me", WaitMs: 600_000));
+        await Eventually.HoldsAsync(() => Task.FromResult(network.Probes > 20));
+        Assert.Single(network.Seen);
+
+        network.Fault = Fault.Frozen;
+        await waiting;
+
+        Assert.Equal(["a", "b"], network.Seen.Select(each => each.Host));
     }
 
     [Fact]
     public async Task Act_ThatNoKeyMakesSafe_IsNotRepeated()
     {
-        var (client, seen) = Connect(hangs: false);
+        var network = new FakeNetwork(Fault.Lost);
 
-        await Assert.ThrowsAsync<HttpRequestException>(() => client.HoldElectionAsync());
-        Assert.Single(seen);
+        await Assert.ThrowsAsync<HttpRequestException>(() => network.Connect("a", "b").HoldElectionAsync());
+        Assert.Single(network.Seen);
     }
 
-    private static (QuorateClient, List<(string Host, string? Key)>) Connect(bool hangs)
-    {
-        var network = new FakeNetwork(hangs);
-        var handler = new FailoverHandler([new("http://a"), new("http://b")]) { InnerHandler = network, AnswerLimit = TimeSpan.FromMilliseconds(50) };
-        return (new(new HttpClient(handler) { BaseAddress = new("http://a") }), network.Seen);
-    }
+    [Fact]
+    public void Writes_ThatAreRepeatedWithAKey_TakeOne() => Assert.Empty(
+        from path in JsonElement.Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "openapi.json"))).GetProperty("paths").EnumerateObject()
+        from operation in path.Value.EnumerateObject()
+        where Repetition.Of(new(HttpMethod.Parse(operation.Name), "http://a" + path.Name)).NeedsKey && !operation.Value.GetRawText().Contains(Headers.IdempotencyKey)
+        select $"{operation.Name} {path.Name}");
 
-    private sealed class FakeNetwork(bool hangs) : HttpMessageHandler
+    /// <summary>Its first request meets the fault.</summary>
+    private sealed class FakeNetwork(Fault fault) : HttpMessageHandler
     {
+        public Fault Fault { get; set; } = fault;
+
+        public int Probes { get; private set; }
+
         public List<(string Host, string? Key)> Seen { get; } = [];
+
+        public QuorateClient Connect(params string[] hosts)
+        {
+            var limit = TimeSpan.FromMilliseconds(300);
+            var handler = new FailoverHandler([.. hosts.Select(host => new Uri($"http://{host}"))]) { InnerHandler = this, AnswerLimit = limit, Patience = limit / 2, ProbeInterval = limit / 10 };
+            return new(new HttpClient(handler) { BaseAddress = new("http://a") });
+        }
 
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
-            Seen.Add((request.RequestUri!.Host, request.Headers.TryGetValues(Headers.IdempotencyKey, out var keys) ? keys.Single() : null));
-            await (hangs && Seen.Count == 1 ? Task.Delay(Timeout.Infinite, cancellationToken) : Task.CompletedTask);
-            return Seen.Count == 1 ? throw new HttpRequestException(HttpRequestError.ResponseEnded) : new() { Content = new StringContent("{}") };
+            if (request.RequestUri!.AbsolutePath == Routes.Live)
+            {
+                Probes++;
+                await ((Fault, request.RequestUri.Host) is (Fault.Frozen, "a") ? Task.Delay(Timeout.Infinite, cancellationToken) : Task.CompletedTask);
+                return new();
+            }
+
+            Seen.Add((request.RequestUri.Host, request.Headers.TryGetValues(Headers.IdempotencyKey, out var keys) ? keys.Single() : null));
+            var body = new Pipe();
+            switch (Seen.Count == 1 ? Fault : (Fault?)null)
+            {
+                case null:
+                    return new() { Content = new StringContent("{}") };
+                case Fault.Lost:
+                    throw new HttpRequestException(HttpRequestError.ResponseEnded);
+                case Fault.Overloaded:
+                    return new(HttpStatusCode.TooManyRequests) { Content = new StringContent("""{"code": "overloaded"}""") };
+                case Fault.Late or Fault.Frozen:
+                    await Task.Delay(Timeout.Infinite, cancellationToken);
+                    break;
+                case Fault.CutAfterHeaders:
+                    await body.Writer.CompleteAsync(new IOException());
+                    break;
+            }
+
+            return new() { Content = new StreamContent(body.Reader.AsStream()) { Headers = { ContentType = new("application/json") } } };
         }
     }
 }

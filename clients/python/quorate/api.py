@@ -194,6 +194,8 @@ class NackRequest(TypedDict):
     receipts: list[str]
     #: 0 (default): back to their old places at once; else at the end after this long, at most 2,592,000,000.
     delayMs: NotRequired[int | None]
+    #: True: the consumer stops, and the messages are not at fault. This delivery does not count toward their death. Not with a delay.
+    uncounted: NotRequired[bool | None]
 
 
 class Problem(TypedDict):

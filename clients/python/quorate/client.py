@@ -5,11 +5,12 @@ import socket
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from functools import partial
-from inspect import iscoroutinefunction
+from inspect import isawaitable, iscoroutinefunction
 from threading import Event
 from time import monotonic
 from typing import Any, NamedTuple, cast
 from urllib.parse import quote
+from uuid import uuid4
 
 from . import api
 from .connection import Connection, QuorateError, segment
@@ -20,6 +21,7 @@ LONGEST_WAIT = 50.0  # Proxies often cut a request after a minute.
 POLL = 5.0  # How soon an idle consumer sees that it is to stop.
 OUTAGE_PAUSE = 1.0
 GIVE_BACK = 2.0
+NOT_ASYNC = "The handler must not be async: its messages would be acked before it has run."
 
 log = logging.getLogger("quorate")
 
@@ -69,7 +71,7 @@ class Quorate(Connection):
         while True:
             asked_at = monotonic()
             try:
-                grant: api.AcquireLockResponse = self._wait(f"{path}/acquire", body, end - asked_at, once=True)
+                grant: api.AcquireLockResponse = self._wait(f"{path}/acquire", body, end - asked_at, key=str(uuid4()), retry=max(self._retry, end - asked_at))
                 break
             except QuorateError as error:
                 # Stale: granted to an attempt whose answer was lost, and over since.
@@ -90,7 +92,7 @@ class Quorate(Connection):
         try:
             while token is None:  # Standing again in time keeps the place.
                 asked_at = monotonic()
-                standing: api.CampaignResponse = self._wait(f"{path}/campaign", api.CampaignRequest(candidate=candidate, value=value, ttlMs=ms(ttl)), ttl / 3)
+                standing: api.CampaignResponse = self._wait(f"{path}/campaign", api.CampaignRequest(candidate=candidate, value=value, ttlMs=ms(ttl)), ttl / 3, retry=math.inf)
                 token = standing["fencingToken"]
             renew = partial(self.request, "POST", f"{path}/renew", api.RenewTermRequest(candidate=candidate, fencingToken=token))
             with Grant(election, ttl, asked_at, renew, token) as term:
@@ -103,14 +105,19 @@ class Quorate(Connection):
     ) -> None:
         """Handles one message after the other until `stop` is set: acked when the handler returns, given back when it raises."""
         if iscoroutinefunction(handle):
-            raise TypeError("The handler must not be async: its messages would be acked before it has run.")
-        path, stop = f"queues/{segment(queue)}", stop or Event()
+            raise TypeError(NOT_ASYNC)
+        path, stop, key = f"queues/{segment(queue)}", stop or Event(), None
         body = api.DequeueRequest(max=1, visibilityMs=ms(visibility), consumer=identity())
         while not stop.is_set():
-            asked_at = monotonic()
+            if key is None:  # Otherwise the answer to it is still owed.
+                key, asked_at = str(uuid4()), monotonic()
             try:
-                answer: api.DequeueResponse = self._wait(f"{path}/dequeue", body, POLL, retry=0)
+                answer: api.DequeueResponse = self._wait(f"{path}/dequeue", body, POLL, key=key, retry=0)
+                key = None
             except QuorateError as error:
+                if error.code == "stale_receipt":  # That answer was lost, and its message has gone to somebody else since.
+                    key = None
+                    continue
                 if not error.transient:
                     raise
                 log.warning("Waiting for %r: %s", queue, error)
@@ -118,14 +125,18 @@ class Quorate(Connection):
                 continue
             for message in answer["messages"]:
                 receipts = [message["receipt"]]
+                uncounted = api.NackRequest(receipts=receipts, uncounted=True)
+                if stop.is_set():
+                    return self._give_back(f"{path}/nack", uncounted)
                 renew = partial(self.request, "POST", f"{path}/extend", api.ExtendRequest(receipts=receipts, visibilityMs=ms(visibility)))
                 try:
                     with Lease(f"{queue}#{message['id']}", visibility, asked_at, renew) as lease:
-                        handle(message, lease)
+                        if isawaitable(handle(message, lease)):
+                            raise TypeError(NOT_ASYNC)
                     self.request("POST", f"{path}/ack", api.AckRequest(receipts=receipts))
                 except BaseException as error:
                     exits = not isinstance(error, Exception)
-                    self._give_back(f"{path}/nack", api.NackRequest(receipts=receipts, delayMs=0 if exits or stop.is_set() else ms(retry_delay)))
+                    self._give_back(f"{path}/nack", uncounted if exits or stop.is_set() else api.NackRequest(receipts=receipts, delayMs=ms(retry_delay)))
                     if exits:
                         raise
                     log.exception("Message %d of %r was not acked", message["id"], queue)
@@ -138,9 +149,9 @@ class Quorate(Connection):
             if event.snapshot or event.changes:
                 yield event
 
-    def _wait(self, path: str, body: Mapping[str, object], wait: float, *, once: bool = False, retry: float | None = None) -> Any:
+    def _wait(self, path: str, body: Mapping[str, object], wait: float, *, key: str | None = None, retry: float | None = None) -> Any:
         wait = min(max(0, wait), LONGEST_WAIT)
-        return self.request("POST", path, dict(body, waitMs=ms(wait)), timeout=self._timeout + wait, once=once, retry=retry)
+        return self.request("POST", path, dict(body, waitMs=ms(wait)), headers={"Idempotency-Key": key} if key else None, timeout=self._timeout + wait, once=False, retry=retry)
 
     def _give_back(self, path: str, body: object) -> None:
         with suppress(QuorateError):  # What cannot be given back ends by itself.

@@ -16,7 +16,7 @@ from . import api
 
 FIRST_PAUSE = 0.05
 LONGEST_PAUSE = 2.0
-SILENCE = 40.0  # A stream says something every 15 seconds.
+SILENCE = 20.0  # A stream says something every 15 seconds.
 
 
 class QuorateError(Exception):

@@ -191,6 +191,8 @@ export interface NackRequest {
   receipts: Array<string>;
   /** 0 (default): back to their old places at once; else at the end after this long, at most 2,592,000,000. */
   delayMs?: number | null;
+  /** True: the consumer stops, and the messages are not at fault. This delivery does not count toward their death. Not with a delay. */
+  uncounted?: boolean | null;
 }
 
 export interface Problem {

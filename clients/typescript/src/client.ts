@@ -29,7 +29,7 @@ export interface LeaseOptions {
 }
 
 export interface LockOptions extends LeaseOptions, Pick<api.AcquireLockRequest, "mode" | "permits" | "take"> {
-  /** After this long the error is `lock_held`; 0 only tries. Default: no limit. */
+  /** After this long the error is `lock_held`; 0 only tries. Default: no limit. A wait outlasts outages. */
   waitMs?: number;
 }
 
@@ -79,7 +79,7 @@ export class Quorate extends Connection {
     const [path, owner, end] = [`locks/${segment(name)}`, identity(), performance.now() + waitMs];
     for (;;) {
       const askedAt = performance.now();
-      const grant = await this.#wait<api.AcquireLockRequest, api.AcquireLockResponse>(`${path}/acquire`, { owner, ttlMs, mode, permits, take }, end - askedAt, { signal }).catch(error => {
+      const grant = await this.#wait<api.AcquireLockRequest, api.AcquireLockResponse>(`${path}/acquire`, { owner, ttlMs, mode, permits, take }, end - askedAt, { signal, retryMs: Math.max(this.retryMs, end - askedAt) }).catch(error => {
         // Stale: granted to an attempt whose answer was lost, and over since.
         if (!hasCode(error, "stale_token") && !(hasCode(error, "lock_held") && performance.now() < end)) throw error;
       });
@@ -100,7 +100,7 @@ export class Quorate extends Connection {
       for (;;) {
         // Standing again in time keeps the place.
         const askedAt = performance.now();
-        const { fencingToken } = await this.#wait<api.CampaignRequest, api.CampaignResponse>(`${path}/campaign`, { candidate, value, ttlMs }, ttlMs / 3, { signal, idempotencyKey: null });
+        const { fencingToken } = await this.#wait<api.CampaignRequest, api.CampaignResponse>(`${path}/campaign`, { candidate, value, ttlMs }, ttlMs / 3, { signal, idempotencyKey: null, retryMs: Infinity });
         if (fencingToken === null) continue;
 
         const renew = (options: RequestOptions) => this.request("POST", `${path}/renew`, { candidate, fencingToken } satisfies api.RenewTermRequest, options);
@@ -117,8 +117,9 @@ export class Quorate extends Connection {
     const [path, consumer] = [`queues/${segment(queue)}`, identity()];
     while (!signal?.aborted) {
       const askedAt = performance.now();
-      const answer = await this.#wait<api.DequeueRequest, api.DequeueResponse>(`${path}/dequeue`, { max: 1, visibilityMs, consumer }, Infinity, { signal, idempotencyKey: null }).catch(async error => {
-        if (signal?.aborted) return;
+      const answer = await this.#wait<api.DequeueRequest, api.DequeueResponse>(`${path}/dequeue`, { max: 1, visibilityMs, consumer }, Infinity, { signal }).catch(async error => {
+        // Stale: delivered to an attempt whose answer was lost, and gone to somebody else since.
+        if (signal?.aborted || hasCode(error, "stale_receipt")) return;
         if (!isTransient(error)) throw error;
         onError(error);
         await pause(OUTAGE_PAUSE_MS, signal);
@@ -130,7 +131,7 @@ export class Quorate extends Connection {
           await hold({ what: `Message ${message.id} of '${queue}'`, ttlMs: visibilityMs, askedAt, renew }, signal, signal => handle(message, signal));
           await this.request("POST", `${path}/ack`, { receipts } satisfies api.AckRequest);
         } catch (error) {
-          await this.#giveBack(`${path}/nack`, { receipts, delayMs: signal?.aborted ? 0 : retryDelayMs } satisfies api.NackRequest);
+          await this.#giveBack(`${path}/nack`, (signal?.aborted ? { receipts, uncounted: true } : { receipts, delayMs: retryDelayMs }) satisfies api.NackRequest);
           if (!signal?.aborted) onError(error);
         }
       }

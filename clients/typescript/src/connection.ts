@@ -5,7 +5,7 @@ import { Deadline, pause } from "./signals.js";
 const FIRST_PAUSE_MS = 50;
 const LONGEST_PAUSE_MS = 2_000;
 /** A stream says something every 15 seconds. */
-const SILENCE_MS = 40_000;
+const SILENCE_MS = 20_000;
 
 export interface Options {
   /** Gateways of one cluster, as a list or with commas between them. Default: `QUORATE_URL`, or `http://localhost:5080`. */
@@ -46,7 +46,7 @@ const backOff = (failures: number) => Math.min(FIRST_PAUSE_MS * 2 ** failures, L
 /** Talks to one gateway until it fails, then to the next. */
 export class Connection {
   protected readonly timeoutMs: number;
-  readonly #retryMs: number;
+  protected readonly retryMs: number;
   readonly #urls: string[];
   readonly #token?: string;
 
@@ -55,12 +55,12 @@ export class Connection {
     if (!this.#urls.every(each => /^https?:\/\/./.test(each))) throw new TypeError(`A gateway's address begins with http:// or https://, but url is '${url}'.`);
     this.#token = token?.trim();
     this.timeoutMs = timeoutMs;
-    this.#retryMs = retryMs;
+    this.retryMs = retryMs;
   }
 
   /** Any JSON operation, by its path below `/api/v1/`. All attempts of a write have the same idempotency key, so it happens once. */
   async request<T = unknown>(method: string, path: string, body?: unknown, options: RequestOptions = {}): Promise<T> {
-    const { signal, timeoutMs = this.timeoutMs, retryMs = this.#retryMs, idempotencyKey = method === "GET" ? null : randomUUID() } = options;
+    const { signal, timeoutMs = this.timeoutMs, retryMs = this.retryMs, idempotencyKey = method === "GET" ? null : randomUUID() } = options;
     const request = { method, body: JSON.stringify(body), headers: this.#headers(options.headers) };
     if (body !== undefined) request.headers.set("Content-Type", "application/json");
     if (idempotencyKey && !request.headers.has("Idempotency-Key")) request.headers.set("Idempotency-Key", idempotencyKey);

@@ -82,11 +82,13 @@ describe("against the gateway at QUORATE_URL", { concurrency: true, timeout: 60_
     equal((await direct.request<{ counters: { acked: number } }>("GET", `queues/${encodeURIComponent(name)}`)).counters.acked, 1);
   });
 
-  it("a consumer that is stopped gives its message back", async () => {
+  it("neither a lost answer nor a stop uses up a delivery", async () => {
     const [name, stop] = [fresh(), new AbortController()];
-    await direct.putQueue(name);
+    const { line, client } = await through({ spare: true });
+    await direct.putQueue(name, { maxDeliveries: 1 });
     await direct.enqueue(name, [{ body: 1 }]);
-    await direct.consume(name, async (_, signal) => {
+    line.cut();
+    await client.consume(name, async (_, signal) => {
       await Promise.all([once(signal, "abort"), stop.abort()]);
       signal.throwIfAborted();
     }, { signal: stop.signal });

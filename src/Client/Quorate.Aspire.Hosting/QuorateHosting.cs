@@ -20,9 +20,11 @@ public static class QuorateHosting
 
         command = command is [_, ..] ? command : ["quorate", "dev"];
         var resource = new QuorateResource(name, command[0], builder.AppHostDirectory);
+        dataDirectory ??= Path.Combine("obj", "quorate", name);
         return builder.AddResource(resource)
             .WithHttpEndpoint(port)
-            .WithArgs([.. command[1..], "--Auth:Mode=None", "--data", dataDirectory ?? Path.Combine("obj", "quorate", name)])
+            .WithArgs([.. command[1..], "--Auth:Mode=None", "--data", dataDirectory])
+            .WithEnvironment("QUORATE_HOME", dataDirectory) // The user's contexts stay as they are.
             .WithArgs("--urls", ReferenceExpression.Create($"http://localhost:{resource.Endpoint.Property(EndpointProperty.TargetPort)}"))
             .WithHttpHealthCheck("/healthz/ready")
             .WithOtlpExporter();

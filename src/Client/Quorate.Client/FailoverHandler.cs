@@ -1,94 +1,143 @@
 using System.Diagnostics;
 using System.Net;
-using System.Net.Http.Json;
 
 namespace Quorate.Client;
 
 /// <summary>
-/// Sends a request again, to the next gateway, when one cannot be reached, hangs or has no quorum, and stays with the one that answers. A write to one of the primitives below gets an
-/// idempotency key first, so it is applied once. Any other act is sent again only if it never left.
+/// Sends a request again, to the next gateway, when one cannot be reached, hangs, is overloaded or has no quorum, and stays with the one that answers. A write gets an
+/// idempotency key first, so it is applied once. An act that no key makes safe, such as a change of members, is sent again only if it never left.
 /// </summary>
+/// <remarks>A gateway that waits for a lock is as silent as one that is frozen. So while an answer is due, the gateway is asked whether it lives, and left if only another does.</remarks>
 public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHandler
 {
-    private static readonly string[] AppliedOnce =
-    [
-        Routes.Kv, Routes.Cache, Routes.Locks, Routes.Queues, Routes.Elections, Routes.Counters, Routes.Sessions, Routes.Events, Routes.Transactions, Routes.Batch,
-        Routes.Workflows, Routes.TaskQueues, Routes.Proposals,
-    ];
-
-    /// <summary>They do no harm twice, and their keys would push others out of the cluster's memory.</summary>
-    private static readonly string[] Renewals = ["renew", "extend", "keepalive"];
-
-    private static readonly string[] Waits = ["acquire", "dequeue", "take", "campaign"];
-
+    private readonly (long At, Task<bool>? Lives)[] _probes = new (long, Task<bool>?)[gateways.Count];
     private int _current;
 
-    /// <summary>How long a gateway has for a request that waits for nothing.</summary>
+    /// <summary>How long a gateway has for an answer, beyond the time that it is asked to wait.</summary>
     public TimeSpan AnswerLimit { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>For how long a request is sent again. Each gateway is tried once in any case.</summary>
+    /// <summary>For how long after its first failure a request is sent again. Each gateway is tried once in any case.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>How often a silent gateway is asked whether it lives, and how long it has to say so.</summary>
+    public TimeSpan ProbeInterval { get; init; } = TimeSpan.FromSeconds(1);
 
     protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
         QuorateTelemetry.ObserveAsync(request, () => SendUntilAnsweredAsync(request, cancellationToken));
 
-    private async Task<HttpResponseMessage> SendUntilAnsweredAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    private async Task<HttpResponseMessage> SendUntilAnsweredAsync(HttpRequestMessage request, CancellationToken cancellation)
     {
-        var (target, verb) = (request.RequestUri!.PathAndQuery, request.Method == HttpMethod.Post ? request.RequestUri.Segments[^1].Split(':')[^1] : "");
-        var isOfState = request.Content is null or JsonContent && AppliedOnce.Any(route => target.StartsWith(route, StringComparison.Ordinal));
-        var isRepeatable = isOfState || request.Method == HttpMethod.Get;
-        var isPrompt = isRepeatable && !Waits.Contains(verb) && !target.Contains("waitMs=", StringComparison.Ordinal);
-        var isRenewal = Renewals.Contains(verb) && !target.StartsWith(Routes.Events, StringComparison.Ordinal);
-        if (isOfState && request.Method != HttpMethod.Get && !isRenewal && !request.Headers.Contains(Headers.IdempotencyKey))
+        var (target, repetition, failing) = (request.RequestUri!.PathAndQuery, Repetition.Of(request), new Stopwatch());
+        if (repetition.NeedsKey && !request.Headers.Contains(Headers.IdempotencyKey))
         {
             request.Headers.Add(Headers.IdempotencyKey, Guid.NewGuid().ToString("N"));
         }
 
-        var failing = Stopwatch.StartNew();
         for (var attempt = 1; ; attempt++)
         {
             var (place, asked) = (Volatile.Read(ref _current), Stopwatch.StartNew());
             request.RequestUri = new Uri(gateways[place], target);
-            using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            limit.CancelAfter(isPrompt ? AnswerLimit : Timeout.InfiniteTimeSpan);
             try
             {
-                var response = await base.SendAsync(request, limit.Token);
-                if (response.StatusCode is not (HttpStatusCode.BadGateway or HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout) || !MovesOn() || !isRepeatable)
+                var response = await (repetition.IsSafe ? AttemptAsync(request, place, repetition.Wait, cancellation) : base.SendAsync(request, cancellation));
+                if (!await IsTurnedAwayAsync(response, cancellation) || !MovesOn() || !repetition.IsSafe)
                 {
                     return response;
                 }
 
                 response.Dispose();
             }
-            catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+            catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
             {
-                // A renewal, or a long poll, that its caller gives up has met a gateway that hangs.
-                _ = (isRenewal || asked.ElapsedMilliseconds > 1.5 * Outages.LongPollMs) && MovesOn();
+                // A caller with less patience than the probes must not meet the same gateway each time.
+                _ = (repetition.IsRenewal || asked.Elapsed > repetition.Wait + (ProbeInterval / 4)) && MovesOn();
                 throw;
             }
             catch (Exception error) when (error is HttpRequestException or OperationCanceledException)
             {
-                if (!MovesOn() || !(isRepeatable || error is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError }))
+                if (!MovesOn() || !(repetition.IsSafe || error is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError }))
                 {
                     throw new HttpRequestException($"No gateway answers ({string.Join(", ", gateways)}): {error.GetBaseException().Message}", error);
                 }
             }
 
-            await Task.Delay(Random.Shared.Next(Math.Min(1000, 100 * (attempt / gateways.Count))), cancellationToken);
+            await Task.Delay(Random.Shared.Next(Math.Min(1000, 100 * (attempt / gateways.Count))), cancellation);
             QuorateTelemetry.Retries.Add(1);
 
             bool MovesOn()
             {
                 Interlocked.CompareExchange(ref _current, (place + 1) % gateways.Count, place);
-                if (!isPrompt && asked.Elapsed > AnswerLimit / 2)
+
+                // A long wait that is cut short was served until now.
+                if (attempt == 1 || (asked.Elapsed > AnswerLimit && asked.Elapsed < repetition.Wait))
                 {
-                    // It was served until now.
                     failing.Restart();
                 }
 
                 return attempt < gateways.Count || failing.Elapsed < Patience;
             }
+        }
+    }
+
+    private static async ValueTask<bool> IsTurnedAwayAsync(HttpResponseMessage response, CancellationToken cancellation) =>
+        response.StatusCode is HttpStatusCode.BadGateway or HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout
+        || (response.StatusCode is HttpStatusCode.TooManyRequests && (await QuorateClient.ReadProblemAsync(response, cancellation)).Code == ErrorCodes.Overloaded);
+
+    private async Task<HttpResponseMessage> AttemptAsync(HttpRequestMessage request, int place, TimeSpan wait, CancellationToken cancellation)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(wait + AnswerLimit);
+        var answer = ReceiveAsync(request, limit);
+        while (gateways.Count > 1 && !answer.IsCompleted)
+        {
+            await ((Task)answer).WaitAsync(ProbeInterval, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!answer.IsCompleted && IsFrozenAsync(place) is var frozen && await Task.WhenAny(answer, frozen) == frozen && await frozen)
+            {
+                await limit.CancelAsync();
+            }
+        }
+
+        return await answer;
+    }
+
+    /// <summary>An answer in JSON counts when all of it is there. Streams and the content of blobs are the caller's to read.</summary>
+    private async Task<HttpResponseMessage> ReceiveAsync(HttpRequestMessage request, CancellationTokenSource limit)
+    {
+        var response = await base.SendAsync(request, limit.Token);
+        if (response.Content.Headers.ContentType?.MediaType is [.., 'j', 's', 'o', 'n'] && !request.RequestUri!.AbsolutePath.StartsWith(Routes.Blobs, StringComparison.Ordinal))
+        {
+            // It stays in the content's buffer. One that fails to come closes its connection.
+            limit.CancelAfter(AnswerLimit);
+            await response.Content.ReadAsByteArrayAsync(limit.Token);
+        }
+
+        return response;
+    }
+
+    private async Task<bool> IsFrozenAsync(int place) =>
+        !await LivesAsync(place) && (await Task.WhenAll(Enumerable.Range(0, gateways.Count).Where(other => other != place).Select(LivesAsync))).Contains(true);
+
+    /// <summary>All requests that wait share one probe.</summary>
+    private Task<bool> LivesAsync(int place)
+    {
+        lock (_probes)
+        {
+            return _probes[place] is (var at, { } lives) && Stopwatch.GetElapsedTime(at) < ProbeInterval ? lives : (_probes[place] = (Stopwatch.GetTimestamp(), ProbeAsync(gateways[place]))).Lives!;
+        }
+    }
+
+    private async Task<bool> ProbeAsync(Uri gateway)
+    {
+        using var limit = new CancellationTokenSource(ProbeInterval);
+        using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(gateway, Routes.Live));
+        try
+        {
+            using var answer = await base.SendAsync(request, limit.Token);
+            return true;
+        }
+        catch (Exception error) when (Outages.IsTransient(error))
+        {
+            return false;
         }
     }
 }

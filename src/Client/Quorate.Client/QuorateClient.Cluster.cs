@@ -44,6 +44,23 @@ public sealed partial class QuorateClient
     {
         using var request = Request(HttpMethod.Get, WithQuery(Routes.Backup, ("blobs", "true")));
         using var response = await AnswerAsync(request, cancellation);
-        await (await response.Content.ReadAsStreamAsync(cancellation)).CopyToAsync(target, cancellation);
+        var (source, buffer) = (await response.Content.ReadAsStreamAsync(cancellation), new byte[1 << 16]);
+        try
+        {
+            while (await source.ReadAsync(buffer, cancellation).AsTask().WaitAsync(TimeSpan.FromMinutes(1), cancellation) is > 0 and var read)
+            {
+                await target.WriteAsync(buffer.AsMemory(0, read), cancellation);
+            }
+        }
+        catch (TimeoutException)
+        {
+            throw new IOException("The gateway has sent nothing of the backup for a minute.");
+        }
     }
+
+    /// <summary>Returns when a backup may be restored beside this cluster.</summary>
+    /// <param name="backup">The SHA-256 of its file, in hexadecimal.</param>
+    /// <exception cref="QuorateException">The caller may not, or somebody else has to agree first.</exception>
+    public Task AskToRestoreAsync(string backup, RestoreRequest request, string? reason = null, CancellationToken cancellation = default) =>
+        SendAsync(Request(HttpMethod.Post, $"{Routes.Restores}/{Uri.EscapeDataString(backup)}", request, reason), cancellation);
 }

@@ -5,8 +5,8 @@ namespace Quorate.Client;
 
 public sealed partial class QuorateClient
 {
-    /// <summary>A gateway that has nothing to tell sends a comment well within this time.</summary>
-    private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(40);
+    /// <summary>A gateway that has nothing to tell sends a comment every 15 seconds.</summary>
+    private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(20);
 
     /// <summary>Follows a route of server-sent events, such as <see cref="Routes.WatchKeys"/>: a snapshot, then changes. Once it has begun it outlasts outages, and goes on where it was.</summary>
     public async IAsyncEnumerable<LiveMessage> WatchAsync(string route, [EnumeratorCancellation] CancellationToken cancellation = default)

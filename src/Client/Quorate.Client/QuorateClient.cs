@@ -23,6 +23,8 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
     /// <summary>Locks as handles that renew themselves.</summary>
     public LockClient Locks => new(this);
 
+    internal bool IsFenced => _fence is not null;
+
     /// <summary>A client whose writes happen only while the lock is held with the token: each is checked in the step that writes.</summary>
     /// <remarks>A write that comes too late throws <see cref="QuorateException"/> with <c>stale_token</c>.</remarks>
     public QuorateClient With(LockFence fence) => new(http, accessToken) { _fence = fence, _region = _region };
@@ -109,7 +111,7 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
     }
 
     /// <summary>Something between client and gateway may answer with no problem details; its status still becomes a problem.</summary>
-    private static async Task<Problem> ReadProblemAsync(HttpResponseMessage response, CancellationToken cancellation)
+    internal static async Task<Problem> ReadProblemAsync(HttpResponseMessage response, CancellationToken cancellation)
     {
         var body = await response.Content.ReadAsStringAsync(cancellation);
         try

@@ -45,7 +45,7 @@ public abstract class LeaderService(QuorateClient client, string name, ILogger l
     {
         try
         {
-            return await client.Locks.TryAcquireAsync(name, _options, cancellation);
+            return await client.Locks.TryAcquireAsync(Calls.Name(name), _options, cancellation);
         }
         catch (LockLostException)
         {

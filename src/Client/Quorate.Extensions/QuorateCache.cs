@@ -9,7 +9,24 @@ internal sealed class QuorateCache(QuorateClient client, string prefix) : IDistr
     /// <summary>While this is set, writes are left out: a HybridCache has no other way to forget something in its memory alone.</summary>
     public static readonly AsyncLocal<bool> IsMuted = new();
 
+    /// <summary>Is told of a write that succeeded: a HybridCache keeps to itself what it left out, and what failed.</summary>
+    public static readonly AsyncLocal<Action?> Written = new();
+
     private static readonly TimeSpan LongestLife = TimeSpan.FromDays(365);
+
+    private volatile bool _isAway;
+    private Task _lookingForIt = Task.CompletedTask;
+
+    /// <summary>Whether the last call met an outage. Then this begins to find out whether it is over.</summary>
+    public bool IsAway()
+    {
+        if (_isAway && _lookingForIt.IsCompleted)
+        {
+            _lookingForIt = Task.WhenAll(Task.WhenAny(GetAsync(nameof(IsAway))), Task.Delay(Calls.Pause));
+        }
+
+        return _isAway;
+    }
 
     public byte[]? Get(string key) => Calls.Block(() => GetAsync(key));
 
@@ -19,7 +36,7 @@ internal sealed class QuorateCache(QuorateClient client, string prefix) : IDistr
 
     public void Remove(string key) => Calls.Block(() => RemoveAsync(key));
 
-    public Task<byte[]?> GetAsync(string key, CancellationToken token = default) => Calls.InTimeAsync(cancel => ReadAsync(Calls.Name(key, prefix), cancel), token);
+    public Task<byte[]?> GetAsync(string key, CancellationToken token = default) => CallAsync(cancel => ReadAsync(Calls.Name(key, prefix), cancel), token);
 
     public Task SetAsync(string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token = default)
     {
@@ -40,7 +57,29 @@ internal sealed class QuorateCache(QuorateClient client, string prefix) : IDistr
 
     public Task RemoveAsync(string key, CancellationToken token = default) => WriteAsync(cancel => client.DeleteCachedAsync(Calls.Name(key, prefix), cancellation: cancel), token);
 
-    private static Task WriteAsync<T>(Func<CancellationToken, Task<T>> write, CancellationToken token) => IsMuted.Value ? Task.CompletedTask : Calls.InTimeAsync(write, token);
+    private async Task WriteAsync<T>(Func<CancellationToken, Task<T>> write, CancellationToken token)
+    {
+        if (!IsMuted.Value)
+        {
+            await CallAsync(write, token);
+            Written.Value?.Invoke();
+        }
+    }
+
+    private async Task<T> CallAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken token)
+    {
+        try
+        {
+            var answer = await Calls.InTimeAsync(call, token);
+            _isAway = false;
+            return answer;
+        }
+        catch (Exception error) when (error is not OperationCanceledException)
+        {
+            _isAway = Calls.IsOutage(error);
+            throw;
+        }
+    }
 
     private async Task<byte[]?> ReadAsync(string name, CancellationToken cancellation)
     {

@@ -10,7 +10,6 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
-using Quorate.Client.Coordination;
 
 namespace Quorate.Extensions;
 
@@ -44,7 +43,7 @@ public static class QuorateExtensions
     /// <summary>Registers <see cref="IDistributedCache"/>.</summary>
     /// <param name="prefix">Put before every key, to keep applications apart.</param>
     public static IServiceCollection AddQuorateCache(this IServiceCollection services, string prefix = "") =>
-        services.AddSingleton<IDistributedCache>(provider => new QuorateCache(ClientOf(provider), prefix));
+        services.AddSingleton(provider => new QuorateCache(ClientOf(provider), prefix)).AddSingleton<IDistributedCache>(provider => provider.GetRequiredService<QuorateCache>());
 
     /// <summary>Registers <see cref="HybridCache"/> over <see cref="AddQuorateCache"/>. What one replica sets or removes, the others with the same prefix drop from their memory.</summary>
     public static IHybridCacheBuilder AddQuorateHybridCache(this IServiceCollection services, string prefix = "", Action<HybridCacheOptions>? configure = null)
@@ -52,7 +51,7 @@ public static class QuorateExtensions
         var builder = services.AddLogging().AddQuorateCache(prefix).RemoveAll<HybridCache>().AddHybridCache(options => configure?.Invoke(options));
         var inner = services.Single(service => service.ServiceType == typeof(HybridCache) && !service.IsKeyedService);
         services.Replace(ServiceDescriptor.Singleton<HybridCache>(provider => new QuorateHybridCache(
-            (HybridCache)(inner.ImplementationFactory?.Invoke(provider) ?? ActivatorUtilities.CreateInstance(provider, inner.ImplementationType!)),
+            (HybridCache)(inner.ImplementationFactory?.Invoke(provider) ?? ActivatorUtilities.CreateInstance(provider, inner.ImplementationType!)), provider.GetRequiredService<QuorateCache>(),
             provider.GetRequiredService<IOptions<HybridCacheOptions>>().Value, ClientOf(provider), prefix, provider.GetRequiredService<ILogger<QuorateHybridCache>>())));
         return builder;
     }

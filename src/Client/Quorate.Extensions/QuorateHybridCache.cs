@@ -20,6 +20,7 @@ internal sealed class QuorateHybridCache : HybridCache, IDisposable
     private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(5);
 
     private readonly HybridCache _inner;
+    private readonly QuorateCache _shared;
     private readonly HybridCacheEntryFlags _defaultFlags;
     private readonly QuorateClient _client;
     private readonly string _prefix;
@@ -29,9 +30,9 @@ internal sealed class QuorateHybridCache : HybridCache, IDisposable
     private readonly int[] _keyChanges = new int[Counts];
     private readonly int[] _tagChanges = new int[Counts];
 
-    public QuorateHybridCache(HybridCache inner, HybridCacheOptions options, QuorateClient client, string prefix, ILogger logger)
+    public QuorateHybridCache(HybridCache inner, QuorateCache shared, HybridCacheOptions options, QuorateClient client, string prefix, ILogger logger)
     {
-        (_inner, _defaultFlags, _client, _prefix) = (inner, options.DefaultEntryOptions?.Flags ?? default, client, prefix);
+        (_inner, _shared, _defaultFlags, _client, _prefix) = (inner, shared, options.DefaultEntryOptions?.Flags ?? default, client, prefix);
         _ = Task.Delay(StartPatience, _stop.Token).ContinueWith(_ => _open.TrySetResult(), TaskScheduler.Default);
         _ = Task.Run(() => client.FollowAsync($"{Routes.WatchEvents}?pattern={Topic}", HearAsync, error => logger.LogWarning("Cannot hear what other replicas invalidate: {Reason}", error.Message), _stop.Token));
     }
@@ -63,19 +64,26 @@ internal sealed class QuorateHybridCache : HybridCache, IDisposable
             return value;
         }
 
-        HybridCacheEntryOptions With(HybridCacheEntryFlags flag) =>
-            new() { Expiration = options?.Expiration, LocalCacheExpiration = options?.LocalCacheExpiration, Flags = (options?.Flags ?? _defaultFlags) | flag };
+        HybridCacheEntryOptions With(HybridCacheEntryFlags flag) => new()
+        {
+            Expiration = options?.Expiration,
+            LocalCacheExpiration = options?.LocalCacheExpiration,
+            Flags = (options?.Flags ?? _defaultFlags) | (_shared.IsAway() ? flag | HybridCacheEntryFlags.DisableDistributedCache : flag),
+        };
     }
 
     public override async ValueTask SetAsync<T>(string key, T value, HybridCacheEntryOptions? options = null, IEnumerable<string>? tags = null, CancellationToken cancellationToken = default)
     {
         await _open.Task.WaitAsync(cancellationToken);
         Interlocked.Increment(ref _keyChanges[Place(key)]);
-        var before = Changes(key, []);
+        var (before, isWritten) = (Changes(key, []), false);
+        QuorateCache.Written.Value = () => isWritten = true;
         await _inner.SetAsync(key, value, options, tags, cancellationToken);
         await DropIfChangedAsync(key, [], before);
         if (!(options?.Flags ?? _defaultFlags).HasFlag(HybridCacheEntryFlags.DisableDistributedCacheWrite))
         {
+            // Or the others would read the old value again.
+            await (isWritten ? Task.CompletedTask : _shared.RemoveAsync(key, cancellationToken));
             await TellAsync(key, isTag: false);
         }
     }

@@ -24,6 +24,6 @@ public sealed record QuorateRateLimit(string Name, int Permits, TimeSpan Window)
         ArgumentOutOfRangeException.ThrowIfLessThan(Wait, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(Wait, TimeSpan.FromMinutes(10));
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(Timeout, TimeSpan.Zero);
-        return this;
+        return this with { Name = Calls.Name(Name) };
     }
 }

@@ -12,6 +12,7 @@ public sealed class QuorateRateLimiter(QuorateClient client, QuorateRateLimit li
 
     private readonly QuorateRateLimit _limit = limit.Validated();
     private readonly string? _key = key is null ? null : Calls.Name(key);
+    private readonly CancellationTokenSource _disposed = new();
     private bool _neverBlocks, _isDeclared;
     private long _asking, _granted, _refused, _freeAtMs;
     private long _remaining = limit.Permits;
@@ -33,8 +34,11 @@ public sealed class QuorateRateLimiter(QuorateClient client, QuorateRateLimit li
 
     protected override ValueTask<RateLimitLease> AcquireAsyncCore(int permitCount, CancellationToken cancellationToken) => new(DecideAsync(permitCount, _limit.Wait, cancellationToken));
 
+    protected override void Dispose(bool disposing) => _disposed.Cancel();
+
     private async Task<RateLimitLease> DecideAsync(int permitCount, TimeSpan wait, CancellationToken cancellation)
     {
+        ObjectDisposedException.ThrowIf(_disposed.IsCancellationRequested, this);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(permitCount, _limit.Permits);
         if (permitCount == 0)
         {
@@ -43,10 +47,11 @@ public sealed class QuorateRateLimiter(QuorateClient client, QuorateRateLimit li
         }
 
         Answer answer;
+        using var wanted = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _disposed.Token);
         Interlocked.Add(ref _asking, permitCount);
         try
         {
-            var taken = await Calls.InTimeAsync(cancel => TakeAsync(new(permitCount, (long)wait.TotalMilliseconds, _key), cancel), cancellation, wait + _limit.Timeout);
+            var taken = await Calls.InTimeAsync(cancel => TakeAsync(new(permitCount, (long)wait.TotalMilliseconds, _key), cancel), wanted.Token, wait + _limit.Timeout);
             (answer, _remaining, _freeAtMs) = (Granted, taken.Remaining, Environment.TickCount64 + taken.RetryAfterMs);
         }
         catch (QuorateException refused) when (refused.Code == ErrorCodes.RateLimited)
@@ -55,6 +60,10 @@ public sealed class QuorateRateLimiter(QuorateClient client, QuorateRateLimit li
             answer = new(isAcquired: false, MetadataName.RetryAfter.Name, TimeSpan.FromMilliseconds(afterMs));
             _remaining = Math.Min(_remaining, permitCount - 1);
             _freeAtMs = _remaining == 0 ? Environment.TickCount64 + afterMs : 0;
+        }
+        catch (OperationCanceledException) when (_disposed.IsCancellationRequested)
+        {
+            answer = Refused;
         }
         catch (Exception error) when (Calls.IsOutage(error))
         {

@@ -71,7 +71,10 @@ internal sealed class Owner(string account, string? provider, Action<string, str
 
     private static Thing Session(long id) => new(AccessAreas.Sessions, null, state => state.Sessions.Get(id) is { } session ? session.Name ?? "" : null);
 
-    private static Thing Message(string queue, Receipt receipt) => new(AccessAreas.Queues, queue, state => state.Queues.Get(queue)?.Current([receipt]) is [var message] ? message.Consumer : null);
+    private static Thing[] Messages(string queue, IEnumerable<Receipt> receipts) =>
+        [.. receipts.Select(receipt => new Thing(AccessAreas.Queues, queue, state => state.Queues.Get(queue)?.Current([receipt]) is [var message] ? message.Consumer : null))];
+
+    private static Thing TaskOf(TaskReport report) => new(AccessAreas.Workflows, report.Queue, state => state.Workflows.WorkerOf(report.Queue, report.Token));
 
     private static Thing Upload(string id) => new(AccessAreas.Blobs, id, state => state.Blobs.GetUpload(id) is { } upload ? upload.Owner ?? "" : null);
 
@@ -81,10 +84,11 @@ internal sealed class Owner(string account, string? provider, Action<string, str
         KvPutInSession put => [Session(put.Session)],
         SessionKeepAlive keepAlive => [Session(keepAlive.Session)],
         SessionClose close => [Session(close.Session)],
-        QueueAck ack => [.. ack.Receipts.Select(receipt => Message(ack.Name, receipt))],
-        QueueNack nack => [.. nack.Receipts.Select(receipt => Message(nack.Name, receipt))],
-        QueueExtend extend => [.. extend.Receipts.Select(receipt => Message(extend.Name, receipt))],
-        TaskReport report => [new(AccessAreas.Workflows, report.Queue, state => state.Workflows.WorkerOf(report.Queue, report.Token))],
+        QueueAck ack => Messages(ack.Name, ack.Receipts),
+        QueueNack nack => Messages(nack.Name, nack.Receipts),
+        QueueGiveBack back => Messages(back.Name, back.Receipts),
+        QueueExtend extend => Messages(extend.Name, extend.Receipts),
+        TaskReport report => [TaskOf(report)],
         BlobUploadAbort abort => [Upload(abort.Id)],
         Batch batch => [.. batch.Commands.SelectMany(ThingsOf)],
         Transaction transaction => [.. transaction.Then.Concat(transaction.Else).SelectMany(ThingsOf)],

@@ -8,7 +8,7 @@ namespace Quorate.Gateway.Barriers;
 /// <summary>Barriers: their routes, and what the results of their commands are to callers.</summary>
 internal static class BarrierEndpoints
 {
-    private const long DefaultMs = 30_000;
+    private const long DefaultMs = EnterBarrierRequest.DefaultMs;
     private const long MaxWaitMs = 600_000;
     private const long MinTtlMs = 100;
     private const long MaxTtlMs = 86_400_000;

@@ -29,7 +29,7 @@ internal sealed class Heartbeat(RequestDelegate next, TimeProvider time)
     /// <summary>Describes the header where it is of use: where the body says how long to wait.</summary>
     public static void Describe(IEndpointConventionBuilder endpoints) => endpoints.Finally(endpoint =>
     {
-        if (endpoint.Metadata.OfType<IAcceptsMetadata>().Any(body => body.RequestType?.GetProperty(nameof(AcquireLockRequest.WaitMs)) is not null))
+        if (endpoint.Metadata.OfType<IAcceptsMetadata>().Any(body => typeof(IWaitingRequest).IsAssignableFrom(body.RequestType)))
         {
             endpoint.Metadata.Add(Doc);
         }

@@ -44,8 +44,12 @@ internal static class QueueRequests
         Durations.Require(field(VisibilityField), visibilityMs, 1, MaxVisibilityMs),
         Durations.Require(field("waitMs"), waitMs, 0, MaxWaitMs) ?? 0);
 
-    public static QueueNack ToCommand(string name, NackRequest request) => new(
-        name, ToReceipts(request.Receipts), Durations.Require("delayMs", request.DelayMs, 0, MaxDelayMs) ?? 0);
+    public static QueueCommand ToCommand(string name, NackRequest request) => request switch
+    {
+        { Uncounted: not true } => new QueueNack(name, ToReceipts(request.Receipts), Durations.Require("delayMs", request.DelayMs, 0, MaxDelayMs) ?? 0),
+        { DelayMs: null or 0 } => new QueueGiveBack(name, ToReceipts(request.Receipts)),
+        _ => throw new InvalidArgumentException("delayMs", "'delayMs' does not go with 'uncounted', which gives messages back at once."),
+    };
 
     public static QueueExtend ToCommand(string name, ExtendRequest request) => new(
         name, ToReceipts(request.Receipts), Durations.Require(VisibilityField, request.VisibilityMs, 1, MaxVisibilityMs));

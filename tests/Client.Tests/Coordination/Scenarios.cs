@@ -144,9 +144,7 @@ public abstract class Scenarios(Application application) : IDisposable
     [Fact]
     public async Task Consumer_WorksInTheSendersTrace_Acks_Extends_AndGivesBackWhenStopped()
     {
-        using var listener = new ActivityListener { ShouldListenTo = source => source.Name == "Quorate.Client", Sample = (ref _) => ActivitySamplingResult.AllData };
-        ActivitySource.AddActivityListener(listener);
-        await Client.PutQueueAsync("mail", new());
+        await Client.PutQueueAsync("mail", new(MaxDeliveries: 1));
         var sending = new Activity("send").Start();
         await Client.EnqueueAsync("mail", [new(One), new(Two)]);
         sending.Stop();

@@ -54,6 +54,43 @@ public sealed class CacheTests : Replicas
         await Eventually.HoldsAsync(async () => await ReadAsync(b, "new") == "new");
     }
 
+    [Theory]
+    [InlineData("prices")]
+    [InlineData("*")]
+    public async Task RemovalByTag_HoldsForAReplicaThatStartsLater(string tag)
+    {
+        var first = Hybrid(Client);
+        await ReadAsync(first, "old");
+        await first.RemoveByTagAsync(tag);
+
+        Assert.Equal("new", await ReadAsync(Hybrid(Client), "new"));
+    }
+
+    [Fact]
+    public async Task Value_TooLargeToShare_StillEndsTheOldOne()
+    {
+        var (a, b) = (Hybrid(Client), Hybrid(Client));
+        await a.SetAsync("key", "old", tags: ["prices"]);
+        Assert.Equal("old", await ReadAsync(b, "new"));
+
+        await a.SetAsync("key", new string('x', 2 << 20));
+
+        await Eventually.HoldsAsync(async () => await ReadAsync(b, "new") == "new");
+    }
+
+    [Fact]
+    public async Task Misses_InAnOutage_DoNotWaitForTheCluster_UntilItIsBack()
+    {
+        var (isCut, asked) = (true, 0);
+        var cache = Hybrid(Over(request => isCut && request.RequestUri!.AbsolutePath.StartsWith(Routes.Cache) && (asked += request.RequestUri.AbsolutePath.EndsWith("/key") ? 1 : 0) >= 0));
+        await cache.GetOrCreateAsync("first", _ => ValueTask.FromResult(1));
+
+        Assert.Equal(("own", 0), (await ReadAsync(cache, "own"), asked));
+
+        isCut = false;
+        await Eventually.HoldsAsync(async () => $"{Guid.NewGuid()}" is var key && await cache.GetOrCreateAsync(key, _ => ValueTask.FromResult(true)) && await Client.GetCachedAsync(key, fresh: true).OrNullAsync() is not null);
+    }
+
     [Fact]
     public async Task Value_RemovedWhileItIsComputed_IsNotKept()
     {

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.DependencyInjection;
-using Quorate.Client.Coordination;
 
 namespace Quorate.Client.Tests.Integrations;
 

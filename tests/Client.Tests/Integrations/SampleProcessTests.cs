@@ -7,6 +7,7 @@ public sealed class SampleProcessTests(ClusterFixture cluster) : IClassFixture<C
     [Theory]
     [InlineData("leader-worker", "a works|a stops|b works|b stops")]
     [InlineData("locks", "while held: refused|afterwards: granted")]
+    [InlineData("consumer", "mail 7, delivery 1|mail 7, delivery 2")]
     [InlineData("cache", "b reads 10|b reads 12")]
     [InlineData("feature-flags", "new checkout: False|new checkout: True")]
     [InlineData("rate-limit", "a: 200|b: 200|a: 200|b: 429|a: 429")]
@@ -24,7 +25,10 @@ public sealed class SampleProcessTests(ClusterFixture cluster) : IClassFixture<C
     public async Task AppHost_StartsACluster_AndHandsItToAService()
     {
         var data = Directory.CreateTempSubdirectory("quorate-aspire-");
-        var said = await RunAsync(new("dotnet", [Built("samples/AppHost", "AppHost"), "--gateway", Built("src/Gateway", "Quorate.Gateway"), "--data", data.FullName]));
+        var said = await RunAsync(new("dotnet", [Built("samples/AppHost", "AppHost"), "--data", data.FullName])
+        {
+            Environment = { ["PATH"] = $"{Path.GetDirectoryName(Built("src/Cli", "quorate"))}{Path.PathSeparator}{Environment.GetEnvironmentVariable("PATH")}" },
+        });
 
         Assert.Contains("exit code 0", said);
         Assert.NotEmpty(data.GetDirectories("n1"));

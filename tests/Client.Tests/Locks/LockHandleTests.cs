@@ -22,12 +22,31 @@ public sealed class LockHandleTests
     }
 
     [Fact]
-    public async Task Deadline_AnswerTookLong_CountsFromWhenTheRequestWasSent()
+    public async Task DeadlineAndRenewal_AnswerTookLong_CountFromWhenTheRequestWasSent()
     {
         _gateway.OnAcquire = () => Passes(Seconds(2));
         await using var handle = await AcquireAsync();
 
         Assert.Equal(Seconds(6), handle.Remaining);
+        await RenewAfterAsync(Seconds(1), 1);
+    }
+
+    [Fact]
+    public async Task Renewal_ThatHangs_IsSentAgainAtHalfTheTimeToLive()
+    {
+        _gateway.OnRenew = cancel => new TaskCompletionSource<string?>().Task.WaitAsync(cancel);
+        await using var handle = await AcquireAsync();
+
+        await RenewAfterAsync(Seconds(3), 1);
+        await RenewAfterAsync(Seconds(1.5), 2);
+    }
+
+    [Fact]
+    public async Task Acquire_WhoseRememberedGrantHasEnded_IsALoss()
+    {
+        _gateway.OnAcquire = () => throw new QuorateException(QuorateException.ProblemOf(409, "", "", ErrorCodes.StaleToken));
+
+        await Assert.ThrowsAsync<LockLostException>(AcquireAsync);
     }
 
     [Fact]
@@ -69,7 +88,7 @@ public sealed class LockHandleTests
     [Fact]
     public async Task Renewals_Unanswered_AreTriedAgainUntilTheDeadlineTripsTheToken()
     {
-        _gateway.OnRenew = _ => throw new HttpRequestException("nobody there");
+        _gateway.OnRenew = _ => throw (_gateway.Count("renew") == 1 ? new IOException("cut") : new HttpRequestException("nobody there"));
         await using var handle = await AcquireAsync();
 
         await RenewAfterAsync(Seconds(3), 1);

@@ -1,11 +1,12 @@
 using Microsoft.Extensions.Configuration;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
+using Quorate.Client;
+using Quorate.Client.Coordination;
 
-namespace Quorate.Client.Coordination;
+namespace Microsoft.Extensions.DependencyInjection;
 
 /// <summary>
 /// Registers <see cref="QuorateClient"/>, <see cref="IConsensusEngine"/>, <see cref="INodeManager"/>, <see cref="IStateSynchronizer"/>, <see cref="IDistributedLock"/> and <see cref="IClusterEventBus"/>.

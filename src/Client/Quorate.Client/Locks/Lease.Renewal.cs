@@ -6,7 +6,7 @@ public abstract partial class Lease
     /// <summary>A renewal is due after this part of the TTL, so that two may fail before it is lost.</summary>
     private const int RenewalsPerTtl = 3;
 
-    /// <summary>After a renewal that got no answer the next one comes after this part of the TTL.</summary>
+    /// <summary>Renewals that get no answer are this part of the TTL apart.</summary>
     private const int RetriesPerTtl = 15;
 
     private TimeSpan RenewalPause => _timing.Ttl / RenewalsPerTtl;
@@ -36,28 +36,33 @@ public abstract partial class Lease
         _renewing = Task.Run(KeepAsync, CancellationToken.None);
     }
 
+    /// <summary>Pauses count from when a request was sent, as the deadline does. A first attempt is short, which leaves time for another gateway.</summary>
     private async Task KeepAsync()
     {
-        var pause = RenewalPause;
-        while (!_ended.IsCancellationRequested)
+        try
         {
-            try
+            while (true)
             {
-                await Task.Delay(pause, _clock, _ended.Token);
-                pause = await TryRenewAsync() ? RenewalPause : _timing.Ttl / RetriesPerTtl;
-            }
-            catch (OperationCanceledException) when (_ended.IsCancellationRequested)
-            {
-                return;
+                await PauseAsync(RenewalPause - (_timing.Ttl - _timing.Margin - Remaining));
+                for (var (limit, sentAt) = (RenewalPause / 2, _clock.GetTimestamp()); !await TryRenewAsync(limit); (limit, sentAt) = (RenewalPause, _clock.GetTimestamp()))
+                {
+                    await PauseAsync((_timing.Ttl / RetriesPerTtl) - _clock.GetElapsedTime(sentAt));
+                }
             }
         }
+        catch (OperationCanceledException) when (_ended.IsCancellationRequested)
+        {
+            // It is lost, or given back.
+        }
+
+        Task PauseAsync(TimeSpan pause) => Task.Delay(pause > TimeSpan.Zero ? pause : TimeSpan.Zero, _clock, _ended.Token);
     }
 
     /// <returns>False when nobody answered; then it is tried again soon.</returns>
-    private async Task<bool> TryRenewAsync()
+    private async Task<bool> TryRenewAsync(TimeSpan limit)
     {
         var sentAt = _clock.GetTimestamp();
-        using var patience = new CancellationTokenSource(RenewalPause, _clock);
+        using var patience = new CancellationTokenSource(limit, _clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, _ended.Token);
         try
         {

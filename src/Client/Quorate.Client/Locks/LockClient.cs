@@ -29,7 +29,7 @@ public sealed class LockClient
             Permits: options.Permits,
             Take: options.Take);
         var sentAt = _clock.GetTimestamp();
-        var granted = await _client.AcquireLockAsync(name, request, cancellation);
+        var granted = await GrantedAsync(_client.AcquireLockAsync(name, request, cancellation), name);
         return await StartedAsync(new LockHandle(_client, _clock, granted, options, sentAt), cancellation);
     }
 
@@ -61,13 +61,26 @@ public sealed class LockClient
             (long)options.Ttl.TotalMilliseconds,
             (long)options.Wait.TotalMilliseconds);
         var sentAt = _clock.GetTimestamp();
-        var granted = await _client.AcquireLocksAsync(request, cancellation);
+        var granted = await GrantedAsync(_client.AcquireLocksAsync(request, cancellation), string.Join(", ", locks.Select(each => each.Name)));
         return await StartedAsync(new LockSetHandle(_client, _clock, granted, options, sentAt), cancellation);
     }
 
     /// <summary>Takes several exclusive locks in one step.</summary>
     public Task<LockSetHandle> AcquireAllAsync(IEnumerable<string> names, LockOptions? options = null, CancellationToken cancellation = default) =>
         AcquireAllAsync([.. names.Select(name => new LockRequestPart(name))], options, cancellation);
+
+    private async Task<T> GrantedAsync<T>(Task<T> answer, string name)
+    {
+        try
+        {
+            return await answer;
+        }
+        catch (QuorateException over) when (over.Code == ErrorCodes.StaleToken && !_client.IsFenced)
+        {
+            // It was granted to an attempt whose answer was lost, and has ended since.
+            throw new LockLostException(new(name, 0));
+        }
+    }
 
     private static string OwnerOf(LockOptions options) =>
         options.Owner ?? $"{Environment.MachineName}/{Environment.ProcessId}/{Guid.NewGuid():N}";

@@ -50,7 +50,7 @@ public sealed class LockHandle : Lease
         {
             return Renewal.Refused;
         }
-        catch (Exception error) when (error is QuorateException or HttpRequestException)
+        catch (Exception error) when (error is QuorateException or HttpRequestException or IOException)
         {
             return Renewal.Unanswered;
         }
@@ -62,7 +62,7 @@ public sealed class LockHandle : Lease
         {
             await _client.ReleaseLockAsync(Name, new ReleaseLockRequest(Owner, Fence.Token), cancellation);
         }
-        catch (Exception error) when (error is QuorateException or HttpRequestException or OperationCanceledException)
+        catch (Exception error) when (error is QuorateException or HttpRequestException or IOException or OperationCanceledException)
         {
             // It was lost already, or nobody answers: its time to live ends it.
         }

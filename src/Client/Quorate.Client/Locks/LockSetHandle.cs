@@ -46,7 +46,7 @@ public sealed class LockSetHandle : Lease
         {
             return Renewal.Refused;
         }
-        catch (Exception error) when (error is QuorateException or HttpRequestException)
+        catch (Exception error) when (error is QuorateException or HttpRequestException or IOException)
         {
             return Renewal.Unanswered;
         }
@@ -58,7 +58,7 @@ public sealed class LockSetHandle : Lease
         {
             await _client.ReleaseLocksAsync(_held, cancellation);
         }
-        catch (Exception error) when (error is QuorateException or HttpRequestException or OperationCanceledException)
+        catch (Exception error) when (error is QuorateException or HttpRequestException or IOException or OperationCanceledException)
         {
             // They were lost already, or nobody answers: their time to live ends them.
         }

@@ -5,16 +5,20 @@ namespace Quorate.Client;
 /// <summary>Takes messages, keeps them invisible to others while a handler works, and settles them.</summary>
 public static class QueueConsumer
 {
+    private const int MaxHeaders = 32;
+
     /// <summary>Handles a queue's messages until <paramref name="stop"/>, over any outage, each within the trace in which it was sent.</summary>
     /// <param name="handler">
     /// When it returns the message is acked. When it throws the message comes again after 1, 2, 4 … 64 seconds, until the queue counts it as dead. Its token is cancelled on a stop, which gives the
-    /// message back at once, and when the message may have gone to somebody else.
+    /// message back at once and uncounted, and when the message may have gone to somebody else.
     /// </param>
     /// <exception cref="QuorateException">There is no such queue, or the caller may not take from it.</exception>
     public static Task ConsumeAsync(this QuorateClient client, string queue, Func<DeliveredMessage, CancellationToken, Task> handler, WorkerOptions? options = null, CancellationToken stop = default) =>
         client.ConsumeAsync(queue, (message, _, cancel) => handler(message, cancel), options ?? new(), stop);
 
-    internal static Task ConsumeAsync(this QuorateClient client, string queue, Func<DeliveredMessage, Lease, CancellationToken, Task> handler, WorkerOptions options, CancellationToken stop)
+    /// <param name="settled">Called after each message. A stop from there leaves its failure counted.</param>
+    internal static Task ConsumeAsync(
+        this QuorateClient client, string queue, Func<DeliveredMessage, Lease, CancellationToken, Task> handler, WorkerOptions options, CancellationToken stop, Action? settled = null)
     {
         return options.RunAsync(TakeAsync, stop);
 
@@ -26,6 +30,7 @@ public static class QueueConsumer
                 if (await Outages.OutlastAsync(each => client.DequeueAsync(queue, new(Max: 1, options.LeaseMs, Outages.LongPollMs, options.Name), each), cancel, options.OnError) is { Messages: [var message] })
                 {
                     await HandleAsync(message, sentAt, cancel);
+                    settled?.Invoke();
                 }
             }
             catch (QuorateException lost) when (lost.Problem.Status == 409)
@@ -50,7 +55,7 @@ public static class QueueConsumer
             {
                 span?.SetStatus(ActivityStatusCode.Error, error.Message);
                 options.OnError?.Invoke(error);
-                await options.ReportAsync(each => client.NackAsync(queue, new(receipts, cancel.IsCancellationRequested ? 0 : 1000 << Math.Min(message.Deliveries - 1, 6)), each), cancel);
+                await options.ReportAsync(each => client.NackAsync(queue, cancel.IsCancellationRequested ? new(receipts, Uncounted: true) : new(receipts, 1000 << Math.Min(message.Deliveries - 1, 6)), each), cancel);
                 return;
             }
 
@@ -58,10 +63,10 @@ public static class QueueConsumer
         }
     }
 
-    /// <summary>With the W3C trace context of the moment among its headers, unless it has one.</summary>
+    /// <summary>With the W3C trace context of the moment among its headers, unless it has one or no room for one.</summary>
     internal static NewQueueMessage Traced(NewQueueMessage message)
     {
-        if (Activity.Current is not { IdFormat: ActivityIdFormat.W3C, Id: { } id } span)
+        if (Activity.Current is not { IdFormat: ActivityIdFormat.W3C, Id: { } id } span || message.Headers?.Count > MaxHeaders - 2)
         {
             return message;
         }
@@ -75,11 +80,12 @@ public static class QueueConsumer
         return message with { Headers = headers };
     }
 
-    /// <summary>Named as OpenTelemetry's conventions for messaging have it.</summary>
+    /// <summary>Named as OpenTelemetry's conventions for messaging have it. Where nobody listens, logs and outgoing calls still get the trace.</summary>
     private static Activity? StartSpan(string queue, DeliveredMessage message)
     {
         ActivityContext.TryParse(message.Headers.GetValueOrDefault("traceparent"), message.Headers.GetValueOrDefault("tracestate"), isRemote: true, out var sender);
         return QuorateTelemetry.Source.StartActivity(
-            $"process {queue}", ActivityKind.Consumer, sender, [new("messaging.system", "quorate"), new("messaging.operation.name", "process"), new("messaging.destination.name", queue), new("messaging.message.id", $"{message.Id}")]);
+            $"process {queue}", ActivityKind.Consumer, sender, [new("messaging.system", "quorate"), new("messaging.operation.name", "process"), new("messaging.destination.name", queue), new("messaging.message.id", $"{message.Id}")])
+            ?? (sender == default ? null : new Activity($"process {queue}") { TraceStateString = sender.TraceState }.SetParentId(sender.TraceId, sender.SpanId, sender.TraceFlags).Start());
     }
 }

@@ -24,13 +24,13 @@ public static class BackupArchive
 
     /// <summary>Takes the snapshot out.</summary>
     /// <exception cref="IOException">It cannot be written, or the archive is cut short.</exception>
-    /// <exception cref="FormatException">The archive has none.</exception>
+    /// <exception cref="InvalidDataException">The archive has none.</exception>
     public static void ExtractSnapshot(string archive, string to)
     {
         using var reader = new TarReader(File.OpenRead(archive));
         if (reader.GetNextEntry() is not { Name: Snapshot } entry)
         {
-            throw new FormatException($"{archive} is no backup: {Snapshot} does not stand first in it.");
+            throw new InvalidDataException($"{archive} is no backup: {Snapshot} does not stand first in it.");
         }
 
         entry.ExtractToFile(to, overwrite: true);
@@ -39,7 +39,7 @@ public static class BackupArchive
     /// <summary>Stores the chunks.</summary>
     /// <returns>How many there were.</returns>
     /// <exception cref="IOException">The disk refuses, or the archive is cut short.</exception>
-    /// <exception cref="FormatException">A chunk is damaged.</exception>
+    /// <exception cref="InvalidDataException">A chunk is damaged.</exception>
     public static int ExtractChunks(string archive, ChunkStore to)
     {
         using var reader = new TarReader(File.OpenRead(archive));
@@ -56,7 +56,7 @@ public static class BackupArchive
             var digest = Digest.Read(SHA256.HashData(content));
             if (entry.Name != NameOf(digest))
             {
-                throw new FormatException($"{archive} is damaged: {entry.Name} has other content than its name says.");
+                throw new InvalidDataException($"{archive} is damaged: {entry.Name} has other content than its name says.");
             }
 
             to.Store(digest, content);

@@ -70,7 +70,7 @@ internal static class NodeCommandLine
         {
             return Complain(ExitCode.Configuration, e.Message);
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or FormatException or System.Security.Cryptography.CryptographicException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or FormatException or InvalidDataException or System.Security.Cryptography.CryptographicException)
         {
             return Complain(ExitCode.Fault, e.Message);
         }

@@ -33,22 +33,23 @@ internal static class RestoreCommand
 
         // Inside the directory: where that is a volume, nothing beside it can be written.
         PrivateFiles.Claim(directory);
-        var snapshot = Path.Combine(directory, "restoring");
+        var (snapshot, code) = (Path.Combine(directory, "restoring"), ExitCode.Fault);
         try
         {
+            // The content first: without it, nothing may be left that a node would start with.
             BackupArchive.ExtractSnapshot(from, snapshot);
-            if (Restore(snapshot, directory, output, reason) is not ExitCode.Fine and var failed)
-            {
-                return failed;
-            }
+            output.WriteLine($"The content of blobs is there: {BackupArchive.ExtractChunks(from, new ChunkStore(new DataLayout(directory).Chunks))} chunk(s).");
+            return code = Restore(snapshot, directory, output, reason);
         }
         finally
         {
             File.Delete(snapshot);
+            if (code != ExitCode.Fine)
+            {
+                Array.ForEach(Directory.GetDirectories(directory), folder => Directory.Delete(folder, recursive: true));
+                Array.ForEach(Directory.GetFiles(directory), File.Delete);
+            }
         }
-
-        output.WriteLine($"The content of blobs is there: {BackupArchive.ExtractChunks(from, new ChunkStore(new DataLayout(directory).Chunks))} chunk(s).");
-        return ExitCode.Fine;
     }
 
     private static int Restore(string from, string directory, TextWriter output, string? reason)

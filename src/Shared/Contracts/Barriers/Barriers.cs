@@ -30,14 +30,20 @@ public sealed record BarrierMember(string Party, long? Generation, DateTimeOffse
 /// <param name="TtlMs">How long the party is there at most unless it leaves, counted once from entering and again from when the barrier opens: 100 to 86,400,000. Default 30,000, or <paramref name="WaitMs"/> when that is more; with a session, none.</param>
 /// <param name="SessionId">Binds the party to a session: it leaves when the session ends.</param>
 /// <example>{ "party": "worker-1", "parties": 1, "waitMs": 0, "ttlMs": 30000 }</example>
-public sealed record EnterBarrierRequest(string Party, int Parties, long? WaitMs = null, long? TtlMs = null, string? SessionId = null);
+public sealed record EnterBarrierRequest(string Party, int Parties, long? WaitMs = null, long? TtlMs = null, string? SessionId = null) : IWaitingRequest
+{
+    /// <summary>Of the wait and of the time to live.</summary>
+    public const long DefaultMs = 30_000;
+
+    long? IWaitingRequest.WaitMs => WaitMs ?? DefaultMs;
+}
 
 /// <param name="Generation">The number of the round that has begun: the same for all of its parties, and greater than that of every earlier round.</param>
 public sealed record EnterBarrierResponse(string Barrier, string Party, int Parties, long Generation);
 
 /// <param name="WaitMs">How long to wait for the others of the round to leave too: 0 (default) to 600,000. The party has left in any case.</param>
 /// <example>{ "party": "worker-1", "waitMs": 0 }</example>
-public sealed record LeaveBarrierRequest(string Party, long? WaitMs = null);
+public sealed record LeaveBarrierRequest(string Party, long? WaitMs = null) : IWaitingRequest;
 
 /// <param name="Generation">The round that the party was in; null: the barrier had not opened.</param>
 /// <param name="Inside">How many parties of the round are still inside; 0: all have left.</param>

@@ -12,6 +12,7 @@ public static partial class Routes
     public const string Members = Cluster + "/members";
     public const string Consistency = Cluster + "/consistency";
     public const string Backup = Cluster + "/backup";
+    public const string Restores = Cluster + "/restores";
     public const string WatchCluster = Api + "/cluster:watch";
 
     public static string Member(string id) => $"{Members}/{Segment(id)}";
@@ -202,3 +203,8 @@ public static class LinkStates
     /// <summary>Cut on purpose by fault injection.</summary>
     public const string Cut = "cut";
 }
+
+/// <summary>Where a backup is about to be restored.</summary>
+/// <param name="To">Machine and directory, for people: 1 to 512 bytes.</param>
+/// <example>{ "to": "node-1:/var/lib/quorate" }</example>
+public sealed record RestoreRequest(string To);

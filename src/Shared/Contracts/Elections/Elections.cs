@@ -62,7 +62,7 @@ public sealed record CampaignRequest(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] JsonElement Value = default,
     long? TtlMs = null,
     long? WaitMs = null,
-    string? SessionId = null);
+    string? SessionId = null) : IWaitingRequest;
 
 /// <param name="Elected">Whether the candidate leads.</param>
 /// <param name="FencingToken">Of its term, when it leads.</param>

@@ -29,7 +29,7 @@ public sealed record DeleteLimitResponse(string Name);
 /// <param name="WaitMs">How long to wait for them: 0 (default) to 600,000. Those who wait at a gateway are served in order.</param>
 /// <param name="Key">Whose permits, such as a user or an address: each key has all that the limit allows. Absent: all callers share them. 1 to 512 bytes of UTF-8.</param>
 /// <example>{ "permits": 1, "waitMs": 0, "key": "tenant-7" }</example>
-public sealed record AcquirePermitsRequest(int? Permits = null, long? WaitMs = null, string? Key = null);
+public sealed record AcquirePermitsRequest(int? Permits = null, long? WaitMs = null, string? Key = null) : IWaitingRequest;
 
 /// <param name="Granted">Permits that were granted, as many as were asked for.</param>
 /// <param name="Remaining">Permits left for everybody, as far as this gateway knows.</param>

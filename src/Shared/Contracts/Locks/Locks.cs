@@ -78,7 +78,7 @@ public sealed record LockWaiter(
 /// <param name="Take">Permits wanted: 1 (default) to <paramref name="Permits"/>. An owner that has so many already takes no more.</param>
 /// <example>{ "owner": "till-3", "mode": "exclusive", "ttlMs": 10000, "waitMs": 0 }</example>
 public sealed record AcquireLockRequest(
-    string Owner, string? Mode = null, long? TtlMs = null, long? WaitMs = null, string? SessionId = null, int? Permits = null, int? Take = null);
+    string Owner, string? Mode = null, long? TtlMs = null, long? WaitMs = null, string? SessionId = null, int? Permits = null, int? Take = null) : IWaitingRequest;
 
 /// <param name="Mode">One of <see cref="LockModes"/>.</param>
 public sealed record AcquireLockResponse(

@@ -13,7 +13,7 @@ public sealed record LockRequestPart([property: Name] string Name, string? Mode 
 /// <param name="SessionId">As in <see cref="AcquireLockRequest"/>.</param>
 /// <example>{ "owner": "till-3", "locks": [{ "name": "stock" }, { "name": "ledger", "mode": "shared" }], "ttlMs": 10000 }</example>
 public sealed record AcquireLocksRequest(
-    IReadOnlyList<LockRequestPart> Locks, string Owner, long? TtlMs = null, long? WaitMs = null, string? SessionId = null);
+    IReadOnlyList<LockRequestPart> Locks, string Owner, long? TtlMs = null, long? WaitMs = null, string? SessionId = null) : IWaitingRequest;
 
 /// <param name="Locks">In the order of their names. Each is renewed and released by itself, or together with <see cref="HeldLocksRequest"/>.</param>
 public sealed record AcquireLocksResponse(string Owner, IReadOnlyList<AcquireLockResponse> Locks);

@@ -25,7 +25,7 @@ public sealed record EnqueuedMessageView(long Id, bool Duplicate);
 /// <param name="WaitMs">How long to wait for the first message: 0 (default) to 600,000. Those who wait are served in the order they came.</param>
 /// <param name="Consumer">How the queue's list of consumers calls this one; default <c>anonymous</c>.</param>
 /// <example>{ "max": 10, "visibilityMs": 30000, "waitMs": 0, "consumer": "worker-1" }</example>
-public sealed record DequeueRequest(int? Max = null, long? VisibilityMs = null, long? WaitMs = null, string? Consumer = null);
+public sealed record DequeueRequest(int? Max = null, long? VisibilityMs = null, long? WaitMs = null, string? Consumer = null) : IWaitingRequest;
 
 /// <param name="Messages">Highest priority first, first in first out within one; none when there are none.</param>
 public sealed record DequeueResponse(IReadOnlyList<DeliveredMessage> Messages);
@@ -51,8 +51,9 @@ public sealed record AckRequest(IReadOnlyList<string> Receipts);
 
 /// <param name="Receipts">1 to 1000, as dequeue gave them.</param>
 /// <param name="DelayMs">0 (default): back to their old places at once; else at the end after this long, at most 2,592,000,000.</param>
+/// <param name="Uncounted">True: the consumer stops, and the messages are not at fault. This delivery does not count toward their death. Not with a delay.</param>
 /// <example>{ "receipts": ["1-1"], "delayMs": 5000 }</example>
-public sealed record NackRequest(IReadOnlyList<string> Receipts, long? DelayMs = null);
+public sealed record NackRequest(IReadOnlyList<string> Receipts, long? DelayMs = null, bool? Uncounted = null);
 
 /// <param name="Receipts">1 to 1000, as dequeue gave them.</param>
 /// <param name="VisibilityMs">The new timeout, from now: 1 to 86,400,000; null: as the queue is configured.</param>

@@ -84,7 +84,7 @@ public static class FollowerStates
 /// <param name="Follower">Which follower is to pull now; null: all.</param>
 /// <param name="WaitMs">How long to wait until they have what there is now: 0 to 60,000 milliseconds. Default 0.</param>
 /// <example>{ "waitMs": 1000 }</example>
-public sealed record TriggerSyncRequest(string? Follower = null, long? WaitMs = null);
+public sealed record TriggerSyncRequest(string? Follower = null, long? WaitMs = null) : IWaitingRequest;
 
 /// <param name="LastSequence">The newest change when it was triggered.</param>
 /// <param name="Followers">How many were told.</param>

@@ -5,7 +5,7 @@ namespace Quorate.Contracts;
 /// <param name="LeaseMs">How long the task is the worker's unless it renews: 100 to 86,400,000. Default 30,000.</param>
 /// <param name="WaitMs">How long to wait for one: 0 (default) to 600,000.</param>
 /// <example>{ "worker": "worker-1", "leaseMs": 30000, "waitMs": 0 }</example>
-public sealed record TakeTaskRequest(string Worker, long? LeaseMs = null, long? WaitMs = null);
+public sealed record TakeTaskRequest(string Worker, long? LeaseMs = null, long? WaitMs = null) : IWaitingRequest;
 
 /// <param name="Task">Null: none came in time, or the worker is to show that it is still there, as after a change of leader. Ask again.</param>
 public sealed record TakeTaskResponse(WorkflowTask? Task);

@@ -1,0 +1,35 @@
+using System.Net.Http.Json;
+using System.Web;
+
+namespace Quorate.Client;
+
+/// <summary>Whether a request may be sent twice, and how long its answer may take.</summary>
+/// <param name="NeedsKey">It is safe only with an idempotency key.</param>
+/// <param name="Wait">How long it asks the gateway to wait.</param>
+internal readonly record struct Repetition(bool IsSafe, bool NeedsKey, bool IsRenewal, TimeSpan Wait)
+{
+    /// <summary>What is written there is not one command, or is another each time, so no key makes it happen once.</summary>
+    private static readonly string[] Acts = [Routes.Access, Routes.Alerts, Routes.Annotations, Routes.Blobs, Routes.Cluster, Routes.FaultInjection, Routes.Sync, Routes.Systems];
+
+    /// <summary>They do no harm twice, and their keys would push others out of the cluster's memory.</summary>
+    private static readonly string[] Renewals = ["renew", "extend", "keepalive"];
+
+    public static Repetition Of(HttpRequestMessage request)
+    {
+        var (url, isPost) = (request.RequestUri!, request.Method == HttpMethod.Post);
+        if (request.Method == HttpMethod.Get)
+        {
+            return new(IsSafe: true, NeedsKey: false, IsRenewal: false, WaitOf(long.TryParse(HttpUtility.ParseQueryString(url.Query)["waitMs"], out var asked) ? asked : null));
+        }
+
+        var isSafe = request.Content is null or JsonContent && !Acts.Any(IsBelow);
+        var isRenewal = isPost && Renewals.Contains(url.Segments[^1].Split(':')[^1]) && !IsBelow(Routes.Events);
+
+        // Permits that are taken twice are wasted, and the limit holds.
+        return new(isSafe, isSafe && !isRenewal && !(isPost && IsBelow(Routes.Limits)), isRenewal, WaitOf(((request.Content as JsonContent)?.Value as IWaitingRequest)?.WaitMs));
+
+        bool IsBelow(string route) => url.AbsolutePath.StartsWith(route, StringComparison.Ordinal);
+    }
+
+    private static TimeSpan WaitOf(long? ms) => TimeSpan.FromMilliseconds(Math.Clamp(ms ?? 0, 0, int.MaxValue));
+}
