@@ -18,7 +18,7 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
     [Fact]
     public async Task Readme_installsTheTool_whichServesTheConsole_andGuardsAJob()
     {
-        var (address, built) = ($"localhost:{FreePort.Next()}", $"--no-build -c {Directory.GetParent(Paths.GatewayAssembly)!.Parent!.Name}");
+        var (address, built) = ($"localhost:{FreePort.Next()}", $"--no-build -c {Paths.Configuration}");
         var blocks = Terminal.Blocks("README.md");
         var script = $"""
             cd {Paths.Repository}; unset QUORATE_URL QUORATE_TOKEN
@@ -27,12 +27,16 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
             quorate dev --urls http://{address} > $QUORATE_HOME/banner &
             await grep http $QUORATE_HOME/banner
             for file in _framework/blazor.web.js _content/MudBlazor/MudBlazor.min.css; do [ $(curl -sf {address}/$file | wc -c) -gt 1000 ]; done
-            {blocks[1]}{blocks[2]}
+            {blocks[1]}
+            cd $QUORATE_HOME; echo 'echo by cron' > report.sh; chmod +x report.sh
+            env -i PATH=/usr/bin:/bin QUORATE_HOME=$PWD DOTNET_ROOT=$(dirname $(realpath $(which dotnet))) sh -c '{Terminal.Blocks("README.md", "crontab")[0].Split("* ")[^1].Replace("~/.dotnet", ".")}'
+            cd {Paths.Repository}
+            {blocks[2]}
             kill $!; wait $!
             """;
 
         Assert.Contains(await File.ReadAllTextAsync(Paths.Repository + "samples/Hello/Program.cs"), await File.ReadAllTextAsync(Paths.Repository + "README.md"));
-        Assert.Matches(@"(Only I am here, with token \d+\. ){2}.*fencingToken", await terminal.RunAsync(script
+        Assert.Matches(@"Only I am here, with token \d+\. by cron Only I am here.*fencingToken", await terminal.RunAsync(script
             .Replace("dotnet pack", $"dotnet pack {built}").Replace("dotnet run", $"dotnet run {built}").Replace("--global", "--tool-path $QUORATE_HOME/tools")
             .Replace("~/.quorate", "$QUORATE_HOME").Replace("localhost:5080", address)));
     }
@@ -56,6 +60,65 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
         await gone child
         """));
 
+    [ServerFact("haproxy")]
+    public async Task Gateway_thatFreezes_isLeft_byWhoHolds_andByWhoComes() => Assert.Equal("came 0", await terminal.RunAsync($"""
+        port={FreePort.Next()}
+        printf '%s\n' 'listen way' " bind 127.0.0.1:$port" ' server gateway {terminal.Gateway.Address.Authority}' > way.cfg
+        haproxy -db -q -f way.cfg & way=$!
+        await curl http://127.0.0.1:$port
+        held="curl -s $QUORATE_URL/api/v1/locks/long --oauth2-bearer $QUORATE_TOKEN | grep -o 'expiresAt[^,]*'"
+        QUORATE_URL=http://127.0.0.1:$port,$QUORATE_URL
+        quorate lock long --ttl 9s -- sh -c 'touch begun; until [ -e go ]; do sleep 0.05; done' & holder=$!
+        await test -e begun
+        kill -STOP $way
+        quorate lock other --try -- echo came
+        await sh -c "$held >> ends; [ \$(sort -u ends | wc -l) -gt 2 -o ! -e /proc/$holder ]"
+        touch go; code wait $holder
+        """));
+
+    [Fact]
+    public async Task Doctor_withoutAQuorum_saysWhatToDo_andBundlesNoSecret()
+    {
+        await using var gateway = await Gateway.StartAsDeliveredAsync("--nodes", "1", "--Archive:Enabled", "false");
+        Assert.Matches("""n1 .* n2 .* 69 \[.*"result":"critical".*Start the nodes.* 1 .*cluster.json.* 1$""", await Terminal.RunAsync(gateway: gateway, script: """
+            quorate members add n2 >&2
+            await sh -c 'quorate status | grep "2 of 2"'
+            quorate members
+            curl -sf -X POST $QUORATE_URL/api/v1/lab/nodes/n2/stop --oauth2-bearer $QUORATE_TOKEN >&2
+            await sh -c '! quorate status'
+            code quorate status
+            quorate doctor -o json --bundle all.zip || echo $?
+            python3 -m zipfile -e all.zip all; ls all
+            code grep -rF $QUORATE_TOKEN all
+            """));
+    }
+
+    [Fact]
+    public async Task Restore_besideAClusterThatWantsTwoPeople_waitsForTheSecond_andLeavesNothingOfAFailure() => Assert.Matches(
+        @"^66 1 77 1 77 \{""name"":""b.tar"".* the cluster agreed$",
+        await Terminal.RunAsync(gateway: null, script: $$"""
+        export QUORATE_URL=http://127.0.0.1:{{FreePort.Next()}}
+        start() { quorate dev --nodes 1 --urls $QUORATE_URL --Archive:Enabled false "$@" >&2 & await sh -c "curl -fK dev/curlrc $QUORATE_URL/api/v1/kv"; }
+        api() { curl -s --fail-with-body --oauth2-bearer $QUORATE_TOKEN $QUORATE_URL/api/v1/"$@"; }
+        start; export QUORATE_TOKEN=$(cat dev/admin-token)
+        api access/accounts/second -X PUT --json '{"roles": ["admin"]}' >&2
+        second=$(api access/accounts/second/tokens --json '{}' | grep -o 'qrt_\w*')
+        api blobs/saved -X PUT -H content-type:text/plain -d precious >&2
+        quorate backup b.tar >&2
+        kill $!; wait $!; start --Approvals:Operations restore
+
+        code quorate restore none.tar --data here
+        sed s/precious/damaged./ b.tar > damaged.tar
+        code quorate restore damaged.tar --data here --offline
+        code quorate restore b.tar --data here
+        code test -n "$(ls here)"
+        QUORATE_TOKEN=$second api approvals/$(api approvals | grep -oP '"id":"?\K\d+')/approve -X POST >&2
+        code quorate restore b.tar --data elsewhere
+        quorate restore b.tar --data here -o json
+        grep -o 'the cluster agreed' here/acts.jsonl
+        audited() { api audit | grep $(sha256sum < b.tar | cut -c1-64)'","result":"done'; }; await audited
+        """));
+
     [Fact]
     public async Task Signal_reachesTheWholeGroup_andTheNextCandidateLeads() => Assert.Equal("75 7 heard next", await terminal.RunAsync("""
         quorate elect e --ttl 1h -- sh -c 'trap "wait; exit 7" USR1; (trap "echo heard > inner; exit" USR1; touch ready; sleep 300 & wait) & wait' & leader=$!
@@ -68,7 +131,7 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
         """));
 
     [Fact]
-    public async Task ExitCodes_areAsListed() => Assert.Equal("3 127 75 64 64 64 64 66 65 77 @a --try piped", await terminal.RunAsync("""
+    public async Task ExitCodes_areAsListed() => Assert.Equal("3 127 75 64 64 64 64 66 65 77 64 5 @a --try piped", await terminal.RunAsync("""
         code quorate lock a -- sh -c 'exit 3'
         code quorate lock a -- no-such-program
         code quorate lock a -- quorate lock a --try -- true
@@ -79,6 +142,8 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
         code quorate kv get a
         code quorate kv put a 1 --if-revision 1
         QUORATE_TOKEN=wrong code quorate status
+        printf '\xff\xfea\0' | code quorate kv put a
+        echo 'exit 5' > a=b; chmod +x a=b; code quorate lock a -- ./a=b
         echo piped | quorate lock a -- xargs echo @a --try
         """));
 

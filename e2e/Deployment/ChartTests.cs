@@ -26,6 +26,11 @@ public sealed class ChartTests
     }
 
     [HelmFact]
+    public async Task CommandsOfTheManual_render() => Assert.Matches("registry.example.org/quorate/node.*kind: CronJob", await Terminal.RunAsync(gateway: null, script: $"""
+        cd {Paths.Repository}; sed -nE 's/ --reuse-values//; s/^helm (install|upgrade)/helm template/p' docs/DEPLOY.md | sh -e
+        """));
+
+    [HelmFact]
     public async Task Values_thatAreWrong_areNamed()
     {
         foreach (var (values, named) in ((string, string)[])

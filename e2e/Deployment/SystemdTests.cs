@@ -19,10 +19,19 @@ public sealed class SystemdTests
         Assert.DoesNotContain("quorate-", await LocalServer.RunAsync("sh", "-c", "systemd-analyze verify \"$0\"/* 2>&1", units.Path));
     }
 
-    [Theory]
-    [InlineData("node")]
-    [InlineData("backup")]
-    public void Variables_ofAUnit_standInItsFile(string name) => Assert.All(
-        Regex.Matches(File.ReadAllText($"{Folder}/quorate-{name}.service"), @"(?<=\$\{?)\w+"),
-        variable => Assert.Matches($"(?m)^{variable}=", File.ReadAllText($"{Folder}/{name}.env")));
+    /// <summary>With the certificates of docs/DEPLOY.md, on one machine.</summary>
+    [Fact]
+    public async Task CommandsOfTheUnits_withTheirFiles_runAClusterAndBackItUp() => Assert.Matches(@"tls.crt: OK quorate-\w+\.tar$", await Terminal.RunAsync(gateway: null, script: $$"""
+        mkdir artifacts; ln -s {{Path.GetDirectoryName(Paths.GatewayAssembly)}} artifacts/quorate
+        {{Regex.Replace(Terminal.Blocks("docs/DEPLOY.md", "").Single(block => block.Contains(" certs ")), "dotnet publish.*", "").Replace("console.example.org", "localhost")}}
+        openssl verify -x509_strict -CAfile artifacts/certs/{ca.crt,localhost/tls.crt}
+        cp {{Folder}}/* .
+        sed -i 's/,n2=.*//; s/console.example.org/localhost/; s/n1.example.org\|0\.0\.0\.0/127.0.0.1/; s/:7000$/:{{FreePort.Next()}}/; s/:7080$/:{{FreePort.Next()}}/; s/:8443$/:{{FreePort.Next()}}/' *.env
+        sed -i "s|/opt/quorate/cli/||; s|/opt/|$PWD/artifacts/|; s|/etc/quorate|$PWD/artifacts/certs|g; s|/var/lib/quorate|$PWD|" *.env *.service
+        unit() { set -au; . ./$1.env; eval "exec $(sed -z 's/\\\n//g' quorate-$1.service | sed -n 's/^ExecStart=//p')"; }
+        unit node >&2 & unit gateway >&2 &
+        await test -s gateway/admin-token
+        sed -i "s/TOKEN=/&$(cat gateway/admin-token)/" backup.env
+        (unit backup)
+        """));
 }

@@ -12,6 +12,9 @@ internal static class Paths
 
     public static string NodeAssembly { get; } = Metadata("NodeAssembly");
 
+    /// <summary>Debug or Release.</summary>
+    public static string Configuration => Directory.GetParent(GatewayAssembly)!.Parent!.Name;
+
     /// <summary>Not under version control.</summary>
     public static string Screenshots { get; } = Directory.CreateDirectory(Path.Combine(Repository, "artifacts", "screenshots")).FullName;
 

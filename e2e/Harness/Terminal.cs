@@ -18,16 +18,19 @@ public sealed class Terminal : IAsyncLifetime
 
     internal Gateway Gateway { get; private set; } = null!;
 
-    /// <summary>The shell's blocks of a document.</summary>
-    public static string[] Blocks(string document) =>
-        [.. Regex.Matches(File.ReadAllText(Path.Combine(Paths.Repository, document)), "```sh\n(.*?)```", RegexOptions.Singleline).Select(block => block.Groups[1].Value)];
+    /// <summary>The blocks of a document that are in one language.</summary>
+    public static string[] Blocks(string document, string language = "sh") =>
+        [.. Regex.Matches(File.ReadAllText(Path.Combine(Paths.Repository, document)), "```(\\w*)\n(.*?)```", RegexOptions.Singleline)
+            .Where(block => block.Groups[1].Value == language).Select(block => block.Groups[2].Value)];
 
     public async Task InitializeAsync() => Gateway = await Gateway.StartAsDeliveredAsync("--Archive:Enabled", "false");
 
     public async Task DisposeAsync() => await Gateway.DisposeAsync();
 
     /// <summary>Runs a script that must succeed; its output, with spaces for line breaks.</summary>
-    public async Task<string> RunAsync(string script)
+    public Task<string> RunAsync(string script) => RunAsync(script, Gateway);
+
+    internal static async Task<string> RunAsync(string script, Gateway? gateway)
     {
         using var home = new TempDirectory();
         using var shell = Process.Start(new ProcessStartInfo("bash", ["-c", "exec >.out 2>.errors </dev/null\n" + Words + script])
@@ -37,8 +40,8 @@ public sealed class Terminal : IAsyncLifetime
             {
                 ["PATH"] = $"{Path.GetDirectoryName(Paths.Built("src/Cli", "quorate"))}:{Paths.Repository}samples/recipes:{Environment.GetEnvironmentVariable("PATH")}",
                 ["QUORATE_HOME"] = home.Path,
-                ["QUORATE_URL"] = Gateway.Address.GetLeftPart(UriPartial.Authority),
-                ["QUORATE_TOKEN"] = Gateway.Token,
+                ["QUORATE_URL"] = gateway?.Address.GetLeftPart(UriPartial.Authority),
+                ["QUORATE_TOKEN"] = gateway?.Token,
             },
         })!;
         await Task.WhenAny(shell.WaitForExitAsync(), Task.Delay(TimeSpan.FromMinutes(3)));

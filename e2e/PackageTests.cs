@@ -1,0 +1,45 @@
+using System.IO.Compression;
+
+namespace Quorate.EndToEnd;
+
+/// <summary>The packages, as somebody outside the repository gets them.</summary>
+public sealed class PackageTests
+{
+    [Fact]
+    public async Task NewProject_compilesTheGuide_andRunsAClusterInMemory()
+    {
+        using var clone = new TempDirectory();
+        var blocks = Terminal.Blocks("docs/DOTNET.md", "csharp").Where(block => !block.Contains("Projects.")).ToArray();
+        var said = await Terminal.RunAsync(gateway: null, script: $$"""
+            CLONE={{clone.Path}}
+            echo '{"solution": {"path": "{{Paths.Repository}}Admin.sln", "projects": ['$(cd {{Paths.Repository}}; find src -name '*.csproj' ! -path 'src/Cli/*' -printf '"%p"\n' | paste -sd,)']} }' > $CLONE/libraries.slnf
+            dotnet pack $CLONE/libraries.slnf --no-build -c {{Paths.Configuration}} -o $CLONE/artifacts/packages --disable-build-servers >&2
+
+            # The user's sources and packages are read, and stay as they are.
+            export NUGET_FALLBACK_PACKAGES=$(dotnet nuget locals global-packages --list | cut -d' ' -f2-) NUGET_PACKAGES=$CLONE/restored
+            echo '<configuration />' > nuget.config
+            dotnet new web --name Shop --output . --no-restore >&2
+            {{Terminal.Blocks("docs/DOTNET.md").Single().Replace("--name", "--configfile nuget.config --name").Replace("--version", "--no-restore --version")}}
+            dotnet add package Quorate.Gateway --no-restore --version {{typeof(Routes).Assembly.GetName().Version!.ToString(3)}}
+            cat > Program.cs <<'END'
+            using Medallion.Threading;
+            using Microsoft.AspNetCore.DataProtection;
+            {{blocks[0].Replace("builder.", "var builder = Host.CreateApplicationBuilder();\nbuilder.")}}
+            await using var services = new ServiceCollection().AddQuorateInMemory().AddQuorateLocks().BuildServiceProvider();
+            IDistributedLock report = services.GetRequiredService<IDistributedLockProvider>().CreateLock("report");
+            Console.WriteLine($"{report.TryAcquire() is not null} {report.TryAcquire() is not null}");
+            _ = async (IDistributedLockProvider locks, QuorateClient client, string connection, string user, Func<CancellationToken, Task> SendInvoiceAsync) => { {{string.Concat(blocks[1..])}} };
+            abstract class Billing : BackgroundService;
+            END
+            dotnet run --disable-build-servers
+            """);
+
+        Assert.EndsWith("True False", said);
+        Assert.All(["Client", "Client.PostgreSql", "Client.Redis", "Contracts", "Extensions", "Aspire.Hosting"], name =>
+        {
+            using var package = ZipFile.OpenRead(Directory.GetFiles(Path.Combine(clone.Path, "artifacts/packages"), $"Quorate.{name}.?.*").Single());
+            Assert.All(["README.md", $"lib/net8.0/Quorate.{name}.dll", $"lib/net10.0/Quorate.{name}.xml"], file => Assert.NotNull(package.GetEntry(file)));
+            Assert.Contains("Apache-2.0</license>", new StreamReader(package.GetEntry($"Quorate.{name}.nuspec")!.Open()).ReadToEnd());
+        });
+    }
+}
