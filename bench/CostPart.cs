@@ -9,20 +9,31 @@ namespace Quorate.Bench;
 /// <param name="Target">The share of the writes that is to remain.</param>
 internal sealed record CostPart(string Id, string Title, string[] Without, string[] With, double Target)
 {
-    public static readonly CostPart SignIn = new("signin", "Writes with a token and the audit", [], ["--Auth:Mode", "Tokens"], 0.95);
+    public static readonly CostPart SignIn = new("signin", "Writes with a token and the audit", [], ["--Auth:Mode", "Tokens"], 0.95) { AlsoApart = true };
 
     private static readonly int[] Connections = [64, 1];
 
-    public async Task<Section> MeasureAsync(Workspace workspace, BenchOptions options, CancellationToken cancel)
+    /// <summary>Whether it is measured with nodes in processes of their own too.</summary>
+    private bool AlsoApart { get; init; }
+
+    public async Task<Section> MeasureAsync(Workspace workspace, BenchOptions options, CancellationToken cancel) => new(
+        Title,
+        [
+            .. await CompareAsync((prefix, settings) => new AllInOne(workspace, prefix, settings), options, cancel),
+            .. AlsoApart ? await CompareAsync((prefix, settings) => new QuorateCluster(workspace, prefix) { GatewaySettings = settings }, options, cancel) : [],
+        ],
+        ["Both run at the same time; one of them works at a time. The ratio is the median of the ratios of the rounds."]);
+
+    private async Task<List<Comparison>> CompareAsync(Func<string, string[], IPeer> make, BenchOptions options, CancellationToken cancel)
     {
-        await using var without = new AllInOne(workspace, $"no-{Id}-", Without);
-        await using var with = new AllInOne(workspace, $"{Id}-", With);
+        await using var without = make($"no-{Id}-", Without);
+        await using var with = make($"{Id}-", With);
         IPeer[] peers = [without, with];
         foreach (var peer in peers)
         {
             // Differences of a few parts in a hundred show only once the runtime has compiled everything for the last time.
             await peer.StartAsync(cancel);
-            await H2Load.RunAsync(await peer.RequestAsync(Workload.Writes, cancel), Connections[0], seconds: 25, cancel);
+            await H2Load.RunAsync(await peer.RequestAsync(Workload.Writes, cancel), Connections[0], seconds: 40, cancel);
         }
 
         var rows = new List<Comparison>();
@@ -33,6 +44,6 @@ internal sealed record CostPart(string Id, string Title, string[] Without, strin
             rows.Add(new(what, with.Name, "writes/s", results[without].PerSecond, results[with].PerSecond, LowerIsBetter: false, Target) { Peer = "without", IsPaired = true });
         }
 
-        return new Section(Title, rows, ["Both run at the same time; one of them works at a time. The ratio is the median of the ratios of the rounds."]);
+        return rows;
     }
 }

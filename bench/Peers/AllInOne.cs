@@ -15,15 +15,8 @@ internal sealed class AllInOne(Workspace workspace, string prefix = "", params s
 
     public async Task StartAsync(CancellationToken cancel)
     {
-        var data = Path.Combine(workspace.Folder(prefix + "all-in-one"), "data");
-        _gateway = new GatewayProcess(workspace, prefix + "all-in-one", ["--data", data, .. settings]);
+        _gateway = new GatewayProcess(workspace, prefix + "all-in-one", settings);
         await _gateway.AwaitReadyAsync(cancel);
-        if (settings.Contains("Tokens"))
-        {
-            var file = Path.Combine(data, "admin-token");
-            await Wait.UntilAsync("there is a token", TimeSpan.FromSeconds(30), _ => Task.FromResult(File.Exists(file)), cancel);
-            _gateway.SignIn((await File.ReadAllTextAsync(file, cancel)).Trim());
-        }
     }
 
     public Task<string?> ProveAsync(Workload workload, CancellationToken cancel) => Gateway.ProveAsync(workload, cancel);

@@ -19,6 +19,7 @@ internal sealed class GatewayProcess : IDisposable
     private readonly HttpClient _http1;
     private readonly HttpClient _http2;
     private readonly Uri _address;
+    private readonly string? _tokenFile;
     private readonly string _putBody;
     private readonly string _batchBody;
     private readonly byte[] _put = Encoding.UTF8.GetBytes($$"""{"value":"{{Workload.Value}}"}""");
@@ -35,6 +36,7 @@ internal sealed class GatewayProcess : IDisposable
         {
             operations = Enumerable.Range(0, Workload.BatchSize).Select(i => new { op = "put", key = Workload.BatchKey(i), value = Workload.Value }),
         }));
+        _tokenFile = arguments.Contains("Tokens") ? Path.Combine(workspace.Folder(name), "data", "admin-token") : null;
         _process = new ChildProcess(
             name, workspace.Executable("src/Gateway", "Quorate.Gateway"), workspace.Folder(name),
             ["--Auth:Mode", "None", .. arguments, "--urls", http, "--Gateway:Http2Urls", _address.GetLeftPart(UriPartial.Authority)]);
@@ -51,11 +53,13 @@ internal sealed class GatewayProcess : IDisposable
     {
         _process.EnsureRuns();
         using var response = await _http1.GetAsync(new Uri(Routes.Ready, UriKind.Relative), attempt);
-        return response.IsSuccessStatusCode;
-    }, cancel);
+        if (File.Exists(_tokenFile))
+        {
+            _http1.DefaultRequestHeaders.Authorization = _http2.DefaultRequestHeaders.Authorization = new("Bearer", (await File.ReadAllTextAsync(_tokenFile, attempt)).Trim());
+        }
 
-    /// <summary>Shows a token with every request of the load from now on.</summary>
-    public void SignIn(string token) => _http2.DefaultRequestHeaders.Authorization = new("Bearer", token);
+        return response.IsSuccessStatusCode && (_tokenFile is null || _http2.DefaultRequestHeaders.Authorization is not null);
+    }, cancel);
 
     public LoadRequest Request(Workload workload) =>
         workload == Workload.Writes ? new LoadRequest(Url(Routes.Key(Workload.Key)), [":method: PUT", "content-type: application/json", .. Token], _putBody)

@@ -26,6 +26,8 @@ internal sealed class QuorateCluster : IPeer, IFailoverPeer
         _ports = FreePort.Next(3).Select((port, i) => (Name: $"n{i + 1}", Port: port)).ToDictionary(node => node.Name, node => node.Port);
     }
 
+    public string[] GatewaySettings { get; init; } = [];
+
     public string Name => "3 nodes + gateway";
 
     public IReadOnlyList<PeerProcess> Processes =>
@@ -45,7 +47,7 @@ internal sealed class QuorateCluster : IPeer, IFailoverPeer
             StartNode(node);
         }
 
-        _gateway = new GatewayProcess(_workspace, _prefix + "gateway", "--members", Members);
+        _gateway = new GatewayProcess(_workspace, _prefix + "gateway", ["--members", Members, .. GatewaySettings]);
         await _gateway.AwaitReadyAsync(cancel);
         await Wait.UntilAsync("all nodes are healthy", CatchUpLimit, async attempt =>
         {
