@@ -107,11 +107,12 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
         quorate backup b.tar >&2
         kill $!; wait $!; start --Approvals:Operations restore
 
+        mkdir -p here/lost+found
         code quorate restore none.tar --data here
         sed s/precious/damaged./ b.tar > damaged.tar
         code quorate restore damaged.tar --data here --offline
         code quorate restore b.tar --data here
-        code test -n "$(ls here)"
+        code test "$(ls here)" != lost+found
         QUORATE_TOKEN=$second api approvals/$(api approvals | grep -oP '"id":"?\K\d+')/approve -X POST >&2
         code quorate restore b.tar --data elsewhere
         quorate restore b.tar --data here -o json
@@ -180,6 +181,7 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
         ls store/bucket/daily | wc -l
         quorate restore {place} --data dev/n1 >&2
         export QUORATE_URL=http://127.0.0.1:{FreePort.Next()}
+        (timeout 60 quorate dev --data dev/n1 --urls $QUORATE_URL 2>&1 || true) | grep "of a node" >&2
         quorate dev --nodes 1 --urls $QUORATE_URL --Auth:Mode None --Archive:Enabled false >&2 &
         await quorate status
         quorate kv get saved

@@ -28,7 +28,7 @@ public sealed class PackageTests
             await using var services = new ServiceCollection().AddQuorateInMemory().AddQuorateLocks().BuildServiceProvider();
             IDistributedLock report = services.GetRequiredService<IDistributedLockProvider>().CreateLock("report");
             Console.WriteLine($"{report.TryAcquire() is not null} {report.TryAcquire() is not null}");
-            _ = async (IDistributedLockProvider locks, QuorateClient client, string connection, string user, Func<CancellationToken, Task> SendInvoiceAsync) => { {{string.Concat(blocks[1..])}} };
+            var onlyCompiled = async (IDistributedLockProvider locks, QuorateClient client, string connection, string user, Func<CancellationToken, Task> SendInvoiceAsync) => { {{string.Concat(blocks[1..])}} };
             abstract class Billing : BackgroundService;
             END
             dotnet run --disable-build-servers

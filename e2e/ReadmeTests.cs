@@ -48,7 +48,7 @@ public sealed partial class ReadmeTests
     public void Links_ofAllDocuments_leadToFiles()
     {
         var missing =
-            from folder in (string[])["", "docs", "docs/adr", "bench"]
+            from folder in (string[])["", "docs", "docs/adr", "bench", "clients/python", "clients/typescript"]
             from file in Directory.EnumerateFiles(Path.Combine(Paths.Repository, folder), "*.md")
             from link in Link().Matches(File.ReadAllText(file))
             let target = link.Groups[1].Value.Split('#')[0]

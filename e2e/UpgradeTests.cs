@@ -22,7 +22,7 @@ public sealed class UpgradeTests : IAsyncLifetime
         await StartAllAsync(earlier);
         await using var gateway = await Gateway.StartAsync("--members", Members);
         await using var writer = new SteadyWriter(gateway);
-        await FormatIsAsync(EarlierVersion.Format);
+        await FormatIsAsync(gateway, EarlierVersion.Format);
 
         await RollAsync(current, "n1", "n2", "n3");
         await NothingNewIsWrittenAsync();
@@ -49,7 +49,7 @@ public sealed class UpgradeTests : IAsyncLifetime
         await NothingNewIsWrittenAsync();
 
         await RollAsync(finishing, "n3");
-        await FormatIsAsync(EarlierVersion.Format + 1);
+        await FormatIsAsync(gateway, EarlierVersion.Format + 1);
         (await DefineWorkflowAsync()).EnsureSuccessStatusCode();
         await AllAgreeAsync();
         await writer.ExpectNothingLostAsync();
@@ -66,9 +66,7 @@ public sealed class UpgradeTests : IAsyncLifetime
         async Task AllAgreeAsync()
         {
             await writer.ExpectProgressAsync();
-            await EventuallyAsync(
-                async () => await gateway.Client.CheckConsistencyAsync() is { Consistent: true } report && report.Nodes.Count(node => node.Hash is not null) == _ports.Count,
-                "all nodes hold the same state");
+            await AgreeAsync(gateway);
         }
 
         async Task NothingNewIsWrittenAsync()
@@ -84,9 +82,24 @@ public sealed class UpgradeTests : IAsyncLifetime
             Headers = { { "Idempotency-Key", "define" } },
             Content = JsonContent.Create(new { steps = new[] { new { name = "ship" } } }),
         });
+    }
 
-        Task FormatIsAsync(int version) => EventuallyAsync(
-            async () => (await gateway.Client.GetSettingsAsync()).Items.Single(setting => setting.Key == "format").Value == $"{version}", $"the format is {version}");
+    [EarlierVersionFact]
+    public async Task NodesInsideAGateway_keepTheirFormat_untilTheyAreToldToFinish()
+    {
+        await StartAllAsync([await EarlierVersion.BuildNodeAsync()]);
+        await ExpectAsync(EarlierVersion.Format, "--members", Members);
+        _nodes.Values.ToList().ForEach(node => node.Kill());
+
+        await ExpectAsync(EarlierVersion.Format, "--data", _data.Path);
+        await ExpectAsync(EarlierVersion.Format + 1, "--data", _data.Path, "--format", $"{EarlierVersion.Format + 1}");
+
+        static async Task ExpectAsync(int format, params string[] arguments)
+        {
+            await using var gateway = await Gateway.StartAsync(arguments);
+            await AgreeAsync(gateway);
+            await FormatIsAsync(gateway, format);
+        }
     }
 
     public Task InitializeAsync() => Task.CompletedTask;
@@ -96,6 +109,12 @@ public sealed class UpgradeTests : IAsyncLifetime
         await Task.WhenAll(_nodes.Values.Select(node => node.DisposeAsync().AsTask()));
         _data.Dispose();
     }
+
+    private static Task AgreeAsync(Gateway gateway) => EventuallyAsync(
+        async () => await gateway.Client.CheckConsistencyAsync() is { Consistent: true } report && report.Nodes.Count(node => node.Hash is not null) == 3, "all nodes hold the same state");
+
+    private static Task FormatIsAsync(Gateway gateway, int version) => EventuallyAsync(
+        async () => (await gateway.Client.GetSettingsAsync()).Items.Single(setting => setting.Key == "format").Value == $"{version}", $"the format is {version}");
 
     /// <summary>Sits out elections.</summary>
     private static Task EventuallyAsync(Func<Task<bool>> condition, string what) => Deadlines.EventuallyAsync(

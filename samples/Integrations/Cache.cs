@@ -8,11 +8,11 @@ internal static class Cache
     public static async Task RunAsync(string connection)
     {
         await using ServiceProvider a = Replica(), b = Replica();
-        await a.GetRequiredService<HybridCache>().SetAsync("price", 10);
+        await a.GetRequiredService<HybridCache>().SetAsync("price", "10");
         Console.WriteLine($"b reads {await ReadAsync()}");
 
-        await a.GetRequiredService<HybridCache>().SetAsync("price", 12);
-        while (await ReadAsync() == 10)
+        await a.GetRequiredService<HybridCache>().SetAsync("price", "12");
+        while (await ReadAsync() == "10")
         {
             // The event is on its way.
             await Task.Delay(10);
@@ -21,6 +21,6 @@ internal static class Cache
         Console.WriteLine($"b reads {await ReadAsync()}");
 
         ServiceProvider Replica() => new ServiceCollection().AddQuorate(connection).AddQuorateHybridCache("shop/").Services.BuildServiceProvider();
-        ValueTask<int> ReadAsync() => b.GetRequiredService<HybridCache>().GetOrCreateAsync("price", _ => ValueTask.FromResult(0));
+        ValueTask<string> ReadAsync() => b.GetRequiredService<HybridCache>().GetOrCreateAsync("price", _ => ValueTask.FromResult("unknown"));
     }
 }

@@ -29,10 +29,10 @@ internal static class FeatureFlags
     private static async Task SwitchAsync(string connection, bool on)
     {
         await using var services = new ServiceCollection().AddQuorate(connection).BuildServiceProvider();
-        await services.GetRequiredService<QuorateClient>().PutKeyAsync("shop/Features/NewCheckout", JsonSerializer.SerializeToElement(on));
+        await services.GetRequiredService<QuorateClient>().PutKeyAsync("shop/Features/NewCheckout", JsonDocument.Parse(on ? "true" : "false").RootElement);
     }
 
-    private sealed class Features
+    internal sealed class Features
     {
         public bool NewCheckout { get; set; }
     }

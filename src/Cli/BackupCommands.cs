@@ -12,8 +12,6 @@ internal static class BackupCommands
     private static readonly Option<string> Data = new("--data") { Description = "The empty data directory of the node that founds the restored cluster.", Required = true };
     private static readonly Option<bool> Offline = Flag<bool>("--offline", "Do not ask the cluster that runs for its consent. The data directory keeps a note of that.");
 
-    private static readonly TimeSpan ConsentPatience = TimeSpan.FromSeconds(5);
-
     public static Command Backup() => new Command("backup", "Saves the whole state, blobs included.") { Place, Keep, Every }.Runs(async call =>
     {
         if (call.Get(Keep) < 1 || call.Get(Every) is { TotalSeconds: < 1 } or { TotalDays: > 31 })
@@ -45,6 +43,7 @@ internal static class BackupCommands
         var (store, name) = Open(call.Get(Place));
         name ??= (await store.BackupsAsync(call.Stop)).FirstOrDefault() ?? throw new ExitException(Exit.NotFound, $"There is no backup in {call.Get(Place)}.");
         var directory = Path.GetFullPath(call.Get(Data)!);
+        RestoreCommand.RequireEmpty(directory);
         await store.ReadAsync(name, RestoreAsync, call.Stop);
 
         async Task RestoreAsync(string file)
@@ -65,15 +64,20 @@ internal static class BackupCommands
     {
         try
         {
-            await call.Client.AskToRestoreAsync(backup, new($"{Environment.MachineName}:{directory}"), call.Reason, call.Stop).WaitAsync(ConsentPatience);
-            return "the cluster agreed";
+            await call.Client.RequireReadyAsync(call.Stop);
         }
-        catch (Exception error) when (error is TimeoutException || ExitException.CodeOf(error) is Exit.Unavailable)
+        catch (Exception error) when (ExitException.CodeOf(error) is Exit.Unavailable)
         {
             Call.Complain("No cluster with a quorum answers, so this is recorded in the data directory only.");
             return "no cluster answered";
         }
-        catch (QuorateException refused) when (refused.Code != QuorateException.ApprovalNeeded)
+
+        try
+        {
+            await call.Client.AskToRestoreAsync(backup, new($"{Environment.MachineName}:{directory}"), call.Reason, call.Stop);
+            return "the cluster agreed";
+        }
+        catch (QuorateException refused) when (refused.Problem.Status is 401 or 403 or 404)
         {
             throw new ExitException(Exit.Denied, $"The cluster that runs does not agree: {refused.Message} If the backup is not of that one, add --offline.");
         }

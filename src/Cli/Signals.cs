@@ -91,6 +91,8 @@ internal sealed class Signals : IDisposable
     {
         (context.Cancel, Last) = (true, number);
         Received?.Invoke(number);
-        _ = _stop.CancelAsync();
+
+        // USR1 and USR2 are for the command, where there is one.
+        _ = name > 0 && Received is not null ? null : _stop.CancelAsync();
     });
 }

@@ -62,13 +62,22 @@ public sealed class FailoverTests
     }
 
     [Fact]
+    public async Task Act_IsNotSentToAFrozenGateway()
+    {
+        var network = new FakeNetwork(Fault.Frozen);
+        await network.Connect("a", "b").HoldElectionAsync();
+
+        Assert.Equal("b", Assert.Single(network.Seen).Host);
+    }
+
+    [Fact]
     public void Writes_ThatAreRepeatedWithAKey_TakeOne() => Assert.Empty(
         from path in JsonElement.Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "openapi.json"))).GetProperty("paths").EnumerateObject()
         from operation in path.Value.EnumerateObject()
         where Repetition.Of(new(HttpMethod.Parse(operation.Name), "http://a" + path.Name)).NeedsKey && !operation.Value.GetRawText().Contains(Headers.IdempotencyKey)
         select $"{operation.Name} {path.Name}");
 
-    /// <summary>Its first request meets the fault.</summary>
+    /// <summary>The first request, if it goes to a, meets the fault.</summary>
     private sealed class FakeNetwork(Fault fault) : HttpMessageHandler
     {
         public Fault Fault { get; set; } = fault;
@@ -95,7 +104,7 @@ public sealed class FailoverTests
 
             Seen.Add((request.RequestUri.Host, request.Headers.TryGetValues(Headers.IdempotencyKey, out var keys) ? keys.Single() : null));
             var body = new Pipe();
-            switch (Seen.Count == 1 ? Fault : (Fault?)null)
+            switch (Seen is [("a", _)] ? Fault : (Fault?)null)
             {
                 case null:
                     return new() { Content = new StringContent("{}") };

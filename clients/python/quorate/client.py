@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from functools import partial
 from inspect import isawaitable, iscoroutinefunction
+from itertools import count
 from threading import Event
 from time import monotonic
 from typing import Any, NamedTuple, cast
@@ -68,10 +69,10 @@ class Quorate(Connection):
         """Holds a lock for a `with` block. Raises `lock_held` after `wait`, and LeaseLostError when it was not held to the end."""
         path, owner, end = f"locks/{segment(name)}", identity(), monotonic() + wait
         body = api.AcquireLockRequest(owner=owner, ttlMs=ms(ttl), mode="shared" if shared else None, permits=permits, take=take)
-        while True:
+        for attempt in count():  # The first does not wait, and so passes over a gateway that is frozen.
             asked_at = monotonic()
             try:
-                grant: api.AcquireLockResponse = self._wait(f"{path}/acquire", body, end - asked_at, key=str(uuid4()), retry=max(self._retry, end - asked_at))
+                grant: api.AcquireLockResponse = self._wait(f"{path}/acquire", body, end - asked_at if attempt else 0, key=str(uuid4()), retry=max(self._retry, end - asked_at))
                 break
             except QuorateError as error:
                 # Stale: granted to an attempt whose answer was lost, and over since.
@@ -136,7 +137,8 @@ class Quorate(Connection):
                     self.request("POST", f"{path}/ack", api.AckRequest(receipts=receipts))
                 except BaseException as error:
                     exits = not isinstance(error, Exception)
-                    self._give_back(f"{path}/nack", uncounted if exits or stop.is_set() else api.NackRequest(receipts=receipts, delayMs=ms(retry_delay)))
+                    stops = stop.is_set() or (exits and not (isinstance(error, SystemExit) and error.code))
+                    self._give_back(f"{path}/nack", uncounted if stops else api.NackRequest(receipts=receipts, delayMs=ms(retry_delay)))
                     if exits:
                         raise
                     log.exception("Message %d of %r was not acked", message["id"], queue)

@@ -77,9 +77,10 @@ export class Quorate extends Connection {
   /** Does the work under a lock. Throws `LeaseLostError` when that was not held to the end. */
   async lock<T>(name: string, work: (lock: LockGrant) => T | Promise<T>, { ttlMs = TTL_MS, waitMs = Infinity, signal, mode, permits, take }: LockOptions = {}): Promise<T> {
     const [path, owner, end] = [`locks/${segment(name)}`, identity(), performance.now() + waitMs];
-    for (;;) {
+    // The first attempt does not wait, and so passes over a gateway that is frozen.
+    for (let isFirst = true; ; isFirst = false) {
       const askedAt = performance.now();
-      const grant = await this.#wait<api.AcquireLockRequest, api.AcquireLockResponse>(`${path}/acquire`, { owner, ttlMs, mode, permits, take }, end - askedAt, { signal, retryMs: Math.max(this.retryMs, end - askedAt) }).catch(error => {
+      const grant = await this.#wait<api.AcquireLockRequest, api.AcquireLockResponse>(`${path}/acquire`, { owner, ttlMs, mode, permits, take }, isFirst ? 0 : end - askedAt, { signal, retryMs: Math.max(this.retryMs, end - askedAt) }).catch(error => {
         // Stale: granted to an attempt whose answer was lost, and over since.
         if (!hasCode(error, "stale_token") && !(hasCode(error, "lock_held") && performance.now() < end)) throw error;
       });

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net;
+using System.Net.Http.Json;
 
 namespace Quorate.Client;
 
@@ -10,6 +11,8 @@ namespace Quorate.Client;
 /// <remarks>A gateway that waits for a lock is as silent as one that is frozen. So while an answer is due, the gateway is asked whether it lives, and left if only another does.</remarks>
 public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHandler
 {
+    private static readonly TimeSpan ActLimit = TimeSpan.FromMinutes(2);
+
     private readonly (long At, Task<bool>? Lives)[] _probes = new (long, Task<bool>?)[gateways.Count];
     private int _current;
 
@@ -39,7 +42,7 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
             request.RequestUri = new Uri(gateways[place], target);
             try
             {
-                var response = await (repetition.IsSafe ? AttemptAsync(request, place, repetition.Wait, cancellation) : base.SendAsync(request, cancellation));
+                var response = await (repetition.IsSafe ? AttemptAsync(request, place, repetition.Wait, cancellation) : ActAsync(request, place, cancellation));
                 if (!await IsTurnedAwayAsync(response, cancellation) || !MovesOn() || !repetition.IsSafe)
                 {
                     return response;
@@ -82,6 +85,16 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
     private static async ValueTask<bool> IsTurnedAwayAsync(HttpResponseMessage response, CancellationToken cancellation) =>
         response.StatusCode is HttpStatusCode.BadGateway or HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout
         || (response.StatusCode is HttpStatusCode.TooManyRequests && (await QuorateClient.ReadProblemAsync(response, cancellation)).Code == ErrorCodes.Overloaded);
+
+    /// <summary>It has one chance, which is not spent on a gateway that is frozen. An upload takes as long as it takes.</summary>
+    private async Task<HttpResponseMessage> ActAsync(HttpRequestMessage request, int place, CancellationToken cancellation)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(request.Content is null or JsonContent ? ActLimit : Timeout.InfiniteTimeSpan);
+        return gateways.Count > 1 && await IsFrozenAsync(place).WaitAsync(cancellation)
+            ? throw new HttpRequestException(HttpRequestError.ConnectionError, $"{gateways[place]} gives no sign of life.")
+            : await base.SendAsync(request, limit.Token);
+    }
 
     private async Task<HttpResponseMessage> AttemptAsync(HttpRequestMessage request, int place, TimeSpan wait, CancellationToken cancellation)
     {

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using Quorate.Client.Coordination;
 using Quorate.Engines.Connections;
 using Quorate.Node;
+using Quorate.Node.Storage;
 using Quorate.Node.Transport;
 
 namespace Quorate.Gateway.Hosting;
@@ -68,6 +69,9 @@ public sealed record ClusterOptions(
             "Cluster:Members names nodes run elsewhere and Cluster:Embedded:Nodes runs nodes here: set one of them.");
         var directory = configuration["Cluster:DataDirectory"] ?? "./data";
         Require(!string.IsNullOrWhiteSpace(directory), "Cluster:DataDirectory must not be empty.");
+        Require(
+            embedded == 0 || !File.Exists(Path.Combine(directory, DirectoryIdentity.FileName)),
+            $"Cluster:DataDirectory is the directory of a node, beside whose data an empty cluster would start. Move what is in it to {Path.Combine(directory, "n1")}.");
         var heartbeat = Number(configuration, "Cluster:HeartbeatMs", 50, errors);
         long? quota = long.TryParse(configuration["Cluster:QuotaBytes"], NumberStyles.None, CultureInfo.InvariantCulture, out var bytes) ? bytes : null;
         Require(

@@ -21,11 +21,7 @@ internal static class RestoreCommand
             return NodeCommandLine.Complain(ExitCode.Configuration, $"--from: there is no file {from}");
         }
 
-        if (Directory.Exists(directory) && Directory.EnumerateFileSystemEntries(directory).Any())
-        {
-            throw new DataDirectoryException($"{Path.GetFullPath(directory)} is not empty. Restore into a new directory.");
-        }
-
+        RequireEmpty(directory);
         if (!BackupArchive.IsOne(from))
         {
             return Restore(from, directory, output, reason);
@@ -41,16 +37,32 @@ internal static class RestoreCommand
             output.WriteLine($"The content of blobs is there: {BackupArchive.ExtractChunks(from, new ChunkStore(new DataLayout(directory).Chunks))} chunk(s).");
             return code = Restore(snapshot, directory, output, reason);
         }
+        catch (EndOfStreamException cut)
+        {
+            throw new IOException($"{from} is cut short.", cut);
+        }
         finally
         {
             File.Delete(snapshot);
             if (code != ExitCode.Fine)
             {
-                Array.ForEach(Directory.GetDirectories(directory), folder => Directory.Delete(folder, recursive: true));
                 Array.ForEach(Directory.GetFiles(directory), File.Delete);
+                Array.ForEach(ContentOf(directory), folder => Directory.Delete(folder, recursive: true));
             }
         }
     }
+
+    /// <exception cref="DataDirectoryException">It is not.</exception>
+    public static void RequireEmpty(string directory)
+    {
+        if (Directory.Exists(directory) && ContentOf(directory).Length > 0)
+        {
+            throw new DataDirectoryException($"{Path.GetFullPath(directory)} is not empty. Restore into a new directory.");
+        }
+    }
+
+    /// <summary>Without what a new volume has.</summary>
+    private static string[] ContentOf(string directory) => [.. Directory.EnumerateFileSystemEntries(directory).Where(entry => Path.GetFileName(entry) != "lost+found")];
 
     private static int Restore(string from, string directory, TextWriter output, string? reason)
     {
@@ -68,7 +80,7 @@ internal static class RestoreCommand
         WriteLog(layout, meta);
         CopySnapshot(layout, meta, from);
         output.WriteLine($"restored entry {meta.Index} of term {meta.Term} into {Path.GetFullPath(directory)}, as cluster {identity.Cluster}");
-        output.WriteLine($"Start one node with it. Start the others ({string.Join(", ", meta.Membership.All().Select(member => member.Name))}) with empty directories: they join.");
+        output.WriteLine($"Start one node with it (inside a gateway: as DATA/n1). Start the others (of {string.Join(", ", meta.Membership.All().Select(member => member.Name))}) with empty directories: they join.");
         return ExitCode.Fine;
     }
 

@@ -19,7 +19,7 @@ public sealed record DirectoryIdentity(string Name, string Incarnation)
     /// <summary>Bytes: it is written also when the disk is full, or a copy of the directory could not be told from it.</summary>
     private const int Room = 16 << 10;
 
-    private const string FileName = "identity";
+    public const string FileName = "identity";
 
     private static readonly JsonSerializerOptions Json = new() { WriteIndented = true, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault };
 
