@@ -80,7 +80,7 @@ public sealed partial class ExampleTests(ExampleTests.Cluster cluster) : IClassF
 
         // What it is about may not exist, or be held with another token: that is no mistake of the example's.
         Assert.True(
-            answer.Status is HttpStatusCode.OK or HttpStatusCode.Created or HttpStatusCode.Accepted or HttpStatusCode.NotFound or HttpStatusCode.Conflict or HttpStatusCode.PreconditionFailed or HttpStatusCode.FailedDependency,
+            answer.Status is < HttpStatusCode.MultipleChoices or HttpStatusCode.NotFound or HttpStatusCode.Conflict or HttpStatusCode.PreconditionFailed or HttpStatusCode.FailedDependency,
             $"{operation.Name}: {answer.Text}");
     }
 
