@@ -8,8 +8,8 @@ set -uo pipefail
 cd "$(dirname "$0")"
 
 export DOTNET_CLI_UI_LANGUAGE=en DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_SKIP_FIRST_TIME_EXPERIENCE=1
-# Hardly a process here lives long enough to gain from being profiled first.
-export DOTNET_TieredPGO=0
+# Hardly a process here lives long enough to gain from being profiled, or from compiling again what it calls less than 0x800 times; and no core is free to spin on.
+export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=800 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
 configuration=Release
 results=artifacts/test-results
 most_repeated=5
