@@ -148,6 +148,10 @@ public sealed class ExitCodeTests : IDisposable
         var backup = WriteSnapshot(_data.Sub("old"));
 
         AssertOneLine(2, "is not empty", "restore", "--from", backup, "--data", _data.Sub("old"));
+        using (DirectoryLock.Acquire(_data.Sub("busy")))
+        {
+            AssertOneLine(2, "in use by another process", "restore", "--from", backup, "--data", _data.Sub("busy"));
+        }
     }
 
     [Fact]

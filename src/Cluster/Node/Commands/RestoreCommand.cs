@@ -22,13 +22,17 @@ internal static class RestoreCommand
         }
 
         RequireEmpty(directory);
+        PrivateFiles.Claim(directory);
+
+        // Of two restores at once, the one that fails must not clear away what the other has written.
+        using var held = DirectoryLock.Acquire(directory, FileOptions.DeleteOnClose);
+        RequireEmpty(directory);
         if (!BackupArchive.IsOne(from))
         {
             return Restore(from, directory, output, reason);
         }
 
         // Inside the directory: where that is a volume, nothing beside it can be written.
-        PrivateFiles.Claim(directory);
         var (snapshot, code) = (Path.Combine(directory, "restoring"), ExitCode.Fault);
         try
         {
@@ -46,7 +50,7 @@ internal static class RestoreCommand
             File.Delete(snapshot);
             if (code != ExitCode.Fine)
             {
-                Array.ForEach(Directory.GetFiles(directory), File.Delete);
+                Array.ForEach(Array.FindAll(ContentOf(directory), File.Exists), File.Delete);
                 Array.ForEach(ContentOf(directory), folder => Directory.Delete(folder, recursive: true));
             }
         }
@@ -61,8 +65,8 @@ internal static class RestoreCommand
         }
     }
 
-    /// <summary>Without what a new volume has.</summary>
-    private static string[] ContentOf(string directory) => [.. Directory.EnumerateFileSystemEntries(directory).Where(entry => Path.GetFileName(entry) != "lost+found")];
+    /// <summary>Without what a new volume has, and the lock.</summary>
+    private static string[] ContentOf(string directory) => [.. Directory.EnumerateFileSystemEntries(directory).Where(entry => Path.GetFileName(entry) is not ("lost+found" or DirectoryLock.FileName))];
 
     private static int Restore(string from, string directory, TextWriter output, string? reason)
     {

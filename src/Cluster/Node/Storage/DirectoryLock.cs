@@ -3,7 +3,7 @@ namespace Quorate.Node.Storage;
 /// <summary>Keeps a data directory to one process: two writers would tear each other's log apart.</summary>
 public sealed class DirectoryLock : IDisposable
 {
-    private const string FileName = "LOCK";
+    public const string FileName = "LOCK";
 
     private readonly FileStream _file;
 
@@ -12,13 +12,13 @@ public sealed class DirectoryLock : IDisposable
     /// <summary>Creates the directory when it is missing. The operating system releases the lock when the process ends, however it ends.</summary>
     /// <exception cref="DataDirectoryException">Another process holds it, or it cannot be written.</exception>
     /// <exception cref="StorageException">There is no space.</exception>
-    public static DirectoryLock Acquire(string directory)
+    public static DirectoryLock Acquire(string directory, FileOptions options = FileOptions.None)
     {
         DurableFile.CreateDirectory(directory);
         var path = Path.Combine(Path.GetFullPath(directory), FileName);
         try
         {
-            return new DirectoryLock(new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 1));
+            return new DirectoryLock(new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 1, options));
         }
         catch (UnauthorizedAccessException e)
         {
