@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http.Json;
 using Microsoft.Extensions.Options;
 using Quorate.Gateway.Alerts;
+using Quorate.Gateway.Approvals;
 using Quorate.Gateway.Archive;
 using Quorate.Gateway.Backups;
 using Quorate.Gateway.Barriers;
@@ -46,7 +47,7 @@ public static class GatewayFeatures
     [
         typeof(IConfiguration), typeof(ILoggerFactory), typeof(TimeProvider), typeof(IServer), typeof(IHostApplicationLifetime), typeof(IOptions<JsonOptions>), typeof(IOptions<GatewayOptions>),
         typeof(RegionSet), typeof(RegionsOptions), typeof(RegionMonitor), typeof(RegionAgents), typeof(RegionLinkGate), typeof(BlobMonitor), typeof(BlobTransfers), typeof(OwnToken), typeof(AccessDirectory), typeof(ChunkBuffers), typeof(ResultViews),
-        typeof(GatewayId), typeof(ArchiveIntake), typeof(ArchiveStore), typeof(ArchiveWriter), typeof(AlertChannels), typeof(IDataProtectionProvider),
+        typeof(GatewayId), typeof(ApprovalRules), typeof(ArchiveIntake), typeof(ArchiveStore), typeof(ArchiveWriter), typeof(AlertChannels), typeof(IDataProtectionProvider),
     ];
 
     /// <summary>Registers the features with their routes, problems, live topics and instruments. Call it after <c>AddCluster</c>.</summary>

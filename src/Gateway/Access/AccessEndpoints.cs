@@ -8,6 +8,9 @@ namespace Quorate.Gateway.Access;
 /// <summary>Accounts, what their roles allow, and their tokens.</summary>
 internal static class AccessEndpoints
 {
+    /// <summary>The area of keys may be called as their path is.</summary>
+    private const string KeysByPath = "kv";
+
     private const long MinTtlMs = 1_000;
     private const long MaxTtlMs = 315_360_000_000;
 
@@ -104,21 +107,21 @@ internal static class AccessEndpoints
     }
 
     /// <summary>Makes a token for an account. It is shown this once.</summary>
-    private static Execute<IssueTokenResponse> IssueToken(SegmentName name, IssueTokenRequest request, ClusterClient cluster, HttpContext context)
+    private static Execute<IssueTokenResponse> IssueToken(SegmentName name, IssueTokenRequest request, AccessDirectory directory, ClusterClient cluster, HttpContext context)
     {
         Names.RequireText("purpose", request.Purpose ?? "", Names.MaxBytes);
         RequireOwnAccount(name, cluster, context);
-        var (token, command) = AccessDirectory.Issue(name.Value, request.Purpose ?? "", Durations.Require("ttlMs", request.TtlMs, MinTtlMs, MaxTtlMs));
-        return Execute.Command(command, (AccessResult.Written _) => new IssueTokenResponse(command.Name, token, request.TtlMs is { } ttl ? DateTimeOffset.UtcNow.AddMilliseconds(ttl) : null));
+        var (token, command) = directory.Issue(name.Value, request.Purpose ?? "", Durations.Require("ttlMs", request.TtlMs, MinTtlMs, MaxTtlMs));
+        return Execute.Command(command, (AccessResult.Written _) => new IssueTokenResponse(command.Name, token, AccessDirectory.EndOf(command.Values)));
     }
 
     /// <summary>Lets a person choose how he signs in to an account. The link is shown this once, is good once, and for three days.</summary>
-    private static Execute<InviteResponse> Invite(SegmentName name, ClusterClient cluster, HttpContext context)
+    private static Execute<InviteResponse> Invite(SegmentName name, AccessDirectory directory, ClusterClient cluster, HttpContext context)
     {
         Names.RequireText("name", name.Value, MaxPersonBytes);
         RequireOwnAccount(name, cluster, context);
-        var (code, command) = AccessDirectory.Invite(name.Value, (long)InvitationLasts.TotalMilliseconds);
-        return Execute.Command(command, (AccessResult.Written _) => new InviteResponse(Routes.Invitation(code), DateTimeOffset.UtcNow + InvitationLasts));
+        var (code, command) = directory.Invite(name.Value, (long)InvitationLasts.TotalMilliseconds);
+        return Execute.Command(command, (AccessResult.Written _) => new InviteResponse(Routes.Invitation(code), AccessDirectory.EndOf(command.Values)!.Value));
     }
 
     /// <summary>Ends a passkey at once, with the connections that were opened with it. Everybody may do so with his own.</summary>
@@ -149,7 +152,7 @@ internal static class AccessEndpoints
     private static Execute<RoleView> PutRole(SegmentName name, PutRoleRequest request, ClusterClient cluster, HttpContext context)
     {
         RequireOwnRole(name, cluster, context);
-        var grants = request.Grants ?? [];
+        List<AccessGrant> grants = [.. request.Grants?.Select(grant => grant?.Area == KeysByPath ? grant with { Area = AccessAreas.Keys } : grant!) ?? []];
         for (var i = 0; i < grants.Count; i++)
         {
             Check(grants[i], $"grants[{i}]");
@@ -175,7 +178,9 @@ internal static class AccessEndpoints
         [.. ((AccessKind[])[AccessKind.Token, AccessKind.Passkey, AccessKind.Password, AccessKind.Invitation]).SelectMany(kind => state.Access.OwnedBy(account.Name, kind))]);
 
     private static AccessTokenView ViewOf(AccessEntry token, LeaseCalendar calendar) => new(
-        token.Name, token.Values[0], token.Values.ElementAtOrDefault(2) ?? "", Times.Of(token.CreatedAt), token.ExpiresAt is { } end ? Times.Of(end, calendar) : null);
+        token.Name, token.Values[0], token.Values.ElementAtOrDefault(2) ?? "", Times.Of(token.CreatedAt), EndOf(token, calendar));
+
+    private static DateTimeOffset? EndOf(AccessEntry entry, LeaseCalendar calendar) => AccessDirectory.EndOf(entry.Values) ?? Times.Of(entry.ExpiresAt, calendar);
 
     /// <summary>Nobody gives others what he does not have himself, or takes it from them.</summary>
     private static void RequireOwn(HttpContext context, IEnumerable<AccessGrant> grants)
@@ -243,7 +248,7 @@ internal static class AccessEndpoints
             [.. Of(AccessKind.Token).Select(token => ViewOf(token, calendar))],
             [.. Of(AccessKind.Passkey).Select(UserStore.ViewOf)],
             Of(AccessKind.Password).Any(),
-            Of(AccessKind.Invitation).Max(invitation => Times.Of(invitation.ExpiresAt, calendar)));
+            Of(AccessKind.Invitation).Max(invitation => EndOf(invitation, calendar)));
 
         private IEnumerable<AccessEntry> Of(AccessKind kind) => Owned.Where(entry => entry.Kind == kind);
     }

@@ -20,7 +20,7 @@ internal static partial class AccessFeature
         services.AddRoutes(EmergencyEndpoints.Map).AddNotices(EmergencyEndpoints.Tell);
         if (GatewayConfiguration.AsksWhoItIs(builder.Configuration))
         {
-            services.AddSingleton<RequestLimits>();
+            services.AddSingleton<RequestLimits>().AddSingleton<OpenRequests>();
             UserSignIn.Register(services);
             services.AddSingleton<SignIn>().AddSingleton<ISignInLinks>(provider => provider.GetRequiredService<SignIn>()).AddHostedService<FirstAccount>();
             if (Secrets.Read(builder.Configuration, "Cluster:Secret", []) is { } secret)
@@ -52,7 +52,7 @@ internal static partial class AccessFeature
     {
         if (GatewayConfiguration.AsksWhoItIs(app.Configuration))
         {
-            if (app.Configuration.GetValue<bool>("Gateway:BehindProxy"))
+            if (GatewayConfiguration.IsBehindProxy(app.Configuration))
             {
                 var forwarded = new ForwardedHeadersOptions { ForwardedHeaders = ForwardedHeaders.XForwardedFor, ForwardLimit = null };
                 forwarded.KnownProxies.Clear();

@@ -86,7 +86,7 @@ internal sealed partial class FirstAccount(AccessDirectory directory, ClusterCli
 
         // Those of earlier starts, whose data directory was not kept. Only a start ends them: another gateway may have the same name, and makes one anew.
         var former = own.Value is null ? cluster.Peek(state => state.Access.OwnedBy(Name, AccessKind.Token).Where(each => each.Values[2] == Purpose).Select(each => each.Name).ToList()) : [];
-        var (token, command) = AccessDirectory.Issue(Name, Purpose, null);
+        var (token, command) = directory.Issue(Name, Purpose, null);
         if (await cluster.ExecuteAsync(command, Recorded("issueToken"), cancel) is not AccessResult.Written)
         {
             return null;

@@ -31,6 +31,8 @@ internal sealed class SignIn(AccessDirectory directory, OwnToken first, TimeProv
     public static void Map(IEndpointRouteBuilder routes, bool hasProvider)
     {
         var pages = routes.MapGroup("").NeedsNothing().ExcludeFromDescription().WithMetadata(new RequestSizeLimitAttribute(MaxFormBytes));
+        var limits = routes.ServiceProvider.GetRequiredService<RequestLimits>();
+        pages.AddEndpointFilter((call, next) => limits.Tries(call.HttpContext) is { } refused ? new(refused) : next(call));
         pages.MapGet(Routes.SignIn + "/{code}", (string code, SignIn signIn, HttpContext context) => EnterAsync(context, signIn.Use(code), SignInProblems.Token, "/"));
         pages.MapPost(Routes.SignIn, async (HttpContext context, AccessDirectory directory) =>
         {

@@ -7,6 +7,9 @@ namespace Quorate.Gateway.Api;
 /// <param name="Audit">Null for what only reads.</param>
 internal record Admission(Owner? Owner, AuditContext? Audit)
 {
+    /// <summary>Its command is on its way, and may take the caller's own rights: he gets the answer all the same.</summary>
+    public bool ChangesAccess { get; set; }
+
     /// <returns>Null where nobody signs in.</returns>
     public static Admission? Of(HttpContext context) =>
         (Admission?)(context.Features[typeof(Admission)] ?? (context.Features.Get<IItemsFeature>()?.Items.TryGetValue(typeof(Admission), out var item) == true ? item : null));

@@ -1,3 +1,4 @@
+using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Grants;
 
 namespace Quorate.Gateway.Api;
@@ -11,8 +12,11 @@ internal static class Granting
     /// <remarks>The answer must leave in one piece, as <see cref="Answer{T}"/> does: one that begins earlier is taken for sent.</remarks>
     public static async Task<CommandResult> ExecuteAsync(this ClusterClient cluster, Command command, WriteHeaders headers, HttpContext context)
     {
-        if (Owner.Of(context) is { } owner)
+        if (Admission.Of(context) is { Owner: { } owner } admission)
         {
+            // A request that was ended may have had its body already.
+            context.RequestAborted.ThrowIfCancellationRequested();
+            admission.ChangesAccess = command is AccessPut or AccessDelete;
             command = await owner.BindAsync(command, cluster, context.RequestAborted);
         }
 

@@ -19,8 +19,8 @@ internal static class ApprovalEndpoints
         approvals.MapCommand(HttpMethods.Post, "/{id}/reject", RejectRequest, NotFound);
     }
 
-    public static ApprovalView ViewOf(Approval approval, LeaseCalendar calendar) => new(
-        approval.Id, RequestOf(approval).Account, approval.Subject, RequestOf(approval).Body, approval.Reason, Times.Of(approval.CreatedAt), Times.Of(approval.ExpiresAt, calendar), approval.Voters, approval.Quorum, approval.Agreed);
+    public static ApprovalView ViewOf(Approval approval) => new(
+        approval.Id, RequestOf(approval).Account, approval.Subject, RequestOf(approval).Body, approval.Reason, Times.Of(approval.CreatedAt), ApprovalRules.EndOf(approval), approval.Voters, approval.Quorum, approval.Agreed);
 
     public static ProblemResult? ProblemOf(CommandResult result, LeaseCalendar calendar) => result switch
     {
@@ -39,22 +39,22 @@ internal static class ApprovalEndpoints
     };
 
     /// <summary>Lists requests that wait for somebody else to agree: one's own, and those that one may agree to.</summary>
-    private static Query<Page<ApprovalView>> ListApprovals(HttpContext context) => Query.Of(
-        state => state.Approvals.All().Where(approval => approval.Account == context.Caller()?.Person || IsFor(context, approval)).ToList(),
-        (found, calendar) => new Page<ApprovalView>([.. found.Select(approval => ViewOf(approval, calendar))], null));
+    private static Query<Page<ApprovalView>> ListApprovals(ApprovalRules rules, HttpContext context) => Query.Of(
+        state => state.Approvals.All().Where(approval => !rules.IsOver(approval) && (approval.Account == context.Caller()?.Person || IsFor(context, approval))).ToList(),
+        (found, _) => new Page<ApprovalView>([.. found.Select(ViewOf)], null));
 
     /// <summary>Agrees to a request of somebody else, who can then send it again. Only who may do it himself can agree.</summary>
-    private static Execute<ApproveResponse> ApproveRequest(NumberSegment id, ClusterClient cluster, HttpContext context) =>
-        Execute.Command(Vote(id.Value, agrees: true, cluster, context), (ApprovalResult.Voted voted) => new ApproveResponse(id.Value, voted.Missing));
+    private static Execute<ApproveResponse> ApproveRequest(NumberSegment id, ApprovalRules rules, ClusterClient cluster, HttpContext context) =>
+        Execute.Command(Vote(id.Value, agrees: true, rules, cluster, context), (ApprovalResult.Voted voted) => new ApproveResponse(id.Value, voted.Missing));
 
     /// <summary>Refuses a request of somebody else, who can ask anew.</summary>
-    private static Execute<DeletedResponse> RejectRequest(NumberSegment id, ClusterClient cluster, HttpContext context) =>
-        Execute.Command(Vote(id.Value, agrees: false, cluster, context), (ApprovalResult.Rejected _) => new DeletedResponse(id.Value.ToString(CultureInfo.InvariantCulture), true));
+    private static Execute<DeletedResponse> RejectRequest(NumberSegment id, ApprovalRules rules, ClusterClient cluster, HttpContext context) =>
+        Execute.Command(Vote(id.Value, agrees: false, rules, cluster, context), (ApprovalResult.Rejected _) => new DeletedResponse(id.Value.ToString(CultureInfo.InvariantCulture), true));
 
     /// <exception cref="RefusedRequestException">Who may not do it himself does not decide about it.</exception>
-    private static ApprovalVote Vote(long id, bool agrees, ClusterClient cluster, HttpContext context)
+    private static ApprovalVote Vote(long id, bool agrees, ApprovalRules rules, ClusterClient cluster, HttpContext context)
     {
-        var asked = RequestOf(cluster.Peek(state => state.Approvals.Get(id)) ?? throw new RefusedRequestException(Gone));
+        var asked = RequestOf(cluster.Peek(state => state.Approvals.Get(id)) is { } found && !rules.IsOver(found) ? found : throw new RefusedRequestException(Gone));
         context.Rights().Require(asked.Area, asked.Level, asked.Name);
         return new ApprovalVote(id, context.Caller()?.Person ?? "", agrees);
     }

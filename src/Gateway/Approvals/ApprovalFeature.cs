@@ -1,11 +1,12 @@
 using Microsoft.AspNetCore.Routing;
+using Quorate.Core.StateMachine.Approvals;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Approvals;
 
 /// <summary>Which operations need more than one person.</summary>
-internal sealed class ApprovalRules(IConfiguration configuration)
+internal sealed class ApprovalRules(IConfiguration configuration, TimeProvider time)
 {
     public const string OperationsKey = "Approvals:Operations";
     public const string VotersKey = "Approvals:Voters";
@@ -22,7 +23,12 @@ internal sealed class ApprovalRules(IConfiguration configuration)
 
     public int Quorum { get; } = configuration.GetValue(QuorumKey, 1);
 
-    public TimeSpan Patience { get; } = TimeSpan.FromMinutes(15);
+    public static TimeSpan Patience { get; } = TimeSpan.FromMinutes(15);
+
+    /// <summary>By the wall clock: the time of leases, which removes an approval, stands still while there is no quorum.</summary>
+    public static DateTimeOffset EndOf(Approval approval) => Times.Of(approval.CreatedAt) + Patience;
+
+    public bool IsOver(Approval approval) => EndOf(approval) <= time.GetUtcNow();
 
     private static string[] List(IConfiguration configuration, string key) =>
         (configuration[key] ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);

@@ -41,8 +41,14 @@ internal sealed class ApprovalGate(RequestDelegate next, ApprovalRules rules)
         // The vote, or a change of the thing, may have come through another gateway a moment ago.
         await cluster.ReadAsync(state => state.AppliedIndex, context.RequestAborted);
         var (fingerprint, token) = cluster.Peek(state => (FingerprintOf(request, body, revision?.Read(state, name, held.Body)), revision?.Token?.Invoke(state, name)));
-        if (cluster.Peek(state => state.Approvals.Find(caller.Person, fingerprint)) is { IsGiven: true }
-            && await cluster.ExecuteAsync(new ApprovalUse(caller.Person, fingerprint), WriteOptions.None, context.RequestAborted) is ApprovalResult.Used)
+        var asked = cluster.Peek(state => state.Approvals.Find(caller.Person, fingerprint));
+        if (asked is not null && rules.IsOver(asked))
+        {
+            // A no makes room for the new one.
+            await cluster.ExecuteAsync(new ApprovalVote(asked.Id, asked.Voters.FirstOrDefault(asked.MayVote) ?? "", Agrees: false), WriteOptions.None, context.RequestAborted);
+        }
+        else if (asked is { IsGiven: true } && await cluster.ExecuteAsync(
+            new ApprovalUse(caller.Person, fingerprint), options with { Reason = $"Approval {asked.Id}, given by {string.Join(", ", asked.Agreed)}." }, context.RequestAborted) is ApprovalResult.Used)
         {
             if (token is not null)
             {
@@ -54,7 +60,7 @@ internal sealed class ApprovalGate(RequestDelegate next, ApprovalRules rules)
         }
 
         var open = new ApprovalOpen(
-            caller.Person, $"{held.Method} {held.Target}", JsonSerializer.SerializeToUtf8Bytes(held, ContractJson.Options), fingerprint, rules.Voters, rules.Quorum, (long)rules.Patience.TotalMilliseconds);
+            caller.Person, $"{held.Method} {held.Target}", JsonSerializer.SerializeToUtf8Bytes(held, ContractJson.Options), fingerprint, rules.Voters, rules.Quorum, (long)ApprovalRules.Patience.TotalMilliseconds);
         var result = await cluster.ExecuteAsync(open, options, context.RequestAborted);
         if (result is not ApprovalResult.Waits waits || await cluster.ReadAsync(state => state.Approvals.Get(waits.Id), context.RequestAborted) is not { } approval)
         {
@@ -63,7 +69,7 @@ internal sealed class ApprovalGate(RequestDelegate next, ApprovalRules rules)
         }
 
         context.Response.Headers[Headers.Approval] = waits.Id.ToString(CultureInfo.InvariantCulture);
-        await TypedResults.Accepted(Routes.Approvals, ApprovalEndpoints.ViewOf(approval, cluster.Calendar)).ExecuteAsync(context);
+        await TypedResults.Accepted(Routes.Approvals, ApprovalEndpoints.ViewOf(approval)).ExecuteAsync(context);
     }
 
     private static string FingerprintOf(HttpRequest request, byte[] body, object? revision) => Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes<object?[]>(

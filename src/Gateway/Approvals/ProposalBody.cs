@@ -60,7 +60,7 @@ internal sealed record ProposalBody(ProposalOpen Command) : IBindableFromHttpCon
 
         try
         {
-            var transaction = TransactionBody.Parse(new ReadOnlySequence<byte>(json), context).Command;
+            var transaction = TransactionBody.Parse(new ReadOnlySequence<byte>(json), context, context.Rights()).Command;
             if (Owner.Of(context) is { } owner)
             {
                 await owner.BindAsync(transaction, context.RequestServices.GetRequiredService<ClusterClient>(), context.RequestAborted);

@@ -1,7 +1,9 @@
+using System.Runtime.InteropServices;
 using Microsoft.OpenApi;
 using Quorate.Core.StateMachine.Approvals;
 using Quorate.Gateway.Api.OpenApi;
 using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Transactions;
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
 namespace Quorate.Gateway.Approvals;
@@ -38,7 +40,7 @@ internal static class ProposalEndpoints
     {
         var waiting = QueryFilters.Word(context, Waiting, ["true", "false"]) == "true";
         return query.Answer(
-            (state, _, after) => state.Approvals.Proposals(Cursor.IdOf(after)).Where(each => Sees(context, each) && (!waiting || MayVoteAs(context, each).Any())),
+            (state, _, after) => state.Approvals.Proposals(Cursor.IdOf(after)).Where(each => Sees(context, each, state) && (!waiting || MayVoteAs(context, each).Any())),
             (each, calendar) => ViewOf(each, calendar, context));
     }
 
@@ -54,25 +56,71 @@ internal static class ProposalEndpoints
     {
         var agrees = request.Agrees ?? throw new InvalidArgumentException("agrees", "'agrees' must be true or false.");
         var voter = context.Caller()?.Person ?? Names.Require("voter", request.Voter);
-        return (request.Voter ?? voter) == voter
-            ? Run(new ApprovalVote(Require(id, cluster, context).Id, voter, agrees))
-            : throw new RefusedRequestException(new ProblemResult(AccessProblems.NotAllowed, $"Nobody votes for somebody else: you vote as '{voter}'.") { Field = "voter" });
+        if ((request.Voter ?? voter) != voter)
+        {
+            throw new RefusedRequestException(new ProblemResult(AccessProblems.NotAllowed, $"Nobody votes for somebody else: you vote as '{voter}'.") { Field = "voter" });
+        }
+
+        var proposal = Require(id, cluster, context);
+        if (agrees)
+        {
+            RequireProposersRights(proposal, context);
+        }
+
+        return Run(new ApprovalVote(proposal.Id, voter, agrees));
     }
 
     /// <summary>Carries out a proposal that has its quorum. For whoever proposed it, or manages its subject.</summary>
-    private static Execute<ProposalResponse> CommitProposal(NumberSegment id, ClusterClient cluster, HttpContext context) => Close(Require(id, cluster, context), commits: true, context);
+    private static Execute<ProposalResponse> CommitProposal(NumberSegment id, ClusterClient cluster, HttpContext context) => Close(id, commits: true, cluster, context);
 
     /// <summary>Ends a proposal that is open. For whoever proposed it, or manages its subject.</summary>
-    private static Execute<ProposalResponse> WithdrawProposal(NumberSegment id, ClusterClient cluster, HttpContext context) => Close(Require(id, cluster, context), commits: false, context);
+    private static Execute<ProposalResponse> WithdrawProposal(NumberSegment id, ClusterClient cluster, HttpContext context) => Close(id, commits: false, cluster, context);
 
-    private static Execute<ProposalResponse> Close(Approval proposal, bool commits, HttpContext context)
+    private static Execute<ProposalResponse> Close(NumberSegment id, bool commits, ClusterClient cluster, HttpContext context)
     {
+        var proposal = Require(id, cluster, context);
         if (proposal.Account != context.Caller()?.Person)
         {
-            context.Rights().Require(AccessAreas.Proposals, AccessLevels.Manage, proposal.Subject);
+            context.Rights().Require(AccessAreas.Proposals, AccessLevels.Manage, cluster.Peek(state => NameOf(proposal, state)));
+        }
+
+        if (commits)
+        {
+            RequireProposersRights(proposal, context);
         }
 
         return Run(new ProposalClose(proposal.Id, commits));
+    }
+
+    /// <summary>
+    /// A change is carried out with the rights of who proposed it, so it goes on only while he has them. Those of somebody from a provider are known when he asks himself.
+    /// </summary>
+    /// <exception cref="RefusedRequestException">He has lost them.</exception>
+    private static void RequireProposersRights(Approval proposal, HttpContext context)
+    {
+        if (context.Caller() is not { } caller || proposal.Proposal!.Change.IsEmpty
+            || (proposal.Account == caller.Person ? caller.Rights : context.RequestServices.GetRequiredService<AccessDirectory>().RightsOf(proposal.Account)) is not { } rights)
+        {
+            return;
+        }
+
+        try
+        {
+            TransactionBody.Parse(new(JsonMarshal.GetRawUtf8Value(ContentOf(proposal).Change!.Value).ToArray()), context, rights);
+        }
+        catch (RefusedRequestException)
+        {
+            throw new RefusedRequestException(new ProblemResult(AccessProblems.NotAllowed, $"'{proposal.Account}' proposed this change, and may not make it any more. Somebody who may can propose it anew."));
+        }
+    }
+
+    private static ProposalContent ContentOf(Approval proposal) => JsonSerializer.Deserialize<ProposalContent>(proposal.Content.Span, ContractJson.Options)!;
+
+    /// <summary>What rights are judged by. The subject of a workflow's approval is <c>workflow/run/step</c>, each of which may have slashes: it belongs to whom the workflow does.</summary>
+    private static string NameOf(Approval proposal, ClusterState state)
+    {
+        var names = proposal.Account.Length > 0 ? [] : proposal.Subject.Index().Where(each => each.Item == '/').Select(each => proposal.Subject[..each.Index]).ToList();
+        return names.Find(name => state.Workflows.Get(name) is not null) ?? names.FirstOrDefault() ?? proposal.Subject;
     }
 
     private static Execute<ProposalResponse> Run(Command command) => Execute.Command(command, (ApprovalResult.Stands stands) => ResponseOf(stands));
@@ -80,10 +128,10 @@ internal static class ProposalEndpoints
     private static Approval Require(NumberSegment id, ClusterClient cluster, HttpContext context) =>
         cluster.Peek(state => Find(state, id, context)) ?? throw new RefusedRequestException(ApprovalEndpoints.Gone);
 
-    private static Approval? Find(ClusterState state, NumberSegment id, HttpContext context) => state.Approvals.GetProposal(id.Value) is { } found && Sees(context, found) ? found : null;
+    private static Approval? Find(ClusterState state, NumberSegment id, HttpContext context) => state.Approvals.GetProposal(id.Value) is { } found && Sees(context, found, state) ? found : null;
 
-    public static bool Sees(HttpContext context, Approval proposal) =>
-        context.Rights().Reads(AccessAreas.Proposals, proposal.Subject) || proposal.Voters.Append(proposal.Account).Contains(context.Caller()?.Person);
+    public static bool Sees(HttpContext context, Approval proposal, ClusterState state) =>
+        context.Rights().Reads(AccessAreas.Proposals, NameOf(proposal, state)) || proposal.Voters.Append(proposal.Account).Contains(context.Caller()?.Person);
 
     private static IEnumerable<string> MayVoteAs(HttpContext context, Approval approval) => approval.Proposal is { Status: ProposalStatus.Pending } proposal
         ? approval.Voters.Where(voter => (context.Caller()?.Person ?? voter) == voter && !approval.Agreed.Contains(voter) && !proposal.Refused.Contains(voter))
@@ -96,7 +144,7 @@ internal static class ProposalEndpoints
     private static ProposalView ViewOf(Approval approval, LeaseCalendar calendar, HttpContext context)
     {
         var (proposal, isOfWorkflow) = (approval.Proposal!, approval.Account.Length == 0);
-        var content = isOfWorkflow ? new(null, Payloads.ViewOf(approval.Content)) : JsonSerializer.Deserialize<ProposalContent>(approval.Content.Span, ContractJson.Options)!;
+        var content = isOfWorkflow ? new(null, Payloads.ViewOf(approval.Content)) : ContentOf(approval);
         var error = proposal.Refusal switch
         {
             null => null,

@@ -7,7 +7,13 @@ namespace Quorate.Gateway.Audit;
 /// <param name="Region">Null where there are no regions.</param>
 /// <param name="Event">Null: entries before <paramref name="Index"/> were not heard.</param>
 /// <param name="MissingFrom">The first of them.</param>
-internal readonly record struct Seen(string Cluster, long Index, string? Region, HlcTimestamp At, LeaseCalendar Calendar, AuditEvent? Event, long MissingFrom = 0);
+internal readonly record struct Seen(string Cluster, long Index, string? Region, HlcTimestamp At, LeaseCalendar Calendar, AuditEvent? Event, long MissingFrom = 0)
+{
+    /// <summary>See <see cref="AuditParts.Of"/>.</summary>
+    public IReadOnlyList<string>? Parts { get; init; }
+
+    public long? PreviousRevision { get; init; }
+}
 
 /// <summary>Hears what a cluster's log says of who did what, and notices what it did not hear.</summary>
 internal sealed class AuditFollower : IDisposable
@@ -44,7 +50,8 @@ internal sealed class AuditFollower : IDisposable
         {
             if (change.Events[i] is AuditEvent heard)
             {
-                Pass(new Seen(cluster, heard.Index, _region, change.Times[i], change.State.Calendar, heard));
+                var seen = new Seen(cluster, heard.Index, _region, change.Times[i], change.State.Calendar, heard);
+                Pass(heard is CommandAudited ? seen with { Parts = AuditParts.Of(change, i), PreviousRevision = AuditParts.PreviousRevisionOf(change, i) } : seen);
             }
         }
 
@@ -53,7 +60,7 @@ internal sealed class AuditFollower : IDisposable
 
     private void Pass(Seen seen)
     {
-        if (_missingFrom is { } from && _take(seen with { Event = null, MissingFrom = from }))
+        if (_missingFrom is { } from && _take(seen with { Event = null, MissingFrom = from, Parts = null, PreviousRevision = null }))
         {
             _missingFrom = null;
         }

@@ -1,3 +1,6 @@
+using Quorate.Core.StateMachine.Access;
+using Quorate.Core.StateMachine.Approvals;
+using Quorate.Core.StateMachine.Audit;
 using Quorate.Core.StateMachine.Cache;
 using Quorate.Core.StateMachine.Counters;
 using Quorate.Core.StateMachine.Documents;
@@ -5,25 +8,74 @@ using Quorate.Core.StateMachine.Elections;
 using Quorate.Core.StateMachine.Events;
 using Quorate.Core.StateMachine.Kv;
 using Quorate.Core.StateMachine.Locks;
+using Quorate.Core.StateMachine.Nodes;
 using Quorate.Core.StateMachine.Queues;
 using Quorate.Core.StateMachine.Regions;
 using Quorate.Core.StateMachine.Transactions;
+using Quorate.Core.StateMachine.Workflows;
 using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Audit;
 
-/// <summary>What a transaction or a batch is about, by the paths that its parts would have alone: so each thing's trail has them.</summary>
+/// <summary>
+/// What a command is about although the path of its request does not say so: the parts of a transaction or a proposal, names in the body, ids that it gave out. By the paths that these things have, so
+/// that each one's trail has the command.
+/// </summary>
 internal static class AuditParts
 {
-    /// <returns>Null when it has no parts.</returns>
-    public static IReadOnlyList<string>? Of(Command command) => command switch
+    /// <param name="place">Of a <see cref="CommandAudited"/> among the events. Those that its command caused stand before it.</param>
+    /// <returns>Null when the path says it all.</returns>
+    public static IReadOnlyList<string>? Of(in MirrorChange change, int place) =>
+        PathsOf((CommandAudited)change.Events[place], change, place)?.Distinct().Select(AuditContexts.ResourceOf).ToArray();
+
+    /// <summary>The revision that the key had which the command wrote or deleted; null: it had none, or the command is about something else.</summary>
+    /// <param name="place">As in <see cref="Of"/>.</param>
+    public static long? PreviousRevisionOf(in MirrorChange change, int place) =>
+        change.Events[place] is CommandAudited { Result: CommandResult.KvWritten or CommandResult.KvDeleted } && Last<StateEvent.KvChanged>(change, place) is { PreviousRevision: > 0 } key ? key.PreviousRevision : null;
+
+    private static IEnumerable<string>? PathsOf(CommandAudited audited, in MirrorChange change, int place) => (audited.Command, audited.Result) switch
     {
-        Batch batch => Of(batch.Commands),
-        Transaction transaction => Of(transaction.Then.Concat(transaction.Else)),
+        (KvPut put, _) => IfState(put.Key),
+        (KvDelete delete, _) => IfState(delete.Key),
+        (Batch batch, _) => PathsOf(batch.Commands, change.State),
+        (Transaction transaction, CommandResult.TransactionDone { Succeeded: false } or CommandResult.TransactionRefused { Succeeded: false }) => PathsOf(transaction.Else, change.State),
+        (Transaction transaction, _) => PathsOf(transaction.Then, change.State),
+        (_, ApprovalResult.Stands stands) => PathsOf(Last<ProposalCommitted>(change, place) is { } committed && committed.Index == audited.Index ? committed.Change.Then : [], change.State).Prepend(Routes.Proposal(stands.Id)),
+        (LockAcquireAll locks, _) => locks.Parts.Select(part => Routes.Lock(part.Name)),
+        (NodeRegister node, _) => [Routes.Member(node.Id)],
+        (CollectionCreate create, _) => [Routes.Collection(create.Collection)],
+        (ConflictResolve resolve, _) => PathsOf(resolve.Id, change.State),
+        (ConflictUndo undo, _) => PathsOf(undo.Id, change.State),
+        (AccessPut { Kind: AccessKind.Token } token, _) => [Routes.AccessToken(token.Name)],
+        (AccessDelete { Kind: AccessKind.Token or AccessKind.Passkey }, AccessResult.Deleted { Existed: true }) => [Routes.Account(Last<AccessChanged>(change, place)!.Account!)],
+        (_, CommandResult.SessionOpened) => [Routes.Session(SessionIds.Text(audited.Index)!)],
+        (RunStart or TaskReport, WorkflowResult.Accepted accepted) => [Routes.Run(accepted.Workflow, accepted.Run)],
+        (_, WorkflowResult.Taken taken) => [Routes.Run(taken.Workflow, taken.Run)],
         _ => null,
     };
 
-    private static string[] Of(IEnumerable<Command> parts) => [.. parts.Select(PathOf).OfType<string>().Distinct().Select(AuditContexts.ResourceOf)];
+    /// <summary>Shared state is keys under another path.</summary>
+    private static string[]? IfState(string key) => key.StartsWith(StateKeys.Prefix, StringComparison.Ordinal) ? [Routes.Key(key)] : null;
+
+    private static string[] PathsOf(string conflict, ClusterState state) =>
+        state.Regions.Conflicts.Get(conflict) is { } found ? [Routes.Conflict(conflict), Routes.Document(found.Collection, found.Key)] : [Routes.Conflict(conflict)];
+
+    private static IEnumerable<string> PathsOf(IEnumerable<Command> parts, ClusterState state) =>
+        parts.SelectMany(part => part is ConflictResolve resolve ? PathsOf(resolve.Id, state) : PathOf(part) is { } path ? [path] : []);
+
+    private static T? Last<T>(in MirrorChange change, int place)
+        where T : StateEvent
+    {
+        while (--place >= 0 && change.Events[place] is not AuditEvent)
+        {
+            if (change.Events[place] is T found)
+            {
+                return found;
+            }
+        }
+
+        return null;
+    }
 
     private static string? PathOf(Command part) => part switch
     {
@@ -40,7 +92,6 @@ internal static class AuditParts
         EventPublish publish => $"{Routes.Events}/{Uri.EscapeDataString(publish.Topic)}",
         DocumentPut put => Routes.Document(put.Collection, put.Key),
         DocumentDelete delete => Routes.Document(delete.Collection, delete.Key),
-        ConflictResolve resolve => Routes.Conflict(resolve.Id),
         _ => null,
     };
 }

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Quorate.Core.StateMachine.Access;
+using Quorate.Core.StateMachine.Approvals;
 using Quorate.Core.StateMachine.Audit;
 using Quorate.Gateway.Archive;
 using Quorate.Gateway.Hosting;
@@ -81,10 +82,9 @@ internal sealed partial class AuditRecorder : BackgroundService
         var waiting = seen.Event is not CommandAudited audited ? new Waiting(seen) : new Waiting(seen with { Event = null })
         {
             Context = MemoryMarshal.TryGetArray(audited.Encoded, out var entry) && entry.Array!.Length <= SmallEntry ? audited.Encoded : audited.Encoded.ToArray(),
-            Result = _results.WordOf(audited.Result, seen.Calendar),
+            Result = WordOf(audited.Result, seen.Calendar),
             Reason = audited.Reason,
-            Parts = AuditParts.Of(audited.Command),
-            ChangesAccess = audited.Result is AccessResult.Written or AccessResult.Deleted { Existed: true },
+            Authorizes = audited.Result is AccessResult.Written or AccessResult.Deleted { Existed: true } or ApprovalResult.Voted or ApprovalResult.Rejected or ApprovalResult.Used,
         };
         lock (_waiting)
         {
@@ -152,7 +152,7 @@ internal sealed partial class AuditRecorder : BackgroundService
             var entries = EntriesOf(waiting);
             for (var i = 0; i < entries.Length; i++)
             {
-                var log = waiting.ChangesAccess || IsAct(entries[i]) ? 0 : 1;
+                var log = waiting.Authorizes || IsAct(entries[i]) ? 0 : 1;
                 if (waiting.Seen.Index > Logs[log].Last.Positions.GetValueOrDefault(waiting.Seen.Cluster))
                 {
                     lacking[log].Add(entries[i]);
@@ -160,7 +160,7 @@ internal sealed partial class AuditRecorder : BackgroundService
 
                 if (place >= _archived)
                 {
-                    Archive(entries[i], i, waiting.ChangesAccess);
+                    Archive(entries[i], i, waiting.Authorizes);
                 }
             }
         }
@@ -169,14 +169,14 @@ internal sealed partial class AuditRecorder : BackgroundService
     }
 
     /// <summary>By its place in the log, which is the same at every gateway. Acts stand in the list of changes too.</summary>
-    private void Archive(AuditEntry entry, int part, bool changesAccess)
+    private void Archive(AuditEntry entry, int part, bool authorizes)
     {
-        if (_archive.Options.AuditWrites || changesAccess || entry is { Level: not AccessLevels.Write } or { Result: ErrorCodes.Forbidden or ErrorCodes.Unauthorized })
+        if (_archive.Options.AuditWrites || authorizes || entry is { Level: not AccessLevels.Write } or { Result: ErrorCodes.Forbidden or ErrorCodes.Unauthorized })
         {
             _archive.Add(RecordRow.Of(RecordKinds.Audit, _region, entry.At, $"{RecordRow.KeyOf(entry.Revision)}-{part}-{entry.Region}", entry with { Id = -((entry.Revision << 8) + part) }));
         }
 
-        if (changesAccess || entry is { Level: AccessLevels.Manage, Account.Length: > 0 })
+        if (authorizes || (entry.Level is not null && IsAct(entry)))
         {
             var what = $"{entry.OperationId} {entry.Resource}: {entry.Result}{(entry.Reason is null ? "" : $" ({entry.Reason})")}";
             _archive.Add(entry.Region ?? _region, new EventView(0, entry.At, "system.audit.act", ProblemSeverities.Info, entry.Resource, what, entry.Account));
@@ -186,11 +186,19 @@ internal sealed partial class AuditRecorder : BackgroundService
     private static Dictionary<string, long> Merge(IReadOnlyDictionary<string, long> left, IReadOnlyDictionary<string, long> right) =>
         left.Concat(right).GroupBy(pair => pair.Key).ToDictionary(of => of.Key, of => of.Max(pair => pair.Value));
 
-    /// <summary>Signing in is one. Whatever strangers do is none, so that they cannot push out what is.</summary>
-    private static bool IsAct(AuditEntry entry) => entry is { Level: AccessLevels.Manage or null, Account.Length: > 0 };
+    /// <summary>Signing in is one. What strangers do is none, nor what is refused at the door: anybody could push out acts with it.</summary>
+    private static bool IsAct(AuditEntry entry) => entry is { Level: AccessLevels.Manage or null, Account.Length: > 0, Result: not (ErrorCodes.Forbidden or ErrorCodes.Overloaded) };
+
+    /// <summary>Of several operations it also says whether they went as they were meant.</summary>
+    private string WordOf(CommandResult result, LeaseCalendar calendar) => result switch
+    {
+        CommandResult.TransactionDone { Succeeded: false } => "compare_failed",
+        CommandResult.Batched batched when _results.HasRefusal(batched.Results, calendar) => "batch_with_refusals",
+        _ => _results.WordOf(result, calendar),
+    };
 
     private AuditEntry[] EntriesOf(in Waiting waiting) => waiting.Result is { } result
-        ? [EntryOf(waiting.Seen, _context = AuditContext.Decode(waiting.Context, _context), Times.Of(waiting.Seen.At), result, waiting.Reason, 1, waiting.Parts)]
+        ? [EntryOf(waiting.Seen, _context = AuditContext.Decode(waiting.Context, _context), Times.Of(waiting.Seen.At), result, waiting.Reason, 1)]
         : NotesOf(waiting.Seen);
 
     private AuditEntry[] NotesOf(Seen seen) => seen.Event is AuditReported reported
@@ -199,13 +207,13 @@ internal sealed partial class AuditRecorder : BackgroundService
 
     private static readonly AuditContext Nobody = new("", "", "", "", AccessLevels.Manage, "audit", "audit");
 
-    private AuditEntry EntryOf(Seen seen, AuditContext context, DateTimeOffset at, string result, string? reason, int count, IReadOnlyList<string>? parts = null) => new(
-        ++_last, at, context.Account, context.Credential, context.Level.Length > 0 ? context.Level : null, context.Operation, context.Resource, parts, result, seen.Index, seen.Region, reason, context.Address,
-        context.Trace.Length >= NodeTraces.TraceDigits ? context.Trace[..NodeTraces.TraceDigits] : null, count);
+    private AuditEntry EntryOf(Seen seen, AuditContext context, DateTimeOffset at, string result, string? reason, int count) => new(
+        ++_last, at, context.Account, context.Credential, context.Level.Length > 0 ? context.Level : null, context.Operation, context.Resource, seen.Parts, result, seen.Index, seen.Region, reason, context.Address,
+        context.Trace.Length >= NodeTraces.TraceDigits ? context.Trace[..NodeTraces.TraceDigits] : null, count, seen.PreviousRevision);
 
     /// <summary>What an entry of a cluster's log adds to the audit. No object, so that waiting costs the garbage collector nothing.</summary>
-    private readonly record struct Waiting(
-        Seen Seen, ReadOnlyMemory<byte> Context = default, string? Result = null, string? Reason = null, IReadOnlyList<string>? Parts = null, bool ChangesAccess = false);
+    /// <param name="Authorizes">It changes who may do what, or is the word of a second person.</param>
+    private readonly record struct Waiting(Seen Seen, ReadOnlyMemory<byte> Context = default, string? Result = null, string? Reason = null, bool Authorizes = false);
 
     [LoggerMessage(3250, LogLevel.Error, "The audit cannot be written: {Problem} It waits in memory. Make room in the data directory, or check its owner.")]
     private static partial void NotWritten(ILogger logger, string problem);

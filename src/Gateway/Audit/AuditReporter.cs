@@ -14,7 +14,13 @@ internal sealed partial class AuditReporter(ClusterClient cluster, ClusterOption
 {
     public const string Done = "done";
 
-    /// <summary>Different notes that wait. Refusals that come then are counted in one, and from twice as many on also what was done.</summary>
+    /// <summary>Copies everything in one request, so each is told of.</summary>
+    private const string Backup = "backup";
+
+    /// <summary>What is refused was not checked, and may be as long as a request's line.</summary>
+    private const int MaxRefusedResource = 256;
+
+    /// <summary>Different notes that wait. Refusals that come then are counted by account, and from twice as many on also what was done.</summary>
     private const int MaxWaiting = 1000;
 
     /// <summary>Notes that may go into the log at once, and how many more each second.</summary>
@@ -91,8 +97,13 @@ internal sealed partial class AuditReporter(ClusterClient cluster, ClusterOption
     {
         lock (_gate)
         {
+            if (note is { Result: not Done, Context.Resource: { Length: > MaxRefusedResource } resource })
+            {
+                note = note with { Context = note.Context with { Resource = resource[..(MaxRefusedResource - 1)] + "…" } };
+            }
+
             var context = note.Context with { Trace = "" };
-            if (context.Level == AccessLevels.Read && note.Result == Done)
+            if (context is { Level: AccessLevels.Read, Operation: not Backup } && note.Result == Done)
             {
                 if (note.AtMs - _readers.GetValueOrDefault(context) < ReadInterval.TotalMilliseconds)
                 {
@@ -110,8 +121,9 @@ internal sealed partial class AuditReporter(ClusterClient cluster, ClusterOption
             if (!_waiting.ContainsKey((context, note.Result, note.Reason)) && _waiting.Count >= (note.Result == Done ? 2 * MaxWaiting : MaxWaiting))
             {
                 // Who did what is never given up; there are only so many accounts and operations.
-                context = note.Result == Done ? context with { Address = "", Resource = "" } : Others;
-                note = note with { Context = context, Result = note.Result == Done ? Done : "", Reason = null };
+                var isKnown = note.Result == Done || context.Account.Length > 0;
+                context = isKnown ? context with { Address = "", Resource = "" } : Others;
+                note = note with { Context = context, Result = isKnown ? note.Result : "", Reason = null };
             }
 
             var key = (context, note.Result, note.Reason);

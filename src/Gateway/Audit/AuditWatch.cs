@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Net.Http.Headers;
 using Quorate.Gateway.Permissions;
 
@@ -19,43 +20,45 @@ internal sealed class AuditWatch(RequestDelegate next, AuditReporter reporter)
 
     private Task Completed(HttpContext context)
     {
-        if (!IsOrdinaryWrite(context) && context.GetEndpoint() is { } endpoint && endpoint.Metadata.GetMetadata<Need>() is { } need)
+        var problem = ProblemOf(context);
+        var isOrdinaryWrite = problem is null && Admission.Of(context) is Admitted { Audit.Level: AccessLevels.Write, Route.IsCommand: true };
+        if (!isOrdinaryWrite && context.GetEndpoint() is { } endpoint && endpoint.Metadata.GetMetadata<Need>() is { } need)
         {
-            Note(context, endpoint, need);
+            Note(context, endpoint, need, problem);
         }
 
         return Task.CompletedTask;
     }
 
-    private static bool IsOrdinaryWrite(HttpContext context) => context.Response.StatusCode == StatusCodes.Status200OK && WriteHeaders.AuditOf(context) is { Level: AccessLevels.Write };
+    /// <summary>Without making the items where there are none. The status does not tell: a heartbeat has said 200 before it was known.</summary>
+    private static ProblemKind? ProblemOf(HttpContext context) => context.Features.Get<IItemsFeature>()?.Items[typeof(ProblemKind)] as ProblemKind;
 
-    private void Note(HttpContext context, Endpoint endpoint, Need need)
+    private void Note(HttpContext context, Endpoint endpoint, Need need, ProblemKind? problem)
     {
         if (context.Request.Path.StartsWithSegments(Routes.SignIn) && context.Response.Headers[HeaderNames.Location].ToString().StartsWith($"{Routes.SignIn}?", StringComparison.Ordinal))
         {
             reporter.Note(WriteHeaders.AuditOf(context) ?? AuditContexts.OfSignIn(context, null, "signIn"), ErrorCodes.Unauthorized, null);
         }
-        else if (ApiProblems.Overloaded.Equals(context.Items[typeof(ProblemKind)]))
+        else if (ApiProblems.Overloaded.Equals(problem))
         {
             // Whatever they were about, so that a flood is one note with a number.
             reporter.Note(AuditContexts.Of(context, endpoint, need) with { Resource = "" }, ApiProblems.Overloaded.Code, null);
         }
-        else if (need.Area is not null && IsWorthNoting(context, endpoint, need))
+        else if (need.Area is not null && IsWorthNoting(context, endpoint, need, problem?.Status ?? context.Response.StatusCode))
         {
-            reporter.Note(AuditContexts.Of(context, endpoint, need), (context.Items[typeof(ProblemKind)] as ProblemKind)?.Code ?? AuditReporter.Done, ReasonOf(context));
+            reporter.Note(AuditContexts.Of(context, endpoint, need), problem?.Code ?? AuditReporter.Done, ReasonOf(context));
         }
     }
 
-    private static bool IsWorthNoting(HttpContext context, Endpoint endpoint, Need need)
+    private static bool IsWorthNoting(HttpContext context, Endpoint endpoint, Need need, int status)
     {
-        var status = context.Response.StatusCode;
         if (status is StatusCodes.Status401Unauthorized or StatusCodes.Status403Forbidden)
         {
             return true;
         }
 
         return context.Caller() is not null && status != StatusCodes.Status400BadRequest && !context.Response.Headers.ContainsKey(Headers.Approval)
-            && (need.LevelOf(context.Request) == AccessLevels.Manage ? !endpoint.IsCommand() || status >= StatusCodes.Status500InternalServerError
+            && (need.LevelOf(context.Request) == AccessLevels.Manage || endpoint.Metadata.GetMetadata<ChangesBesideTheLog>() is not null ? !endpoint.IsCommand() || status >= StatusCodes.Status500InternalServerError
                 : HttpMethods.IsGet(context.Request.Method) && AccessGrant.IsEverything(need.Area, need.NameOf(context, endpoint)));
     }
 

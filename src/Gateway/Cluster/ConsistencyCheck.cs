@@ -14,10 +14,32 @@ internal sealed class ConsistencyCheck(ClusterClient cluster, TimeProvider time)
 
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(20);
 
+    /// <summary>One at a time: each makes every node hash its whole state, and a node tells of its newest hash alone.</summary>
+    private readonly SemaphoreSlim _turn = new(1);
+
     /// <exception cref="NoQuorumException">The entry could not be written.</exception>
+    /// <exception cref="OverloadedException">Other checks took too long.</exception>
     public async Task<ConsistencyReport> RunAsync(WriteOptions write, CancellationToken cancel)
     {
-        var marked = (CommandResult.StateMarked)await cluster.ExecuteAsync(new StateMark(), write, cancel);
+        if (!await _turn.WaitAsync(Limit, cancel))
+        {
+            throw new OverloadedException();
+        }
+
+        try
+        {
+            // The nodes go on hashing when the caller hangs up.
+            return await CompareAsync(write);
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    private async Task<ConsistencyReport> CompareAsync(WriteOptions write)
+    {
+        var marked = (CommandResult.StateMarked)await cluster.ExecuteAsync(new StateMark(), write, CancellationToken.None);
         var started = time.GetTimestamp();
         while (Array.FindAll(Copies(marked.Index), copy => copy.Hash is null) is [_, ..] missing)
         {
@@ -27,7 +49,7 @@ internal sealed class ConsistencyCheck(ClusterClient cluster, TimeProvider time)
                 break;
             }
 
-            await Task.Delay(Poll, cancel);
+            await Task.Delay(Poll);
         }
 
         NodeHash[] hashes = [.. Copies(marked.Index).OrderBy(copy => copy.Id, StringComparer.Ordinal).Select(copy => new NodeHash(copy.Id, copy.Hash))];

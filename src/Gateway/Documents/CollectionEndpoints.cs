@@ -29,11 +29,11 @@ internal static class CollectionEndpoints
 
     /// <summary>Lists collections by name. The system's own are listed when the prefix begins with '_'.</summary>
     private static async Task<PageAnswer<CollectionView>> ListCollections(
-        PageQuery page, PrefixQuery prefix, IDocumentReader documents, CancellationToken cancel)
+        PageQuery page, PrefixQuery prefix, IDocumentReader documents, HttpContext context, CancellationToken cancel)
     {
-        var after = page.AfterName;
+        var (after, rights) = (page.AfterName, context.Rights());
         var items = await documents.ReadAsync(
-            state => prefix.Parts.SelectMany(part => Listed(state, documents.Follower, part, after)).Take(page.Limit + 1).ToList(), cancel);
+            state => prefix.Parts.SelectMany(part => Listed(state, documents.Follower, part, after)).Where(each => rights.Reads(AccessAreas.Documents, each.Name)).Take(page.Limit + 1).ToList(), cancel);
         return page.Answer(items, item => item, item => Cursor.Of(item.Name), isOfRegions: true);
     }
 

@@ -38,7 +38,7 @@ internal static class HistoryEndpoints
         history.MapOperation(HttpMethods.Get, Routes.SeriesExport, ExportSeries, Reading).Exports();
         history.MapOperation(HttpMethods.Get, Routes.Changes, ListChanges, Reading);
         history.MapOperation(HttpMethods.Get, Routes.Annotations, ListAnnotations, Reading);
-        history.MapOperation(HttpMethods.Post, Routes.Annotations, Annotate, ApiProblems.InvalidArgument, ApiProblems.Overloaded).NeedsPartOf(AccessAreas.Events);
+        history.MapOperation(HttpMethods.Post, Routes.Annotations, Annotate, ApiProblems.InvalidArgument, ApiProblems.Overloaded).NeedsPartOf(AccessAreas.Events).WithMetadata(new ChangesBesideTheLog());
         history.MapOperation(HttpMethods.Get, Routes.Past, GetPast, [.. Reading, NotArchived])
             .WithMetadata(new ParameterDoc("at", ParameterLocation.Query, "The moment, such as 2026-05-01T12:30:00Z; default now."));
         history.MapOperation(HttpMethods.Get, Routes.ArchiveExport, ExportArchive, Reading).Exports()

@@ -14,6 +14,7 @@ internal static partial class GatewayConfiguration
     private const string FailuresKey = "Auth:FailuresPerMinute";
     private const string ProxiesKey = "Gateway:Proxies";
 
+    public const string BehindProxyKey = "Gateway:BehindProxy";
     public const string ModeKey = "Auth:Mode";
     public const string None = "None";
     private const string Tokens = "Tokens";
@@ -26,6 +27,9 @@ internal static partial class GatewayConfiguration
 
     /// <summary>How often somebody at one address may fail to say who he is in a minute, <c>Auth:FailuresPerMinute</c>.</summary>
     public static int FailuresPerMinute(IConfiguration configuration) => configuration.GetValue(FailuresKey, 60);
+
+    /// <summary>Whether a proxy passes on what others ask: then even a listener on loopback serves them.</summary>
+    public static bool IsBehindProxy(IConfiguration configuration) => configuration.GetValue<bool>(BehindProxyKey);
 
     /// <summary>The proxies that are believed when they say whose request it is, <c>Gateway:Proxies</c>: by default those on this machine.</summary>
     /// <param name="errors">Gets a sentence for everything that is no network.</param>
@@ -51,7 +55,7 @@ internal static partial class GatewayConfiguration
     public static string DataDirectory(IConfiguration configuration) => Path.GetFullPath(configuration["Cluster:DataDirectory"] ?? "./data");
 
     public static bool FaultInjectionEnabled(IConfiguration configuration) =>
-        configuration.GetValue("FaultInjection:Enabled", defaultValue: string.IsNullOrEmpty(configuration["Cluster:Members"] + configuration[Secrets.Log]));
+        configuration.GetValue("FaultInjection:Enabled", defaultValue: !IsBehindProxy(configuration) && string.IsNullOrEmpty(configuration["Cluster:Members"] + configuration[Secrets.Log]));
 
     public static void Apply(IConfiguration configuration, ClusterOptions cluster, GatewayOptions options)
     {
@@ -76,7 +80,7 @@ internal static partial class GatewayConfiguration
         }
 
         ProviderConfiguration.Validate(configuration, errors);
-        Flag("Gateway:BehindProxy");
+        Flag(BehindProxyKey);
         Flag("FaultInjection:Enabled");
         Flag("Demo:Enabled");
         if (configuration["Environment:Name"] is { } name && name.Length is 0 or > 40)

@@ -18,9 +18,9 @@ internal static class Listeners
     public static void AddListeners(this WebApplicationBuilder builder)
     {
         var urls = Split(builder.Configuration[UrlsKey] is { Length: > 0 } configured ? configured : DefaultUrl);
-        if (!urls.Any(url => url.StartsWith("http://", StringComparison.OrdinalIgnoreCase)))
+        if (!urls.Any(url => OwnAddress.Suits(BindingAddress.Parse(url))))
         {
-            // The console asks the API from within, where the certificate is for another name.
+            // The console asks the API from within, where a certificate is for another name, and no other host is answered.
             urls = [.. urls, "http://127.0.0.1:0"];
         }
 
@@ -78,7 +78,7 @@ internal static class Listeners
     }
 
     /// <summary>Whether other machines reach the server, by themselves or through a proxy.</summary>
-    public static bool ServeOthers(IConfiguration configuration) => configuration.GetValue<bool>("Gateway:BehindProxy") || !UrlsOf(configuration).All(IsLoopback);
+    public static bool ServeOthers(IConfiguration configuration) => GatewayConfiguration.IsBehindProxy(configuration) || !UrlsOf(configuration).All(IsLoopback);
 
     public static string[] Split(string? urls) => (urls ?? "").Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
@@ -104,7 +104,8 @@ internal static class Listeners
     /// <exception cref="StartupException">Others reach the address, and something is missing that keeps them from harm.</exception>
     private static void Judge(ListenOptions listen, IConfiguration configuration)
     {
-        if (listen.IPEndPoint is { } address && IPAddress.IsLoopback(address.Address))
+        var isProxied = GatewayConfiguration.IsBehindProxy(configuration);
+        if (!isProxied && listen.IPEndPoint is { } address && IPAddress.IsLoopback(address.Address))
         {
             return;
         }
@@ -113,12 +114,12 @@ internal static class Listeners
         string[] missing =
         [
             .. GatewayConfiguration.AsksWhoItIs(configuration) ? (string[])[] : ["sign-in (Auth:Mode=Tokens)"],
-            .. isOpen && !configuration.GetValue<bool>("Gateway:BehindProxy") ? (string[])["encryption (https with Gateway:Tls, or Gateway:BehindProxy=true where a proxy does it)"] : [],
+            .. isOpen && !isProxied ? (string[])["encryption (https with Gateway:Tls, or Gateway:BehindProxy=true where a proxy does it)"] : [],
             .. GatewayConfiguration.FaultInjectionEnabled(configuration) ? (string[])["no fault injection (FaultInjection:Enabled=false)"] : [],
         ];
         if (missing.Length > 0)
         {
-            throw new StartupException($"{listen} can be reached from other machines, which needs {string.Join(", ", missing)}. Otherwise listen on localhost, 127.0.0.1 or [::1].");
+            throw new StartupException($"{listen} can be reached from other machines, which needs {string.Join(", ", missing)}. Otherwise listen on localhost, 127.0.0.1 or [::1], without a proxy.");
         }
     }
 

@@ -37,15 +37,21 @@ internal sealed class AccessDirectory : IDisposable
 
     /// <summary>A new token, and the command that makes it valid.</summary>
     /// <param name="purpose">For people.</param>
-    public static (string Token, AccessPut Command) Issue(string account, string purpose, long? ttlMs) => Issue(Token, AccessKind.Token, account, purpose, ttlMs);
+    public (string Token, AccessPut Command) Issue(string account, string purpose, long? ttlMs) => Issue(Token, AccessKind.Token, account, purpose, ttlMs);
 
     /// <summary>What somebody shows to choose, once, how he will sign in.</summary>
-    public static (string Code, AccessPut Command) Invite(string account, long ttlMs) => Issue(Invitation, AccessKind.Invitation, account, "", ttlMs);
+    public (string Code, AccessPut Command) Invite(string account, long ttlMs) => Issue(Invitation, AccessKind.Invitation, account, "", ttlMs);
 
-    private static (string, AccessPut) Issue(string prefix, AccessKind kind, string account, string purpose, long? ttlMs)
+    /// <summary>
+    /// When a token or an invitation ends, by the wall clock: the time of leases, which removes its entry, stands still while there is no quorum. Null: never, or an earlier version has made it.
+    /// </summary>
+    public static DateTimeOffset? EndOf(IReadOnlyList<string> values) => values is [_, _, _, var end] ? DateTimeOffset.FromUnixTimeMilliseconds(long.Parse(end, CultureInfo.InvariantCulture)) : null;
+
+    private (string, AccessPut) Issue(string prefix, AccessKind kind, string account, string purpose, long? ttlMs)
     {
         var (id, secret) = (RandomNumberGenerator.GetHexString(IdDigits, lowercase: true), RandomNumberGenerator.GetHexString(SecretDigits, lowercase: true));
-        return ($"{prefix}_{id}_{secret}", new AccessPut(kind, id, [account, HashOf(secret), purpose], ttlMs));
+        string[] end = ttlMs is { } ttl ? [(_time.GetUtcNow().ToUnixTimeMilliseconds() + ttl).ToString(CultureInfo.InvariantCulture)] : [];
+        return ($"{prefix}_{id}_{secret}", new AccessPut(kind, id, [account, HashOf(secret), purpose, .. end], ttlMs));
     }
 
     /// <returns>Null when the token is not valid, or not any more.</returns>
@@ -53,7 +59,7 @@ internal sealed class AccessDirectory : IDisposable
     {
         var (verified, hash) = (Volatile.Read(ref _verified), string.GetHashCode(token));
         return Raised(
-            verified.TryGetValue(hash, out var seen) && token.SequenceEqual(seen.Token) ? seen.Caller
+            verified.TryGetValue(hash, out var seen) && token.SequenceEqual(seen.Token) && !IsOver(seen.Caller.SignedIn) ? seen.Caller
             : Find(token.ToString(), Token, AccessKind.Token) is { } known ? (verified[hash] = (token.ToString(), known.Caller)).Caller
             : null);
     }
@@ -67,7 +73,7 @@ internal sealed class AccessDirectory : IDisposable
 
     /// <summary>Somebody who has shown before who he is, with what he may do now; null when he has to show it again.</summary>
     public Caller? Find(SignedIn shown) =>
-        shown.Until <= _time.GetUtcNow() ? null
+        IsOver(shown) ? null
         : shown.Roles is { } roles ? Raised(_cluster.Peek(state => new Caller(shown, Rights.Of(shown.Account, roles, state.Access))))
         : shown.Proof.Split(':') switch
         {
@@ -80,7 +86,19 @@ internal sealed class AccessDirectory : IDisposable
     /// <summary>Whether somebody may still do what he could when he came, no more and no less.</summary>
     public bool IsAsBefore(Caller caller) => caller.Via is { } gateway ? IsAsBefore(gateway) : Find(caller.SignedIn) is { } now && now.Rights.View.Grants.SequenceEqual(caller.Rights.View.Grants);
 
+    /// <summary>Whether somebody has lost none of the rights with which he came. What a provider has signed is short-lived and never revoked, so its end does not count: a wait or a download may be longer.</summary>
+    public bool HasLostNothing(Caller caller) => caller.Via is { } gateway ? HasLostNothing(gateway)
+        : Find(caller.SignedIn.Roles is null ? caller.SignedIn : caller.SignedIn with { Until = null }) is { } now
+            && caller.Rights.View.Grants.All(had => now.Rights.View.Grants.Any(grant => grant.Includes(had)));
+
+    /// <summary>What somebody may do now who does not ask himself; null when only his provider could say.</summary>
+    /// <param name="person">See <see cref="Caller.Person"/>.</param>
+    public Rights? RightsOf(string person) => person.Contains('/', StringComparison.Ordinal) ? null : _cluster.Peek(state =>
+        state.Access.Get(AccessKind.Account, Uri.UnescapeDataString(person)) is { } account ? Rights.Of(account.Name, account.Values, state.Access) : Rights.None);
+
     public void Dispose() => _cluster.Changed -= OnChanged;
+
+    private bool IsOver(SignedIn shown) => shown.Until is { } until && until <= _time.GetUtcNow();
 
     /// <summary>Whoever has broken the glass is an administrator, as long as he has the role for it.</summary>
     private Caller? Raised(Caller? caller) => caller is { Rights.MayBreakGlass: true } ? InEmergency(caller) : caller;
@@ -91,7 +109,7 @@ internal sealed class AccessDirectory : IDisposable
             : caller);
 
     private Known? Find(string? shown, string prefix, AccessKind kind) =>
-        shown?.Split('_') is [var first, var id, var secret] && first == prefix && Get(kind, id) is { } known
+        shown?.Split('_') is [var first, var id, var secret] && first == prefix && Get(kind, id) is { } known && !IsOver(known.Caller.SignedIn)
         && CryptographicOperations.FixedTimeEquals(Encoding.ASCII.GetBytes(HashOf(secret)), Encoding.ASCII.GetBytes(known.Secret))
             ? known
             : null;
@@ -102,8 +120,8 @@ internal sealed class AccessDirectory : IDisposable
 
         // Only what exists is remembered: strangers may try any number of ids.
         return all.TryGetValue((kind, name), out var known) ? known : _cluster.Peek(state =>
-            state.Access.Get(kind, name) is { Values: [var account, var secret, ..] } && state.Access.Get(AccessKind.Account, account) is { } entry
-                ? all[(kind, name)] = new Known(secret, new Caller(new SignedIn(account, ProofOf(kind, name, secret)), Rights.Of(account, entry.Values, state.Access)))
+            state.Access.Get(kind, name) is { Values: [var account, var secret, ..] values } && state.Access.Get(AccessKind.Account, account) is { } entry
+                ? all[(kind, name)] = new Known(secret, new Caller(new SignedIn(account, ProofOf(kind, name, secret), Until: EndOf(values)), Rights.Of(account, entry.Values, state.Access)))
                 : null);
     }
 

@@ -8,14 +8,11 @@ namespace Quorate.Gateway.Permissions;
 
 /// <summary>
 /// Lets a request through when its caller may do what the endpoint needs. Who calls is said by a bearer token or, in browsers, by the cookie that signing in left. An endpoint of the API that
-/// does not say what it needs answers nobody. Whoever is not let in any more loses the connections that he has open.
+/// does not say what it needs answers nobody.
 /// </summary>
-internal sealed class AccessGuard(RequestDelegate next, AccessDirectory directory, ConsoleTickets tickets, RequestLimits limits, IAuthenticationSchemeProvider schemes, OwnToken own, TimeProvider time)
+internal sealed class AccessGuard(RequestDelegate next, AccessDirectory directory, ConsoleTickets tickets, RequestLimits limits, IAuthenticationSchemeProvider schemes, OwnToken own, OpenRequests open)
 {
     private const string Bearer = "Bearer ";
-
-    /// <summary>A timer takes no more; from then on it looks each second.</summary>
-    private static readonly TimeSpan LongestTimer = TimeSpan.FromDays(49);
 
     private readonly ConcurrentDictionary<Endpoint, Guarded> _endpoints = new();
 
@@ -60,46 +57,17 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
 
         // Whoever only reads, as followers do, also writes down how far he came.
         var level = route.Need?.LevelOf(context.Request);
-        new Admitted(caller, level is null or AccessLevels.Read ? null : AuditContexts.Of(context, route, caller, level)).AttachTo(context, isHub);
-        if (isApi && (Refuse(context, route.Endpoint, route.Need, level!, caller.Rights) ?? Refuse(context.Request.Headers, caller.Rights)) is { } refused)
+        var admitted = new Admitted(caller, route, level is null or AccessLevels.Read ? null : AuditContexts.Of(context, route, caller, level));
+        admitted.AttachTo(context, isHub);
+
+        // What is refused counts too: each refusal is a note for the audit.
+        if ((limits.Asked(caller) ?? (isApi ? Refuse(context, route.Endpoint, route.Need, level!, caller.Rights) ?? Refuse(context.Request.Headers, caller.Rights) : null)) is { } refused)
         {
             return refused.ExecuteAsync(context);
         }
 
-        return limits.Asked(caller)?.ExecuteAsync(context) ?? (isHub || route.IsStream ? StreamAsync(context, caller) : next(context));
-    }
-
-    private async Task StreamAsync(HttpContext context, Caller caller)
-    {
-        directory.Changed += EndIfRevoked;
-        await using var end = new[] { caller.SignedIn.Until, caller.BreakGlassUntil }.Min() is { } until
-            ? time.CreateTimer(_ => EndIfRevoked(), null, TimeSpan.FromTicks(Math.Clamp((until - time.GetUtcNow()).Ticks, 0, LongestTimer.Ticks)), TimeSpan.FromSeconds(1))
-            : null;
-        try
-        {
-            EndIfRevoked();
-            await next(context);
-        }
-        finally
-        {
-            directory.Changed -= EndIfRevoked;
-        }
-
-        // With other rights as well: what the stream may show was decided when it began.
-        void EndIfRevoked()
-        {
-            try
-            {
-                if (!directory.IsAsBefore(caller))
-                {
-                    context.Abort();
-                }
-            }
-            catch (ObjectDisposedException)
-            {
-                // It has just ended by itself.
-            }
-        }
+        open.Add(context, admitted, isHub || route.IsStream);
+        return next(context);
     }
 
     /// <summary>At the last moment: the answer to an exception begins anew.</summary>

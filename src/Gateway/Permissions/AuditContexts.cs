@@ -4,6 +4,9 @@ using Quorate.Gateway.Api.OpenApi;
 
 namespace Quorate.Gateway.Permissions;
 
+/// <summary>Metadata of ordinary writes that are no entry of the log: the audit is told of them.</summary>
+internal sealed class ChangesBesideTheLog;
+
 /// <summary>What the audit says of a request: who sent it, from where, and what for.</summary>
 internal static class AuditContexts
 {

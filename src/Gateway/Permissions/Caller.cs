@@ -43,7 +43,7 @@ internal sealed record Caller(SignedIn SignedIn, Rights Rights)
     public bool ChoosesCredentials => SignedIn.Roles is null && (Proof.Contains(':', StringComparison.Ordinal) || Rights.Allows(AccessAreas.Access, AccessLevels.Write, null));
 }
 
-internal sealed record Admitted(Caller Caller, AuditContext? Audit) : Admission(Caller.Owner, Audit);
+internal sealed record Admitted(Caller Caller, Guarded Route, AuditContext? Audit) : Admission(Caller.Owner, Audit);
 
 /// <summary>For whom a gateway asks one of another region: he may do there what he may do here, and no more.</summary>
 /// <param name="Provider">Who vouches for the account; null: the gateway that asks.</param>
@@ -71,7 +71,7 @@ internal sealed record CallerElsewhere(string Account, string? Provider, string 
 /// <param name="Account">Its name: here, or at the provider that vouches for it.</param>
 /// <param name="Proof">How it proved itself: the id of its token, <c>passkey:</c> and its id, <c>password:</c> and which, <c>oidc</c>, or <c>jwt:</c> and the issuer.</param>
 /// <param name="Roles">What a provider's groups give it; null: an account of the cluster, which has the roles that the state says.</param>
-/// <param name="Until">When it has to prove itself again; null: when the state says so.</param>
+/// <param name="Until">When it has to prove itself again; null: when it is revoked.</param>
 /// <param name="Address">The network address of the browser for which the console asks; null: the request comes from there itself.</param>
 /// <param name="Subject">His id at the provider, which stays when his name changes.</param>
 internal sealed record SignedIn(string Account, string Proof, IReadOnlyList<string>? Roles = null, DateTimeOffset? Until = null, string? Address = null, string? Subject = null)

@@ -21,6 +21,8 @@ internal sealed class Guarded(Endpoint endpoint)
     /// <summary>Whether all its paths are the API's; some of a catch-all route may be too.</summary>
     public bool IsApi { get; } = endpoint is RouteEndpoint { RoutePattern.RawText: ['/', ..] pattern } && IsOfApi(new PathString(pattern));
 
+    public bool IsCommand { get; } = endpoint.IsCommand();
+
     public bool IsPage { get; } = endpoint.Metadata.GetMetadata<ComponentTypeMetadata>() is not null;
 
     public bool IsHub { get; } = endpoint.Metadata.GetMetadata<HubMetadata>() is not null;

@@ -14,8 +14,11 @@ internal sealed class RequestLimits(IConfiguration configuration) : IDisposable
     /// <summary>Whoever has an address of IPv6 has all of its network.</summary>
     private const int NetworkBytes = 8;
 
-    private readonly PartitionedRateLimiter<HttpContext> _failures = PartitionedRateLimiter.Create<HttpContext, IPAddress>(
-        context => RateLimitPartition.GetTokenBucketLimiter(Place(context), _ => Bucket(GatewayConfiguration.FailuresPerMinute(configuration), TimeSpan.FromMinutes(1))));
+    /// <summary>Steps of signing in that one address may take in a minute, beside those that may fail.</summary>
+    private const int StepsPerMinute = 600;
+
+    private readonly PartitionedRateLimiter<HttpContext> _failures = PerAddress(GatewayConfiguration.FailuresPerMinute(configuration));
+    private readonly PartitionedRateLimiter<HttpContext> _steps = PerAddress(int.CreateSaturating((long)GatewayConfiguration.FailuresPerMinute(configuration) + StepsPerMinute));
 
     private readonly PartitionedRateLimiter<string> _requests = PerAccount(_ => new TokenBucketRateLimiter(Bucket(GatewayConfiguration.RequestsPerSecond(configuration), TimeSpan.FromSeconds(1))));
 
@@ -28,11 +31,11 @@ internal sealed class RequestLimits(IConfiguration configuration) : IDisposable
 
     /// <summary>Somebody did not say who he is, or nothing that is true.</summary>
     /// <returns>What to answer when that happened too often; null when it did not.</returns>
-    public ProblemResult? Failed(HttpContext context)
-    {
-        using var lease = _failures.AttemptAcquire(context);
-        return lease.IsAcquired ? null : Refusal(lease, "There were too many attempts to sign in from your address.");
-    }
+    public ProblemResult? Failed(HttpContext context) => Count(_failures, context);
+
+    /// <summary>Somebody takes a step of signing in, whatever comes of it.</summary>
+    /// <returns>What to answer when his address has taken too many; null when it has not.</returns>
+    public ProblemResult? Tries(HttpContext context) => Count(_steps, context);
 
     /// <returns>What to answer when the next failure at this address would be one too many; null when it would not.</returns>
     public ProblemResult? HasFailed(HttpContext context) => _failures.GetStatistics(context)?.CurrentAvailablePermits == 0 ? Failed(context) : null;
@@ -40,8 +43,18 @@ internal sealed class RequestLimits(IConfiguration configuration) : IDisposable
     public void Dispose()
     {
         _failures.Dispose();
+        _steps.Dispose();
         _requests.Dispose();
     }
+
+    private static ProblemResult? Count(PartitionedRateLimiter<HttpContext> limiter, HttpContext context)
+    {
+        using var lease = limiter.AttemptAcquire(context);
+        return lease.IsAcquired ? null : Refusal(lease, "There were too many attempts to sign in from your address.");
+    }
+
+    private static PartitionedRateLimiter<HttpContext> PerAddress(int perMinute) =>
+        PartitionedRateLimiter.Create<HttpContext, IPAddress>(context => RateLimitPartition.GetTokenBucketLimiter(Place(context), _ => Bucket(perMinute, TimeSpan.FromMinutes(1))));
 
     private static PartitionedRateLimiter<string> PerAccount(Func<string, RateLimiter> bucket) =>
         PartitionedRateLimiter.Create<string, string>(account => RateLimitPartition.Get(account, bucket));

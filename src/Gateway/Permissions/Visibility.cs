@@ -59,6 +59,13 @@ internal static class Visibility
         return all with { Items = [.. items.GroupBy(item => (item.Kind, item.Severity)).SelectMany(kind => kind.Take(ShownOfAKind))], Counts = [.. counts.Where(count => count.Count > 0)] };
     }
 
+    /// <summary>A prefix does not leave out the system's own.</summary>
+    private static ElectionsPayload Narrow(this Rights rights, ElectionsPayload all) => all with
+    {
+        Items = [.. all.Items.Where(election => rights.Reads(AccessAreas.Elections, election.Name))],
+        Removed = [.. all.Removed.Where(name => rights.Reads(AccessAreas.Elections, name))],
+    };
+
     /// <summary>Of a message of the live feed. Topics of things with names are narrowed where they are read.</summary>
     public static object NarrowPayload(this Rights rights, object payload) => payload switch
     {
@@ -69,6 +76,7 @@ internal static class Visibility
         CachePayload cache => cache with { Stats = rights.Narrow(cache.Stats) },
         EventsPayload events => new EventsPayload([.. events.Items.Where(rights.Sees)]),
         BusPayload bus => new BusPayload([.. bus.Events.Where(item => rights.Reads(AccessAreas.Events, item.Topic))]),
+        ElectionsPayload elections => rights.Narrow(elections),
         ConflictsPayload conflicts => conflicts with { Items = [.. conflicts.Items.Where(conflict => rights.AllowsDocument(AccessLevels.Read, conflict.Collection, conflict.Key))] },
         _ => payload,
     };

@@ -21,7 +21,7 @@ internal static class RegionEndpoints
         regions.MapCommand(HttpMethods.Post, "/{region}/queue/retry", RetrySyncQueue);
         regions.MapQuery("/{region}/brakes", ListDeletionGuards).WithName("listBrakes");
         regions.MapCommand(HttpMethods.Post, "/{region}/brakes/{collection}", DecideDeletionGuard, RegionProblems.DeletionGuardNotFound)
-            .WithName("decideBrake");
+            .WithName("decideBrake").Needs(AccessAreas.Cluster, AccessLevels.Manage);
     }
 
     /// <summary>Shows the regions that this process knows, and the links between them with lag and catch-up.</summary>

@@ -44,6 +44,7 @@ internal static class FollowerProcess
 
         // A replica knows no accounts, whatever the settings that it shares with a gateway say: it serves this machine alone.
         builder.Configuration[GatewayConfiguration.ModeKey] = GatewayConfiguration.None;
+        builder.Configuration[GatewayConfiguration.BehindProxyKey] = bool.FalseString;
         var (source, id) = Read(builder.Configuration);
         var directory = GatewayConfiguration.DataDirectory(builder.Configuration);
         var services = builder.Services;

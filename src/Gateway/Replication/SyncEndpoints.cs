@@ -12,7 +12,8 @@ internal static class SyncEndpoints
     {
         var sync = routes.MapGroup(Routes.Sync).WithTags("Replication").Needs(AccessAreas.Everything, AccessLevels.Read);
         sync.MapQuery("/status", GetSyncStatus).Needs(AccessAreas.Cluster);
-        sync.MapOperation(HttpMethods.Post, "/trigger", TriggerSync, ApiProblems.InvalidArgument, ApiProblems.NoQuorum, ApiProblems.Overloaded, SyncProblems.FollowerNotFound).Needs(AccessAreas.Cluster);
+        sync.MapOperation(HttpMethods.Post, "/trigger", TriggerSync, ApiProblems.InvalidArgument, ApiProblems.NoQuorum, ApiProblems.Overloaded, SyncProblems.FollowerNotFound).Needs(AccessAreas.Cluster)
+            .WithMetadata(new ChangesBesideTheLog());
         sync.MapCommand(HttpMethods.Put, "/retention", SetSyncRetention).Needs(AccessAreas.Cluster, AccessLevels.Manage);
         sync.MapCommand(HttpMethods.Delete, "/followers/{id}", RemoveFollower, SyncProblems.FollowerNotFound).Needs(AccessAreas.Cluster, AccessLevels.Manage);
         PullEndpoints.Map(sync);

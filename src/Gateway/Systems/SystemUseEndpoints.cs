@@ -1,8 +1,11 @@
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.OpenApi;
+using Quorate.Engines.Connections;
+using Quorate.Engines.Logs;
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Api.OpenApi;
+using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Systems;
@@ -55,23 +58,24 @@ internal static class SystemUseEndpoints
     /// Says what an action would change: `reset-offsets` of a group, `release-lock`, `replay` or `publish` of a topic, stream or list, `failover` of a name at Sentinel.
     /// The system's connection string must allow it.
     /// </summary>
-    private static Task<Ok<SystemPreview>> PreviewSystemAction(SegmentName name, SegmentName action, SegmentName target, SystemActionRequest request, SystemSet systems, CancellationToken cancel) =>
-        PlanAsync(systems.Require(name.Value), action.Value, target.Value, request with { Preview = null }, cancel);
+    private static Task<Ok<SystemPreview>> PreviewSystemAction(SegmentName name, SegmentName action, SegmentName target, SystemActionRequest request, SystemSet systems, HttpContext context) =>
+        PlanAsync(systems.Require(name.Value), action.Value, target.Value, request with { Preview = null }, context);
 
     /// <summary>Carries out what was previewed, if what the preview saw is still so, and answers what was changed. It needs a reason, and stands in the audit.</summary>
     private static Task<Ok<SystemPreview>> ActOnSystem(
-        SegmentName name, SegmentName action, SegmentName target, SystemActionRequest request, ReasonHeader reason, SystemSet systems, CancellationToken cancel)
+        SegmentName name, SegmentName action, SegmentName target, SystemActionRequest request, ReasonHeader reason, SystemSet systems, HttpContext context)
     {
         var watch = systems.Require(name.Value);
         RequireAllowed(watch, action.Value);
         Require(reason.Value is not null, Headers.Reason, "is required: say why this is done");
         Require(request.Preview is not null, "preview", "is required: ask for a preview first, and send its id");
-        return PlanAsync(watch, action.Value, target.Value, request, cancel);
+        return PlanAsync(watch, action.Value, target.Value, request, context);
     }
 
     private static Task<Ok<SystemEntries>> LookAsync(SystemWatch watch, string what, SegmentName target, HttpContext context) => watch.UseAsync(
         async system =>
         {
+            RequireForOwnTopics(watch, AccessLevels.Read, context, target.Value);
             var position = context.Request.Query["position"].ToString() is { Length: > 0 } given ? given : null;
             var inspection = new Inspection(what, target.Value, position, QueryFilters.Time(context, "from"), QueryFilters.Text(context, "text"), PageQuery.Read(context).Limit);
             var found = await system.InspectAsync(inspection);
@@ -81,9 +85,10 @@ internal static class SystemUseEndpoints
         context.RequestAborted);
 
     /// <summary>With a preview in the request the plan is carried out.</summary>
-    private static Task<Ok<SystemPreview>> PlanAsync(SystemWatch watch, string action, string target, SystemActionRequest request, CancellationToken cancel)
+    private static Task<Ok<SystemPreview>> PlanAsync(SystemWatch watch, string action, string target, SystemActionRequest request, HttpContext context)
     {
         RequireAllowed(watch, action);
+        RequireForOwnTopics(watch, AccessLevels.Manage, context, target, request.To);
         Require(request.Count is null or (>= 1 and <= Plan.MaxCount), "count", $"must be 1 to {Plan.MaxCount}");
         Require(action != SystemActions.Publish || request.Value is not null, "value", "is required");
         Require(action != SystemActions.Replay || Names.Require("to", request.To) != target, "to", "must not be where the messages are");
@@ -100,7 +105,19 @@ internal static class SystemUseEndpoints
 
                 return TypedResults.Ok(new SystemPreview(id, plan.Changes));
             },
-            cancel);
+            context.RequestAborted);
+    }
+
+    /// <summary>The topics that hold a cluster's log, or carry changes between regions, tell and change everything. By their names alone: a broker has many.</summary>
+    /// <exception cref="RefusedRequestException">One of the names is such a topic, and the caller may not do so with everything.</exception>
+    private static void RequireForOwnTopics(SystemWatch watch, string level, HttpContext context, params string?[] names)
+    {
+        var regions = context.RequestServices.GetRequiredService<RegionSet>();
+        var own = regions.First.Options.Log is { Kind: ConnectionString.Kafka } log ? KafkaEngine.TopicsOf(log) : [];
+        if (watch.View.Kind == ConnectionString.Kafka && own.Append(regions.Options.Topic?.Path).OfType<string>().Any(names.Contains))
+        {
+            context.Rights().Require(AccessAreas.Everything, level, null);
+        }
     }
 
     private static void RequireAllowed(SystemWatch watch, string action)

@@ -16,12 +16,12 @@ internal sealed record TransactionBody(IReadOnlyList<Condition> Compare, IReadOn
 
     /// <exception cref="BadHttpRequestException">The body is not JSON, or a condition or an operation is not valid; the field names it.</exception>
     public static async ValueTask<TransactionBody?> BindAsync(HttpContext context, ParameterInfo parameter) =>
-        await JsonBody.ParseAsync(context, (in ReadOnlySequence<byte> body) => Parse(body, context));
+        await JsonBody.ParseAsync(context, (in ReadOnlySequence<byte> body) => Parse(body, context, context.Rights()));
 
     /// <exception cref="InvalidArgumentException">A part is not valid.</exception>
     /// <exception cref="RefusedRequestException">The caller may not do a part.</exception>
-    public static TransactionBody Parse(in ReadOnlySequence<byte> body, HttpContext context) =>
-        Parse(body, context.RequestServices.GetRequiredService<Region>().Id, context.Rights(), context.RequestServices.GetRequiredService<OperationTable>());
+    public static TransactionBody Parse(in ReadOnlySequence<byte> body, HttpContext context, Rights rights) =>
+        Parse(body, context.RequestServices.GetRequiredService<Region>().Id, rights, context.RequestServices.GetRequiredService<OperationTable>());
 
     public static void PopulateMetadata(ParameterInfo parameter, EndpointBuilder builder) =>
         builder.Metadata.Add(new AcceptsMetadata([Answer.Json], typeof(TransactionRequest)));

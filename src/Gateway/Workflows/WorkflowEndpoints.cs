@@ -78,7 +78,7 @@ internal static class WorkflowEndpoints
         }
 
         AwaitedProposal[] awaited = [.. request.Proposals?.Select(each => new AwaitedProposal(Names.Require("proposals", each.Key), each.Value)) ?? []];
-        if (awaited.Length > 0 && !await cluster.ReadAsync(state => awaited.All(each => state.Approvals.GetProposal(each.Id) is { } found && ProposalEndpoints.Sees(context, found)), context.RequestAborted))
+        if (awaited.Length > 0 && !await cluster.ReadAsync(state => awaited.All(each => state.Approvals.GetProposal(each.Id) is { } found && ProposalEndpoints.Sees(context, found, state)), context.RequestAborted))
         {
             throw new InvalidArgumentException("proposals", "'proposals' names one that does not exist, or that you may not see.");
         }

@@ -5,6 +5,8 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Routing.Patterns;
+using Microsoft.AspNetCore.StaticAssets;
+using Quorate.Gateway.Live;
 using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Tests.Access;
@@ -43,7 +45,7 @@ public sealed class MatrixTests(PermissionCluster cluster)
                 token => MayAsync(token, MethodOf(route), PathOf(route)));
         }
 
-        foreach (var topic in Topics.All.Concat([Topics.KvWatch + "1", Topics.Bus + "1"]))
+        foreach (var topic in Topics.All.Concat(cluster.Gateway.Service<IEnumerable<ITopicFamily>>().Select(family => family.Prefix + SystemFacets.All.Prepend("1").First(family.Accepts))))
         {
             await RowAsync($"topic `{topic}`", "", async token => await cluster.SnapshotAsync(token, topic) is not null);
         }
@@ -97,6 +99,16 @@ public sealed class MatrixTests(PermissionCluster cluster)
             using var answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
             return answer.StatusCode;
         }
+    }
+
+    /// <summary>The guard judges the API, pages and hubs. A route anywhere else would be open to everybody.</summary>
+    [Fact]
+    public void Routes_ThatTheGuardDoesNotJudge_AreTheKnownOnes()
+    {
+        var open = cluster.Gateway.Endpoints.OfType<RouteEndpoint>()
+            .Where(route => new Guarded(route) is { Need.Area: null } or { IsApi: false, IsPage: false, IsHub: false } && !Guarded.IsOfApi(PathOf(route)) && route.Metadata.GetMetadata<StaticAssetDescriptor>() is null);
+
+        Assert.Equal(["_blazor", "_framework", "openapi", "sign-in", "sign-out"], open.Select(route => PathOf(route).Split('/')[1]).Distinct().Order(StringComparer.Ordinal));
     }
 
     private static string PathOf(RouteEndpoint route) => "/" + string.Join('/', route.RoutePattern.PathSegments.Select(segment => string.Concat(segment.Parts.Select(part => part switch

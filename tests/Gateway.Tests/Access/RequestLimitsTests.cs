@@ -45,5 +45,18 @@ public sealed class RequestLimitsTests
         Assert.Equal(HttpStatusCode.OK, (await cluster.Api.GetAsync(Routes.Identity)).Status);
     }
 
+    [Fact]
+    public async Task RefusalsAndStepsOfSigningIn_AreLimitedToo()
+    {
+        await using var cluster = await ClusterFixture.StartAsync("--Auth:Mode=Tokens", "--Auth:RequestsPerSecond=5");
+        (await cluster.Api.PutAsync(Routes.Account("idle"), """{"roles":[]}""")).Ok();
+        using var idle = new ApiClient(cluster.Address, token: (await cluster.Api.PostAsync($"{Routes.Account("idle")}/tokens", "{}"))["token"].GetString());
+        using var stranger = new HttpClient { BaseAddress = cluster.Address };
+
+        Assert.Contains(await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => idle.GetAsync(Routes.Kv))), answer => answer.Status == HttpStatusCode.TooManyRequests);
+        Assert.True(await AsyncEnumerable.Range(0, 2000).AnyAsync(async (_, cancel) =>
+            (await stranger.PostAsync(Routes.SignInPasskey + Routes.PasskeyOptions, null, cancel)).StatusCode == HttpStatusCode.TooManyRequests));
+    }
+
     private static Task<Answer> AskAsync(ApiClient client, string from) => client.SendAsync(HttpMethod.Get, Routes.Identity, null, ("X-Forwarded-For", from));
 }

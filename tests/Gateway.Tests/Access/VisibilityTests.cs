@@ -110,6 +110,47 @@ public sealed class VisibilityTests(PermissionCluster cluster)
     }
 
     [Fact]
+    public async Task SystemsOwnThings_AreInNoListOfAViewer()
+    {
+        (await Admin.PostAsync($"{Routes.ElectionOf("_system/test")}/campaign", """{"candidate":"a","ttlMs":300000}""")).Ok();
+        var token = await cluster.TokenAsync("viewer");
+        using var viewer = new ApiClient(cluster.Gateway.Address, token: token);
+
+        foreach (var path in (string[])[Routes.Elections, $"{Routes.Collections}?prefix=_"])
+        {
+            Assert.Contains("_system/", (await Admin.GetAsync(path)).Text);
+            Assert.DoesNotContain("_system/", (await viewer.GetAsync(path)).Ok().Text);
+        }
+
+        Assert.Contains("_system/", await cluster.SnapshotAsync(cluster.Gateway.Token!, Topics.Elections));
+        Assert.DoesNotContain("_system/", await cluster.SnapshotAsync(token, Topics.Elections));
+    }
+
+    [Fact]
+    public async Task Approval_OfAWorkflow_BelongsToWhomTheWorkflowDoes()
+    {
+        foreach (var workflow in (string[])["sales", "team/own"])
+        {
+            (await Admin.PutAsync(Routes.Workflow(workflow), """{"steps":[{"name":"ask","kind":"approval","voters":["boss"]}]}""")).Ok();
+        }
+
+        await Admin.PostAsync($"{Routes.Workflow("sales")}/runs", """{"id":"a/b","input":"classified"}""");
+        await Admin.PostAsync($"{Routes.Workflow("team/own")}/runs", """{"input":"ours"}""");
+        using var developer = await cluster.AsAsync("developer:sales/", "developer:team/");
+
+        Assert.Contains("classified", (await Admin.GetAsync(Routes.Proposals)).Text);
+        Assert.Equal("ours", Assert.Single((await developer.GetAsync(Routes.Proposals))["items"].EnumerateArray()).GetProperty("payload").GetString());
+    }
+
+    [Fact]
+    public async Task Grant_InTheAreaKv_IsOneForKeys()
+    {
+        using var writer = await cluster.WithAsync("kv", AccessLevels.Write, "by-path/");
+
+        (await writer.PutAsync(Routes.Key("by-path/1"), """{"value":1}""")).Ok();
+    }
+
+    [Fact]
     public async Task Write_HoweverItsPathIsSpelled_StandsInTheAuditOfItsObject()
     {
         (await Admin.PutAsync("/api/v1/kv/user:1%2fa", """{"value":1}""")).Ok();

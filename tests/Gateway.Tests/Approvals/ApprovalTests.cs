@@ -2,12 +2,15 @@ using System.Collections.Concurrent;
 using System.IO.Compression;
 using System.Net;
 using System.Text;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
 using Quorate.Client;
 using Quorate.Contracts;
 using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Approvals;
 using Quorate.Core.StateMachine.Locks;
+using Quorate.Gateway.Approvals;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Tests.Hosting;
@@ -56,6 +59,28 @@ public sealed class ApprovalTests(GuardedFixture gateways) : IAsyncLifetime
         await _anna.ReleaseLockAsync("passed", new ReleaseLockRequest("worker", held.FencingToken));
         await _anna.AcquireLockAsync("passed", new AcquireLockRequest("the next", TtlMs: 300_000));
         await AskAsync(() => _anna.ForceReleaseLockAsync("passed"));
+    }
+
+    /// <summary>The state still has it, as it does when the cluster stood still meanwhile.</summary>
+    [Fact]
+    public async Task Approval_EndsAfterFifteenMinutesOfTheWallClock()
+    {
+        var clock = new SetClock();
+        await using var first = await ClusterFixture.StartAsync("--Auth:Mode=Tokens");
+        await using var late = await ClusterFixture.JoinAsync(first, services => services.AddSingleton(provider => new ApprovalRules(provider.GetRequiredService<IConfiguration>(), clock)),
+            "--Auth:Mode=Tokens", "--Approvals:Operations=forceReleaseLock");
+        await first.Api.PutAsync(Routes.Account("ben"), """{"roles":["operator"]}""");
+        using var ben = new ApiClient(late.Address, token: (await first.Api.PostAsync($"{Routes.Account("ben")}/tokens", "{}"))["token"].GetString());
+        var id = await AskLateAsync();
+        (await ben.PostAsync(Routes.Approve(id))).Ok();
+
+        clock.Now += TimeSpan.FromMinutes(16);
+
+        (await ben.PostAsync(Routes.Approve(id))).Problem(HttpStatusCode.NotFound, ErrorCodes.ApprovalNotFound);
+        Assert.Empty((await ben.GetAsync(Routes.Approvals))["items"].EnumerateArray());
+        Assert.NotEqual(id, await AskLateAsync());
+
+        Task<long> AskLateAsync() => HeldAsync(late, HttpMethod.Delete, Routes.Lock("late"));
     }
 
     [Fact]
@@ -216,9 +241,11 @@ public sealed class ApprovalTests(GuardedFixture gateways) : IAsyncLifetime
         return (await _anna.ListApprovalsAsync()).Items.Concat((await _ben.ListApprovalsAsync()).Items).MaxBy(approval => error.Message.Contains($" {approval.Id} ", StringComparison.Ordinal))!;
     }
 
-    private async Task<long> HeldAsync(HttpMethod method, string path, HttpContent? body = null, params (string, string)[] headers)
+    private Task<long> HeldAsync(HttpMethod method, string path, HttpContent? body = null, params (string, string)[] headers) => HeldAsync(gateways.Strict, method, path, body, headers);
+
+    private static async Task<long> HeldAsync(ClusterFixture gateway, HttpMethod method, string path, HttpContent? body = null, params (string, string)[] headers)
     {
-        using var api = new ApiClient(gateways.Strict.Address, isDescribed: false, gateways.Strict.Token);
+        using var api = new ApiClient(gateway.Address, isDescribed: false, gateway.Token);
         return (await api.SendAsync(method, path, body, headers)).Ok(HttpStatusCode.Accepted)["id"].GetInt64();
     }
 }

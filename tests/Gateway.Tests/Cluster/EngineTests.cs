@@ -55,6 +55,24 @@ public sealed class EngineTests
         Assert.Equal("us", (await new QuorateClient(there).In("all").ListKeysAsync()).Missing!.Single().Region);
     }
 
+    [Fact]
+    public async Task OwnLog_AsATopicOfASystem_IsForWhoMayDoEverything()
+    {
+        using var kafka = new MockKafka("other");
+        await using var cluster = await ClusterFixture.StartAsync($"--Cluster:Log={kafka.Log}", $"--Systems:k=kafka://{kafka.Hosts}?allow=replay", "--Auth:Mode=Tokens");
+        await cluster.Api.PutAsync(Routes.Account("olga"), """{"roles":["operator"]}""");
+        using var olga = new ApiClient(cluster.Address, token: (await cluster.Api.PostAsync($"{Routes.Account("olga")}/tokens", "{}"))["token"].GetString());
+
+        Assert.All(
+            [
+                await olga.GetAsync(Routes.OfSystem("k", "messages", "quorate")), await olga.GetAsync(Routes.OfSystem("k", "messages", "quorate-snapshots")),
+                await olga.PostAsync(Routes.OfSystem("k", "previews", "replay", "other"), """{"to":"quorate"}"""),
+            ],
+            answer => answer.Problem(HttpStatusCode.Forbidden, ErrorCodes.Forbidden));
+        (await olga.GetAsync(Routes.OfSystem("k", "messages", "other"))).Ok();
+        (await cluster.Api.GetAsync(Routes.OfSystem("k", "messages", "quorate"))).Ok();
+    }
+
     private static async Task ServeEverythingAsync(string log, string[] copies, Action fail)
     {
         await using var first = await ClusterFixture.StartAsync($"--Cluster:Log={log}", "--Auth:Mode=Tokens");

@@ -27,6 +27,7 @@ public sealed class ClusterFixture : IAsyncLifetime, IAsyncDisposable
     private readonly string _directory = Directory.CreateTempSubdirectory("quorate-gateway-").FullName;
     private WebApplication _app = null!;
     private ClusterFixture? _nodesOf;
+    private Action<IServiceCollection>? _replace;
 
     public ClusterFixture()
         : this([])
@@ -69,10 +70,13 @@ public sealed class ClusterFixture : IAsyncLifetime, IAsyncDisposable
     }
 
     /// <summary>Another gateway, without nodes of its own, before the nodes of the first. It is to be disposed of before the first.</summary>
-    public static async Task<ClusterFixture> JoinAsync(ClusterFixture first, params string[] settings)
+    public static Task<ClusterFixture> JoinAsync(ClusterFixture first, params string[] settings) => JoinAsync(first, null, settings);
+
+    /// <param name="replace">Registers services in place of the gateway's own.</param>
+    public static async Task<ClusterFixture> JoinAsync(ClusterFixture first, Action<IServiceCollection>? replace, params string[] settings)
     {
         var members = string.Join(',', first.Nodes.Select(node => $"{node.Id}={node.Address}"));
-        var fixture = new ClusterFixture([$"--Cluster:Members={members}", $"--Cluster:Secret={first._secret}", .. settings]) { _nodesOf = first };
+        var fixture = new ClusterFixture([$"--Cluster:Members={members}", $"--Cluster:Secret={first._secret}", .. settings]) { _nodesOf = first, _replace = replace };
         await fixture.InitializeAsync();
         return fixture;
     }
@@ -86,6 +90,7 @@ public sealed class ClusterFixture : IAsyncLifetime, IAsyncDisposable
             builder.Services.AddSingleton(_nodesOf._app.Services.GetRequiredService<EmbeddedCluster>().CreateLinks());
         }
 
+        _replace?.Invoke(builder.Services);
         _app = builder.BuildGateway();
         _app.Services.GetRequiredService<RegionSet>().Start();
         await _app.StartAsync();

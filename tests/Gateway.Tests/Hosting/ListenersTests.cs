@@ -32,6 +32,8 @@ public sealed class ListenersTests
     [InlineData("encryption", "--urls=http://*:5080", "--FaultInjection:Enabled=false")]
     [InlineData("no fault injection", "--urls=https://*:5080")]
     [InlineData("sign-in", "--urls=http://*:5080", "--Auth:Mode=None", "--Gateway:BehindProxy=true", "--FaultInjection:Enabled=false")]
+    [InlineData("sign-in", "--Auth:Mode=None", "--Gateway:BehindProxy=true")]
+    [InlineData("no fault injection", "--Gateway:BehindProxy=true", "--FaultInjection:Enabled=true")]
     public async Task Check_AnAddressThatOthersReach_SaysWhatIsMissing(string missing, params string[] settings)
     {
         await using var app = GatewayHostExtensions.CreateBuilder(settings).Build();
@@ -50,6 +52,16 @@ public sealed class ListenersTests
         await using var app = GatewayHostExtensions.CreateBuilder(settings).Build();
 
         Listeners.Check(app.Services);
+    }
+
+    [Fact]
+    public void Console_BesideAListenerAtOneAddress_AsksOnLoopback()
+    {
+        var address = new OwnAddress();
+
+        address.Set(Listeners.Split(GatewayHostExtensions.CreateBuilder(["--urls=http://192.0.2.1:5080", "--Gateway:BehindProxy=true"]).Configuration[Listeners.UrlsKey]));
+
+        Assert.True(address.Url.IsLoopback);
     }
 
     /// <summary>It has no accounts to ask for.</summary>

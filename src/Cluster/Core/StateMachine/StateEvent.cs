@@ -14,7 +14,8 @@ public abstract record StateEvent
 {
     /// <param name="Revision">Log index of the change.</param>
     /// <param name="Item">What the key holds now; null when it was deleted or expired.</param>
-    public sealed record KvChanged(string Key, long Revision, KvChange Change, KvItem? Item, string? Reason) : StateEvent;
+    /// <param name="PreviousRevision">What it had before; 0: none, or the change is told afterwards, from the history.</param>
+    public sealed record KvChanged(string Key, long Revision, KvChange Change, KvItem? Item, string? Reason, long PreviousRevision = 0) : StateEvent;
 
     /// <summary>A key of the cache was written, deleted, expired or gave way: what is kept of it elsewhere is void.</summary>
     public sealed record CacheChanged(string Key) : StateEvent;

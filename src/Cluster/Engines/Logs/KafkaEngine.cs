@@ -32,7 +32,7 @@ public sealed class KafkaEngine : ILogEngine
     public KafkaEngine(ConnectionString address)
     {
         (_address, _kafka) = (address, new KafkaConnection(address, createsTopics: address.Has("unsafe")));
-        _topics = [address.Path ?? "quorate", $"{address.Path ?? "quorate"}-snapshots"];
+        _topics = TopicsOf(address);
         (Commands, Snapshots) = (new KafkaLog(_kafka, _topics[0]), new KafkaLog(_kafka, _topics[1]));
     }
 
@@ -41,6 +41,9 @@ public sealed class KafkaEngine : ILogEngine
     public ICommandLog Commands { get; }
 
     public ICommandLog Snapshots { get; }
+
+    /// <summary>That of the commands, and that of the snapshots.</summary>
+    public static string[] TopicsOf(ConnectionString address) => [address.Path ?? "quorate", $"{address.Path ?? "quorate"}-snapshots"];
 
     /// <summary>A sentence for each setting of a topic that would lose data. One that the broker does not have does no harm.</summary>
     public static IEnumerable<string> Judge(string topic, int copies, IReadOnlyDictionary<string, string> settings) =>

@@ -16,7 +16,7 @@ internal sealed record FeatureResults(Func<CommandResult, LeaseCalendar, Problem
 internal sealed class ResultViews(IEnumerable<FeatureResults> features)
 {
     private readonly FeatureResults[] _features = [.. features];
-    private readonly ConcurrentDictionary<Type, string> _words = new();
+    private readonly ConcurrentDictionary<Type, (string Word, bool IsRefusal)> _kinds = new();
 
     /// <exception cref="InvalidOperationException">The result is no refusal.</exception>
     public ProblemResult ProblemOf(CommandResult result, LeaseCalendar calendar) => result is CommandResult.TransactionRefused refused
@@ -37,12 +37,31 @@ internal sealed class ResultViews(IEnumerable<FeatureResults> features)
     }
 
     /// <summary>In a word: what was done, or the code of the problem.</summary>
-    public string WordOf(CommandResult result, LeaseCalendar calendar) => result is CommandResult.TransactionRefused refused
-        ? WordOf(refused.Refusal, calendar)
-        : _words.GetOrAdd(
-            result.GetType(),
-            static (_, of) => of._features.Select(feature => feature.Outcome(of.result, of.calendar)?.Kind ?? feature.Problem(of.result, of.calendar)?.Kind.Code).FirstOrDefault(word => word is not null) ?? "done",
-            (_features, result, calendar));
+    public string WordOf(CommandResult result, LeaseCalendar calendar) => KindOf(result, calendar).Word;
+
+    public bool HasRefusal(IEnumerable<CommandResult> results, LeaseCalendar calendar) => results.Any(result => KindOf(result, calendar).IsRefusal);
+
+    private (string Word, bool IsRefusal) KindOf(CommandResult result, LeaseCalendar calendar) => result is CommandResult.TransactionRefused refused
+        ? KindOf(refused.Refusal, calendar)
+        : _kinds.GetOrAdd(result.GetType(), static (_, of) => Find(of._features, of.result, of.calendar), (_features, result, calendar));
+
+    private static (string, bool) Find(FeatureResults[] features, CommandResult result, LeaseCalendar calendar)
+    {
+        foreach (var feature in features)
+        {
+            if (feature.Outcome(result, calendar) is { } done)
+            {
+                return (done.Kind, false);
+            }
+
+            if (feature.Problem(result, calendar) is { } problem)
+            {
+                return (problem.Kind.Code, true);
+            }
+        }
+
+        return ("done", false);
+    }
 
     /// <summary>The problem of a part is the problem of the whole.</summary>
     private static ProblemResult OfPart(string at, ProblemResult part)

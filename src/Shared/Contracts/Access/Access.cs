@@ -155,6 +155,9 @@ public sealed record AccessGrant(string Area, string Level, string Prefix = "")
         ? Covers(AccessAreas.Everything, level) && Prefix.Length == 0
         : Covers(area, level) && (name ?? "").StartsWith(Prefix, StringComparison.Ordinal);
 
+    /// <summary>Whether it allows all that another does.</summary>
+    public bool Includes(AccessGrant other) => Covers(other.Area, other.Level) && other.Prefix.StartsWith(Prefix, StringComparison.Ordinal);
+
     /// <summary>Whether a thing tells of everything else or can hold it up, as the system's own collections and elections.</summary>
     public static bool IsEverything(string? area, string? name) =>
         area == AccessAreas.Everything || (area is AccessAreas.Documents or AccessAreas.Elections && name?.StartsWith("_system/", StringComparison.Ordinal) == true);

@@ -6,7 +6,7 @@ public enum AccessKind : byte
     /// <summary>A person or a program. Its values are the names of its roles.</summary>
     Account = 1,
 
-    /// <summary>What an account shows to be let in, by id. Its values are the account, the SHA-256 of the secret in hexadecimal, and what it is for.</summary>
+    /// <summary>What an account shows to be let in, by id. Its values are the account, the SHA-256 of the secret in hexadecimal, what it is for, and perhaps when it ends.</summary>
     Token = 2,
 
     /// <summary>Its values are grants, in the words of the gateways.</summary>
@@ -80,4 +80,5 @@ public abstract record AccessResult : CommandResult
 }
 
 /// <summary>Somebody may do more or less than before.</summary>
-public sealed record AccessChanged(AccessKind Kind, string Name) : StateEvent;
+/// <param name="Account">Whose it was, where something that belongs to an account has ended.</param>
+public sealed record AccessChanged(AccessKind Kind, string Name, string? Account = null) : StateEvent;

@@ -87,7 +87,7 @@ public sealed class AccessTable : StateTable
     private void End(AccessEntry entry, in ApplyContext context)
     {
         Remove(entry.Kind, entry.Name);
-        context.Events.Add(new AccessChanged(entry.Kind, entry.Name));
+        context.Events.Add(new AccessChanged(entry.Kind, entry.Name, entry.Kind.IsOwned() ? entry.Values[0] : null));
     }
 
     private void Store(AccessEntry entry)

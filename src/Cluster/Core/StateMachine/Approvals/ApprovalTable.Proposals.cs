@@ -74,7 +74,18 @@ public sealed partial class ApprovalTable
             return new CommandResult.Malformed(error.Message);
         }
 
-        return command is Transaction { Else: [] } ? state.Formats.Refuse(command) ?? state.Admit(command, context) : new CommandResult.Malformed("the change is no transaction with one branch");
+        if (command is not Transaction { Else: [] } transaction)
+        {
+            return new CommandResult.Malformed("the change is no transaction with one branch");
+        }
+
+        var result = state.Formats.Refuse(transaction) ?? state.Admit(transaction, context);
+        if (result is CommandResult.TransactionDone { Succeeded: true })
+        {
+            context.Events.Add(new ProposalCommitted(context.Index, transaction));
+        }
+
+        return result;
     }
 
     private long NextId(in ApplyContext context) => _lastId = Math.Max(_lastId + 1, context.Index);

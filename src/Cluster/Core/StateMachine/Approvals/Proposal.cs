@@ -49,3 +49,7 @@ public sealed record ProposalClose(long Id, bool Commits) : Command
 {
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Approvals.Apply(this, state, context);
 }
+
+/// <summary>The change of a proposal was carried out. The state keeps it no longer.</summary>
+/// <param name="Index">The entry of the log that did it.</param>
+public sealed record ProposalCommitted(long Index, Transaction Change) : StateEvent;

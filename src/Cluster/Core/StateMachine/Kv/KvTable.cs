@@ -115,7 +115,7 @@ public sealed partial class KvTable : StateTable
             ShortenHistory();
         }
 
-        context.Events.Add(new StateEvent.KvChanged(put.Key, context.Index, KvChange.Put, item, context.Reason));
+        context.Events.Add(new StateEvent.KvChanged(put.Key, context.Index, KvChange.Put, item, context.Reason, current?.Revision ?? 0));
         return new CommandResult.KvWritten(context.Index, current is null);
     }
 
@@ -171,7 +171,7 @@ public sealed partial class KvTable : StateTable
         Leave(item);
         _items.Remove(item.Key);
         Ended(item, change, context);
-        context.Events.Add(new StateEvent.KvChanged(item.Key, context.Index, change, Item: null, context.Reason));
+        context.Events.Add(new StateEvent.KvChanged(item.Key, context.Index, change, Item: null, context.Reason, item.Revision));
     }
 
     private void Store(KvItem item, KvItem? previous)
