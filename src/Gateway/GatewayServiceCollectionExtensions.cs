@@ -49,7 +49,7 @@ public static class GatewayServiceCollectionExtensions
         services.AddSingleton(provider => cluster.Log is not null ? RemoteLinks.OnLog(cluster, provider.GetRequiredService<GatewayId>(), provider.GetRequiredService<IHostApplicationLifetime>()) : new ClusterClient(
             provider.GetRequiredService<IReadOnlyList<INodeLink>>(),
             new ClusterClientOptions(),
-            (id, address) => RemoteLinks.Create(id, address, cluster, provider.GetRequiredService<ILoggerFactory>())));
+            RemoteLinks.Connector(cluster, provider.GetService<EmbeddedCluster>(), provider.GetRequiredService<ILoggerFactory>())));
         services.AddSingleton(provider => new RegionSet(
             regions,
             configured,

@@ -69,6 +69,12 @@ public sealed class Members(ClusterClient cluster, ITopologySource topology, ISe
     {
         if (address is null)
         {
+            if (Find(id) is { Retired: true } && !IsMember(id))
+            {
+                // It left at another gateway's request, or later than its removal waited, and takes no part any more.
+                await StopAsync(id);
+            }
+
             address = _embedded!.Add(id).Address;
             cluster.AddLink(_embedded.CreateLink(id));
         }
@@ -94,9 +100,14 @@ public sealed class Members(ClusterClient cluster, ITopologySource topology, ISe
             await Task.Delay(Poll, cancel);
         }
 
+        await StopAsync(id);
+        return true;
+    }
+
+    private async Task StopAsync(string id)
+    {
         await cluster.RemoveLinkAsync(new NodeId(id));
         _embedded?.Remove(id);
-        return true;
     }
 
     private static IPEndPoint? Resolve(string address)

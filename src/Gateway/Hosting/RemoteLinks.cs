@@ -11,7 +11,11 @@ internal static class RemoteLinks
     public static IReadOnlyList<INodeLink> Create(ClusterOptions options, ILoggerFactory loggers) =>
         [.. options.Members.Select(member => Create(new NodeId(member.Key), EndPointOf(member.Value), options, loggers))];
 
-    public static INodeLink Create(NodeId id, EndPoint address, ClusterOptions options, ILoggerFactory loggers) => new TcpNodeLink(
+    /// <summary>How a member is reached that the client has no link to. One that runs in this process serves no clients at its port.</summary>
+    public static Func<NodeId, EndPoint, INodeLink> Connector(ClusterOptions options, EmbeddedCluster? embedded, ILoggerFactory loggers) =>
+        (id, address) => embedded?.Find(id.Value) is { } node && node.EndPoint.Equals(address) ? new InProcessNodeLink(node) : Create(id, address, options, loggers);
+
+    private static INodeLink Create(NodeId id, EndPoint address, ClusterOptions options, ILoggerFactory loggers) => new TcpNodeLink(
         id, address, new TcpNodeLinkOptions { ClientName = "gateway", Secret = options.Secret, Tls = options.Tls }, loggers);
 
     /// <summary>An engine that is away at the start is waited for, and checked when it is back.</summary>

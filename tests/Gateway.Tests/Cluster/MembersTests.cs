@@ -27,6 +27,33 @@ public sealed class MembersTests
     }
 
     [Fact]
+    public async Task Member_RemovedAtAnotherGateway_CanBeAddedAgainWhereItRan()
+    {
+        await using var first = await ClusterFixture.StartAsync();
+        await using var second = await ClusterFixture.JoinAsync(first);
+        var node = first.Followers.First();
+        await Eventually.HoldsAsync(() => IsHealthyAsync(second, node.Id.Value));
+        Assert.True((await second.Api.DeleteAsync(Routes.Member(node.Id.Value))).Status is HttpStatusCode.OK or HttpStatusCode.Accepted);
+        await Eventually.HoldsAsync(() => node.Host?.Status.Failure is not null);
+
+        (await first.Api.PostAsync(Routes.Members, $$"""{"id":"{{node.Id}}"}""")).Ok(HttpStatusCode.Accepted);
+
+        await Eventually.HoldsAsync(() => IsHealthyAsync(first, node.Id.Value));
+    }
+
+    /// <summary>As happens to one that is added again, between its start and its entry in the log.</summary>
+    [Fact]
+    public async Task EmbeddedMember_WhoseLinkWasDropped_IsReachedAgain()
+    {
+        await using var cluster = await ClusterFixture.StartAsync();
+        (await cluster.Api.PostAsync(Routes.Members, """{"id":"n4"}""")).Ok(HttpStatusCode.Accepted);
+
+        await cluster.Cluster.RemoveLinkAsync(new("n4"));
+
+        await Eventually.HoldsAsync(() => cluster.Cluster.Links.Any(link => link is { Id.Value: "n4", Status: not null }));
+    }
+
+    [Fact]
     public async Task Remove_TheLastVoter_HasOneReasonAgainstIt()
     {
         await using var cluster = await ClusterFixture.StartAsync("--Cluster:Embedded:Nodes=1");
