@@ -8,10 +8,12 @@ public sealed class LatencyWindow
     private const int Capacity = 4096;
 
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Reuse = TimeSpan.FromSeconds(1);
 
     private readonly (long At, long Ticks)[] _samples = new (long, long)[Capacity];
     private readonly Lock _gate = new();
     private long _count;
+    private (long At, LatencyFigures Figures)? _ofFull;
 
     /// <summary>Told of each measurement, by whoever measures.</summary>
     public event Action<TimeSpan>? Added;
@@ -25,28 +27,34 @@ public sealed class LatencyWindow
         }
     }
 
+    /// <summary>Those of a full window are up to a second old: sorting it for everybody who asks would take some percent of a busy machine.</summary>
     public LatencyFigures Figures()
     {
-        var recent = new List<long>();
+        var (now, recent) = (Stopwatch.GetTimestamp(), new List<long>());
         lock (_gate)
         {
-            var kept = (int)Math.Min(_count, Capacity);
-            for (var i = 0; i < kept; i++)
+            if (_ofFull is { } known && Stopwatch.GetElapsedTime(known.At, now) < Reuse)
             {
-                if (Stopwatch.GetElapsedTime(_samples[i].At) <= Window)
+                return known.Figures;
+            }
+
+            foreach (var (at, ticks) in _samples.AsSpan(0, (int)Math.Min(_count, Capacity)))
+            {
+                if (Stopwatch.GetElapsedTime(at, now) <= Window)
                 {
-                    recent.Add(_samples[i].Ticks);
+                    recent.Add(ticks);
                 }
             }
         }
 
-        if (recent.Count == 0)
+        recent.Sort();
+        var figures = recent.Count == 0 ? default : new LatencyFigures(At(recent, 50), At(recent, 99));
+        lock (_gate)
         {
-            return default;
+            _ofFull = recent.Count == Capacity ? (now, figures) : null;
         }
 
-        recent.Sort();
-        return new LatencyFigures(At(recent, 50), At(recent, 99));
+        return figures;
     }
 
     private static TimeSpan At(List<long> sorted, int percent) => new(sorted[Math.Min(sorted.Count * percent / 100, sorted.Count - 1)]);
