@@ -20,7 +20,7 @@ internal sealed record BenchOptions(
 
           --quick               2 rounds of 2 s, 5 failovers, 20,000 keys; the report goes to artifacts/bench
           --only A,B            some of: earlier limits writes memory reads batch locks queues failover raft snapshot longqueue blobs regions flood signin archive engine observing workflows (default all)
-          --rounds N            rounds per row, 1 to 100 (default 5)
+          --rounds N            rounds per row, 1 to 1000 (default 5)
           --seconds N           seconds per round, 1 to 600 (default 5)
           --earlier DIR         also measure this version beside an earlier one: writes, locks, failover. DIR: its checkout, built with
                                 dotnet build bench -c Release; --only earlier measures nothing else
@@ -52,7 +52,7 @@ internal sealed record BenchOptions(
                     only.UnionWith(Value(arguments, ref i).Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries));
                     break;
                 case "--rounds":
-                    rounds = Number(arguments, ref i, 100);
+                    rounds = Number(arguments, ref i, 1000);
                     break;
                 case "--seconds":
                     seconds = Number(arguments, ref i, 600);

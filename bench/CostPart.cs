@@ -11,6 +11,13 @@ internal sealed record CostPart(string Id, string Title, string[] Without, strin
 {
     public static readonly CostPart SignIn = new("signin", "Writes with a token and the audit", [], ["--Auth:Mode", "Tokens"], 0.95) { AlsoApart = true };
 
+    /// <summary>
+    /// Differences of a few parts in a hundred show only once the runtime has compiled everything for the last time, which takes a minute of load on two slow cores. In turns, so that neither has
+    /// rested longer when the rounds begin.
+    /// </summary>
+    private const int WarmUpTurns = 7;
+    private const int WarmUpSeconds = 10;
+
     private static readonly int[] Connections = [64, 1];
 
     /// <summary>Whether it is measured with nodes in processes of their own too.</summary>
@@ -22,7 +29,7 @@ internal sealed record CostPart(string Id, string Title, string[] Without, strin
             .. await CompareAsync((prefix, settings) => new AllInOne(workspace, prefix, settings), options, cancel),
             .. AlsoApart ? await CompareAsync((prefix, settings) => new QuorateCluster(workspace, prefix) { GatewaySettings = settings }, options, cancel) : [],
         ],
-        ["Both run at the same time; one of them works at a time. The ratio is the median of the ratios of the rounds."]);
+        ["Both run at the same time; one of them works at a time. The ratio is the median of the ratios of the rounds, with its 95 % confidence interval in parentheses."]);
 
     private async Task<List<Comparison>> CompareAsync(Func<string, string[], IPeer> make, BenchOptions options, CancellationToken cancel)
     {
@@ -31,9 +38,12 @@ internal sealed record CostPart(string Id, string Title, string[] Without, strin
         IPeer[] peers = [without, with];
         foreach (var peer in peers)
         {
-            // Differences of a few parts in a hundred show only once the runtime has compiled everything for the last time.
             await peer.StartAsync(cancel);
-            await H2Load.RunAsync(await peer.RequestAsync(Workload.Writes, cancel), Connections[0], seconds: 40, cancel);
+        }
+
+        foreach (var peer in Enumerable.Repeat(peers, WarmUpTurns).SelectMany(turn => turn))
+        {
+            await H2Load.RunAsync(await peer.RequestAsync(Workload.Writes, cancel), Connections[0], WarmUpSeconds, cancel);
         }
 
         var rows = new List<Comparison>();

@@ -21,6 +21,9 @@ internal sealed record Figures(IReadOnlyList<double> Values, double Typical, str
         return new Figures(all, all.Length == 0 ? double.NaN : all.Average(), invalid);
     }
 
+    /// <summary>Where the median of what the values were drawn from lies, with 95 % confidence: the ranks n/2 ± 0.98 √n, which assume no distribution.</summary>
+    public (double Low, double High) MedianInterval => (Percentile(Math.Max(0, 0.5 - (0.98 / Math.Sqrt(Values.Count)))), Percentile(Math.Min(1, 0.5 + (0.98 / Math.Sqrt(Values.Count)))));
+
     public double Percentile(double share) => Percentile(Values, share);
 
     /// <summary>By linear interpolation between the two nearest ranks.</summary>

@@ -21,7 +21,9 @@ internal sealed record Comparison(
     public bool IsJudged => Target is not null || Least is not null;
 
     /// <summary>Above 1 Quorate is better, whichever way the unit points.</summary>
-    public double Ratio => IsPaired ? Figures.Median(PeerFigures.Values.Zip(OurFigures.Values, RatioOf)).Typical : RatioOf(PeerFigures.Typical, OurFigures.Typical);
+    public double Ratio => PairedRatios?.Typical ?? RatioOf(PeerFigures.Typical, OurFigures.Typical);
+
+    public Figures? PairedRatios => IsPaired ? Figures.Median(PeerFigures.Values.Zip(OurFigures.Values, RatioOf)) : null;
 
     public string? Invalid => PeerFigures.Invalid is { } peer ? $"{Peer}: {peer}" : OurFigures.Invalid is { } ours ? $"{Ours}: {ours}" : null;
 

@@ -56,7 +56,9 @@ internal static class MarkdownReport
         row.Peer,
         Numbers.ShowWithRange(row.PeerFigures),
         Numbers.ShowWithRange(row.OurFigures),
-        row.Verdict == Verdict.Invalid ? "–" : $"**{Numbers.Times(row.Ratio)}**",
+        row.Verdict == Verdict.Invalid ? "–"
+            : row.PairedRatios?.MedianInterval is var (low, high) ? string.Create(CultureInfo.InvariantCulture, $"**{row.Ratio:0.000}×** ({low:0.000}–{high:0.000})")
+            : $"**{Numbers.Times(row.Ratio)}**",
         row.Target is { } target ? $"≥ {target.ToString("0.##", CultureInfo.InvariantCulture)}×"
             : row.Least is { } least ? $"≥ {Numbers.Show(least)}"
             : "",
