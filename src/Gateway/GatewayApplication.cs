@@ -38,7 +38,6 @@ internal static class GatewayApplication
     public static WebApplication BuildGateway(this WebApplicationBuilder builder)
     {
         var app = builder.Build();
-        app.UseAudit();
         app.UseQuorateProblems();
         app.UseBrowserGuard();
         app.UseAccess();

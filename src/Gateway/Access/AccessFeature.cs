@@ -20,7 +20,7 @@ internal static partial class AccessFeature
         services.AddRoutes(EmergencyEndpoints.Map).AddNotices(EmergencyEndpoints.Tell);
         if (GatewayConfiguration.AsksWhoItIs(builder.Configuration))
         {
-            services.AddSingleton<RequestLimits>().AddSingleton<OpenRequests>();
+            services.AddSingleton<RequestLimits>().AddSingleton<OpenRequests>().AddSingleton<IRequestEnd>(provider => provider.GetRequiredService<OpenRequests>());
             UserSignIn.Register(services);
             services.AddSingleton<SignIn>().AddSingleton<ISignInLinks>(provider => provider.GetRequiredService<SignIn>()).AddHostedService<FirstAccount>();
             if (Secrets.Read(builder.Configuration, "Cluster:Secret", []) is { } secret)

@@ -20,6 +20,7 @@ internal static class AuditFeature
         {
             builder.Services.AddSingleton<AuditReporter>().AddHostedService(provider => provider.GetRequiredService<AuditReporter>());
             builder.Services.AddSingleton<AuditRecorder>().AddHostedService(provider => provider.GetRequiredService<AuditRecorder>());
+            builder.Services.AddSingleton<IRequestEnd, AuditWatch>();
             builder.Services.PostConfigure<CookieAuthenticationOptions>(CookieAuthenticationDefaults.AuthenticationScheme, cookie =>
             {
                 cookie.Events.OnSignedIn = context => Note(context.HttpContext, SignedIn.Of(context.Principal), "signIn");
@@ -28,17 +29,6 @@ internal static class AuditFeature
         }
 
         return builder;
-    }
-
-    /// <summary>Call it before whatever refuses.</summary>
-    public static WebApplication UseAudit(this WebApplication app)
-    {
-        if (GatewayConfiguration.AsksWhoItIs(app.Configuration))
-        {
-            app.UseMiddleware<AuditWatch>();
-        }
-
-        return app;
     }
 
     /// <summary>Notes that somebody came or went. Anybody can sign out who never came.</summary>

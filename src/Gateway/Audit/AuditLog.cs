@@ -1,30 +1,27 @@
-using System.Buffers;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Serialization;
-using System.Text.Json.Serialization.Metadata;
 using Quorate.Node.Storage;
 
 namespace Quorate.Gateway.Audit;
 
 /// <summary>
-/// Entries as lines of JSON in the files of a directory, the oldest files going when they are too many. Behind each group of entries that was written together stands a
+/// <see cref="AuditLines"/> in the files of a directory, the oldest files going when they are too many. Behind each group of entries that was written together stands a
 /// seal: the SHA-256 of the seal before and of all lines since. A file begins with the last seal of the file before, so that nothing can be changed or taken out unseen but
 /// by whoever writes the whole chain anew. A chain does not show that its ends were cut off: a file beside the directory says where they are.
 /// </summary>
 /// <remarks>Not thread-safe but for reading.</remarks>
-internal sealed partial class AuditLog : IDisposable
+internal sealed class AuditLog : IDisposable
 {
     private const int FileBytes = 4 << 20;
     private const string Pattern = "*.jsonl";
-    private const byte LineBreak = (byte)'\n';
+    private const byte LineBreak = AuditLines.LineBreak;
 
     private static readonly byte[] SealBegins = "{\"seal\":"u8.ToArray();
 
     private readonly string _directory;
     private readonly long _maxBytes;
     private readonly string _anchor;
-    private readonly ArrayBufferWriter<byte> _lines = new();
     private FileStream? _file;
 
     /// <summary>The number of the oldest file that has to be there; 0: there was none yet.</summary>
@@ -52,7 +49,7 @@ internal sealed partial class AuditLog : IDisposable
             File.Delete(newest);
         }
 
-        var ends = Parse<Ends>(Read(_anchor));
+        var ends = AuditLines.Parse<Ends>(Read(_anchor));
         _first = ends?.First ?? Files().Select(FirstOf).FirstOrDefault();
         if (ends?.Last is { } last && last.Entry > Last.Entry)
         {
@@ -68,27 +65,20 @@ internal sealed partial class AuditLog : IDisposable
     /// <summary>Writes entries and their seal, all or nothing.</summary>
     /// <param name="positions">For each cluster, up to which index of its log everything is written.</param>
     /// <exception cref="IOException">The disk does not take them. They can be written later.</exception>
-    public void Append(IReadOnlyList<AuditEntry> entries, IReadOnlyDictionary<string, long> positions)
+    public void Append(AuditLines entries, IReadOnlyDictionary<string, long> positions)
     {
         // A file that has seals alone goes on: the next would get its name.
         if (_file is null || (_file.Length >= FileBytes && Last.Entry >= FirstOf(_file.Name)))
         {
-            Begin(entries is [var first, ..] ? first.Id : Last.Entry + 1);
+            Begin(entries.Ids?.First ?? Last.Entry + 1);
         }
 
-        _lines.ResetWrittenCount();
-        using var json = new Utf8JsonWriter(_lines, new JsonWriterOptions { Encoder = ContractJson.Options.Encoder, SkipValidation = true });
-        foreach (var entry in entries)
-        {
-            WriteLine(json, entry, LineJson.Default.AuditEntry);
-        }
-
-        var seal = new Seal(HashOf(Last.Hash, _lines.WrittenSpan), entries is [.., var last] ? last.Id : Last.Entry, positions);
-        WriteLine(json, seal, LineJson.Default.Seal);
+        var seal = new Seal(HashOf(Last.Hash, entries.Bytes), entries.Ids?.Last ?? Last.Entry, positions);
         var end = _file!.Length;
         try
         {
-            _file.Write(_lines.WrittenSpan);
+            _file.Write(entries.Bytes);
+            _file.Write(LineOf(seal));
         }
         catch (IOException)
         {
@@ -110,20 +100,11 @@ internal sealed partial class AuditLog : IDisposable
 
     /// <summary>Entries with lower ids, newest first.</summary>
     /// <param name="from">Older ones are not wanted; some may come all the same.</param>
-    /// <param name="texts">What occurs in the line of each entry that is wanted, as JSON writes it; the others need not be parsed.</param>
-    public IEnumerable<AuditEntry> Before(long id, DateTimeOffset? from, IReadOnlyList<byte[]> texts)
-    {
-        foreach (var path in Files().AsEnumerable().Reverse().Where(path => FirstOf(path) < id && !(File.GetLastWriteTimeUtc(path) < from?.UtcDateTime)))
-        {
-            foreach (var line in Lines(path).AsEnumerable().Reverse())
-            {
-                if (texts.All(text => line.Span.IndexOf(text) >= 0) && Parse<AuditEntry>(line) is { Id: > 0 } entry && entry.Id < id)
-                {
-                    yield return entry;
-                }
-            }
-        }
-    }
+    /// <param name="texts">As in <see cref="AuditLines.Read"/>.</param>
+    public IEnumerable<AuditEntry> Before(long id, DateTimeOffset? from, IReadOnlyList<byte[]> texts) => Files().AsEnumerable().Reverse()
+        .Where(path => FirstOf(path) < id && !(File.GetLastWriteTimeUtc(path) < from?.UtcDateTime))
+        .SelectMany(path => AuditLines.Read(Read(path), texts))
+        .Where(entry => entry.Id < id);
 
     /// <summary>Reads everything, and follows the chain.</summary>
     public AuditVerification Verify()
@@ -140,12 +121,12 @@ internal sealed partial class AuditLog : IDisposable
                 var line = bytes.AsMemory(start, length);
                 if (!line.Span.StartsWith(SealBegins))
                 {
-                    from ??= Parse<AuditEntry>(line)?.At;
+                    from ??= AuditLines.Parse<AuditEntry>(line)?.At;
                     entries++;
                     continue;
                 }
 
-                var seal = Parse<Seal>(line)?.Hash;
+                var seal = AuditLines.Parse<Seal>(line)?.Hash;
                 var expected = start == 0 ? hash ?? seal : HashOf(hash ?? "", bytes.AsSpan(group, start - group));
                 if (seal is null || seal != expected)
                 {
@@ -172,12 +153,7 @@ internal sealed partial class AuditLog : IDisposable
 
     public void Dispose() => _file?.Dispose();
 
-    private void WriteLine<T>(Utf8JsonWriter json, T line, JsonTypeInfo<T> type)
-    {
-        JsonSerializer.Serialize(json, line, type);
-        json.Reset();
-        _lines.Write([LineBreak]);
-    }
+    private static byte[] LineOf(Seal seal) => [.. JsonSerializer.SerializeToUtf8Bytes(seal, ContractJson.Options), LineBreak];
 
     private void Begin(long id)
     {
@@ -187,7 +163,7 @@ internal sealed partial class AuditLog : IDisposable
         var file = new FileStream(path, FileMode.Create, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
         try
         {
-            file.Write([.. JsonSerializer.SerializeToUtf8Bytes(Last, ContractJson.Options), LineBreak]);
+            file.Write(LineOf(Last));
         }
         catch (IOException)
         {
@@ -217,7 +193,7 @@ internal sealed partial class AuditLog : IDisposable
         for (var end = bytes.AsSpan().LastIndexOf(LineBreak); end >= 0;)
         {
             var start = bytes.AsSpan(0, end).LastIndexOf(LineBreak) + 1;
-            if (bytes.AsSpan(start, end - start).StartsWith(SealBegins) && Parse<Seal>(bytes.AsMemory(start, end - start)) is { } seal)
+            if (bytes.AsSpan(start, end - start).StartsWith(SealBegins) && AuditLines.Parse<Seal>(bytes.AsMemory(start, end - start)) is { } seal)
             {
                 Last = seal;
                 return end + 1;
@@ -232,17 +208,6 @@ internal sealed partial class AuditLog : IDisposable
     private List<string> Files() => !Directory.Exists(_directory) ? [] : [.. Directory.EnumerateFiles(_directory, Pattern).Order(StringComparer.Ordinal)];
 
     private static long FirstOf(string path) => long.TryParse(Path.GetFileNameWithoutExtension(path), NumberStyles.None, CultureInfo.InvariantCulture, out var id) ? id : 0;
-
-    private static List<ReadOnlyMemory<byte>> Lines(string path)
-    {
-        var (bytes, lines) = (Read(path), new List<ReadOnlyMemory<byte>>());
-        for (var start = 0; bytes.AsSpan(start).IndexOf(LineBreak) is var length and >= 0; start += length + 1)
-        {
-            lines.Add(bytes.AsMemory(start, length));
-        }
-
-        return lines;
-    }
 
     /// <returns>Nothing when the file has just gone.</returns>
     private static byte[] Read(string path)
@@ -259,19 +224,6 @@ internal sealed partial class AuditLog : IDisposable
         }
     }
 
-    private static T? Parse<T>(ReadOnlyMemory<byte> line)
-        where T : class
-    {
-        try
-        {
-            return JsonSerializer.Deserialize<T>(line.Span, ContractJson.Options);
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
-
     private static string HashOf(string before, ReadOnlySpan<byte> lines)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
@@ -279,12 +231,6 @@ internal sealed partial class AuditLog : IDisposable
         hash.AppendData(lines);
         return Convert.ToHexStringLower(hash.GetHashAndReset());
     }
-
-    /// <summary>Generated writers: there is a line for every write of the cluster.</summary>
-    [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
-    [JsonSerializable(typeof(AuditEntry))]
-    [JsonSerializable(typeof(Seal))]
-    private sealed partial class LineJson : JsonSerializerContext;
 
     private sealed record Ends(long First, Seal? Last);
 

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Approvals;
 using Quorate.Core.StateMachine.Audit;
@@ -17,16 +16,22 @@ internal sealed partial class AuditRecorder : BackgroundService
     /// <summary>Entries in memory while the disk takes none. What comes then is missing here, and a note says so; other gateways have it.</summary>
     private const int MaxWaiting = 1 << 16;
 
-    /// <summary>Up to this size an entry of the log may be kept in memory by a slice of it.</summary>
-    private const int SmallEntry = 1024;
+    /// <summary>Places in <see cref="Logs"/>.</summary>
+    private const int Acts = 0;
+    private const int Writes = 1;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>How far the logs were read is noted although nothing happened.</summary>
     private static readonly TimeSpan Idle = TimeSpan.FromMinutes(1);
 
-    private readonly List<Waiting> _waiting = [];
-    private readonly List<Waiting> _taken = [];
+    private static readonly AuditContext Nobody = new("", "", "", "", AccessLevels.Manage, "audit", "audit");
+
+    private readonly Lock _gate = new();
+
+    /// <summary>For each of the logs, how far it had heard each cluster at the start: that much is heard again.</summary>
+    private readonly IReadOnlyDictionary<string, long>[] _before;
+
     private readonly List<AuditFollower> _followers;
     private readonly ResultViews _results;
     private readonly ArchiveIntake _archive;
@@ -34,9 +39,12 @@ internal sealed partial class AuditRecorder : BackgroundService
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private DateTimeOffset _noted;
-    private AuditContext? _context;
     private long _last;
-    private int _archived;
+
+    // One is filled, under the gate, while the other is written.
+    private Group _waiting = new();
+    private Group _taken = new();
+    private List<Made> _forArchive = [];
     private bool _isBehind;
 
     public AuditRecorder(RegionSet regions, ClusterOptions options, IConfiguration configuration, ResultViews results, ArchiveIntake archive, TimeProvider time, ILogger<AuditRecorder> logger)
@@ -46,7 +54,8 @@ internal sealed partial class AuditRecorder : BackgroundService
         var maxBytes = configuration.GetValue(AuditFeature.MaxBytesKey, AuditFeature.DefaultMaxBytes) / 2;
         Logs = [new AuditLog(Path.Combine(directory, "acts"), maxBytes), new AuditLog(Path.Combine(directory, "writes"), maxBytes)];
         _last = Logs.Max(log => log.Last.Entry);
-        var heard = Merge(Logs[0].Last.Positions, Logs[1].Last.Positions);
+        _before = Array.ConvertAll(Logs, log => log.Last.Positions);
+        var heard = Merge(_before[Acts], _before[Writes]);
         _followers = [.. regions.Served.Select(region => new AuditFollower(region.Cluster, regions.Options.AreOff ? null : region.Id, heard, Take))];
     }
 
@@ -67,70 +76,106 @@ internal sealed partial class AuditRecorder : BackgroundService
         Array.ForEach(Logs, log => log.Dispose());
     }
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        using var timer = new PeriodicTimer(Interval, _time);
-        while (await timer.WaitForNextTickAsync(stoppingToken))
+    /// <summary>On a thread of its own: while it waits for the disk, requests would lack one of the pool's.</summary>
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.Factory.StartNew(
+        () =>
         {
-            Write();
-        }
-    }
+            while (!stoppingToken.WaitHandle.WaitOne(Interval))
+            {
+                Write();
+            }
+        },
+        CancellationToken.None,
+        TaskCreationOptions.LongRunning,
+        TaskScheduler.Default);
 
+    /// <summary>Makes the lines at once, with the mirror locked: the entry is in the processor's cache now, and nothing of it has to be kept.</summary>
     private bool Take(Seen seen)
     {
-        // What it says is kept, and not the command, whose values may be large.
-        var waiting = seen.Event is not CommandAudited audited ? new Waiting(seen) : new Waiting(seen with { Event = null })
+        lock (_gate)
         {
-            Context = MemoryMarshal.TryGetArray(audited.Encoded, out var entry) && entry.Array!.Length <= SmallEntry ? audited.Encoded : audited.Encoded.ToArray(),
-            Result = WordOf(audited.Result, seen.Calendar),
-            Reason = audited.Reason,
-            Authorizes = audited.Result is AccessResult.Written or AccessResult.Deleted { Existed: true } or ApprovalResult.Voted or ApprovalResult.Rejected or ApprovalResult.Used,
-        };
-        lock (_waiting)
-        {
-            if (_waiting.Count + _taken.Count >= MaxWaiting)
+            if (_waiting.Lines[Acts].Count + _waiting.Lines[Writes].Count >= MaxWaiting || _forArchive.Count >= MaxWaiting)
             {
                 return false;
             }
 
-            _waiting.Add(waiting);
+            switch (seen.Event)
+            {
+                case CommandAudited command:
+                    Add(seen, command);
+                    break;
+                case AuditReported reported:
+                    foreach (var (part, note) in reported.Notes.Index())
+                    {
+                        Add(seen, new Made(EntryOf(seen, note.Context, DateTimeOffset.FromUnixTimeMilliseconds(note.AtMs), note.Result, note.Reason, note.Count), part));
+                    }
+
+                    break;
+                default:
+                    Add(seen, new Made(EntryOf(seen, Nobody, Times.Of(seen.At), "missing", $"What the log has from {seen.MissingFrom} to {seen.Index - 1} was not heard here. Other gateways may have it.", 1)));
+                    break;
+            }
+
             return true;
+        }
+    }
+
+    private void Add(in Seen seen, CommandAudited command)
+    {
+        var (result, (who, resource)) = (WordOf(command.Result, seen.Calendar), AuditContext.Split(command.Encoded));
+        var authorizes = command.Result is AccessResult.Written or AccessResult.Deleted { Existed: true } or ApprovalResult.Voted or ApprovalResult.Rejected or ApprovalResult.Used;
+        var isPlain = !authorizes && command.Reason is null && seen.Parts is null;
+        if (isPlain && _waiting.Lines[Writes].TryAddAlike(_last + 1, seen, who.Span, resource.Span, result))
+        {
+            _last++;
+            return;
+        }
+
+        Add(seen, new Made(EntryOf(seen, command.Context, Times.Of(seen.At), result, command.Reason, 1), Authorizes: authorizes), isPlain ? who.Span : default);
+    }
+
+    /// <param name="who">As in <see cref="AuditLines.Add"/>.</param>
+    private void Add(in Seen seen, Made made, ReadOnlySpan<byte> who = default)
+    {
+        var log = made.Authorizes || IsAct(made.Entry) ? Acts : Writes;
+        var isArchived = _archive.Options.AuditWrites || made.Authorizes || made.Entry is { Level: not AccessLevels.Write } or { Result: ErrorCodes.Forbidden or ErrorCodes.Unauthorized };
+        if (isArchived)
+        {
+            _forArchive.Add(made);
+        }
+
+        if (seen.Index > _before[log].GetValueOrDefault(seen.Cluster))
+        {
+            // The archive needs each as an object, and no two requests have one trace.
+            _waiting.Lines[log].Add(made.Entry, isArchived || made.Entry.Trace is not null ? default : who);
         }
     }
 
     private void Write()
     {
-        // In this order: what was read up to there waits already.
-        var heard = _followers.Select(follower => follower.Heard).DistinctBy(heard => heard.Cluster).ToDictionary(heard => heard.Cluster, heard => heard.Index);
-        lock (_waiting)
+        List<Made> due;
+        lock (_gate)
         {
-            _taken.AddRange(_waiting);
-            _waiting.Clear();
+            (due, _forArchive) = (_forArchive, []);
         }
 
-        var isNoted = _time.GetUtcNow() - _noted < Idle;
-        if (_taken.Count == 0 && isNoted)
-        {
-            return;
-        }
-
+        due.ForEach(Archive);
         try
         {
-            foreach (var (log, entries) in Logs.Zip(Sort()))
-            {
-                if (entries.Count > 0 || !isNoted)
-                {
-                    log.Append(entries, Merge(log.Last.Positions, heard));
-                }
+            // What the disk did not take the last time comes first.
+            Write(_taken, isNoted: true);
 
-                if (!isNoted)
-                {
-                    log.Anchor();
-                }
+            // In this order: what was read up to there waits already.
+            var heard = _followers.Select(follower => follower.Heard).DistinctBy(heard => heard.Cluster).ToDictionary(heard => heard.Cluster, heard => heard.Index);
+            lock (_gate)
+            {
+                (_waiting, _taken) = (_taken, _waiting);
             }
 
-            _taken.Clear();
-            (_isBehind, _noted, _archived) = (false, isNoted ? _noted : _time.GetUtcNow(), 0);
+            var isNoted = _time.GetUtcNow() - _noted < Idle;
+            _taken.Heard = heard;
+            Write(_taken, isNoted);
+            (_isBehind, _noted) = (false, isNoted ? _noted : _time.GetUtcNow());
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -139,43 +184,32 @@ internal sealed partial class AuditRecorder : BackgroundService
                 NotWritten(_logger, error.Message);
             }
 
-            (_isBehind, _archived) = (true, _taken.Count);
+            _isBehind = true;
         }
     }
 
-    /// <summary>What each of the logs lacks of what was taken. The archive gets its share on the way, once.</summary>
-    private List<AuditEntry>[] Sort()
+    private void Write(Group group, bool isNoted)
     {
-        List<AuditEntry>[] lacking = [[], new(_taken.Count)];
-        foreach (var (place, waiting) in _taken.Index())
+        foreach (var (log, lines) in Logs.Zip(group.Lines))
         {
-            var entries = EntriesOf(waiting);
-            for (var i = 0; i < entries.Length; i++)
+            if (lines.Count > 0 || !isNoted)
             {
-                var log = waiting.Authorizes || IsAct(entries[i]) ? 0 : 1;
-                if (waiting.Seen.Index > Logs[log].Last.Positions.GetValueOrDefault(waiting.Seen.Cluster))
-                {
-                    lacking[log].Add(entries[i]);
-                }
+                log.Append(lines, Merge(log.Last.Positions, group.Heard));
+                lines.Clear();
+            }
 
-                if (place >= _archived)
-                {
-                    Archive(entries[i], i, waiting.Authorizes);
-                }
+            if (!isNoted)
+            {
+                log.Anchor();
             }
         }
-
-        return lacking;
     }
 
     /// <summary>By its place in the log, which is the same at every gateway. Acts stand in the list of changes too.</summary>
-    private void Archive(AuditEntry entry, int part, bool authorizes)
+    private void Archive(Made made)
     {
-        if (_archive.Options.AuditWrites || authorizes || entry is { Level: not AccessLevels.Write } or { Result: ErrorCodes.Forbidden or ErrorCodes.Unauthorized })
-        {
-            _archive.Add(RecordRow.Of(RecordKinds.Audit, _region, entry.At, $"{RecordRow.KeyOf(entry.Revision)}-{part}-{entry.Region}", entry with { Id = -((entry.Revision << 8) + part) }));
-        }
-
+        var (entry, part, authorizes) = made;
+        _archive.Add(RecordRow.Of(RecordKinds.Audit, _region, entry.At, $"{RecordRow.KeyOf(entry.Revision)}-{part}-{entry.Region}", entry with { Id = -((entry.Revision << 8) + part) }));
         if (authorizes || (entry.Level is not null && IsAct(entry)))
         {
             var what = $"{entry.OperationId} {entry.Resource}: {entry.Result}{(entry.Reason is null ? "" : $" ({entry.Reason})")}";
@@ -197,23 +231,23 @@ internal sealed partial class AuditRecorder : BackgroundService
         _ => _results.WordOf(result, calendar),
     };
 
-    private AuditEntry[] EntriesOf(in Waiting waiting) => waiting.Result is { } result
-        ? [EntryOf(waiting.Seen, _context = AuditContext.Decode(waiting.Context, _context), Times.Of(waiting.Seen.At), result, waiting.Reason, 1)]
-        : NotesOf(waiting.Seen);
-
-    private AuditEntry[] NotesOf(Seen seen) => seen.Event is AuditReported reported
-        ? [.. reported.Notes.Select(note => EntryOf(seen, note.Context, DateTimeOffset.FromUnixTimeMilliseconds(note.AtMs), note.Result, note.Reason, note.Count))]
-        : [EntryOf(seen, Nobody, Times.Of(seen.At), "missing", $"What the log has from {seen.MissingFrom} to {seen.Index - 1} was not heard here. Other gateways may have it.", 1)];
-
-    private static readonly AuditContext Nobody = new("", "", "", "", AccessLevels.Manage, "audit", "audit");
-
-    private AuditEntry EntryOf(Seen seen, AuditContext context, DateTimeOffset at, string result, string? reason, int count) => new(
+    private AuditEntry EntryOf(in Seen seen, AuditContext context, DateTimeOffset at, string result, string? reason, int count) => new(
         ++_last, at, context.Account, context.Credential, context.Level.Length > 0 ? context.Level : null, context.Operation, context.Resource, seen.Parts, result, seen.Index, seen.Region, reason, context.Address,
         context.Trace.Length >= NodeTraces.TraceDigits ? context.Trace[..NodeTraces.TraceDigits] : null, count, seen.PreviousRevision);
 
-    /// <summary>What an entry of a cluster's log adds to the audit. No object, so that waiting costs the garbage collector nothing.</summary>
+    /// <param name="Part">Its place among those that one entry of the log tells of.</param>
     /// <param name="Authorizes">It changes who may do what, or is the word of a second person.</param>
-    private readonly record struct Waiting(Seen Seen, ReadOnlyMemory<byte> Context = default, string? Result = null, string? Reason = null, bool Authorizes = false);
+    private readonly record struct Made(AuditEntry Entry, int Part = 0, bool Authorizes = false);
+
+    /// <summary>What is written together.</summary>
+    private sealed class Group
+    {
+        /// <summary>For each of the logs.</summary>
+        public AuditLines[] Lines { get; } = [new(), new()];
+
+        /// <summary>For each cluster, up to which index of its log everything is in it, or written.</summary>
+        public IReadOnlyDictionary<string, long> Heard { get; set; } = new Dictionary<string, long>();
+    }
 
     [LoggerMessage(3250, LogLevel.Error, "The audit cannot be written: {Problem} It waits in memory. Make room in the data directory, or check its owner.")]
     private static partial void NotWritten(ILogger logger, string problem);

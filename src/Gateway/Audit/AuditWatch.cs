@@ -1,24 +1,17 @@
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Net.Http.Headers;
+using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Audit;
 
 /// <summary>
-/// Notes what no entry of the log tells of: refusals, copies of everything, and what overrides others without changing the replicated state. Call it before whatever refuses.
+/// Notes what no entry of the log tells of: refusals, copies of everything, and what overrides others without changing the replicated state.
 /// </summary>
-internal sealed class AuditWatch(RequestDelegate next, AuditReporter reporter)
+internal sealed class AuditWatch(AuditReporter reporter) : IRequestEnd
 {
-    private Func<object, Task>? _completed;
-
-    public Task InvokeAsync(HttpContext context)
-    {
-        // Also for whoever hung up: he may have got what he wanted.
-        context.Response.OnCompleted(_completed ??= state => Completed((HttpContext)state), context);
-        return next(context);
-    }
-
-    private Task Completed(HttpContext context)
+    /// <summary>Also for whoever hung up: he may have got what he wanted.</summary>
+    public void Ended(HttpContext context)
     {
         var problem = ProblemOf(context);
         var isOrdinaryWrite = problem is null && Admission.Of(context) is Admitted { Audit.Level: AccessLevels.Write, Route.IsCommand: true };
@@ -26,8 +19,6 @@ internal sealed class AuditWatch(RequestDelegate next, AuditReporter reporter)
         {
             Note(context, endpoint, need, problem);
         }
-
-        return Task.CompletedTask;
     }
 
     /// <summary>Without making the items where there are none. The status does not tell: a heartbeat has said 200 before it was known.</summary>

@@ -21,11 +21,12 @@ internal sealed class BoundedConnections : IStartupFilter
 
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app =>
     {
-        app.Use(AnswerAsync);
+        IRequestEnd[] others = [.. app.ApplicationServices.GetServices<IRequestEnd>()];
+        app.Use(rest => http => AnswerAsync(http, rest, others));
         next(app);
     };
 
-    private static async Task AnswerAsync(HttpContext http, RequestDelegate next)
+    private static async Task AnswerAsync(HttpContext http, RequestDelegate next, IRequestEnd[] others)
     {
         var place = http.Features.Get<Place>();
         place?.Begin();
@@ -36,6 +37,10 @@ internal sealed class BoundedConnections : IStartupFilter
         finally
         {
             place?.End();
+            foreach (var other in others)
+            {
+                other.Ended(http);
+            }
         }
     }
 

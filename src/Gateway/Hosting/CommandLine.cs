@@ -55,7 +55,7 @@ public static class CommandLine
           Regions:Coordinator                     the region whose cluster passes changes on
           Regions:SecretFile                      what regions prove themselves with beside certificates
           Environment:Name, Environment:Color     badge of this environment (default local, #3b82f6)
-          FaultInjection:Enabled                  stop and isolate nodes over the API (default: with embedded nodes only)
+          FaultInjection:Enabled                  stop and isolate nodes over the API (default: with embedded nodes, no proxy)
         """;
 
     private static readonly Dictionary<string, string> Short = new(StringComparer.Ordinal)

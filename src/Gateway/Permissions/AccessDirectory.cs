@@ -14,7 +14,10 @@ internal sealed class AccessDirectory : IDisposable
     private const string Token = "qrt";
     private const string Invitation = "qri";
     private const int IdDigits = 16;
-    private const int SecretDigits = 64;
+
+    /// <summary>160 bits, in few characters: HTTP/2 never compresses this header, so each request has it decoded anew.</summary>
+    private const int SecretLength = 32;
+    private const string SecretAlphabet = "abcdefghijklmnopqrstuvwxyz234567";
 
     private readonly ClusterClient _cluster;
     private readonly TimeProvider _time;
@@ -49,7 +52,7 @@ internal sealed class AccessDirectory : IDisposable
 
     private (string, AccessPut) Issue(string prefix, AccessKind kind, string account, string purpose, long? ttlMs)
     {
-        var (id, secret) = (RandomNumberGenerator.GetHexString(IdDigits, lowercase: true), RandomNumberGenerator.GetHexString(SecretDigits, lowercase: true));
+        var (id, secret) = (RandomNumberGenerator.GetHexString(IdDigits, lowercase: true), RandomNumberGenerator.GetString(SecretAlphabet, SecretLength));
         string[] end = ttlMs is { } ttl ? [(_time.GetUtcNow().ToUnixTimeMilliseconds() + ttl).ToString(CultureInfo.InvariantCulture)] : [];
         return ($"{prefix}_{id}_{secret}", new AccessPut(kind, id, [account, HashOf(secret), purpose, .. end], ttlMs));
     }

@@ -30,7 +30,7 @@ internal static class AuditContexts
             TraceOf(request),
             level,
             route.Operation,
-            isOne ? ResourceOf(route.PathOf(request)) : "");
+            isOne ? route.ResourceOf(request) : "");
     }
 
     public static string ResourceOf(string path) => path.StartsWith(Root, StringComparison.Ordinal) ? path[Root.Length..] : path;

@@ -1,4 +1,3 @@
-using System.Buffers;
 using Microsoft.AspNetCore.Components.Endpoints;
 using Microsoft.AspNetCore.Routing.Patterns;
 using Microsoft.AspNetCore.SignalR;
@@ -10,7 +9,9 @@ namespace Quorate.Gateway.Permissions;
 internal sealed class Guarded(Endpoint endpoint)
 {
     private static readonly PathString[] Roots = ["/api", "/_api", "/metrics", "/healthz"];
-    private static readonly SearchValues<char> Plain = SearchValues.Create("abcdefghijklmnopqrstuvwxyz0123456789-._~/");
+
+    /// <summary>Literal text and names of parameters by turns, with text at both ends.</summary>
+    private readonly string[] _pattern = Split((endpoint as RouteEndpoint)?.RoutePattern);
 
     public Endpoint Endpoint => endpoint;
 
@@ -31,10 +32,18 @@ internal sealed class Guarded(Endpoint endpoint)
 
     public static bool IsOfApi(PathString path) => Array.Exists(Roots, root => path.StartsWithSegments(root));
 
-    /// <summary>In one spelling, whichever the request had: the trail of an object is found by it.</summary>
-    public string PathOf(HttpRequest request) => request.Path.Value is [.., not '/'] path && !path.AsSpan().ContainsAnyExcept(Plain) ? path : Respell(request.RouteValues);
+    /// <summary>The path as the audit has it. In one spelling, whichever the request had: the trail of an object is found by it.</summary>
+    public string ResourceOf(HttpRequest request)
+    {
+        var resource = _pattern[0];
+        for (var i = 1; i < _pattern.Length; i += 2)
+        {
+            resource = resource + Uri.EscapeDataString(Uri.UnescapeDataString(request.RouteValues[_pattern[i]] as string ?? "")) + _pattern[i + 1];
+        }
 
-    private string Respell(RouteValueDictionary values) => string.Concat(((RouteEndpoint)endpoint).RoutePattern.PathSegments.Select(segment => "/" + (segment.Parts[0] is RoutePatternParameterPart part
-        ? Uri.EscapeDataString(Uri.UnescapeDataString(values[part.Name] as string ?? ""))
-        : ((RoutePatternLiteralPart)segment.Parts[0]).Content)));
+        return resource;
+    }
+
+    private static string[] Split(RoutePattern? pattern) => AuditContexts.ResourceOf(string.Concat(
+        pattern?.PathSegments.Select(segment => segment.Parts[0] is RoutePatternParameterPart part ? $"/{{{part.Name}}}" : $"/{((RoutePatternLiteralPart)segment.Parts[0]).Content}") ?? [])).Split('{', '}');
 }

@@ -1,22 +1,23 @@
+using Quorate.Gateway.Hosting;
+
 namespace Quorate.Gateway.Permissions;
 
 /// <summary>
 /// The requests under way, each of which ends when its caller is not let in any more, or has lost a right. Any request can last: it may wait for a lock or a message, send its body slowly,
 /// or be a download. A stream also ends when rights are added, for what it shows was decided when it began.
 /// </summary>
-internal sealed class OpenRequests : IDisposable
+internal sealed class OpenRequests : IRequestEnd, IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
-    private readonly LinkedList<Request> _open = [];
+    private readonly Dictionary<HttpContext, Request> _open = [];
     private readonly AccessDirectory _directory;
     private readonly TimeProvider _time;
     private readonly ITimer _timer;
-    private readonly Func<object, Task> _remove;
 
     public OpenRequests(AccessDirectory directory, TimeProvider time)
     {
-        (_directory, _time, _remove) = (directory, time, Remove);
+        (_directory, _time) = (directory, time);
         _timer = time.CreateTimer(_ => JudgeDue(), null, Interval, Interval);
         directory.Changed += JudgeAll;
     }
@@ -24,11 +25,17 @@ internal sealed class OpenRequests : IDisposable
     /// <summary>Watches a request until it is answered.</summary>
     public void Add(HttpContext context, Admitted admitted, bool isStream)
     {
-        var node = new LinkedListNode<Request>(new(context, admitted, isStream));
-        context.Response.OnCompleted(_remove, node);
         lock (_open)
         {
-            _open.AddLast(node);
+            _open[context] = new Request(admitted, isStream);
+        }
+    }
+
+    public void Ended(HttpContext context)
+    {
+        lock (_open)
+        {
+            _open.Remove(context);
         }
     }
 
@@ -36,16 +43,6 @@ internal sealed class OpenRequests : IDisposable
     {
         _directory.Changed -= JudgeAll;
         _timer.Dispose();
-    }
-
-    private Task Remove(object node)
-    {
-        lock (_open)
-        {
-            _open.Remove((LinkedListNode<Request>)node);
-        }
-
-        return Task.CompletedTask;
     }
 
     private void JudgeAll() => Judge(_ => true);
@@ -60,27 +57,21 @@ internal sealed class OpenRequests : IDisposable
     /// <summary>Not under the lock: the directory locks the mirror, and tells of changes while that is locked.</summary>
     private void Judge(Predicate<Request> isDue)
     {
-        var due = new List<LinkedListNode<Request>>();
+        List<KeyValuePair<HttpContext, Request>> due;
         lock (_open)
         {
-            for (var node = _open.First; node is not null; node = node.Next)
-            {
-                if (isDue(node.Value))
-                {
-                    node.ValueRef.IsJudged = true;
-                    due.Add(node);
-                }
-            }
+            due = [.. _open.Where(each => isDue(each.Value))];
+            due.ForEach(each => _open[each.Key] = each.Value with { IsJudged = true });
         }
 
-        foreach (var node in due.Where(node => !MayGoOn(node.Value)))
+        foreach (var (context, request) in due.Where(each => !MayGoOn(each.Value)))
         {
             lock (_open)
             {
                 // The server uses the context of a request that is answered for another.
-                if (node.List is not null)
+                if (ReferenceEquals(_open.GetValueOrDefault(context).Admitted, request.Admitted))
                 {
-                    node.Value.Context.Abort();
+                    context.Abort();
                 }
             }
         }
@@ -89,5 +80,5 @@ internal sealed class OpenRequests : IDisposable
     private bool MayGoOn(Request request) =>
         request.IsStream ? _directory.IsAsBefore(request.Admitted.Caller) : request.Admitted.ChangesAccess || _directory.HasLostNothing(request.Admitted.Caller);
 
-    private record struct Request(HttpContext Context, Admitted Admitted, bool IsStream, bool IsJudged = false);
+    private readonly record struct Request(Admitted Admitted, bool IsStream, bool IsJudged = false);
 }

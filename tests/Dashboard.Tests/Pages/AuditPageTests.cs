@@ -1,5 +1,8 @@
+using Microsoft.Extensions.DependencyInjection;
 using MudBlazor;
+using Quorate.Dashboard.Components.Controls;
 using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Live;
 
 namespace Quorate.Dashboard.Tests.Pages;
 
@@ -20,6 +23,26 @@ public class AuditPageTests : ConsoleContext
         Assert.All(["anna", "10.0.0.7", "force release lock", "locks/orders/1", "stuck"], word => Assert.Contains(word, rows[0], StringComparison.Ordinal));
         Assert.Contains("list keys × 30", rows[1], StringComparison.Ordinal);
         Assert.Equal($"{Routes.AuditExport}?level=manage", Find(page, "audit-export").GetAttribute("href"));
+    }
+
+    /// <summary>Each refusal would stand in the audit against whoever opened a panel.</summary>
+    [Theory]
+    [InlineData(AccessAreas.Audit, 1)]
+    [InlineData(AccessAreas.Data, 0)]
+    public async Task Trail_IsAskedForOnlyByWhoMayReadIt(string area, int requests)
+    {
+        Gateway.Answer("GET", Routes.Identity, new IdentityView("ada", [], [new(area, AccessLevels.Read)]));
+        Gateway.Answer("GET", $"{Routes.Audit}?resource=locks%2Fl&limit=5", new Page<AuditEntry>([Forced], null));
+        await Services.GetRequiredService<CurrentUser>().StartAsync();
+
+        var trail = Framed<AuditTrail>(builder =>
+        {
+            builder.OpenComponent<AuditTrail>(0);
+            builder.AddComponentParameter(1, nameof(AuditTrail.Of), Routes.Lock("l"));
+            builder.CloseComponent();
+        });
+
+        Eventually(trail, () => Assert.Equal((requests, requests), (All(trail, "audit-trail").Count, Gateway.Requests.Count(request => request.Asked.Contains(Routes.Audit, StringComparison.Ordinal)))));
     }
 
     [Fact]

@@ -38,6 +38,7 @@ public sealed class ApprovalTests(GuardedFixture gateways) : IAsyncLifetime
         Assert.Equal(("anna", "stuck", "DELETE /api/v1/locks/l"), (approval.Account, approval.Reason, approval.Request));
         Assert.Equal(ErrorCodes.Forbidden, (await Assert.ThrowsAsync<QuorateException>(() => _anna.ApproveAsync(approval.Id))).Code);
 
+        await Eventually.HoldsAsync(async () => (await gateways.Strict.Api.GetAsync(Routes.Problems)).Text.Contains(ProblemKinds.ApprovalsOpen, StringComparison.Ordinal));
         Assert.Equal(0, (await _ben.ApproveAsync(approval.Id)).Missing);
 
         Assert.Equal("worker", Assert.Single((await _anna.ForceReleaseLockAsync("l", "stuck")).Released).Owner);

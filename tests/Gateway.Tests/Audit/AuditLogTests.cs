@@ -1,4 +1,5 @@
 using Quorate.Contracts;
+using Quorate.Core.Clocks;
 using Quorate.Gateway.Audit;
 
 namespace Quorate.Gateway.Tests.Audit;
@@ -16,12 +17,12 @@ public sealed class AuditLogTests : IDisposable
     {
         using (var log = new AuditLog(_directory, MaxBytes))
         {
-            log.Append([Entry(1), Entry(2)], Position(7));
+            log.Append(Lines([Entry(1), Entry(2)]), Position(7));
         }
 
         using var again = new AuditLog(_directory, MaxBytes);
         Assert.Equal((2, 7), (again.Last.Entry, again.Last.Positions["c"]));
-        again.Append([Entry(3)], Position(8));
+        again.Append(Lines([Entry(3)]), Position(8));
 
         Assert.Equal([3L, 2, 1], again.Before(long.MaxValue, null, []).Select(entry => entry.Id));
         Assert.Equal([1L], again.Before(2, null, []).Select(entry => entry.Id));
@@ -33,7 +34,7 @@ public sealed class AuditLogTests : IDisposable
     {
         using (var log = new AuditLog(_directory, MaxBytes))
         {
-            log.Append([Entry(1)], Position(1));
+            log.Append(Lines([Entry(1)]), Position(1));
         }
 
         File.AppendAllText(Single(), "{\"id\":2,\"at\":");
@@ -50,8 +51,8 @@ public sealed class AuditLogTests : IDisposable
     public void Verify_AfterAChange_SaysWhere(string from, string to)
     {
         using var log = new AuditLog(_directory, MaxBytes);
-        log.Append([Entry(1), Entry(2)], Position(1));
-        log.Append([Entry(3)], Position(2));
+        log.Append(Lines([Entry(1), Entry(2)]), Position(1));
+        log.Append(Lines([Entry(3)]), Position(2));
         var text = File.ReadAllText(Single());
         Assert.Contains(from, text, StringComparison.Ordinal);
 
@@ -70,6 +71,32 @@ public sealed class AuditLogTests : IDisposable
         File.Delete(Files()[1]);
 
         Assert.Contains("does not go on", log.Verify().Problem, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Writes_LikeAnEarlierOne_AreShortLinesThatReadAsWholeEntries()
+    {
+        using var log = new AuditLog(_directory, MaxBytes);
+        var (lines, anna, ben) = (new AuditLines(), Entry(1), Entry(2) with { Account = "ben" });
+        lines.Add(anna, "anna"u8);
+        lines.Add(ben, "ben"u8);
+        var seen = new Seen("c", 40, anna.Region, HlcTimestamp.FromUnixMs(anna.At.ToUnixTimeMilliseconds() + 5), default, null) { PreviousRevision = 7 };
+
+        Assert.True(lines.TryAddAlike(3, seen, "anna"u8, "kv/a%2Fb"u8, anna.Result));
+        Assert.True(lines.TryAddAlike(4, seen with { Index = 41, PreviousRevision = null }, "ben"u8, "kv/c"u8, anna.Result));
+        Assert.False(lines.TryAddAlike(5, seen, "carl"u8, "kv/c"u8, anna.Result));
+        Assert.False(lines.TryAddAlike(5, seen, "anna"u8, "kv/c"u8, "another result"));
+        Assert.False(lines.TryAddAlike(5, seen with { Region = "elsewhere" }, "anna"u8, "kv/c"u8, anna.Result));
+        Assert.False(lines.TryAddAlike(5, seen, "anna"u8, "kv/\",\n"u8, anna.Result));
+        log.Append(lines, Position(41));
+
+        var third = anna with { Id = 3, At = anna.At.AddMilliseconds(5), Resource = "kv/a%2Fb", Revision = 40, PreviousRevision = 7 };
+        Assert.Equal([ben with { Id = 4, At = third.At, Resource = "kv/c", Revision = 41 }, third, ben, anna], log.Before(long.MaxValue, null, []));
+        Assert.Equal([4], log.Before(long.MaxValue, null, ["\"ben\""u8.ToArray(), "\"kv/c"u8.ToArray()]).Select(entry => entry.Id));
+        Assert.Equal((4, null), (log.Verify().Entries, log.Verify().Problem));
+        File.WriteAllText(Single(), File.ReadAllText(Single()).Replace(",41,0]", ",41,0,0]", StringComparison.Ordinal));
+        Assert.NotNull(log.Verify().Problem);
+        Assert.Equal(3, log.Before(long.MaxValue, null, []).Count());
     }
 
     [Fact]
@@ -98,7 +125,7 @@ public sealed class AuditLogTests : IDisposable
         }
 
         using var again = new AuditLog(_directory, MaxBytes);
-        again.Append([Entry(again.Last.Entry + 1)], Position(1));
+        again.Append(Lines([Entry(again.Last.Entry + 1)]), Position(1));
         again.Anchor();
         Assert.NotNull(again.Verify().Problem);
     }
@@ -109,8 +136,15 @@ public sealed class AuditLogTests : IDisposable
         for (var i = 0; i < files * 5; i++)
         {
             // A fifth of a file each.
-            log.Append([.. Enumerable.Range(0, 1000).Select(_ => Entry(++id) with { Reason = new string('x', 700) })], Position(id));
+            log.Append(Lines([.. Enumerable.Range(0, 1000).Select(_ => Entry(++id) with { Reason = new string('x', 700) })]), Position(id));
         }
+    }
+
+    private static AuditLines Lines(AuditEntry[] entries)
+    {
+        var lines = new AuditLines();
+        Array.ForEach(entries, entry => lines.Add(entry));
+        return lines;
     }
 
     private static AuditEntry Entry(long id) =>

@@ -79,6 +79,21 @@ public sealed class TrailTests(GuardedFixture gateways)
     }
 
     [Fact]
+    public async Task Writes_OfSeveralAtOnce_AreEachRecordedAsWhoseTheyWere()
+    {
+        string[] accounts = ["crowd-1", "crowd-2"];
+        var clients = await Task.WhenAll(accounts.Select(account => gateways.SomebodyAsync(account, "developer")));
+
+        var written = await Task.WhenAll(Enumerable.Range(0, 60).Select(i => clients[i % 2].PutKeyAsync($"crowd/{i}", System.Text.Json.JsonElement.Parse("1"))));
+
+        List<AuditEntry> found = [];
+        await Eventually.HoldsAsync(async () => (found = [.. (await gateways.Admin.ListAuditAsync(operation: "putKey", limit: 1000)).Items.Where(entry => accounts.Contains(entry.Account))]).Count >= 60);
+        Assert.Equal(written.Select((put, i) => (put.Revision, accounts[i % 2], $"kv/crowd%2F{i}")).OrderDescending(), found.Select(entry => (entry.Revision, entry.Account, entry.Resource)));
+        Assert.Equal(60, found.DistinctBy(entry => entry.Id).Count());
+        Assert.Null((await gateways.Admin.VerifyAuditAsync()).Problem);
+    }
+
+    [Fact]
     public async Task Backups_AreEachRecorded()
     {
         using var http = new HttpClient { BaseAddress = gateways.Plain.Address, DefaultRequestHeaders = { Authorization = new("Bearer", await gateways.TokenAsync("copier", "admin")) } };

@@ -11,12 +11,18 @@ namespace Quorate.Core.StateMachine.Audit;
 public sealed record AuditContext(string Account, string Credential, string Address, string Trace, string Level, string Operation, string Resource)
 {
     /// <summary>Decodes <see cref="CommandAudited.Encoded"/>.</summary>
-    /// <param name="like">Lends the texts that are the same.</param>
-    public static AuditContext Decode(ReadOnlyMemory<byte> encoded, AuditContext? like = null)
+    public static AuditContext Decode(ReadOnlyMemory<byte> encoded)
     {
         var reader = new ByteReader(encoded);
-        return new(
-            reader.String(like?.Account), reader.String(like?.Credential), reader.String(like?.Address), reader.String(), reader.String(like?.Level), reader.String(like?.Operation), reader.String());
+        return new(reader.String(), reader.String(), reader.String(), reader.String(), reader.String(), reader.String(), reader.String());
+    }
+
+    /// <summary>Takes <see cref="CommandAudited.Encoded"/> apart without decoding it.</summary>
+    /// <returns>All but the resource, which is the same for a caller who does the same again; and the resource as UTF-8.</returns>
+    public static (ReadOnlyMemory<byte> Who, ReadOnlyMemory<byte> Resource) Split(ReadOnlyMemory<byte> encoded)
+    {
+        var reader = new ByteReader(encoded);
+        return (reader.Skip(texts: 6), reader.Bytes());
     }
 }
 
