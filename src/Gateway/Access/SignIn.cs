@@ -30,9 +30,9 @@ internal sealed class SignIn(AccessDirectory directory, OwnToken first, TimeProv
 
     public static void Map(IEndpointRouteBuilder routes, bool hasProvider)
     {
-        var pages = routes.MapGroup("").NeedsNothing().ExcludeFromDescription().WithMetadata(new RequestSizeLimitAttribute(MaxFormBytes));
+        var open = routes.MapGroup("").NeedsNothing().ExcludeFromDescription().WithMetadata(new RequestSizeLimitAttribute(MaxFormBytes));
         var limits = routes.ServiceProvider.GetRequiredService<RequestLimits>();
-        pages.AddEndpointFilter((call, next) => limits.Tries(call.HttpContext) is { } refused ? new(refused) : next(call));
+        var pages = open.MapGroup("").AddEndpointFilter((call, next) => limits.Tries(call.HttpContext) is { } refused ? new(refused) : next(call));
         pages.MapGet(Routes.SignIn + "/{code}", (string code, SignIn signIn, HttpContext context) => EnterAsync(context, signIn.Use(code), SignInProblems.Token, "/"));
         pages.MapPost(Routes.SignIn, async (HttpContext context, AccessDirectory directory) =>
         {
@@ -48,7 +48,8 @@ internal sealed class SignIn(AccessDirectory directory, OwnToken first, TimeProv
             pages.MapGet(Providers.Callback, () => Results.NotFound());
         }
 
-        pages.MapPost(Routes.SignOut, async (HttpContext context) =>
+        // Not limited: whoever cannot sign out stays signed in.
+        open.MapPost(Routes.SignOut, async (HttpContext context) =>
         {
             await context.SignOutAsync(CookieAuthenticationDefaults.AuthenticationScheme);
             return Results.LocalRedirect(Routes.SignIn);

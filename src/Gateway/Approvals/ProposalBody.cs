@@ -8,7 +8,8 @@ using Quorate.Gateway.Transactions;
 namespace Quorate.Gateway.Approvals;
 
 /// <summary>What the voters of a proposal are shown.</summary>
-internal sealed record ProposalContent(JsonElement? Change, JsonElement? Payload);
+/// <param name="IsFromElsewhere">Another region vouched for who proposed it: an account here of his name has nothing to do with him.</param>
+internal sealed record ProposalContent(JsonElement? Change, JsonElement? Payload, bool IsFromElsewhere = false);
 
 /// <summary>A <see cref="ProposeRequest"/> as its command. What is shown and what is carried out come from the same bytes.</summary>
 internal sealed record ProposalBody(ProposalOpen Command) : IBindableFromHttpContext<ProposalBody>, IEndpointParameterMetadataProvider
@@ -28,7 +29,7 @@ internal sealed record ProposalBody(ProposalOpen Command) : IBindableFromHttpCon
         return new(new ProposalOpen(
             context.Caller()?.Person ?? Anonymous,
             subject,
-            JsonSerializer.SerializeToUtf8Bytes(new ProposalContent(request.Change, request.Payload), ContractJson.Options),
+            JsonSerializer.SerializeToUtf8Bytes(new ProposalContent(request.Change, request.Payload, context.Caller()?.Via is not null), ContractJson.Options),
             change,
             request.Voters!,
             Ballots.QuorumOf("", request.Voters, request.Quorum, leastVoters: 0),

@@ -93,20 +93,26 @@ internal static class ProposalEndpoints
     }
 
     /// <summary>
-    /// A change is carried out with the rights of who proposed it, so it goes on only while he has them. Those of somebody from a provider are known when he asks himself.
+    /// A change is carried out with the rights of who proposed it, so it goes on only while he has them. Those of somebody from a provider, or from another region, are known when he asks himself.
     /// </summary>
     /// <exception cref="RefusedRequestException">He has lost them.</exception>
     private static void RequireProposersRights(Approval proposal, HttpContext context)
     {
-        if (context.Caller() is not { } caller || proposal.Proposal!.Change.IsEmpty
-            || (proposal.Account == caller.Person ? caller.Rights : context.RequestServices.GetRequiredService<AccessDirectory>().RightsOf(proposal.Account)) is not { } rights)
+        if (context.Caller() is not { } caller || proposal.Proposal!.Change.IsEmpty)
+        {
+            return;
+        }
+
+        var content = ContentOf(proposal);
+        var rights = proposal.Account == caller.Person ? caller.Rights : content.IsFromElsewhere ? null : context.RequestServices.GetRequiredService<AccessDirectory>().RightsOf(proposal.Account);
+        if (rights is null)
         {
             return;
         }
 
         try
         {
-            TransactionBody.Parse(new(JsonMarshal.GetRawUtf8Value(ContentOf(proposal).Change!.Value).ToArray()), context, rights);
+            TransactionBody.Parse(new(JsonMarshal.GetRawUtf8Value(content.Change!.Value).ToArray()), context, rights);
         }
         catch (RefusedRequestException)
         {
@@ -119,8 +125,12 @@ internal static class ProposalEndpoints
     /// <summary>What rights are judged by. The subject of a workflow's approval is <c>workflow/run/step</c>, each of which may have slashes: it belongs to whom the workflow does.</summary>
     private static string NameOf(Approval proposal, ClusterState state)
     {
-        var names = proposal.Account.Length > 0 ? [] : proposal.Subject.Index().Where(each => each.Item == '/').Select(each => proposal.Subject[..each.Index]).ToList();
-        return names.Find(name => state.Workflows.Get(name) is not null) ?? names.FirstOrDefault() ?? proposal.Subject;
+        var subject = proposal.Subject;
+        int[] slashes = proposal.Account.Length > 0 ? [] : [.. subject.Index().Where(each => each.Item == '/').Select(each => each.Index)];
+        var runs = from first in slashes from second in slashes where first < second select state.Workflows.GetRun(subject[..first], subject[(first + 1)..second]);
+
+        // Once the run is deleted, the shortest name that the workflow can have had.
+        return runs.FirstOrDefault(run => run?.Steps.Any(step => step.Proposal == proposal.Id) == true)?.Workflow.Name ?? (slashes is [var slash, ..] ? subject[..slash] : subject);
     }
 
     private static Execute<ProposalResponse> Run(Command command) => Execute.Command(command, (ApprovalResult.Stands stands) => ResponseOf(stands));

@@ -13,6 +13,9 @@ internal readonly record struct Seen(string Cluster, long Index, string? Region,
     public IReadOnlyList<string>? Parts { get; init; }
 
     public long? PreviousRevision { get; init; }
+
+    /// <summary>See <see cref="AuditParts.Authorizes"/>.</summary>
+    public bool Authorizes { get; init; }
 }
 
 /// <summary>Hears what a cluster's log says of who did what, and notices what it did not hear.</summary>
@@ -51,7 +54,7 @@ internal sealed class AuditFollower : IDisposable
             if (change.Events[i] is AuditEvent heard)
             {
                 var seen = new Seen(cluster, heard.Index, _region, change.Times[i], change.State.Calendar, heard);
-                Pass(heard is CommandAudited ? seen with { Parts = AuditParts.Of(change, i), PreviousRevision = AuditParts.PreviousRevisionOf(change, i) } : seen);
+                Pass(heard is CommandAudited ? seen with { Parts = AuditParts.Of(change, i), PreviousRevision = AuditParts.PreviousRevisionOf(change, i), Authorizes = AuditParts.Authorizes(change, i) } : seen);
             }
         }
 
@@ -60,7 +63,7 @@ internal sealed class AuditFollower : IDisposable
 
     private void Pass(Seen seen)
     {
-        if (_missingFrom is { } from && _take(seen with { Event = null, MissingFrom = from, Parts = null, PreviousRevision = null }))
+        if (_missingFrom is { } from && _take(new Seen(seen.Cluster, seen.Index, seen.Region, seen.At, seen.Calendar, null, from)))
         {
             _missingFrom = null;
         }

@@ -33,6 +33,12 @@ internal static class AuditParts
     public static long? PreviousRevisionOf(in MirrorChange change, int place) =>
         change.Events[place] is CommandAudited { Result: CommandResult.KvWritten or CommandResult.KvDeleted } && Last<StateEvent.KvChanged>(change, place) is { PreviousRevision: > 0 } key ? key.PreviousRevision : null;
 
+    /// <summary>Whether the command changed who may do what, or is the word of a second person. The same vote again is not.</summary>
+    /// <param name="place">As in <see cref="Of"/>.</param>
+    public static bool Authorizes(in MirrorChange change, int place) => ((CommandAudited)change.Events[place]).Result is var result
+        && (result is AccessResult.Written or AccessResult.Deleted { Existed: true } or ApprovalResult.Rejected or ApprovalResult.Used
+            || (result is ApprovalResult.Voted && Last<ApprovalChanged>(change, place) is not null));
+
     private static IEnumerable<string>? PathsOf(CommandAudited audited, in MirrorChange change, int place) => (audited.Command, audited.Result) switch
     {
         (KvPut put, _) => IfState(put.Key),

@@ -1,5 +1,3 @@
-using Quorate.Core.StateMachine.Access;
-using Quorate.Core.StateMachine.Approvals;
 using Quorate.Core.StateMachine.Audit;
 using Quorate.Gateway.Archive;
 using Quorate.Gateway.Hosting;
@@ -123,15 +121,14 @@ internal sealed partial class AuditRecorder : BackgroundService
     private void Add(in Seen seen, CommandAudited command)
     {
         var (result, (who, resource)) = (WordOf(command.Result, seen.Calendar), AuditContext.Split(command.Encoded));
-        var authorizes = command.Result is AccessResult.Written or AccessResult.Deleted { Existed: true } or ApprovalResult.Voted or ApprovalResult.Rejected or ApprovalResult.Used;
-        var isPlain = !authorizes && command.Reason is null && seen.Parts is null;
+        var isPlain = !seen.Authorizes && command.Reason is null && seen.Parts is null;
         if (isPlain && _waiting.Lines[Writes].TryAddAlike(_last + 1, seen, who.Span, resource.Span, result))
         {
             _last++;
             return;
         }
 
-        Add(seen, new Made(EntryOf(seen, command.Context, Times.Of(seen.At), result, command.Reason, 1), Authorizes: authorizes), isPlain ? who.Span : default);
+        Add(seen, new Made(EntryOf(seen, command.Context, Times.Of(seen.At), result, command.Reason, 1), Authorizes: seen.Authorizes), isPlain ? who.Span : default);
     }
 
     /// <param name="who">As in <see cref="AuditLines.Add"/>.</param>
@@ -236,7 +233,7 @@ internal sealed partial class AuditRecorder : BackgroundService
         context.Trace.Length >= NodeTraces.TraceDigits ? context.Trace[..NodeTraces.TraceDigits] : null, count, seen.PreviousRevision);
 
     /// <param name="Part">Its place among those that one entry of the log tells of.</param>
-    /// <param name="Authorizes">It changes who may do what, or is the word of a second person.</param>
+    /// <param name="Authorizes">See <see cref="AuditParts.Authorizes"/>.</param>
     private readonly record struct Made(AuditEntry Entry, int Part = 0, bool Authorizes = false);
 
     /// <summary>What is written together.</summary>

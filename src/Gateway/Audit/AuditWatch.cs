@@ -10,6 +10,9 @@ namespace Quorate.Gateway.Audit;
 /// </summary>
 internal sealed class AuditWatch(AuditReporter reporter) : IRequestEnd
 {
+    /// <summary>It was ended before its answer began: whether anything was done is not known.</summary>
+    private const string Aborted = "aborted";
+
     /// <summary>Also for whoever hung up: he may have got what he wanted.</summary>
     public void Ended(HttpContext context)
     {
@@ -37,7 +40,7 @@ internal sealed class AuditWatch(AuditReporter reporter) : IRequestEnd
         }
         else if (need.Area is not null && IsWorthNoting(context, endpoint, need, problem?.Status ?? context.Response.StatusCode))
         {
-            reporter.Note(AuditContexts.Of(context, endpoint, need), problem?.Code ?? AuditReporter.Done, ReasonOf(context));
+            reporter.Note(AuditContexts.Of(context, endpoint, need), problem?.Code ?? (context.Response.StatusCode == StatusCodes.Status499ClientClosedRequest ? Aborted : AuditReporter.Done), ReasonOf(context));
         }
     }
 

@@ -69,13 +69,13 @@ public sealed class Members(ClusterClient cluster, ITopologySource topology, ISe
     {
         if (address is null)
         {
-            if (Find(id) is { Retired: true } && !IsMember(id))
+            if (_embedded!.Find(id) is { IsRunning: false } or { Host.Status.LastIndex.Value: > 0 } && await cluster.ReadAsync(state => state.Nodes.Get(id), cancel) is { Retired: true } && HasLeft(id))
             {
-                // It left at another gateway's request, or later than its removal waited, and takes no part any more.
+                // It left at another gateway's request, or later than its removal waited, and takes no part any more. An empty one is that of an earlier attempt, and stays.
                 await StopAsync(id);
             }
 
-            address = _embedded!.Add(id).Address;
+            address = _embedded.Add(id).Address;
             cluster.AddLink(_embedded.CreateLink(id));
         }
 
@@ -90,7 +90,7 @@ public sealed class Members(ClusterClient cluster, ITopologySource topology, ISe
     public async Task<bool> RemoveAsync(string id, CancellationToken cancel)
     {
         var started = time.GetTimestamp();
-        while (IsMember(id) || cluster.Leader is null)
+        while (!HasLeft(id))
         {
             if (time.GetElapsedTime(started) > LeaveLimit)
             {
@@ -103,6 +103,9 @@ public sealed class Members(ClusterClient cluster, ITopologySource topology, ISe
         await StopAsync(id);
         return true;
     }
+
+    /// <summary>Only a leader knows.</summary>
+    private bool HasLeft(string id) => !IsMember(id) && cluster.Leader is not null;
 
     private async Task StopAsync(string id)
     {

@@ -18,7 +18,7 @@ internal static class Listeners
     public static void AddListeners(this WebApplicationBuilder builder)
     {
         var urls = Split(builder.Configuration[UrlsKey] is { Length: > 0 } configured ? configured : DefaultUrl);
-        if (!urls.Any(url => OwnAddress.Suits(BindingAddress.Parse(url))))
+        if (!urls.Any(OwnAddress.Suits))
         {
             // The console asks the API from within, where a certificate is for another name, and no other host is answered.
             urls = [.. urls, "http://127.0.0.1:0"];

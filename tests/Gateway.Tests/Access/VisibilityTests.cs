@@ -129,7 +129,7 @@ public sealed class VisibilityTests(PermissionCluster cluster)
     [Fact]
     public async Task Approval_OfAWorkflow_BelongsToWhomTheWorkflowDoes()
     {
-        foreach (var workflow in (string[])["sales", "team/own"])
+        foreach (var workflow in (string[])["sales", "team", "team/own"])
         {
             (await Admin.PutAsync(Routes.Workflow(workflow), """{"steps":[{"name":"ask","kind":"approval","voters":["boss"]}]}""")).Ok();
         }

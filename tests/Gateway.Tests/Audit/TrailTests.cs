@@ -124,10 +124,11 @@ public sealed class TrailTests(GuardedFixture gateways)
         var id = (await asker.ListApprovalsAsync()).Items.Single(approval => approval.Account == "asker").Id;
 
         await second.ApproveAsync(id);
+        await second.ApproveAsync(id);
         await asker.ForceReleaseLockAsync("agreed");
 
         Assert.Equal($"Approval {id}, given by second.", (await TrailAsync("locks/agreed", 4))[1].Reason);
-        Assert.Contains(Acts(), entry => entry is { Account: "second", OperationId: "approveRequest" });
+        Assert.Single(Acts(), entry => entry is { Account: "second", OperationId: "approveRequest" });
     }
 
     private IEnumerable<AuditEntry> Acts() => gateways.Plain.Service<AuditRecorder>().Logs[0].Before(long.MaxValue, null, []);

@@ -54,6 +54,12 @@ public sealed class ListenersTests
         Listeners.Check(app.Services);
     }
 
+    [Theory]
+    [InlineData("localhost:5080")]
+    [InlineData("http://")]
+    public void Start_WithAMalformedAddress_NamesTheSetting(string url) =>
+        Assert.Contains("urls", Assert.Throws<StartupException>(() => GatewayApplication.CreateBuilder([$"--urls={url}"])).Message, StringComparison.Ordinal);
+
     [Fact]
     public void Console_BesideAListenerAtOneAddress_AsksOnLoopback()
     {

@@ -103,6 +103,10 @@ public sealed class SeparateRegionsTests
         await voter.ApproveAsync(Assert.Single((await voter.ListApprovalsAsync()).Items).Id);
         Assert.Single((await admin.In("us").ForceReleaseLockAsync("l")).Released);
 
+        // Who proposes has no account there.
+        var proposal = await voter.ProposeAsync(new("far", ["admin"], new(Then: [new Operation.Put("far", JsonSerializer.SerializeToElement(1))])));
+        Assert.Equal(ProposalStatuses.Committed, (await admin.In("us").VoteAsync(proposal.Id, new(true))).Status);
+
         async Task<HttpStatusCode> TransactAsync(string role)
         {
             await admin.PutAccountAsync(role, [role]);

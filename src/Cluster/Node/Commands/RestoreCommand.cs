@@ -22,14 +22,20 @@ internal static class RestoreCommand
         }
 
         RequireEmpty(directory);
+        var plain = BackupArchive.IsOne(from) ? null : SnapshotCheck.Of(from);
+        if (plain?.Damage is { } damage)
+        {
+            return NodeCommandLine.Complain(ExitCode.Fault, damage);
+        }
+
         PrivateFiles.Claim(directory);
 
         // Of two restores at once, the one that fails must not clear away what the other has written.
         using var held = DirectoryLock.Acquire(directory, FileOptions.DeleteOnClose);
         RequireEmpty(directory);
-        if (!BackupArchive.IsOne(from))
+        if (plain is not null)
         {
-            return Restore(from, directory, output, reason);
+            return Restore(from, plain, directory, output, reason);
         }
 
         // Inside the directory: where that is a volume, nothing beside it can be written.
@@ -39,7 +45,7 @@ internal static class RestoreCommand
             // The content first: without it, nothing may be left that a node would start with.
             BackupArchive.ExtractSnapshot(from, snapshot);
             output.WriteLine($"The content of blobs is there: {BackupArchive.ExtractChunks(from, new ChunkStore(new DataLayout(directory).Chunks))} chunk(s).");
-            return code = Restore(snapshot, directory, output, reason);
+            return code = Restore(snapshot, SnapshotCheck.Of(snapshot), directory, output, reason);
         }
         catch (EndOfStreamException cut)
         {
@@ -68,9 +74,8 @@ internal static class RestoreCommand
     /// <summary>Without what a new volume has, and the lock.</summary>
     private static string[] ContentOf(string directory) => [.. Directory.EnumerateFileSystemEntries(directory).Where(entry => Path.GetFileName(entry) is not ("lost+found" or DirectoryLock.FileName))];
 
-    private static int Restore(string from, string directory, TextWriter output, string? reason)
+    private static int Restore(string from, SnapshotCheck backup, string directory, TextWriter output, string? reason)
     {
-        var backup = SnapshotCheck.Of(from);
         if (backup.Damage is not null)
         {
             return NodeCommandLine.Complain(ExitCode.Fault, backup.Damage);
