@@ -127,9 +127,15 @@ internal static class ProposalEndpoints
     {
         var subject = proposal.Subject;
         int[] slashes = proposal.Account.Length > 0 ? [] : [.. subject.Index().Where(each => each.Item == '/').Select(each => each.Index)];
-        var runs = from first in slashes from second in slashes where first < second select state.Workflows.GetRun(subject[..first], subject[(first + 1)..second]);
+        var runs =
+            from first in slashes
+            let workflow = subject[..first]
+            where state.Workflows.Get(workflow) is not null
+            from second in slashes
+            where first < second
+            select state.Workflows.GetRun(workflow, subject[(first + 1)..second]);
 
-        // Once the run is deleted, the shortest name that the workflow can have had.
+        // Once the run or its workflow is deleted, the shortest name that the workflow can have had.
         return runs.FirstOrDefault(run => run?.Steps.Any(step => step.Proposal == proposal.Id) == true)?.Workflow.Name ?? (slashes is [var slash, ..] ? subject[..slash] : subject);
     }
 

@@ -12,7 +12,7 @@ namespace Quorate.Gateway.Audit;
 /// {"id":7,"at":"2026-05-01T12:00:00+00:00","account":"shop", … ,"resource":"kv/a","result":"kv_written","revision":41, … }
 /// [1,8,3,"kv/b",42,17]      like the entry 1 line up; id 8, 3 ms after it, revision 42, previous revision 17 (0: none)
 /// </code>
-/// That is a sixth of the bytes to write, hash and keep, and no object is made for it.
+/// That leaves fewer bytes to write, hash and keep, and no object is made for it.
 /// </summary>
 /// <remarks>Not thread-safe.</remarks>
 internal sealed partial class AuditLines

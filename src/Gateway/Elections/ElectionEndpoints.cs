@@ -20,8 +20,11 @@ internal static class ElectionEndpoints
     }
 
     /// <summary>Lists elections, each with its newest past terms.</summary>
-    private static Query<Page<ElectionView>> ListElections(TableQuery<ElectionState, ElectionsTable> query, HttpContext context) =>
-        query.Answer((state, prefix, after) => state.Elections.Range(prefix, after).Where(election => context.Rights().Reads(AccessAreas.Elections, election.Name)), ElectionViews.Listed);
+    private static Query<Page<ElectionView>> ListElections(TableQuery<ElectionState, ElectionsTable> query, HttpContext context)
+    {
+        var rights = context.Rights();
+        return query.Answer((state, prefix, after) => state.Elections.Range(prefix, after).Where(election => rights.Reads(AccessAreas.Elections, election.Name)), ElectionViews.Listed);
+    }
 
     /// <summary>Shows an election with its leader, who waits, and its past terms.</summary>
     private static Query<ElectionView> GetElection(SegmentName name) => Query.Of(

@@ -27,7 +27,7 @@ public sealed class LatencyWindow
         }
     }
 
-    /// <summary>Those of a full window are up to a second old: sorting it for everybody who asks would take some percent of a busy machine.</summary>
+    /// <summary>Those of a full window are up to a second old: it is not sorted anew for everybody who asks.</summary>
     public LatencyFigures Figures()
     {
         var (now, recent) = (Stopwatch.GetTimestamp(), new List<long>());
