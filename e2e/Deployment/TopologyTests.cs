@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using System.Net.NetworkInformation;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
@@ -48,6 +49,8 @@ public sealed class TopologyTests : IDisposable
             Assert.Contains("postgres", $"{(await AskAsync(Routes.Archive))["database"]}", StringComparison.OrdinalIgnoreCase);
             await Deadlines.EventuallyAsync(async () => (await AskAsync("/api/v1/changes"))["items"]!.AsArray().Count > 0, "PostgreSQL has history");
 
+            await Deadlines.EventuallyAsync(() => RestAsync("n1", "n2", "n3", "gateway1", "gateway2"), "nodes and gateways rest while nobody asks");
+
             // The gateway that the proxy has chosen for this address, and the leader.
             await KillAsync(Find(@"gateway\d", $"{await AskAsync(Routes.Settings)}").Single());
             await KillAsync($"{(await AskAsync(Routes.Cluster))["leader"]}");
@@ -82,7 +85,23 @@ public sealed class TopologyTests : IDisposable
 
     private string In(string file) => Path.Combine(_data.Path, file);
 
-    private Task<string> KillAsync(string service) => LocalServer.RunAsync("kill", "-KILL", File.ReadAllText(In($"{service}.pid")).Trim());
+    private int IdOf(string service) => int.Parse(File.ReadAllText(In($"{service}.pid")), CultureInfo.InvariantCulture);
+
+    private Task<string> KillAsync(string service) => LocalServer.RunAsync("kill", "-KILL", $"{IdOf(service)}");
+
+    /// <summary>Whether none takes more than a fifth of a core for a second. A thread that spins takes all that it gets.</summary>
+    private async Task<bool> RestAsync(params string[] services)
+    {
+        var (before, window) = (Array.ConvertAll(services, Used), TimeSpan.FromSeconds(1));
+        await Task.Delay(window);
+        return services.Zip(before).All(each => Used(each.First) - each.Second < window / 5);
+
+        TimeSpan Used(string service)
+        {
+            using var process = Process.GetProcessById(IdOf(service));
+            return process.TotalProcessorTime;
+        }
+    }
 
     private Task<string> CurlAsync(string path, params string[] options) =>
         LocalServer.RunAsync("curl", ["-sS", "--noproxy", "*", "--max-time", "30", "--cacert", In("secrets/ca.crt"), .. options, $"https://localhost:{_port}{path}"]);

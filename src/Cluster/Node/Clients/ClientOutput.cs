@@ -123,11 +123,7 @@ internal sealed class ClientOutput
 
     /// <summary>Writes what <see cref="Flush"/> could not, and the status now and then. To be called again and again by one thread.</summary>
     /// <exception cref="IOException">The connection broke, the client takes nothing, or asks without reading.</exception>
-    public void Pump()
-    {
-        _socket.Pump(ClientProtocol.ReportInterval);
-        Flush();
-    }
+    public void Pump() => _socket.Pump(ClientProtocol.ReportInterval);
 
     /// <summary>Nothing is written any more; ends a waiting <see cref="Pump"/>.</summary>
     public void Close()

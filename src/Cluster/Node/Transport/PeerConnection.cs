@@ -241,9 +241,9 @@ internal sealed class PeerConnection
         var sending = new List<Message>();
         var output = new SocketOutput(stream, _tls is null ? _socket : null, writer => EncodeQueued(writer, sending));
         _output = output;
+        output.Flush();
         while (!IsClosedByUs)
         {
-            output.Flush();
             output.Pump(IdleProbe);
             if (!IsClosedByUs && IsClosedByPeer())
             {

@@ -71,7 +71,10 @@ internal sealed class SocketOutput(Stream stream, Socket? direct, Action<ByteWri
         }
     }
 
-    /// <summary>Waits until there is something that the callers of <see cref="Flush"/> could not write, and writes it, waiting for the socket.</summary>
+    /// <summary>
+    /// Waits until there is something that the callers of <see cref="Flush"/> could not write, or the time is over, and writes whatever waits then, waiting for the socket.
+    /// Its thread does not call <see cref="Flush"/> between two turns: where the connection is encrypted, that would wake it at once, again and again.
+    /// </summary>
     /// <exception cref="IOException">The connection broke, or the other end takes nothing.</exception>
     public void Pump(TimeSpan atMost)
     {
@@ -83,7 +86,7 @@ internal sealed class SocketOutput(Stream stream, Socket? direct, Action<ByteWri
             }
         }
 
-        for (var works = HasWork; works; works = _asked)
+        do
         {
             lock (_turn)
             {
@@ -93,6 +96,7 @@ internal sealed class SocketOutput(Stream stream, Socket? direct, Action<ByteWri
 
             Interlocked.MemoryBarrier();
         }
+        while (_asked);
     }
 
     /// <summary>Ends the wait of <see cref="Pump"/>.</summary>
