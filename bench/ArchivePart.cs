@@ -45,7 +45,7 @@ internal static class ArchivePart
         await using var postgres = new LocalPostgres(fsync: true);
         await postgres.StartAsync();
         string[] settings = ["--ConnectionStrings:ArchiveFile", workspace.Body("archive", System.Text.Encoding.UTF8.GetBytes(postgres.Connection()))];
-        var cost = await new CostPart("archive", Title, ["--Archive:Enabled", "false"], settings, 0.97).MeasureAsync(workspace, options, cancel);
+        var cost = await new CostPart("archive", Title, 0.97, (place, prefix, with) => new AllInOne(place, prefix, with ? settings : ["--Archive:Enabled", "false"])).MeasureAsync(workspace, options, cancel);
 
         Progress.Say("  making a month of history");
         await postgres.QueryAsync(Month);

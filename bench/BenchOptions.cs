@@ -19,7 +19,7 @@ internal sealed record BenchOptions(
         Usage: bench/compare.sh [options]
 
           --quick               2 rounds of 2 s, 5 failovers, 20,000 keys; the report goes to artifacts/bench
-          --only A,B            some of: earlier limits writes memory reads batch locks queues failover raft snapshot longqueue blobs regions flood signin archive engine observing workflows (default all)
+          --only A,B            some of: earlier limits writes memory reads batch locks queues failover raft snapshot longqueue blobs regions flood signin tls archive engine observing workflows (default all)
           --rounds N            rounds per row, 1 to 1000 (default 5)
           --seconds N           seconds per round, 1 to 600 (default 5)
           --earlier DIR         also measure this version beside an earlier one: writes, locks, failover. DIR: its checkout, built with
@@ -29,7 +29,7 @@ internal sealed record BenchOptions(
           --help                this text
         """;
 
-    private static readonly string[] Parts = ["earlier", "limits", "writes", "memory", "reads", "batch", "locks", "queues", "failover", "raft", "snapshot", "longqueue", "blobs", "regions", "flood", "signin", "archive", "engine", "observing", "workflows"];
+    private static readonly string[] Parts = ["earlier", "limits", "writes", "memory", "reads", "batch", "locks", "queues", "failover", "raft", "snapshot", "longqueue", "blobs", "regions", "flood", "signin", "tls", "archive", "engine", "observing", "workflows"];
 
     /// <summary>The limits stand beside consensus alone, and so come with it.</summary>
     public bool Includes(string part) => Only.Count == 0 || Only.Contains(part) || (part == "limits" && Only.Contains("raft"));

@@ -5,11 +5,16 @@ using Quorate.Bench.Report;
 
 namespace Quorate.Bench;
 
-/// <summary>What a feature costs writes: a gateway with it beside one without, the two taking turns.</summary>
-/// <param name="Target">The share of the writes that is to remain.</param>
-internal sealed record CostPart(string Id, string Title, string[] Without, string[] With, double Target)
+/// <summary>What a feature costs writes: a cluster with it beside one without, the two taking turns.</summary>
+/// <param name="Target">The share of the writes that is to remain; null: none is set.</param>
+internal sealed record CostPart(string Id, string Title, double? Target, params CostPart.Setup[] Setups)
 {
-    public static readonly CostPart SignIn = new("signin", "Writes with a token and the audit", [], ["--Auth:Mode", "Tokens"], 0.95) { AlsoApart = true };
+    public static readonly CostPart SignIn = new(
+        "signin", "Writes with a token and the audit", 0.95,
+        (workspace, prefix, with) => new AllInOne(workspace, prefix, Tokens(with)),
+        (workspace, prefix, with) => new QuorateCluster(workspace, prefix) { GatewaySettings = Tokens(with) });
+
+    public static readonly CostPart Tls = new("tls", "Writes with TLS between nodes and gateway", null, (workspace, prefix, with) => new QuorateCluster(workspace, prefix) { IsEncrypted = with });
 
     /// <summary>
     /// Differences of a few parts in a hundred show only once the runtime has compiled everything for the last time, which takes a minute of load on two slow cores. In turns, so that neither has
@@ -20,21 +25,27 @@ internal sealed record CostPart(string Id, string Title, string[] Without, strin
 
     private static readonly int[] Connections = [64, 1];
 
-    /// <summary>Whether it is measured with nodes in processes of their own too.</summary>
-    private bool AlsoApart { get; init; }
+    /// <param name="prefix">Of its folders.</param>
+    /// <param name="with">Whether it has the feature.</param>
+    public delegate IPeer Setup(Workspace workspace, string prefix, bool with);
 
-    public async Task<Section> MeasureAsync(Workspace workspace, BenchOptions options, CancellationToken cancel) => new(
-        Title,
-        [
-            .. await CompareAsync((prefix, settings) => new AllInOne(workspace, prefix, settings), options, cancel),
-            .. AlsoApart ? await CompareAsync((prefix, settings) => new QuorateCluster(workspace, prefix) { GatewaySettings = settings }, options, cancel) : [],
-        ],
-        ["Both run at the same time; one of them works at a time. The ratio is the median of the ratios of the rounds, with its 95 % confidence interval in parentheses."]);
-
-    private async Task<List<Comparison>> CompareAsync(Func<string, string[], IPeer> make, BenchOptions options, CancellationToken cancel)
+    public async Task<Section> MeasureAsync(Workspace workspace, BenchOptions options, CancellationToken cancel)
     {
-        await using var without = make($"no-{Id}-", Without);
-        await using var with = make($"{Id}-", With);
+        var rows = new List<Comparison>();
+        foreach (var setup in Setups)
+        {
+            rows.AddRange(await CompareAsync(setup, workspace, options, cancel));
+        }
+
+        return new(Title, rows, ["Both run at the same time; one of them works at a time. The ratio is the median of the ratios of the rounds, with its 95 % confidence interval in parentheses."]);
+    }
+
+    private static string[] Tokens(bool with) => with ? ["--Auth:Mode", "Tokens"] : [];
+
+    private async Task<List<Comparison>> CompareAsync(Setup make, Workspace workspace, BenchOptions options, CancellationToken cancel)
+    {
+        await using var without = make(workspace, $"no-{Id}-", with: false);
+        await using var with = make(workspace, $"{Id}-", with: true);
         IPeer[] peers = [without, with];
         foreach (var peer in peers)
         {

@@ -28,6 +28,9 @@ internal sealed class QuorateCluster : IPeer, IFailoverPeer
 
     public string[] GatewaySettings { get; init; } = [];
 
+    /// <summary>Whether nodes and gateway speak TLS with each other.</summary>
+    public bool IsEncrypted { get; init; }
+
     public string Name => "3 nodes + gateway";
 
     public IReadOnlyList<PeerProcess> Processes =>
@@ -40,14 +43,23 @@ internal sealed class QuorateCluster : IPeer, IFailoverPeer
 
     private string Members => string.Join(',', _ports.Select(node => $"{node.Key}=127.0.0.1:{node.Value}"));
 
+    private string Program => _workspace.Executable("src/Cluster/Node", "quorate-node");
+
+    private string Certificates => _workspace.Folder(_prefix + "certs");
+
     public async Task StartAsync(CancellationToken cancel)
     {
+        if (IsEncrypted)
+        {
+            await LocalServer.RunAsync(Program, "certs", "--out", Certificates, "--nodes", string.Join(',', _ports.Keys), "--gateways", "gateway");
+        }
+
         foreach (var node in _ports.Keys)
         {
             StartNode(node);
         }
 
-        _gateway = new GatewayProcess(_workspace, _prefix + "gateway", ["--members", Members, .. GatewaySettings]);
+        _gateway = new GatewayProcess(_workspace, _prefix + "gateway", ["--members", Members, .. Tls("--Cluster:Tls", "gateway"), .. GatewaySettings]);
         await _gateway.AwaitReadyAsync(cancel);
         await Wait.UntilAsync("all nodes are healthy", CatchUpLimit, async attempt =>
         {
@@ -127,14 +139,12 @@ internal sealed class QuorateCluster : IPeer, IFailoverPeer
     private static bool AllHealthy(Topology topology) =>
         topology.Leader is not null && topology.Nodes.Count == 3 && topology.Nodes.All(node => node.Health == NodeHealths.Healthy);
 
+    private string[] Tls(string option, string name) => IsEncrypted ? [option, Path.Combine(Certificates, name)] : [];
+
     private void StartNode(string node)
     {
         var folder = _workspace.Folder(_prefix + node);
         _nodes[node] = new ChildProcess(
-            node, _workspace.Executable("src/Cluster/Node", "quorate-node"), folder,
-            "--id", node,
-            "--listen", $"127.0.0.1:{_ports[node]}",
-            "--peers", Members,
-            "--data", Path.Combine(folder, "data"));
+            node, Program, folder, ["--id", node, "--listen", $"127.0.0.1:{_ports[node]}", "--peers", Members, "--data", Path.Combine(folder, "data"), .. Tls("--tls", node)]);
     }
 }
