@@ -10,6 +10,7 @@ internal sealed class OpenRequests : IRequestEnd, IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
+    private readonly Lock _gate = new();
     private readonly Dictionary<HttpContext, Request> _open = [];
     private readonly AccessDirectory _directory;
     private readonly TimeProvider _time;
@@ -25,7 +26,7 @@ internal sealed class OpenRequests : IRequestEnd, IDisposable
     /// <summary>Watches a request until it is answered.</summary>
     public void Add(HttpContext context, Admitted admitted, bool isStream)
     {
-        lock (_open)
+        lock (_gate)
         {
             _open[context] = new Request(admitted, isStream);
         }
@@ -33,7 +34,7 @@ internal sealed class OpenRequests : IRequestEnd, IDisposable
 
     public void Ended(HttpContext context)
     {
-        lock (_open)
+        lock (_gate)
         {
             _open.Remove(context);
         }
@@ -58,7 +59,7 @@ internal sealed class OpenRequests : IRequestEnd, IDisposable
     private void Judge(Predicate<Request> isDue)
     {
         List<KeyValuePair<HttpContext, Request>> due;
-        lock (_open)
+        lock (_gate)
         {
             due = [.. _open.Where(each => isDue(each.Value))];
             due.ForEach(each => _open[each.Key] = each.Value with { IsJudged = true });
@@ -66,7 +67,7 @@ internal sealed class OpenRequests : IRequestEnd, IDisposable
 
         foreach (var (context, request) in due.Where(each => !MayGoOn(each.Value)))
         {
-            lock (_open)
+            lock (_gate)
             {
                 // The server uses the context of a request that is answered for another.
                 if (ReferenceEquals(_open.GetValueOrDefault(context).Admitted, request.Admitted))
