@@ -5,6 +5,7 @@ if (args is [Supervisor.Verb, var pipe, .. var guarded])
     return await Supervisor.RunAsync(pipe, guarded);
 }
 
+Quorate.Gateway.Hosting.LoopbackBypass.Begin();
 var root = new RootCommand("Locks, elections, keys and queues of a Quorate cluster, and the cluster itself.")
 {
     Call.Url, Call.ContextName, Call.Format, Call.Why,

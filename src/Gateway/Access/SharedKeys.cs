@@ -19,6 +19,9 @@ internal sealed class SharedKeys(ClusterSecret secret, ConsoleKeys files, Renewa
     private const int TagBytes = 16;
     private const int Overhead = NonceBytes + TagBytes;
 
+    /// <summary>Copies for secrets that this gateway lacks stay, up to so many: the gateway that made them would put them back at once.</summary>
+    private const int MostForeign = 4;
+
     /// <summary>How long after the end of a key somebody may still show what it protects.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromDays(30);
 
@@ -53,7 +56,7 @@ internal sealed class SharedKeys(ClusterSecret secret, ConsoleKeys files, Renewa
     private async Task<bool> ExchangeAsync(CancellationToken cancel)
     {
         var secrets = secret.DeriveKeys(Purpose);
-        var own = files.GetAllElements().Where(key => key.Attribute("id") is not null).ToDictionary(key => key.Attribute("id")!.Value, StringComparer.Ordinal);
+        var own = files.GetAllElements().Where(key => key.Attribute("id") is not null).DistinctBy(key => key.Attribute("id")!.Value).ToDictionary(key => key.Attribute("id")!.Value, StringComparer.Ordinal);
         var shared = cluster.Peek(state => state.Access.All(AccessKind.GatewayKey).ToDictionary(entry => entry.Name, entry => entry.Values, StringComparer.Ordinal));
         var isNews = false;
         foreach (var (id, copies) in shared.Where(entry => !own.ContainsKey(entry.Key)))
@@ -76,8 +79,9 @@ internal sealed class SharedKeys(ClusterSecret secret, ConsoleKeys files, Renewa
             {
                 var left = (DateTimeOffset)key.Element("expirationDate")! + Grace - time.GetUtcNow();
                 var text = key.ToString(SaveOptions.DisableFormatting);
+                var foreign = shared.GetValueOrDefault(id, []).Where(copy => secrets.All(secret => Open(secret, id, [copy]) is null)).Take(MostForeign);
                 if (left > TimeSpan.Zero
-                    && await cluster.ExecuteAsync(new GatewayKeyPut(id, [.. secrets.Select(secret => Seal(secret, id, text))], (long)left.TotalMilliseconds), WriteOptions.None, cancel) is not AccessResult.Written)
+                    && await cluster.ExecuteAsync(new GatewayKeyPut(id, [.. secrets.Select(secret => Seal(secret, id, text)), .. foreign], (long)left.TotalMilliseconds), WriteOptions.None, cancel) is not AccessResult.Written)
                 {
                     return false;
                 }

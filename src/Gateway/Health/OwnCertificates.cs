@@ -1,42 +1,39 @@
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
+using Quorate.Gateway.Hosting;
+using Quorate.Node.Transport;
 
 namespace Quorate.Gateway.Health;
 
-/// <summary>The certificates in this gateway's directories, read once a minute.</summary>
-internal sealed class OwnCertificates(IConfiguration configuration, TimeProvider time)
+/// <summary>Follows the files with this gateway's certificates and secrets as its connections do: it knows what is in use, and logs a renewal that has failed.</summary>
+internal sealed class OwnCertificates : IDisposable
 {
-    private static readonly string[] Settings = ["Gateway:Tls", "Cluster:Tls", "Regions:Tls"];
-    private static readonly string[] Files = ["tls.crt", "ca.crt"];
+    private static readonly string[] Directories = [Listeners.TlsKey, "Cluster:Tls", "Regions:Tls"];
+    private static readonly string[] SecretKeys = ["Cluster:Secret", "Regions:Secret"];
 
-    private List<KeyValuePair<string, DateTimeOffset>> _ends = [];
-    private DateTimeOffset _readAt;
+    private readonly Dictionary<string, TlsFiles> _certificates = [];
+    private readonly RenewalWatch _renewals;
+
+    public OwnCertificates(IConfiguration configuration, ILogger<OwnCertificates> logger)
+    {
+        foreach (var key in Directories)
+        {
+            if (Secrets.ReadTls(configuration, key, []) is { } files)
+            {
+                _certificates[configuration[key]!] = files;
+            }
+        }
+
+        var secrets = Array.ConvertAll(SecretKeys, key => Secrets.Read(configuration, key, []));
+        _renewals = new RenewalWatch(() => [.. _certificates.Values.Select(files => files.Problem), .. secrets.Select(secret => secret?.Problem)], logger);
+    }
 
     /// <summary>By file. Of several authorities in one the last counts: the others are being replaced.</summary>
-    public IReadOnlyList<KeyValuePair<string, DateTimeOffset>> Ends()
-    {
-        if (time.GetUtcNow() - _readAt >= TimeSpan.FromMinutes(1))
-        {
-            _readAt = time.GetUtcNow();
-            _ends = [.. Settings.Select(key => configuration[key]).Where(directory => !string.IsNullOrEmpty(directory)).Distinct().SelectMany(_ => Files, (directory, file) => Path.Combine(directory!, file)).SelectMany(Read)];
-        }
+    public IReadOnlyList<KeyValuePair<string, DateTimeOffset>> Ends() => [.. _certificates.SelectMany(each => EndsOf(each.Key, each.Value))];
 
-        return _ends;
-    }
+    public void Dispose() => _renewals.Dispose();
 
-    private static IEnumerable<KeyValuePair<string, DateTimeOffset>> Read(string file)
-    {
-        try
-        {
-            var all = new X509Certificate2Collection();
-            all.ImportFromPemFile(file);
-            var ends = all.Select(certificate => new DateTimeOffset(certificate.NotAfter)).ToList();
-            return ends.Count == 0 ? [] : [new(file, file.EndsWith(Files[0], StringComparison.Ordinal) ? ends.Min() : ends.Max())];
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or CryptographicException)
-        {
-            // It is being replaced.
-            return [];
-        }
-    }
+    private static KeyValuePair<string, DateTimeOffset>[] EndsOf(string directory, TlsFiles files) =>
+    [
+        new(Path.Combine(directory, "tls.crt"), files.Certificate.IntermediateCertificates.Append(files.Certificate.TargetCertificate).Min(certificate => certificate.NotAfter)),
+        new(Path.Combine(directory, "ca.crt"), files.Authorities.Max(certificate => certificate.NotAfter)),
+    ];
 }

@@ -1,5 +1,7 @@
+using System.Xml;
 using System.Xml.Linq;
 using Microsoft.AspNetCore.DataProtection.Repositories;
+using Quorate.Node.Diagnostics;
 
 namespace Quorate.Gateway.Hosting;
 
@@ -11,6 +13,7 @@ internal sealed partial class ConsoleKeys(DirectoryInfo directory, ILoggerFactor
 {
     private readonly ILogger _logger = loggers.CreateLogger("Quorate.Console");
     private readonly Dictionary<string, XElement> _unwritten = [];
+    private readonly FaultNews _news = new();
 
     public override IReadOnlyCollection<XElement> GetAllElements()
     {
@@ -25,7 +28,7 @@ internal sealed partial class ConsoleKeys(DirectoryInfo directory, ILoggerFactor
             }
 
             IReadOnlyCollection<XElement> written = [];
-            Tried(() => written = base.GetAllElements());
+            Tried(() => written = [.. Directory.EnumerateFiles("*.xml").Select(Read).OfType<XElement>()]);
             return [.. written, .. _unwritten.Values];
         }
     }
@@ -39,6 +42,25 @@ internal sealed partial class ConsoleKeys(DirectoryInfo directory, ILoggerFactor
                 _unwritten[friendlyName] = element;
                 NotWritten(_logger, Directory.FullName, error.Message);
             }
+        }
+    }
+
+    /// <returns>Null when the file is damaged, as after a loss of power: the other keys stay good.</returns>
+    private XElement? Read(FileInfo file)
+    {
+        try
+        {
+            using var stream = file.OpenRead();
+            return XElement.Load(stream);
+        }
+        catch (Exception error) when (error is XmlException or IOException or UnauthorizedAccessException)
+        {
+            if (_news.IsNews(file.Name))
+            {
+                NotRead(_logger, file.FullName, error.Message);
+            }
+
+            return null;
         }
     }
 
@@ -58,4 +80,7 @@ internal sealed partial class ConsoleKeys(DirectoryInfo directory, ILoggerFactor
 
     [LoggerMessage(3230, LogLevel.Warning, "The console's keys cannot be written to {Directory} and stay in memory: {Problem} Make room there, or check its owner.")]
     private static partial void NotWritten(ILogger logger, string directory, string problem);
+
+    [LoggerMessage(3231, LogLevel.Warning, "The console's key {File} cannot be read and is left out: {Problem} Delete the file; whoever signed in with it may have to again.")]
+    private static partial void NotRead(ILogger logger, string file, string problem);
 }

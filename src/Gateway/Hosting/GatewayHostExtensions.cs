@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -55,6 +56,7 @@ internal static class GatewayHostExtensions
         }
 
         PrivateFiles.Begin();
+        LoopbackBypass.Begin();
         var keys = new DirectoryInfo(Path.Combine(GatewayConfiguration.DataDirectory(builder.Configuration), "keys"));
         builder.Services.AddDataProtection().SetApplicationName("quorate");
         builder.Services.AddSingleton(provider => new ConsoleKeys(keys, provider.GetRequiredService<ILoggerFactory>()));
@@ -66,7 +68,7 @@ internal static class GatewayHostExtensions
     }
 
     /// <summary>Starts everything and listens.</summary>
-    /// <exception cref="StartupException">The address is taken.</exception>
+    /// <exception cref="StartupException">The address is taken, not allowed or not this machine's, or lacks a certificate.</exception>
     public static async Task StartListeningAsync(this WebApplication app)
     {
         ConnectionLimit.Apply(app.Services);
@@ -77,6 +79,14 @@ internal static class GatewayHostExtensions
         catch (IOException error) when (error is not StorageException)
         {
             throw new StartupException($"{error.Message.TrimEnd('.')}. Stop what listens there, or choose another address with --urls.");
+        }
+        catch (SocketException error)
+        {
+            throw new StartupException($"Cannot listen at {app.Configuration[Listeners.UrlsKey]}: {error.Message}. Choose an address of this machine with --urls; a port below 1024 needs privileges.");
+        }
+        catch (InvalidOperationException error) when (error.Message.Contains("HTTPS endpoint", StringComparison.Ordinal))
+        {
+            throw new StartupException($"https needs a certificate: name its directory with {Listeners.TlsKey}.");
         }
 
         app.Services.GetRequiredService<ServerLogs>().AreHeard = true;

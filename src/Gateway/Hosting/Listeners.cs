@@ -12,22 +12,22 @@ internal static class Listeners
 {
     public const string UrlsKey = "urls";
     public const string Http2UrlsKey = "Gateway:Http2Urls";
+    public const string TlsKey = "Gateway:Tls";
 
     private const string DefaultUrl = "http://localhost:5080";
+    private const string EndpointsKey = "Kestrel:Endpoints";
+
+    /// <summary>The console asks the API from within, where a certificate is for another name, and no other host is answered.</summary>
+    private const string OwnUrl = "http://127.0.0.1:0";
 
     public static void AddListeners(this WebApplicationBuilder builder)
     {
         var urls = Split(builder.Configuration[UrlsKey] is { Length: > 0 } configured ? configured : DefaultUrl);
-        if (!urls.Any(OwnAddress.Suits))
-        {
-            // The console asks the API from within, where a certificate is for another name, and no other host is answered.
-            urls = [.. urls, "http://127.0.0.1:0"];
-        }
-
+        urls = urls.Any(OwnAddress.Suits) ? urls : [.. urls, OwnUrl];
         var http2 = Split(builder.Configuration[Http2UrlsKey]);
         var connections = new BoundedConnections();
         var errors = new List<string>();
-        var tls = Secrets.ReadTls(builder.Configuration, "Gateway:Tls", errors);
+        var tls = Secrets.ReadTls(builder.Configuration, TlsKey, errors);
         if (errors.Count > 0)
         {
             throw new StartupException(errors);
@@ -55,9 +55,14 @@ internal static class Listeners
                 });
             }
 
-            // Naming one listener here replaces the configured addresses, so all are named.
-            Bind(kestrel, http2.Length > 0 ? urls : [], _ => { });
-            Bind(kestrel, http2, listen => listen.Protocols = HttpProtocols.Http2);
+            // Naming one listener here replaces the configured addresses, so all are named. Endpoints replace them too.
+            var endpoints = EndpointsOf(builder.Configuration).ToList();
+            Bind(kestrel, http2.Length > 0 ? urls : endpoints.Count > 0 && !endpoints.Any(OwnAddress.Suits) ? [OwnUrl] : [], Encrypt);
+            Bind(kestrel, http2, (listen, address) =>
+            {
+                listen.Protocols = HttpProtocols.Http2;
+                Encrypt(listen, address);
+            });
         });
         builder.WebHost.UseUrls(urls);
     }
@@ -68,12 +73,12 @@ internal static class Listeners
     {
         var kestrel = services.GetRequiredService<IOptions<KestrelServerOptions>>().Value;
         kestrel.ConfigurationLoader?.Load();
-        if (!services.GetRequiredService<IConfiguration>().GetSection("Kestrel:Endpoints").GetChildren().Any())
+        if (!EndpointsOf(services.GetRequiredService<IConfiguration>()).Any())
         {
             // Endpoints take the place of addresses, which are otherwise bound one after the other.
             var trial = new KestrelServerOptions();
             trial.ConfigureEndpointDefaults(listen => Judge(listen, services.GetRequiredService<IConfiguration>()));
-            Bind(trial, Split(services.GetRequiredService<IConfiguration>()[UrlsKey]), _ => { });
+            Bind(trial, Split(services.GetRequiredService<IConfiguration>()[UrlsKey]), (_, _) => { });
         }
     }
 
@@ -82,22 +87,31 @@ internal static class Listeners
 
     public static string[] Split(string? urls) => (urls ?? "").Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
-    private static void Bind(KestrelServerOptions kestrel, IEnumerable<string> urls, Action<ListenOptions> configure)
+    private static void Bind(KestrelServerOptions kestrel, IEnumerable<string> urls, Action<ListenOptions, BindingAddress> configure)
     {
         foreach (var address in urls.Select(BindingAddress.Parse))
         {
             if (IPAddress.TryParse(address.Host, out var ip))
             {
-                kestrel.Listen(ip, address.Port, configure);
+                kestrel.Listen(ip, address.Port, listen => configure(listen, address));
             }
             else if (address.Host.Equals("localhost", StringComparison.OrdinalIgnoreCase))
             {
-                kestrel.ListenLocalhost(address.Port, configure);
+                kestrel.ListenLocalhost(address.Port, listen => configure(listen, address));
             }
             else
             {
-                kestrel.ListenAnyIP(address.Port, configure);
+                kestrel.ListenAnyIP(address.Port, listen => configure(listen, address));
             }
+        }
+    }
+
+    /// <summary>A listener that is named in code knows nothing of its address's scheme.</summary>
+    private static void Encrypt(ListenOptions listen, BindingAddress address)
+    {
+        if (address.Scheme.Equals(Uri.UriSchemeHttps, StringComparison.OrdinalIgnoreCase))
+        {
+            listen.UseHttps();
         }
     }
 
@@ -110,7 +124,7 @@ internal static class Listeners
             return;
         }
 
-        var isOpen = UrlsOf(configuration).Any(url => !url.StartsWith("https://", StringComparison.OrdinalIgnoreCase) && !IsLoopback(url));
+        var isOpen = UrlsOf(configuration).Any(url => !IsLoopback(url) && !(url.StartsWith("https://", StringComparison.OrdinalIgnoreCase) && HasCertificate(configuration)));
         string[] missing =
         [
             .. GatewayConfiguration.AsksWhoItIs(configuration) ? (string[])[] : ["sign-in (Auth:Mode=Tokens)"],
@@ -123,8 +137,13 @@ internal static class Listeners
         }
     }
 
-    private static IEnumerable<string> UrlsOf(IConfiguration configuration) =>
-        [.. Split(configuration[UrlsKey]), .. Split(configuration[Http2UrlsKey]), .. configuration.GetSection("Kestrel:Endpoints").GetChildren().SelectMany(endpoint => Split(endpoint["Url"]))];
+    /// <summary>Without one the server would show the machine's certificate for development, if there is any.</summary>
+    private static bool HasCertificate(IConfiguration configuration) =>
+        configuration[TlsKey] is { Length: > 0 } || configuration.GetSection("Kestrel").AsEnumerable().Any(setting => setting.Key.Contains(":Certificate", StringComparison.OrdinalIgnoreCase));
 
-    private static bool IsLoopback(string url) => BindingAddress.Parse(url).Host is var host && (host == "localhost" || (IPAddress.TryParse(host.Trim('[', ']'), out var ip) && IPAddress.IsLoopback(ip)));
+    private static IEnumerable<string> UrlsOf(IConfiguration configuration) => [.. Split(configuration[UrlsKey]), .. Split(configuration[Http2UrlsKey]), .. EndpointsOf(configuration)];
+
+    private static IEnumerable<string> EndpointsOf(IConfiguration configuration) => configuration.GetSection(EndpointsKey).GetChildren().SelectMany(endpoint => Split(endpoint["Url"]));
+
+    private static bool IsLoopback(string url) => BindingAddress.Parse(url).Host is var host && (host == "localhost" || (IPAddress.TryParse(host, out var ip) && IPAddress.IsLoopback(ip)));
 }

@@ -106,7 +106,7 @@ public sealed partial class RegionLinkListener : IAsyncDisposable
             listener.Address = new Uri(address);
             return listener;
         }
-        catch (Exception error) when (error is IOException or TransportException)
+        catch (Exception error) when (error is IOException or TransportException or System.Net.Sockets.SocketException)
         {
             throw new StartupException($"Regions cannot be listened for at {options.Address}: {error.Message}");
         }

@@ -45,6 +45,11 @@ internal static class FollowerProcess
         // A replica knows no accounts, whatever the settings that it shares with a gateway say: it serves this machine alone.
         builder.Configuration[GatewayConfiguration.ModeKey] = GatewayConfiguration.None;
         builder.Configuration[GatewayConfiguration.BehindProxyKey] = bool.FalseString;
+        if (Listeners.ServeOthers(builder.Configuration))
+        {
+            throw new StartupException("A follower knows no accounts, and serves this machine alone: listen on localhost, 127.0.0.1 or [::1].");
+        }
+
         var (source, id) = Read(builder.Configuration);
         var directory = GatewayConfiguration.DataDirectory(builder.Configuration);
         var services = builder.Services;

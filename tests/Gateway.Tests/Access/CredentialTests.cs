@@ -1,10 +1,14 @@
+using System.Collections.Concurrent;
 using System.Net.WebSockets;
 using System.Runtime.Versioning;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Logging;
 using Quorate.Core.Regions;
+using Quorate.Core.StateMachine.Access;
 using Quorate.Gateway.Access;
+using Quorate.Gateway.Health;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Regions;
@@ -69,14 +73,62 @@ public sealed class CredentialTests(GuardedFixture gateways)
     public void FirstToken_IsForItsOwnerAlone(string file) => Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Path.Combine(Data, file)));
 
     [Fact]
+    public async Task Addresses_WithHttps_AreEncryptedBesideOneForHttp2Too()
+    {
+        var (own, urls) = (Certify("beside"), Array.ConvertAll(FreePort.Next(2), port => $"https://127.0.0.1:{port}"));
+        await using var gateway = await ClusterFixture.JoinAsync(gateways.Plain, "--Auth:Mode=Tokens", $"--urls={urls[0]}", $"--Gateway:Http2Urls={urls[1]}", $"--Gateway:Tls={own}");
+        using var http = Trusting(own, _ => { });
+        (http.DefaultRequestVersion, http.DefaultRequestHeaders.Authorization) = (System.Net.HttpVersion.Version20, new("Bearer", gateway.Token));
+
+        foreach (var url in urls)
+        {
+            (await http.GetAsync(url + Routes.Identity)).EnsureSuccessStatusCode();
+        }
+    }
+
+    [Fact]
+    public async Task Console_BesideAnEndpointWithHttpsAlone_AsksOnLoopbackWithoutIt()
+    {
+        await using var gateway = await ClusterFixture.JoinAsync(gateways.Plain, "--Auth:Mode=Tokens", "--Kestrel:Endpoints:Own:Url=https://127.0.0.1:0", $"--Gateway:Tls={Certify("endpoint")}");
+
+        (await gateway.Api.GetAsync(Routes.Identity)).Ok();
+    }
+
+    [Fact]
+    public async Task Certificate_ThatCameWithoutItsKey_IsLogged_AndTheOneInUseStillEnds()
+    {
+        var (own, log) = (Certify("half"), new Errors());
+        using var configuration = new ConfigurationManager { [Listeners.TlsKey] = own };
+        using var certificates = new OwnCertificates(configuration, log);
+        var before = certificates.Ends();
+
+        File.Copy(Path.Combine(Certify("longer", days: 100), "tls.crt"), Path.Combine(own, "tls.crt"), overwrite: true);
+
+        await Eventually.HoldsAsync(() => log.Any(line => line.Contains("tls.key is not the key of tls.crt", StringComparison.Ordinal)));
+        Assert.Equal(before, certificates.Ends());
+    }
+
+    [Fact]
+    public async Task CookieKey_OfGatewaysWithDifferentSecrets_GetsACopyForEach_WhateverLiesBesideIt()
+    {
+        var (data, keys) = (Directory.CreateDirectory(Path.Combine(Data, "other", "keys")), Directory.GetFiles(Path.Combine(Data, "keys")));
+        File.Copy(keys[0], Path.Combine(data.FullName, "key.xml"));
+        File.Copy(keys[0], Path.Combine(data.FullName, "twice.xml"));
+        await File.WriteAllTextAsync(Path.Combine(data.FullName, "empty.xml"), "");
+
+        await using var other = await ClusterFixture.JoinAsync(gateways.Plain, "--Auth:Mode=Tokens", "--Cluster:Secret=another secret", $"--Cluster:DataDirectory={data.Parent}");
+
+        await Eventually.HoldsAsync(() => other.Cluster.Peek(state => state.Access.All(AccessKind.GatewayKey).Any(key => key.Values.Count == 2)));
+    }
+
+    [Fact]
     public async Task Certificate_RenewedUnderLoad_IsShownWithoutAFailedRequest()
     {
-        var (certs, url) = (Path.Combine(Data, "certs"), $"https://127.0.0.1:{FreePort.Next()}");
-        var own = Path.Combine(certs, "localhost");
+        var (own, url) = (Certify("certs"), $"https://127.0.0.1:{FreePort.Next()}");
         var first = Issue();
         await using var gateway = await ClusterFixture.JoinAsync(gateways.Plain, "--Auth:Mode=Tokens", $"--urls={url}", $"--Gateway:Tls={own}");
-        var (authority, shown) = (new TlsFiles(own), "");
-        using var http = new HttpClient(new HttpClientHandler { ServerCertificateCustomValidationCallback = (_, certificate, _, _) => (shown = certificate!.Thumbprint) != "" && authority.IsTrusted(certificate) });
+        var shown = "";
+        using var http = Trusting(own, certificate => shown = certificate.GetCertHashString());
         (http.DefaultRequestHeaders.ConnectionClose, http.DefaultRequestHeaders.Authorization) = (true, new("Bearer", gateway.Token));
         Assert.False(await WriteAsync());
         var load = Task.WhenAll(Enumerable.Range(0, 4).Select(_ => Eventually.HoldsAsync(WriteAsync)));
@@ -93,11 +145,7 @@ public sealed class CredentialTests(GuardedFixture gateways)
             return shown != first;
         }
 
-        string Issue()
-        {
-            Assert.Equal(0, CertsCommand.Run(certs, 1, [new CertificateName(CertificateName.Gateway, "localhost")], TextWriter.Null));
-            return X509Certificate2.CreateFromPem(File.ReadAllText(Path.Combine(own, "tls.crt"))).Thumbprint;
-        }
+        string Issue() => X509Certificate2.CreateFromPem(File.ReadAllText(Path.Combine(Certify("certs"), "tls.crt"))).Thumbprint;
     }
 
     [Fact]
@@ -138,5 +186,36 @@ public sealed class CredentialTests(GuardedFixture gateways)
         (await follower.Api.GetAsync(Routes.Document("c", "a"))).Problem(System.Net.HttpStatusCode.Unauthorized, ErrorCodes.Unauthorized);
         (await follower.Api.GetAsync(Routes.Live)).Ok();
         (await known.GetAsync(Routes.SyncStatus)).Ok();
+    }
+
+    /// <returns>The directory with a new certificate for localhost.</returns>
+    private string Certify(string authority, int days = 1)
+    {
+        Assert.Equal(0, CertsCommand.Run(Path.Combine(Data, authority), days, [new CertificateName(CertificateName.Gateway, "localhost")], TextWriter.Null));
+        return Path.Combine(Data, authority, "localhost");
+    }
+
+    /// <param name="directory">Has the authority's certificate.</param>
+    private static HttpClient Trusting(string directory, Action<X509Certificate> shown)
+    {
+        var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        policy.CustomTrustStore.ImportFromPemFile(Path.Combine(directory, "ca.crt"));
+        var handler = new SocketsHttpHandler { SslOptions = { CertificateChainPolicy = policy } };
+        handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, _, errors) =>
+        {
+            shown(certificate!);
+            return !errors.HasFlag(System.Net.Security.SslPolicyErrors.RemoteCertificateChainErrors);
+        };
+        return new HttpClient(handler);
+    }
+
+    private sealed class Errors : ConcurrentQueue<string>, ILogger<OwnCertificates>
+    {
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => logLevel == LogLevel.Error;
+
+        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) => Enqueue(formatter(state, exception));
     }
 }

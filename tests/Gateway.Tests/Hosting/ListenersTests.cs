@@ -14,6 +14,8 @@ public sealed class ListenersTests
     [InlineData("--urls=http://0.0.0.0:5080")]
     [InlineData("--urls=http://[::]:5080")]
     [InlineData("--urls=http://127.0.0.1:5080;http://*:5081")]
+    [InlineData("--urls=http://[127.0.0.1]:5080")]
+    [InlineData("--urls=https://*:5080")]
     [InlineData("--Gateway:Http2Urls=http://*:5080")]
     [InlineData("--Kestrel:Endpoints:Other:Url=http://*:5080")]
     [InlineData("--Kestrel:Endpoints:Other:Url=http://unix:/tmp/quorate.sock")]
@@ -30,7 +32,7 @@ public sealed class ListenersTests
 
     [Theory]
     [InlineData("encryption", "--urls=http://*:5080", "--FaultInjection:Enabled=false")]
-    [InlineData("no fault injection", "--urls=https://*:5080")]
+    [InlineData("no fault injection", "--urls=https://*:5080", "--Kestrel:Certificates:Own:Path=own.pfx")]
     [InlineData("sign-in", "--urls=http://*:5080", "--Auth:Mode=None", "--Gateway:BehindProxy=true", "--FaultInjection:Enabled=false")]
     [InlineData("sign-in", "--Auth:Mode=None", "--Gateway:BehindProxy=true")]
     [InlineData("no fault injection", "--Gateway:BehindProxy=true", "--FaultInjection:Enabled=true")]
@@ -43,7 +45,7 @@ public sealed class ListenersTests
 
     [Theory]
     [InlineData("--urls=http://*:5080", "--Gateway:BehindProxy=true", "--FaultInjection:Enabled=false")]
-    [InlineData("--urls=https://*:5080;http://127.0.0.1:5081", "--FaultInjection:Enabled=false")]
+    [InlineData("--urls=https://*:5080;http://127.0.0.1:5081", "--FaultInjection:Enabled=false", "--Kestrel:Certificates:Own:Path=own.pfx")]
     [InlineData("--urls=http://localhost:5080", "--http_ports=5081")]
     [InlineData("--urls=http://127.0.0.2:0;http://[::1]:0", "--Gateway:Http2Urls=http://127.0.0.1:0")]
     [InlineData("--urls=http://*:5080", "--Kestrel:Endpoints:Own:Url=http://localhost:5080")]
@@ -59,6 +61,15 @@ public sealed class ListenersTests
     [InlineData("http://")]
     public void Start_WithAMalformedAddress_NamesTheSetting(string url) =>
         Assert.Contains("urls", Assert.Throws<StartupException>(() => GatewayApplication.CreateBuilder([$"--urls={url}"])).Message, StringComparison.Ordinal);
+
+    [Fact]
+    public async Task Start_AtAnAddressOfAnotherMachine_SaysSo()
+    {
+        var builder = GatewayHostExtensions.CreateBuilder(["--urls=http://192.0.2.1:5080", "--Gateway:BehindProxy=true"]);
+        await using var app = builder.Build();
+
+        Assert.Contains("Cannot listen at http://192.0.2.1:5080", (await Assert.ThrowsAsync<StartupException>(app.StartListeningAsync)).Message, StringComparison.Ordinal);
+    }
 
     [Fact]
     public void Console_BesideAListenerAtOneAddress_AsksOnLoopback()

@@ -26,7 +26,11 @@ internal sealed class GatewayServer : IAsyncDisposable
 
     public ApiClient Api { get; }
 
-    public static async Task<GatewayServer> StartAsync(string directory, params string[] settings)
+    public static Task<GatewayServer> StartAsync(string directory, params string[] settings) => StartAsync(directory, Routes.Ready, proxy: null, settings);
+
+    /// <param name="awaited">The probe that has to succeed.</param>
+    /// <param name="proxy">The machine's, for plain HTTP and without exceptions.</param>
+    public static async Task<GatewayServer> StartAsync(string directory, string awaited, Uri? proxy, string[] settings)
     {
         var start = new ProcessStartInfo(
             "dotnet",
@@ -35,10 +39,15 @@ internal sealed class GatewayServer : IAsyncDisposable
             WorkingDirectory = directory,
             RedirectStandardOutput = true,
         };
+        if (proxy is not null)
+        {
+            (start.Environment["http_proxy"], start.Environment["no_proxy"]) = ($"{proxy}", "example.org");
+        }
+
         var process = Process.Start(start)!;
         try
         {
-            return await AwaitReadyAsync(process);
+            return await AwaitAsync(process, awaited);
         }
         catch
         {
@@ -47,7 +56,7 @@ internal sealed class GatewayServer : IAsyncDisposable
         }
     }
 
-    private static async Task<GatewayServer> AwaitReadyAsync(Process process)
+    private static async Task<GatewayServer> AwaitAsync(Process process, string probe)
     {
         using var limit = new CancellationTokenSource(Patience);
         string? line;
@@ -59,7 +68,7 @@ internal sealed class GatewayServer : IAsyncDisposable
         while (!line.Contains("  console", StringComparison.Ordinal));
         _ = process.StandardOutput.ReadToEndAsync(CancellationToken.None);
         var server = new GatewayServer(process, new Uri(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1]));
-        await Eventually.HoldsAsync(async () => (await server.Api.GetAsync(Routes.Ready)).Status == HttpStatusCode.OK);
+        await Eventually.HoldsAsync(async () => (await server.Api.GetAsync(probe)).Status == HttpStatusCode.OK);
         return server;
     }
 

@@ -114,6 +114,24 @@ public sealed class RegionLinkTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Hello_AfterBothEndsGotCertificatesOfAnIntermediateAuthority_IsAnsweredWithoutARestart()
+    {
+        var link = await LinkAsync(tls: Tls("us", "theirs"), listenerTls: Tls("eu", "ours"));
+        Assert.False(await IsAnsweredAsync());
+
+        var authority = new IntermediateAuthority(Path.Combine(_temp, "new"));
+        foreach (var (region, before) in new[] { ("us", "theirs"), ("eu", "ours") })
+        {
+            Tls(region, "new");
+            Array.ForEach(Directory.GetFiles(authority.Complete(region)), file => File.Copy(file, Path.Combine(_temp, before, region, Path.GetFileName(file)), overwrite: true));
+        }
+
+        await Eventually.HoldsAsync(IsAnsweredAsync);
+
+        async Task<bool> IsAnsweredAsync() => await Record.ExceptionAsync(() => link.HelloAsync(new HelloRequest("us", 1, 0), default)) is null;
+    }
+
+    [Fact]
     public async Task Post_OfDamagedBytes_IsRefusedForItsChecksumAndTheListenerGoesOn()
     {
         var link = await LinkAsync();

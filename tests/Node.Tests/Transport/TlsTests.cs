@@ -1,7 +1,9 @@
 using System.Net;
+using System.Net.Sockets;
 using Quorate.Core.Raft;
 using Quorate.Node.Commands;
 using Quorate.Node.Transport;
+using Quorate.Testing;
 
 namespace Quorate.Node.Tests.Transport;
 
@@ -89,6 +91,66 @@ public sealed class TlsTests : IDisposable
         using var c = new TestNode("c", WithTls("c", authority: "new"));
         TestNode.Join(a, c);
         TestNode.Join(b, c);
+    }
+
+    [Theory]
+    [InlineData("tls.key", "tls.crt")]
+    [InlineData("tls.crt", "tls.key")]
+    public void Files_HalfExchanged_ChangeNothingUntilTheRestIsThere(string first, string second)
+    {
+        var (files, next) = (WithTls("a").Tls!, WithTls("a", authority: "new").Tls!);
+        var before = Shown(files);
+
+        File.Copy(_temp.Sub($"new/a/{first}"), _temp.Sub($"ours/a/{first}"), overwrite: true);
+        Eventually.True(() => Shown(files) == before && files.Problem is not null, "the problem is told");
+        Assert.Contains(_temp.Sub("ours/a"), Assert.Throws<TransportException>(() => new TlsFiles(_temp.Sub("ours/a"))).Message);
+
+        File.Copy(_temp.Sub($"new/a/{second}"), _temp.Sub($"ours/a/{second}"), overwrite: true);
+        Eventually.True(() => Shown(files) == Shown(next) && files.Problem is null, "the new certificate is shown");
+
+        static string Shown(TlsFiles files) => files.Certificate.TargetCertificate.Thumbprint;
+    }
+
+    [Fact]
+    public void Renewal_WithACertificateThatHasEnded_IsLoggedAndChangesNothing_ThoughNobodyConnects()
+    {
+        var options = WithTls("a");
+        using var a = new TestNode("a", options);
+        var before = options.Tls!.Certificate;
+
+        CertsCommand.Run(_temp.Sub("ours"), days: 0, [new CertificateName(CertificateName.Node, "a")], TextWriter.Null);
+
+        Eventually.True(() => a.Logger.Lines.Any(line => line.Text.Contains("tls.crt is valid from", StringComparison.Ordinal)), "it is logged");
+        Assert.Same(before, options.Tls.Certificate);
+    }
+
+    [Fact]
+    public void Connect_CertificatesOfAnIntermediateAuthority_AreTrustedByItsRoot()
+    {
+        var authority = new IntermediateAuthority(_temp.Sub("ours"));
+        Certify("ours", CertificateName.Node, "a", "b");
+        using var a = new TestNode("a", TestNode.Options with { Tls = new TlsFiles(authority.Complete("a")) });
+        using var b = new TestNode("b", TestNode.Options with { Tls = new TlsFiles(authority.Complete("b")) });
+
+        TestNode.Join(a, b);
+    }
+
+    [Fact]
+    public void Connect_CertificateThatNamesAnAddress_IsRefusedWithoutAskingThere()
+    {
+        using var bait = new TcpListener(IPAddress.Loopback, 0);
+        bait.Start();
+        var authority = new IntermediateAuthority(_temp.Sub("theirs"), $"http://{bait.LocalEndpoint}/root.crt");
+        using var a = new TestNode("a", WithTls("a"));
+        Certify("theirs", CertificateName.Node, "b");
+        var theirs = authority.Complete("b");
+
+        // The stranger trusts the node, so that it goes on until it has shown its certificate.
+        File.AppendAllText(Path.Combine(theirs, "ca.crt"), "\n" + File.ReadAllText(_temp.Sub("ours/ca.crt")));
+        using var b = new TestNode("b", TestNode.Options with { Tls = new TlsFiles(theirs) });
+
+        AssertNeverLinked(a, b);
+        Assert.False(bait.Pending());
     }
 
     [Fact]

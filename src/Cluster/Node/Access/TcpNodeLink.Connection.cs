@@ -73,7 +73,7 @@ public sealed partial class TcpNodeLink
 
     private void Serve(Stream stream)
     {
-        var output = new TcpLinkOutput(stream, _tls is null ? _socket : null, $"link {Id} send", _options.QueuedRequestBytes, CloseSocket);
+        var output = new TcpLinkOutput(stream, _tls is null ? _socket : null, $"link {Id} send", _options.QueuedRequestBytes, _socket!.Dispose);
         output.TryWrite(new ClientRequest.Hello(ClientProtocol.Version));
         output.Flush();
         try
@@ -176,14 +176,6 @@ public sealed partial class TcpNodeLink
             _stopped = true;
             _socket?.Dispose();
             Monitor.PulseAll(_gate);
-        }
-    }
-
-    private void CloseSocket()
-    {
-        lock (_gate)
-        {
-            _socket?.Dispose();
         }
     }
 }

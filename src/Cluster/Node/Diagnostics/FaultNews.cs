@@ -3,7 +3,7 @@ namespace Quorate.Node.Diagnostics;
 /// <summary>Decides which faults are logged: one that goes on when it is first seen, and again now and then as long as it lasts.</summary>
 /// <param name="repeatAfter">Null: ten minutes.</param>
 /// <remarks>Thread-safe.</remarks>
-internal sealed class FaultNews(TimeProvider? time = null, TimeSpan? repeatAfter = null)
+public sealed class FaultNews(TimeProvider? time = null, TimeSpan? repeatAfter = null)
 {
     private readonly TimeSpan _repeatAfter = repeatAfter ?? TimeSpan.FromMinutes(10);
 

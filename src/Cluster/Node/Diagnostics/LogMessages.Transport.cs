@@ -18,7 +18,7 @@ internal static partial class TransportLog
     [LoggerMessage(2104, LogLevel.Warning, "{Node} closed the connection from {Remote}: {Reason}")]
     public static partial void ConnectionClosed(ILogger logger, NodeId node, EndPoint? remote, string reason);
 
-    [LoggerMessage(2109, LogLevel.Debug, "The connection of {Node} from {Remote} has ended: {Reason}")]
+    [LoggerMessage(2110, LogLevel.Debug, "The connection of {Node} from {Remote} has ended: {Reason}")]
     public static partial void ConnectionEnded(ILogger logger, NodeId node, EndPoint? remote, string reason);
 
     [LoggerMessage(2105, LogLevel.Warning, "{Node} could not accept a connection and goes on: {Reason}")]

@@ -115,7 +115,7 @@ public sealed class HttpSyncSource(HttpClient http, Func<Uri> gateway, string fo
         }
         catch (Exception error) when (error is HttpRequestException or (IOException and not StorageException))
         {
-            throw new SyncSourceException($"{gateway()} cannot be reached: {error.Message}", error);
+            throw new SyncSourceException($"{gateway()} cannot be reached: {error.GetBaseException().Message}", error);
         }
         catch (Exception error) when (error is JsonException or FormatException)
         {

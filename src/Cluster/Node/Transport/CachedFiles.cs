@@ -16,6 +16,7 @@ internal sealed class CachedFiles<T>
     private readonly Lock _gate = new();
     private string[] _texts;
     private T _current;
+    private string? _problem;
     private long _lookedAt = Environment.TickCount64;
 
     /// <param name="parse">Makes something of their texts; throws when they do not go together.</param>
@@ -29,22 +30,21 @@ internal sealed class CachedFiles<T>
     }
 
     /// <summary>Why the files are not what is in use; null when they are.</summary>
-    public string? Problem { get; private set; }
+    public string? Problem => Refresh().Problem;
 
-    public T Current
+    public T Current => Refresh().Current;
+
+    private (T Current, string? Problem) Refresh()
     {
-        get
+        lock (_gate)
         {
-            lock (_gate)
+            if (Environment.TickCount64 - _lookedAt >= LookMs)
             {
-                if (Environment.TickCount64 - _lookedAt >= LookMs)
-                {
-                    Look();
-                    _lookedAt = Environment.TickCount64;
-                }
-
-                return _current;
+                Look();
+                _lookedAt = Environment.TickCount64;
             }
+
+            return (_current, _problem);
         }
     }
 
@@ -58,11 +58,11 @@ internal sealed class CachedFiles<T>
                 (_current, _texts) = (_parse(texts), texts);
             }
 
-            Problem = null;
+            _problem = null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or FormatException or System.Security.Cryptography.CryptographicException)
         {
-            Problem = e.Message;
+            _problem = $"{string.Join(", ", _paths)}: {e.Message.TrimEnd('.')}.";
         }
     }
 

@@ -92,7 +92,19 @@ internal sealed class PeerConnection
     }
 
     /// <summary>Sends what is queued. Does not wait.</summary>
-    public void Flush() => _output?.Flush();
+    public void Flush()
+    {
+        lock (_gate)
+        {
+            // Where the connection is encrypted, that would wake a thread for nothing.
+            if (_queue.Count == 0)
+            {
+                return;
+            }
+        }
+
+        _output?.Flush();
+    }
 
     /// <summary>Looks at the connection now; called when the peer's own connection to this node has broken.</summary>
     public void Probe() => _output?.WakePump();

@@ -183,11 +183,6 @@ public sealed partial class TcpTransport
                 stream = _tls.Accept(stream);
             }
 
-            foreach (var problem in new[] { _tls?.Problem, _options.Secret?.Problem }.OfType<string>().Where(_news.IsNews))
-            {
-                TransportLog.FilesNotUsed(_logger, problem);
-            }
-
             var hello = Handshake.Accept(stream, _options.Node, _options.Secret, Refuse, _handlers.Others);
             socket.ReceiveTimeout = 0;
             KeepAlive(socket);

@@ -27,6 +27,7 @@ public sealed partial class TcpTransport : IDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly Lock _gate = new();
     private readonly Visitors _visitors;
+    private readonly RenewalWatch _renewals;
     private ImmutableDictionary<NodeId, PeerConnection> _outbound = ImmutableDictionary<NodeId, PeerConnection>.Empty;
     private volatile bool _isolated;
     private bool _disposed;
@@ -41,6 +42,7 @@ public sealed partial class TcpTransport : IDisposable
         _time = time ?? TimeProvider.System;
         _tls = options.Tls;
         _visitors = new Visitors(options.MaxStrangers, options.MaxClients);
+        _renewals = new RenewalWatch(() => [options.Tls?.Problem, options.Secret?.Problem], logger);
     }
 
     /// <summary>Where it listens, with the real port. Set by <see cref="Start"/>.</summary>
@@ -155,6 +157,7 @@ public sealed partial class TcpTransport : IDisposable
 
             _disposed = true;
             _stopping.Cancel();
+            _renewals.Dispose();
             _listener?.Dispose();
             foreach (var link in _outbound.Values)
             {

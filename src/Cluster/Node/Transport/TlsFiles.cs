@@ -23,7 +23,7 @@ public sealed class TlsFiles
     {
         try
         {
-            _files = new CachedFiles<Set>([.. ((string[])["tls.crt", "tls.key", "ca.crt"]).Select(name => Path.Combine(directory, name))], Set.Parse);
+            _files = new CachedFiles<Set>([.. ((string[])["tls.crt", "tls.key", "ca.crt"]).Select(name => Path.Combine(directory, name))], texts => Set.Parse(texts, isRenewal: _files is not null));
         }
         catch (Exception e) when (e is CryptographicException or IOException or UnauthorizedAccessException)
         {
@@ -34,40 +34,49 @@ public sealed class TlsFiles
     /// <summary>What this process shows, with intermediate certificates.</summary>
     public SslStreamCertificateContext Certificate => _files.Current.Certificate;
 
+    /// <summary>Whose signatures count.</summary>
+    public IReadOnlyList<X509Certificate2> Authorities => [.. _files.Current.Authorities];
+
     /// <summary>Why new files are not in use; null when there are none.</summary>
     public string? Problem => _files.Problem;
 
-    /// <summary>Whether an authority of the cluster has signed it, and it has not ended.</summary>
-    public bool IsTrusted(X509Certificate2 shown)
-    {
-        using var chain = new X509Chain();
-        chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-        chain.ChainPolicy.CustomTrustStore.AddRange(_files.Current.Authorities);
-        chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
-        return chain.Build(shown);
-    }
-
-    /// <summary>For one who dials. Who answers is judged by what its certificate names, not by the host.</summary>
+    /// <summary>For one connection of one who dials. Who answers is judged by what its certificate names, not by the host.</summary>
     public SslClientAuthenticationOptions ForClient(Func<CertificateName, bool> isExpected) => new()
     {
         TargetHost = "quorate",
         ClientCertificateContext = Certificate,
-        RemoteCertificateValidationCallback = (_, shown, _, _) => shown is X509Certificate2 certificate && IsTrusted(certificate) && isExpected(CertificateName.Of(certificate)),
+        CertificateChainPolicy = Trust(),
+        AllowTlsResume = false,
+        RemoteCertificateValidationCallback = Accepts(isExpected),
     };
 
-    /// <summary>For one who listens.</summary>
-    /// <param name="isExpected">Who may connect; null: anybody, without a certificate.</param>
-    public SslServerAuthenticationOptions ForServer(Func<CertificateName, bool>? isExpected) => new()
+    /// <summary>For one connection of one who listens.</summary>
+    /// <param name="isExpected">Who may connect.</param>
+    public SslServerAuthenticationOptions ForServer(Func<CertificateName, bool> isExpected) => new()
     {
         ServerCertificateContext = Certificate,
-        ClientCertificateRequired = isExpected is not null,
-        RemoteCertificateValidationCallback = (_, shown, _, _) =>
-            isExpected is null || (shown is X509Certificate2 certificate && IsTrusted(certificate) && isExpected(CertificateName.Of(certificate))),
+        ClientCertificateRequired = true,
+        CertificateChainPolicy = Trust(),
+
+        // A session that is taken up again shows the certificate of its beginning, and no intermediate ones.
+        AllowTlsResume = false,
+        RemoteCertificateValidationCallback = Accepts(isExpected),
     };
 
     internal SslStream Dial(Stream inner) => Authenticated(inner, stream => stream.AuthenticateAsClient(ForClient(name => name.Role == CertificateName.Node)));
 
     internal SslStream Accept(Stream inner) => Authenticated(inner, stream => stream.AuthenticateAsServer(ForServer(name => name.Role is CertificateName.Node or CertificateName.Gateway)));
+
+    /// <summary>The cluster's authorities alone. Nothing is fetched: a stranger's certificate could name any address.</summary>
+    private X509ChainPolicy Trust()
+    {
+        var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck, DisableCertificateDownloads = true };
+        policy.CustomTrustStore.AddRange(_files.Current.Authorities);
+        return policy;
+    }
+
+    private static RemoteCertificateValidationCallback Accepts(Func<CertificateName, bool> isExpected) => (_, shown, _, errors) =>
+        errors is SslPolicyErrors.None or SslPolicyErrors.RemoteCertificateNameMismatch && shown is X509Certificate2 certificate && isExpected(CertificateName.Of(certificate));
 
     private static SslStream Authenticated(Stream inner, Action<SslStream> authenticate)
     {
@@ -91,12 +100,29 @@ public sealed class TlsFiles
 
     private sealed record Set(SslStreamCertificateContext Certificate, X509Certificate2Collection Authorities)
     {
-        public static Set Parse(string[] texts)
+        /// <param name="isRenewal">There is one in use, which a certificate that is not valid now does not replace.</param>
+        public static Set Parse(string[] texts, bool isRenewal)
         {
             var (chain, authorities) = (new X509Certificate2Collection(), new X509Certificate2Collection());
             chain.ImportFromPem(texts[0]);
             authorities.ImportFromPem(texts[2]);
-            return authorities.Count == 0 ? throw new CryptographicException("ca.crt has no certificate.") : new Set(SslStreamCertificateContext.Create(X509Certificate2.CreateFromPem(texts[0], texts[1]), chain, offline: true), authorities);
+            var own = WithKey(texts[0], texts[1]);
+            return authorities.Count == 0 ? throw new CryptographicException("ca.crt has no certificate.")
+                : isRenewal && (DateTime.Now < own.NotBefore || DateTime.Now > own.NotAfter)
+                    ? throw new CryptographicException($"tls.crt is valid from {own.NotBefore.ToUniversalTime():u} to {own.NotAfter.ToUniversalTime():u}.")
+                : new Set(SslStreamCertificateContext.Create(own, chain, offline: true), authorities);
+        }
+
+        private static X509Certificate2 WithKey(string certificate, string key)
+        {
+            try
+            {
+                return X509Certificate2.CreateFromPem(certificate, key);
+            }
+            catch (ArgumentException e)
+            {
+                throw new CryptographicException("tls.key is not the key of tls.crt.", e);
+            }
         }
     }
 }

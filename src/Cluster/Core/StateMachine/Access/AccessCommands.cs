@@ -58,7 +58,7 @@ public sealed record AccessDelete(AccessKind Kind, string Name) : Command
 }
 
 /// <summary>Shares a key of one gateway with the others.</summary>
-/// <param name="Copies">One for each secret that the cluster has at the moment.</param>
+/// <param name="Copies">One for each secret that a gateway has, or had.</param>
 public sealed record GatewayKeyPut(string Id, IReadOnlyList<string> Copies, long TtlMs) : Command
 {
     private AccessPut Entry => new(AccessKind.GatewayKey, Id, Copies, TtlMs);

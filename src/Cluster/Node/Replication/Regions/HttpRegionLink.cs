@@ -1,4 +1,6 @@
 using System.Net.Http.Headers;
+using System.Net.Security;
+using System.Net.Sockets;
 using Quorate.Core.Regions;
 using Quorate.Core.StateMachine.Regions.Exchange;
 using Quorate.Node.Transport;
@@ -23,16 +25,8 @@ public sealed class HttpRegionLink : IRegionLink, IRegionChunks, IRegionApi, IDi
             KeepAlivePingDelay = TimeSpan.FromSeconds(5),
             KeepAlivePingTimeout = TimeSpan.FromSeconds(5),
             UseProxy = false,
+            ConnectCallback = ConnectAsync,
         };
-        if (options.Tls is { } tls)
-        {
-            var ssl = tls.ForClient(name => name.Role == CertificateName.Region && (options.Region is null || name.Id == options.Region));
-
-            // One set of options is for all connections: each is to show the certificate of its time.
-            (ssl.ClientCertificateContext, ssl.LocalCertificateSelectionCallback) = (null, (_, _, _, _, _) => tls.Certificate.TargetCertificate);
-            handler.SslOptions = ssl;
-        }
-
         _http = new HttpClient(handler)
         {
             DefaultRequestVersion = HttpVersion.Version20,
@@ -60,6 +54,34 @@ public sealed class HttpRegionLink : IRegionLink, IRegionChunks, IRegionApi, IDi
     public Task<ApiAnswer> AnswerAsync(ApiRequest request, TimeSpan wait, CancellationToken cancel) => AskAsync<ApiAnswer>(RegionRoutes.Api, request, wait, cancel);
 
     public void Dispose() => _http.Dispose();
+
+    /// <summary>The handler has one set of TLS options for all connections, but each is to have the certificates and authorities of its time.</summary>
+    private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancel)
+    {
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        IDisposable made = socket;
+        try
+        {
+            await socket.ConnectAsync(context.DnsEndPoint, cancel).ConfigureAwait(false);
+            var plain = new NetworkStream(socket, ownsSocket: true);
+            if (_options.Tls is not { } tls || context.InitialRequestMessage.RequestUri!.Scheme != Uri.UriSchemeHttps)
+            {
+                return plain;
+            }
+
+            var encrypted = new SslStream(plain);
+            made = encrypted;
+            var ssl = tls.ForClient(name => name.Role == CertificateName.Region && (_options.Region is null || name.Id == _options.Region));
+            ssl.ApplicationProtocols = [SslApplicationProtocol.Http2];
+            await encrypted.AuthenticateAsClientAsync(ssl, cancel).ConfigureAwait(false);
+            return encrypted;
+        }
+        catch
+        {
+            made.Dispose();
+            throw;
+        }
+    }
 
     private async Task<T> AskAsync<T>(string path, RegionMessage question, TimeSpan wait, CancellationToken cancel)
         where T : RegionMessage
