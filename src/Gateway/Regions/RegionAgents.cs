@@ -13,7 +13,7 @@ namespace Quorate.Gateway.Regions;
 /// What exchanges changes between regions: an agent for each region served here, the coordinator's answers when its cluster is served here,
 /// and the listener for regions in other processes.
 /// </summary>
-public sealed class RegionAgents : BackgroundService
+public sealed class RegionAgents : BackgroundService, IAsyncDisposable
 {
     private readonly RegionsOptions _options;
     private readonly ILoggerFactory _loggers;
@@ -95,10 +95,14 @@ public sealed class RegionAgents : BackgroundService
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
         await base.StopAsync(cancellationToken);
-        if (_listener is { } listener)
-        {
-            await listener.DisposeAsync();
-        }
+        await CloseAsync();
+    }
+
+    /// <summary>Frees the port also where nothing was stopped, as after a start that failed.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await CloseAsync();
+        Dispose();
     }
 
     public override void Dispose()
@@ -121,6 +125,8 @@ public sealed class RegionAgents : BackgroundService
         var address = options.Peers[region];
         return new HttpRegionLink(new HttpRegionLinkOptions { Coordinator = () => address, Region = region, Secret = options.Secret, Tls = options.Tls });
     }
+
+    private ValueTask CloseAsync() => _listener?.DisposeAsync() ?? ValueTask.CompletedTask;
 
     /// <summary>Requests to the API need a direct link: whatever comes through a topic may come twice.</summary>
     private async Task<RegionMessage> AnswerAsync(RegionMessage question, CancellationToken cancel) => question switch

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.NetworkInformation;
 using System.Text.Json;
 using Quorate.Client;
 using Quorate.Gateway.Hosting;
@@ -37,6 +38,7 @@ public sealed class SeparateRegionsTests
         }
 
         await Eventually.HoldsAsync(async () => (await ElsewhereAsync(own)).Phase == RegionPhases.Disconnected);
+        Assert.DoesNotContain(IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners(), listener => listener.Port == us);
     }
 
     [Fact]
