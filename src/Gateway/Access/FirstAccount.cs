@@ -41,18 +41,21 @@ internal sealed partial class FirstAccount(AccessDirectory directory, ClusterCli
         while (!stoppingToken.IsCancellationRequested)
         {
             var (next, wait) = (_changed.Next, Pause);
+            string? written = null;
             try
             {
-                if (await FindAsync(stoppingToken) is { } token)
+                written = File.Exists(_file) ? (await File.ReadAllTextAsync(_file, stoppingToken)).Trim() : null;
+                if (await FindAsync(written, stoppingToken) is { } token)
                 {
                     (own.Value, wait) = (token, Timeout.InfiniteTimeSpan);
                 }
             }
-            catch (Exception error) when (error is NoQuorumException or OverloadedException or OperationCanceledException)
+            catch (Exception error) when (error is NoQuorumException or OverloadedException or DiskFullException or OperationCanceledException)
             {
-                // It tries again.
+                // Until the next try.
+                directory.LetStandIn(Name, written);
             }
-            catch (Exception error) when (error is IOException or UnauthorizedAccessException or DiskFullException)
+            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
             {
                 NotWritten(logger, _file, error.Message);
                 return;
@@ -62,10 +65,10 @@ internal sealed partial class FirstAccount(AccessDirectory directory, ClusterCli
         }
     }
 
+    /// <param name="written">What the file has.</param>
     /// <returns>Null while the cluster does not know accounts yet, as in an upgrade.</returns>
-    private async Task<string?> FindAsync(CancellationToken cancel)
+    private async Task<string?> FindAsync(string? written, CancellationToken cancel)
     {
-        var written = File.Exists(_file) ? (await File.ReadAllTextAsync(_file, cancel)).Trim() : null;
         if (IsGood())
         {
             return written;
@@ -81,7 +84,7 @@ internal sealed partial class FirstAccount(AccessDirectory directory, ClusterCli
         if (!known)
         {
             // Then the token may be good again.
-            return await cluster.ExecuteAsync(new AccessPut(AccessKind.Account, Name, [Role], null), Recorded("putAccount"), cancel) is AccessResult.Written ? await FindAsync(cancel) : null;
+            return await cluster.ExecuteAsync(new AccessPut(AccessKind.Account, Name, [Role], null), Recorded("putAccount"), cancel) is AccessResult.Written ? await FindAsync(written, cancel) : null;
         }
 
         // Those of earlier starts, whose data directory was not kept. Only a start ends them: another gateway may have the same name, and makes one anew.
@@ -109,6 +112,6 @@ internal sealed partial class FirstAccount(AccessDirectory directory, ClusterCli
     private WriteOptions Recorded(string operation) => new(
         Reason: Purpose, Audit: new AuditContext(Name, "gateway", "", "", AccessLevels.Write, operation, AuditContexts.ResourceOf(Routes.Account(Name))));
 
-    [LoggerMessage(3240, LogLevel.Error, "The administrator's token cannot be written to {File}: {Problem} Nobody can sign in with it before that is mended and the gateway is started again.")]
+    [LoggerMessage(3243, LogLevel.Error, "The administrator's token cannot be written to {File}: {Problem} Nobody can sign in with it before that is mended and the gateway is started again.")]
     private static partial void NotWritten(ILogger logger, string file, string problem);
 }

@@ -3,8 +3,10 @@ using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.JwtBearer;
 using Microsoft.AspNetCore.Authentication.OpenIdConnect;
 using Microsoft.IdentityModel.Protocols.OpenIdConnect;
+using Microsoft.IdentityModel.Tokens;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
+using Quorate.Node.Diagnostics;
 
 namespace Quorate.Gateway.Access;
 
@@ -25,6 +27,7 @@ internal static partial class Providers
     {
         if (ProviderConfiguration.AuthorityOf(configuration, ProviderConfiguration.Jwt) is { } issuer)
         {
+            var news = new FaultNews();
             authentication.AddJwtBearer(jwt =>
             {
                 (jwt.Authority, jwt.Audience, jwt.RequireHttpsMetadata) = (issuer.OriginalString, configuration[$"{ProviderConfiguration.Jwt}:Audience"], !issuer.IsLoopback);
@@ -35,6 +38,16 @@ internal static partial class Providers
                     {
                         var until = new DateTimeOffset(context.SecurityToken.ValidTo) + context.Options.TokenValidationParameters.ClockSkew;
                         context.Principal = Read(context.Principal!, ProviderConfiguration.Jwt, $"jwt:{context.SecurityToken.Issuer}", until, configuration).ToPrincipal();
+                        return Task.CompletedTask;
+                    },
+                    OnAuthenticationFailed = context =>
+                    {
+                        // By its kind: the text has what the caller sent. An issuer that cannot be asked shows as a key or an issuer that is not known.
+                        if (context.Exception is SecurityTokenInvalidSignatureException or SecurityTokenInvalidIssuerException && news.IsNews(context.Exception.GetType().Name))
+                        {
+                            NotVerified(LoggerOf(context.HttpContext), issuer, context.Exception.GetType().Name);
+                        }
+
                         return Task.CompletedTask;
                     },
                 };
@@ -110,11 +123,13 @@ internal static partial class Providers
         var refused = context.RequestServices.GetRequiredService<RequestLimits>().Failed(context);
         if (refused is null)
         {
-            NotAnswered(context.RequestServices.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(Providers).FullName!), problem);
+            NotAnswered(LoggerOf(context), problem);
         }
 
         return (refused ?? Results.LocalRedirect(SignInProblems.Of(SignInProblems.Provider))).ExecuteAsync(context);
     }
+
+    private static ILogger LoggerOf(HttpContext context) => context.RequestServices.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(Providers).FullName!);
 
     private static SignedIn Read(ClaimsPrincipal principal, string section, string proof, DateTimeOffset until, IConfiguration configuration)
     {
@@ -132,6 +147,9 @@ internal static partial class Providers
 
     private static string GroupsClaim(IConfiguration configuration, string section) => configuration[$"{section}:GroupsClaim"] is { Length: > 0 } claim ? claim : "groups";
 
-    [LoggerMessage(3241, LogLevel.Warning, "Somebody could not sign in with the provider of Auth:Oidc: {Problem}")]
+    [LoggerMessage(3244, LogLevel.Warning, "Somebody could not sign in with the provider of Auth:Oidc: {Problem}")]
     private static partial void NotAnswered(ILogger logger, string problem);
+
+    [LoggerMessage(3245, LogLevel.Warning, "A JWT could not be verified with the keys of {Issuer} ({Kind}). If it should be good, check that this gateway reaches that address and trusts its certificate.")]
+    private static partial void NotVerified(ILogger logger, Uri issuer, string kind);
 }

@@ -65,10 +65,10 @@ internal sealed partial class Leadership(ClusterClient cluster, ILogger<Leadersh
 
     private static TransferOutcome Failed(string detail) => new(new ProblemResult(ClusterProblems.TransferFailed, detail));
 
-    [LoggerMessage(EventId = 3101, Level = LogLevel.Information, Message = "Leadership is handed from {Leader} to {Target}; reason: {Reason}")]
+    [LoggerMessage(EventId = 3104, Level = LogLevel.Information, Message = "Leadership is handed from {Leader} to {Target}; reason: {Reason}")]
     private static partial void LogTransfer(ILogger logger, string leader, string target, string reason);
 
-    [LoggerMessage(EventId = 3102, Level = LogLevel.Information, Message = "{Candidate} is asked to stand for election; reason: {Reason}")]
+    [LoggerMessage(EventId = 3105, Level = LogLevel.Information, Message = "{Candidate} is asked to stand for election; reason: {Reason}")]
     private static partial void LogElection(ILogger logger, string candidate, string reason);
 
     /// <summary>Sees the first leader of a term after a known one, from the moment of its making on.</summary>

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
+using Quorate.Core.Raft;
 using Quorate.Core.StateMachine.Access;
 
 namespace Quorate.Gateway.Permissions;
@@ -26,6 +27,8 @@ internal sealed class AccessDirectory : IDisposable
     /// <summary>Tokens that were found valid, so that not every request costs a SHA-256. By their seeded hash, so that the time of a lookup tells nothing of them.</summary>
     private ConcurrentDictionary<int, (string Token, Caller Caller)> _verified = new();
 
+    private volatile Known? _standIn;
+
     public AccessDirectory(ClusterClient cluster, TimeProvider time)
     {
         (_cluster, _time) = (cluster, time);
@@ -37,6 +40,19 @@ internal sealed class AccessDirectory : IDisposable
 
     /// <summary>The time of the last entry that this gateway heard, while it reaches no leader; null while it does.</summary>
     public DateTimeOffset? AsOf => _cluster.HasLeader ? null : _cluster.Peek(state => Times.Of(state.Time));
+
+    /// <summary>Whether this gateway has heard nothing of the state since it started, and so cannot tell a good token from a bad one.</summary>
+    public bool IsEmpty => _cluster.AppliedIndex == LogIndex.Zero;
+
+    /// <summary>See <see cref="LetStandIn"/>; null once the state is heard.</summary>
+    public Caller? StandIn => _standIn?.Caller;
+
+    /// <summary>
+    /// Lets a token see how the cluster is for as long as <see cref="IsEmpty"/>: a gateway that starts in an outage would shut out those who are to end it. No more than that, for it may have been revoked.
+    /// </summary>
+    public void LetStandIn(string account, string? token) => _cluster.Peek(state => _standIn = state.AppliedIndex == LogIndex.Zero && token?.Split('_') is [Token, var id, var secret]
+        ? new Known(HashOf(secret), new Caller(new SignedIn(account, id), Rights.Of(account, [Rights.Metrics], state.Access)))
+        : null);
 
     /// <summary>A new token, and the command that makes it valid.</summary>
     /// <param name="purpose">For people.</param>
@@ -125,6 +141,7 @@ internal sealed class AccessDirectory : IDisposable
         return all.TryGetValue((kind, name), out var known) ? known : _cluster.Peek(state =>
             state.Access.Get(kind, name) is { Values: [var account, var secret, ..] values } && state.Access.Get(AccessKind.Account, account) is { } entry
                 ? all[(kind, name)] = new Known(secret, new Caller(new SignedIn(account, ProofOf(kind, name, secret), Until: EndOf(values)), Rights.Of(account, entry.Values, state.Access)))
+                : kind == AccessKind.Token && name == StandIn?.Proof ? _standIn
                 : null);
     }
 
@@ -141,8 +158,9 @@ internal sealed class AccessDirectory : IDisposable
 
     private void OnChanged(MirrorChange change)
     {
-        if (change.Restored || change.Events.Any(changed => changed is AccessChanged))
+        if (change.Restored || _standIn is not null || change.Events.Any(changed => changed is AccessChanged))
         {
+            _standIn = null;
             Volatile.Write(ref _known, new());
             Volatile.Write(ref _verified, new());
             Changed?.Invoke();

@@ -38,6 +38,7 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
     private async Task IdentifyAndAdmitAsync(HttpContext context, Guarded route, bool isApi, bool isHub) => await (
         await IdentifyAsync(context, isHub) is { } caller ? AdmitAsync(context, route, caller, isApi, isHub)
         : route.IsPage ? Results.LocalRedirect($"{Routes.SignIn}?to={Uri.EscapeDataString(context.Request.Path + context.Request.QueryString)}").ExecuteAsync(context)
+        : context.Request.Headers.Authorization.Count > 0 && directory.IsEmpty ? AccessProblems.NotKnownYet.ExecuteAsync(context)
         : (limits.Failed(context) ?? AccessProblems.SignIn).ExecuteAsync(context));
 
     private static ReadOnlySpan<char> TokenOf(HttpRequest request) =>

@@ -12,6 +12,9 @@ internal static class AccessProblems
     public static ProblemResult SignIn => new(
         Unauthorized, "Send a token of this cluster as 'Authorization: Bearer …', or sign in with a browser. The first one is in the file 'admin-token' of the gateway's data directory.");
 
+    public static ProblemResult NotKnownYet => new(
+        ApiProblems.NoQuorum, "This gateway has reached no leader since it started, and knows no accounts yet. The token in its file 'admin-token' shows how the cluster is.") { RetryAfterMs = 500 };
+
     /// <param name="name">What it is about; null: all of the area.</param>
     public static ProblemResult Forbidden(string area, string level, string? name) => new ProblemResult(
         NotAllowed, $"This needs the right to {level} {(AccessGrant.IsEverything(area, name) ? "everything" : name is null ? $"all {area}" : $"'{name}' in {area}")}. Ask whoever manages access for a role that has it.")

@@ -6,6 +6,9 @@ namespace Quorate.Gateway.Permissions;
 /// <summary>What somebody may do: grants add up, and what none of them allows is refused.</summary>
 internal sealed class Rights(string? account, IReadOnlyList<string> roles, IReadOnlyList<AccessGrant> grants)
 {
+    /// <summary>The role that sees how the cluster is, and none of its data.</summary>
+    public const string Metrics = "metrics";
+
     /// <summary>Where there is no sign-in.</summary>
     public static readonly Rights All = new(null, [], [new(AccessAreas.Everything, AccessLevels.Manage)]);
 
@@ -19,7 +22,7 @@ internal sealed class Rights(string? account, IReadOnlyList<string> roles, IRead
         ["operator"] = [new(AccessAreas.Data, AccessLevels.Manage), new(AccessAreas.Cluster, AccessLevels.Manage)],
         ["developer"] = [new(AccessAreas.Data, AccessLevels.Write), new(AccessAreas.Cluster, AccessLevels.Read)],
         ["viewer"] = [new(AccessAreas.Data, AccessLevels.Read), new(AccessAreas.Cluster, AccessLevels.Read)],
-        ["metrics"] = [new(AccessAreas.Cluster, AccessLevels.Read), new(AccessAreas.Metrics, AccessLevels.Read)],
+        [Metrics] = [new(AccessAreas.Cluster, AccessLevels.Read), new(AccessAreas.Metrics, AccessLevels.Read)],
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
     private readonly AccessGrant[] _grants = [.. grants];

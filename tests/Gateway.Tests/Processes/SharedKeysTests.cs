@@ -73,6 +73,33 @@ public sealed class SharedKeysTests : IAsyncLifetime
         });
     }
 
+    [Fact]
+    public async Task Gateway_ThatStartsWithoutAQuorum_ShowsTheClusterToItsOwnToken_UntilItHearsTheState()
+    {
+        var (data, token) = (Directory.CreateDirectory(Path.Combine(_directory, "late")).FullName, "qrt_0123456789abcdef_revoked");
+        await File.WriteAllTextAsync(Path.Combine(data, "admin-token"), token);
+        _nodes.Skip(1).ToList().ForEach(node => node.Stop());
+        await using var gateway = await GatewayServer.StartAsync(data, Routes.Live, proxy: null, ["--members", _members, "--Cluster:SecretFile", SecretFile, "--Auth:Mode", "Tokens"]);
+
+        await Eventually.HoldsAsync(async () => await AskAsync(Routes.Cluster, token) == HttpStatusCode.OK);
+        Assert.Equal(HttpStatusCode.Forbidden, await AskAsync(Routes.Key("data"), token));
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, await AskAsync(Routes.Cluster, token + "not"));
+        using var browser = new HttpClient();
+        await browser.GetAsync(gateway.Console);
+        Assert.True(await IsSignedInAsync(browser, gateway));
+
+        _nodes.ForEach(node => node.Continue());
+
+        await Eventually.HoldsAsync(async () => await AskAsync(Routes.Cluster, token) == HttpStatusCode.Unauthorized);
+        Assert.False(await IsSignedInAsync(browser, gateway));
+
+        async Task<HttpStatusCode> AskAsync(string path, string shown)
+        {
+            gateway.Http.DefaultRequestHeaders.Authorization = new("Bearer", shown);
+            return (await gateway.Http.GetAsync(path)).StatusCode;
+        }
+    }
+
     private static async Task<bool> IsSignedInAsync(HttpClient browser, GatewayServer gateway)
     {
         using var answer = await browser.GetAsync(new Uri(gateway.Address, Routes.Identity));

@@ -2,6 +2,6 @@ namespace Quorate.Gateway.Api.Problems;
 
 internal static partial class ProblemLog
 {
-    [LoggerMessage(EventId = 3001, Level = LogLevel.Error, Message = "{Method} {Path} failed unexpectedly, trace {TraceId}")]
+    [LoggerMessage(EventId = 3002, Level = LogLevel.Error, Message = "{Method} {Path} failed unexpectedly, trace {TraceId}")]
     public static partial void Unexpected(ILogger logger, string method, string path, string traceId, Exception error);
 }
