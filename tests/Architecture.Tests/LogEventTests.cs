@@ -6,10 +6,8 @@ namespace Quorate.Architecture.Tests;
 public sealed partial class LogEventTests
 {
     [Fact]
-    public void Events_HaveNumbersOfTheirOwn() => Assert.Empty(Repository.Files("src", "*.cs")
-        .SelectMany(file => Declaration().Matches(Repository.Read(file)))
-        .CountBy(match => match.Groups["id"].Value)
-        .Where(id => id.Value > 1));
+    public void Events_HaveNumbersOfTheirOwn() =>
+        Assert.Distinct(Repository.Files("src", "*.cs").SelectMany(file => Declaration().Matches(Repository.Read(file))).Select(match => match.Groups["id"].Value));
 
     [GeneratedRegex(@"\[LoggerMessage\((EventId = )?(?<id>\d+)")]
     private static partial Regex Declaration();

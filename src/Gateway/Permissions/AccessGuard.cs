@@ -64,7 +64,8 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
         // What is refused counts too: each refusal is a note for the audit.
         if ((limits.Asked(caller) ?? (isApi ? Refuse(context, route.Endpoint, route.Need, level!, caller.Rights) ?? Refuse(context.Request.Headers, caller.Rights) : null)) is { } refused)
         {
-            return refused.ExecuteAsync(context);
+            // He will have his own rights once the state is heard: programs are to try again, or elsewhere.
+            return (caller.Rights == directory.StandIn?.Rights ? AccessProblems.NotKnownYet : refused).ExecuteAsync(context);
         }
 
         open.Add(context, admitted, isHub || route.IsStream);

@@ -82,7 +82,7 @@ public sealed class SharedKeysTests : IAsyncLifetime
         await using var gateway = await GatewayServer.StartAsync(data, Routes.Live, proxy: null, ["--members", _members, "--Cluster:SecretFile", SecretFile, "--Auth:Mode", "Tokens"]);
 
         await Eventually.HoldsAsync(async () => await AskAsync(Routes.Cluster, token) == HttpStatusCode.OK);
-        Assert.Equal(HttpStatusCode.Forbidden, await AskAsync(Routes.Key("data"), token));
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, await AskAsync(Routes.Audit, token));
         Assert.Equal(HttpStatusCode.ServiceUnavailable, await AskAsync(Routes.Cluster, token + "not"));
         using var browser = new HttpClient();
         await browser.GetAsync(gateway.Console);

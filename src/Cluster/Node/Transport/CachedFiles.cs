@@ -60,8 +60,9 @@ internal sealed class CachedFiles<T>
 
             _problem = null;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or FormatException or System.Security.Cryptography.CryptographicException)
+        catch (Exception e)
         {
+            // Whatever somebody puts there, it must not end the thread that happens to look.
             _problem = $"{string.Join(", ", _paths)}: {e.Message.TrimEnd('.')}.";
         }
     }
