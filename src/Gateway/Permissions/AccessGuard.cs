@@ -65,7 +65,7 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
         if ((limits.Asked(caller) ?? (isApi ? Refuse(context, route.Endpoint, route.Need, level!, caller.Rights) ?? Refuse(context.Request.Headers, caller.Rights) : null)) is { } refused)
         {
             // He will have his own rights once the state is heard: programs are to try again, or elsewhere.
-            return (caller.Rights == directory.StandIn?.Rights ? AccessProblems.NotKnownYet : refused).ExecuteAsync(context);
+            return (caller.Proof == directory.StandIn?.Proof ? AccessProblems.NotKnownYet : refused).ExecuteAsync(context);
         }
 
         open.Add(context, admitted, isHub || route.IsStream);
