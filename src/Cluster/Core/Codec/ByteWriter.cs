@@ -10,9 +10,6 @@ namespace Quorate.Core.Codec;
 /// </summary>
 public sealed class ByteWriter(int capacity = 256) : IBufferWriter<byte>
 {
-    /// <summary>In characters; below 128, so that the length takes one byte.</summary>
-    private const int ShortText = 32;
-
     private byte[] _buffer = new byte[capacity];
 
     public int Length { get; private set; }
@@ -69,11 +66,6 @@ public sealed class ByteWriter(int capacity = 256) : IBufferWriter<byte>
     /// <summary>UTF-8 with its length in bytes before it.</summary>
     public ByteWriter String(string value)
     {
-        if (TryShortAscii(value))
-        {
-            return this;
-        }
-
         var length = Encoding.UTF8.GetByteCount(value);
         VarInt(length);
         Encoding.UTF8.GetBytes(value, Take(length));
@@ -125,31 +117,6 @@ public sealed class ByteWriter(int capacity = 256) : IBufferWriter<byte>
     {
         Reserve(Math.Max(sizeHint, 1));
         return _buffer.AsSpan(Length);
-    }
-
-    /// <summary>Most texts are names of a few letters, which are copied sooner than an encoder has counted them.</summary>
-    private bool TryShortAscii(string value)
-    {
-        if (value.Length > ShortText)
-        {
-            return false;
-        }
-
-        Reserve(1 + value.Length);
-        var target = _buffer.AsSpan(Length + 1, value.Length);
-        for (var i = 0; i < target.Length; i++)
-        {
-            if (!char.IsAscii(value[i]))
-            {
-                return false;
-            }
-
-            target[i] = (byte)value[i];
-        }
-
-        _buffer[Length] = (byte)value.Length;
-        Length += 1 + value.Length;
-        return true;
     }
 
     private Span<byte> Take(int count)
