@@ -47,6 +47,15 @@ public sealed class StartUpTests : IDisposable
         Assert.Equal(5, lines.Length);
     }
 
+    /// <summary>A new home directory has no certificate for development.</summary>
+    [Theory]
+    [InlineData("--urls https://127.0.0.1:0")]
+    [InlineData("--urls https://127.0.0.1:0 --Gateway:Http2Urls http://127.0.0.1:0")]
+    [InlineData("--Kestrel:Endpoints:Own:Url https://127.0.0.1:0")]
+    public async Task Start_withHttpsAndNoCertificate_saysSoInOneLine(string arguments) => Assert.Equal(
+        $"https needs a certificate: name its directory with Gateway:Tls. {ConfigurationError}",
+        await Terminal.RunAsync($"HOME=$PWD code dotnet {Paths.GatewayAssembly} {arguments} 2>&1", gateway: null));
+
     [Fact]
     public async Task Start_withAnUnknownOption_pointsToTheHelp()
     {

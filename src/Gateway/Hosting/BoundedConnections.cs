@@ -1,5 +1,8 @@
+using System.Net;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Quorate.Gateway.Hosting;
 
@@ -7,7 +10,7 @@ namespace Quorate.Gateway.Hosting;
 /// The connections that a server has at the same time. Whoever reaches it can open any number of them, so a full house closes no door: the one that has
 /// been without a request for longest gives way to the newest. An honest client opens another when it needs one.
 /// </summary>
-/// <remarks>As a start-up filter it sees each request first.</remarks>
+/// <remarks>A connection gets its place before the next is accepted: the server would accept a burst of them sooner than it serves any. As a start-up filter this sees each request first.</remarks>
 internal sealed class BoundedConnections : IStartupFilter
 {
     private readonly Lock _gate = new();
@@ -16,7 +19,11 @@ internal sealed class BoundedConnections : IStartupFilter
     /// <summary>At least 1. WebSockets and other requests that go on count, and do not give way.</summary>
     public int Most { get; set; } = int.MaxValue;
 
-    /// <summary>Bounds the connections of a listener. To be called before anything else is put on it.</summary>
+    /// <summary>Becomes the server's transport. Each listener needs <see cref="Bound"/> then.</summary>
+    public void AddTo(IServiceCollection services) => services.AddSingleton(this).AddSingleton<IStartupFilter>(this).RemoveAll<IConnectionListenerFactory>()
+        .AddSingleton<IConnectionListenerFactory>(provider => new Transport(this, ActivatorUtilities.CreateInstance<SocketTransportFactory>(provider)));
+
+    /// <summary>Frees the places of a listener's connections when they end. To be called before anything else is put on it.</summary>
     public void Bound(ListenOptions listen) => listen.Use(next => connection => ServeAsync(connection, next));
 
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app =>
@@ -46,14 +53,7 @@ internal sealed class BoundedConnections : IStartupFilter
 
     private async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
     {
-        var place = new Place(connection);
-        if (!Take(place))
-        {
-            connection.Abort();
-            return;
-        }
-
-        connection.Features.Set(place);
+        var place = connection.Features.Get<Place>()!;
         try
         {
             await next(connection);
@@ -67,8 +67,10 @@ internal sealed class BoundedConnections : IStartupFilter
         }
     }
 
-    private bool Take(Place place)
+    private bool Take(ConnectionContext connection)
     {
+        var place = new Place(connection);
+        connection.Features.Set(place);
         Place? silent = null;
         lock (_gate)
         {
@@ -88,6 +90,36 @@ internal sealed class BoundedConnections : IStartupFilter
 
         silent?.Connection.Abort();
         return true;
+    }
+
+    private sealed class Transport(BoundedConnections bound, SocketTransportFactory sockets) : IConnectionListenerFactory
+    {
+        public async ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken) => new Listener(bound, await sockets.BindAsync(endpoint, cancellationToken));
+    }
+
+    private sealed class Listener(BoundedConnections bound, IConnectionListener socket) : IConnectionListener
+    {
+        public EndPoint EndPoint => socket.EndPoint;
+
+        public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken)
+        {
+            while (await socket.AcceptAsync(cancellationToken) is { } connection)
+            {
+                if (bound.Take(connection))
+                {
+                    return connection;
+                }
+
+                connection.Abort();
+                await connection.DisposeAsync();
+            }
+
+            return null;
+        }
+
+        public ValueTask UnbindAsync(CancellationToken cancellationToken) => socket.UnbindAsync(cancellationToken);
+
+        public ValueTask DisposeAsync() => socket.DisposeAsync();
     }
 
     /// <summary>One connection. It may have several requests under way.</summary>

@@ -68,7 +68,7 @@ internal static class GatewayHostExtensions
     }
 
     /// <summary>Starts everything and listens.</summary>
-    /// <exception cref="StartupException">The address is taken, not allowed or not this machine's, or lacks a certificate.</exception>
+    /// <exception cref="StartupException">The address is taken, not allowed or not this machine's.</exception>
     public static async Task StartListeningAsync(this WebApplication app)
     {
         ConnectionLimit.Apply(app.Services);
@@ -83,10 +83,6 @@ internal static class GatewayHostExtensions
         catch (SocketException error)
         {
             throw new StartupException($"Cannot listen at {app.Configuration[Listeners.UrlsKey]}: {error.Message}. Choose an address of this machine with --urls; a port below 1024 needs privileges.");
-        }
-        catch (InvalidOperationException error) when (error.Message.Contains("HTTPS endpoint", StringComparison.Ordinal))
-        {
-            throw new StartupException($"https needs a certificate: name its directory with {Listeners.TlsKey}.");
         }
 
         app.Services.GetRequiredService<ServerLogs>().AreHeard = true;

@@ -33,9 +33,14 @@ internal static class Listeners
             throw new StartupException(errors);
         }
 
-        builder.Services.AddSingleton(connections).AddSingleton<IStartupFilter>(connections);
+        connections.AddTo(builder.Services);
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
+            if (!HasCertificate(builder.Configuration) && UrlsOf(builder.Configuration).Any(url => IsHttps(url) && IsLoopback(url)) && !HasCertificateForDevelopment(kestrel.ApplicationServices))
+            {
+                throw new StartupException($"https needs a certificate: name its directory with {TlsKey}.");
+            }
+
             kestrel.AddServerHeader = false;
 
             // Each answer has another ETag, and HTTP/2's table of headers would be searched and turned over for each.
@@ -68,17 +73,18 @@ internal static class Listeners
     }
 
     /// <summary>Judges all listeners before anything is started. What is configured anew while the server runs is judged by the server.</summary>
-    /// <exception cref="StartupException">One can be reached from other machines.</exception>
+    /// <exception cref="StartupException">One can be reached from other machines, or lacks a certificate.</exception>
     public static void Check(IServiceProvider services)
     {
+        var configuration = services.GetRequiredService<IConfiguration>();
         var kestrel = services.GetRequiredService<IOptions<KestrelServerOptions>>().Value;
         kestrel.ConfigurationLoader?.Load();
-        if (!EndpointsOf(services.GetRequiredService<IConfiguration>()).Any())
+        if (!EndpointsOf(configuration).Any())
         {
             // Endpoints take the place of addresses, which are otherwise bound one after the other.
             var trial = new KestrelServerOptions();
-            trial.ConfigureEndpointDefaults(listen => Judge(listen, services.GetRequiredService<IConfiguration>()));
-            Bind(trial, Split(services.GetRequiredService<IConfiguration>()[UrlsKey]), (_, _) => { });
+            trial.ConfigureEndpointDefaults(listen => Judge(listen, configuration));
+            Bind(trial, Split(configuration[UrlsKey]), (_, _) => { });
         }
     }
 
@@ -124,7 +130,7 @@ internal static class Listeners
             return;
         }
 
-        var isOpen = UrlsOf(configuration).Any(url => !IsLoopback(url) && !(url.StartsWith("https://", StringComparison.OrdinalIgnoreCase) && HasCertificate(configuration)));
+        var isOpen = UrlsOf(configuration).Any(url => !IsLoopback(url) && !(IsHttps(url) && HasCertificate(configuration)));
         string[] missing =
         [
             .. GatewayConfiguration.AsksWhoItIs(configuration) ? (string[])[] : ["sign-in (Auth:Mode=Tokens)"],
@@ -141,9 +147,24 @@ internal static class Listeners
     private static bool HasCertificate(IConfiguration configuration) =>
         configuration[TlsKey] is { Length: > 0 } || configuration.GetSection("Kestrel").AsEnumerable().Any(setting => setting.Key.Contains(":Certificate", StringComparison.OrdinalIgnoreCase));
 
+    private static bool HasCertificateForDevelopment(IServiceProvider services)
+    {
+        try
+        {
+            new KestrelServerOptions { ApplicationServices = services }.Listen(IPAddress.Loopback, 0, listen => listen.UseHttps());
+            return true;
+        }
+        catch (InvalidOperationException)
+        {
+            return false;
+        }
+    }
+
     private static IEnumerable<string> UrlsOf(IConfiguration configuration) => [.. Split(configuration[UrlsKey]), .. Split(configuration[Http2UrlsKey]), .. EndpointsOf(configuration)];
 
     private static IEnumerable<string> EndpointsOf(IConfiguration configuration) => configuration.GetSection(EndpointsKey).GetChildren().SelectMany(endpoint => Split(endpoint["Url"]));
+
+    private static bool IsHttps(string url) => url.StartsWith("https://", StringComparison.OrdinalIgnoreCase);
 
     private static bool IsLoopback(string url) => BindingAddress.Parse(url).Host is var host && (host == "localhost" || (IPAddress.TryParse(host, out var ip) && IPAddress.IsLoopback(ip)));
 }

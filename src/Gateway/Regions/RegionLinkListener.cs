@@ -57,8 +57,9 @@ public sealed partial class RegionLinkListener : IAsyncDisposable
         builder.Services.AddSingleton(loggers);
         builder.Services.AddRoutingCore();
         var connections = new BoundedConnections { Most = MaxConnections };
-        builder.Services.AddSingleton<IStartupFilter>(connections);
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
+        builder.WebHost.UseKestrelCore();
+        connections.AddTo(builder.Services);
+        builder.WebHost.ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
             kestrel.Limits.MaxRequestBodySize = MaxBodyBytes;

@@ -20,6 +20,9 @@ internal sealed class AllInOneProcess : IAsyncDisposable
 
     public string DataDirectory => _directory;
 
+    /// <summary>Sockets included.</summary>
+    public int OpenFiles => Directory.GetFileSystemEntries($"/proc/{_process.Id}/fd").Length;
+
     /// <summary>The most memory that the process ever had resident.</summary>
     public long PeakResidentBytes => 1024 * long.Parse(
         File.ReadLines($"/proc/{_process.Id}/status").Single(line => line.StartsWith("VmHWM:", StringComparison.Ordinal)).Split(' ', StringSplitOptions.RemoveEmptyEntries)[1],
@@ -29,6 +32,10 @@ internal sealed class AllInOneProcess : IAsyncDisposable
     /// <param name="heapBytes">What the heap is limited to; null: nothing but the machine.</param>
     public static Task<AllInOneProcess> StartAsync(int? maxFiles = null, long? heapBytes = null) =>
         StartAsync(Directory.CreateTempSubdirectory("quorate-process-").FullName, maxFiles, heapBytes);
+
+    public void Stop() => _process.Stop();
+
+    public void Continue() => _process.Continue();
 
     /// <summary>Kills the process and starts another on its data. This one is of no use any more.</summary>
     public async Task<AllInOneProcess> RestartAsync()

@@ -10,11 +10,14 @@ public sealed class ConnectionLimitTests
 {
     private const int MaxFiles = 600;
 
+    /// <summary>Connections that wait to be accepted at the same time: the server's backlog has 512.</summary>
+    private const int Burst = 400;
+
     /// <summary>More than a segment of the log has, so that each node must open files.</summary>
     private const int Writes = 80;
 
     [Fact]
-    public async Task Connections_MoreThanThereMayBeFiles_LeaveTheNodesTheirsAndLetOthersIn()
+    public async Task Connections_InBurstsOfMoreThanThereMayBeFiles_LeaveTheNodesTheirsAndLetOthersIn()
     {
         await using var gateway = await AllInOneProcess.StartAsync(MaxFiles);
         using var http = Client(gateway);
@@ -22,14 +25,26 @@ public sealed class ConnectionLimitTests
         var idle = new List<TcpClient>();
         try
         {
-            for (var i = 0; i < MaxFiles + 100; i++)
+            while (idle.Count < MaxFiles + Burst)
             {
-                idle.Add(new TcpClient());
-                await idle[i].ConnectAsync(gateway.Address.Host, gateway.Address.Port);
+                gateway.Stop();
+                for (var i = 0; i < Burst; i++)
+                {
+                    idle.Add(new TcpClient());
+                    await idle[^1].ConnectAsync(gateway.Address.Host, gateway.Address.Port);
+                }
+
+                gateway.Continue();
+                using var newcomer = Client(gateway);
+                var put = PutAsync(newcomer, "newcomer");
+                while (!put.IsCompleted)
+                {
+                    Assert.InRange(gateway.OpenFiles, 0, MaxFiles - 30);
+                }
+
+                await put;
             }
 
-            using var newcomer = Client(gateway);
-            await PutAsync(newcomer, "newcomer");
             for (var i = 0; i < Writes; i++)
             {
                 await PutAsync(http, new string('x', 1_000_000));
