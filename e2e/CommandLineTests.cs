@@ -14,6 +14,10 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
         """3 of 3 voters.*consistency +ok.*migrate \d+ leading.*a mistake.* \{"limit":100} Deleted.*mail 1 mail 2 quorate-.*rollback$""",
         await terminal.RunAsync(string.Concat(Terminal.Blocks("docs/CLI.md")) + "COMP_LINE='quorate kv ro' COMP_POINT=13 _quorate quorate ro; echo $COMPREPLY"));
 
+    [Fact]
+    public async Task Token_forAGatewayOnThisMachine_isNotHandedToTheProxy() =>
+        Assert.Equal("0", await terminal.RunAsync($"http_proxy=http://127.0.0.1:{FreePort.Next()} no_proxy=example.org code quorate status"));
+
     /// <summary>As printed, but for the port and the home directory, and without building again.</summary>
     [Fact]
     public async Task Readme_installsTheTool_whichServesTheConsole_andGuardsAJob()

@@ -60,7 +60,7 @@ internal static class GatewayProcess
     /// <summary>The first request has every endpoint compiled, which takes a second: it need not be a caller's, and the nodes elect meanwhile.</summary>
     private static async Task WarmUpAsync(Uri gateway)
     {
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { Timeout = FirstLeaderWait };
+        using var http = new HttpClient { Timeout = FirstLeaderWait };
         try
         {
             using var answer = await http.GetAsync(new Uri(gateway, Routes.Live));

@@ -51,7 +51,7 @@ internal sealed class AccessDirectory : IDisposable
     /// Lets a token see how the cluster is for as long as <see cref="IsEmpty"/>: a gateway that starts in an outage would shut out those who are to end it. No more than that, for it may have been revoked.
     /// </summary>
     public void LetStandIn(string account, string? token) => _cluster.Peek(state => _standIn = state.AppliedIndex == LogIndex.Zero && token?.Split('_') is [Token, var id, var secret]
-        ? new Known(HashOf(secret), new Caller(new SignedIn(account, id), Rights.Of(account, [Rights.Metrics], state.Access)))
+        ? new Known(HashOf(secret), new Caller(new SignedIn(account, id), Rights.Of(account, [AccessRoles.Metrics], state.Access)))
         : null);
 
     /// <summary>A new token, and the command that makes it valid.</summary>

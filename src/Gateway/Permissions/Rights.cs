@@ -6,9 +6,6 @@ namespace Quorate.Gateway.Permissions;
 /// <summary>What somebody may do: grants add up, and what none of them allows is refused.</summary>
 internal sealed class Rights(string? account, IReadOnlyList<string> roles, IReadOnlyList<AccessGrant> grants)
 {
-    /// <summary>The role that sees how the cluster is, and none of its data.</summary>
-    public const string Metrics = "metrics";
-
     /// <summary>Where there is no sign-in.</summary>
     public static readonly Rights All = new(null, [], [new(AccessAreas.Everything, AccessLevels.Manage)]);
 
@@ -18,11 +15,11 @@ internal sealed class Rights(string? account, IReadOnlyList<string> roles, IRead
     private static readonly FrozenDictionary<string, AccessGrant[]> BuiltIn = new Dictionary<string, AccessGrant[]>
     {
         [AccessRoles.BreakGlass] = [],
-        ["admin"] = [new(AccessAreas.Everything, AccessLevels.Manage)],
+        [AccessRoles.Admin] = [new(AccessAreas.Everything, AccessLevels.Manage)],
         ["operator"] = [new(AccessAreas.Data, AccessLevels.Manage), new(AccessAreas.Cluster, AccessLevels.Manage)],
         ["developer"] = [new(AccessAreas.Data, AccessLevels.Write), new(AccessAreas.Cluster, AccessLevels.Read)],
         ["viewer"] = [new(AccessAreas.Data, AccessLevels.Read), new(AccessAreas.Cluster, AccessLevels.Read)],
-        [Metrics] = [new(AccessAreas.Cluster, AccessLevels.Read), new(AccessAreas.Metrics, AccessLevels.Read)],
+        [AccessRoles.Metrics] = [new(AccessAreas.Cluster, AccessLevels.Read), new(AccessAreas.Metrics, AccessLevels.Read)],
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
     private readonly AccessGrant[] _grants = [.. grants];

@@ -18,7 +18,7 @@ internal sealed class OwnApi(OwnAddress address, OwnToken token, TimeProvider ti
 
     private readonly ReplayGuard _answered = new(TimeSpan.FromMinutes(5), time);
 
-    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false, UseCookies = false, AllowAutoRedirect = false })
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseCookies = false, AllowAutoRedirect = false })
     {
         Timeout = Timeout.InfiniteTimeSpan,
         MaxResponseContentBufferSize = MaxAnswerBytes,

@@ -73,6 +73,27 @@ public sealed class SharedKeysTests : IAsyncLifetime
         });
     }
 
+    /// <summary>"If the secret has leaked" of docs/OPERATIONS.md.</summary>
+    [Fact]
+    public async Task Cookie_AfterTheStepsForALeakedSecret_IsGoodNoMore()
+    {
+        using var browser = new HttpClient();
+        await using (var before = await StartAsync("a"))
+        {
+            await browser.GetAsync(before.Console);
+            Assert.True(await IsSignedInAsync(browser, before));
+        }
+
+        await File.WriteAllTextAsync(SecretFile, New);
+        Directory.Delete(Path.Combine(_directory, "a", "keys"), recursive: true);
+        await using var after = await StartAsync("a");
+
+        using var another = new HttpClient();
+        await another.GetAsync(after.Console);
+        Assert.True(await IsSignedInAsync(another, after));
+        Assert.False(await IsSignedInAsync(browser, after));
+    }
+
     [Fact]
     public async Task Gateway_ThatStartsWithoutAQuorum_ShowsTheClusterToItsOwnToken_UntilItHearsTheState()
     {

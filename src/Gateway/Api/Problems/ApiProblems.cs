@@ -39,7 +39,7 @@ internal static class ApiProblems
     private const string Body = "body";
 
     /// <summary>An election is usually over by then.</summary>
-    private const int NoQuorumRetryMs = 500;
+    public const int NoQuorumRetryMs = 500;
 
     private const int OverloadedRetryMs = 250;
 

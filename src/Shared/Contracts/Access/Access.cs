@@ -118,6 +118,9 @@ public static class AccessRoles
 {
     public const string Admin = "admin";
 
+    /// <summary>Sees how the cluster is, and none of its data.</summary>
+    public const string Metrics = "metrics";
+
     /// <summary>Allows nothing, but to make oneself an administrator in an emergency.</summary>
     public const string BreakGlass = "break-glass";
 }
