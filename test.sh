@@ -17,6 +17,7 @@ most_repeated=5
 say() { printf '\n== %s\n' "$*"; }
 
 give_up() {
+  wait
   printf '%s\n' "$*" >&2
   printf '0 passed, 1 failed, 0 skipped\n'
   exit 1
@@ -131,14 +132,16 @@ judge_project() { # project file
 }
 
 command -v dotnet >/dev/null 2>&1 || give_up "The .NET 10 SDK is missing: https://dotnet.microsoft.com/download"
+rm -rf "$results" && mkdir -p "$results"
+say "Building"
+dotnet build Admin.sln -c $configuration --nologo -v quiet &
+build=$!
+
 PATH=$PATH:/usr/sbin
 install_missing
 install_from_conda_forge helm kubernetes-helm "the chart"
 install_from_conda_forge rclone rclone "backups to S3"
-
-rm -rf "$results" && mkdir -p "$results"
-say "Building"
-dotnet build Admin.sln -c $configuration --nologo -v quiet || give_up "The build failed."
+wait $build || give_up "The build failed."
 
 say "Testing"
 run_lane e2e/*.csproj tests/*.Tests/*.csproj &

@@ -33,7 +33,12 @@ internal sealed class MockKafka : IDisposable
     /// <summary>As <c>Cluster:Log</c>.</summary>
     public string Log => $"kafka://{Hosts}?unsafe=true";
 
-    public void Create(string topic, int partitions = 1, int copies = 3) => Check(rd_kafka_mock_topic_create(_cluster, topic, partitions, copies));
+    public void Create(string topic, int partitions = 1, int copies = 3)
+    {
+        // The cluster's thread misses an order that follows another at once, and finds it a second later.
+        Thread.Sleep(1);
+        Check(rd_kafka_mock_topic_create(_cluster, topic, partitions, copies));
+    }
 
     /// <param name="broker">From 1; -1: nobody.</param>
     public void Elect(string topic, int partition, int broker) => Check(rd_kafka_mock_partition_set_leader(_cluster, topic, partition, broker));

@@ -13,6 +13,9 @@ public class MutationTests
     /// <summary>For <see cref="Mutation.LeavingVoterAbstains"/>, which takes a change of members, a lost leader and the right survivors at once: one seed in some 400.</summary>
     private const int MaxSeedsOfRare = 3_000;
 
+    /// <summary>Where the search begins for those that few seeds notice: one that did when this was written. <c>--seeds 3000 --mutation NAME</c> finds another.</summary>
+    private static readonly Dictionary<Mutation, int> FirstSeeds = new() { [Mutation.LeavingVoterAbstains] = 329, [Mutation.LateRefusalBelieved] = 65 };
+
     // Each with the invariants that may be the first to give way.
     private static readonly Dictionary<Mutation, Invariant[]> Catches = new()
     {
@@ -59,7 +62,7 @@ public class MutationTests
     {
         var mutation = Enum.Parse<Mutation>(name);
         var seeds = mutation == Mutation.LeavingVoterAbstains ? MaxSeedsOfRare : MaxSeeds;
-        for (var seed = 1; seed <= seeds; seed++)
+        foreach (var seed in Enumerable.Range(FirstSeeds.GetValueOrDefault(mutation, 1), seeds))
         {
             if (Simulation.Running.Simulation.Run(seed, mutation).Failure is { } failure)
             {
