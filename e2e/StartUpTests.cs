@@ -51,6 +51,7 @@ public sealed class StartUpTests : IDisposable
     [Theory]
     [InlineData("--urls https://127.0.0.1:0")]
     [InlineData("--urls https://127.0.0.1:0 --Gateway:Http2Urls http://127.0.0.1:0")]
+    [InlineData("--urls https://192.0.2.1:5443 --Gateway:BehindProxy true")]
     [InlineData("--Kestrel:Endpoints:Own:Url https://127.0.0.1:0")]
     public async Task Start_withHttpsAndNoCertificate_saysSoInOneLine(string arguments) => Assert.Equal(
         $"https needs a certificate: name its directory with Gateway:Tls. {ConfigurationError}",

@@ -7,7 +7,7 @@ namespace Quorate.Gateway.Audit;
 
 /// <summary>
 /// Writes down what the clusters' logs say of who did what. What overrides others, cannot be undone, or changes who may do what has files of its own, so that no amount of ordinary writes
-/// can push it out. A gateway that starts hears again what the nodes' logs still have, and goes on where it stopped.
+/// can push it out; so have refusals, so that they push out no writes. A gateway that starts hears again what the nodes' logs still have, and goes on where it stopped.
 /// </summary>
 internal sealed partial class AuditRecorder : BackgroundService
 {
@@ -17,6 +17,7 @@ internal sealed partial class AuditRecorder : BackgroundService
     /// <summary>Places in <see cref="Logs"/>.</summary>
     private const int Acts = 0;
     private const int Writes = 1;
+    private const int Refusals = 2;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
@@ -49,15 +50,15 @@ internal sealed partial class AuditRecorder : BackgroundService
     {
         (_results, _archive, _region, _time, _logger) = (results, archive, regions.First.Id, time, logger);
         var directory = Path.Combine(options.DataDirectory, "audit");
-        var maxBytes = configuration.GetValue(AuditFeature.MaxBytesKey, AuditFeature.DefaultMaxBytes) / 2;
-        Logs = [new AuditLog(Path.Combine(directory, "acts"), maxBytes), new AuditLog(Path.Combine(directory, "writes"), maxBytes)];
+        var maxBytes = configuration.GetValue(AuditFeature.MaxBytesKey, AuditFeature.DefaultMaxBytes);
+        Logs = [new(Path.Combine(directory, "acts"), maxBytes / 2), new(Path.Combine(directory, "writes"), maxBytes / 8 * 3), new(Path.Combine(directory, "refusals"), maxBytes / 8)];
         _last = Logs.Max(log => log.Last.Entry);
         _before = Array.ConvertAll(Logs, log => log.Last.Positions);
-        var heard = Merge(_before[Acts], _before[Writes]);
+        var heard = _before.Aggregate(Merge);
         _followers = [.. regions.Served.Select(region => new AuditFollower(region.Cluster, regions.Options.AreOff ? null : region.Id, heard, Take))];
     }
 
-    /// <summary>What overrides others or cannot be undone, and the rest.</summary>
+    /// <summary>What overrides others or cannot be undone, other changes, and refusals.</summary>
     public AuditLog[] Logs { get; }
 
     public override async Task StopAsync(CancellationToken cancellationToken)
@@ -92,7 +93,7 @@ internal sealed partial class AuditRecorder : BackgroundService
     {
         lock (_gate)
         {
-            if (_waiting.Lines[Acts].Count + _waiting.Lines[Writes].Count >= MaxWaiting || _forArchive.Count >= MaxWaiting)
+            if (_waiting.Lines[Acts].Count + _waiting.Lines[Writes].Count + _waiting.Lines[Refusals].Count >= MaxWaiting || _forArchive.Count >= MaxWaiting)
             {
                 return false;
             }
@@ -134,7 +135,7 @@ internal sealed partial class AuditRecorder : BackgroundService
     /// <param name="who">As in <see cref="AuditLines.Add"/>.</param>
     private void Add(in Seen seen, Made made, ReadOnlySpan<byte> who = default)
     {
-        var log = made.Authorizes || IsAct(made.Entry) ? Acts : Writes;
+        var log = made.Authorizes || IsAct(made.Entry) ? Acts : IsRefusal(made.Entry) ? Refusals : Writes;
         var isArchived = _archive.Options.AuditWrites || made.Authorizes || made.Entry is { Level: not AccessLevels.Write } or { Result: ErrorCodes.Forbidden or ErrorCodes.Unauthorized };
         if (isArchived)
         {
@@ -220,6 +221,9 @@ internal sealed partial class AuditRecorder : BackgroundService
     /// <summary>Signing in is one. What strangers do is none, nor what is refused at the door: anybody could push out acts with it.</summary>
     private static bool IsAct(AuditEntry entry) => entry is { Level: AccessLevels.Manage or null, Account.Length: > 0, Result: not (ErrorCodes.Forbidden or ErrorCodes.Overloaded) };
 
+    /// <summary>Those that were too many to be told apart have no result.</summary>
+    private static bool IsRefusal(AuditEntry entry) => entry.Result is ErrorCodes.Unauthorized or ErrorCodes.Forbidden or ErrorCodes.Overloaded or "";
+
     /// <summary>Of several operations it also says whether they went as they were meant.</summary>
     private string WordOf(CommandResult result, LeaseCalendar calendar) => result switch
     {
@@ -240,7 +244,7 @@ internal sealed partial class AuditRecorder : BackgroundService
     private sealed class Group
     {
         /// <summary>For each of the logs.</summary>
-        public AuditLines[] Lines { get; } = [new(), new()];
+        public AuditLines[] Lines { get; } = [new(), new(), new()];
 
         /// <summary>For each cluster, up to which index of its log everything is in it, or written.</summary>
         public IReadOnlyDictionary<string, long> Heard { get; set; } = new Dictionary<string, long>();

@@ -26,6 +26,9 @@ internal sealed class BoundedConnections : IStartupFilter
     /// <summary>Frees the places of a listener's connections when they end. To be called before anything else is put on it.</summary>
     public void Bound(ListenOptions listen) => listen.Use(next => connection => ServeAsync(connection, next));
 
+    /// <summary>The connection of this request gives way to no other any more.</summary>
+    public static void Keep(HttpContext http) => http.Features.Get<Place>()!.Keep();
+
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app =>
     {
         IRequestEnd[] others = [.. app.ApplicationServices.GetServices<IRequestEnd>()];
@@ -126,13 +129,16 @@ internal sealed class BoundedConnections : IStartupFilter
     private sealed class Place(ConnectionContext connection)
     {
         private int _requests;
+        private volatile bool _isKept;
         private long _silentSince = Environment.TickCount64;
 
         public ConnectionContext Connection { get; } = connection;
 
-        public bool IsIdle => Volatile.Read(ref _requests) == 0;
+        public bool IsIdle => !_isKept && Volatile.Read(ref _requests) == 0;
 
         public long SilentSince => Volatile.Read(ref _silentSince);
+
+        public void Keep() => _isKept = true;
 
         public void Begin() => Interlocked.Increment(ref _requests);
 

@@ -36,7 +36,9 @@ internal static class Listeners
         connections.AddTo(builder.Services);
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
-            if (!HasCertificate(builder.Configuration) && UrlsOf(builder.Configuration).Any(url => IsHttps(url) && IsLoopback(url)) && !HasCertificateForDevelopment(kestrel.ApplicationServices))
+            // Where others reach it without a proxy, it is judged, and one for development does not count.
+            var unjudged = UrlsOf(builder.Configuration).Where(url => IsLoopback(url) || GatewayConfiguration.IsBehindProxy(builder.Configuration));
+            if (unjudged.Any(IsHttps) && !HasCertificate(builder.Configuration) && !HasCertificateForDevelopment(kestrel.ApplicationServices))
             {
                 throw new StartupException($"https needs a certificate: name its directory with {TlsKey}.");
             }

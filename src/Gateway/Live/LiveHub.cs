@@ -1,4 +1,6 @@
 using Microsoft.AspNetCore.SignalR;
+using Quorate.Core.StateMachine.Audit;
+using Quorate.Gateway.Audit;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
 
@@ -8,11 +10,21 @@ namespace Quorate.Gateway.Live;
 public sealed class LiveHub(RegionSet regions, RegionServices services) : Hub
 {
     private const int MaxTopics = 32;
+    private const int MaxSubscriptions = 256;
+
+    /// <summary>The subscriptions that the connection may still begin.</summary>
+    private SemaphoreSlim Room => (SemaphoreSlim)Context.Items[nameof(Room)]!;
+
+    public override Task OnConnectedAsync()
+    {
+        Context.Items[nameof(Room)] = new SemaphoreSlim(MaxSubscriptions);
+        return Task.CompletedTask;
+    }
 
     /// <summary>Streams changes of topics until the caller cancels. Nothing is buffered here: a slow reader gets larger steps.</summary>
     /// <param name="topics">Names of <see cref="Topics"/>, at most 32; at least one.</param>
     /// <param name="resumeFrom">Per topic the last version seen; topics left out begin with a snapshot.</param>
-    /// <exception cref="HubException">A topic does not exist, or none was named.</exception>
+    /// <exception cref="HubException">A topic does not exist, or none was named; the account may read none, or asks too often; the connection has 256 subscriptions.</exception>
     public IAsyncEnumerable<LiveMessage> Subscribe(string[] topics, IDictionary<string, long>? resumeFrom, CancellationToken cancel)
     {
         if (topics is not { Length: > 0 })
@@ -25,7 +37,14 @@ public sealed class LiveHub(RegionSet regions, RegionServices services) : Hub
             throw new HubException($"A subscription has at most {MaxTopics} topics.");
         }
 
-        var own = services.Of(regions.Require(Context.GetHttpContext()?.Request.Query[RegionSet.Parameter]));
+        var request = Context.GetHttpContext()!;
+        var (caller, rights) = (request.Caller(), request.Rights());
+        if (caller is not null && request.RequestServices.GetRequiredService<RequestLimits>().Asked(caller) is not null)
+        {
+            throw Refusal(caller, ErrorCodes.Overloaded, "", "Your account asks more than it may in a second.");
+        }
+
+        var own = services.Of(regions.Require(request.Request.Query[RegionSet.Parameter]));
         var all = own.GetRequiredService<LiveTopics>();
         var names = topics.Distinct(StringComparer.Ordinal).ToList();
         if (names.Find(name => !all.Exists(name)) is { } unknown)
@@ -34,30 +53,48 @@ public sealed class LiveHub(RegionSet regions, RegionServices services) : Hub
                 $"There is no topic '{unknown}'. Topics: {string.Join(", ", Topics.All)}, {Topics.KvWatch}<prefix>, {Topics.Bus}<pattern>.");
         }
 
-        var request = Context.GetHttpContext()!;
-        var rights = request.Rights();
         names.RemoveAll(name => !LiveTopics.MayRead(rights, name));
         if (names.Count == 0)
         {
-            throw new HubException("Your account may read none of these topics.");
+            throw Refusal(caller!, ErrorCodes.Forbidden, string.Join(',', topics), "Your account may read none of these topics.");
         }
 
         var messages = own.GetRequiredService<LiveFeed>().FollowAsync(names, resumeFrom ?? new Dictionary<string, long>(), rights, cancel);
-        return request.Caller() is { } caller ? WhileAsBeforeAsync(messages, caller, request.RequestServices.GetRequiredService<AccessDirectory>()) : messages;
+        return FollowAsync(messages, caller, request.RequestServices.GetRequiredService<AccessDirectory>());
+    }
+
+    private HubException Refusal(Caller caller, string code, string topics, string message)
+    {
+        var request = Context.GetHttpContext()!;
+        var context = new AuditContext(caller.Account, caller.SignedIn.Credential, caller.AddressIn(request), "", AccessLevels.Read, Guarded.Subscribe, topics);
+        request.RequestServices.GetRequiredService<AuditReporter>().Note(context, code, null);
+        return new HubException(message);
     }
 
     /// <summary>Ends with the rights that it began with. Between the requests of a long poll nobody else looks.</summary>
-    private async IAsyncEnumerable<LiveMessage> WhileAsBeforeAsync(IAsyncEnumerable<LiveMessage> messages, Caller caller, AccessDirectory directory)
+    private async IAsyncEnumerable<LiveMessage> FollowAsync(IAsyncEnumerable<LiveMessage> messages, Caller? caller, AccessDirectory directory)
     {
-        await foreach (var message in messages)
+        if (!Room.Wait(0))
         {
-            if (!directory.IsAsBefore(caller))
-            {
-                Context.Abort();
-                yield break;
-            }
+            throw new HubException($"A connection has at most {MaxSubscriptions} subscriptions. End one, or name several topics in each.");
+        }
 
-            yield return message;
+        try
+        {
+            await foreach (var message in messages)
+            {
+                if (caller is not null && !directory.IsAsBefore(caller))
+                {
+                    Context.Abort();
+                    yield break;
+                }
+
+                yield return message;
+            }
+        }
+        finally
+        {
+            Room.Release();
         }
     }
 }

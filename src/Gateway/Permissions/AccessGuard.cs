@@ -21,7 +21,13 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
         // What routing makes up, as for a method that is not allowed, has no route, and is not kept.
         var endpoint = context.GetEndpoint();
         var route = endpoint is RouteEndpoint ? _endpoints.GetOrAdd(endpoint, static each => new Guarded(each)) : endpoint is null ? null : new Guarded(endpoint);
-        if (route is null or { Need.Area: null })
+        if (route is null)
+        {
+            return VisitAsync(context);
+        }
+
+        // Signing in has its own limits, and a flood is not to fail the probes or keep somebody from signing out.
+        if (route is { Need.Area: null })
         {
             return next(context);
         }
@@ -30,10 +36,12 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
         var isHub = route.IsHub || (!isApi && context.Request.Path.StartsWithSegments("/_blazor"));
 
         // Most requests show a token of the cluster, and need not wait for anything.
-        return !(isApi || isHub || route.IsPage) ? next(context)
+        return !(isApi || isHub || route.IsPage) ? VisitAsync(context)
             : !isHub && directory.Find(TokenOf(context.Request)) is { } known ? AdmitAsync(context, route, known, isApi, isHub)
             : IdentifyAndAdmitAsync(context, route, isApi, isHub);
     }
+
+    private Task VisitAsync(HttpContext context) => limits.Visits(context)?.ExecuteAsync(context) ?? next(context);
 
     private async Task IdentifyAndAdmitAsync(HttpContext context, Guarded route, bool isApi, bool isHub) => await (
         await IdentifyAsync(context, isHub) is { } caller ? AdmitAsync(context, route, caller, isApi, isHub)

@@ -8,6 +8,9 @@ namespace Quorate.Gateway.Permissions;
 /// <summary>What guard and audit ask of an endpoint with each request, looked up once.</summary>
 internal sealed class Guarded(Endpoint endpoint)
 {
+    /// <summary>What the audit calls a request to the hub, whose two endpoints cannot have one name.</summary>
+    public const string Subscribe = "subscribe";
+
     private static readonly PathString[] Roots = ["/api", "/_api", "/metrics", "/healthz"];
 
     /// <summary>Literal text and names of parameters by turns, with text at both ends.</summary>
@@ -17,7 +20,7 @@ internal sealed class Guarded(Endpoint endpoint)
 
     public Need? Need { get; } = endpoint.Metadata.GetMetadata<Need>();
 
-    public string Operation { get; } = endpoint.Metadata.GetMetadata<IEndpointNameMetadata>()?.EndpointName ?? "";
+    public string Operation { get; } = endpoint.Metadata.GetMetadata<IEndpointNameMetadata>()?.EndpointName ?? (endpoint.Metadata.GetMetadata<HubMetadata>() is null ? "" : Subscribe);
 
     /// <summary>Whether all its paths are the API's; some of a catch-all route may be too.</summary>
     public bool IsApi { get; } = endpoint is RouteEndpoint { RoutePattern.RawText: ['/', ..] pattern } && IsOfApi(new PathString(pattern));

@@ -17,6 +17,10 @@ internal sealed class RequestLimits(IConfiguration configuration) : IDisposable
     /// <summary>Steps of signing in that one address may take in a minute, beside those that may fail.</summary>
     private const int StepsPerMinute = 600;
 
+    /// <summary>Requests of one address for what everybody may have, such as the files of the console, of which a page takes some dozens. No more than an account may.</summary>
+    private const int VisitsPerSecond = 1000;
+
+    private readonly PartitionedRateLimiter<HttpContext> _visits = PerAddress(Math.Min(VisitsPerSecond, GatewayConfiguration.RequestsPerSecond(configuration)), seconds: 1);
     private readonly PartitionedRateLimiter<HttpContext> _failures = PerAddress(GatewayConfiguration.FailuresPerMinute(configuration));
     private readonly PartitionedRateLimiter<HttpContext> _steps = PerAddress(int.CreateSaturating((long)GatewayConfiguration.FailuresPerMinute(configuration) + StepsPerMinute));
 
@@ -37,24 +41,29 @@ internal sealed class RequestLimits(IConfiguration configuration) : IDisposable
     /// <returns>What to answer when his address has taken too many; null when it has not.</returns>
     public ProblemResult? Tries(HttpContext context) => Count(_steps, context);
 
+    /// <summary>Somebody asks for what everybody may have.</summary>
+    /// <returns>What to answer when his address has asked too much; null when it has not.</returns>
+    public ProblemResult? Visits(HttpContext context) => Count(_visits, context, "There were too many requests from your address.");
+
     /// <returns>What to answer when the next failure at this address would be one too many; null when it would not.</returns>
     public ProblemResult? HasFailed(HttpContext context) => _failures.GetStatistics(context)?.CurrentAvailablePermits == 0 ? Failed(context) : null;
 
     public void Dispose()
     {
+        _visits.Dispose();
         _failures.Dispose();
         _steps.Dispose();
         _requests.Dispose();
     }
 
-    private static ProblemResult? Count(PartitionedRateLimiter<HttpContext> limiter, HttpContext context)
+    private static ProblemResult? Count(PartitionedRateLimiter<HttpContext> limiter, HttpContext context, string detail = "There were too many attempts to sign in from your address.")
     {
         using var lease = limiter.AttemptAcquire(context);
-        return lease.IsAcquired ? null : Refusal(lease, "There were too many attempts to sign in from your address.");
+        return lease.IsAcquired ? null : Refusal(lease, detail);
     }
 
-    private static PartitionedRateLimiter<HttpContext> PerAddress(int perMinute) =>
-        PartitionedRateLimiter.Create<HttpContext, IPAddress>(context => RateLimitPartition.GetTokenBucketLimiter(Place(context), _ => Bucket(perMinute, TimeSpan.FromMinutes(1))));
+    private static PartitionedRateLimiter<HttpContext> PerAddress(int tokens, int seconds = 60) =>
+        PartitionedRateLimiter.Create<HttpContext, IPAddress>(context => RateLimitPartition.GetTokenBucketLimiter(Place(context), _ => Bucket(tokens, TimeSpan.FromSeconds(seconds))));
 
     private static PartitionedRateLimiter<string> PerAccount(Func<string, RateLimiter> bucket) =>
         PartitionedRateLimiter.Create<string, string>(account => RateLimitPartition.Get(account, bucket));

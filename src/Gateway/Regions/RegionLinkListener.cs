@@ -133,6 +133,7 @@ public sealed partial class RegionLinkListener : IAsyncDisposable
             }
 
             sender.IsKnown = true;
+            BoundedConnections.Keep(http);
             answer = await AnswerAsync(http.Request.Path, question, http.RequestAborted);
         }
         catch (RegionLinkException error)

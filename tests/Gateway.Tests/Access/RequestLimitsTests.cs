@@ -1,4 +1,6 @@
 using System.Net;
+using System.Text.Json;
+using Microsoft.AspNetCore.SignalR.Client;
 using Quorate.Contracts;
 using Quorate.Gateway.Tests.Hosting;
 
@@ -56,6 +58,40 @@ public sealed class RequestLimitsTests
         Assert.Contains(await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => idle.GetAsync(Routes.Kv))), answer => answer.Status == HttpStatusCode.TooManyRequests);
         Assert.True(await AsyncEnumerable.Range(0, 2000).AnyAsync(async (_, cancel) =>
             (await stranger.PostAsync(Routes.SignInPasskey + Routes.PasskeyOptions, null, cancel)).StatusCode == HttpStatusCode.TooManyRequests));
+    }
+
+    [Fact]
+    public async Task WhatIsOpenToAll_IsLimitedForAnAddress_ButNotTheProbes()
+    {
+        await using var cluster = await ClusterFixture.StartAsync("--Auth:Mode=Tokens", "--Auth:RequestsPerSecond=5");
+        using var stranger = new HttpClient { BaseAddress = cluster.Address };
+
+        Assert.Equal([HttpStatusCode.OK, HttpStatusCode.TooManyRequests], await FloodAsync(Routes.OpenApi));
+        Assert.Contains(HttpStatusCode.TooManyRequests, await FloodAsync("/nothing.js"));
+        Assert.Equal([HttpStatusCode.OK], await FloodAsync(Routes.Live));
+
+        async Task<IEnumerable<HttpStatusCode>> FloodAsync(string path) =>
+            (await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => stranger.SendAsync(new(HttpMethod.Head, path))))).Select(answer => answer.StatusCode).Distinct().Order();
+    }
+
+    [Theory]
+    [InlineData(20, "asks more than it may")]
+    [InlineData(100_000, "at most 256 subscriptions")]
+    public async Task Subscriptions_OfOneConnection_AreLimited_UntilSomeEnd(int perSecond, string refusal)
+    {
+        await using var cluster = await ClusterFixture.StartAsync("--Auth:Mode=Tokens", $"--Auth:RequestsPerSecond={perSecond}");
+        await using var hub = new HubConnectionBuilder()
+            .WithUrl(new Uri(cluster.Address, Routes.Hub), options => options.AccessTokenProvider = () => Task.FromResult(cluster.Service<Gateway.Hosting.OwnToken>().Value)).Build();
+        await hub.StartAsync();
+        using var end = new CancellationTokenSource();
+
+        Assert.Contains(await Task.WhenAll(Enumerable.Range(0, 257).Select(_ => SubscribeAsync(end.Token))), said => said?.Contains(refusal, StringComparison.Ordinal) == true);
+
+        await end.CancelAsync();
+        await Eventually.HoldsAsync(async () => await SubscribeAsync(default) is null);
+
+        async Task<string?> SubscribeAsync(CancellationToken cancel) =>
+            (await Record.ExceptionAsync(async () => await (await hub.StreamAsChannelAsync<JsonElement>("Subscribe", new[] { Topics.Locks }, null, cancel)).ReadAsync(cancel)))?.GetBaseException().Message;
     }
 
     private static Task<Answer> AskAsync(ApiClient client, string from) => client.SendAsync(HttpMethod.Get, Routes.Identity, null, ("X-Forwarded-For", from));

@@ -1,6 +1,9 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text.Json;
+using Microsoft.AspNetCore.Http.Connections;
+using Microsoft.AspNetCore.SignalR;
+using Microsoft.AspNetCore.SignalR.Client;
 using Quorate.Client;
 using Quorate.Contracts;
 using Quorate.Gateway.Audit;
@@ -121,8 +124,29 @@ public sealed class AuditTests : IAsyncLifetime
         Assert.Equal("unauthorized", (await FindAsync(operation: "listKeys")).Result);
         var refused = await FindAsync(account: "viewer");
         Assert.Equal(("forceReleaseLock", "forbidden", "manage", "locks/l"), (refused.OperationId, refused.Result, refused.Level, refused.Resource));
+        Assert.Equal(["forbidden", "unauthorized"], _cluster.Service<AuditRecorder>().Logs[2].Before(long.MaxValue, null, []).Select(entry => entry.Result).Order());
         Assert.Equal("done", (await FindAsync(operation: "backup")).Result);
         Assert.Equal("admin", (await FindAsync(operation: "holdElection")).Account);
+    }
+
+    [Theory]
+    [InlineData(HttpTransportType.WebSockets)]
+    [InlineData(HttpTransportType.LongPolling)]
+    public async Task RefusalsAtTheHub_AreRecorded(HttpTransportType transport)
+    {
+        await _admin.PutAccountAsync("idle", []);
+        var token = "qrt_1_1";
+        await using var hub = new HubConnectionBuilder()
+            .WithUrl(new Uri(_cluster.Address, Routes.Hub), transport, options => options.AccessTokenProvider = () => Task.FromResult<string?>(token)).Build();
+
+        await Assert.ThrowsAsync<HttpRequestException>(() => hub.StartAsync());
+        Assert.Equal("unauthorized", (await FindAsync(operation: "subscribe")).Result);
+
+        token = (await _admin.IssueTokenAsync("idle")).Token;
+        await hub.StartAsync();
+        await Assert.ThrowsAsync<HubException>(async () => await hub.StreamAsync<JsonElement>("Subscribe", new[] { Topics.Locks }, null).FirstAsync());
+        var refused = await FindAsync(account: "idle");
+        Assert.Equal(("subscribe", "forbidden", Topics.Locks), (refused.OperationId, refused.Result, refused.Resource));
     }
 
     [Fact]

@@ -74,6 +74,42 @@ public sealed class RegionLinkTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Connection_OfARegion_GivesWayToNoStranger()
+    {
+        await LinkAsync(secret: null, listenerSecret: null);
+        var connections = new List<Stream>();
+        using var http = new HttpClient(new SocketsHttpHandler { PlaintextStreamFilter = Note })
+        {
+            BaseAddress = _listeners[0].Address,
+            DefaultRequestVersion = HttpVersion.Version20,
+            DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact,
+        };
+        await HelloAsync();
+        var strangers = Enumerable.Range(0, 100).Select(_ => new Socket(SocketType.Stream, ProtocolType.Tcp)).ToList();
+        try
+        {
+            strangers.ForEach(stranger => stranger.Connect(IPAddress.Loopback, http.BaseAddress.Port));
+            await Eventually.HoldsAsync(() => strangers.Count(stranger => stranger.Poll(0, SelectMode.SelectRead)) > 30);
+
+            await HelloAsync();
+        }
+        finally
+        {
+            strangers.ForEach(stranger => stranger.Dispose());
+        }
+
+        Assert.Single(connections);
+
+        async Task HelloAsync() => (await http.PostAsync(RegionRoutes.Hello, new ByteArrayContent(RegionFrame.Seal(new HelloRequest("us", 1, 0))))).EnsureSuccessStatusCode();
+
+        ValueTask<Stream> Note(SocketsHttpPlaintextStreamFilterContext context, CancellationToken cancel)
+        {
+            connections.Add(context.PlaintextStream);
+            return new(context.PlaintextStream);
+        }
+    }
+
+    [Fact]
     public async Task Pull_WithNothingToAnswer_WaitsForTheNextChange()
     {
         var link = await LinkAsync();

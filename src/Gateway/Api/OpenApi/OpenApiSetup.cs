@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Mvc.ApiExplorer;
 using Microsoft.OpenApi;
+using Swashbuckle.AspNetCore.Swagger;
 using Swashbuckle.AspNetCore.SwaggerGen;
 
 namespace Quorate.Gateway.Api.OpenApi;
@@ -20,7 +21,9 @@ internal static class OpenApiSetup
 
     public static WebApplication MapQuorateOpenApi(this WebApplication app)
     {
-        app.MapSwagger("/openapi/{documentName}.json");
+        // Made once: that takes a core for a good part of a second, and anybody may ask for it.
+        var document = new Lazy<Task<string>>(() => app.Services.GetRequiredService<ISwaggerProvider>().GetSwagger(Version).SerializeAsJsonAsync(OpenApiSpecVersion.OpenApi3_0));
+        app.MapMethods(Routes.OpenApi, [HttpMethods.Get, HttpMethods.Head], async () => Results.Text(await document.Value, "application/json; charset=utf-8")).ExcludeFromDescription();
         app.UseWhen(context => context.Request.Path.StartsWithSegments("/swagger"), branch => branch.UseSwaggerUI(page =>
         {
             page.SwaggerEndpoint(Routes.OpenApi, "Quorate API, version 1");
