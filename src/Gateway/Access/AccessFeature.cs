@@ -22,7 +22,7 @@ internal static partial class AccessFeature
         {
             services.AddSingleton<RequestLimits>().AddSingleton<OpenRequests>().AddSingleton<IRequestEnd>(provider => provider.GetRequiredService<OpenRequests>());
             UserSignIn.Register(services);
-            services.AddSingleton<SignIn>().AddSingleton<ISignInLinks>(provider => provider.GetRequiredService<SignIn>()).AddHostedService<FirstAccount>();
+            services.AddSingleton<SignIn>().AddSingleton<ISignInLinks>(provider => provider.GetRequiredService<SignIn>()).AddHostedService<KeptAccess>().AddHostedService<FirstAccount>();
             if (Secrets.Read(builder.Configuration, "Cluster:Secret", []) is { } secret)
             {
                 services.AddSingleton<RenewableKeys>().AddSingleton<IKeyManager>(provider => provider.GetRequiredService<RenewableKeys>());

@@ -41,11 +41,10 @@ internal sealed partial class FirstAccount(AccessDirectory directory, ClusterCli
         while (!stoppingToken.IsCancellationRequested)
         {
             var (next, wait) = (_changed.Next, Pause);
-            string? written = null;
             try
             {
-                written = File.Exists(_file) ? (await File.ReadAllTextAsync(_file, stoppingToken)).Trim() : null;
-                if (await FindAsync(written, stoppingToken) is { } token)
+                own.Written = File.Exists(_file) ? (await File.ReadAllTextAsync(_file, stoppingToken)).Trim() : null;
+                if (await FindAsync(own.Written, stoppingToken) is { } token)
                 {
                     (own.Value, wait) = (token, Timeout.InfiniteTimeSpan);
                 }
@@ -53,7 +52,6 @@ internal sealed partial class FirstAccount(AccessDirectory directory, ClusterCli
             catch (Exception error) when (error is NoQuorumException or OverloadedException or DiskFullException or OperationCanceledException)
             {
                 // Until the next try.
-                directory.LetStandIn(Name, written);
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)
             {

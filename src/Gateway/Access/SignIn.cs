@@ -90,7 +90,7 @@ internal sealed class SignIn(AccessDirectory directory, OwnToken first, TimeProv
     /// <returns>Null when it is not the code of the link, or not any more.</returns>
     public Caller? Use(string code)
     {
-        if ((directory.Find(first.Value) ?? directory.StandIn) is not { } caller)
+        if (directory.Find(first.Value ?? first.Written) is not { } caller)
         {
             return null;
         }

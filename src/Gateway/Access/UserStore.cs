@@ -11,7 +11,7 @@ namespace Quorate.Gateway.Access;
 /// Keeps for ASP.NET Core Identity what people sign in with: in the replicated state, read from this gateway's own copy. Wrong passwords are counted by each gateway for itself, and a lockout is told to
 /// the others, so that neither needs a quorum. The id of a user is the name of his account.
 /// </summary>
-internal sealed class UserStore(ClusterClient cluster, TimeProvider time) : IUserPasswordStore<User>, IUserLockoutStore<User>, IUserPasskeyStore<User>
+internal sealed class UserStore(ClusterClient cluster, AccessDirectory directory, TimeProvider time) : IUserPasswordStore<User>, IUserLockoutStore<User>, IUserPasskeyStore<User>
 {
     private const int IdDigits = 32;
 
@@ -24,8 +24,8 @@ internal sealed class UserStore(ClusterClient cluster, TimeProvider time) : IUse
 
     public static PasskeyView ViewOf(AccessEntry passkey) => new(passkey.Name, passkey.Values[3], Times.Of(passkey.CreatedAt));
 
-    public Task<User?> FindByIdAsync(string userId, CancellationToken cancellationToken) => Task.FromResult(cluster.Peek(state =>
-        state.Access.Get(AccessKind.Account, userId) is null ? null : new User(userId, state.Access.Get(AccessKind.Password, userId)?.Values[1])));
+    public Task<User?> FindByIdAsync(string userId, CancellationToken cancellationToken) => Task.FromResult(directory.Peek(table =>
+        table.Get(AccessKind.Account, userId) is null ? null : new User(userId, table.Get(AccessKind.Password, userId)?.Values[1])));
 
     /// <summary>For other names than that of the account, of which there are none.</summary>
     public Task<User?> FindByNameAsync(string normalizedUserName, CancellationToken cancellationToken) => Task.FromResult<User?>(null);
@@ -38,6 +38,12 @@ internal sealed class UserStore(ClusterClient cluster, TimeProvider time) : IUse
         }
 
         user.Change = null;
+        if (directory.IsEmpty)
+        {
+            // He was read from before the start: a password that Identity hashes anew would take the place of a newer one.
+            return Failed(SignInProblems.NotKept);
+        }
+
         var options = new WriteOptions(Audit: user.Audit);
         try
         {
@@ -83,13 +89,13 @@ internal sealed class UserStore(ClusterClient cluster, TimeProvider time) : IUse
     }
 
     public Task<IList<UserPasskeyInfo>> GetPasskeysAsync(User user, CancellationToken cancellationToken) =>
-        Task.FromResult<IList<UserPasskeyInfo>>(cluster.Peek(state => state.Access.OwnedBy(user.Name, AccessKind.Passkey).Select(Read).ToList()));
+        Task.FromResult<IList<UserPasskeyInfo>>(directory.Peek(table => table.OwnedBy(user.Name, AccessKind.Passkey).Select(Read).ToList()));
 
     public Task<UserPasskeyInfo?> FindPasskeyAsync(User user, byte[] credentialId, CancellationToken cancellationToken) =>
-        Task.FromResult(cluster.Peek(state => state.Access.Get(AccessKind.Passkey, IdOf(credentialId)) is { } entry && entry.Values[0] == user.Name ? Read(entry) : null));
+        Task.FromResult(directory.Peek(table => table.Get(AccessKind.Passkey, IdOf(credentialId)) is { } entry && entry.Values[0] == user.Name ? Read(entry) : null));
 
     public Task<User?> FindByPasskeyIdAsync(byte[] credentialId, CancellationToken cancellationToken) =>
-        cluster.Peek(state => state.Access.Get(AccessKind.Passkey, IdOf(credentialId))?.Values[0]) is { } name ? FindByIdAsync(name, cancellationToken) : Task.FromResult<User?>(null);
+        directory.Peek(table => table.Get(AccessKind.Passkey, IdOf(credentialId))?.Values[0]) is { } name ? FindByIdAsync(name, cancellationToken) : Task.FromResult<User?>(null);
 
     public Task<int> IncrementAccessFailedCountAsync(User user, CancellationToken cancellationToken) => Task.FromResult(_failures.AddOrUpdate(user.Name, 1, (_, count) => count + 1));
 

@@ -16,7 +16,7 @@ internal sealed class EmbeddedRoster
     private const char Mark = '~';
 
     /// <summary>Names that the gateway uses here itself; beside them all that begin with <see cref="LeftPrefix"/>.</summary>
-    private static readonly string[] Taken = ["keys", "followers", "timeline.jsonl", "timeline.1.jsonl", "admin-token", "curlrc", FoundersFile];
+    private static readonly string[] Taken = ["keys", "followers", "timeline.jsonl", "timeline.1.jsonl", "admin-token", "curlrc", "access.json", FoundersFile];
 
     private readonly string _directory;
 

@@ -15,4 +15,7 @@ public sealed class OwnToken
         get => _value;
         set => _value = value;
     }
+
+    /// <summary>What the data directory has, which may be valid no more.</summary>
+    public string? Written { get; set; }
 }

@@ -27,7 +27,8 @@ internal sealed class AccessDirectory : IDisposable
     /// <summary>Tokens that were found valid, so that not every request costs a SHA-256. By their seeded hash, so that the time of a lookup tells nothing of them.</summary>
     private ConcurrentDictionary<int, (string Token, Caller Caller)> _verified = new();
 
-    private volatile Known? _standIn;
+    /// <summary>Read and written with the mirror locked.</summary>
+    private Recalled? _recalled;
 
     public AccessDirectory(ClusterClient cluster, TimeProvider time)
     {
@@ -39,20 +40,18 @@ internal sealed class AccessDirectory : IDisposable
     public event Action? Changed;
 
     /// <summary>The time of the last entry that this gateway heard, while it reaches no leader; null while it does.</summary>
-    public DateTimeOffset? AsOf => _cluster.HasLeader ? null : _cluster.Peek(state => Times.Of(state.Time));
+    public DateTimeOffset? AsOf => _cluster.HasLeader ? null : _cluster.Peek(state => _recalled?.AsOf ?? Times.Of(state.Time));
 
     /// <summary>Whether this gateway has heard nothing of the state since it started, and so cannot tell a good token from a bad one.</summary>
     public bool IsEmpty => _cluster.AppliedIndex == LogIndex.Zero;
 
-    /// <summary>See <see cref="LetStandIn"/>; null once the state is heard.</summary>
-    public Caller? StandIn => _standIn?.Caller;
-
     /// <summary>
-    /// Lets a token see how the cluster is for as long as <see cref="IsEmpty"/>: a gateway that starts in an outage would shut out those who are to end it. No more than that, for it may have been revoked.
+    /// Goes by what was known before the start, for as long as <see cref="IsEmpty"/>. Anything in it may have been revoked since, so it lets callers see how the cluster is and no more.
     /// </summary>
-    public void LetStandIn(string account, string? token) => _cluster.Peek(state => _standIn = state.AppliedIndex == LogIndex.Zero && token?.Split('_') is [Token, var id, var secret]
-        ? new Known(HashOf(secret), new Caller(new SignedIn(account, id), Rights.Of(account, [AccessRoles.Metrics], state.Access)))
-        : null);
+    public void Recall(AccessTable table, DateTimeOffset asOf) => _cluster.Peek(state => _recalled = state.AppliedIndex == LogIndex.Zero ? new(table, asOf) : null);
+
+    /// <summary>Reads the table by which callers are let in.</summary>
+    public T Peek<T>(Func<AccessTable, T> query) => _cluster.Peek(state => query(_recalled?.Table ?? state.Access));
 
     /// <summary>A new token, and the command that makes it valid.</summary>
     /// <param name="purpose">For people.</param>
@@ -138,12 +137,13 @@ internal sealed class AccessDirectory : IDisposable
         var all = Volatile.Read(ref _known);
 
         // Only what exists is remembered: strangers may try any number of ids.
-        return all.TryGetValue((kind, name), out var known) ? known : _cluster.Peek(state =>
-            state.Access.Get(kind, name) is { Values: [var account, var secret, ..] values } && state.Access.Get(AccessKind.Account, account) is { } entry
-                ? all[(kind, name)] = new Known(secret, new Caller(new SignedIn(account, ProofOf(kind, name, secret), Until: EndOf(values)), Rights.Of(account, entry.Values, state.Access)))
-                : kind == AccessKind.Token && name == StandIn?.Proof ? _standIn
+        return all.TryGetValue((kind, name), out var known) ? known : Peek(table =>
+            table.Get(kind, name) is { Values: [var account, var secret, ..] values } && table.Get(AccessKind.Account, account) is { } entry
+                ? all[(kind, name)] = new Known(secret, CallerOf(new SignedIn(account, ProofOf(kind, name, secret), Until: EndOf(values)), Rights.Of(account, entry.Values, table)))
                 : null);
     }
+
+    private Caller CallerOf(SignedIn shown, Rights rights) => _recalled is null ? new(shown, rights) : new(shown, rights.Within(AccessRoles.Metrics)) { IsRecalled = true };
 
     private static string ProofOf(AccessKind kind, string name, string secret) => kind switch
     {
@@ -158,9 +158,9 @@ internal sealed class AccessDirectory : IDisposable
 
     private void OnChanged(MirrorChange change)
     {
-        if (change.Restored || _standIn is not null || change.Events.Any(changed => changed is AccessChanged))
+        if (change.Restored || (_recalled is not null && change.Index != LogIndex.Zero) || change.Events.Any(changed => changed is AccessChanged))
         {
-            _standIn = null;
+            _recalled = null;
             Volatile.Write(ref _known, new());
             Volatile.Write(ref _verified, new());
             Changed?.Invoke();
@@ -168,4 +168,6 @@ internal sealed class AccessDirectory : IDisposable
     }
 
     private sealed record Known(string Secret, Caller Caller);
+
+    private sealed record Recalled(AccessTable Table, DateTimeOffset AsOf);
 }

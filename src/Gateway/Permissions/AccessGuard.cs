@@ -73,7 +73,12 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
         if ((limits.Asked(caller) ?? (isApi ? Refuse(context, route.Endpoint, route.Need, level!, caller.Rights) ?? Refuse(context.Request.Headers, caller.Rights) : null)) is { } refused)
         {
             // He will have his own rights once the state is heard: programs are to try again, or elsewhere.
-            return (caller.Proof == directory.StandIn?.Proof ? AccessProblems.NotKnownYet : refused).ExecuteAsync(context);
+            return (caller.IsRecalled ? AccessProblems.NotKnownYet : refused).ExecuteAsync(context);
+        }
+
+        if (caller.IsRecalled && admitted.Audit is not null)
+        {
+            return AccessProblems.NotKnownYet.ExecuteAsync(context);
         }
 
         open.Add(context, admitted, isHub || route.IsStream);

@@ -16,6 +16,9 @@ internal sealed record Caller(SignedIn SignedIn, Rights Rights)
     /// <summary>Until when he is an administrator because of an <see cref="Emergency"/>; null: he is not.</summary>
     public DateTimeOffset? BreakGlassUntil { get; init; }
 
+    /// <summary>Known from before this gateway's start alone (<see cref="AccessDirectory.Recall"/>): he changes nothing.</summary>
+    public bool IsRecalled { get; init; }
+
     public string Account => SignedIn.Account;
 
     /// <summary>What tells him from somebody else: the same however he signs in and whatever he calls himself at a provider, and never that of a namesake here.</summary>
@@ -40,7 +43,7 @@ internal sealed record Caller(SignedIn SignedIn, Rights Rights)
     /// <summary>
     /// Whether he may choose what his account signs in with. Whoever has shown a token alone could otherwise outlive it, unless he may issue others anyway.
     /// </summary>
-    public bool ChoosesCredentials => SignedIn.Roles is null && (Proof.Contains(':', StringComparison.Ordinal) || Rights.Allows(AccessAreas.Access, AccessLevels.Write, null));
+    public bool ChoosesCredentials => !IsRecalled && SignedIn.Roles is null && (Proof.Contains(':', StringComparison.Ordinal) || Rights.Allows(AccessAreas.Access, AccessLevels.Write, null));
 }
 
 internal sealed record Admitted(Caller Caller, Guarded Route, AuditContext? Audit) : Admission(Caller.Owner, Audit);

@@ -60,6 +60,9 @@ internal sealed class Rights(string? account, IReadOnlyList<string> roles, IRead
         return false;
     }
 
+    /// <summary>Those grants of a built-in role that he has anyway, and no others.</summary>
+    public Rights Within(string role) => new(View.Account, [], Array.FindAll(BuiltIn[role], grant => Allows(grant.Area, grant.Level, null)));
+
     /// <summary>Of the names that begin with a text, what those begin with that may be used: in order, and none within another. Empty when none may.</summary>
     public IReadOnlyList<string> PartsOf(string area, string level, string asked = "")
     {

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Json;
+using Quorate.Client;
 using Quorate.Contracts;
 using Quorate.Gateway.Tests.Hosting;
 
@@ -95,30 +96,56 @@ public sealed class SharedKeysTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Gateway_ThatStartsWithoutAQuorum_ShowsTheClusterToItsOwnToken_UntilItHearsTheState()
+    public async Task Gateway_ThatStartsWithoutAQuorum_ShowsTheClusterToThoseItKnew_UntilItHearsTheState()
     {
-        var (data, token) = (Directory.CreateDirectory(Path.Combine(_directory, "late")).FullName, "qrt_0123456789abcdef_revoked");
-        await File.WriteAllTextAsync(Path.Combine(data, "admin-token"), token);
+        const string Password = "correct horse battery";
+        var (data, tokens, kept) = (Path.Combine(_directory, "late"), new Dictionary<string, string>(), "");
+        await using (var before = await StartAsync("late"))
+        {
+            var admin = new QuorateClient(before.Http, (await File.ReadAllTextAsync(Path.Combine(data, "admin-token"))).Trim());
+            await admin.PutAccountAsync("idle", []);
+            await admin.PutAccountAsync("ada", ["admin"]);
+            (tokens["idle"], tokens["ada"]) = ((await admin.IssueTokenAsync("idle")).Token, (await admin.IssueTokenAsync("ada")).Token);
+            using var invited = new HttpClient();
+            await SendAsync(invited, before, Routes.Credentials, ("code", (await admin.InviteAsync("ada")).Path.Split('/')[^1]), ("password", Password));
+            await admin.PutRoleAsync("last", []);
+            await Eventually.HoldsAsync(() => File.Exists(Path.Combine(data, "access.json")) && (kept = File.ReadAllText(Path.Combine(data, "access.json"))).Contains("\"last\"", StringComparison.Ordinal));
+            await admin.DeleteAccountAsync("ada");
+        }
+
+        // As if she had been deleted while the gateway was down.
+        await File.WriteAllTextAsync(Path.Combine(data, "access.json"), kept);
         _nodes.Skip(1).ToList().ForEach(node => node.Stop());
         await using var gateway = await GatewayServer.StartAsync(data, Routes.Live, proxy: null, ["--members", _members, "--Cluster:SecretFile", SecretFile, "--Auth:Mode", "Tokens"]);
 
-        await Eventually.HoldsAsync(async () => await AskAsync(Routes.Cluster, token) == HttpStatusCode.OK);
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, await AskAsync(Routes.Audit, token));
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, await AskAsync(Routes.Cluster, token + "not"));
+        Assert.Equal(HttpStatusCode.OK, await AskAsync(Routes.Cluster, tokens["ada"]));
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, await AskAsync(Routes.Audit, tokens["ada"]));
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, await AskAsync(Routes.Cluster, tokens["idle"]));
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, await AskAsync(Routes.Cluster, tokens["ada"] + "not"));
+        using var linked = new HttpClient();
+        await linked.GetAsync(gateway.Console);
+        Assert.True(await IsSignedInAsync(linked, gateway));
         using var browser = new HttpClient();
-        await browser.GetAsync(gateway.Console);
-        Assert.True(await IsSignedInAsync(browser, gateway));
+        await SendAsync(browser, gateway, Routes.SignInPassword, ("name", "ada"), ("password", Password));
+        var identity = (await browser.GetFromJsonAsync<IdentityView>(new Uri(gateway.Address, Routes.Identity), ContractJson.Options))!;
+        Assert.Equal(("ada", false), (identity.Account, identity.ChoosesCredentials));
+        Assert.InRange(identity.PermissionsAsOf!.Value, DateTimeOffset.UtcNow.AddMinutes(-5), DateTimeOffset.UtcNow);
+        Assert.Contains("since it started", await (await browser.DeleteAsync(new Uri(gateway.Address, $"{Routes.Account("ada")}/password"))).Content.ReadAsStringAsync(), StringComparison.Ordinal);
 
         _nodes.ForEach(node => node.Continue());
 
-        await Eventually.HoldsAsync(async () => await AskAsync(Routes.Cluster, token) == HttpStatusCode.Unauthorized);
-        Assert.False(await IsSignedInAsync(browser, gateway));
+        await Eventually.HoldsAsync(async () => await AskAsync(Routes.Cluster, tokens["ada"]) == HttpStatusCode.Unauthorized);
+        await Eventually.HoldsAsync(async () => (await linked.GetAsync(new Uri(gateway.Address, Routes.Audit))).IsSuccessStatusCode);
+        Assert.Equal(HttpStatusCode.Unauthorized, (await browser.GetAsync(new Uri(gateway.Address, Routes.Identity))).StatusCode);
 
         async Task<HttpStatusCode> AskAsync(string path, string shown)
         {
             gateway.Http.DefaultRequestHeaders.Authorization = new("Bearer", shown);
             return (await gateway.Http.GetAsync(path)).StatusCode;
         }
+
+        static Task SendAsync(HttpClient browser, GatewayServer to, string path, params (string Name, string Value)[] fields) =>
+            browser.PostAsync(new Uri(to.Address, path), new FormUrlEncodedContent(fields.Select(field => KeyValuePair.Create(field.Name, field.Value))));
     }
 
     private static async Task<bool> IsSignedInAsync(HttpClient browser, GatewayServer gateway)

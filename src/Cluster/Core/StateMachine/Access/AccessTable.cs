@@ -21,6 +21,18 @@ public sealed class AccessTable : StateTable
 
     internal override StateFormat? Format => AccessFormat.Declare;
 
+    /// <summary>A table that belongs to no state, to be read.</summary>
+    public static AccessTable Of(IEnumerable<AccessEntry> entries)
+    {
+        var table = new AccessTable();
+        foreach (var entry in entries)
+        {
+            table.Store(entry);
+        }
+
+        return table;
+    }
+
     public AccessEntry? Get(AccessKind kind, string name) => _entries.TryGet((kind, name), out var entry) ? entry : null;
 
     /// <summary>By name. The table must not change meanwhile.</summary>

@@ -1,0 +1,84 @@
+using Quorate.Core.StateMachine.Access;
+using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Permissions;
+using Quorate.Node.Hosting;
+using Quorate.Node.Storage;
+
+namespace Quorate.Gateway.Access;
+
+/// <summary>
+/// Keeps who there is, and what each signs in with, in the file <c>access.json</c>: a gateway that starts in an outage hears nothing of the state, and would shut out those who are to end it.
+/// </summary>
+internal sealed partial class KeptAccess(AccessDirectory directory, ClusterClient cluster, IConfiguration configuration, ILogger<KeptAccess> logger) : BackgroundService
+{
+    /// <summary>Neither invitations nor emergencies: they are of no use without a quorum.</summary>
+    private static readonly AccessKind[] Kinds = [AccessKind.Account, AccessKind.Role, AccessKind.Token, AccessKind.Passkey, AccessKind.Password];
+
+    /// <summary>Between two writes of the file at least, and at most: it says how old it is.</summary>
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Refresh = TimeSpan.FromMinutes(10);
+
+    private static readonly JsonSerializerOptions Json = new() { RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true };
+
+    private readonly string _file = Path.Combine(GatewayConfiguration.DataDirectory(configuration), "access.json");
+    private readonly Pulse _changed = new();
+
+    public override async Task StartAsync(CancellationToken cancellationToken)
+    {
+        directory.Changed += _changed.Beat;
+        try
+        {
+            if (File.Exists(_file) && JsonSerializer.Deserialize<Copy>(await File.ReadAllBytesAsync(_file, cancellationToken), Json) is { } copy)
+            {
+                directory.Recall(AccessTable.Of(copy.Entries.Select(each => new AccessEntry(each.Kind, each.Name, each.Values, default, null))), copy.AsOf);
+            }
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException)
+        {
+            NotKept(logger, _file, error.Message);
+        }
+
+        await base.StartAsync(cancellationToken);
+    }
+
+    public override Task StopAsync(CancellationToken cancellationToken)
+    {
+        directory.Changed -= _changed.Beat;
+        return base.StopAsync(cancellationToken);
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        while (!stoppingToken.IsCancellationRequested)
+        {
+            var next = _changed.Next;
+            if (!directory.IsEmpty)
+            {
+                Keep(cluster.Peek(state => new Copy(Times.Of(state.Time), [.. Kinds.SelectMany(state.Access.All).Select(each => new Entry(each.Kind, each.Name, each.Values))])));
+                await Task.Delay(Pause, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+
+            await next.WaitAsync(Refresh, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private void Keep(Copy copy)
+    {
+        try
+        {
+            DurableFile.CreateDirectory(Path.GetDirectoryName(_file)!);
+            DurableFile.Replace(_file, JsonSerializer.SerializeToUtf8Bytes(copy, Json));
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or DataDirectoryException)
+        {
+            NotKept(logger, _file, error.Message);
+        }
+    }
+
+    [LoggerMessage(3246, LogLevel.Warning, "Accounts cannot be kept in {File}: {Problem} After a start without a quorum nobody can sign in here.")]
+    private static partial void NotKept(ILogger logger, string file, string problem);
+
+    private sealed record Copy(DateTimeOffset AsOf, List<Entry> Entries);
+
+    private sealed record Entry(AccessKind Kind, string Name, IReadOnlyList<string> Values);
+}
