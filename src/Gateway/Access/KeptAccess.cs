@@ -9,7 +9,7 @@ namespace Quorate.Gateway.Access;
 /// <summary>
 /// Keeps who there is, and what each signs in with, in the file <c>access.json</c>: a gateway that starts in an outage hears nothing of the state, and would shut out those who are to end it.
 /// </summary>
-internal sealed partial class KeptAccess(AccessDirectory directory, ClusterClient cluster, IConfiguration configuration, ILogger<KeptAccess> logger) : BackgroundService
+internal sealed partial class KeptAccess(AccessDirectory directory, UserStore users, ClusterClient cluster, IConfiguration configuration, ILogger<KeptAccess> logger) : BackgroundService
 {
     /// <summary>Neither invitations nor emergencies: they are of no use without a quorum.</summary>
     private static readonly AccessKind[] Kinds = [AccessKind.Account, AccessKind.Role, AccessKind.Token, AccessKind.Passkey, AccessKind.Password];
@@ -31,6 +31,7 @@ internal sealed partial class KeptAccess(AccessDirectory directory, ClusterClien
             if (File.Exists(_file) && JsonSerializer.Deserialize<Copy>(await File.ReadAllBytesAsync(_file, cancellationToken), Json) is { } copy)
             {
                 directory.Recall(AccessTable.Of(copy.Entries.Select(each => new AccessEntry(each.Kind, each.Name, each.Values, default, null))), copy.AsOf);
+                copy.Lockouts.ForEach(each => users.LockOut(each.Key, each.Value));
             }
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException)
@@ -54,13 +55,18 @@ internal sealed partial class KeptAccess(AccessDirectory directory, ClusterClien
             var next = _changed.Next;
             if (!directory.IsEmpty)
             {
-                Keep(cluster.Peek(state => new Copy(Times.Of(state.Time), [.. Kinds.SelectMany(state.Access.All).Select(each => new Entry(each.Kind, each.Name, each.Values))])));
+                Keep(cluster.Peek(CopyOf));
                 await Task.Delay(Pause, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
             await next.WaitAsync(Refresh, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
+
+    private static Copy CopyOf(ClusterState state) => new(
+        Times.Of(state.Time),
+        [.. Kinds.SelectMany(state.Access.All).Select(each => new Entry(each.Kind, each.Name, each.Values))],
+        [.. state.Access.All(AccessKind.Lockout).Select(each => KeyValuePair.Create(each.Name, Times.Of(each.ExpiresAt, state.Calendar).GetValueOrDefault()))]);
 
     private void Keep(Copy copy)
     {
@@ -78,7 +84,8 @@ internal sealed partial class KeptAccess(AccessDirectory directory, ClusterClien
     [LoggerMessage(3246, LogLevel.Warning, "Accounts cannot be kept in {File}: {Problem} After a start without a quorum nobody can sign in here.")]
     private static partial void NotKept(ILogger logger, string file, string problem);
 
-    private sealed record Copy(DateTimeOffset AsOf, List<Entry> Entries);
+    /// <param name="Lockouts">Accounts, each with the end by the wall clock.</param>
+    private sealed record Copy(DateTimeOffset AsOf, List<Entry> Entries, List<KeyValuePair<string, DateTimeOffset>> Lockouts);
 
     private sealed record Entry(AccessKind Kind, string Name, IReadOnlyList<string> Values);
 }

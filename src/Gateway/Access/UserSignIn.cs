@@ -102,6 +102,8 @@ internal sealed class UserSignIn(AccessDirectory directory, RequestLimits limits
                 return SignIn.Refuse(context, SignInProblems.Password);
             }
 
+            // Identity may hash it anew.
+            var hash = user.PasswordHash;
             var isRight = await manager.CheckPasswordAsync(user, password);
             if (await manager.IsLockedOutAsync(user))
             {
@@ -110,7 +112,7 @@ internal sealed class UserSignIn(AccessDirectory directory, RequestLimits limits
 
             user.Audit = WriteHeaders.AuditOf(context)! with { Operation = "lockOut" };
             await (isRight ? manager.ResetAccessFailedCountAsync(user) : manager.AccessFailedAsync(user));
-            return await SignIn.EnterAsync(context, isRight ? directory.Find(AccessKind.Password, user.Name) : null, SignInProblems.Password, form["to"]);
+            return await SignIn.EnterAsync(context, isRight ? directory.FindByPassword(user.Name, hash, user.PasswordHash) : null, SignInProblems.Password, form["to"]);
         }
         finally
         {

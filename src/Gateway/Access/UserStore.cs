@@ -24,6 +24,9 @@ internal sealed class UserStore(ClusterClient cluster, AccessDirectory directory
 
     public static PasskeyView ViewOf(AccessEntry passkey) => new(passkey.Name, passkey.Values[3], Times.Of(passkey.CreatedAt));
 
+    /// <summary>At this gateway alone.</summary>
+    public void LockOut(string account, DateTimeOffset until) => _lockedUntil[account] = until;
+
     public Task<User?> FindByIdAsync(string userId, CancellationToken cancellationToken) => Task.FromResult(directory.Peek(table =>
         table.Get(AccessKind.Account, userId) is null ? null : new User(userId, table.Get(AccessKind.Password, userId)?.Values[1])));
 
@@ -110,7 +113,7 @@ internal sealed class UserStore(ClusterClient cluster, AccessDirectory directory
     public Task SetLockoutEndDateAsync(User user, DateTimeOffset? lockoutEnd, CancellationToken cancellationToken)
     {
         var end = lockoutEnd ?? DateTimeOffset.MinValue;
-        _lockedUntil[user.Name] = end;
+        LockOut(user.Name, end);
         user.Change = end > time.GetUtcNow() ? new AccessPut(AccessKind.Lockout, user.Name, [user.Name], (long)(end - time.GetUtcNow()).TotalMilliseconds) : new AccessDelete(AccessKind.Lockout, user.Name);
         return Task.CompletedTask;
     }

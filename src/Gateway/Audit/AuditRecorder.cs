@@ -54,6 +54,9 @@ internal sealed partial class AuditRecorder : BackgroundService
         Logs = [new(Path.Combine(directory, "acts"), maxBytes / 2), new(Path.Combine(directory, "writes"), maxBytes / 8 * 3), new(Path.Combine(directory, "refusals"), maxBytes / 8)];
         _last = Logs.Max(log => log.Last.Entry);
         _before = Array.ConvertAll(Logs, log => log.Last.Positions);
+
+        // Earlier versions had refusals among the writes.
+        _before[Refusals] = _before[Refusals].Count > 0 ? _before[Refusals] : _before[Writes];
         var heard = _before.Aggregate(Merge);
         _followers = [.. regions.Served.Select(region => new AuditFollower(region.Cluster, regions.Options.AreOff ? null : region.Id, heard, Take))];
     }

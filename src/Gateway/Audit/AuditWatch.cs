@@ -40,6 +40,8 @@ internal sealed class AuditWatch(AuditReporter reporter) : IRequestEnd
         }
         else if (need.Area is not null && IsWorthNoting(context, endpoint, need, problem?.Status ?? context.Response.StatusCode))
         {
+            // Who is only recalled was told to try again, but has not come as far as an act.
+            problem = context.Caller() is { IsRecalled: true } ? AccessProblems.NotAllowed : problem;
             reporter.Note(AuditContexts.Of(context, endpoint, need), problem?.Code ?? (context.Response.StatusCode == StatusCodes.Status499ClientClosedRequest ? Aborted : AuditReporter.Done), ReasonOf(context));
         }
     }

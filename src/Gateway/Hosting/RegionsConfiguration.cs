@@ -20,9 +20,6 @@ internal sealed class RegionsConfiguration
     private const string Topic = Secrets.RegionTopic;
     private const string Tls = "Regions:Tls";
 
-    /// <summary>What else is in the data directory.</summary>
-    private static readonly string[] Reserved = ["keys", "followers", "admin-token", "curlrc"];
-
     private readonly IConfiguration _configuration;
     private readonly List<string> _errors;
 
@@ -59,7 +56,7 @@ internal sealed class RegionsConfiguration
 
         var regions = Split(Text(Embedded));
         CheckNames(Embedded, regions);
-        foreach (var name in regions.Intersect(Reserved))
+        foreach (var name in regions.Intersect(EmbeddedRoster.Taken))
         {
             _errors.Add($"{Embedded} has '{name}', which is the name of something else below Cluster:DataDirectory.");
         }

@@ -7,7 +7,8 @@ using Quorate.Gateway.Permissions;
 namespace Quorate.Gateway.Live;
 
 /// <summary>The live feed: for each topic first a snapshot (or, when resuming, what was missed), then deltas.</summary>
-public sealed class LiveHub(RegionSet regions, RegionServices services) : Hub
+/// <param name="gateway">The services of the whole gateway; those of a request may be a region's.</param>
+public sealed class LiveHub(RegionSet regions, RegionServices services, IServiceProvider gateway) : Hub
 {
     private const int MaxTopics = 32;
     private const int MaxSubscriptions = 256;
@@ -39,7 +40,7 @@ public sealed class LiveHub(RegionSet regions, RegionServices services) : Hub
 
         var request = Context.GetHttpContext()!;
         var (caller, rights) = (request.Caller(), request.Rights());
-        if (caller is not null && request.RequestServices.GetRequiredService<RequestLimits>().Asked(caller) is not null)
+        if (caller is not null && gateway.GetRequiredService<RequestLimits>().Asked(caller) is not null)
         {
             throw Refusal(caller, ErrorCodes.Overloaded, "", "Your account asks more than it may in a second.");
         }
@@ -60,14 +61,13 @@ public sealed class LiveHub(RegionSet regions, RegionServices services) : Hub
         }
 
         var messages = own.GetRequiredService<LiveFeed>().FollowAsync(names, resumeFrom ?? new Dictionary<string, long>(), rights, cancel);
-        return FollowAsync(messages, caller, request.RequestServices.GetRequiredService<AccessDirectory>());
+        return FollowAsync(messages, caller, gateway.GetRequiredService<AccessDirectory>());
     }
 
     private HubException Refusal(Caller caller, string code, string topics, string message)
     {
-        var request = Context.GetHttpContext()!;
-        var context = new AuditContext(caller.Account, caller.SignedIn.Credential, caller.AddressIn(request), "", AccessLevels.Read, Guarded.Subscribe, topics);
-        request.RequestServices.GetRequiredService<AuditReporter>().Note(context, code, null);
+        var context = new AuditContext(caller.Account, caller.SignedIn.Credential, caller.AddressIn(Context.GetHttpContext()!), "", AccessLevels.Read, Guarded.Subscribe, topics);
+        gateway.GetRequiredService<AuditReporter>().Note(context, code, null);
         return new HubException(message);
     }
 

@@ -89,6 +89,10 @@ internal sealed class AccessDirectory : IDisposable
     /// <param name="name">That of its entry in the state.</param>
     public Caller? Find(AccessKind credential, string name) => Get(credential, name)?.Caller;
 
+    /// <summary>Somebody who has just shown his password; null when another has taken its place while it was looked at.</summary>
+    /// <param name="hashes">Those that it is known to have.</param>
+    public Caller? FindByPassword(string account, params string[] hashes) => Get(AccessKind.Password, account) is { } known && hashes.Contains(known.Secret) ? known.Caller : null;
+
     /// <summary>Somebody who has shown before who he is, with what he may do now; null when he has to show it again.</summary>
     public Caller? Find(SignedIn shown) =>
         IsOver(shown) ? null

@@ -76,7 +76,8 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
             return (caller.IsRecalled ? AccessProblems.NotKnownYet : refused).ExecuteAsync(context);
         }
 
-        if (caller.IsRecalled && admitted.Audit is not null)
+        // What needs an account alone goes by his name, also in another region, and he may have lost that.
+        if (caller.IsRecalled && isApi && (admitted.Audit is not null || (route.Need is { Area: "" } && context.Request.Path != Routes.Identity)))
         {
             return AccessProblems.NotKnownYet.ExecuteAsync(context);
         }

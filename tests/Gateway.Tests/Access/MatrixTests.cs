@@ -101,6 +101,13 @@ public sealed class MatrixTests(PermissionCluster cluster)
         }
     }
 
+    [Fact]
+    public async Task Hub_OfTheSecondRegion_ShowsAndRefusesAlike()
+    {
+        Assert.NotNull(await cluster.SnapshotAsync(await cluster.TokenAsync("viewer"), Topics.Locks, "us"));
+        Assert.Null(await cluster.SnapshotAsync(await cluster.TokenAsync(), Topics.Locks, "us"));
+    }
+
     /// <summary>The guard judges the API, pages and hubs. A route anywhere else would be open to everybody.</summary>
     [Fact]
     public void Routes_ThatTheGuardDoesNotJudge_AreTheKnownOnes()

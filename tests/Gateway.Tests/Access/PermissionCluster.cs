@@ -32,9 +32,11 @@ public sealed class PermissionCluster : IAsyncLifetime
     }
 
     /// <summary>The first message of a live topic; null when it is refused.</summary>
-    public async Task<string?> SnapshotAsync(string token, string topic)
+    public Task<string?> SnapshotAsync(string token, string topic) => SnapshotAsync(token, topic, "eu");
+
+    public async Task<string?> SnapshotAsync(string token, string topic, string region)
     {
-        await using var hub = new HubConnectionBuilder().WithUrl(new Uri(Gateway.Address, Routes.Hub), options => options.AccessTokenProvider = () => Task.FromResult<string?>(token)).Build();
+        await using var hub = new HubConnectionBuilder().WithUrl(new Uri(Gateway.Address, $"{Routes.Hub}?region={region}"), options => options.AccessTokenProvider = () => Task.FromResult<string?>(token)).Build();
         await hub.StartAsync();
         try
         {

@@ -1,6 +1,8 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
+using Microsoft.AspNetCore.Identity;
+using Microsoft.Extensions.DependencyInjection;
 using Quorate.Client;
 using Quorate.Gateway.Access;
 using Quorate.Gateway.Hosting;
@@ -139,6 +141,22 @@ public sealed class UserTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Password_ReplacedWhileItIsLookedAt_LetsNobodyIn()
+    {
+        await ChooseAsync("ada");
+        var hasher = new SlowHasher();
+        await using var other = await ClusterFixture.JoinAsync(_cluster, services => services.AddSingleton<IPasswordHasher<User>>(hasher), "--Auth:Mode=Tokens");
+        hasher.Meanwhile = async () =>
+        {
+            await ChooseAsync("ada");
+            await other.Cluster.ReadAsync(state => state.AppliedIndex, default);
+        };
+        using var browser = new HttpClient(new HttpClientHandler { AllowAutoRedirect = false }) { BaseAddress = other.Address };
+
+        Assert.Equal("/sign-in?wrong=password", await SendAsync(browser, Routes.SignInPassword, ("name", "ada"), ("password", Password)));
+    }
+
+    [Fact]
     public async Task Password_FromWhereTooManyFailed_IsNotLookedAt()
     {
         await ChooseAsync("ada");
@@ -204,5 +222,16 @@ public sealed class UserTests : IAsyncLifetime
         var browser = new HttpClient(new HttpClientHandler { AllowAutoRedirect = false }) { BaseAddress = _cluster.Address };
         _clients.Add(browser);
         return browser;
+    }
+
+    private sealed class SlowHasher : PasswordHasher<User>
+    {
+        public Func<Task> Meanwhile { get; set; } = () => Task.CompletedTask;
+
+        public override PasswordVerificationResult VerifyHashedPassword(User user, string hashedPassword, string providedPassword)
+        {
+            Meanwhile().GetAwaiter().GetResult();
+            return base.VerifyHashedPassword(user, hashedPassword, providedPassword);
+        }
     }
 }

@@ -107,7 +107,16 @@ public sealed class SharedKeysTests : IAsyncLifetime
             await admin.PutAccountAsync("ada", ["admin"]);
             (tokens["idle"], tokens["ada"]) = ((await admin.IssueTokenAsync("idle")).Token, (await admin.IssueTokenAsync("ada")).Token);
             using var invited = new HttpClient();
-            await SendAsync(invited, before, Routes.Credentials, ("code", (await admin.InviteAsync("ada")).Path.Split('/')[^1]), ("password", Password));
+            foreach (var name in tokens.Keys)
+            {
+                await SendAsync(invited, before, Routes.Credentials, ("code", (await admin.InviteAsync(name)).Path.Split('/')[^1]), ("password", Password));
+            }
+
+            for (var i = 0; i < 5; i++)
+            {
+                await SendAsync(invited, before, Routes.SignInPassword, ("name", "idle"), ("password", "wrong"));
+            }
+
             await admin.PutRoleAsync("last", []);
             await Eventually.HoldsAsync(() => File.Exists(Path.Combine(data, "access.json")) && (kept = File.ReadAllText(Path.Combine(data, "access.json"))).Contains("\"last\"", StringComparison.Ordinal));
             await admin.DeleteAccountAsync("ada");
@@ -120,12 +129,16 @@ public sealed class SharedKeysTests : IAsyncLifetime
 
         Assert.Equal(HttpStatusCode.OK, await AskAsync(Routes.Cluster, tokens["ada"]));
         Assert.Equal(HttpStatusCode.ServiceUnavailable, await AskAsync(Routes.Audit, tokens["ada"]));
+        Assert.Contains("since it started", await (await gateway.Http.GetAsync(Routes.Proposals)).Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await gateway.Http.DeleteAsync(Routes.Lock("l"))).StatusCode);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, await AskAsync(Routes.Cluster, tokens["idle"]));
         Assert.Equal(HttpStatusCode.ServiceUnavailable, await AskAsync(Routes.Cluster, tokens["ada"] + "not"));
         using var linked = new HttpClient();
         await linked.GetAsync(gateway.Console);
         Assert.True(await IsSignedInAsync(linked, gateway));
         using var browser = new HttpClient();
+        await SendAsync(browser, gateway, Routes.SignInPassword, ("name", "idle"), ("password", Password));
+        Assert.False((await browser.GetAsync(new Uri(gateway.Address, Routes.Identity))).IsSuccessStatusCode);
         await SendAsync(browser, gateway, Routes.SignInPassword, ("name", "ada"), ("password", Password));
         var identity = (await browser.GetFromJsonAsync<IdentityView>(new Uri(gateway.Address, Routes.Identity), ContractJson.Options))!;
         Assert.Equal(("ada", false), (identity.Account, identity.ChoosesCredentials));
@@ -135,7 +148,9 @@ public sealed class SharedKeysTests : IAsyncLifetime
         _nodes.ForEach(node => node.Continue());
 
         await Eventually.HoldsAsync(async () => await AskAsync(Routes.Cluster, tokens["ada"]) == HttpStatusCode.Unauthorized);
-        await Eventually.HoldsAsync(async () => (await linked.GetAsync(new Uri(gateway.Address, Routes.Audit))).IsSuccessStatusCode);
+        await Eventually.HoldsAsync(async () =>
+            await linked.GetAsync(new Uri(gateway.Address, $"{Routes.Audit}?operationId=forceReleaseLock&result=forbidden")) is { IsSuccessStatusCode: true } audit
+            && (await audit.Content.ReadAsStringAsync()).Contains("locks/l", StringComparison.Ordinal));
         Assert.Equal(HttpStatusCode.Unauthorized, (await browser.GetAsync(new Uri(gateway.Address, Routes.Identity))).StatusCode);
 
         async Task<HttpStatusCode> AskAsync(string path, string shown)
