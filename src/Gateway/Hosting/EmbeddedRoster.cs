@@ -16,7 +16,7 @@ internal sealed class EmbeddedRoster
     private const char Mark = '~';
 
     /// <summary>Names that the gateway uses here itself; beside them all that begin with <see cref="LeftPrefix"/>.</summary>
-    public static readonly string[] Taken =
+    private static readonly string[] Taken =
         ["keys", "followers", "audit", "archive", "timeline.jsonl", "timeline.1.jsonl", "admin-token", "curlrc", "access.json", "gateway-id", "last-settings.json", FoundersFile];
 
     private readonly string _directory;

@@ -20,6 +20,9 @@ internal sealed class RegionsConfiguration
     private const string Topic = Secrets.RegionTopic;
     private const string Tls = "Regions:Tls";
 
+    /// <summary>What else is in the data directory.</summary>
+    private static readonly string[] Reserved = ["keys", "followers", "admin-token", "curlrc", "gateway-id"];
+
     private readonly IConfiguration _configuration;
     private readonly List<string> _errors;
 
@@ -56,7 +59,7 @@ internal sealed class RegionsConfiguration
 
         var regions = Split(Text(Embedded));
         CheckNames(Embedded, regions);
-        foreach (var name in regions.Intersect(EmbeddedRoster.Taken))
+        foreach (var name in regions.Intersect(Reserved))
         {
             _errors.Add($"{Embedded} has '{name}', which is the name of something else below Cluster:DataDirectory.");
         }
