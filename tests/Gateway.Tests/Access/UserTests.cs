@@ -4,9 +4,12 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Identity;
 using Microsoft.Extensions.DependencyInjection;
 using Quorate.Client;
+using Quorate.Core.StateMachine;
+using Quorate.Core.StateMachine.Access;
 using Quorate.Gateway.Access;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Tests.Hosting;
+using Quorate.Node.Access;
 
 namespace Quorate.Gateway.Tests.Access;
 
@@ -154,6 +157,19 @@ public sealed class UserTests : IAsyncLifetime
         using var browser = new HttpClient(new HttpClientHandler { AllowAutoRedirect = false }) { BaseAddress = other.Address };
 
         Assert.Equal("/sign-in?wrong=password", await SendAsync(browser, Routes.SignInPassword, ("name", "ada"), ("password", Password)));
+    }
+
+    [Fact]
+    public async Task ChangeOfAccess_IsAnsweredOnceAllHaveHeardOfIt()
+    {
+        using var answered = new ManualResetEventSlim();
+        var wasAnswered = new TaskCompletionSource<bool>();
+        _cluster.Cluster.Changed += change => _ = change.Events.Any(each => each is AccessChanged { Name: "bob" }) && wasAnswered.TrySetResult(answered.Wait(300));
+
+        await _cluster.Cluster.ExecuteAsync(new AccessPut(AccessKind.Account, "bob", [], null), WriteOptions.None, default);
+        answered.Set();
+
+        Assert.False(await wasAnswered.Task);
     }
 
     [Fact]

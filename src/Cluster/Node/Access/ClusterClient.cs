@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Microsoft.Extensions.Logging.Abstractions;
 using Quorate.Contracts;
 using Quorate.Core.Clocks;
+using Quorate.Core.StateMachine.Access;
 using Quorate.Node.Diagnostics;
 using Quorate.Node.Hosting;
 using Quorate.Node.Transport;
@@ -316,6 +317,12 @@ public sealed partial class ClusterClient : ILinkEvents, IAsyncDisposable
 
         if (request.Client == _clientId)
         {
+            if (result is AccessResult)
+            {
+                // Who remembers what callers may do has to forget it before the caller goes on.
+                Publish(restored: false);
+            }
+
             Answer(request.Number, result);
         }
 
