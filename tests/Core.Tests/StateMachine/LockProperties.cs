@@ -61,9 +61,10 @@ public sealed class LockProperties
                     CommandResult.LocksGranted all => all.Holds,
                     _ => Array.Empty<NamedHold>(),
                 });
-                foreach (var (name, hold) in holds)
+
+                // An answer repeated for a retry is no new grant, whether the wait ended in an earlier entry or in this one.
+                foreach (var (name, hold) in holds.DistinctBy(each => (each.Lock, each.Hold)))
                 {
-                    // An answer repeated for a retry is no new grant.
                     if (hold.Count == 1 && hold.AcquiredAt == replica.State.Time)
                     {
                         var last = newest.GetValueOrDefault(name);
@@ -87,6 +88,20 @@ public sealed class LockProperties
         var (second, third) = (Assert.Single(forced.Released), Assert.Single(replica.State.Locks.Get("lock")!.Holds));
         Assert.Equal(("second", "third"), (second.Owner, third.Owner));
         Assert.True(third.Token > second.Token);
+    }
+
+    [Fact]
+    public void Retry_InTheEntryThatEndsItsWait_IsAnsweredWithThatGrant()
+    {
+        var (replica, second) = (new Replica(), new LockAcquire("lock", "second", LockMode.Exclusive, 1000, 1000, null));
+        replica.Apply(new LockAcquire("lock", "first", LockMode.Exclusive, 10, 0, null));
+        replica.Apply(second, key: "once");
+        replica.Advance(11);
+
+        var granted = Assert.IsType<CommandResult.LockGranted>(replica.Apply(second, key: "once"));
+
+        Assert.Equal(granted, Assert.Single(replica.Events.OfType<StateEvent.LockWaitEnded>()).Result);
+        Assert.Equal(1, Assert.Single(replica.State.Locks.Get("lock")!.Holds).Count);
     }
 
     [Fact]
