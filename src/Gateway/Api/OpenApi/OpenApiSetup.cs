@@ -21,7 +21,7 @@ internal static class OpenApiSetup
 
     public static WebApplication MapQuorateOpenApi(this WebApplication app)
     {
-        // Made once: that takes a core for a good part of a second, and anybody may ask for it.
+        // Made once: it goes through every route and type, and anybody may ask for it.
         var document = new Lazy<Task<string>>(() => app.Services.GetRequiredService<ISwaggerProvider>().GetSwagger(Version).SerializeAsJsonAsync(OpenApiSpecVersion.OpenApi3_0));
         app.MapMethods(Routes.OpenApi, [HttpMethods.Get, HttpMethods.Head], async () => Results.Text(await document.Value, "application/json; charset=utf-8")).ExcludeFromDescription();
         app.UseWhen(context => context.Request.Path.StartsWithSegments("/swagger"), branch => branch.UseSwaggerUI(page =>
