@@ -1,160 +1,271 @@
 #!/usr/bin/env bash
-# Builds everything and runs every test: unit, node, gateway, console and end-to-end in a real browser.
-# Installs what is missing where it can (Debian, as root); elsewhere it says what to install.
-# Where processes, servers or a browser take part, a few tests that fail are run once more, alone: this machine does other things as well. What passes only
-# then is named at the end: it is a defect of the test or of what it tests. Elsewhere, and where many fail, nothing is repeated.
-# Ends with one line: N passed, N failed, N skipped. Exit code 0 only when nothing failed.
+# Builds, lints and tests the repository. No test is run twice. See --help.
 set -uo pipefail
-cd "$(dirname "$0")"
+cd "$(dirname "$0")" || exit 2
+
+usage() {
+  cat <<'TEXT'
+Usage: ./test.sh [--quick] [AREA]
+
+Builds with the analyzers, runs ./lint.sh and runs every test once. On Debian and Ubuntu it installs
+missing servers and tools when it runs as root, or through sudo with CI=true.
+
+  --quick  Leave out e2e/, external servers and tests marked [Trait("Category", "Slow")].
+           Installs no system packages.
+  AREA     Run one project (Gateway, Core, e2e), or the tests of all projects whose folder, class or
+           method name starts with AREA or its singular (Locks, MembersTests). Does not lint.
+  --help   Print this text.
+
+Environment:
+  QUORATE_HISTORIES   Directory of recorded histories for the linearizability checker.
+  QUORATE_TEST_HANG   How long a project may go without finishing a test (default 10m).
+
+The last line is "N passed, N failed, N skipped". Results are in artifacts/test-results.
+Exit code: 0 if nothing failed; 1 after a failure, crash, hang or missing result; 2 for a usage error.
+TEXT
+}
 
 export DOTNET_CLI_UI_LANGUAGE=en DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_SKIP_FIRST_TIME_EXPERIENCE=1
-# Hardly a process here lives long enough to gain from being profiled, or from compiling again what it calls less than 0x800 times; and no core is free to spin on.
+# Most processes here are too short-lived to gain from profiling or early recompilation, and no core is free to spin on.
 export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=800 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
+PATH=$PWD/artifacts/helm/bin:$PWD/artifacts/rclone/bin:$PATH:/usr/sbin
 configuration=Release
 results=artifacts/test-results
-most_repeated=5
+quick='' area='' filter='' projects=()
+passed=0 failed=0 skipped=0
 
 say() { printf '\n== %s\n' "$*"; }
 
-give_up() {
+give_up() { # message, exit code
   wait
-  printf '%s\n' "$*" >&2
+  printf '%s\n' "$1" >&2
   printf '0 passed, 1 failed, 0 skipped\n'
-  exit 1
+  exit "${2:-1}"
 }
 
-need() { # command, Debian package, what for
-  command -v "$1" >/dev/null 2>&1 || missing+=("$2|$1 ($3)")
+stop_descendants() { # process id
+  local child children
+  children=$(pgrep -P "$1")
+  [ "$1" = $$ ] || kill "$1" 2>/dev/null
+  for child in $children; do stop_descendants "$child"; done
 }
 
-install_missing() {
-  missing=()
-  command -v chromium >/dev/null 2>&1 || need chromium-headless-shell chromium-headless-shell "the browser of the end-to-end tests"
-  need curl curl "the end-to-end tests"
-  need etcd etcd-server "etcd as the log, and in the console"
-  need etcdctl etcd-client "the same"
-  need haproxy haproxy "the proxy before two gateways"
-  need systemd-analyze systemd "checking the units"
-  need java default-jre-headless "a Kafka broker"
-  need npm npm "clients in JavaScript and TypeScript"
-  need python3 python3 "the client in Python"
-  need mypy mypy "its types"
-  need git git "the version before, for upgrades"
-  need promtool prometheus "the rules for Prometheus"
-  need redis-server redis-server "fencing tokens at Redis"
-  [ -n "$(ls /usr/lib/postgresql/*/bin/initdb 2>/dev/null)" ] || need initdb postgresql "fencing tokens and history in PostgreSQL"
-  [ ${#missing[@]} -eq 0 ] && return
-  if [ -f /etc/debian_version ] && [ "$(id -u)" -eq 0 ]; then
-    say "Installing ${missing[*]#*|}"
-    apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]%%|*}" >/dev/null ||
-      give_up "apt-get could not install: ${missing[*]%%|*}"
-  elif [ "${CI:-}" = true ]; then
-    give_up "Missing: ${missing[*]#*|}"
-  else
-    say "Not installed, so some tests are skipped: ${missing[*]#*|}"
-  fi
+# Records the duration and the exit code of a command. The time limit covers hangs outside of a test.
+phase() { # name, command
+  local name=$1 began=$SECONDS code
+  shift
+  command -v timeout >/dev/null && [ "$(type -t "$1")" != function ] && set -- timeout --foreground --kill-after=10 1h "$@"
+  "$@"
+  code=$?
+  echo "$code" >"$results/$name.code"
+  printf '%5d s  %s\n' $((SECONDS - began)) "$name" >>"$results/times"
+  return "$code"
 }
 
-# For what Debian does not have, or in too old a version.
-install_from_conda_forge() { # command, package, what for
-  PATH=$PWD/artifacts/$1/bin:$PATH
-  command -v "$1" >/dev/null 2>&1 && return
-  command -v micromamba >/dev/null 2>&1 && micromamba create -y -q -p "$PWD/artifacts/$1" -c conda-forge "$2" >/dev/null ||
-    say "Not installed, so some tests are skipped: $1 ($3)"
-}
+# Selection
 
-count() { # attribute, trx file
-  sed -n "s/.*<Counters [^>]*\b$1=\"\([0-9]*\)\".*/\1/p" "$2" | head -n 1
-}
-
-count_failed() { # trx file
-  echo $(($(count failed "$1") + $(count error "$1") + $(count timeout "$1") + $(count aborted "$1")))
-}
-
-run_tests() { # project file, name of the result file, more arguments of dotnet test
-  local project=$1 name=$2
-  shift 2
-  dotnet test "$project" -c $configuration --no-build --nologo -v quiet \
-    --results-directory "$results" --logger "trx;LogFileName=$name.trx" --logger "console;verbosity=minimal" "$@"
-}
-
-methods() { # outcome, trx file: the full name of the method for each result
-  grep -o "<UnitTestResult [^>]*outcome=\"$1\"" "$2" | sed 's/.* testName="\([^"(]*\).*/\1/' | sort
-}
-
-is_repeatable() { # project name, trx file: a few failed tests and nothing else that went wrong
-  case $1 in *.Core.Tests | *.Simulation.Tests | *.Architecture.Tests) return 1 ;; esac
-  local failures
-  failures=$(methods Failed "$2" | wc -l)
-  [ "$failures" -gt 0 ] && [ "$failures" -eq "$(count_failed "$2")" ] && [ "$(methods Failed "$2" | uniq | wc -l)" -le $most_repeated ] &&
-    [ "$(grep -c '<RunInfo [^>]*outcome="Error"' "$2")" -eq "$(grep -c '\[FAIL\]</Text>' "$2")" ]
-}
-
-# Most tests wait more than they compute, so two lanes share the projects: each takes the next that is free.
-run_lane() { # project files
-  local project name
-  for project in "$@"; do
-    name=$(basename "$project" .csproj)
-    mkdir "$results/$name" 2>/dev/null || continue
-    run_tests "$project" "$name" >"$results/$name/output" 2>&1
-    echo $? >"$results/$name/code"
-    say "$name"
-    cat "$results/$name/output"
+parse_arguments() {
+  local argument
+  for argument in "$@"; do
+    case $argument in
+      --help | -h) usage && exit 0 ;;
+      --quick) quick=true ;;
+      -*) give_up "Unknown option '$argument'. See ./test.sh --help." 2 ;;
+      '' | *[!A-Za-z0-9_./]*) give_up "'$argument' is not an area: use letters, digits, '_' and '.'. See ./test.sh --help." 2 ;;
+      *)
+        [ -z "$area" ] || give_up "Name only one area, not both '$area' and '$argument'." 2
+        area=${argument%/}
+        ;;
+    esac
   done
 }
 
-judge_project() { # project file
-  local name trx code wrong again mended
+is_named() { # project file: whether the area is its name or its directory
+  local name
   name=$(basename "$1" .csproj)
-  trx="$results/$name.trx"
-  code=$(cat "$results/$name/code")
-  if [ ! -f "$trx" ]; then
-    printf '%s did not finish: no result file\n' "$name"
-    failed=$((failed + 1)) status=1
-    return
-  fi
-  wrong=$(count_failed "$trx")
-  if is_repeatable "$name" "$trx"; then
-    again="$results/$name.again.trx"
-    say "$name, once more what failed"
-    run_tests "$1" "$name.again" --filter "$(methods Failed "$trx" | uniq | sed 's/^/FullyQualifiedName=/' | paste -sd'|')"
-    code=$?
-    if [ -f "$again" ]; then
-      mended=$(comm -23 <(methods Passed "$again" | uniq) <(methods Failed "$again" | uniq))
-      wrong=$(methods Failed "$trx" | grep -vcxF -f <(printf '%s\n' "$mended"))
-      passed_again+=$mended$'\n'
-    fi
-  fi
-  [ "$code" -ne 0 ] && status=1
-  passed=$((passed + $(count executed "$trx") - wrong))
-  failed=$((failed + wrong))
-  skipped=$((skipped + $(count total "$trx") - $(count executed "$trx")))
+  printf '%s\n' "$(dirname "$1")" "$name" "${name#Quorate.}" | sed 'p; s/\.Tests$//' | grep -qixF "$area"
 }
 
-command -v dotnet >/dev/null 2>&1 || give_up "The .NET 10 SDK is missing: https://dotnet.microsoft.com/download"
-rm -rf "$results" && mkdir -p "$results"
-say "Building"
-dotnet build Admin.sln -c $configuration --nologo -v quiet &
-build=$!
+select_projects() {
+  local project all=() stem=${area%s}
+  # The longest come first, so that the lanes finish together.
+  [ -n "$quick" ] || all=(e2e/*.csproj)
+  all+=(tests/Gateway.Tests/*.csproj)
+  for project in tests/*.Tests/*.csproj; do
+    [[ $project = tests/Gateway.Tests/* ]] || all+=("$project")
+  done
+  [ -z "$quick" ] || filter='Category!=Slow'
+  for project in "${all[@]}"; do
+    if [ -z "$area" ] || is_named "$project"; then projects+=("$project"); fi
+  done
+  [ ${#projects[@]} -eq 0 ] || return 0
 
-PATH=$PATH:/usr/sbin
-install_missing
-install_from_conda_forge helm kubernetes-helm "the chart"
-install_from_conda_forge rclone rclone "backups to S3"
-wait $build || give_up "The build failed."
+  filter="${filter:+$filter&}FullyQualifiedName~.$stem"
+  for project in "${all[@]}"; do
+    if grep -rqiF --include='*.cs' --include='*.razor' --exclude-dir=bin --exclude-dir=obj "${stem##*.}" "$(dirname "$project")"; then
+      projects+=("$project")
+    fi
+  done
+  if [ -z "$stem" ] || [ ${#projects[@]} -eq 0 ]; then no_match; fi
+}
 
-say "Testing"
-run_lane e2e/*.csproj tests/*.Tests/*.csproj &
-run_lane tests/Gateway.Tests/*.csproj tests/*.Tests/*.csproj
-wait
+no_match() { give_up "No test matches '$area'${quick:+ with --quick}. See ./test.sh --help." 2; }
 
-passed=0 failed=0 skipped=0 status=0 passed_again=
-for project in tests/*.Tests/*.csproj e2e/*.csproj; do
-  judge_project "$project"
-done
+# Installation
 
-[ -n "${passed_again//[[:space:]]/}" ] && say "Passed only when run once more:" && sed '/^$/d; s/^/  /' <<<"$passed_again"
-[ "$failed" -gt 0 ] && status=1
-[ "$status" -ne 0 ] && [ "$failed" -eq 0 ] && failed=1
-printf '\n%d passed, %d failed, %d skipped\n' "$passed" "$failed" "$skipped"
-exit $status
+need() { # Debian package, commands of which one is enough
+  local package=$1 program
+  shift
+  for program in "$@"; do
+    command -v "$program" >/dev/null && return
+  done
+  missing+=("$package")
+}
+
+find_missing() {
+  missing=()
+  need chromium-headless-shell "${CHROMIUM_PATH:-chromium-headless-shell}" chromium chromium-browser google-chrome
+  need curl curl
+  need default-jre-headless java
+  need etcd-client etcdctl
+  need etcd-server etcd
+  need git git
+  need haproxy haproxy
+  need mypy mypy
+  need npm npm
+  need openssl openssl
+  need postgresql initdb /usr/lib/postgresql/*/bin/initdb
+  need prometheus promtool
+  need python3 python3
+  need redis-server redis-server
+  need systemd systemd-analyze
+}
+
+install_debian_packages() {
+  local package available=() as_root=(env DEBIAN_FRONTEND=noninteractive)
+  find_missing
+  [ ${#missing[@]} -gt 0 ] && command -v apt-get >/dev/null || return 0
+  if [ "$(id -u)" -ne 0 ]; then
+    [ "${CI:-}" = true ] && sudo -n true 2>/dev/null || return 0
+    as_root=(sudo -n "${as_root[@]}")
+  fi
+  say "Installing ${missing[*]}"
+  "${as_root[@]}" apt-get update -qq || return
+  for package in "${missing[@]}"; do
+    if apt-get install --simulate "$package" >/dev/null 2>&1; then available+=("$package"); fi
+  done
+  [ ${#available[@]} -eq 0 ] || "${as_root[@]}" apt-get install -y -qq --no-install-recommends "${available[@]}" >/dev/null
+}
+
+# For optional tools that Debian lacks, or has in too old a version. Their tests are skipped without them.
+install_from_conda_forge() { # command, package
+  command -v "$1" >/dev/null || ! command -v micromamba >/dev/null ||
+    micromamba create -y -q -p "$PWD/artifacts/$1" -c conda-forge "$2" >/dev/null || say "micromamba could not install $2"
+}
+
+install_programs() {
+  install_debian_packages || return
+  install_from_conda_forge helm kubernetes-helm
+  install_from_conda_forge rclone rclone
+  find_missing
+  if [ ${#missing[@]} -gt 0 ]; then
+    echo "Tests that need these packages were skipped or left out, because they are not installed: ${missing[*]}" >>"$results/notes"
+  elif [ "${CI:-}" = true ]; then
+    export QUORATE_TEST_SERVERS=required
+  fi
+}
+
+# Execution
+
+# Most tests wait more than they compute, so two lanes share the projects: each takes the next one that is unclaimed.
+run_lane() {
+  local project name
+  for project in "${projects[@]}"; do
+    name=$(basename "$project" .csproj)
+    mkdir "$results/$name" 2>/dev/null || continue
+    phase "$name" dotnet test "$(dirname "$project")/bin/$configuration/net10.0/$name.dll" --nologo ${filter:+--filter "$filter"} \
+      --blame-hang-timeout "${QUORATE_TEST_HANG:-10m}" --blame-hang-dump-type none \
+      --results-directory "$results" --logger "trx;LogFileName=$name.trx" --logger "console;verbosity=minimal" >"$results/$name/output" 2>&1
+    printf '\n== %s\n%s\n' "$name" "$(cat "$results/$name/output")"
+  done
+}
+
+# Results
+
+fail() { # what failed
+  failed=$((failed + 1))
+  echo "$1" >>"$results/failures"
+}
+
+unescape() { sed "s/&quot;/\"/g; s/&lt;/</g; s/&gt;/>/g; s/&amp;/\\&/g"; }
+
+counter() { # attribute, trx file
+  sed -n "s/.*<Counters.* $1=\"\([0-9]*\)\".*/\1/p" "$2" | head -n 1
+}
+
+evaluate_project() { # project name
+  local trx=$results/$1.trx code total executed succeeded
+  code=$(cat "$results/$1.code" 2>/dev/null)
+  [ -f "$trx" ] && total=$(counter total "$trx") executed=$(counter executed "$trx") succeeded=$(counter passed "$trx")
+  if [ -z "${total:-}" ] || [ -z "${executed:-}" ] || [ -z "${succeeded:-}" ]; then
+    fail "$1 left no result (exit code ${code:-unknown})"
+    return
+  fi
+  passed=$((passed + succeeded)) failed=$((failed + executed - succeeded)) skipped=$((skipped + total - executed))
+  sed -n '/<UnitTestResult .* outcome="Failed"/s/.* testName="\([^"]*\)".*/\1/p' "$trx" | unescape >>"$results/failures"
+  awk '/<UnitTestResult / { skip = /outcome="NotExecuted"/ } skip && sub(/.*<Message>/, "") { sub(/<\/Message>.*/, ""); print; skip = 0 }' "$trx" |
+    unescape >>"$results/skips"
+  if grep -q 'Test Run Aborted\|test run was aborted' "$results/$1/output"; then
+    fail "$1 crashed or hung: see $results/$1/output"
+  elif [ "$executed" -eq "$succeeded" ] && { [ "$code" != 0 ] || grep -q '<RunInfo [^>]*outcome="Error"' "$trx"; }; then
+    fail "$1 failed outside of a test (exit code ${code:-unknown}): see $results/$1/output"
+  elif [ "$total" -eq 0 ] && [[ $filter != *FullyQualifiedName* ]]; then
+    fail "$1 ran no test"
+  fi
+}
+
+report() {
+  say "Time (projects run two at a time)"
+  cat "$results/times"
+  printf '%5d s  in total\n' "$SECONDS"
+  [ ! -s "$results/skips" ] || { say "Skipped tests, by reason" && sort "$results/skips" | uniq -c; }
+  [ ! -s "$results/notes" ] || { say "Not checked" && cat "$results/notes"; }
+  [ ! -s "$results/failures" ] || { say "Failed" && cat "$results/failures"; }
+  printf '\n%d passed, %d failed, %d skipped\n' "$passed" "$failed" "$skipped"
+}
+
+main() {
+  local project build target=Admin.sln
+  parse_arguments "$@"
+  select_projects
+  command -v dotnet >/dev/null || give_up "The .NET 10 SDK is missing: https://dotnet.microsoft.com/download"
+  { rm -rf "$results" && mkdir -p "$results"; } || give_up "Cannot create $results."
+  trap 'stop_descendants $$; give_up "Interrupted."' INT TERM
+
+  say "Building"
+  [ ${#projects[@]} -gt 1 ] || target=${projects[0]}
+  phase build dotnet build "$target" -c $configuration -p:RunAnalyzers=true --nologo -v quiet &
+  build=$!
+  if [ -n "$quick" ]; then
+    export QUORATE_TEST_SERVERS=off
+    echo "--quick leaves out e2e/, external servers and slow tests." >>"$results/notes"
+  else
+    phase install install_programs || give_up "apt-get could not install: ${missing[*]}"
+  fi
+  [ -n "$area" ] || phase lint ./lint.sh || fail "./lint.sh"
+  wait $build || give_up "The build failed."
+
+  say "Testing"
+  run_lane &
+  run_lane &
+  wait
+
+  for project in "${projects[@]}"; do
+    evaluate_project "$(basename "$project" .csproj)"
+  done
+  [ $((passed + failed + skipped)) -gt 0 ] || no_match
+  report
+  [ "$failed" -eq 0 ]
+}
+
+main "$@"

@@ -20,10 +20,10 @@ internal sealed class LocalPostgres(bool fsync = false) : IAsyncDisposable
     private readonly int _port = FreePort.Next();
     private bool _running;
 
-    public static bool IsInstalled => Find(Initialise) is not null;
+    public static bool IsInstalled => WhyMissing is null;
 
     /// <summary>Why tests cannot run here; null when they can, or when they must.</summary>
-    public static string? WhyMissing => IsInstalled || Environment.GetEnvironmentVariable("CI") == "true" ? null : "PostgreSQL is not installed";
+    public static string? WhyMissing => LocalServer.WhySkipped("PostgreSQL", Find(Initialise) is not null, isServer: true);
 
     private string Data => Path.Combine(_directory, "data");
 

@@ -7,6 +7,8 @@ namespace Quorate.Testing;
 /// <summary>A real server on loopback, in a directory of its own, that can be killed, paused and started again.</summary>
 internal class LocalServer(string program, int port, string[] arguments) : IAsyncDisposable
 {
+    private static readonly string[] Servers = ["etcd", "haproxy", "java", "redis-server"];
+
     private Process? _process;
 
     public int Port => port;
@@ -17,10 +19,20 @@ internal class LocalServer(string program, int port, string[] arguments) : IAsyn
 
     public int Id => _process!.Id;
 
-    /// <summary>Why a test is skipped; null when the programs are there, and with <c>CI=true</c>, where it fails without them.</summary>
-    public static string? WhyMissing(params string[] programs) => Environment.GetEnvironmentVariable("CI") == "true" ? null : programs
-        .Where(name => !IsOnPath(name))
-        .Select(name => $"{name} is not installed").FirstOrDefault();
+    /// <summary>Why a test that needs these programs is skipped; null when it runs.</summary>
+    public static string? WhyMissing(params string[] programs) =>
+        programs.Select(name => WhySkipped(name, IsOnPath(name), Servers.Contains(name))).FirstOrDefault(reason => reason is not null);
+
+    /// <summary>
+    /// Why a test that needs a program is skipped; null when it runs. <c>test.sh</c> sets <c>QUORATE_TEST_SERVERS</c> to <c>off</c> for
+    /// <c>--quick</c>, and to <c>required</c> in CI once it has installed everything, so that a test cannot be skipped there by accident.
+    /// </summary>
+    public static string? WhySkipped(string name, bool isInstalled, bool isServer) => Environment.GetEnvironmentVariable("QUORATE_TEST_SERVERS") switch
+    {
+        "off" when isServer => $"external servers are turned off ({name})",
+        "required" => null,
+        _ => isInstalled ? null : $"{name} is not installed",
+    };
 
     public static bool IsOnPath(string name) => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Any(folder => File.Exists(Path.Combine(folder, name)));
 

@@ -1,6 +1,6 @@
 namespace Quorate.Testing;
 
-/// <summary>A test that needs PostgreSQL on this machine. Where it is missing the test is skipped, except with <c>CI=true</c>, where it fails.</summary>
+/// <summary>A test that needs PostgreSQL on this machine. See <see cref="LocalServer.WhySkipped"/>.</summary>
 internal sealed class PostgresFactAttribute : FactAttribute
 {
     public PostgresFactAttribute() => Skip = LocalPostgres.WhyMissing;

@@ -1,6 +1,6 @@
 namespace Quorate.Testing;
 
-/// <summary>A test that needs programs on this machine. Where one is missing the test is skipped, except with <c>CI=true</c>, where it fails.</summary>
+/// <summary>A test that needs programs on this machine. See <see cref="LocalServer.WhySkipped"/>.</summary>
 internal class ServerFactAttribute : FactAttribute
 {
     public ServerFactAttribute(params string[] programs) => Skip = LocalServer.WhyMissing(programs);

@@ -21,9 +21,7 @@ public sealed class Chromium : IAsyncLifetime
     private IBrowser? _browser;
 
     /// <summary>Why browser tests cannot run here; null when they can, or when they must.</summary>
-    internal static string? WhyMissing => Executable is not null || Environment.GetEnvironmentVariable("CI") == "true"
-        ? null
-        : "No Chromium found: install the package chromium, or set CHROMIUM_PATH.";
+    internal static string? WhyMissing => LocalServer.WhySkipped("Chromium (or CHROMIUM_PATH)", Executable is not null, isServer: false);
 
     private static string? Executable => Places.FirstOrDefault(File.Exists);
 
@@ -38,7 +36,7 @@ public sealed class Chromium : IAsyncLifetime
         _playwright = await Playwright.CreateAsync();
         _browser = await _playwright.Chromium.LaunchAsync(new BrowserTypeLaunchOptions
         {
-            ExecutablePath = Executable ?? throw new InvalidOperationException("CI=true needs Chromium, and there is none."),
+            ExecutablePath = Executable ?? throw new InvalidOperationException("Chromium is required, but it is not installed."),
             Args = Arguments,
             Timeout = (float)Deadlines.ProcessStart.TotalMilliseconds,
         });

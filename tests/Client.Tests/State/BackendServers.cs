@@ -10,7 +10,7 @@ public sealed class BackendServers : IAsyncLifetime
     private ClusterFixture _cluster = null!;
     private RedisServer? _redis;
 
-    /// <summary>Every backend. Without a redis-server on this machine its tests are missing, except with <c>CI=true</c>, where they fail.</summary>
+    /// <summary>Every backend. Redis is left out where its tests would be skipped.</summary>
     public static TheoryData<string> All { get; } = RedisServer.IsInstalled
         ? [StateBackends.Memory, StateBackends.Cluster, StateBackends.Kafka, StateBackends.Redis]
         : [StateBackends.Memory, StateBackends.Cluster, StateBackends.Kafka];

@@ -51,7 +51,7 @@ public sealed class DeployFilesTests(ClusterFixture cluster)
     }
 
     /// <summary>The series are those of a real scrape; each is 0 in the first minute and 1 in the second.</summary>
-    [PromtoolFact]
+    [ServerFact("promtool")]
     public async Task Rules_OverTheSeriesOfAScrape_FireInPromtool()
     {
         using var http = new HttpClient { BaseAddress = cluster.Address };
@@ -81,12 +81,5 @@ public sealed class DeployFilesTests(ClusterFixture cluster)
         var file = Path.Combine(AppContext.BaseDirectory, "deploy", name);
         File.WriteAllText(file + ".current", text);
         Assert.True(File.ReadAllText(file) == text, $"The rules have changed. If that is intended:\n  cp {file}.current deploy/{name}");
-    }
-
-    /// <summary>Skipped where promtool is missing, except with <c>CI=true</c>.</summary>
-    private sealed class PromtoolFactAttribute : FactAttribute
-    {
-        public PromtoolFactAttribute() => Skip =
-            Environment.GetEnvironmentVariable("CI") == "true" || Environment.GetEnvironmentVariable("PATH")!.Split(':').Any(folder => File.Exists(Path.Combine(folder, "promtool"))) ? null : "promtool is not installed";
     }
 }

@@ -61,6 +61,12 @@ public sealed class DirectoryIdentityTests : IDisposable
     [AttributeUsage(AttributeTargets.Method)]
     private sealed class MountFactAttribute : FactAttribute
     {
-        public MountFactAttribute() => Skip = OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess ? null : "only root may mount a disk";
+        private const int SysAdmin = 21;
+
+        public MountFactAttribute() => Skip = OperatingSystem.IsLinux() && MayMount() ? null : "mounting a disk needs root with CAP_SYS_ADMIN";
+
+        // Root in a container usually lacks the capability.
+        private static bool MayMount() => File.ReadLines("/proc/self/status")
+            .Any(line => line.Split('\t') is ["CapEff:", var mask] && ((Convert.ToUInt64(mask, 16) >> SysAdmin) & 1) == 1);
     }
 }
