@@ -10,7 +10,8 @@ public sealed partial class PrimitiveTests
     [Fact]
     public void FilesOfTheExample_AreThoseOfTheGuide_AndFew()
     {
-        var files = Repository.Files("src").Where(file => NameOfTheExample().IsMatch(Repository.Read(file))).ToArray();
+        var files = Repository.Files("src").Where(file => !file.Contains("/PublicAPI.", StringComparison.Ordinal))
+            .Where(file => NameOfTheExample().IsMatch(Repository.Read(file))).ToArray();
         var guide = Repository.Lines("CONTRIBUTING.md").Where(line => line.StartsWith("| `src/", StringComparison.Ordinal)).Select(line => line.Split('`')[1]);
 
         Assert.Equal(files, guide.Order(StringComparer.Ordinal));

@@ -1,8 +1,11 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace Quorate.Gateway.Hosting;
 
 /// <summary>Short options of the command line, translated to configuration keys.</summary>
 public static class CommandLine
 {
+    [SuppressMessage("ApiDesign", "RS0016", Justification = "The constant is public API, but its wording is not.")]
     public const string Help = """
         Quorate gateway: REST, live feed and console, by default with a three-node cluster inside.
 

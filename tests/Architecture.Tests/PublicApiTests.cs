@@ -1,0 +1,82 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Quorate.Architecture.Tests;
+
+/// <summary>
+/// PublicApiAnalyzers compare each package with its PublicAPI.Shipped.txt. These tests cover what the analyzers accept: an edited baseline,
+/// a declared removal, a lost base type, a newly sealed class, and a new member that existing callers or implementers would have to supply.
+/// </summary>
+public sealed class PublicApiTests
+{
+    private const string Baseline = "tests/Architecture.Tests/released-api.txt";
+    private const string Obligation = " must supply ";
+    private const BindingFlags Declared = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
+
+    private static readonly string[] Implementation = ["Quorate.Cli", "Quorate.Core", "Quorate.Dashboard", "Quorate.Engines", "Quorate.Node"];
+    private static readonly ProjectFile[] Packages = [.. ProjectFile.Shipped.Where(project => !Implementation.Contains(project.Name))];
+    private static readonly string[] Current = [.. Packages.SelectMany(Describe).Order(StringComparer.Ordinal)];
+    private static readonly string[] Released = ReadBaseline();
+
+    [Fact]
+    public void ReleasedTypesAndBaselines_AreUnchanged() => Assert.Empty(Released.Except(Current));
+
+    [Fact]
+    public void ReleasedTypes_GainNoAbstractOrRequiredMember() => Assert.DoesNotContain(
+        Current.Except(Released),
+        line => line.Split(Obligation) is [var type, _] && Released.Any(released => released.StartsWith($"{type} is ", StringComparison.Ordinal)));
+
+    [Fact]
+    public void UnshippedApi_DeclaresNoRemoval() => Assert.DoesNotContain(
+        Packages.SelectMany(package => Repository.Lines(Beside(package, "PublicAPI.Unshipped.txt"))),
+        line => line.StartsWith("*REMOVED*", StringComparison.Ordinal));
+
+    /// <summary>The baseline omits this constant, because the analyzer would freeze its value.</summary>
+    [Fact]
+    public void HelpText_IsStillAConstant() => Assert.True(typeof(Gateway.Hosting.CommandLine).GetField("Help")?.IsLiteral);
+
+    private static string[] ReadBaseline()
+    {
+        // A release copies this file over the baseline.
+        File.WriteAllLines(Path.Combine(AppContext.BaseDirectory, Path.GetFileName(Baseline)), Current);
+        var lines = Repository.Lines(Baseline);
+        return lines.Length > 0 ? lines : throw new InvalidDataException($"{Baseline} is empty.");
+    }
+
+    private static string Beside(ProjectFile project, string file) => Path.Combine(Path.GetDirectoryName(project.Path)!, file);
+
+    private static IEnumerable<string> Describe(ProjectFile package)
+    {
+        var shipped = Encoding.UTF8.GetBytes(Repository.Read(Beside(package, "PublicAPI.Shipped.txt")).ReplaceLineEndings("\n"));
+        return Assembly.Load(package.AssemblyName).GetExportedTypes().SelectMany(Describe)
+            .Append($"{package.Name} has a PublicAPI.Shipped.txt with SHA-256 {Convert.ToHexStringLower(SHA256.HashData(shipped))}");
+    }
+
+    private static IEnumerable<string> Describe(Type type)
+    {
+        yield return $"{type} is {(type.IsInterface ? "an interface" : type.IsEnum ? "an enum" : type.IsValueType ? "a struct" : "a class")}";
+        if (type is { IsClass: true, IsSealed: false })
+        {
+            yield return $"{type} is not sealed";
+        }
+
+        // What the framework's own types implement changes with the runtime.
+        var inherited = type.BaseType is { } parent && !$"{parent}".StartsWith("Quorate.", StringComparison.Ordinal) ? parent.GetInterfaces() : [];
+        foreach (var ancestor in Ancestors(type).Concat(type.GetInterfaces().Except(inherited)).Where(ancestor => ancestor.IsVisible))
+        {
+            yield return $"{type} converts to {ancestor}";
+        }
+
+        foreach (var member in type.GetMembers(Declared).Where(IsObligation))
+        {
+            yield return $"{type}{Obligation}{member}";
+        }
+    }
+
+    private static bool IsObligation(MemberInfo member) =>
+        member is MethodInfo { IsAbstract: true } || (member is not Type && member.IsDefined(typeof(RequiredMemberAttribute)));
+
+    private static IEnumerable<Type> Ancestors(Type type) => type.BaseType is { } parent && parent != typeof(object) ? [parent, .. Ancestors(parent)] : [];
+}
