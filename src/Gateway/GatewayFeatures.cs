@@ -1,9 +1,4 @@
-using Microsoft.AspNetCore.DataProtection;
-using Microsoft.AspNetCore.Hosting.Server;
-using Microsoft.AspNetCore.Http.Json;
-using Microsoft.Extensions.Options;
 using Quorate.Gateway.Alerts;
-using Quorate.Gateway.Approvals;
 using Quorate.Gateway.Archive;
 using Quorate.Gateway.Backups;
 using Quorate.Gateway.Barriers;
@@ -24,7 +19,6 @@ using Quorate.Gateway.Limits;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Locks;
 using Quorate.Gateway.Notifications;
-using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Queues;
 using Quorate.Gateway.Regions;
 using Quorate.Gateway.Replication;
@@ -35,21 +29,12 @@ using Quorate.Gateway.Systems;
 using Quorate.Gateway.Timeline;
 using Quorate.Gateway.Transactions;
 using Quorate.Gateway.Workflows;
-using Quorate.Node.Replication.Regions;
 
 namespace Quorate.Gateway;
 
 /// <summary>Everything that the gateway offers. A new feature is a folder of its own and a line here.</summary>
 public static class GatewayFeatures
 {
-    /// <summary>What the regions of a process have in common.</summary>
-    private static readonly Type[] Shared =
-    [
-        typeof(IConfiguration), typeof(ILoggerFactory), typeof(TimeProvider), typeof(IServer), typeof(IHostApplicationLifetime), typeof(IOptions<JsonOptions>), typeof(IOptions<GatewayOptions>),
-        typeof(RegionSet), typeof(RegionsOptions), typeof(RegionMonitor), typeof(RegionAgents), typeof(RegionLinkGate), typeof(BlobMonitor), typeof(BlobTransfers), typeof(OwnToken), typeof(AccessDirectory), typeof(ChunkBuffers), typeof(ResultViews),
-        typeof(GatewayId), typeof(ApprovalRules), typeof(ArchiveIntake), typeof(ArchiveStore), typeof(ArchiveWriter), typeof(AlertChannels), typeof(IDataProtectionProvider),
-    ];
-
     /// <summary>Registers the features with their routes, problems, live topics and instruments. Call it after <c>AddCluster</c>.</summary>
     public static WebApplicationBuilder AddFeatures(this WebApplicationBuilder builder)
     {
@@ -99,16 +84,10 @@ public static class GatewayFeatures
         .AddSettings()
         .AddFaultInjection(faults);
 
-    /// <param name="first">The services of the process, which have what its regions share.</param>
+    /// <param name="first">The services of the process. They supply every service that is not registered here.</param>
     private static ServiceProvider CreateServices(Region region, IServiceProvider first, bool faults)
     {
         var services = new ServiceCollection();
-        foreach (var type in Shared)
-        {
-            services.AddSingleton(type, first.GetRequiredService(type));
-        }
-
-        services.AddLogging();
         services.AddSingleton(region);
         services.AddSingleton(region.Options);
         services.AddSingleton(region.Cluster);
@@ -120,6 +99,6 @@ public static class GatewayFeatures
             services.AddSingleton(nodes);
         }
 
-        return services.AddRegionFeatures(faults).BuildServiceProvider();
+        return RegionServiceProvider.Build(services.AddRegionFeatures(faults), first);
     }
 }

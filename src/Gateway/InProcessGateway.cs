@@ -15,6 +15,7 @@ using Quorate.Gateway.Http;
 using Quorate.Gateway.Kv;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Locks;
+using Quorate.Gateway.Proposals;
 using Quorate.Gateway.Queues;
 using Quorate.Gateway.Sessions;
 using Quorate.Gateway.Workflows;

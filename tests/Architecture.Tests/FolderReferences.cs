@@ -74,16 +74,16 @@ internal sealed partial class FolderReferences
     }
 
     [GeneratedRegex(@"^namespace ([\w.]+);", RegexOptions.Multiline)]
-    private static partial Regex NamespaceOf();
+    internal static partial Regex NamespaceOf();
 
     [GeneratedRegex("""//.*|"(?:[^"\\\n]|\\.)*" """, RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex Prose();
 
     [GeneratedRegex(@"^(?:\w+ )*?(?:class|record struct|record|struct|interface|enum|delegate \S+) ([A-Z]\w*)", RegexOptions.Multiline)]
-    private static partial Regex Declaration();
+    internal static partial Regex Declaration();
 
     [GeneratedRegex(@"^using (?:static )?([\w.]+);", RegexOptions.Multiline)]
-    private static partial Regex Using();
+    internal static partial Regex Using();
 
     [GeneratedRegex(@"(?<![\w.])(?:[A-Z]\w*\.)+[A-Z]\w*")]
     private static partial Regex Qualified();

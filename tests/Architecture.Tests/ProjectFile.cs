@@ -3,7 +3,8 @@ using System.Xml.Linq;
 namespace Quorate.Architecture.Tests;
 
 /// <summary>What a project file says about itself and its dependencies.</summary>
-internal sealed record ProjectFile(string Path, string Name, string AssemblyName, IReadOnlyList<string> Projects, IReadOnlyList<string> Packages)
+internal sealed record ProjectFile(
+    string Path, string Name, string AssemblyName, IReadOnlyList<string> Projects, IReadOnlyList<string> Packages, IReadOnlyList<string> Usings)
 {
     private static readonly string[] Folders = ["src", "tests", "e2e", "bench", "samples"];
 
@@ -21,7 +22,8 @@ internal sealed record ProjectFile(string Path, string Name, string AssemblyName
             name,
             document.Descendants("AssemblyName").FirstOrDefault()?.Value ?? name,
             [.. Included(document, "ProjectReference").Select(reference => System.IO.Path.GetFileNameWithoutExtension(reference.Replace('\\', '/')))],
-            [.. document.Descendants("PackageReference").Where(Reaches).Select(element => element.Attribute("Include")!.Value)]);
+            [.. document.Descendants("PackageReference").Where(Reaches).Select(element => element.Attribute("Include")!.Value)],
+            [.. Included(document, "Using").SelectMany(names => names.Split(';'))]);
     }
 
     private static IEnumerable<string> Included(XDocument document, string item) =>

@@ -4,6 +4,7 @@ using Quorate.Gateway.Archive;
 using Quorate.Gateway.History;
 using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Tests.Archive;
 

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using Npgsql;
 using Quorate.Client;
 using Quorate.Gateway.Archive;
+using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Tests.Archive;
 

@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Http.HttpResults;
-using Quorate.Gateway.Archive;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Cluster;
 
@@ -14,7 +14,7 @@ internal static class ClusterEndpoints
     {
         var cluster = routes.MapGroup("").WithTags("Cluster").Needs(AccessAreas.Cluster);
         cluster.MapOperation(HttpMethods.Get, Routes.Cluster, GetCluster);
-        cluster.MapOperation(HttpMethods.Get, Routes.Leaders, ListLeaders, ApiProblems.InvalidArgument, ArchiveStore.Unavailable);
+        cluster.MapOperation(HttpMethods.Get, Routes.Leaders, ListLeaders, ApiProblems.InvalidArgument, RecordReader.Unavailable);
         cluster.MapOperation(HttpMethods.Get, Routes.Beliefs, GetBeliefs);
         cluster.MapOperation(
             HttpMethods.Post, Routes.Leadership, TransferLeadership,
@@ -28,7 +28,7 @@ internal static class ClusterEndpoints
     private static Ok<Topology> GetCluster(ITopologySource topology) => TypedResults.Ok(topology.Current);
 
     /// <summary>Lists the terms that had a leader, newest first, as far as the cluster keeps them; with a range of time, those of that time that the archive has too.</summary>
-    private static async Task<PageAnswer<LeaderTerm>> ListLeaders(PageQuery page, RangeQuery range, Region region, ArchiveStore archive, CancellationToken cancel)
+    private static async Task<PageAnswer<LeaderTerm>> ListLeaders(PageQuery page, RangeQuery range, Region region, RecordReader archive, CancellationToken cancel)
     {
         var kept = region.Cluster.Peek(state => state.Terms.All().ToList()).ConvertAll(term => LeadersTopic.Of(term, null));
         var older = range.IsGiven && !(kept.FirstOrDefault()?.From <= range.From)

@@ -2,7 +2,6 @@ using Microsoft.Extensions.Options;
 using Quorate.Core.Raft;
 using Quorate.Core.StateMachine.Quotas;
 using Quorate.Engines.Links;
-using Quorate.Gateway.Documents;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Live;
 using Quorate.Node.Hosting;
@@ -153,7 +152,7 @@ public sealed class ClusterMonitor(
             running ? (long)(DateTimeOffset.UtcNow - status!.StartedAt).TotalMilliseconds : null,
             running ? status!.Fsync.P99?.TotalMilliseconds : null,
             embedded?.Host?.ReadState(state => (long)state.Kv.Count),
-            hlc is { } shown ? DocumentViews.Text(shown) : null,
+            hlc is { } shown ? Times.Text(shown) : null,
             hlc is { } time ? Math.Max(0, time.UnixMs - DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()) : null,
             running ? DiskWatch.View(status!) : null,
             !running ? null

@@ -6,6 +6,7 @@ using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Notifications;
 using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Records;
 using Quorate.Gateway.Timeline;
 
 namespace Quorate.Gateway.Alerts;
@@ -29,7 +30,7 @@ internal static class AlertEndpoints
     {
         var alerts = routes.MapGroup("").WithTags("Alerts").Needs(AccessAreas.Cluster, byName: false);
         alerts.MapOperation(HttpMethods.Get, Routes.Alerts, ListAlerts);
-        alerts.MapOperation(HttpMethods.Get, Routes.AlertHistory, ListAlertHistory, ApiProblems.InvalidArgument, ArchiveStore.Unavailable);
+        alerts.MapOperation(HttpMethods.Get, Routes.AlertHistory, ListAlertHistory, ApiProblems.InvalidArgument, RecordReader.Unavailable);
         alerts.MapCommand(HttpMethods.Post, Routes.Alerts + "/{id}/acknowledge", AcknowledgeAlert, NotFound, ApiProblems.LimitReached);
         alerts.MapOperation(HttpMethods.Get, Routes.AlertRules, ListAlertRules);
         alerts.MapOperation(HttpMethods.Get, Routes.Silences, ListSilences);

@@ -3,6 +3,7 @@ using Quorate.Gateway.Archive;
 using Quorate.Gateway.Health;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Alerts;
 

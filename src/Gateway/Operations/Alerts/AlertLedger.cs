@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Quorate.Gateway.Archive;
 using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Alerts;
 

@@ -2,6 +2,7 @@ using Microsoft.EntityFrameworkCore;
 using Quorate.Gateway.Archive;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Notifications;
+using Quorate.Gateway.Records;
 using Quorate.Gateway.Timeline;
 
 namespace Quorate.Gateway.Alerts;

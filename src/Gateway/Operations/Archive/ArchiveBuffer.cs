@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using Quorate.Gateway.Records;
 using Quorate.Node.Storage;
 
 namespace Quorate.Gateway.Archive;

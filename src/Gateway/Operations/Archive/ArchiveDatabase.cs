@@ -1,4 +1,5 @@
 using Microsoft.EntityFrameworkCore;
+using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Archive;
 

@@ -1,9 +1,10 @@
 using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Archive;
 
 /// <summary>What waits in memory for the next batch. Whoever adds to it never waits for a disk or a database; beyond its bound things are counted and dropped.</summary>
-internal sealed class ArchiveIntake(ArchiveOptions options)
+internal sealed class ArchiveIntake(ArchiveOptions options) : IRecordWriter
 {
     /// <summary>Published events get half of it, so that a flood of them leaves room for the rest.</summary>
     private const long MaxBytes = 64 << 20;
@@ -17,6 +18,8 @@ internal sealed class ArchiveIntake(ArchiveOptions options)
     private long _dropped;
 
     public ArchiveOptions Options => options;
+
+    public bool ArchivesAuditWrites => options.AuditWrites;
 
     /// <summary>An entry in the list of changes, and perhaps a mark across the charts.</summary>
     public static IEnumerable<RecordRow> RowsOf(string region, EventView change, bool isMark) =>

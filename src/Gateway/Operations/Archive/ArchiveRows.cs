@@ -1,41 +1,6 @@
-using System.Buffers.Binary;
-using System.Security.Cryptography;
-using System.Text;
+using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Archive;
-
-/// <summary>What records are of.</summary>
-internal static class RecordKinds
-{
-    public const string Change = "changes";
-    public const string Mark = "annotations";
-    public const string Event = "events";
-    public const string Term = "leaders";
-    public const string Audit = "audit";
-    public const string Alert = "alerts";
-    public const string Picture = "pictures";
-
-    /// <summary>Who may send a notification while there is no quorum to decide it.</summary>
-    public const string Claim = "claims";
-}
-
-/// <summary>Something that happened. All but its body is its natural key, so that gateways which saw the same store it once.</summary>
-/// <param name="At">Milliseconds since 1970.</param>
-/// <param name="Body">JSON.</param>
-internal sealed record RecordRow(string Kind, string Region, long At, string Key, string Body)
-{
-    public static RecordRow Of<T>(string kind, string region, DateTimeOffset at, string key, T body) =>
-        new(kind, region, at.ToUnixTimeMilliseconds(), key, JsonSerializer.Serialize(body, ContractJson.Options));
-
-    /// <summary>A key that stands in the order of the number.</summary>
-    public static string KeyOf(long number) => number.ToString("x16", CultureInfo.InvariantCulture);
-
-    public static string KeyOf(string text) => KeyOf(HashOf(text));
-
-    public static long HashOf(string text) => BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
-
-    public T Read<T>() => JsonSerializer.Deserialize<T>(Body, ContractJson.Options)!;
-}
 
 /// <param name="Id">A hash of region and text: gateways agree on it without asking.</param>
 /// <param name="Text">The name with its labels.</param>

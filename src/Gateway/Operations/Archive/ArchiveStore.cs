@@ -1,23 +1,16 @@
 using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
+using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Archive;
 
 /// <summary>The database does not answer, or refuses.</summary>
 internal sealed class ArchiveException(string message, Exception? cause = null) : Exception(message, cause);
 
-/// <summary>Which records are read; times that are null leave that end open.</summary>
-internal sealed record RecordRange(string Kind, string Region, DateTimeOffset? From, DateTimeOffset? To, bool OldestFirst = false);
-
 /// <summary>The way to the database: migrated before its first use and after each failure, since it may be another one then.</summary>
-internal sealed class ArchiveStore(ArchiveOptions options) : IDisposable
+internal sealed class ArchiveStore(ArchiveOptions options) : RecordReader, IDisposable
 {
-    public static readonly ProblemKind Unavailable = new(ErrorCodes.ArchiveUnavailable, StatusCodes.Status503ServiceUnavailable, "The archive cannot be read");
-
     private const int Chunk = 250;
-
-    /// <summary>Records that one page looks at. With a filter that finds little it is short then, and has a cursor.</summary>
-    private const int MaxScanned = 20_000;
 
     private static readonly TimeSpan ReadLimit = TimeSpan.FromSeconds(15);
 
@@ -25,7 +18,7 @@ internal sealed class ArchiveStore(ArchiveOptions options) : IDisposable
     private readonly SemaphoreSlim _readers = new(4);
     private volatile bool _isMigrated;
 
-    public bool IsEnabled => options.Enabled;
+    public override bool IsEnabled => options.Enabled;
 
     /// <exception cref="ArchiveException">It failed, or took longer than the limit.</exception>
     public async Task<T> UseAsync<T>(Func<ArchiveDatabase, CancellationToken, Task<T>> use, TimeSpan limit, CancellationToken cancel)
@@ -73,38 +66,9 @@ internal sealed class ArchiveStore(ArchiveOptions options) : IDisposable
         }
     }
 
-    /// <summary>Whether a cursor is one of <see cref="PageAsync"/>.</summary>
-    public static bool IsCursor(string? cursor) => cursor is not null && Cursor.Read(cursor).Contains(' ', StringComparison.Ordinal);
-
-    /// <summary>Where a list goes on, newest first, with what is older than a time.</summary>
-    public static string CursorBefore(DateTimeOffset time) => Cursor.Of($"{time.ToUnixTimeMilliseconds()} ");
-
-    /// <exception cref="RefusedRequestException">The archive is unavailable.</exception>
-    public async Task<Page<T>> PageAsync<T>(RecordRange range, PageQuery page, Func<T, bool> matches, CancellationToken cancel)
-    {
-        (long, string)? after = page.AfterName is not { } position ? null
-            : position.Split(' ') is [var at, var key] && long.TryParse(at, CultureInfo.InvariantCulture, out var time) ? (time, key)
-            : throw Cursor.Invalid();
-        var (items, scanned, last) = (new List<T>(), 0, "");
-        await foreach (var row in ScanAsync(range, after, cancel))
-        {
-            if (items.Count == page.Limit || scanned++ == MaxScanned)
-            {
-                return new Page<T>(items, Cursor.Of(last));
-            }
-
-            last = $"{row.At} {row.Key}";
-            if (row.Read<T>() is var item && matches(item))
-            {
-                items.Add(item);
-            }
-        }
-
-        return new Page<T>(items, null);
-    }
-
     /// <summary>In chunks, so that a slow reader holds no connection.</summary>
-    public async IAsyncEnumerable<RecordRow> ScanAsync(RecordRange range, (long At, string Key)? after, [EnumeratorCancellation] CancellationToken cancel)
+    public override async IAsyncEnumerable<RecordRow> ScanAsync(
+        RecordRange range, (long At, string Key)? after, [EnumeratorCancellation] CancellationToken cancel)
     {
         var (from, to) = (range.From?.ToUnixTimeMilliseconds() ?? 0, range.To?.ToUnixTimeMilliseconds() ?? long.MaxValue);
         var (at, key) = after ?? (range.OldestFirst ? from : to, "");

@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Quorate.Core.StateMachine.Elections;
 using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Archive;
 
@@ -11,7 +12,7 @@ namespace Quorate.Gateway.Archive;
 internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntake intake, ArchiveStore store, Region region, GatewayId gateway, TimeProvider time, ILogger<ArchiveWriter> logger)
     : BackgroundService, IAsyncDisposable
 {
-    public const string Election = "_system/archive";
+    public const string Election = IRecordWriter.Election;
 
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan LongestRetry = TimeSpan.FromSeconds(30);

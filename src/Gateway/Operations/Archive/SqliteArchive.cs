@@ -2,6 +2,7 @@ using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Migrations;
+using Quorate.Gateway.Records;
 using Quorate.Node.Storage;
 
 namespace Quorate.Gateway.Archive;

@@ -6,6 +6,7 @@ using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Records;
 using Quorate.Gateway.Timeline;
 
 namespace Quorate.Gateway.History;
@@ -17,12 +18,14 @@ internal static class HistoryEndpoints
     private const int AnnotationsPerHour = 200;
 
     private static readonly ProblemKind NotArchived = new(ErrorCodes.NotArchived, StatusCodes.Status404NotFound, "The archive has no picture of that minute");
-    private static readonly ProblemKind[] Reading = [ApiProblems.InvalidArgument, ArchiveStore.Unavailable];
+    private static readonly ProblemKind[] Reading = [ApiProblems.InvalidArgument, RecordReader.Unavailable];
     private static readonly string[] Exported = [RecordKinds.Change, RecordKinds.Mark, RecordKinds.Event, RecordKinds.Term, RecordKinds.Audit, RecordKinds.Alert];
 
     /// <summary>What all regions of a process share.</summary>
     public static IServiceCollection AddArchive(this IServiceCollection services, ArchiveOptions options) => services
         .AddSingleton(options).AddSingleton<GatewayId>().AddSingleton<ArchiveIntake>().AddSingleton<ArchiveStore>()
+        .AddSingleton<IRecordWriter>(provider => provider.GetRequiredService<ArchiveIntake>())
+        .AddSingleton<RecordReader>(provider => provider.GetRequiredService<ArchiveStore>())
         .AddSingleton<ArchiveWriter>().AddHostedService(provider => provider.GetRequiredService<ArchiveWriter>());
 
     public static IServiceCollection AddHistory(this IServiceCollection services) => services

@@ -3,6 +3,7 @@ using Quorate.Gateway.Cluster;
 using Quorate.Gateway.Events;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Records;
 using Quorate.Gateway.Settings;
 using Quorate.Gateway.Timeline;
 

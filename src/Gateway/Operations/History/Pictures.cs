@@ -3,6 +3,7 @@ using Quorate.Core.StateMachine.Queues;
 using Quorate.Core.StateMachine.Regions;
 using Quorate.Gateway.Archive;
 using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.History;
 

@@ -1,3 +1,5 @@
+using Quorate.Gateway.Records;
+
 namespace Quorate.Gateway.Timeline;
 
 /// <summary>
@@ -8,7 +10,7 @@ namespace Quorate.Gateway.Timeline;
 /// A gateway that starts hears again what the nodes' log still has, with the times and words of the first time: what is known already is no new entry. So
 /// it also learns what happened while it was away.
 /// </remarks>
-public sealed partial class TimelineStore : BackgroundService
+public sealed partial class TimelineStore : BackgroundService, ITimeline
 {
     /// <summary>Entries kept. There are two files of at most so many lines, so that the older can go as a whole.</summary>
     public const int KeptEntries = 10_000;

@@ -10,4 +10,6 @@ internal static class Times
     public static DateTimeOffset Of(LeaseTime end, LeaseCalendar calendar) => Of(calendar.At(end));
 
     public static DateTimeOffset? Of(LeaseTime? end, LeaseCalendar calendar) => end is { } value ? Of(value, calendar) : null;
+
+    public static string Text(HlcTimestamp time) => string.Create(CultureInfo.InvariantCulture, $"{time.UnixMs}.{time.Counter}");
 }

@@ -10,7 +10,7 @@ public sealed class RegionServices(RegionSet regions, IServiceProvider first, Fu
 {
     private readonly Dictionary<string, Lazy<ServiceProvider>> _others = regions.Served.Skip(1).ToDictionary(region => region.Id, region => new Lazy<ServiceProvider>(() => create(region)), StringComparer.Ordinal);
 
-    public IServiceProvider Of(Region region) => _others.TryGetValue(region.Id, out var services) ? services.Value : first;
+    public IServiceProvider Of(Region region) => _others.TryGetValue(region.Id, out var services) ? new RegionServiceProvider(services.Value, first) : first;
 
     public override async Task StartAsync(CancellationToken cancellationToken)
     {

@@ -1,10 +1,10 @@
-using Quorate.Gateway.Timeline;
+using Quorate.Gateway.Records;
 using Quorate.Node.Hosting;
 
 namespace Quorate.Gateway.Live;
 
 /// <summary>The topics that the features registered, fed from the mirror's changes and from the gateway's own watchers.</summary>
-public sealed class ChangeFeed : IDisposable
+public sealed partial class ChangeFeed : IDisposable
 {
     private const int KeptEvents = 200;
 
@@ -13,11 +13,11 @@ public sealed class ChangeFeed : IDisposable
     private readonly IStateFollower[] _followers;
     private readonly NoticeSource[] _notices;
     private readonly Action<HlcTimestamp, Notice> _report;
-    private readonly TimelineStore _timeline;
+    private readonly ITimeline _timeline;
     private readonly RingTopic<EventView> _events = new(Topics.Events, KeptEvents, items => new EventsPayload([.. items.Reverse()]));
 
-    public ChangeFeed(
-        ClusterClient cluster, IEnumerable<ITopic> topics, IEnumerable<IStateFollower> followers, IEnumerable<NoticeSource> notices, TimelineStore timeline)
+    internal ChangeFeed(
+        ClusterClient cluster, IEnumerable<ITopic> topics, IEnumerable<IStateFollower> followers, IEnumerable<NoticeSource> notices, ITimeline timeline)
     {
         (_cluster, _timeline) = (cluster, timeline);
         _topics = topics.Append(_events).ToDictionary(topic => topic.Name, StringComparer.Ordinal);

@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.SignalR;
 using Quorate.Core.StateMachine.Audit;
-using Quorate.Gateway.Audit;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
 
@@ -67,7 +66,7 @@ public sealed class LiveHub(RegionSet regions, RegionServices services, IService
     private HubException Refusal(Caller caller, string code, string topics, string message)
     {
         var context = new AuditContext(caller.Account, caller.SignedIn.Credential, caller.AddressIn(Context.GetHttpContext()!), "", AccessLevels.Read, Guarded.Subscribe, topics);
-        gateway.GetRequiredService<AuditReporter>().Note(context, code, null);
+        gateway.GetRequiredService<IAuditReporter>().Note(context, code, null);
         return new HubException(message);
     }
 

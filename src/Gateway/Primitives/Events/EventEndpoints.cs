@@ -1,9 +1,9 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Quorate.Core.StateMachine.Events;
 using Quorate.Core.StateMachine.Kv;
-using Quorate.Gateway.Archive;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Events;
 
@@ -15,7 +15,7 @@ internal static class EventEndpoints
     public static void Map(IEndpointRouteBuilder routes)
     {
         var events = routes.MapGroup("").WithTags("Events").Needs(AccessAreas.Events);
-        events.MapQuery(Routes.Events, ListEvents, ArchiveStore.Unavailable).NeedsPartOf(AccessAreas.Events);
+        events.MapQuery(Routes.Events, ListEvents, RecordReader.Unavailable).NeedsPartOf(AccessAreas.Events);
         events.MapCommand(HttpMethods.Post, Routes.Events + "/{topic}", PublishEvent);
         events.MapQuery(Routes.EventStatistics, GetEventStatistics).NeedsPartOf(AccessAreas.Events);
         events.MapQuery(Routes.EventRouting, GetEventRouting).NeedsPartOf(AccessAreas.Events);
@@ -23,7 +23,7 @@ internal static class EventEndpoints
     }
 
     /// <summary>Lists the events that are kept, oldest first: a replay from any of them. With a range of time they come from the archive, which is some seconds behind.</summary>
-    private static Query<Page<BusEventView>> ListEvents(PageQuery page, EventQuery query, RangeQuery range, ArchiveStore archive, Region region, HttpContext context)
+    private static Query<Page<BusEventView>> ListEvents(PageQuery page, EventQuery query, RangeQuery range, RecordReader archive, Region region, HttpContext context)
     {
         var rights = context.Rights();
         return range.IsGiven

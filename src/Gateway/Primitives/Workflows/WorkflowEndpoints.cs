@@ -1,9 +1,9 @@
 using Microsoft.OpenApi;
 using Quorate.Core.StateMachine.Workflows;
 using Quorate.Gateway.Api.OpenApi;
-using Quorate.Gateway.Approvals;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Proposals;
 
 namespace Quorate.Gateway.Workflows;
 

@@ -1,5 +1,5 @@
 using Quorate.Core.StateMachine.Workflows;
-using Quorate.Gateway.Approvals;
+using Quorate.Gateway.Proposals;
 
 namespace Quorate.Gateway.Workflows;
 

@@ -35,7 +35,7 @@ internal static class DocumentViews
             document.Sequence,
             Times.Of(document.CreatedAt),
             Times.Of(document.ModifiedAt),
-            Text(document.ModifiedAt),
+            Times.Text(document.ModifiedAt),
             Of(document.Clock),
             document.Value.Length,
             truncated,
@@ -44,6 +44,4 @@ internal static class DocumentViews
 
     public static IReadOnlyDictionary<string, long> Of(VectorClock clock) =>
         clock.Counters.ToDictionary(pair => pair.Key, pair => pair.Value, StringComparer.Ordinal);
-
-    public static string Text(HlcTimestamp time) => string.Create(CultureInfo.InvariantCulture, $"{time.UnixMs}.{time.Counter}");
 }

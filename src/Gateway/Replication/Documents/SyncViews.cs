@@ -10,7 +10,7 @@ internal static class SyncViews
 {
     public static SyncEntryView Of(SyncEntry entry) => new(
         entry.Sequence,
-        DocumentViews.Text(entry.At),
+        Times.Text(entry.At),
         Of(entry.Operation),
         entry.Collection,
         entry.Key,
@@ -28,7 +28,7 @@ internal static class SyncViews
     }
 
     private static BlobManifestView Of(BlobManifest blob) => new(
-        blob.Size, blob.Sha256.ToString(), Convert.ToBase64String(blob.Chunks.Packed.Span), blob.ContentType, blob.Index, DocumentViews.Text(blob.CreatedAt));
+        blob.Size, blob.Sha256.ToString(), Convert.ToBase64String(blob.Chunks.Packed.Span), blob.ContentType, blob.Index, Times.Text(blob.CreatedAt));
 
     private static string Of(SyncOperation operation) => operation switch
     {

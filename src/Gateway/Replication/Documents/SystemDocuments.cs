@@ -49,7 +49,7 @@ internal sealed class SystemDocuments(ClusterState state, string? follower)
     {
         var json = JsonSerializer.SerializeToElement(value, ContractJson.Options);
         return new DocumentView(
-            collection, key, json, sequence.ToString(CultureInfo.InvariantCulture), 1, sequence, Times.Of(at), Times.Of(at), DocumentViews.Text(at),
+            collection, key, json, sequence.ToString(CultureInfo.InvariantCulture), 1, sequence, Times.Of(at), Times.Of(at), Times.Text(at),
             new Dictionary<string, long>(), json.GetRawText().Length);
     }
 

@@ -70,7 +70,7 @@ internal static class ConflictViews
                 Region: version.Region,
                 Value: value,
                 Clock: DocumentViews.Of(version.Clock),
-                Hlc: DocumentViews.Text(version.At),
+                Hlc: Times.Text(version.At),
                 Rev: version.Rev,
                 At: Times.Of(version.At),
                 Deleted: version.IsDeletion,

@@ -1,6 +1,5 @@
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Gateway.Cluster;
-using Quorate.Gateway.Documents;
 using Quorate.Gateway.Hosting;
 using Quorate.Node.Replication.Regions;
 
@@ -88,7 +87,7 @@ internal sealed class RegionMonitor
             IsCoordinator: id == _regions.Options.Coordinator,
             Phase: _agents.PhaseOf(id) ?? RegionPhases.Unknown,
             Clock: facts?.Clock ?? ClockOf(id, coordinator),
-            Hlc: facts is null ? "" : DocumentViews.Text(facts.Hlc),
+            Hlc: facts is null ? "" : Times.Text(facts.Hlc),
             ClockOffsetMs: facts is null ? 0 : Math.Max(0, facts.Hlc.UnixMs - now.ToUnixTimeMilliseconds()),
             QueueSize: facts?.QueueSize ?? 0,
             QueueBytes: facts?.QueueBytes ?? 0,

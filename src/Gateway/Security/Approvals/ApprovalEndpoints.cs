@@ -1,5 +1,6 @@
 using Quorate.Core.StateMachine.Approvals;
 using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Proposals;
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
 namespace Quorate.Gateway.Approvals;
@@ -7,16 +8,12 @@ namespace Quorate.Gateway.Approvals;
 /// <summary>What waits for somebody else to agree.</summary>
 internal static class ApprovalEndpoints
 {
-    public static readonly ProblemKind NotFound = new(ErrorCodes.ApprovalNotFound, Status404NotFound, "Nobody waits for this approval any more");
-
-    public static ProblemResult Gone => new(NotFound, "There is none of this number for you. A request is gone once it is used or rejected, or after 15 minutes; a proposal a week after its end.");
-
     public static void Map(IEndpointRouteBuilder routes)
     {
         var approvals = routes.MapGroup(Routes.Approvals).WithTags("Approvals").NeedsAccount().CatchesUp();
         approvals.MapQuery("", ListApprovals);
-        approvals.MapCommand(HttpMethods.Post, "/{id}/approve", ApproveRequest, NotFound);
-        approvals.MapCommand(HttpMethods.Post, "/{id}/reject", RejectRequest, NotFound);
+        approvals.MapCommand(HttpMethods.Post, "/{id}/approve", ApproveRequest, ApprovalProblems.NotFound);
+        approvals.MapCommand(HttpMethods.Post, "/{id}/reject", RejectRequest, ApprovalProblems.NotFound);
     }
 
     public static ApprovalView ViewOf(Approval approval) => new(
@@ -24,7 +21,7 @@ internal static class ApprovalEndpoints
 
     public static ProblemResult? ProblemOf(CommandResult result, LeaseCalendar calendar) => result switch
     {
-        ApprovalResult.NotFound => Gone,
+        ApprovalResult.NotFound => ApprovalProblems.Gone,
         ApprovalResult.NoVote => new ProblemResult(AccessProblems.NotAllowed, "Somebody else has to agree: neither whoever asks, nor who is not among the voters."),
         _ => null,
     };
@@ -54,7 +51,9 @@ internal static class ApprovalEndpoints
     /// <exception cref="RefusedRequestException">Who may not do it himself does not decide about it.</exception>
     private static ApprovalVote Vote(long id, bool agrees, ApprovalRules rules, ClusterClient cluster, HttpContext context)
     {
-        var asked = RequestOf(cluster.Peek(state => state.Approvals.Get(id)) is { } found && !rules.IsOver(found) ? found : throw new RefusedRequestException(Gone));
+        var asked = RequestOf(cluster.Peek(state => state.Approvals.Get(id)) is { } found && !rules.IsOver(found)
+            ? found
+            : throw new RefusedRequestException(ApprovalProblems.Gone));
         context.Rights().Require(asked.Area, asked.Level, asked.Name);
         return new ApprovalVote(id, context.Caller()?.Person ?? "", agrees);
     }

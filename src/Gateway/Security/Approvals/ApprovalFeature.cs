@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Routing;
 using Quorate.Core.StateMachine.Approvals;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Proposals;
 
 namespace Quorate.Gateway.Approvals;
 

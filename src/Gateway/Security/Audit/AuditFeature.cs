@@ -1,9 +1,9 @@
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Http.HttpResults;
-using Quorate.Gateway.Archive;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Audit;
 
@@ -19,6 +19,7 @@ internal static class AuditFeature
         if (GatewayConfiguration.AsksWhoItIs(builder.Configuration))
         {
             builder.Services.AddSingleton<AuditReporter>().AddHostedService(provider => provider.GetRequiredService<AuditReporter>());
+            builder.Services.AddSingleton<IAuditReporter>(provider => provider.GetRequiredService<AuditReporter>());
             builder.Services.AddSingleton<AuditRecorder>().AddHostedService(provider => provider.GetRequiredService<AuditRecorder>());
             builder.Services.AddSingleton<IRequestEnd, AuditWatch>();
             builder.Services.PostConfigure<CookieAuthenticationOptions>(CookieAuthenticationDefaults.AuthenticationScheme, cookie =>
@@ -45,8 +46,8 @@ internal static class AuditFeature
     private static void Map(IEndpointRouteBuilder routes)
     {
         var audit = routes.MapGroup("").WithTags("Audit").Needs(AccessAreas.Audit);
-        audit.MapOperation(HttpMethods.Get, Routes.Audit, ListAudit, ApiProblems.InvalidArgument, ArchiveStore.Unavailable);
-        audit.MapOperation(HttpMethods.Get, Routes.AuditExport, ExportAudit, ApiProblems.InvalidArgument, ArchiveStore.Unavailable).Exports();
+        audit.MapOperation(HttpMethods.Get, Routes.Audit, ListAudit, ApiProblems.InvalidArgument, RecordReader.Unavailable);
+        audit.MapOperation(HttpMethods.Get, Routes.AuditExport, ExportAudit, ApiProblems.InvalidArgument, RecordReader.Unavailable).Exports();
         audit.MapOperation(HttpMethods.Get, Routes.AuditVerification, VerifyAudit);
     }
 
@@ -54,9 +55,9 @@ internal static class AuditFeature
     /// Lists who did what, newest first, as this gateway recorded it: every change with its entry of the log, refusals, sign-ins, and copies of everything. Values are never
     /// recorded. With `from`, what is older than its files follows from the archive, with negative ids. The answer needs no quorum.
     /// </summary>
-    private static async Task<Ok<Page<AuditEntry>>> ListAudit(PageQuery page, AuditQuery query, ArchiveStore archive, RegionSet regions, IServiceProvider services, CancellationToken cancel)
+    private static async Task<Ok<Page<AuditEntry>>> ListAudit(PageQuery page, AuditQuery query, RecordReader archive, RegionSet regions, IServiceProvider services, CancellationToken cancel)
     {
-        var own = ArchiveStore.IsCursor(page.Cursor) ? null : page.Cut([.. Find(services, query, page.AfterNumber ?? long.MaxValue).Take(page.Limit + 1)], entry => entry, entry => Cursor.Of(entry.Id));
+        var own = RecordReader.IsCursor(page.Cursor) ? null : page.Cut([.. Find(services, query, page.AfterNumber ?? long.MaxValue).Take(page.Limit + 1)], entry => entry, entry => Cursor.Of(entry.Id));
         if (own is not null && (own.NextCursor is not null || query is { From: null, To: null } || !archive.IsEnabled))
         {
             return TypedResults.Ok(own);
@@ -64,12 +65,12 @@ internal static class AuditFeature
 
         // On a page of its own, so that the files can be read while the database is away.
         return TypedResults.Ok(own is { Items.Count: > 0 }
-            ? own with { NextCursor = ArchiveStore.CursorBefore(own.Items.Min(entry => entry.At)) }
+            ? own with { NextCursor = RecordReader.CursorBefore(own.Items.Min(entry => entry.At)) }
             : await archive.PageAsync<AuditEntry>(new(RecordKinds.Audit, regions.First.Id, query.From, query.To), page, query.Matches, cancel));
     }
 
     /// <summary>All entries that match as lines of JSON, or with `format=csv`; newest first. With `from`, the archive follows the files.</summary>
-    private static IResult ExportAudit(AuditQuery query, ArchiveStore archive, RegionSet regions, HttpContext context)
+    private static IResult ExportAudit(AuditQuery query, RecordReader archive, RegionSet regions, HttpContext context)
     {
         return Export.Of(context, RecordKinds.Audit, AllAsync().Select(entry => JsonSerializer.SerializeToElement(entry, ContractJson.Options)));
 

@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Audit;
-using Quorate.Gateway.Archive;
 using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Records;
 using Quorate.Node.Diagnostics;
 
 namespace Quorate.Gateway.Audit;
@@ -33,7 +33,7 @@ internal sealed partial class AuditRecorder : BackgroundService
 
     private readonly List<AuditFollower> _followers;
     private readonly ResultViews _results;
-    private readonly ArchiveIntake _archive;
+    private readonly IRecordWriter _archive;
     private readonly string _region;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -46,7 +46,7 @@ internal sealed partial class AuditRecorder : BackgroundService
     private List<Made> _forArchive = [];
     private bool _isBehind;
 
-    public AuditRecorder(RegionSet regions, ClusterOptions options, IConfiguration configuration, ResultViews results, ArchiveIntake archive, TimeProvider time, ILogger<AuditRecorder> logger)
+    public AuditRecorder(RegionSet regions, ClusterOptions options, IConfiguration configuration, ResultViews results, IRecordWriter archive, TimeProvider time, ILogger<AuditRecorder> logger)
     {
         (_results, _archive, _region, _time, _logger) = (results, archive, regions.First.Id, time, logger);
         var directory = Path.Combine(options.DataDirectory, "audit");
@@ -139,7 +139,7 @@ internal sealed partial class AuditRecorder : BackgroundService
     private void Add(in Seen seen, Made made, ReadOnlySpan<byte> who = default)
     {
         var log = made.Authorizes || IsAct(made.Entry) ? Acts : IsRefusal(made.Entry) ? Refusals : Writes;
-        var isArchived = _archive.Options.AuditWrites || made.Authorizes || made.Entry is { Level: not AccessLevels.Write } or { Result: ErrorCodes.Forbidden or ErrorCodes.Unauthorized };
+        var isArchived = _archive.ArchivesAuditWrites || made.Authorizes || made.Entry is { Level: not AccessLevels.Write } or { Result: ErrorCodes.Forbidden or ErrorCodes.Unauthorized };
         if (isArchived)
         {
             _forArchive.Add(made);

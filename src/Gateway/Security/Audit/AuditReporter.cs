@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Quorate.Core.StateMachine.Audit;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Permissions;
 using Quorate.Node.Storage;
 
 namespace Quorate.Gateway.Audit;
@@ -10,7 +11,8 @@ namespace Quorate.Gateway.Audit;
 /// Tells all gateways of what changed nothing in the replicated state and yet has to be remembered. Equal notes become one with a number; how many go into the log in a
 /// while is bounded, so that strangers cannot fill it. What waits for a quorum is on disk.
 /// </summary>
-internal sealed partial class AuditReporter(ClusterClient cluster, ClusterOptions options, TimeProvider time, ILogger<AuditReporter> logger) : BackgroundService
+internal sealed partial class AuditReporter(ClusterClient cluster, ClusterOptions options, TimeProvider time, ILogger<AuditReporter> logger)
+    : BackgroundService, IAuditReporter
 {
     public const string Done = "done";
 

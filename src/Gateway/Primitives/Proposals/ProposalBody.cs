@@ -5,7 +5,7 @@ using Quorate.Core.StateMachine.Approvals;
 using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Transactions;
 
-namespace Quorate.Gateway.Approvals;
+namespace Quorate.Gateway.Proposals;
 
 /// <summary>What the voters of a proposal are shown.</summary>
 /// <param name="IsFromElsewhere">Another region vouched for who proposed it: an account here of his name has nothing to do with him.</param>

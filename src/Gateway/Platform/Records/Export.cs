@@ -1,7 +1,7 @@
 using Microsoft.OpenApi;
 using Quorate.Gateway.Api.OpenApi;
 
-namespace Quorate.Gateway.Archive;
+namespace Quorate.Gateway.Records;
 
 /// <summary>Rows as a file: lines of JSON, or CSV with a column for each member of the first.</summary>
 internal static class Export

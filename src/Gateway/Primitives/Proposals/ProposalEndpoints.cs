@@ -6,7 +6,7 @@ using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Transactions;
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
-namespace Quorate.Gateway.Approvals;
+namespace Quorate.Gateway.Proposals;
 
 /// <summary>Changes that named voters decide about.</summary>
 internal static class ProposalEndpoints
@@ -23,10 +23,10 @@ internal static class ProposalEndpoints
         proposals.MapCommand(HttpMethods.Post, "", Propose).NeedsPartOf(AccessAreas.Proposals);
 
         var one = proposals.MapGroup("/{id}").CatchesUp();
-        one.MapQuery("", GetProposal, ApprovalEndpoints.NotFound);
-        one.MapCommand(HttpMethods.Post, "/vote", VoteOnProposal, ApprovalEndpoints.NotFound, Conflict);
-        one.MapCommand(HttpMethods.Post, "/commit", CommitProposal, ApprovalEndpoints.NotFound, Conflict);
-        one.MapCommand(HttpMethods.Post, "/withdraw", WithdrawProposal, ApprovalEndpoints.NotFound, Conflict);
+        one.MapQuery("", GetProposal, ApprovalProblems.NotFound);
+        one.MapCommand(HttpMethods.Post, "/vote", VoteOnProposal, ApprovalProblems.NotFound, Conflict);
+        one.MapCommand(HttpMethods.Post, "/commit", CommitProposal, ApprovalProblems.NotFound, Conflict);
+        one.MapCommand(HttpMethods.Post, "/withdraw", WithdrawProposal, ApprovalProblems.NotFound, Conflict);
     }
 
     public static ProblemResult? ProblemOf(CommandResult result, LeaseCalendar calendar) => result is ApprovalResult.Conflict { Status: var status }
@@ -142,7 +142,7 @@ internal static class ProposalEndpoints
     private static Execute<ProposalResponse> Run(Command command) => Execute.Command(command, (ApprovalResult.Stands stands) => ResponseOf(stands));
 
     private static Approval Require(NumberSegment id, ClusterClient cluster, HttpContext context) =>
-        cluster.Peek(state => Find(state, id, context)) ?? throw new RefusedRequestException(ApprovalEndpoints.Gone);
+        cluster.Peek(state => Find(state, id, context)) ?? throw new RefusedRequestException(ApprovalProblems.Gone);
 
     private static Approval? Find(ClusterState state, NumberSegment id, HttpContext context) => state.Approvals.GetProposal(id.Value) is { } found && Sees(context, found, state) ? found : null;
 

@@ -1,0 +1,9 @@
+using Quorate.Core.StateMachine.Audit;
+
+namespace Quorate.Gateway.Permissions;
+
+/// <summary>Records an event that produces no log entry, such as a denied request. Registered only when callers sign in.</summary>
+internal interface IAuditReporter
+{
+    void Note(AuditContext context, string result, string? reason);
+}

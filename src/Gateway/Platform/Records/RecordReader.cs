@@ -1,0 +1,48 @@
+namespace Quorate.Gateway.Records;
+
+/// <summary>Which records are read; times that are null leave that end open.</summary>
+internal sealed record RecordRange(string Kind, string Region, DateTimeOffset? From, DateTimeOffset? To, bool OldestFirst = false);
+
+/// <summary>Reads archived records. Features use this class, so that only the archive depends on a database.</summary>
+internal abstract class RecordReader
+{
+    public static readonly ProblemKind Unavailable = new(ErrorCodes.ArchiveUnavailable, StatusCodes.Status503ServiceUnavailable, "The archive cannot be read");
+
+    /// <summary>Records that one page looks at. With a filter that finds little it is short then, and has a cursor.</summary>
+    private const int MaxScanned = 20_000;
+
+    public abstract bool IsEnabled { get; }
+
+    /// <exception cref="RefusedRequestException">The archive is unavailable.</exception>
+    public abstract IAsyncEnumerable<RecordRow> ScanAsync(RecordRange range, (long At, string Key)? after, CancellationToken cancel);
+
+    /// <summary>Whether a cursor is one of <see cref="PageAsync"/>.</summary>
+    public static bool IsCursor(string? cursor) => cursor is not null && Cursor.Read(cursor).Contains(' ', StringComparison.Ordinal);
+
+    /// <summary>Where a list goes on, newest first, with what is older than a time.</summary>
+    public static string CursorBefore(DateTimeOffset time) => Cursor.Of($"{time.ToUnixTimeMilliseconds()} ");
+
+    /// <exception cref="RefusedRequestException">The archive is unavailable.</exception>
+    public async Task<Page<T>> PageAsync<T>(RecordRange range, PageQuery page, Func<T, bool> matches, CancellationToken cancel)
+    {
+        (long, string)? after = page.AfterName is not { } position ? null
+            : position.Split(' ') is [var at, var key] && long.TryParse(at, CultureInfo.InvariantCulture, out var time) ? (time, key)
+            : throw Cursor.Invalid();
+        var (items, scanned, last) = (new List<T>(), 0, "");
+        await foreach (var row in ScanAsync(range, after, cancel))
+        {
+            if (items.Count == page.Limit || scanned++ == MaxScanned)
+            {
+                return new Page<T>(items, Cursor.Of(last));
+            }
+
+            last = $"{row.At} {row.Key}";
+            if (row.Read<T>() is var item && matches(item))
+            {
+                items.Add(item);
+            }
+        }
+
+        return new Page<T>(items, null);
+    }
+}
