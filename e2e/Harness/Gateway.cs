@@ -9,11 +9,13 @@ internal sealed class Gateway : IAsyncDisposable
     private readonly TempDirectory _directory = new();
     private readonly string[] _arguments;
     private readonly string _data;
+    private string _assembly;
     private GatewayProcess _process;
     private HttpClient? _http;
 
-    private Gateway(string[] arguments)
+    private Gateway(string assembly, string[] arguments)
     {
+        _assembly = assembly;
         _data = Path.Combine(_directory.Path, "data");
         _arguments = ["--data", _data, .. arguments];
         _process = Run("http://127.0.0.1:0");
@@ -38,9 +40,12 @@ internal sealed class Gateway : IAsyncDisposable
     public static Task<Gateway> StartAsync(params string[] arguments) => StartAsDeliveredAsync(["--Auth:Mode", "None", "--Archive:Enabled", "false", .. arguments]);
 
     /// <summary>Starts one as newcomers do: they sign in with what the gateway prints and leaves in its data directory.</summary>
-    public static async Task<Gateway> StartAsDeliveredAsync(params string[] arguments)
+    public static Task<Gateway> StartAsDeliveredAsync(params string[] arguments) => StartVersionAsync(Paths.GatewayAssembly, arguments);
+
+    /// <summary>The same with the gateway of any version.</summary>
+    public static async Task<Gateway> StartVersionAsync(string assembly, params string[] arguments)
     {
-        var gateway = new Gateway(arguments);
+        var gateway = new Gateway(assembly, arguments);
         gateway.Console = await gateway._process.ConsoleAddressAsync();
         gateway.Address = new Uri(gateway.Console, "/");
         gateway._http = new HttpClient { BaseAddress = gateway.Address };
@@ -62,8 +67,10 @@ internal sealed class Gateway : IAsyncDisposable
     public Task WakeAsync() => _process.WakeAsync();
 
     /// <summary>Starts the killed gateway again, on the same port with the same data.</summary>
-    public async Task RestartAsync()
+    /// <param name="assembly">The gateway of another version; null: the same as before.</param>
+    public async Task RestartAsync(string? assembly = null)
     {
+        _assembly = assembly ?? _assembly;
         await _process.DisposeAsync();
         _process = Run(Address.ToString());
         await _process.ConsoleAddressAsync();
@@ -85,5 +92,5 @@ internal sealed class Gateway : IAsyncDisposable
         _directory.Dispose();
     }
 
-    private GatewayProcess Run(string url) => GatewayProcess.Start(_directory.Path, ["--urls", url, .. _arguments]);
+    private GatewayProcess Run(string url) => GatewayProcess.StartVersion(_assembly, _directory.Path, ["--urls", url, .. _arguments]);
 }

@@ -17,9 +17,12 @@ internal sealed class GatewayProcess : IAsyncDisposable
     public string Errors => Text(_errors);
 
     /// <summary>Starts it in a directory of its own, so that no settings file of the repository takes part.</summary>
-    public static GatewayProcess Start(string workingDirectory, params IEnumerable<string> arguments)
+    public static GatewayProcess Start(string workingDirectory, params IEnumerable<string> arguments) =>
+        StartVersion(Paths.GatewayAssembly, workingDirectory, arguments);
+
+    public static GatewayProcess StartVersion(string assembly, string workingDirectory, IEnumerable<string> arguments)
     {
-        var start = new ProcessStartInfo("dotnet", [Paths.GatewayAssembly, .. arguments])
+        var start = new ProcessStartInfo("dotnet", [assembly, .. arguments])
         {
             WorkingDirectory = workingDirectory,
             RedirectStandardOutput = true,
