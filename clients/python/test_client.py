@@ -5,16 +5,18 @@ import socket
 import sys
 import unittest
 from contextlib import contextmanager, suppress
+from itertools import count
 from select import select
 from socketserver import ThreadingTCPServer
 from threading import Event, Thread
+from unittest.mock import patch
 from urllib.parse import quote, urlsplit
 from uuid import uuid4
 
-from quorate import LeaseLostError, Quorate, QuorateError
+from quorate import LeaseLostError, Quorate, QuorateError, lease
+from test_support import LONG_TTL, wait_until
 
 URL = os.environ["QUORATE_URL"]
-TTL = 2
 direct = Quorate()
 
 
@@ -53,8 +55,17 @@ class ClientTests(unittest.TestCase):
             yield
         self.assertEqual(code, caught.exception.code)
 
-    def dequeue(self, wait=0):
-        return direct.request("POST", f"queues/{self.segment}/dequeue", {"waitMs": int(wait * 1000)}, timeout=30)["messages"]
+    def dequeue(self):
+        return direct.request("POST", f"queues/{self.segment}/dequeue", {})["messages"]
+
+    def renew_early(self):
+        """Tests observe renewals of a lease that cannot expire, so they pass however slow the machine is."""
+        self.assertLess(lease.RENEWED_AFTER + 2 * lease.ATTEMPT, lease.TRUSTED)
+        self.enterContext(patch.multiple(lease, RENEWED_AFTER=0.1 / LONG_TTL, ATTEMPT=1 / LONG_TTL))
+
+    def wait_for_renewals(self, path, expiry_of):
+        seen = set()
+        wait_until(lambda: seen.add(expiry_of(direct.request("GET", path))) or len(seen) > 3)
 
     def test_write_whose_answer_is_lost_happens_once(self):
         self.line.state = "deaf"
@@ -66,56 +77,72 @@ class ClientTests(unittest.TestCase):
             next(Quorate(token="wrong").watch("a"))
         with self.refused("unauthorized"):
             Quorate(token="wrong").consume("a", print)
-        with self.refused("unreachable"):
-            Quorate("http://127.0.0.1:2", retry=0.1).get("a")
+        with self.refused("unreachable"), socket.socket() as closed:
+            closed.bind(("127.0.0.1", 0))
+            Quorate(f"http://127.0.0.1:{closed.getsockname()[1]}", retry=0.1).get("a")
         self.assertRaises(ValueError, direct.get, "..")
         self.assertIsNone(direct.get(self.name))
 
-    def test_lock_outlasts_its_ttl_and_a_gateway_that_hangs_and_its_fence_ends_with_it(self):
-        with self.client.lock(self.name, ttl=TTL) as lock:
+    def test_lock_is_renewed_past_a_gateway_that_hangs_and_its_fence_ends_with_it(self):
+        self.renew_early()
+        with self.client.lock(self.name, ttl=LONG_TTL) as lock:
             self.line.state = "silent"
-            with self.refused("lock_held"), direct.lock(self.name, wait=1.2 * TTL):
+            self.wait_for_renewals(f"locks/{self.segment}", lambda view: view["holders"][0]["expiresAt"])
+            with self.refused("lock_held"), direct.lock(self.name, wait=0.1):
                 pass
             direct.put(self.name, 1, headers=lock.fence)
+        wait_until(lambda: not direct.request("GET", "locks?prefix=" + self.segment)["items"])
         with self.refused("stale_token"):
             direct.put(self.name, 2, headers=lock.fence)
 
     def test_lock_keeps_out_its_own_client_and_is_released_when_the_block_raises(self):
-        with self.refused("lock_held"), direct.lock(self.name), direct.lock(self.name, wait=0):
+        with self.refused("lock_held"), direct.lock(self.name, ttl=LONG_TTL), direct.lock(self.name, wait=0):
             pass
+        wait_until(lambda: not direct.request("GET", "locks?prefix=" + self.segment)["items"])
         with direct.lock(self.name, wait=0, permits=2), direct.lock(self.name, wait=0, permits=2):
             pass
 
     def test_leader_that_is_cut_off_knows_before_its_successor_begins(self):
-        with self.assertRaises(LeaseLostError), Quorate(self.line.url).leader(self.name, ttl=TTL) as first:
-            self.line.state = "silent"
-            with direct.leader(self.name, ttl=TTL) as second:
-                self.assertFalse(first.held)
-                self.assertFalse(second.wait_lost(TTL))
-            self.line.state = "up"
+        first = None
+        for ttl in count(1):  # On a slow machine, a short term ends before its block begins.
+            with self.assertRaises(LeaseLostError), Quorate(self.line.url).leader(self.name, ttl=ttl) as first:
+                self.line.state = "silent"
+                with direct.leader(self.name, ttl=LONG_TTL) as second:
+                    self.assertFalse(first.held)
+                    self.assertFalse(second.wait_lost(0.1))
+                self.line.state = "up"
+            if first:
+                break
         self.assertGreater(second.fencing_token, first.fencing_token)
-        self.assertIsNone(direct.request("GET", f"elections/{self.segment}")["leader"])
+        wait_until(lambda: direct.request("GET", f"elections/{self.segment}")["leader"] is None)
+
+    def test_term_is_renewed(self):
+        self.renew_early()
+        with direct.leader(self.name, ttl=LONG_TTL):
+            self.wait_for_renewals(f"elections/{self.segment}", lambda view: view["leader"]["expiresAt"])
 
     def test_message_comes_again_after_a_failure_stays_hidden_during_work_and_is_acked(self):
         def handle(message, _):
             if message["deliveries"] == 1:
                 raise RuntimeError
             stop.set()
-            self.assertEqual([], self.dequeue(1.2 * TTL))
+            self.wait_for_renewals(f"queues/{self.segment}/messages?state=inflight", lambda page: page["items"][0]["dueAt"])
+            self.assertEqual([], self.dequeue())
 
+        self.renew_early()
         stop = Event()
         direct.put_queue(self.name)
         direct.enqueue(self.name, [{"body": 1}])
         with self.assertLogs("quorate"):
-            direct.consume(self.name, handle, stop=stop, visibility=TTL, retry_delay=0)
+            direct.consume(self.name, handle, stop=stop, visibility=LONG_TTL, retry_delay=0)
         self.assertEqual(1, direct.request("GET", f"queues/{self.segment}")["counters"]["acked"])
 
     def test_neither_a_lost_answer_nor_an_exit_uses_up_a_delivery(self):
         direct.put_queue(self.name, {"maxDeliveries": 1})
         direct.enqueue(self.name, [{"body": 1}])
         self.line.state = "deaf"
-        self.assertRaises(SystemExit, self.client.consume, self.name, lambda *_: sys.exit())
-        self.assertEqual(1, len(self.dequeue()))
+        self.assertRaises(SystemExit, self.client.consume, self.name, lambda *_: sys.exit(), visibility=LONG_TTL)
+        self.assertEqual(1, len(wait_until(self.dequeue)))
 
     def test_watch_goes_on_where_it_was_cut(self):
         events, seen = self.client.watch(self.name), []

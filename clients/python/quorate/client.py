@@ -3,9 +3,8 @@ import math
 import os
 import socket
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import contextmanager, suppress
+from contextlib import suppress
 from functools import partial
-from inspect import isawaitable, iscoroutinefunction
 from itertools import count
 from threading import Event
 from time import monotonic
@@ -15,6 +14,7 @@ from uuid import uuid4
 
 from . import api
 from .connection import Connection, QuorateError, segment
+from .deferred import is_deferred_function, is_deferred_result, scope
 from .lease import Grant, Lease, Lock
 
 TTL = 30.0
@@ -22,7 +22,7 @@ LONGEST_WAIT = 50.0  # Proxies often cut a request after a minute.
 POLL = 5.0  # How soon an idle consumer sees that it is to stop.
 OUTAGE_PAUSE = 1.0
 GIVE_BACK = 2.0
-NOT_ASYNC = "The handler must not be async: its messages would be acked before it has run."
+NOT_ASYNC = "The handler must not be async or a generator: its messages would be acked before it has run."
 
 log = logging.getLogger("quorate")
 
@@ -64,10 +64,10 @@ class Quorate(Connection):
         """All of the messages, or none."""
         return cast(api.EnqueueResponse, self.request("POST", f"queues/{segment(queue)}/messages", api.EnqueueRequest(messages=messages), headers=headers))
 
-    @contextmanager
+    @scope
     def lock(self, name: str, *, ttl: float = TTL, wait: float = math.inf, shared: bool = False, permits: int | None = None, take: int | None = None) -> Iterator[Lock]:
         """Holds a lock for a `with` block. Raises `lock_held` after `wait`, and LeaseLostError when it was not held to the end."""
-        path, owner, end = f"locks/{segment(name)}", identity(), monotonic() + wait
+        path, owner, end, pid = f"locks/{segment(name)}", identity(), monotonic() + wait, os.getpid()
         body = api.AcquireLockRequest(owner=owner, ttlMs=ms(ttl), mode="shared" if shared else None, permits=permits, take=take)
         for attempt in count():  # The first does not wait, and so passes over a gateway that is frozen.
             asked_at = monotonic()
@@ -84,12 +84,13 @@ class Quorate(Connection):
             with Lock(name, ttl, asked_at, renew, token) as lock:
                 yield lock
         finally:
-            self._give_back(f"{path}/release", api.ReleaseLockRequest(owner=owner, fencingToken=token))
+            if os.getpid() == pid:  # A forked child also leaves the block, but the lock belongs to its parent.
+                self._give_back(f"{path}/release", api.ReleaseLockRequest(owner=owner, fencingToken=token))
 
-    @contextmanager
+    @scope
     def leader(self, election: str, *, ttl: float = TTL, value: object = None) -> Iterator[Grant]:
         """Waits to be elected, and leads for a `with` block. Raises LeaseLostError when the term ended before the block."""
-        path, candidate, token = f"elections/{segment(election)}", identity(), None
+        path, candidate, token, pid = f"elections/{segment(election)}", identity(), None, os.getpid()
         try:
             while token is None:  # Standing again in time keeps the place.
                 asked_at = monotonic()
@@ -99,15 +100,16 @@ class Quorate(Connection):
             with Grant(election, ttl, asked_at, renew, token) as term:
                 yield term
         finally:
-            self._give_back(f"{path}/resign", api.ResignRequest(candidate=candidate))
+            if os.getpid() == pid:
+                self._give_back(f"{path}/resign", api.ResignRequest(candidate=candidate))
 
     def consume(
         self, queue: str, handle: Callable[[api.DeliveredMessage, Lease], object], *, stop: Event | None = None, visibility: float = TTL, retry_delay: float = 1,
     ) -> None:
         """Handles one message after the other until `stop` is set: acked when the handler returns, given back when it raises."""
-        if iscoroutinefunction(handle):
+        if is_deferred_function(handle):
             raise TypeError(NOT_ASYNC)
-        path, stop, key = f"queues/{segment(queue)}", stop or Event(), None
+        path, stop, key, pid = f"queues/{segment(queue)}", stop or Event(), None, os.getpid()
         body = api.DequeueRequest(max=1, visibilityMs=ms(visibility), consumer=identity())
         while not stop.is_set():
             if key is None:  # Otherwise the answer to it is still owed.
@@ -130,13 +132,18 @@ class Quorate(Connection):
                 if stop.is_set():
                     return self._give_back(f"{path}/nack", uncounted)
                 renew = partial(self.request, "POST", f"{path}/extend", api.ExtendRequest(receipts=receipts, visibilityMs=ms(visibility)))
+                deferred = False
                 try:
                     with Lease(f"{queue}#{message['id']}", visibility, asked_at, renew) as lease:
-                        if isawaitable(handle(message, lease)):
+                        if deferred := is_deferred_result(handle(message, lease)):
                             raise TypeError(NOT_ASYNC)
+                    if os.getpid() != pid:  # The handler has forked. Only the parent settles the message and continues.
+                        return
                     self.request("POST", f"{path}/ack", api.AckRequest(receipts=receipts))
                 except BaseException as error:
-                    exits = not isinstance(error, Exception)
+                    if os.getpid() != pid:
+                        raise
+                    exits = deferred or not isinstance(error, Exception)
                     stops = stop.is_set() or (exits and not (isinstance(error, SystemExit) and error.code))
                     self._give_back(f"{path}/nack", uncounted if stops else api.NackRequest(receipts=receipts, delayMs=ms(retry_delay)))
                     if exits:

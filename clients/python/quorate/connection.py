@@ -6,13 +6,15 @@ import time
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from http.client import HTTPException, HTTPResponse
-from typing import Any
+from typing import Any, cast
 from urllib.error import HTTPError
 from urllib.parse import quote
-from urllib.request import Request, urlopen
+from urllib.request import Request
 from uuid import uuid4
 
 from . import api
+from .encoding import encode_header, encode_headers, encode_path
+from .proxy import send
 
 FIRST_PAUSE = 0.05
 LONGEST_PAUSE = 2.0
@@ -20,12 +22,17 @@ SILENCE = 20.0  # A stream says something every 15 seconds.
 
 
 class QuorateError(Exception):
-    """What a gateway refused, or, with the code `unreachable`, that none answered."""
+    """What a gateway refused, or, with the code `unreachable`, that none answered.
 
-    def __init__(self, message: str, status: int = 0, problem: api.Problem | None = None, retry_after: float = 0) -> None:
+    With the code `approval_needed`, the request was not executed: send it again after approval `approval_id` has been granted.
+    """
+
+    def __init__(
+        self, message: str, status: int = 0, problem: api.Problem | None = None, retry_after: float = 0, *, approval_id: int | None = None,
+    ) -> None:
         super().__init__(message)
-        self.status, self.problem, self.retry_after = status, problem, retry_after
-        self.code = problem["code"] if problem else "unreachable"
+        self.status, self.problem, self.retry_after, self.approval_id = status, problem, retry_after, approval_id
+        self.code = problem["code"] if problem else "unreachable" if approval_id is None else "approval_needed"
         self.transient = status in (0, 408, 502, 503, 504) or self.code == "overloaded"
 
 
@@ -52,7 +59,7 @@ class Connection:
         while True:
             try:
                 with self._open(method, path, data, {**key, **(headers or {})}, timeout or self._timeout) as response:
-                    return json.loads(response.read() or "null")
+                    return result_of(response)
             except QuorateError as error:
                 now = time.monotonic()
                 end = min(end, now + (self._retry if retry is None else retry))
@@ -65,6 +72,7 @@ class Connection:
         """Server-sent events, resumed after every cut."""
         pauses = back_off()
         while True:
+            pid = os.getpid()
             try:
                 with self._open("GET", path, None, {} if after is None else {"Last-Event-ID": str(after)}, SILENCE) as response:
                     for line in response:
@@ -73,6 +81,8 @@ class Connection:
                             if message["kind"] != "missed":  # A snapshot follows.
                                 after, pauses = message["version"], back_off()
                                 yield message
+                                if os.getpid() != pid:  # A forked child reconnects: reading this socket would take events from its parent.
+                                    break
             except QuorateError as error:
                 if not error.transient:
                     raise
@@ -83,23 +93,37 @@ class Connection:
         """One attempt. Whatever goes wrong with it, also while the answer is read, is a QuorateError."""
         current = self._current
         url = self._urls[current]
-        request = Request(f"{url}/api/v1/{path}", data, headers, method=method)
+        request = Request(f"{url}/api/v1/{encode_path(path)}", data, encode_headers(headers), method=method)
         if data is not None:
             request.add_header("Content-Type", "application/json")
         if self._token:
-            request.add_unredirected_header("Authorization", f"Bearer {self._token}")
+            request.add_unredirected_header("Authorization", encode_header("Authorization", f"Bearer {self._token}"))
         try:
             try:
-                with urlopen(request, timeout=timeout) as response:
+                with send(request, timeout) as response:
                     yield response
                 return
             except HTTPError as answer:
                 error = refusal(url, answer)
+            except QuorateError as reported:
+                error = reported
         except (OSError, HTTPException, json.JSONDecodeError, UnicodeDecodeError) as cause:
             error = QuorateError(f"{url} does not answer: {cause}")
         if error.transient and self._current == current:
             self._current = (current + 1) % len(self._urls)
         raise error
+
+
+def result_of(response: HTTPResponse) -> Any:
+    """Raises for the two responses that have a success status although the request was not executed."""
+    result = json.loads(response.read() or "null")
+    if approval := response.headers.get("Quorate-Approval"):
+        message = f"The request was not executed: it requires approval {approval}. Send it again after another user has approved it."
+        raise QuorateError(message, response.status, approval_id=int(approval))
+    # After the first heartbeat the status is 200, and only the body reports an error.
+    if "heartbeat" in response.headers.get("Preference-Applied", "") and isinstance(result, dict) and {"status", "code", "detail"} <= result.keys():
+        raise QuorateError(result["detail"], result["status"], cast(api.Problem, result))
+    return result
 
 
 def refusal(url: str, answer: HTTPError) -> QuorateError:

@@ -1,15 +1,18 @@
 import math
+import os
 from collections.abc import Callable
 from dataclasses import dataclass, field
+from mmap import mmap
 from threading import Event, Thread
-from time import monotonic
-from typing import TypeVar
+from time import monotonic, sleep
+from typing import Any, TypeVar
 
 from .connection import QuorateError, segment
 
 TRUSTED = 0.9  # The part of a time to live that its holder counts on; the rest is for stopping, and for stopwatches that differ.
 RENEWED_AFTER = 1 / 3
 ATTEMPT = 1 / 4  # One attempt to renew: short enough to leave time for another gateway.
+CHILD_POLL = 0.05  # How often a forked child looks at its parent's lease while it waits.
 
 AnyLease = TypeVar("AnyLease", bound="Lease")
 
@@ -20,7 +23,10 @@ class LeaseLostError(Exception):
 
 @dataclass(eq=False, repr=False)
 class Lease:
-    """Renewed by a thread. It counts from when a request was sent, not answered, and so ends here before it does in the cluster."""
+    """Renewed by a thread. It counts from when a request was sent, not answered, and so ends here before it does in the cluster.
+
+    It belongs to the process that acquired it. A forked child observes it through shared memory, and neither renews nor ends it.
+    """
 
     name: str
     _ttl: float
@@ -29,12 +35,17 @@ class Lease:
     _ended: Event = field(default_factory=Event, init=False)
     _cause: QuorateError | None = field(default=None, init=False)
 
+    def __post_init__(self) -> None:
+        self._pid, self._lost = os.getpid(), False
+        self._shared: Any = memoryview(mmap(-1, 8)).cast("d")  # The start of the current time to live; -inf once the lease has ended.
+        self._shared[0] = self._asked_at
+
     @property
     def held(self) -> bool:
         """Once false, it stays so."""
         if self._until(TRUSTED) <= 0:
-            self._ended.set()
-        return not self._ended.is_set()
+            self._end()
+        return not self._lost
 
     def check(self) -> None:
         """Raises LeaseLostError unless it is held."""
@@ -45,7 +56,10 @@ class Lease:
         """Sleeps until it is lost or the time is up, and says whether it is lost."""
         end = monotonic() + timeout
         while self.held and monotonic() < end:
-            self._ended.wait(min(end - monotonic(), self._until(TRUSTED)))
+            if self._inherited:
+                sleep(max(0, min(end - monotonic(), CHILD_POLL)))
+            else:
+                self._ended.wait(min(end - monotonic(), self._until(TRUSTED)))
         return not self.held
 
     def __enter__(self: AnyLease) -> AnyLease:
@@ -56,12 +70,22 @@ class Lease:
         return self
 
     def __exit__(self, failure: object, *_: object) -> None:
-        if failure is None:
+        if failure is None and not self._inherited:
             self.check()
-        self._ended.set()
+        self._end()
+
+    @property
+    def _inherited(self) -> bool:
+        return os.getpid() != self._pid
+
+    def _end(self) -> None:
+        self._lost = True
+        if not self._inherited:  # In a child, the event's lock may belong to a thread that no longer exists.
+            self._shared[0] = -math.inf
+            self._ended.set()
 
     def _until(self, part: float) -> float:
-        return self._asked_at + part * self._ttl - monotonic()
+        return float(self._shared[0]) + part * self._ttl - monotonic()
 
     def _keep(self) -> None:
         while not self.wait_lost(self._until(RENEWED_AFTER)):
@@ -71,10 +95,12 @@ class Lease:
         now = monotonic()
         try:
             self._renew(once=False, timeout=ATTEMPT * self._ttl, retry=retry)
-            self._asked_at = now
+            self._shared[0] = now
+            if self._lost:  # The lease ended while the renewal was in flight.
+                self._end()
         except QuorateError as error:
             self._cause = error
-            self._ended.set()
+            self._end()
 
 
 @dataclass(eq=False, repr=False)

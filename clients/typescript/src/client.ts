@@ -2,6 +2,7 @@ import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
 import type * as api from "./api.js";
 import { Connection, hasCode, isTransient, type RequestOptions } from "./connection.js";
+import { generatorError, isGenerator, rejectGeneratorFunction } from "./generators.js";
 import { hold } from "./lease.js";
 import { pause } from "./signals.js";
 
@@ -76,6 +77,7 @@ export class Quorate extends Connection {
 
   /** Does the work under a lock. Throws `LeaseLostError` when that was not held to the end. */
   async lock<T>(name: string, work: (lock: LockGrant) => T | Promise<T>, { ttlMs = TTL_MS, waitMs = Infinity, signal, mode, permits, take }: LockOptions = {}): Promise<T> {
+    rejectGeneratorFunction(work);
     const [path, owner, end] = [`locks/${segment(name)}`, identity(), performance.now() + waitMs];
     // The first attempt does not wait, and so passes over a gateway that is frozen.
     for (let isFirst = true; ; isFirst = false) {
@@ -96,6 +98,7 @@ export class Quorate extends Connection {
 
   /** Waits to be elected, does the work and resigns. Throws `LeaseLostError` when the term ended before the work. */
   async leader<T>(election: string, work: (term: Grant) => T | Promise<T>, { ttlMs = TTL_MS, value, signal }: LeaderOptions = {}): Promise<T> {
+    rejectGeneratorFunction(work);
     const [path, candidate] = [`elections/${segment(election)}`, identity()];
     try {
       for (;;) {
@@ -114,6 +117,7 @@ export class Quorate extends Connection {
 
   /** Handles one message after the other until the signal is aborted: acked when the handler returns, given back when it throws. */
   async consume(queue: string, handle: (message: api.DeliveredMessage, signal: AbortSignal) => unknown, options: ConsumeOptions = {}): Promise<void> {
+    rejectGeneratorFunction(handle);
     const { visibilityMs = TTL_MS, retryDelayMs = 1_000, onError = console.error, signal } = options;
     const [path, consumer] = [`queues/${segment(queue)}`, identity()];
     while (!signal?.aborted) {
@@ -128,11 +132,17 @@ export class Quorate extends Connection {
       for (const message of answer?.messages ?? []) {
         const receipts = [message.receipt];
         const renew = (options: RequestOptions) => this.request("POST", `${path}/extend`, { receipts, visibilityMs } satisfies api.ExtendRequest, options);
+        let hasNotRun = false;
         try {
-          await hold({ what: `Message ${message.id} of '${queue}'`, ttlMs: visibilityMs, askedAt, renew }, signal, signal => handle(message, signal));
+          await hold({ what: `Message ${message.id} of '${queue}'`, ttlMs: visibilityMs, askedAt, renew }, signal, async signal => {
+            hasNotRun = isGenerator(await handle(message, signal));
+            if (hasNotRun) throw generatorError();
+          });
           await this.request("POST", `${path}/ack`, { receipts } satisfies api.AckRequest);
         } catch (error) {
-          await this.#giveBack(`${path}/nack`, (signal?.aborted ? { receipts, uncounted: true } : { receipts, delayMs: retryDelayMs }) satisfies api.NackRequest);
+          const nack: api.NackRequest = signal?.aborted || hasNotRun ? { receipts, uncounted: true } : { receipts, delayMs: retryDelayMs };
+          await this.#giveBack(`${path}/nack`, nack);
+          if (hasNotRun) throw error;
           if (!signal?.aborted) onError(error);
         }
       }

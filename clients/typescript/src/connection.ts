@@ -1,5 +1,8 @@
 import { randomUUID } from "node:crypto";
 import type * as api from "./api.js";
+import { encodeHeader } from "./headers.js";
+import { checkCounters, parse, stringify } from "./json.js";
+import { fetchBypassingProxy, type HttpRequest } from "./proxy.js";
 import { Deadline, pause } from "./signals.js";
 
 const FIRST_PAUSE_MS = 50;
@@ -16,6 +19,11 @@ export interface Options {
   timeoutMs?: number;
   /** How long a request is repeated after its first failure. Default 30,000. */
   retryMs?: number;
+  /**
+   * Whether every integer outside the safe range is read as a `bigint`, as counters always are.
+   * Default false: one that JavaScript prints with the same digits, such as 1e20, remains a `number`.
+   */
+  alwaysBigInt?: boolean;
 }
 
 export interface RequestOptions extends Pick<Options, "timeoutMs" | "retryMs"> {
@@ -28,12 +36,17 @@ export interface RequestOptions extends Pick<Options, "timeoutMs" | "retryMs"> {
 /** What a gateway refused, or, with the code `unreachable`, that none answered. */
 export class QuorateError extends Error {
   override readonly name = "QuorateError";
-  readonly code: api.Problem["code"] | "unreachable";
+  readonly code: api.Problem["code"] | "unreachable" | "approval_needed";
 
-  /** @param status 0 when there was no answer. */
-  constructor(message: string, readonly status = 0, readonly problem?: api.Problem & Record<string, unknown>, readonly retryAfterMs = 0) {
+  /**
+   * @param status 0 when there was no answer.
+   * @param approvalId Set with the code `approval_needed`: the request was not executed. Send it again after this approval has been granted.
+   */
+  constructor(
+    message: string, readonly status = 0, readonly problem?: api.Problem & Record<string, unknown>, readonly retryAfterMs = 0, readonly approvalId?: number,
+  ) {
     super(message);
-    this.code = problem?.code ?? "unreachable";
+    this.code = problem?.code ?? (approvalId === undefined ? "unreachable" : "approval_needed");
   }
 }
 
@@ -49,28 +62,33 @@ export class Connection {
   protected readonly retryMs: number;
   readonly #urls: string[];
   readonly #token?: string;
+  readonly #alwaysBigInt: boolean;
 
-  constructor({ url = process.env.QUORATE_URL || "http://localhost:5080", token = process.env.QUORATE_TOKEN, timeoutMs = 5_000, retryMs = 30_000 }: Options = {}) {
+  constructor({
+    url = process.env.QUORATE_URL || "http://localhost:5080", token = process.env.QUORATE_TOKEN, timeoutMs = 5_000, retryMs = 30_000, alwaysBigInt = false,
+  }: Options = {}) {
     this.#urls = String(url).split(",").map(each => each.trim().replace(/\/+$/, ""));
     if (!this.#urls.every(each => /^https?:\/\/./.test(each))) throw new TypeError(`A gateway's address begins with http:// or https://, but url is '${url}'.`);
     this.#token = token?.trim();
     this.timeoutMs = timeoutMs;
     this.retryMs = retryMs;
+    this.#alwaysBigInt = alwaysBigInt;
   }
 
   /** Any JSON operation, by its path below `/api/v1/`. All attempts of a write have the same idempotency key, so it happens once. */
   async request<T = unknown>(method: string, path: string, body?: unknown, options: RequestOptions = {}): Promise<T> {
     const { signal, timeoutMs = this.timeoutMs, retryMs = this.retryMs, idempotencyKey = method === "GET" ? null : randomUUID() } = options;
-    const request = { method, body: JSON.stringify(body), headers: this.#headers(options.headers) };
+    const alwaysBigInt = checkCounters(path, body) || this.#alwaysBigInt;
+    const request = { method, body: stringify(body), headers: this.#headers(options.headers) };
     if (body !== undefined) request.headers.set("Content-Type", "application/json");
-    if (idempotencyKey && !request.headers.has("Idempotency-Key")) request.headers.set("Idempotency-Key", idempotencyKey);
+    if (idempotencyKey && !request.headers.has("Idempotency-Key")) request.headers.set("Idempotency-Key", encodeHeader("Idempotency-Key", idempotencyKey));
     let end: number | undefined;
     for (let failures = 0; ; failures++) {
       const [url] = this.#urls;
       const attempt = new Deadline(signal).in(timeoutMs);
       try {
-        const response = await send(url, path, { ...request, signal: attempt.signal });
-        return JSON.parse((await response.text()) || "null");
+        const response = await send(url, path, { ...request, signal: attempt.signal }, alwaysBigInt);
+        return (await resultOf(response, alwaysBigInt)) as T;
       } catch (caught) {
         signal?.throwIfAborted();
         const error = this.#leave(url, caught);
@@ -91,14 +109,14 @@ export class Connection {
       const headers = this.#headers(after === undefined ? {} : { "Last-Event-ID": `${after}` });
       const attempt = new Deadline(signal).in(SILENCE_MS);
       try {
-        const response = await send(url, path, { headers, signal: attempt.signal });
+        const response = await send(url, path, { headers, signal: attempt.signal }, this.#alwaysBigInt);
         let rest = "";
         for await (const text of response.body!.pipeThrough(new TextDecoderStream())) {
           attempt.in(SILENCE_MS);
           const lines = (rest + text).split("\n");
           rest = lines.pop()!;
           for (const line of lines.filter(each => each.startsWith("data:"))) {
-            const message: api.LiveMessage = JSON.parse(line.slice("data:".length));
+            const message = parse(line.slice("data:".length), this.#alwaysBigInt) as api.LiveMessage;
             if (message.kind === "missed") continue; // A snapshot follows.
             [after, failures] = [message.version, 0];
             yield message;
@@ -113,7 +131,8 @@ export class Connection {
   }
 
   #headers(more?: Record<string, string>) {
-    return new Headers({ ...(this.#token && { Authorization: `Bearer ${this.#token}` }), ...more });
+    const headers = { ...(this.#token && { Authorization: `Bearer ${this.#token}` }), ...more };
+    return new Headers(Object.entries(headers).map(([name, value]) => [name, encodeHeader(name, value)]));
   }
 
   /** Goes on to the next gateway, or throws where that would not help. */
@@ -125,10 +144,24 @@ export class Connection {
   }
 }
 
-async function send(url: string, path: string, request: RequestInit): Promise<Response> {
-  const response = await fetch(`${url}/api/v1/${path}`, request);
+/** Throws for the two responses that have a success status although the request was not executed. */
+async function resultOf(response: Response, alwaysBigInt: boolean): Promise<unknown> {
+  const result = parse((await response.text()) || "null", alwaysBigInt);
+  const approval = response.headers.get("Quorate-Approval");
+  if (approval) {
+    const message = `The request was not executed: it requires approval ${approval}. Send it again after another user has approved it.`;
+    throw new QuorateError(message, response.status, undefined, 0, Number(approval));
+  }
+  // After the first heartbeat the status is 200, and only the body reports an error.
+  const problem = response.headers.get("Preference-Applied")?.includes("heartbeat") ? (result as QuorateError["problem"]) : undefined;
+  if (problem?.status && problem.code && problem.detail) throw new QuorateError(problem.detail, problem.status, problem);
+  return result;
+}
+
+async function send(url: string, path: string, request: HttpRequest, alwaysBigInt: boolean): Promise<Response> {
+  const response = await fetchBypassingProxy(`${url}/api/v1/${path}`, request);
   if (response.ok) return response;
   const text = await response.text();
-  const problem = text && response.headers.get("Content-Type")?.includes("problem+json") ? JSON.parse(text) : undefined;
+  const problem = text && response.headers.get("Content-Type")?.includes("problem+json") ? (parse(text, alwaysBigInt) as QuorateError["problem"]) : undefined;
   throw new QuorateError(problem?.detail ?? `${url} answers ${response.status}.`, response.status, problem, 1000 * Number(response.headers.get("Retry-After")) || 0);
 }

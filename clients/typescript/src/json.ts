@@ -1,0 +1,56 @@
+// JSON with exact integers. Node.js 18 and 20 give a reviver no access to the source text and have no JSON.rawJSON,
+// so a large integer passes through JSON.parse and JSON.stringify as a string with a random prefix.
+import { randomUUID } from "node:crypto";
+
+/** Strings are matched as well, so that digits inside them are skipped. */
+const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+/** Every integer with fewer digits is safe. */
+const LONG_INTEGER = /^-?\d{16,}$/;
+const COUNTER_OPERANDS = ["value", "delta", "min", "max", "ifValue"];
+
+/**
+ * Reads an integer outside the safe range as a `bigint`.
+ * @param alwaysBigInt If false, an integer that JavaScript prints with the same digits remains a `number`, so that a stored `number` is read back as one.
+ */
+export function parse(text: string, alwaysBigInt: boolean): unknown {
+  if (!/\d{16}/.test(text)) return JSON.parse(text);
+  const prefix = randomUUID();
+  const needsBigInt = (token: string) => LONG_INTEGER.test(token) && !Number.isSafeInteger(Number(token)) && (alwaysBigInt || `${Number(token)}` !== token);
+  return JSON.parse(
+    text.replace(STRING_OR_NUMBER, token => (needsBigInt(token) ? `"${prefix}${token}"` : token)),
+    (_, value: unknown) => (typeof value === "string" && value.startsWith(prefix) ? BigInt(value.slice(prefix.length)) : value),
+  );
+}
+
+/** Writes a `bigint` as a JSON number with all its digits. */
+export function stringify(body: unknown): string | undefined {
+  let prefix: string | undefined;
+  const text = JSON.stringify(body, (_, value: unknown) => (typeof value === "bigint" ? `${(prefix ??= randomUUID())}${value}` : value));
+  return prefix ? text.replace(new RegExp(`"${prefix}(-?\\d+)"`, "g"), "$1") : text;
+}
+
+/**
+ * Returns whether a request involves counters.
+ * @throws RangeError if an operand is a `number` that may already have been rounded. Up to 15 significant digits, as in 1e18, are always preserved.
+ */
+export function checkCounters(path: string, body: unknown): boolean {
+  const operations = counterOperations(path, membersOf(body));
+  for (const operation of operations) {
+    for (const name of COUNTER_OPERANDS) {
+      const value = operation[name];
+      if (typeof value === "number" && Math.abs(value) > Number.MAX_SAFE_INTEGER && Number(value.toPrecision(15)) !== value) {
+        throw new RangeError(`'${name}' is ${value}, which is outside the safe integer range and may have been rounded. Pass a bigint.`);
+      }
+    }
+  }
+  return operations.length > 0;
+}
+
+function counterOperations(path: string, body: Record<string, unknown>): Record<string, unknown>[] {
+  if (/^counters\b/.test(path)) return [body];
+  if (!/^(txn|batch|proposals)\b/.test(path)) return [];
+  const { compare, then, else: otherwise, operations } = membersOf(body.change ?? body);
+  return [compare, then, otherwise, operations].flat().map(membersOf).filter(operation => typeof operation.counter === "string");
+}
+
+const membersOf = (value: unknown) => (value ?? {}) as Record<string, unknown>;

@@ -1,0 +1,62 @@
+import { deepEqual, equal, ok, rejects } from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import { it } from "node:test";
+import { Quorate, QuorateError } from "quorate";
+import { LONG_TTL_MS } from "./support.js";
+
+const client = new Quorate();
+
+it("a reason is recorded as given", async () => {
+  const name = randomUUID();
+  for (const header of ["X-Reason", "x-reason"]) {
+    for (const [given, recorded = given] of [["Größe"], ["修复 🚀"], ["ü a%2Fb + 100%"], ["50% done"], [encodeURIComponent("schön"), "schön"]]) {
+      await client.put(name, 1, { headers: { [header]: given } });
+      equal((await client.request("GET", `kv/${name}/history`)).items[0].reason, recorded);
+    }
+  }
+});
+
+it("an idempotency key may be any text", async () => {
+  const name = randomUUID();
+  for (const key of ["ü", "数".repeat(90), "据".repeat(90)]) {
+    await client.put(name, 1, { idempotencyKey: name + key });
+    await client.put(name, 1, { headers: { "Idempotency-Key": name + key } });
+  }
+  equal((await client.get(name)).version, 3);
+});
+
+it("a fence may name its lock in any text", async () => {
+  const name = `锁${randomUUID()}`;
+  const write = ({ fencingToken }) => client.put(name, 1, { headers: { "X-Fencing": `${name}:${fencingToken}` } });
+  ok((await client.lock(name, write, { ttlMs: LONG_TTL_MS })).created);
+});
+
+it("a header that cannot be sent is rejected without showing its value", async () => {
+  for (const token of ["secret\nb", "secret\x01b", "secret\ud800"]) {
+    await rejects(new Quorate({ token }).get("a"), { name: "TypeError", message: /^The header Authorization must not contain [a-z ]+\.$/ });
+  }
+});
+
+const skip = !process.env.QUORATE_TEST_APPROVALS && "requires a gateway with --Approvals:Operations purgeQueue";
+
+it("a request that awaits approval throws", { skip }, async () => {
+  const name = randomUUID();
+  await client.putQueue(name);
+  await client.enqueue(name, [{ body: 1 }]);
+  const error = await client.request("POST", `queues/${name}/purge`, {}).catch(caught => caught);
+  ok(error instanceof QuorateError);
+  deepEqual([error.code, error.status], ["approval_needed", 202]);
+  equal((await client.request("GET", "approvals")).items.find(each => each.id === error.approvalId).request, `POST /api/v1/queues/${name}/purge`);
+  equal((await client.request("GET", `queues/${name}`)).ready, 1);
+});
+
+// A real gateway sends its first heartbeat only after 15 seconds.
+it("an error after a heartbeat throws", async () => {
+  const fakeGateway = createServer((_, response) =>
+    response.setHeader("Preference-Applied", "heartbeat").end(' {"status":409,"code":"lock_held","detail":"Held."}'));
+  await once(fakeGateway.listen(0, "127.0.0.1").unref(), "listening");
+  const waiting = new Quorate({ url: `http://127.0.0.1:${fakeGateway.address().port}` });
+  await rejects(waiting.request("POST", "locks/a/acquire", {}), { status: 409, code: "lock_held" });
+});
