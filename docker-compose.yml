@@ -2,7 +2,7 @@
 #
 #   docker compose up
 #
-# The console is at https://localhost:8443; gateway1 prints the link that signs in. docs/DEPLOY.md says more, and deploy/local.sh starts the same without containers.
+# The console is at https://localhost:8443; gateway1 prints the link that signs in. docs/operations/deploy.md says more, and deploy/local.sh starts the same without containers.
 name: quorate
 
 x-peers: &peers n1=n1:7000,n2=n2:7000,n3=n3:7000

@@ -12,7 +12,12 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
     [Fact]
     public async Task Manual_asPrinted_works() => Assert.Matches(
         """3 of 3 voters.*consistency +ok.*migrate \d+ leading.*a mistake.* \{"limit":100} Deleted.*mail 1 mail 2 quorate-.*rollback$""",
-        await terminal.RunAsync(string.Concat(Terminal.Blocks("docs/CLI.md")) + "COMP_LINE='quorate kv ro' COMP_POINT=13 _quorate quorate ro; echo $COMPREPLY"));
+        await terminal.RunAsync(string.Concat(Terminal.Blocks("docs/guides/cli.md")) + "COMP_LINE='quorate kv ro' COMP_POINT=13 _quorate quorate ro; echo $COMPREPLY"));
+
+    [Fact]
+    public async Task Manual_givesAServiceOnePrefix_andNoOther() => Assert.Matches(
+        """\{"key":"orders/7","revision":\d+.*"code":"forbidden".*"area":"keys","level":"write"}$""",
+        await terminal.RunAsync(string.Concat(Terminal.Blocks("docs/security/rbac.md"))));
 
     [Fact]
     public async Task Token_forAGatewayOnThisMachine_isNotHandedToTheProxy() =>

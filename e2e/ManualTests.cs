@@ -4,13 +4,15 @@ using Quorate.Client;
 
 namespace Quorate.EndToEnd;
 
-/// <summary>An operator's year by the manual: the commands of docs/OPERATIONS.md as they stand there, but for ports and directories.</summary>
+/// <summary>An operator's year by the manual: the commands of docs/operations as they stand there, but for ports and directories.</summary>
 public sealed partial class ManualTests : IAsyncLifetime
 {
     private readonly TempDirectory _directory = new();
     private readonly Dictionary<string, NodeByManual> _nodes = [];
     private readonly Dictionary<string, int> _ports = [];
-    private readonly string _manual = File.ReadAllText(Path.Combine(Paths.Repository, "docs/OPERATIONS.md"));
+    private readonly string _manual = string.Concat(
+        from page in (string[])["deploy", "membership", "backup", "disaster-recovery"]
+        select File.ReadAllText(Path.Combine(Paths.Repository, $"docs/operations/{page}.md")));
     private GatewayProcess? _gateway;
     private HttpClient? _http;
     private QuorateClient? _client;
@@ -153,7 +155,7 @@ public sealed partial class ManualTests : IAsyncLifetime
     /// <summary>The line of the manual that begins like this, with the ports and directories of this test.</summary>
     private string Command(string beginning)
     {
-        var line = _manual.Split('\n').First(line => line.StartsWith(beginning, StringComparison.Ordinal));
+        var line = _manual.Split('\n', StringSplitOptions.TrimEntries).First(line => line.StartsWith(beginning, StringComparison.Ordinal));
         line = NodePort().Replace(line, port => $":{Port(port.Groups[1].Value)}");
         return line.Replace("/var/lib/quorate", _directory.Path).Replace("localhost:5080", _http?.BaseAddress?.Authority).Replace("quorate.tar", Path.Combine(_directory.Path, "quorate.tar")).Replace("data/curlrc", Path.Combine(GatewayData, "curlrc"));
     }

@@ -9,7 +9,7 @@ public sealed class PackageTests
     public async Task NewProject_compilesTheGuide_andRunsAClusterInMemory()
     {
         using var clone = new TempDirectory();
-        var blocks = Terminal.Blocks("docs/DOTNET.md", "csharp").Where(block => !block.Contains("Projects.")).ToArray();
+        var blocks = Terminal.Blocks("docs/guides/dotnet.md", "csharp").Where(block => !block.Contains("Projects.")).ToArray();
         var said = await Terminal.RunAsync(gateway: null, script: $$"""
             CLONE={{clone.Path}}
             echo '{"solution": {"path": "{{Paths.Repository}}Admin.sln", "projects": ['$(cd {{Paths.Repository}}; find src -name '*.csproj' ! -path 'src/Cli/*' -printf '"%p"\n' | paste -sd,)']} }' > $CLONE/libraries.slnf
@@ -19,7 +19,7 @@ public sealed class PackageTests
             export NUGET_FALLBACK_PACKAGES=$(dotnet nuget locals global-packages --list | cut -d' ' -f2-) NUGET_PACKAGES=$CLONE/restored
             echo '<configuration />' > nuget.config
             dotnet new web --name Shop --output . --no-restore >&2
-            {{Terminal.Blocks("docs/DOTNET.md").Single().Replace("--name", "--configfile nuget.config --name").Replace("--version", "--no-restore --version")}}
+            {{Terminal.Blocks("docs/guides/dotnet.md").Single().Replace("--name", "--configfile nuget.config --name").Replace("--version", "--no-restore --version")}}
             dotnet add package Quorate.Gateway --no-restore --version {{typeof(Routes).Assembly.GetName().Version!.ToString(3)}}
             cat > Program.cs <<'END'
             using Medallion.Threading;

@@ -4,7 +4,7 @@ using Quorate.Client;
 
 namespace Quorate.EndToEnd;
 
-/// <summary>"Upgrades" of docs/OPERATIONS.md, with nodes of the version before beside those of this one.</summary>
+/// <summary>The steps of docs/operations/upgrade.md, with nodes of the version before beside those of this one.</summary>
 public sealed class UpgradeTests : IAsyncLifetime
 {
     private static readonly string Ballast = new('x', 900_000);

@@ -19,11 +19,11 @@ public sealed class SystemdTests
         Assert.DoesNotContain("quorate-", await LocalServer.RunAsync("sh", "-c", "systemd-analyze verify \"$0\"/* 2>&1", units.Path));
     }
 
-    /// <summary>With the certificates of docs/DEPLOY.md, on one machine.</summary>
+    /// <summary>With the certificates of docs/operations/deploy.md, on one machine.</summary>
     [Fact]
     public async Task CommandsOfTheUnits_withTheirFiles_runAClusterAndBackItUp() => Assert.Matches(@"tls.crt: OK quorate-\w+\.tar$", await Terminal.RunAsync(gateway: null, script: $$"""
         mkdir artifacts; ln -s {{Path.GetDirectoryName(Paths.GatewayAssembly)}} artifacts/quorate
-        {{Regex.Replace(Terminal.Blocks("docs/DEPLOY.md", "").Single(block => block.Contains(" certs ")), "dotnet publish.*", "").Replace("console.example.org", "localhost")}}
+        {{Regex.Replace(Terminal.Blocks("docs/operations/deploy.md").Single(block => block.Contains(" certs ")), "dotnet publish.*", "").Replace("console.example.org", "localhost")}}
         openssl verify -x509_strict -CAfile artifacts/certs/{ca.crt,localhost/tls.crt}
         cp {{Folder}}/* .
         sed -i 's/,n2=.*//; s/console.example.org/localhost/; s/n1.example.org\|0\.0\.0\.0/127.0.0.1/; s/:7000$/:{{FreePort.Next()}}/; s/:7080$/:{{FreePort.Next()}}/; s/:8443$/:{{FreePort.Next()}}/' *.env

@@ -32,7 +32,7 @@ gateways:
   serviceType: ClusterIP
   # Addresses by which they are reached from outside, such as https://console.example.org.
   origins: []
-  # Settings of docs/OPERATIONS.md, such as "Environment:Name": production.
+  # Settings of docs/reference/settings.md, such as "Environment:Name": production.
   settings: {}
   # A secret with more of them, such as ConnectionStrings__Archive.
   settingsSecret: ""
@@ -54,5 +54,5 @@ backup:
   secret: ""
   resources: {}
 
-# Finishes an upgrade: the format of the log that nodes may go on to. With 0 the way back stays open. See docs/OPERATIONS.md.
+# Finishes an upgrade: the format of the log that nodes may go on to. With 0 the way back stays open. See docs/operations/upgrade.md.
 format: 0

@@ -72,10 +72,10 @@ public sealed class MatrixTests(PermissionCluster cluster)
             await RowAsync($"condition on `{name}`", "", token => MayAsync(token, "POST", Routes.Transactions, $$"""{"compare":[{{Conditions[name]}}],"then":[]}"""));
         }
 
-        var manual = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "PERMISSIONS.md"));
-        var (found, file) = (manual[..(manual.LastIndexOf("---|\n", StringComparison.Ordinal) + "---|\n".Length)] + table, Path.Combine(AppContext.BaseDirectory, "PERMISSIONS.found.md"));
+        var manual = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "docs/reference/permissions.md"));
+        var (found, file) = (manual[..(manual.LastIndexOf("---|\n", StringComparison.Ordinal) + "---|\n".Length)] + table, Path.Combine(AppContext.BaseDirectory, "permissions.found.md"));
         await File.WriteAllTextAsync(file, found);
-        Assert.True(manual == found, $"Who may do what has changed. If it is meant so, copy {file} to docs/PERMISSIONS.md.");
+        Assert.True(manual == found, $"Who may do what has changed. If it is meant so, copy {file} to docs/reference/permissions.md.");
 
         async Task RowAsync(string what, string needs, Func<string, Task<bool>> may)
         {

@@ -31,8 +31,8 @@ public sealed partial class ApiProblemsTests
     [Fact]
     public async Task Manual_ListsEveryCodeWithItsStatus()
     {
-        var manual = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "API.md"));
-        var listed = Row().Matches(manual.Split("\n## Errors\n")[1].Split("\n## ")[0])
+        var manual = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "docs/reference/errors.md"));
+        var listed = Row().Matches(manual.Split("\n## Codes\n")[1].Split("\n## ")[0])
             .SelectMany(row => row.Groups["code"].Captures.Select(code => $"{code.Value} {row.Groups["status"].Value}"));
 
         Assert.Equal(Kinds.Select(kind => $"{kind.Code} {kind.Status}").Order(StringComparer.Ordinal), listed.Order(StringComparer.Ordinal));

@@ -44,11 +44,11 @@ public sealed partial class SessionKeyTests(ClusterFixture cluster)
         Assert.Equal(ErrorCodes.SessionNotFound, (await Assert.ThrowsAsync<QuorateException>(() => _client.PutKeyAsync(_key, put.Value, sessionId: "never"))).Code);
     }
 
-    /// <summary>Sends the requests of the recipe in docs/API.md as they stand there, and looks for what it promises.</summary>
+    /// <summary>Sends the requests of the recipe in docs/guides/keys.md as they stand there, and looks for what it promises.</summary>
     [Fact]
     public async Task Recipe_ServiceDiscovery_DoesWhatItSays()
     {
-        var recipe = Recipe().Match(await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "API.md"))).Value;
+        var recipe = Recipe().Match(await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "docs/guides/keys.md"))).Value;
         var session = "";
         var steps = Request().Matches(recipe);
         Assert.Equal(5, steps.Count);

@@ -19,7 +19,7 @@ public sealed partial class JavaScriptTests
         await InstallAsync();
         await using var cluster = await ClusterFixture.StartAsync("--Auth:Mode=Tokens");
         using var relay = new Relay(cluster.Address);
-        var example = Example().Match(await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "API.md"))).Groups[1].Value;
+        var example = Example().Match(await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "docs/reference/live-feed.md"))).Groups[1].Value;
         Assert.InRange(example.Split('\n').Length, 5, 17);
         Assert.Contains(NothingSeen, example, StringComparison.Ordinal);
         var script = Path.Combine(Folder, "example.js");

@@ -30,7 +30,7 @@ public sealed partial class SettingsTests
     [Fact]
     public void Settings_AreThoseOfTheManual()
     {
-        var manual = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "OPERATIONS.md")).Split("## Settings of the gateway")[1].Split("\n## ")[0];
+        var manual = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "docs/reference/settings.md"));
         var keys = manual.Split('\n').Where(line => line.StartsWith("| `", StringComparison.Ordinal)).SelectMany(line => Key().Matches(line.Split('|')[1])).Select(match => match.Groups["key"].Value);
 
         // Files stand for their secrets, and what follows is no gateway.

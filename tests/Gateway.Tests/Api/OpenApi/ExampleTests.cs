@@ -7,7 +7,10 @@ namespace Quorate.Gateway.Tests.Api.OpenApi;
 /// <summary>Sends what the document and the manual show. Some of it changes members and rules: the cluster belongs to these tests.</summary>
 public sealed partial class ExampleTests(ExampleTests.Cluster cluster) : IClassFixture<ExampleTests.Cluster>
 {
-    private static readonly string Manual = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "API.md"));
+    private static readonly string Manual = string.Concat(
+        from folder in (string[])["concepts", "guides", "operations", "reference", "security"]
+        from page in Directory.GetFiles(Path.Combine(AppContext.BaseDirectory, "docs", folder)).Order(StringComparer.Ordinal)
+        select File.ReadAllText(page));
 
     private static readonly ApiDescription Api = ApiDescription.Committed;
 
@@ -87,7 +90,7 @@ public sealed partial class ExampleTests(ExampleTests.Cluster cluster) : IClassF
     private static JsonElement? BodyOf(DescribedOperation operation) =>
         Api.Part(operation.Json, "requestBody") is { } body && Api.Part(body, "content") is { } content ? Api.Part(content, "application/json") : null;
 
-    [GeneratedRegex(@"`(?<request>[A-Z]+ /[^`]+)`[^`]*(`[^`]*`[^`]*)??:\n```json\n(?<json>.*?)```", RegexOptions.Singleline)]
+    [GeneratedRegex(@"`(?<request>[A-Z]+ /[^`]+)`[^`]*(`[^`]*`[^`]*)??:\n+```json\n(?<json>.*?)```", RegexOptions.Singleline)]
     private static partial Regex Json();
 
     [GeneratedRegex(@"^curl .*'localhost:5080(?<target>[^']*)'", RegexOptions.Multiline)]
