@@ -18,14 +18,14 @@ internal sealed record BenchOptions(
 
         Usage: bench/compare.sh [options]
 
-          --quick               2 rounds of 2 s, 5 failovers, 20,000 keys; the report goes to artifacts/bench
+          --quick               2 rounds of 2 s, 5 failovers, 20,000 keys
           --only A,B            some of: earlier limits writes memory reads batch locks queues failover raft snapshot longqueue blobs regions flood signin tls archive engine observing workflows (default all)
           --rounds N            rounds per row, 1 to 1000 (default 5)
           --seconds N           seconds per round, 1 to 600 (default 5)
           --earlier DIR         also measure this version beside an earlier one: writes, locks, failover. DIR: its checkout, built with
                                 dotnet build bench -c Release; --only earlier measures nothing else
           --data DIR            where the clusters keep their data meanwhile (default artifacts/bench); not a RAM disk
-          --output DIR          where the report goes (default bench/results; with --quick or --only artifacts/bench)
+          --output DIR          where the report goes (default artifacts/bench)
           --help                this text
         """;
 
@@ -82,10 +82,9 @@ internal sealed record BenchOptions(
         }
 
         var scratch = Path.Combine(repository, "artifacts", "bench");
-        var results = quick || only.Count > 0 ? scratch : Path.Combine(repository, "bench", "results");
         return new BenchOptions(
             quick, only, rounds ?? (quick ? 2 : 5), seconds ?? (quick ? 2 : 5), quick ? 5 : 20, quick ? 20_000 : 100_000,
-            Path.GetFullPath(data ?? scratch), earlier, Path.GetFullPath(output ?? results));
+            Path.GetFullPath(data ?? scratch), earlier, Path.GetFullPath(output ?? scratch));
     }
 
     private static string Value(string[] arguments, ref int i) =>
