@@ -2,7 +2,7 @@ using Quorate.Gateway.Hosting;
 
 namespace Quorate.Gateway;
 
-/// <summary>Settings of the gateway that come from configuration; see docs/OPERATIONS.md for the keys.</summary>
+/// <summary>Settings of the gateway that come from configuration; see docs/reference/settings.md for the keys.</summary>
 public sealed class GatewayOptions
 {
     /// <summary>Largest request body in bytes, <c>Gateway:MaxPayloadBytes</c>; 1 KiB to 64 MiB. Default 1 MiB.</summary>

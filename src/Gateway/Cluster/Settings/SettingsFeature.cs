@@ -9,7 +9,7 @@ namespace Quorate.Gateway.Settings;
 /// <summary>What this gateway runs with, and where each value comes from. Secrets leave it for nobody.</summary>
 internal static class SettingsFeature
 {
-    /// <summary>All settings with what holds when they are not set, as <c>docs/OPERATIONS.md</c> explains them; null: nothing, or what depends on others.</summary>
+    /// <summary>All settings with what holds when they are not set, as <c>docs/reference/settings.md</c> explains them; null: nothing, or what depends on others.</summary>
     public static readonly IReadOnlyList<(string Key, string? Default)> Known =
     [
         ("urls", "http://localhost:5080"),
