@@ -14,15 +14,27 @@ public sealed class OtherLanguagesTests
     public async Task TypeScript_passesItsTests_andItsReadmeRuns()
     {
         await File.WriteAllTextAsync(Path.Combine(Clients, "typescript/test/readme.ts"), Examples("typescript"));
-        await RunAsync("typescript", "npm ci --no-audit --no-fund --ignore-scripts && npm test && node build/readme.js");
+
+        // Tests are compiled without type checks. The examples must also satisfy the types.
+        const string checkExamples = "npx tsc --noEmit --strict --skipLibCheck --target ES2022 --module NodeNext test/readme.ts";
+        await RunAsync("typescript", $"rm -rf build && npm ci --no-audit --no-fund --ignore-scripts && npm test && {checkExamples} && node build/readme.js");
     }
 
     [ServerFact("python3")]
     public Task Python_passesItsTests_andItsReadmeRuns() => RunAsync("python", """python3 -m unittest && python3 -c "$1" """, Examples("python"));
 
     [ServerFact("mypy")]
-    public Task Python_keepsToItsTypes() =>
-        LocalServer.RunAsync("mypy", "--strict", "--cache-dir", Path.Combine(Paths.Repository, "artifacts", "mypy"), Path.Combine(Clients, "python/quorate"));
+    public async Task Python_keepsToItsTypes()
+    {
+        // The package, and every other Python file that is linted and is not part of a test.
+        var linted = await LocalServer.RunAsync(Path.Combine(Paths.Repository, "lint.sh"), "--list", "python");
+        var sources = linted.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .Where(path => !Regex.IsMatch(path, "^(tests|e2e|clients/python/quorate)/|(^|/)test_[^/]*$"))
+            .Append("clients/python/quorate")
+            .Select(path => Path.Combine(Paths.Repository, path));
+        var cache = Path.Combine(Paths.Repository, "artifacts", "mypy");
+        await LocalServer.RunAsync("mypy", ["--strict", "--scripts-are-modules", "--cache-dir", cache, .. sources]);
+    }
 
     private static string Examples(string language)
     {
@@ -33,9 +45,10 @@ public sealed class OtherLanguagesTests
 
     private static async Task RunAsync(string language, string script, string argument = "")
     {
-        await using var gateway = await Gateway.StartAsDeliveredAsync("--Archive:Enabled", "false");
+        await using var gateway = await Gateway.StartAsDeliveredAsync("--Archive:Enabled", "false", "--Approvals:Operations", "purgeQueue");
+        string[] environment = [$"QUORATE_URL={gateway.Address}", $"QUORATE_TOKEN={gateway.Token}", "QUORATE_TEST_APPROVALS=1"];
         await LocalServer
-            .RunAsync("env", $"QUORATE_URL={gateway.Address}", $"QUORATE_TOKEN={gateway.Token}", "sh", "-c", $"""cd "$0" && {script}""", Path.Combine(Clients, language), argument)
+            .RunAsync("env", [.. environment, "sh", "-c", $"""cd "$0" && {script}""", Path.Combine(Clients, language), argument])
             .WaitAsync(TimeSpan.FromMinutes(5));
     }
 }
