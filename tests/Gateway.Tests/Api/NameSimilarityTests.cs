@@ -1,0 +1,48 @@
+namespace Quorate.Gateway.Tests.Api;
+
+public sealed class NameSimilarityTests
+{
+    private static readonly string[] Known =
+        ["id", "op", "to", "name", "mode", "take", "rev", "delta", "prefix", "compare", "forMs", "ttlMs", "visibilityMs", "dedupId", "fencingToken", "maxDeliveries"];
+
+    [Theory]
+    [InlineData("TTLMS", "ttlMs")]
+    [InlineData("fencing_token", "fencingToken")]
+    [InlineData("max-deliveries", "maxDeliveries")]
+    [InlineData("prefixes", "prefix")]
+    [InlineData("maxDelivery", "maxDeliveries")]
+    [InlineData("ttl", "ttlMs")]
+    [InlineData("ttlInSeconds", "ttlMs")]
+    [InlineData("po", "op")]
+    [InlineData("mdoe", "mode")]
+    [InlineData("cmpare", "compare")]
+    [InlineData("konpare", "compare")]
+    [InlineData("visiblity", "visibilityMs")]
+    [InlineData("revision", "rev")]
+    [InlineData("token", "fencingToken")]
+    [InlineData("keyPrefix", "prefix")]
+    [InlineData("visibilityTimeout", "visibilityMs")]
+    [InlineData("MessageDeduplicationId", "dedupId")]
+    public void Closest_OfANearMiss_IsTheIntendedName(string name, string expected) => Assert.Equal(expected, NameSimilarity.Closest(name, Known));
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("_")]
+    [InlineData("ts")]
+    [InlineData("foo")]
+    [InlineData("note")]
+    [InlineData("meta")]
+    [InlineData("trace")]
+    [InlineData("traceId")]
+    [InlineData("hostName")]
+    [InlineData("comment")]
+    [InlineData("options")]
+    [InlineData("名前")]
+    public void Closest_OfAnUnrelatedName_IsNull(string name) => Assert.Null(NameSimilarity.Closest(name, Known));
+
+    [Fact]
+    public void Closest_OfAVeryLongName_IsNull() => Assert.Null(NameSimilarity.Closest("prefix" + new string('x', 100_000), Known));
+
+    [Fact]
+    public void Closest_PrefersTheSmallerDifference() => Assert.Equal("QuotaBytes", NameSimilarity.Closest("QuotaByte", ["Quota", "QuotaBytes"]));
+}
