@@ -1,5 +1,10 @@
 using System.Net;
+using Microsoft.Extensions.DependencyInjection;
+using Quorate.Core.Raft;
+using Quorate.Gateway.Cluster;
 using Quorate.Gateway.Tests.Hosting;
+using Quorate.Node.Access;
+using Quorate.Node.Hosting;
 
 namespace Quorate.Gateway.Tests.Cluster;
 
@@ -15,7 +20,7 @@ public sealed class MembersTests
         await using var second = await ClusterFixture.JoinAsync(first);
         await Eventually.HoldsAsync(() => IsHealthyAsync(second, "n4"));
 
-        Assert.True((await first.Api.DeleteAsync(Routes.Member("n4"))).Status is HttpStatusCode.OK or HttpStatusCode.Accepted);
+        await RemoveAsync(first, "n4");
         foreach (var gateway in (ClusterFixture[])[first, second])
         {
             await Eventually.HoldsAsync(async () => !(await gateway.Api.GetAsync(Routes.Cluster)).Text.Contains("n4", StringComparison.Ordinal));
@@ -33,7 +38,7 @@ public sealed class MembersTests
         await using var second = await ClusterFixture.JoinAsync(first);
         var node = first.Followers.First();
         await Eventually.HoldsAsync(() => IsHealthyAsync(second, node.Id.Value));
-        Assert.True((await second.Api.DeleteAsync(Routes.Member(node.Id.Value))).Status is HttpStatusCode.OK or HttpStatusCode.Accepted);
+        await RemoveAsync(second, node.Id.Value);
         await Eventually.HoldsAsync(() => node.Host?.Status.Failure is not null);
 
         (await first.Api.PostAsync(Routes.Members, $$"""{"id":"{{node.Id}}"}""")).Ok(HttpStatusCode.Accepted);
@@ -74,7 +79,70 @@ public sealed class MembersTests
         Assert.Equal(3, (await cluster.Api.GetAsync(Routes.Members)).Ok()["items"].GetArrayLength());
     }
 
+    [Fact]
+    public async Task Topology_WhileALinkIsAdded_ShowsTheLinksOfOneMoment()
+    {
+        await using var cluster = await ClusterFixture.StartAsync("--Cluster:Embedded:Nodes=1");
+        var link = new FakeLink("a");
+        await using var client = new ClusterClient([link], new ClusterClientOptions());
+        using var monitor = ActivatorUtilities.CreateInstance<ClusterMonitor>(cluster.Service<IServiceProvider>(), client);
+        link.StatusRead = () => client.AddLink(new FakeLink("b"));
+
+        Assert.Equal("a", Assert.Single(monitor.Current.Nodes).Id);
+        Assert.Equal(2, client.Links.Count);
+    }
+
+    /// <summary>A gateway rejects a removal while it sees too few healthy voters, as it does for a moment after every election.</summary>
+    private static Task RemoveAsync(ClusterFixture gateway, string id) => Eventually.HoldsAsync(async () =>
+    {
+        var answer = await gateway.Api.DeleteAsync(Routes.Member(id));
+        if (answer.Status is HttpStatusCode.OK or HttpStatusCode.Accepted)
+        {
+            return true;
+        }
+
+        answer.Problem(HttpStatusCode.Conflict, ErrorCodes.UnsafeChange);
+        return false;
+    });
+
     private static async Task<bool> IsHealthyAsync(ClusterFixture gateway, string id) =>
         (await gateway.Api.GetAsync(Routes.Cluster)).Ok()["nodes"].EnumerateArray()
             .Any(node => node.GetProperty("id").GetString() == id && node.GetProperty("health").GetString() == NodeHealths.Healthy && node.GetProperty("voter").GetBoolean());
+
+    /// <summary>A link to a node that never answers.</summary>
+    private sealed class FakeLink(string id) : INodeLink
+    {
+        public Action? StatusRead { get; set; }
+
+        public NodeId Id => new(id);
+
+        public string Address => "";
+
+        public NodeStatus? Status
+        {
+            get
+            {
+                StatusRead?.Invoke();
+                return null;
+            }
+        }
+
+        public void Attach(ILinkEvents events) { }
+
+        public void Flush(bool crowded = false) { }
+
+        public void Propose(Term term, ReadOnlyMemory<byte> command, long number) { }
+
+        public void ReadIndex(long number) { }
+
+        public void Follow(LogIndex after) { }
+
+        public void Unfollow() { }
+
+        public Task<bool> TransferLeadershipAsync(NodeId target, CancellationToken cancel) => Task.FromResult(false);
+
+        public Task CampaignAsync(CancellationToken cancel) => Task.CompletedTask;
+
+        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+    }
 }

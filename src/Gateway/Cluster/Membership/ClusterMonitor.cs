@@ -58,7 +58,9 @@ public sealed class ClusterMonitor(
     {
         lock (_gate)
         {
-            var statuses = cluster.Links.ToDictionary(link => link.Id, link => link.Status);
+            // Read once: members are added and removed concurrently.
+            var links = cluster.Links;
+            var statuses = links.ToDictionary(link => link.Id, link => link.Status);
             foreach (var (id, status) in statuses)
             {
                 if (status is not null)
@@ -67,20 +69,20 @@ public sealed class ClusterMonitor(
                 }
             }
 
-            var topology = LogLink.Of(cluster) is { } log ? EngineTopology.Of(Compose(statuses), log) : Compose(statuses);
+            var topology = LogLink.Of(cluster) is { } log ? EngineTopology.Of(Compose(links, statuses), log) : Compose(links, statuses);
             _leaderlessSince = topology.Leader is null ? _leaderlessSince ?? topology.At : null;
             return _current = topology with { LeaderlessSince = _leaderlessSince };
         }
     }
 
-    private Topology Compose(Dictionary<NodeId, NodeStatus?> statuses)
+    private Topology Compose(IReadOnlyList<INodeLink> links, Dictionary<NodeId, NodeStatus?> statuses)
     {
         var leader = statuses.Values.OfType<NodeStatus>()
             .Where(status => status.Role == RaftRole.Leader && status.Failure is null)
             .MaxBy(status => status.Term.Value);
         var membership = (leader ?? statuses.Values.OfType<NodeStatus>().MaxBy(status => status.Term.Value))?.Membership
             ?? Membership.Of(statuses.Keys);
-        var nodes = cluster.Links.OrderBy(link => link.Id).Select(link => View(link, statuses[link.Id], leader, membership)).ToArray();
+        var nodes = links.OrderBy(link => link.Id).Select(link => View(link, statuses[link.Id], leader, membership)).ToArray();
         var healthy = nodes.Where(node => node.Voter && node.Health is NodeHealths.Healthy or NodeHealths.Lagging)
             .Select(node => new NodeId(node.Id)).ToHashSet();
         var hasQuorum = leader is not null && membership.HasQuorum(healthy.Contains);

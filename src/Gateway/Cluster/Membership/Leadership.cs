@@ -25,7 +25,7 @@ internal sealed partial class Leadership(ClusterClient cluster, ILogger<Leadersh
         }
 
         // A transfer holds up writes for as long as it lasts, so it is not begun where it cannot succeed.
-        if (target is not null && cluster.Links.First(link => link.Id.Value == target).Status is null)
+        if (target is not null && cluster.Links.FirstOrDefault(link => link.Id.Value == target)?.Status is null)
         {
             return Failed($"Node '{target}' cannot be reached.");
         }

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using Quorate.Core.Raft;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Node;
@@ -28,8 +27,7 @@ public sealed class EmbeddedCluster : IDisposable
         _options = options;
         _loggers = loggers;
         _roster = EmbeddedRoster.Open(options.DataDirectory, options.EmbeddedNodes);
-        var ids = _roster.Nodes;
-        _nodes = [.. ids.Zip(FreeEndPoints(ids.Count), Create)];
+        _nodes = [.. _roster.Nodes.Select(Create)];
     }
 
     public IReadOnlyList<QuorateNode> Nodes => _nodes;
@@ -45,12 +43,12 @@ public sealed class EmbeddedCluster : IDisposable
     /// <exception cref="StartupException">A data directory cannot be used, or no port can be had.</exception>
     public void Start()
     {
-        TellPeers();
         foreach (var node in _nodes)
         {
             Start(node);
         }
 
+        TellPeers();
         if (_nodes is [{ Host.Membership.Voters.Count: 1 } only])
         {
             // There is no other leader that it could hear from within an election timeout.
@@ -69,10 +67,10 @@ public sealed class EmbeddedCluster : IDisposable
                 return existing;
             }
 
-            var node = Create(id, FreeEndPoints(1)[0]);
+            var node = Create(id);
+            Start(node);
             _nodes = [.. _nodes, node];
             TellPeers();
-            Start(node);
             return node;
         }
     }
@@ -103,11 +101,11 @@ public sealed class EmbeddedCluster : IDisposable
         }
     }
 
-    private QuorateNode Create(string id, IPEndPoint endPoint) => new(
+    private QuorateNode Create(string id) => new(
         new NodeOptions
         {
             Id = id,
-            Listen = endPoint,
+            Listen = new IPEndPoint(IPAddress.Loopback, 0), // A port chosen in advance could be taken before the node binds it.
             Founders = _roster.Founders.Contains(id) ? _roster.Founders : [],
             DataDirectory = _roster.DirectoryOf(id),
             Region = _options.Region,
@@ -141,16 +139,6 @@ public sealed class EmbeddedCluster : IDisposable
         {
             node.SetPeers(peers);
         }
-    }
-
-    // Every node is told where the others are before it starts, so the ports are chosen first, all different.
-    private static IPEndPoint[] FreeEndPoints(int count)
-    {
-        var listeners = Enumerable.Range(0, count).Select(_ => new TcpListener(IPAddress.Loopback, 0)).ToArray();
-        Array.ForEach(listeners, listener => listener.Start());
-        var endPoints = Array.ConvertAll(listeners, listener => (IPEndPoint)listener.LocalEndpoint);
-        Array.ForEach(listeners, listener => listener.Dispose());
-        return endPoints;
     }
 
     private sealed class NodeLogs
