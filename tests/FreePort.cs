@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 
@@ -12,6 +13,9 @@ internal static class FreePort
     private const int Lowest = 20_000;
     private const int Count = 12_000;
 
+    /// <summary>A UDP socket on each port that was given out. It keeps test processes that run concurrently from choosing the same one.</summary>
+    private static readonly ConcurrentBag<Socket> Reservations = [];
+
     private static int s_last = Random.Shared.Next(Count);
 
     public static int[] Next(int count) => [.. Enumerable.Range(0, count).Select(_ => Next())];
@@ -21,16 +25,20 @@ internal static class FreePort
     {
         while (true)
         {
-            var port = Lowest + (Interlocked.Increment(ref s_last) % Count);
+            var address = new IPEndPoint(IPAddress.Loopback, Lowest + (Interlocked.Increment(ref s_last) % Count));
+            var reservation = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
             try
             {
-                using var listener = new TcpListener(IPAddress.Loopback, port);
-                listener.Start();
-                return port;
+                reservation.Bind(address);
+                using var probe = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+                probe.Bind(address);
+                Reservations.Add(reservation);
+                return address.Port;
             }
             catch (SocketException)
             {
                 // Taken.
+                reservation.Dispose();
             }
         }
     }

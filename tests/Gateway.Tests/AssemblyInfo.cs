@@ -1,2 +1,3 @@
-// Each cluster has threads of its own with short timers: several at once would only make each other late.
-[assembly: CollectionBehavior(DisableTestParallelization = true)]
+// Most tests wait more than they compute. More clusters than this at a time would delay each other's heartbeats on two cores.
+// Tests that measure the whole process or use every core belong to the collection Processes.Alone.
+[assembly: CollectionBehavior(MaxParallelThreads = 3)]

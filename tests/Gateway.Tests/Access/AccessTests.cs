@@ -134,7 +134,7 @@ public sealed class AccessTests : IAsyncLifetime
         await _admin.RevokeTokenAsync(issued.Id);
 
         Assert.Equal(ErrorCodes.Unauthorized, (await Assert.ThrowsAsync<QuorateException>(() => viewer.ListKeysAsync())).Code);
-        await Assert.ThrowsAnyAsync<Exception>(() => reading.WaitAsync(TimeSpan.FromSeconds(10))) .ContinueWith(ended => Assert.IsNotType<TimeoutException>(ended.Result));
+        Assert.IsNotType<TimeoutException>(await Assert.ThrowsAnyAsync<Exception>(() => reading.WaitAsync(Eventually.Deadline)));
     }
 
     [Fact]
@@ -142,25 +142,30 @@ public sealed class AccessTests : IAsyncLifetime
     {
         await _admin.PutRoleAsync("watcher", [new(AccessAreas.Keys, AccessLevels.Read)]);
         var tickets = _cluster.Service<ConsoleTickets>();
-        using var brief = Http(tickets.For(new SignedIn("ada", "oidc", ["watcher"], DateTimeOffset.UtcNow.AddSeconds(2))));
         using var lasting = Http(tickets.For(new SignedIn("ada", "oidc", ["watcher"], DateTimeOffset.UtcNow.AddDays(100))));
         Assert.Equal(["watcher"], (await lasting.GetFromJsonAsync<IdentityView>(Routes.Identity, ContractJson.Options))!.Roles);
-        var (ending, staying) = (WatchAsync(brief), WatchAsync(lasting));
+        using var watched = await lasting.GetAsync(Routes.WatchKeys, HttpCompletionOption.ResponseHeadersRead);
+        var staying = watched.EnsureSuccessStatusCode().Content.ReadAsStringAsync();
 
-        await Assert.ThrowsAnyAsync<HttpRequestException>(() => ending.WaitAsync(TimeSpan.FromSeconds(10)));
+        await Eventually.SetUpWithinLeaseAsync(2000, async ms =>
+        {
+            using var brief = Http(tickets.For(new SignedIn("ada", "oidc", ["watcher"], DateTimeOffset.UtcNow.AddMilliseconds(ms))));
+            using var ending = await brief.GetAsync(Routes.WatchKeys, HttpCompletionOption.ResponseHeadersRead);
+            if (ending.StatusCode == HttpStatusCode.Unauthorized)
+            {
+                return false;
+            }
 
-        Assert.Equal(HttpStatusCode.Unauthorized, (await brief.GetAsync(Routes.Identity)).StatusCode);
+            var reading = ending.EnsureSuccessStatusCode().Content.ReadAsStringAsync();
+            await Assert.ThrowsAnyAsync<HttpRequestException>(() => reading.WaitAsync(Eventually.Deadline));
+            Assert.Equal(HttpStatusCode.Unauthorized, (await brief.GetAsync(Routes.Identity)).StatusCode);
+            return true;
+        });
+
         Assert.False(staying.IsCompleted);
         await _admin.PutRoleAsync("watcher", []);
-        await Assert.ThrowsAnyAsync<HttpRequestException>(() => staying.WaitAsync(TimeSpan.FromSeconds(10)));
+        await Assert.ThrowsAnyAsync<HttpRequestException>(() => staying.WaitAsync(Eventually.Deadline));
         Assert.Equal(HttpStatusCode.Forbidden, (await lasting.GetAsync(Routes.WatchKeys)).StatusCode);
-
-        static async Task WatchAsync(HttpClient http)
-        {
-            using var watched = await http.GetAsync(Routes.WatchKeys, HttpCompletionOption.ResponseHeadersRead);
-            Assert.Equal(HttpStatusCode.OK, watched.StatusCode);
-            await watched.Content.ReadAsStringAsync();
-        }
     }
 
     [Fact]

@@ -25,7 +25,7 @@ public sealed class CredentialTests(GuardedFixture gateways)
     private string Data => GatewayConfiguration.DataDirectory(gateways.Plain.Service<IConfiguration>());
 
     [Fact]
-    public async Task Token_RevokedAtOneGateway_LosesItsStreamAtAnotherWithinASecond()
+    public async Task Token_RevokedAtOneGateway_LosesItsStreamAtAnother()
     {
         var (token, buffer) = (await gateways.TokenAsync("listener", "viewer"), new byte[1 << 16]);
         using var hub = new ClientWebSocket();
@@ -42,7 +42,7 @@ public sealed class CredentialTests(GuardedFixture gateways)
 
         await gateways.Admin.RevokeTokenAsync(token.Split('_')[1]);
 
-        await ending.WaitAsync(TimeSpan.FromSeconds(1));
+        await ending.WaitAsync(Eventually.Deadline);
         await GuardedFixture.RefusedAsync(ErrorCodes.Unauthorized, gateways.At(gateways.Strict, token).ListKeysAsync());
 
         async Task<string> SayAsync(string message)

@@ -11,7 +11,7 @@ namespace Quorate.Gateway.Tests.Access;
 [Collection(GuardedFixture.Name)]
 public sealed class RevocationTests(GuardedFixture gateways)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Patience = Eventually.Deadline;
 
     [Theory]
     [InlineData("deleted", null)]

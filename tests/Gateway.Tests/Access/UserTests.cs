@@ -75,6 +75,7 @@ public sealed class UserTests : IAsyncLifetime
         var passkey = Assert.Single((await _admin.GetAccountAsync("ada")).Passkeys);
         Assert.Equal("phone", passkey.Label);
 
+        _cluster.UseProductionTimeout();
         foreach (var node in _cluster.Followers.ToList())
         {
             node.Stop();
@@ -124,6 +125,7 @@ public sealed class UserTests : IAsyncLifetime
             Assert.InRange((await other.Service<UserStore>().GetLockoutEndDateAsync(new User("ada", null), default))!.Value, DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddMinutes(16));
         }
 
+        _cluster.UseProductionTimeout();
         foreach (var node in _cluster.Followers.ToList())
         {
             node.Stop();

@@ -16,6 +16,7 @@ public sealed class OverloadTests
         (await cluster.Api.PutAsync(Routes.Key("k"), """{"value":1}""")).Ok();
 
         // Nothing is committed any more, so that everything that is taken on stays under way.
+        cluster.UseProductionTimeout();
         var stopped = cluster.Followers.ToList();
         stopped.ForEach(node => node.Stop());
         var body = $$"""{"value":"{{new string('x', Large)}}"}""";
@@ -32,6 +33,7 @@ public sealed class OverloadTests
         Assert.All(refused, answer => Assert.True(answer.Problem(HttpStatusCode.TooManyRequests, ErrorCodes.Overloaded).Headers.RetryAfter!.Delta > TimeSpan.Zero));
         Assert.All(answers.Except(refused), answer => answer.Problem(HttpStatusCode.ServiceUnavailable, ErrorCodes.NoQuorum));
 
+        cluster.UseLongTimeout();
         stopped.ForEach(node => node.Start());
         await Eventually.HoldsAsync(async () => (await cluster.Api.GetAsync(Routes.Ready)).Status == HttpStatusCode.OK);
         await Eventually.HoldsAsync(() => cluster.Cluster.PendingWrites == 0);

@@ -16,6 +16,7 @@ public sealed class AuditTests : IAsyncLifetime
 {
     private static readonly JsonElement Value = JsonSerializer.SerializeToElement("secret value");
 
+    private readonly DateTimeOffset _began = DateTimeOffset.UtcNow;
     private ClusterFixture _cluster = null!;
     private HttpClient _http = null!;
     private QuorateClient _admin = null!;
@@ -87,9 +88,10 @@ public sealed class AuditTests : IAsyncLifetime
     public async Task WithoutAQuorum_NotesWaitBoundedOnDisk_AndAnswersSayHowOldPermissionsAre()
     {
         Assert.Null((await _admin.GetIdentityAsync()).PermissionsAsOf);
+        _cluster.UseProductionTimeout();
         _cluster.Followers.ToList().ForEach(node => node.Stop());
         await Eventually.HoldsAsync(() => _cluster.Cluster.Leader is null);
-        Assert.InRange((await _admin.GetIdentityAsync()).PermissionsAsOf!.Value, DateTimeOffset.UtcNow.AddMinutes(-2), DateTimeOffset.UtcNow);
+        Assert.InRange((await _admin.GetIdentityAsync()).PermissionsAsOf!.Value, _began, DateTimeOffset.UtcNow);
         Assert.True((await _http.GetAsync(Routes.Kv)).Headers.Contains(Headers.PermissionsAsOf));
 
         for (var i = 0; i < 5000; i++)

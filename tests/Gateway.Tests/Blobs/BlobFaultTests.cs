@@ -96,6 +96,7 @@ public sealed class BlobFaultTests
     {
         await using var cluster = await ClusterFixture.StartAsync();
         using var http = new HttpClient { BaseAddress = cluster.Address };
+        cluster.UseProductionTimeout();
         foreach (var node in cluster.Followers.ToList())
         {
             node.Stop();
@@ -148,38 +149,7 @@ public sealed class BlobFaultTests
         Assert.Equal(content, await http.GetByteArrayAsync(Routes.Blob("a")));
     }
 
-    [Fact]
-    public async Task Put_ManyAtOnce_TakesTheMemoryOfTheirChunksOnly()
-    {
-        const int Uploads = 48;
-        const int Size = 12 * Chunk;
-        await using var cluster = await ClusterFixture.StartAsync();
-        using var http = new HttpClient { BaseAddress = cluster.Address };
-        var content = Content(Size);
-        await PutAsync(http, "first", content);
-        var before = GC.GetTotalMemory(forceFullCollection: true);
-        using var stop = new CancellationTokenSource();
-        var peak = Task.Run(async () =>
-        {
-            var highest = 0L;
-            while (!stop.IsCancellationRequested)
-            {
-                highest = Math.Max(highest, GC.GetTotalMemory(forceFullCollection: true));
-                await Task.Delay(20);
-            }
-
-            return highest;
-        });
-
-        await Task.WhenAll(Enumerable.Range(0, Uploads).Select(i => PutAsync(http, $"blob{i}", content)));
-
-        await stop.CancelAsync();
-        Assert.InRange(await peak - before, long.MinValue, 256L * Chunk);
-        Assert.Equal((Uploads + 1) * (long)Size, cluster.Cluster.Peek(state => state.Blobs.Bytes));
-        Assert.Equal(12, cluster.Cluster.Peek(state => state.Blobs.DistinctChunks));
-    }
-
-    private static byte[] Content(int size)
+    internal static byte[] Content(int size)
     {
         var content = new byte[size];
         Random.Shared.NextBytes(content);
@@ -189,7 +159,7 @@ public sealed class BlobFaultTests
     /// <returns>How many chunks of the content are asked for at this node, by its place among three, before the others.</returns>
     private static int ReadFirstAt(byte[] content, ulong node) => content.Chunk(Chunk).Count(chunk => ChunkStore.DigestOf(chunk).First % 3 == node);
 
-    private static async Task PutAsync(HttpClient http, string id, byte[] content)
+    internal static async Task PutAsync(HttpClient http, string id, byte[] content)
     {
         using var request = new HttpRequestMessage(HttpMethod.Put, Routes.Blob(id)) { Content = new ByteArrayContent(content) };
         request.Headers.Add(Headers.ContentSha256, Convert.ToHexStringLower(SHA256.HashData(content)));

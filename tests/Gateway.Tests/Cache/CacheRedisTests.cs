@@ -1,6 +1,6 @@
-using System.Diagnostics;
 using System.Net;
 using Quorate.Core.StateMachine.Cache;
+using Quorate.Gateway.Cache;
 using Quorate.Gateway.Tests.Hosting;
 
 namespace Quorate.Gateway.Tests.Cache;
@@ -9,6 +9,9 @@ namespace Quorate.Gateway.Tests.Cache;
 public sealed class CacheRedisTests
 {
     private const int Filler = 900_000;
+
+    /// <summary>Long enough that a healthy Redis always answers, and shorter than the Redis client's own timeout.</summary>
+    private const int TimeoutMs = 3000;
 
     [RedisFact]
     public async Task Get_ValueThatGaveWayInTheCluster_ComesFromRedis()
@@ -60,8 +63,8 @@ public sealed class CacheRedisTests
     {
         await using var redis = await RedisServer.StartAsync();
         await using var cluster = await StartAsync(redis);
-        (await cluster.Api.PutAsync("/api/v1/cache/k", """{"value":1,"ttlMs":60000}""")).Ok();
-        Assert.InRange((long)await redis.ExecuteAsync("PTTL", "quorate:cache:k"), 30_000, 60_000);
+        (await cluster.Api.PutAsync("/api/v1/cache/k", """{"value":1,"ttlMs":3600000}""")).Ok();
+        Assert.InRange((long)await redis.ExecuteAsync("PTTL", "quorate:cache:k"), 3_000_000, 3_600_000);
     }
 
     [RedisFact]
@@ -71,7 +74,7 @@ public sealed class CacheRedisTests
         await using var cluster = await StartAsync(redis);
         (await cluster.Api.PutAsync("/api/v1/cache/k", """{"value":"before"}""")).Ok();
         redis.Kill();
-        await RequestsStayBoundedAsync(cluster);
+        await RequestsStopAskingRedisAsync(cluster);
         (await cluster.Api.PutAsync("/api/v1/cache/k", """{"value":"meanwhile"}""")).Ok();
         await StateAsync(cluster, "down");
         Assert.Equal("degraded", (await cluster.Api.GetAsync("/api/v1/cache:stats")).Ok()["state"].GetString());
@@ -94,15 +97,18 @@ public sealed class CacheRedisTests
         redis.Pause();
         try
         {
-            await RequestsStayBoundedAsync(cluster);
+            await RequestsStopAskingRedisAsync(cluster);
             await StateAsync(cluster, "down");
             (await cluster.Api.PutAsync("/api/v1/cache/k", """{"value":"meanwhile"}""")).Ok();
             await SpillAsync(cluster);
 
-            // Only Redis could have it, and Redis hangs: a miss, and a quick one.
-            var watch = Stopwatch.StartNew();
+            // Only Redis could have it, and Redis hangs: a miss that does not wait for Redis.
+            var store = cluster.Service<RedisStore>();
+            var (failures, skipped) = (store.Failures, store.Skipped);
             (await Fresh(cluster, "k")).Problem(HttpStatusCode.NotFound, ErrorCodes.CacheMiss);
-            Assert.InRange(watch.ElapsedMilliseconds, 0, 1000);
+            Assert.Equal(failures, store.Failures);
+            Assert.True(store.Skipped > skipped);
+            Assert.Equal($"no answer within {TimeoutMs} ms", store.Status.Failure);
         }
         finally
         {
@@ -129,16 +135,19 @@ public sealed class CacheRedisTests
         await StateAsync(cluster, "up");
     }
 
-    /// <summary>Writes and reads go on while Redis is away; none takes much longer than the patience it gets.</summary>
-    private static async Task RequestsStayBoundedAsync(ClusterFixture cluster)
+    /// <summary>Writes and reads succeed while Redis is away, and only the first few wait for it: the circuit breaker opens.</summary>
+    private static async Task RequestsStopAskingRedisAsync(ClusterFixture cluster)
     {
+        var store = cluster.Service<RedisStore>();
+        var (failures, skipped) = (store.Failures, store.Skipped);
         for (var i = 0; i < 40; i++)
         {
-            var watch = Stopwatch.StartNew();
             (await cluster.Api.PutAsync($"/api/v1/cache/during-{i % 5}", $$"""{"value":{{i}}}""")).Ok();
             Assert.Equal(i, (await Fresh(cluster, $"during-{i % 5}")).Ok()["value"].GetInt32());
-            Assert.InRange(watch.ElapsedMilliseconds, 0, 2000);
         }
+
+        Assert.InRange(store.Failures - failures, 0, 5);
+        Assert.True(store.Skipped - skipped >= 35);
     }
 
     /// <summary>Writes until what was there before has given way in the cluster.</summary>
@@ -153,7 +162,7 @@ public sealed class CacheRedisTests
 
     private static async Task<ClusterFixture> StartAsync(RedisServer redis)
     {
-        var cluster = await ClusterFixture.StartAsync($"--ConnectionStrings:Redis={redis.Address}");
+        var cluster = await ClusterFixture.StartAsync($"--ConnectionStrings:Redis={redis.Address}", $"--Cache:RedisTimeoutMs={TimeoutMs}");
         await StateAsync(cluster, "up");
         return cluster;
     }

@@ -90,8 +90,11 @@ public sealed class CacheTests(ClusterFixture cluster)
     [Fact]
     public async Task Put_WithTtl_ExpiresInEveryLayer()
     {
-        (await _api.PutAsync("/api/v1/cache/brief", """{"value":1,"ttlMs":300}""")).Ok();
-        (await _api.GetAsync("/api/v1/cache/brief")).Ok();
+        await Eventually.SetUpWithinLeaseAsync(300, async ms =>
+        {
+            (await _api.PutAsync("/api/v1/cache/brief", $$"""{"value":1,"ttlMs":{{ms}}}""")).Ok();
+            return (await _api.GetAsync("/api/v1/cache/brief")).Status == HttpStatusCode.OK;
+        });
         await Eventually.HoldsAsync(async () => (await _api.GetAsync("/api/v1/cache/brief")).Status == HttpStatusCode.NotFound);
     }
 

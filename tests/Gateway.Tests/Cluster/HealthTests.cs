@@ -22,6 +22,7 @@ public sealed class HealthTests
         Assert.True(ready["appliedIndex"].GetInt64() > 0);
 
         // The leader goes on and still believes that it leads.
+        cluster.UseProductionTimeout();
         var stopped = cluster.Followers.ToList();
         stopped.ForEach(node => node.Stop());
 

@@ -1,9 +1,11 @@
+using System.Reflection;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Quorate.Core.Raft;
 using Quorate.Core.StateMachine.Formats;
@@ -22,6 +24,11 @@ namespace Quorate.Gateway.Tests.Hosting;
 /// </summary>
 public sealed class ClusterFixture : IAsyncLifetime, IAsyncDisposable
 {
+    /// <summary>With the production timeout, every request of every test would assert that the machine is fast.</summary>
+    private static readonly TimeSpan LongTimeout = TimeSpan.FromSeconds(30);
+
+    private static readonly FieldInfo ClientOptions = typeof(ClusterClient).GetField("_options", BindingFlags.Instance | BindingFlags.NonPublic)!;
+
     private readonly string[] _settings;
     private readonly string _secret = Guid.NewGuid().ToString();
     private readonly string _directory = Directory.CreateTempSubdirectory("quorate-gateway-").FullName;
@@ -42,6 +49,9 @@ public sealed class ClusterFixture : IAsyncLifetime, IAsyncDisposable
 
     /// <summary>An administrator's; null where nobody signs in.</summary>
     public string? Token => Service<OwnToken>().Value;
+
+    /// <summary>How long the gateway waits for a quorum when no test interferes.</summary>
+    internal TimeSpan ProductionTimeout { get; private set; }
 
     internal ClusterClient Cluster => _app.Services.GetRequiredService<ClusterClient>();
 
@@ -92,6 +102,8 @@ public sealed class ClusterFixture : IAsyncLifetime, IAsyncDisposable
 
         _replace?.Invoke(builder.Services);
         _app = builder.BuildGateway();
+        ProductionTimeout = ((ClusterClientOptions)ClientOptions.GetValue(Cluster)!).Timeout;
+        UseLongTimeout();
         _app.Services.GetRequiredService<RegionSet>().Start();
         await _app.StartAsync();
         var addresses = _app.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses;
@@ -99,8 +111,17 @@ public sealed class ClusterFixture : IAsyncLifetime, IAsyncDisposable
         Address = Service<OwnAddress>().Url;
         var asks = GatewayConfiguration.AsksWhoItIs(_app.Configuration);
         await Eventually.HoldsAsync(() => Cluster.Leader is not null && Cluster.Peek(state => state.Formats.Version == FormatTable.Newest) && (Token is not null || !asks));
+
+        // The topology is a snapshot, which may still be from before the election.
+        await Eventually.HoldsAsync(() => Service<ClusterOptions>().EmbeddedNodes == 0
+            || Service<ITopologySource>().Current is { HasQuorum: true } topology && topology.HealthyVoters == topology.Voters);
         Api = new ApiClient(Address, token: Token);
     }
+
+    /// <summary>Call this before taking the quorum away, or each request that fails for lack of one takes 30 seconds.</summary>
+    internal void UseProductionTimeout() => SetTimeout(ProductionTimeout);
+
+    internal void UseLongTimeout() => SetTimeout(LongTimeout);
 
     /// <summary>Ends the process, as far as one can from within, and starts it again with the same data.</summary>
     public async Task RestartAsync()
@@ -113,12 +134,25 @@ public sealed class ClusterFixture : IAsyncLifetime, IAsyncDisposable
 
     public async Task DisposeAsync()
     {
+        // In production a background service that throws stops the gateway. Here it would go unnoticed, or show as a timeout elsewhere.
+        var crash = _app.Services.GetServices<IHostedService>().OfType<BackgroundService>()
+            .Select(service => service.ExecuteTask?.Exception).FirstOrDefault(error => error is not null);
         Api.Dispose();
+        await _app.StopAsync();
         await _app.DisposeAsync();
         Directory.Delete(_directory, recursive: true);
+        Assert.True(crash is null, $"A background service of the gateway crashed: {crash}");
     }
 
     async ValueTask IAsyncDisposable.DisposeAsync() => await DisposeAsync();
+
+    private void SetTimeout(TimeSpan timeout)
+    {
+        foreach (var region in Service<RegionSet>().Served)
+        {
+            ClientOptions.SetValue(region.Cluster, (ClusterClientOptions)ClientOptions.GetValue(region.Cluster)! with { Timeout = timeout });
+        }
+    }
 }
 
 [CollectionDefinition(Name)]

@@ -5,7 +5,9 @@ namespace Quorate.Gateway.Tests.Hosting;
 /// <summary>Waits for a condition, with a deadline that a working system never comes near.</summary>
 internal static class Eventually
 {
-    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(60);
+    /// <summary>Detects a hang. It is not an assertion about speed.</summary>
+    public static readonly TimeSpan Deadline = TimeSpan.FromSeconds(60);
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
 
     public static Task HoldsAsync(Func<bool> condition) => HoldsAsync(() => Task.FromResult(condition()));
@@ -17,6 +19,19 @@ internal static class Eventually
         {
             Assert.True(watch.Elapsed < Deadline, $"The condition did not hold within {Deadline.TotalSeconds} seconds.");
             await Task.Delay(Pause);
+        }
+    }
+
+    /// <summary>
+    /// Sets up a scenario that must be in place before a real lease expires. If the lease expires first, the setup is repeated with one twice
+    /// as long. A failed assertion is never repeated.
+    /// </summary>
+    /// <param name="setUp">Takes the length of the lease in milliseconds, and returns false if it expired too early.</param>
+    public static async Task SetUpWithinLeaseAsync(int shortestMs, Func<int, Task<bool>> setUp)
+    {
+        for (var ms = shortestMs; !await setUp(ms); ms *= 2)
+        {
+            Assert.True(ms < Deadline.TotalMilliseconds, $"The setup did not succeed within a lease of {ms} ms.");
         }
     }
 }

@@ -53,31 +53,6 @@ public sealed class BodyTests(ClusterFixture cluster)
         }
     }
 
-    /// <summary>A gigabyte in one megabyte: what comes out counts, and no more of it than the limit is ever unpacked.</summary>
-    [Theory]
-    [InlineData("gzip")]
-    [InlineData("br")]
-    public async Task PackedBody_ThatUnpacksToMoreThanTheLimit_IsRefusedWithoutTheMemory(string encoding)
-    {
-        using var bomb = new MemoryStream();
-        await using (var packer = Packer(bomb, encoding))
-        {
-            await packer.WriteAsync("{\"value\":\""u8.ToArray());
-            var part = Encoding.ASCII.GetBytes(new string('x', 1 << 20));
-            for (var i = 0; i < 256; i++)
-            {
-                await packer.WriteAsync(part);
-            }
-        }
-
-        var before = GC.GetTotalAllocatedBytes();
-        var body = ApiClient.Json(bomb.ToArray());
-        body.Headers.ContentEncoding.Add(encoding);
-        (await cluster.Api.SendAsync(HttpMethod.Put, Key, body)).Problem(HttpStatusCode.RequestEntityTooLarge, ErrorCodes.PayloadTooLarge, "body");
-
-        Assert.InRange(GC.GetTotalAllocatedBytes() - before, 0, 64 << 20);
-    }
-
     [Theory]
     [InlineData("zstd")]
     [InlineData("gzip, gzip")]
@@ -161,7 +136,7 @@ public sealed class BodyTests(ClusterFixture cluster)
         return new ByteArrayContent(packed.ToArray()) { Headers = { ContentType = new MediaTypeHeaderValue("application/json"), ContentEncoding = { encoding } } };
     }
 
-    private static Stream Packer(Stream packed, string encoding) => encoding switch
+    internal static Stream Packer(Stream packed, string encoding) => encoding switch
     {
         "gzip" => new GZipStream(packed, CompressionLevel.Fastest, leaveOpen: true),
         "deflate" => new ZLibStream(packed, CompressionLevel.Fastest, leaveOpen: true),

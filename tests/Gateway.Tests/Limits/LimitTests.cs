@@ -33,7 +33,7 @@ public sealed class LimitTests(ClusterFixture cluster)
     [Fact]
     public async Task Acquire_MoreThanTheLimit_IsRefusedWithWhenToTryAgain()
     {
-        await PutAsync(5, Minute);
+        await PutAsync(5, 60 * Minute);
         var remaining = new List<long>();
         for (var i = 0; i < 5; i++)
         {
@@ -43,28 +43,39 @@ public sealed class LimitTests(ClusterFixture cluster)
         var refused = (await AcquireAsync("{}")).Problem(HttpStatusCode.TooManyRequests, ErrorCodes.RateLimited);
 
         Assert.Equal([4, 3, 2, 1, 0], remaining);
-        Assert.InRange(refused["retryAfterMs"].GetInt64(), Minute / 2, Minute * 5 / 4);
-        Assert.InRange(refused.Headers.RetryAfter!.Delta!.Value.TotalSeconds, 30, 75);
+        Assert.InRange(refused["retryAfterMs"].GetInt64(), 30 * Minute, 75 * Minute);
+        Assert.InRange(refused.Headers.RetryAfter!.Delta!.Value.TotalMinutes, 30, 75);
         Assert.Equal(5, (await _client.AcquirePermitsAsync(_name, new(Permits: 5, Key: "ada"))).Granted);
     }
 
     [Fact]
     public async Task Acquire_ThatWaits_IsAnsweredInOrderWhenTheWindowHasPassed()
     {
-        await PutAsync(2, 1000);
-        await _client.AcquirePermitsAsync(_name, new(Permits: 2));
+        await Eventually.SetUpWithinLeaseAsync(1000, async windowMs =>
+        {
+            var name = $"{_name}/{windowMs}";
+            await _client.PutLimitAsync(name, new(2, windowMs));
+            await _client.AcquirePermitsAsync(name, new(Permits: 2));
 
-        var gone = new CancellationTokenSource();
-        var first = _client.AcquirePermitsAsync(_name, new(Permits: 2, WaitMs: 600_000), gone.Token);
-        await WaitingAsync(1);
-        var second = _client.AcquirePermitsAsync(_name, new(Permits: 2, WaitMs: 600_000));
-        await WaitingAsync(2);
-        var third = _client.AcquirePermitsAsync(_name, new(WaitMs: 600_000));
-        await gone.CancelAsync();
+            using var gone = new CancellationTokenSource();
+            var first = _client.AcquirePermitsAsync(name, new(Permits: 2, WaitMs: 600_000), gone.Token);
+            await WaitingAsync(1);
+            var second = _client.AcquirePermitsAsync(name, new(Permits: 2, WaitMs: 600_000));
+            await WaitingAsync(2);
+            var third = _client.AcquirePermitsAsync(name, new(WaitMs: 600_000));
+            await gone.CancelAsync();
+            if (await Record.ExceptionAsync(() => first) is not { } error)
+            {
+                return false;
+            }
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
-        Assert.Same(second, await Task.WhenAny(second, third));
-        Assert.Equal((2, 1), ((await second).Granted, (await third).Granted));
+            Assert.IsAssignableFrom<OperationCanceledException>(error);
+            Assert.Same(second, await Task.WhenAny(second, third));
+            Assert.Equal((2, 1), ((await second).Granted, (await third).Granted));
+            return true;
+
+            Task WaitingAsync(int callers) => Eventually.HoldsAsync(() => first.IsCompleted || cluster.Service<LimitPermits>().Waiting(name) == callers);
+        });
     }
 
     [Theory]
@@ -112,6 +123,7 @@ public sealed class LimitTests(ClusterFixture cluster)
             (await first.Api.PostAsync(Routes.Limit("held") + "/acquire", "{}")).Ok();
         }
 
+        first.UseProductionTimeout();
         first.Followers.Take(1).Append(first.Leader).ToList().ForEach(node => node.Stop());
         var answers = new List<Answer>();
         while (answers.Count < 10_000 && answers.LastOrDefault()?.Status is null or HttpStatusCode.OK)
@@ -125,8 +137,6 @@ public sealed class LimitTests(ClusterFixture cluster)
     }
 
     private Task<Answer> AcquireAsync(string body) => cluster.Api.PostAsync($"{Routes.Limit(_name)}/acquire", body);
-
-    private Task WaitingAsync(int callers) => Eventually.HoldsAsync(() => cluster.Service<LimitPermits>().Waiting(_name) == callers);
 
     /// <summary>A cluster that has just begun does not write the newest commands yet.</summary>
     private async Task<PutLimitResponse> PutAsync(int permits, long windowMs)

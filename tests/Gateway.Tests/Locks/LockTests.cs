@@ -101,7 +101,7 @@ public sealed class LockTests(ClusterFixture cluster)
     {
         var token = Token(await AcquireAsync("""{"owner":"holder"}"""));
         var hasty = AcquireAsync("""{"owner":"me","waitMs":500}""");
-        await WaitersAsync(1);
+        await QueuedOrEndedAsync(hasty);
         var patient = AcquireAsync("""{"owner":"me","waitMs":60000}""");
 
         (await hasty).Problem(HttpStatusCode.Conflict, ErrorCodes.LockHeld);
@@ -116,20 +116,17 @@ public sealed class LockTests(ClusterFixture cluster)
     {
         await AcquireAsync("""{"owner":"holder"}""");
         var hasty = AcquireAsync("""{"owner":"me","waitMs":2000}""");
-        await WaitersAsync(1);
-        var until = Until();
+        await QueuedOrEndedAsync(hasty);
         using var impatience = new CancellationTokenSource();
         var patient = cluster.Api.SendAsync(
             HttpMethod.Post, $"{Routes.Lock(_name)}/acquire", ApiClient.Json("""{"owner":"me","waitMs":600000}"""), [], impatience.Token);
-        await Eventually.HoldsAsync(() => Until() > until);
+        await Eventually.HoldsAsync(() => cluster.Cluster.Peek(state => state.Locks.Get(_name)!.Waits is [var wait] && wait.Until > state.Lease.AddMs(300_000)));
 
         await impatience.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => patient);
 
         (await hasty).Problem(HttpStatusCode.Conflict, ErrorCodes.LockHeld);
         await WaitersAsync(0);
-
-        LeaseTime Until() => cluster.Cluster.Peek(state => state.Locks.Get(_name)!.Waits[0].Until);
     }
 
     [Fact]
@@ -360,4 +357,8 @@ public sealed class LockTests(ClusterFixture cluster)
     private static string Holding(string owner, long token) => $$"""{"owner":"{{owner}}","fencingToken":{{token}}}""";
 
     private static long Token(Answer granted) => granted.Ok()["fencingToken"].GetInt64();
+
+    /// <summary>On a slow machine a short wait can end before the test has seen it.</summary>
+    private Task QueuedOrEndedAsync(Task acquire) =>
+        Eventually.HoldsAsync(() => acquire.IsCompleted || cluster.Cluster.Peek(state => state.Locks.Get(_name)!.Waits.Count == 1));
 }

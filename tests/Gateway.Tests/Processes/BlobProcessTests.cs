@@ -4,6 +4,8 @@ using Quorate.Gateway.Tests.Hosting;
 namespace Quorate.Gateway.Tests.Processes;
 
 /// <summary>A real process is killed in the middle of an upload.</summary>
+[Collection(Alone.Name)]
+[Trait("Category", "Slow")]
 public sealed class BlobProcessTests : IDisposable
 {
     private const int Chunk = 1 << 20;

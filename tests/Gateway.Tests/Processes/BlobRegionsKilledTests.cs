@@ -4,6 +4,8 @@ using Quorate.Gateway.Tests.Hosting;
 namespace Quorate.Gateway.Tests.Processes;
 
 /// <summary>Two regions as processes of their own, of which one is killed while the content of a blob goes from one to the other.</summary>
+[Collection(Alone.Name)]
+[Trait("Category", "Slow")]
 public sealed class BlobRegionsKilledTests : IDisposable
 {
     private const int Chunk = 1 << 20;

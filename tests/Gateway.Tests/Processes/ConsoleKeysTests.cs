@@ -4,6 +4,7 @@ namespace Quorate.Gateway.Tests.Processes;
 
 /// <summary>A disk that takes nothing when the gateway starts, as a full one: here a file stands where the directory of the keys should be.</summary>
 [Collection(Alone.Name)]
+[Trait("Category", "Slow")]
 public sealed class ConsoleKeysTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("quorate-process-").FullName;

@@ -7,6 +7,8 @@ using Quorate.Gateway.Tests.Hosting;
 namespace Quorate.Gateway.Tests.Processes;
 
 /// <summary>A follower in a process of its own: killed while it pulls, away while the log goes on, overtaken by the retention.</summary>
+[Collection(Alone.Name)]
+[Trait("Category", "Slow")]
 public sealed class FollowerProcessTests : IDisposable
 {
     private const string Id = "replica";

@@ -5,6 +5,7 @@ namespace Quorate.Gateway.Tests.Processes;
 
 /// <summary>What a gateway asks of itself carries tokens, and stays on its machine.</summary>
 [Collection(Alone.Name)]
+[Trait("Category", "Slow")]
 public sealed class MachineProxyTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("quorate-process-").FullName;

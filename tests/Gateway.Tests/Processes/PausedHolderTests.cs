@@ -6,8 +6,8 @@ namespace Quorate.Gateway.Tests.Processes;
 /// A real process holds a lock through the client's handle and is stopped (SIGSTOP) until the lock has gone to somebody else. When it
 /// goes on it believes nothing that was true before.
 /// </summary>
-[Collection(ClusterCollection.Name)]
-public sealed class PausedHolderTests(ClusterFixture cluster)
+[Trait("Category", "Slow")]
+public sealed class PausedHolderTests(ClusterFixture cluster) : IClassFixture<ClusterFixture>
 {
     private readonly string _lock = $"paused/{Guid.NewGuid():N}";
     private readonly string _key = $"resource/{Guid.NewGuid():N}";
@@ -78,5 +78,5 @@ public sealed class PausedHolderTests(ClusterFixture cluster)
         Assert.Equal(token, cluster.Cluster.Peek(state => state.Locks.Get(_lock)!.NewestToken));
     }
 
-    private LockHolder Start(params string[] more) => new(cluster.Address.ToString(), _lock + string.Concat(more), _key, "1500");
+    private LockHolder Start(params string[] more) => new(cluster.Address.ToString(), _lock + string.Concat(more), _key, "4500");
 }

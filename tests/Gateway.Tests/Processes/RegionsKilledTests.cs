@@ -4,6 +4,8 @@ using Quorate.Gateway.Tests.Hosting;
 
 namespace Quorate.Gateway.Tests.Processes;
 
+[Collection(Alone.Name)]
+[Trait("Category", "Slow")]
 public sealed class RegionsKilledTests : IDisposable
 {
     private const string Collection = "orders";

@@ -9,11 +9,13 @@ namespace Quorate.Gateway.Tests.Processes;
 
 /// <summary>Gateways behind a balancer: nodes and gateways are processes of their own, and share a secret.</summary>
 [Collection(Alone.Name)]
+[Trait("Category", "Slow")]
 public sealed class SharedKeysTests : IAsyncLifetime
 {
     private const string Old = "the old secret";
     private const string New = "the new secret";
 
+    private readonly DateTimeOffset _began = DateTimeOffset.UtcNow;
     private readonly string _directory = Directory.CreateTempSubdirectory("quorate-keys-").FullName;
     private readonly List<Process> _nodes = [];
     private string _members = "";
@@ -142,7 +144,7 @@ public sealed class SharedKeysTests : IAsyncLifetime
         await SendAsync(browser, gateway, Routes.SignInPassword, ("name", "ada"), ("password", Password));
         var identity = (await browser.GetFromJsonAsync<IdentityView>(new Uri(gateway.Address, Routes.Identity), ContractJson.Options))!;
         Assert.Equal(("ada", false), (identity.Account, identity.ChoosesCredentials));
-        Assert.InRange(identity.PermissionsAsOf!.Value, DateTimeOffset.UtcNow.AddMinutes(-5), DateTimeOffset.UtcNow);
+        Assert.InRange(identity.PermissionsAsOf!.Value, _began, DateTimeOffset.UtcNow);
         Assert.Contains("since it started", await (await browser.DeleteAsync(new Uri(gateway.Address, $"{Routes.Account("ada")}/password"))).Content.ReadAsStringAsync(), StringComparison.Ordinal);
 
         _nodes.ForEach(node => node.Continue());

@@ -9,12 +9,13 @@ namespace Quorate.Gateway.Tests.Processes;
 /// time are there two that may take themselves for the holder.
 /// </summary>
 [Collection(Alone.Name)]
+[Trait("Category", "Slow")]
 public sealed class SuspendedMachineTests : IAsyncLifetime
 {
     private const string Lock = "lock";
     private const string Key = "resource";
 
-    private static readonly TimeSpan Asleep = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan Asleep = TimeSpan.FromSeconds(6);
 
     private readonly string _directory = Directory.CreateTempSubdirectory("quorate-process-").FullName;
     private readonly List<Process> _nodes = [];
@@ -45,7 +46,7 @@ public sealed class SuspendedMachineTests : IAsyncLifetime
     public async Task Holder_OfALockThatEndsMeanwhile_KnowsSoBeforeAnybodyElseHasIt()
     {
         await StartAsync();
-        using var holder = await HoldAsync(ttlMs: 1500);
+        using var holder = await HoldAsync(ttlMs: 4500);
         var next = AcquireAsync("next");
 
         await SleepAsync(holder);

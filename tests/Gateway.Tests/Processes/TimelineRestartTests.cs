@@ -4,6 +4,7 @@ using Quorate.Gateway.Tests.Timeline;
 namespace Quorate.Gateway.Tests.Processes;
 
 [Collection(Alone.Name)]
+[Trait("Category", "Slow")]
 public sealed class TimelineRestartTests
 {
     [Fact]

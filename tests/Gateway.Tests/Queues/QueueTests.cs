@@ -111,8 +111,8 @@ public sealed class QueueTests(ClusterFixture cluster)
     {
         (await cluster.Api.PutAsync(Path, """{"maxDeliveries":2,"visibilityMs":50}""")).Ok();
         await SendAsync("""{"body":"poison"}""");
-        var first = Messages((await DequeueAsync("""{"waitMs":5000}""")).Ok()).Single();
-        var second = Messages((await DequeueAsync("""{"waitMs":5000}""")).Ok()).Single();
+        var first = Messages((await DequeueAsync("""{"waitMs":60000}""")).Ok()).Single();
+        var second = Messages((await DequeueAsync("""{"waitMs":60000}""")).Ok()).Single();
 
         Assert.Equal(first.GetProperty("id").GetInt64(), second.GetProperty("id").GetInt64());
         Assert.Equal(2, second.GetProperty("deliveries").GetInt32());

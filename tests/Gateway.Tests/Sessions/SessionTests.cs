@@ -67,9 +67,14 @@ public sealed class SessionTests(ClusterFixture cluster)
     [Fact]
     public async Task Session_NotKeptAlive_EndsAndReleasesItsLocks()
     {
-        var id = Id(await OpenAsync("""{"ttlMs":1000}"""));
-        var granted = (await AcquireAsync($$"""{"owner":"bound","sessionId":"{{id}}"}""")).Ok();
-        Assert.Equal(JsonValueKind.Null, granted["expiresAt"].ValueKind);
+        var (id, granted) = ("", default(Answer)!);
+        await Eventually.SetUpWithinLeaseAsync(1000, async ms =>
+        {
+            id = Id(await OpenAsync($$"""{"ttlMs":{{ms}}}"""));
+            granted = await AcquireAsync($$"""{"owner":"bound","sessionId":"{{id}}"}""");
+            return granted.Status != HttpStatusCode.NotFound;
+        });
+        Assert.Equal(JsonValueKind.Null, granted.Ok()["expiresAt"].ValueKind);
 
         (await AcquireAsync("""{"owner":"next","waitMs":60000}""")).Ok();
 

@@ -51,7 +51,7 @@ internal sealed class Fronted(GuardedFixture gateways) : IAsyncDisposable
 
     private async Task UntilAsync(Func<Task<bool>> holds)
     {
-        for (var end = DateTime.UtcNow.AddSeconds(40); !await holds(); await Task.Delay(100))
+        for (var end = DateTime.UtcNow + Eventually.Deadline; !await holds(); await Task.Delay(100))
         {
             Assert.True(DateTime.UtcNow < end, $"{Watch.View.Freshness} {string.Join('\n', Watch.View.Gaps)}\n{string.Join('\n', Watch.Picture.Rows.SelectMany(rows => rows.Take(5)))}");
             Watch.Refresh();
