@@ -38,7 +38,7 @@ internal static class FollowerProcess
         }
     }
 
-    private static WebApplication Build(string[] args)
+    internal static WebApplication Build(string[] args)
     {
         var builder = GatewayHostExtensions.CreateBuilder(args);
 

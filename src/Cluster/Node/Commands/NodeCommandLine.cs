@@ -87,7 +87,7 @@ internal static class NodeCommandLine
         return exitCode;
     }
 
-    private static RootCommand Root()
+    public static RootCommand Root()
     {
         var root = new RootCommand("Runs one node of a Quorate cluster. Exit codes: 0 all well, 1 a fault, 2 a configuration error.");
         RunOptions.AddTo(root);
