@@ -1,12 +1,15 @@
 using System.Net;
 using System.Net.Http.Json;
+using System.Text.Json;
 using Quorate.Client;
 
 namespace Quorate.EndToEnd;
 
-/// <summary>The steps of docs/operations/upgrade.md, with nodes of the version before beside those of this one.</summary>
+/// <summary>The procedure of docs/operations/upgrade.md, with nodes and gateways of earlier versions beside those of this one.</summary>
 public sealed class UpgradeTests : IAsyncLifetime
 {
+    private static readonly EarlierVersion Previous = EarlierVersion.PreviousFormat;
+    private static readonly EarlierVersion Release = EarlierVersion.Release;
     private static readonly string Ballast = new('x', 900_000);
 
     private readonly TempDirectory _data = new();
@@ -16,13 +19,89 @@ public sealed class UpgradeTests : IAsyncLifetime
     private string Members => string.Join(',', _ports.Select(node => $"{node.Key}=127.0.0.1:{node.Value}"));
 
     [EarlierVersionFact]
+    public async Task ReleasedNodesAndGateway_runBesideThisVersion_forwardAndBack()
+    {
+        // Building the gateway builds the node too.
+        var releasedGateway = await Release.BuildGatewayAsync();
+        string[] released = [await Release.BuildNodeAsync()];
+        await StartAllAsync(released);
+        await using var earlier = await Gateway.StartVersionAsync(releasedGateway, "--members", Members, "--Auth:Mode", "None", "--Archive:Enabled", "false");
+        await using var current = await Gateway.StartAsync("--members", Members);
+        await using var writer = new SteadyWriter(earlier);
+        await FormatIsAsync(earlier, Release.Format);
+
+        await RollAsync([Paths.NodeAssembly]);
+        await ForceSnapshotsAsync(current);
+        await RollAsync(released);
+
+        await FormatIsAsync(current, Release.Format);
+        await writer.ExpectNothingLostAsync();
+
+        // Each replaced node leads in turn, so both versions lead a mixed cluster.
+        async Task RollAsync(string[] program)
+        {
+            foreach (var id in _ports.Keys)
+            {
+                await StartAsync(id, program);
+                await AgreeAsync(current);
+                await EventuallyAsync(
+                    async () => await current.LeaderAsync() == id || (await current.Client.TransferLeadershipAsync(id)).Leader == id, $"{id} leads");
+                await writer.ExpectProgressAsync();
+                await HandOverAsync(earlier, current);
+                await HandOverAsync(current, earlier);
+                await AgreeAsync(earlier);
+            }
+        }
+    }
+
+    [EarlierVersionFact]
+    public async Task DataDirectoryOfAReleasedGateway_goesForwardAndBack_withAccountsAuditAndHistory()
+    {
+        var released = await Release.BuildGatewayAsync();
+        await using var gateway = await Gateway.StartVersionAsync(released, "--Archive:IntervalMs", "200");
+        var tokens = new Dictionary<string, string>();
+        await WriteAndVerifyAsync("before-upgrade");
+
+        await gateway.RestartAsync(Paths.GatewayAssembly);
+        await WriteAndVerifyAsync("after-upgrade");
+
+        await gateway.RestartAsync(released);
+        await WriteAndVerifyAsync("after-downgrade");
+
+        async Task WriteAndVerifyAsync(string step)
+        {
+            await AgreeAsync(gateway);
+            await FormatIsAsync(gateway, Release.Format);
+            await gateway.Client.PutAccountAsync(step, ["viewer"]);
+            tokens[step] = (await gateway.Client.IssueTokenAsync(step)).Token;
+            await gateway.PutAsync(step, step);
+            await PostAsync(gateway, "annotations", new { text = step });
+            await ShowsAsync("annotations", step);
+            await ShowsAsync($"audit?resource=kv/{step}", step);
+
+            foreach (var (name, token) in tokens)
+            {
+                using var http = new HttpClient { BaseAddress = gateway.Address };
+                Assert.Equal(name, (await new QuorateClient(http, token).GetKeyAsync(name)).Value?.GetString());
+                Assert.Contains(name, await gateway.Http.GetStringAsync("/api/v1/annotations"));
+                Assert.Contains(name, await gateway.Http.GetStringAsync($"/api/v1/audit?resource=kv/{name}"));
+            }
+
+            Assert.Null((await gateway.Http.GetFromJsonAsync<AuditVerification>("/api/v1/audit/verification", ContractJson.Options))!.Problem);
+        }
+
+        Task ShowsAsync(string path, string text) =>
+            EventuallyAsync(async () => (await gateway.Http.GetStringAsync($"/api/v1/{path}")).Contains(text), $"{path} shows {text}");
+    }
+
+    [EarlierVersionFact]
     public async Task Cluster_goesForwardAndBackWhileItServes_untilTheUpgradeIsFinished()
     {
-        string[] earlier = [await EarlierVersion.BuildNodeAsync()], current = [Paths.NodeAssembly], finishing = [.. current, "--format", $"{EarlierVersion.Format + 1}"];
+        string[] earlier = [await Previous.BuildNodeAsync()], current = [Paths.NodeAssembly], finishing = [.. current, "--format", $"{Previous.Format + 1}"];
         await StartAllAsync(earlier);
         await using var gateway = await Gateway.StartAsync("--members", Members);
         await using var writer = new SteadyWriter(gateway);
-        await FormatIsAsync(gateway, EarlierVersion.Format);
+        await FormatIsAsync(gateway, Previous.Format);
 
         await RollAsync(current, "n1", "n2", "n3");
         await NothingNewIsWrittenAsync();
@@ -34,13 +113,7 @@ public sealed class UpgradeTests : IAsyncLifetime
         await NothingNewIsWrittenAsync();
 
         // The earlier version has to read this one's snapshots as well as its log.
-        await EventuallyAsync(
-            async () =>
-            {
-                await gateway.PutAsync("ballast", Ballast);
-                return _ports.Keys.All(HasSnapshot);
-            },
-            "every node has taken a snapshot");
+        await ForceSnapshotsAsync(gateway);
         await RollAsync(earlier, "n1", "n2", "n3");
 
         await RollAsync(finishing, "n1", "n2");
@@ -49,8 +122,8 @@ public sealed class UpgradeTests : IAsyncLifetime
         await NothingNewIsWrittenAsync();
 
         await RollAsync(finishing, "n3");
-        await FormatIsAsync(gateway, EarlierVersion.Format + 1);
-        (await DefineWorkflowAsync()).EnsureSuccessStatusCode();
+        await FormatIsAsync(gateway, Previous.Format + 1);
+        (await UseNewestFormatAsync(gateway)).EnsureSuccessStatusCode();
         await AllAgreeAsync();
         await writer.ExpectNothingLostAsync();
 
@@ -71,28 +144,22 @@ public sealed class UpgradeTests : IAsyncLifetime
 
         async Task NothingNewIsWrittenAsync()
         {
-            using var refused = await DefineWorkflowAsync();
+            using var refused = await UseNewestFormatAsync(gateway);
             Assert.Equal(HttpStatusCode.ServiceUnavailable, refused.StatusCode);
             Assert.Contains(ErrorCodes.ClusterUpgrading, await refused.Content.ReadAsStringAsync());
             Assert.DoesNotContain("a-new-kind", await ReadLogAsync());
         }
-
-        Task<HttpResponseMessage> DefineWorkflowAsync() => gateway.Http.SendAsync(new(HttpMethod.Put, "/api/v1/workflows/a-new-kind")
-        {
-            Headers = { { "Idempotency-Key", "define" } },
-            Content = JsonContent.Create(new { steps = new[] { new { name = "ship" } } }),
-        });
     }
 
     [EarlierVersionFact]
     public async Task NodesInsideAGateway_keepTheirFormat_untilTheyAreToldToFinish()
     {
-        await StartAllAsync([await EarlierVersion.BuildNodeAsync()]);
-        await ExpectAsync(EarlierVersion.Format, "--members", Members);
+        await StartAllAsync([await Previous.BuildNodeAsync()]);
+        await ExpectAsync(Previous.Format, "--members", Members);
         _nodes.Values.ToList().ForEach(node => node.Kill());
 
-        await ExpectAsync(EarlierVersion.Format, "--data", _data.Path);
-        await ExpectAsync(EarlierVersion.Format + 1, "--data", _data.Path, "--format", $"{EarlierVersion.Format + 1}");
+        await ExpectAsync(Previous.Format, "--data", _data.Path);
+        await ExpectAsync(Previous.Format + 1, "--data", _data.Path, "--format", $"{Previous.Format + 1}");
 
         static async Task ExpectAsync(int format, params string[] arguments)
         {
@@ -108,6 +175,36 @@ public sealed class UpgradeTests : IAsyncLifetime
     {
         await Task.WhenAll(_nodes.Values.Select(node => node.DisposeAsync().AsTask()));
         _data.Dispose();
+    }
+
+    /// <summary>A request that needs today's log format and stores the name <c>a-new-kind</c>. Replace it when there is a new format.</summary>
+    private static Task<HttpResponseMessage> UseNewestFormatAsync(Gateway gateway) => gateway.Http.SendAsync(new(HttpMethod.Put, "/api/v1/workflows/a-new-kind")
+    {
+        Headers = { { "Idempotency-Key", "define" } },
+        Content = JsonContent.Create(new { steps = new[] { new { name = "ship" } } }),
+    });
+
+    /// <summary>One gateway starts a workflow run under a lock and the other finishes both, so each handles what the other wrote.</summary>
+    private static async Task HandOverAsync(Gateway first, Gateway second)
+    {
+        var name = $"handover-{Guid.NewGuid():N}";
+        var grant = await PostAsync(first, $"locks/{name}/acquire", new { owner = "worker", ttlMs = 3_600_000 });
+        await first.Client.PutWorkflowAsync(name, new WorkflowDefinition([new("ship")]));
+        await first.Client.StartRunAsync(name, new StartRunRequest("run"));
+
+        var task = (await PostAsync(second, $"task-queues/{name}/take", new { worker = "worker", leaseMs = 3_600_000 })).GetProperty("task");
+        await PostAsync(second, $"task-queues/{name}/complete", new { fencingToken = task.GetProperty("fencingToken") });
+        await PostAsync(second, $"locks/{name}/release", new { owner = "worker", fencingToken = grant.GetProperty("fencingToken") });
+
+        Assert.Equal("completed", (await first.Client.GetRunAsync(name, "run")).Status);
+    }
+
+    private static async Task<JsonElement> PostAsync(Gateway gateway, string path, object body)
+    {
+        using var response = await gateway.Http.PostAsJsonAsync($"/api/v1/{path}", body);
+        var text = await response.Content.ReadAsStringAsync();
+        Assert.True(response.IsSuccessStatusCode, $"{path}: {text}");
+        return JsonElement.Parse(text);
     }
 
     private static Task AgreeAsync(Gateway gateway) => EventuallyAsync(
@@ -133,6 +230,14 @@ public sealed class UpgradeTests : IAsyncLifetime
 
     /// <summary>Which of the names that the test uses are on the nodes' disks. There are always keys, or grep fails.</summary>
     private Task<string> ReadLogAsync() => LocalServer.RunAsync("grep", "-rahoE", "a-new-kind|steady/000000", _data.Path);
+
+    private Task ForceSnapshotsAsync(Gateway gateway) => EventuallyAsync(
+        async () =>
+        {
+            await gateway.PutAsync("ballast", Ballast);
+            return _ports.Keys.All(HasSnapshot);
+        },
+        "every node has taken a snapshot");
 
     private bool HasSnapshot(string id) =>
         new DirectoryInfo(Path.Combine(_data.Path, id)).EnumerateFiles("*.snap", SearchOption.AllDirectories).Any(file => file.Exists && file.Length > Ballast.Length);

@@ -3,32 +3,45 @@ using System.Formats.Tar;
 
 namespace Quorate.EndToEnd.Harness;
 
-/// <summary>The version before this one, out of the history of the repository.</summary>
-internal static class EarlierVersion
+/// <summary>A version from the history of the repository. Its programs are built on first use and cached in <c>artifacts/earlier</c>.</summary>
+/// <param name="Format">The newest log format that it writes.</param>
+internal sealed record EarlierVersion(string Commit, int Format)
 {
-    public const string Commit = "93e03afe";
-    public const int Format = 5;
+    /// <summary>The latest release.</summary>
+    public static EarlierVersion Release { get; } = new("f9340098", 6);
 
-    /// <summary>Builds its node, unless that is in <c>artifacts</c> already.</summary>
+    /// <summary>The last version with the log format before today's. When a new format is added, this becomes <see cref="Release"/>.</summary>
+    public static EarlierVersion PreviousFormat { get; } = new("93e03afe", 5);
+
     /// <returns>The assembly.</returns>
-    public static async Task<string> BuildNodeAsync()
-    {
-        var folder = Directory.CreateDirectory(Path.Combine(Paths.Repository, "artifacts", "earlier", Commit)).FullName;
-        var built = Path.Combine(folder, "node");
-        if (!Directory.Exists(built))
-        {
-            var (archive, source, output) = (Path.Combine(folder, "source.tar"), Path.Combine(folder, "source"), Path.Combine(folder, "output"));
-            await GitAsync("archive", "--output", archive, Commit, "src/Cluster", "src/Shared", "Directory.Build.props", "Directory.Packages.props");
-            await TarFile.ExtractToDirectoryAsync(archive, Directory.CreateDirectory(source).FullName, overwriteFiles: true);
-            await LocalServer.RunAsync("dotnet", "build", Path.Combine(source, "src/Cluster/Node"), "-c", "Release", "-o", output, "-p:RunAnalyzers=false", "--disable-build-servers");
-            Directory.Move(output, built);
-            Directory.Delete(source, recursive: true);
-        }
+    public Task<string> BuildNodeAsync() => BuildAsync("src/Cluster/Node", "quorate-node.dll");
 
-        return Path.Combine(built, "quorate-node.dll");
-    }
+    /// <returns>The assembly.</returns>
+    public Task<string> BuildGatewayAsync() => BuildAsync("src/Gateway", "Quorate.Gateway.dll");
 
     public static Task<string> GitAsync(params string[] arguments) => LocalServer.RunAsync("git", ["-C", Paths.Repository, .. arguments]);
+
+    /// <summary>The sources stay beside the result: the gateway serves the console's files from there.</summary>
+    private async Task<string> BuildAsync(string project, string assembly)
+    {
+        var source = Directory.CreateDirectory(Path.Combine(Paths.Repository, "artifacts", "earlier", Commit)).FullName;
+        var (archive, built) = (Path.Combine(source, "source.tar"), Path.Combine(source, assembly + ".built"));
+        if (!File.Exists(built))
+        {
+            await GitAsync("archive", "--output", archive, Commit, "src", "deploy", ".editorconfig", ":(glob)*.props");
+            await TarFile.ExtractToDirectoryAsync(archive, source, overwriteFiles: true);
+            File.Delete(archive);
+
+            // Nothing of today's build, in the directories above, may take part.
+            await LocalServer.RunAsync(
+                "dotnet", "build", Path.Combine(source, project), "-c", "Release", "--disable-build-servers", "-noAutoResponse", "-p:RunAnalyzers=false",
+                "-p:ImportDirectoryBuildTargets=false", "-p:EnableSourceControlManagerQueries=false", "-p:ContinuousIntegrationBuild=false",
+                "-p:TreatWarningsAsErrors=false", "-p:NuGetAudit=false");
+            await File.WriteAllTextAsync(built, "");
+        }
+
+        return Path.Combine(Directory.GetDirectories(Path.Combine(source, project, "bin", "Release")).Single(), assembly);
+    }
 }
 
 /// <summary>Skipped in a shallow clone, and in a copy without history.</summary>
@@ -36,13 +49,16 @@ internal sealed class EarlierVersionFactAttribute : FactAttribute
 {
     public EarlierVersionFactAttribute()
     {
-        try
+        foreach (var commit in (string[])[EarlierVersion.Release.Commit, EarlierVersion.PreviousFormat.Commit])
         {
-            Task.Run(() => EarlierVersion.GitAsync("cat-file", "-e", EarlierVersion.Commit)).GetAwaiter().GetResult();
-        }
-        catch (Exception e) when (e is InvalidOperationException or Win32Exception)
-        {
-            Skip = $"git does not find the version before, commit {EarlierVersion.Commit}";
+            try
+            {
+                Task.Run(() => EarlierVersion.GitAsync("cat-file", "-e", commit)).GetAwaiter().GetResult();
+            }
+            catch (Exception e) when (e is InvalidOperationException or Win32Exception)
+            {
+                Skip = $"commit {commit} is not in this clone; 'git fetch --unshallow' fetches it";
+            }
         }
     }
 }
