@@ -1,6 +1,4 @@
 using System.Text.Json;
-using Deque.AxeCore.Commons;
-using Deque.AxeCore.Playwright;
 
 namespace Quorate.EndToEnd;
 
@@ -9,6 +7,7 @@ namespace Quorate.EndToEnd;
 public sealed class AccessibilityTests(SharedGateway shared, Chromium browser)
 {
     private static readonly string[] Grave = ["serious", "critical"];
+    private static readonly string[] ColourRules = ["color-contrast", "link-in-text-block"];
 
     private readonly Gateway _gateway = shared.Gateway;
 
@@ -124,18 +123,28 @@ public sealed class AccessibilityTests(SharedGateway shared, Chromium browser)
         await _gateway.Client.ForceReleaseLockAsync("axe/lock");
     }
 
+    [BrowserTheory]
+    [InlineData("<button></button>", "Light:\nbutton-name")]
+    [InlineData("<style>@media (prefers-color-scheme: dark) { p { color: #eee } }</style><p>Faint text</p>", "Dark:\ncolor-contrast")]
+    public async Task Check_ofAPageWithAViolation_fails(string body, string expected)
+    {
+        await using var tab = await browser.OpenBlankAsync(_gateway.Address);
+        await tab.Page.SetContentAsync($"<html lang=en><title>Test</title><main>{body}</main></html>");
+
+        Assert.Contains(expected, (await Assert.ThrowsAsync<Xunit.Sdk.TrueException>(() => CheckAsync(tab, "test"))).Message);
+    }
+
     /// <summary>In the dark only colours differ.</summary>
     internal static async Task CheckAsync(Tab tab, string page)
     {
-        foreach (var (scheme, rules) in new[] { (ColorScheme.Dark, new RunOnlyOptions { Type = "rule", Values = ["color-contrast", "link-in-text-block"] }), (ColorScheme.Light, null) })
+        foreach (var (scheme, rules) in new[] { (ColorScheme.Dark, ColourRules), (ColorScheme.Light, null) })
         {
             await tab.Page.EmulateMediaAsync(new() { ColorScheme = scheme });
-            await tab.Page.WaitForFunctionAsync("!document.getAnimations().some(each => each.transitionProperty?.endsWith('color'))");
-            var result = await tab.Page.RunAxe(new AxeRunOptions { RunOnly = rules, ResultTypes = [ResultType.Violations] });
-            var grave = result.Violations.Where(violation => Grave.Contains(violation.Impact))
-                .SelectMany(violation => violation.Nodes.Select(node => $"{violation.Id}: {violation.Help}: {node.Html}"))
-                .ToList();
-            Assert.True(grave.Count == 0, $"{page}, {scheme}:\n{string.Join('\n', grave)}");
+            await Deadlines.EventuallyAsync(
+                () => tab.Page.EvaluateAsync<bool>("!document.getAnimations().some(each => each.transitionProperty?.endsWith('color'))"),
+                "the colour transitions have ended");
+            var grave = await Axe.ViolationsAsync(tab, rules, Grave);
+            Assert.True(grave.Length == 0, $"{page}, {scheme}:\n{string.Join('\n', grave)}");
         }
     }
 }

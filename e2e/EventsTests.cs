@@ -17,6 +17,7 @@ public sealed class EventsTests(SharedGateway shared, Chromium browser)
         await Expect(tab.TestId("bus-event")).ToHaveCountAsync(1);
 
         await tab.TestId("event-pause").ClickAsync();
+        await Expect(tab.TestId("event-pause")).ToHaveAttributeAsync("aria-pressed", "true");
         await PublishAsync("tail.two", 2);
         await PublishAsync("tail.three", 3);
         await Expect(tab.TestId("event-new")).ToHaveTextAsync("2 new");

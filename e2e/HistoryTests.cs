@@ -2,19 +2,18 @@ namespace Quorate.EndToEnd;
 
 /// <summary>What happened earlier, and what fires now.</summary>
 [Collection(OwnGatewayCollection.Name)]
-public sealed class HistoryTests(Chromium browser)
+public sealed class HistoryTests(ArchivingGateway shared, Chromium browser) : IClassFixture<ArchivingGateway>
 {
-    private static readonly string[] WithArchive = ["--Archive:Enabled", "true", "--Archive:IntervalMs", "200"];
+    private readonly Gateway _gateway = shared.Gateway;
 
     [BrowserFact]
     public async Task Range_showsChartsWithMarks_andAMarkLeadsToTheLocksAsTheyWere()
     {
-        await using var gateway = await Gateway.StartAsync(WithArchive);
-        var client = gateway.Client;
+        var client = _gateway.Client;
         await client.AcquireLockAsync("orders/settle", new AcquireLockRequest("worker-211", TtlMs: 300_000));
-        await using var tab = await browser.OpenAsync(gateway, "/locks");
+        await using var tab = await browser.OpenAsync(_gateway, "/locks");
         await Deadlines.EventuallyAsync(
-            async () => (await (await gateway.Http.GetAsync($"{Routes.Past}?at={DateTime.UtcNow.AddSeconds(-1):O}")).Content.ReadAsStringAsync()).Contains("worker-211"), "the lock is in a picture");
+            async () => (await (await _gateway.Http.GetAsync($"{Routes.Past}?at={DateTime.UtcNow.AddSeconds(-1):O}")).Content.ReadAsStringAsync()).Contains("worker-211"), "the lock is in a picture");
         await client.AnnotateAsync("checkout deployed");
         await client.ForceReleaseLockAsync("orders/settle");
         await Deadlines.EventuallyAsync(async () => (await client.ListChangesAsync(kind: "lock")).Items.Count == 1, "the archive has it");
@@ -38,9 +37,8 @@ public sealed class HistoryTests(Chromium browser)
     [BrowserFact]
     public async Task Alert_ofARuleWrittenInTheConsole_leadsTheStartPage_andIsAcknowledgedAndSilenced()
     {
-        await using var gateway = await Gateway.StartAsync(WithArchive);
-        await gateway.PutAsync("k", 1);
-        await using var tab = await browser.OpenAsync(gateway, "/alerts?view=rules");
+        await _gateway.PutAsync("k", 1);
+        await using var tab = await browser.OpenAsync(_gateway, "/alerts?view=rules");
         await tab.TestId("rule-add").ClickAsync();
         await Expect(tab.TestId("rule-name")).ToBeFocusedAsync();
         foreach (var (field, text) in new[] { ("name", "any-key"), ("expression", "quorate_keys > 0"), ("seconds", "0"), ("advice", "Delete it.") })

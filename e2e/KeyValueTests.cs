@@ -96,6 +96,7 @@ public sealed class KeyValueTests(SharedGateway shared, Chromium browser)
         await Expect(editor).ToHaveValueAsync("10");
 
         await editor.FillAsync("11");
+        await Expect(tab.TestId("kv-save")).ToBeEnabledAsync();
         await _gateway.PutAsync("conflict/price", 20);
         await Expect(tab.TestId("kv-conflict")).ToContainTextAsync("Somebody else changed the key");
         await Expect(tab.TestId("kv-theirs")).ToHaveTextAsync("20");
@@ -106,6 +107,7 @@ public sealed class KeyValueTests(SharedGateway shared, Chromium browser)
         await Expect(tab.TestId("kv-conflict")).ToHaveCountAsync(0);
 
         await editor.FillAsync("21");
+        await Expect(tab.TestId("kv-save")).ToBeEnabledAsync();
         await _gateway.PutAsync("conflict/price", 30);
         await Expect(tab.TestId("kv-theirs")).ToHaveTextAsync("30");
         await tab.TestId("kv-save").ClickAsync();
@@ -144,6 +146,7 @@ public sealed class KeyValueTests(SharedGateway shared, Chromium browser)
         await using var tab = await browser.OpenAsync(_gateway, "/kv?prefix=merge/&key=merge/limits");
         await Expect(tab.TestId("kv-editor")).ToHaveValueAsync(new System.Text.RegularExpressions.Regex("rate"));
         await tab.TestId("kv-editor").FillAsync("""{"rate": 11, "burst": 5}""");
+        await Expect(tab.TestId("kv-save")).ToBeEnabledAsync();
         await _gateway.PutAsync("merge/limits", new { rate = 10, burst = 9 });
 
         await Expect(tab.TestId("kv-merge-row")).ToHaveCountAsync(2);

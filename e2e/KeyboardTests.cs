@@ -79,9 +79,9 @@ public sealed class KeyboardTests(SharedGateway shared, Chromium browser)
     public async Task Text_typedFasterThanTheCircuitAnswers_losesNoLetter()
     {
         const string Word = "\"the quick brown fox jumps over the lazy dog\"";
-        await _gateway.PutAsync("typing/key", 1);
-        await _gateway.Client.AcquireLockAsync("typing/lock", new AcquireLockRequest("fay", TtlMs: 300_000));
-        await using var tab = await browser.OpenAsync(_gateway, "/kv?prefix=typing/&key=typing/key");
+        await _gateway.PutAsync("letters/key", 1);
+        await _gateway.Client.AcquireLockAsync("letters/lock", new AcquireLockRequest("fay", TtlMs: 300_000));
+        await using var tab = await browser.OpenAsync(_gateway, "/kv?prefix=letters/&key=letters/key");
         var editor = tab.TestId("kv-editor");
         await editor.FillAsync("");
         await editor.PressSequentiallyAsync(Word);
@@ -89,13 +89,13 @@ public sealed class KeyboardTests(SharedGateway shared, Chromium browser)
         await Expect(editor).ToHaveValueAsync(Word);
         await tab.TestId("kv-save").ClickAsync();
         await Expect(tab.TestId("kv-saved")).ToBeVisibleAsync();
-        Assert.Equal(Word.Trim('"'), (await _gateway.Client.GetKeyAsync("typing/key")).Value!.Value.GetString());
+        Assert.Equal(Word.Trim('"'), (await _gateway.Client.GetKeyAsync("letters/key")).Value!.Value.GetString());
 
         await tab.GoAsync("/locks");
         var filter = tab.TestId("table-filter");
-        await filter.PressSequentiallyAsync("typing/lock");
-        await tab.ExpectUrlAsync("filter=typing%2Flock");
-        await Expect(filter).ToHaveValueAsync("typing/lock");
+        await filter.PressSequentiallyAsync("letters/lock");
+        await tab.ExpectUrlAsync("filter=letters%2Flock");
+        await Expect(filter).ToHaveValueAsync("letters/lock");
         await Expect(tab.TestId("lock-row")).ToHaveCountAsync(1);
     }
 

@@ -80,12 +80,7 @@ public sealed class LockWaitsTests(SharedGateway shared, Chromium browser)
                 Assert.False(await tab.TestId(ready).EvaluateAsync<bool>("graph => graph.parentElement.scrollWidth > graph.parentElement.clientWidth"), "the graph scrolls sideways");
             }
 
-            await tab.Page.ScreenshotAsync(new PageScreenshotOptions
-            {
-                Path = Path.Combine(Paths.Screenshots, $"{name}-{look.Name}.png"),
-                Animations = ScreenshotAnimations.Disabled,
-                FullPage = true,
-            });
+            await tab.ShootAsync($"{name}-{look.Name}", fullPage: true);
             Assert.False(await tab.Page.EvaluateAsync<bool>("document.documentElement.scrollWidth > innerWidth"), $"{name} is too wide in {look.Name}");
         }
     }

@@ -12,14 +12,14 @@ public sealed class LocksTests(SharedGateway shared, Chromium browser)
         await tab.MarkAsync();
         var row = tab.Row("lock-row", "door/front");
 
-        var grant = await _gateway.Client.AcquireLockAsync("door/front", new AcquireLockRequest("alice", TtlMs: 55_000));
+        var grant = await _gateway.Client.AcquireLockAsync("door/front", new AcquireLockRequest("alice", TtlMs: 300_000));
         await Expect(row).ToContainTextAsync("alice");
         await Expect(row).ToContainTextAsync(grant.FencingToken.ToString());
         await Expect(row).ToContainTextAsync("held");
 
         var countdown = row.GetByTestId("countdown");
         var first = await Tab.SecondsAsync(countdown);
-        Assert.InRange(first, 1, 55);
+        Assert.InRange(first, 1, 300);
         await Deadlines.EventuallyAsync(async () => await Tab.SecondsAsync(countdown) < first, $"the time to live falls below {first} s");
 
         await _gateway.Client.ReleaseLockAsync("door/front", new ReleaseLockRequest("alice", grant.FencingToken));
@@ -30,7 +30,7 @@ public sealed class LocksTests(SharedGateway shared, Chromium browser)
     [BrowserFact]
     public async Task Lock_forceReleasedInTheDialog_goesToTheWaiter()
     {
-        var grant = await _gateway.Client.AcquireLockAsync("door/back", new AcquireLockRequest("alice", TtlMs: 120_000));
+        var grant = await _gateway.Client.AcquireLockAsync("door/back", new AcquireLockRequest("alice", TtlMs: 300_000));
         var waiting = _gateway.Client.AcquireLockAsync("door/back", new AcquireLockRequest("bob", TtlMs: 60_000, WaitMs: 90_000));
         await using var tab = await browser.OpenAsync(_gateway, "/locks");
         var row = tab.Row("lock-row", "door/back");
@@ -46,6 +46,7 @@ public sealed class LocksTests(SharedGateway shared, Chromium browser)
         var consequences = tab.TestId("confirm-consequences");
         await Expect(consequences).ToContainTextAsync($"alice loses the lock at once and is not told. Its token {grant.FencingToken} no longer counts");
         await Expect(consequences).ToContainTextAsync("bob gets the lock next");
+        await Expect(tab.TestId("confirm-input")).ToBeFocusedAsync();
         await tab.TestId("confirm-reason").FillAsync("alice is on leave");
         await Expect(tab.Dialog.GetByTestId("command")).ToContainTextAsync("X-Reason: alice is on leave");
         await tab.ConfirmAsync(type: "door/back");

@@ -25,19 +25,15 @@ public sealed class OverviewTests(SharedGateway shared, Chromium browser)
     {
         await using var tab = await browser.OpenAsync(_gateway, "/");
         var writes = tab.TestId("writes-chart").Locator("summary b");
-        var stop = false;
-        var writing = Task.Run(async () =>
-        {
-            for (var count = 0; !Volatile.Read(ref stop); count++)
-            {
-                await _gateway.PutAsync("throughput/key", count);
-            }
-        });
 
+        // Concurrent writes commit together, so a burst falls into one or two samples however slow the machine is.
         await Deadlines.EventuallyAsync(
-            async () => Figure(await writes.InnerTextAsync()) >= 10, "the overview shows 10 writes a second or more");
-        Volatile.Write(ref stop, true);
-        await writing;
+            async () =>
+            {
+                await Task.WhenAll(Enumerable.Range(0, 50).Select(number => _gateway.PutAsync("throughput/key", number)));
+                return Figure(await writes.InnerTextAsync()) >= 10;
+            },
+            "the overview shows a burst of writes");
         await Deadlines.EventuallyAsync(
             async () => Figure(await writes.InnerTextAsync()) < 10, "the overview shows less than 10 writes a second again");
     }
@@ -94,7 +90,7 @@ public sealed class OverviewTests(SharedGateway shared, Chromium browser)
         await tab.Page.Mouse.MoveAsync(box.X + (box.Width * 0.9f), box.Y + 30, new() { Steps = 3 });
         await tab.Page.Mouse.UpAsync();
         await Expect(tab.TestId("time-window")).ToBeVisibleAsync();
-        Assert.Matches("from=.+&to=.+", tab.Page.Url);
+        await Expect(tab.Page).ToHaveURLAsync(new Regex("from=.+&to=.+"));
         await Deadlines.EventuallyAsync(
             async () => await charts.EvaluateAllAsync<int>("all => new Set(all.map(chart => chart.dataset.from)).size") == 1,
             "all charts show the same time");
@@ -120,6 +116,9 @@ public sealed class OverviewTests(SharedGateway shared, Chromium browser)
         await _gateway.PutAsync("charts/key", 1);
         var tab = await browser.OpenAsync(_gateway, "/");
         await Expect(tab.TestId("overview-charts").Locator("[data-chart]")).ToHaveCountAsync(4);
+
+        // The arrow keys move over three samples, which a gateway that has just started does not have.
+        await Expect(tab.TestId("overview-charts").Locator("[data-chart]").Nth(1)).ToHaveAttributeAsync("data-instants", new Regex(@"(\S+ ){3}"));
         return tab;
     }
 

@@ -3,44 +3,41 @@ using System.Text.RegularExpressions;
 namespace Quorate.EndToEnd;
 
 [Collection(OwnGatewayCollection.Name)]
-public sealed class RestartTests(Chromium browser)
+public sealed class RestartTests(RestartableGateway shared, Chromium browser) : IClassFixture<RestartableGateway>
 {
-    /// <summary>A tab tries each second, and loads itself again.</summary>
-    private const int ComesBackMs = 30_000;
+    private readonly Gateway _gateway = shared.Gateway;
 
     [BrowserFact]
     public async Task Gateway_thatHangs_isMissedThoughItsConnectionStandsAndNothingLooksLive()
     {
-        await using var gateway = await Gateway.StartAsync();
-        await using var tab = await browser.OpenAsync(gateway, "/locks");
+        await using var tab = await browser.OpenAsync(_gateway, "/locks");
         await tab.ExpectLiveAsync();
 
-        await gateway.HangAsync();
-        await Expect(tab.TestId("reconnect-modal")).ToBeVisibleAsync(new() { Timeout = (float)Deadlines.Condition.TotalMilliseconds });
+        await _gateway.HangAsync();
+        await Expect(tab.TestId("reconnect-modal")).ToBeVisibleAsync();
         await Expect(tab.TestId("reconnect-since")).ToContainTextAsync(new Regex(@"\d\d:\d\d:\d\d"));
         Assert.Equal("\"stale\"", await tab.TestId("freshness").First.EvaluateAsync<string>("mark => getComputedStyle(mark, '::after').content"));
         Assert.Equal("0px", await tab.TestId("freshness").First.EvaluateAsync<string>("mark => getComputedStyle(mark).fontSize"));
 
-        await gateway.WakeAsync();
-        await Expect(tab.TestId("reconnect-modal")).ToBeHiddenAsync(new() { Timeout = (float)Deadlines.Condition.TotalMilliseconds });
+        await _gateway.WakeAsync();
+        await Expect(tab.TestId("reconnect-modal")).ToBeHiddenAsync();
     }
 
     [BrowserFact]
     public async Task Gateway_killedAndStartedAgain_isMissedGreyedAndFoundWithAllData()
     {
-        await using var gateway = await Gateway.StartAsync();
-        await gateway.PutAsync("restart/kept", "still here");
-        await using var tab = await browser.OpenAsync(gateway, "/kv?prefix=restart/");
+        await _gateway.PutAsync("restart/kept", "still here");
+        await using var tab = await browser.OpenAsync(_gateway, "/kv?prefix=restart/");
         await Expect(tab.Row("kv-row", "restart/kept")).ToContainTextAsync("still here");
 
-        await gateway.KillAsync();
+        await _gateway.KillAsync();
         await Expect(tab.TestId("reconnect-modal")).ToBeVisibleAsync();
         await Expect(tab.TestId("reconnect-modal")).ToContainTextAsync("out of date");
         await Expect(tab.Page.Locator("main")).ToHaveCSSAsync("filter", "grayscale(1)");
 
-        await gateway.RestartAsync();
-        Assert.Equal("still here", (await gateway.Client.GetKeyAsync("restart/kept")).Value!.Value.GetString());
-        await Expect(tab.TestId("reconnect-modal")).ToBeHiddenAsync(new() { Timeout = ComesBackMs });
+        await _gateway.RestartAsync();
+        Assert.Equal("still here", (await _gateway.Client.GetKeyAsync("restart/kept")).Value!.Value.GetString());
+        await Expect(tab.TestId("reconnect-modal")).ToBeHiddenAsync();
         await tab.ExpectLiveAsync();
         await Expect(tab.Row("kv-row", "restart/kept")).ToContainTextAsync("still here");
         await Expect(tab.QuorumSentence).ToContainTextAsync("3 of 3 voters healthy");
@@ -49,17 +46,16 @@ public sealed class RestartTests(Chromium browser)
     [BrowserFact]
     public async Task Gateway_startedAgain_whatWasTypedInADialogIsThereWhenItIsOpenedAgain()
     {
-        await using var gateway = await Gateway.StartAsync();
-        await gateway.PutAsync("restart/other", 1);
-        await using var tab = await browser.OpenAsync(gateway, "/events");
+        await _gateway.PutAsync("restart/other", 1);
+        await using var tab = await browser.OpenAsync(_gateway, "/events");
         await tab.TestId("event-publish-open").ClickAsync();
         await tab.TestId("event-topic-input").FillAsync("order.created");
         await tab.TestId("event-payload-input").FillAsync("""{"typed":true}""");
 
-        await gateway.KillAsync();
+        await _gateway.KillAsync();
         await Expect(tab.TestId("reconnect-modal")).ToBeVisibleAsync();
-        await gateway.RestartAsync();
-        await Expect(tab.TestId("reconnect-modal")).ToBeHiddenAsync(new() { Timeout = ComesBackMs });
+        await _gateway.RestartAsync();
+        await Expect(tab.TestId("reconnect-modal")).ToBeHiddenAsync();
         await tab.ExpectLiveAsync();
         await tab.GoAsync("/kv?prefix=restart/&key=restart/other");
         await Expect(tab.TestId("kv-editor")).ToHaveValueAsync("1");
@@ -74,37 +70,35 @@ public sealed class RestartTests(Chromium browser)
     [BrowserFact]
     public async Task Gateway_startedAgain_formsAreAsTheyWereLeft()
     {
-        await using var gateway = await Gateway.StartAsync();
-        await using var rules = await browser.OpenAsync(gateway, "/events?view=routing");
+        await using var rules = await browser.OpenAsync(_gateway, "/events?view=routing");
         await rules.TestId("event-rule-add").ClickAsync();
         await rules.TestId("event-rule-pattern").FillAsync("order.#");
         await rules.TestId("event-rule-target").FillAsync("audit");
         await Expect(rules.TestId("event-routing-save")).ToBeEnabledAsync();
-        await using var queue = await browser.OpenAsync(gateway, "/queues");
+        await using var queue = await browser.OpenAsync(_gateway, "/queues");
         await queue.TestId("queue-create").ClickAsync();
         await queue.TestId("queue-form-name").FillAsync("mail");
         await queue.TestId("queue-form-MaxLength").FillAsync("500");
         Tab[] tabs = [rules, queue];
 
-        await gateway.KillAsync();
+        await _gateway.KillAsync();
         await Task.WhenAll(tabs.Select(tab => Expect(tab.TestId("reconnect-modal")).ToBeVisibleAsync()));
-        await gateway.RestartAsync();
-        await Task.WhenAll(tabs.Select(tab => Expect(tab.TestId("reconnect-modal")).ToBeHiddenAsync(new() { Timeout = ComesBackMs })));
+        await _gateway.RestartAsync();
+        await Task.WhenAll(tabs.Select(tab => Expect(tab.TestId("reconnect-modal")).ToBeHiddenAsync()));
         await Task.WhenAll(tabs.Select(tab => tab.ExpectLiveAsync()));
 
         await Expect(rules.TestId("event-rule-pattern")).ToHaveValueAsync("order.#");
         await Expect(rules.TestId("event-routing-save")).ToBeEnabledAsync();
         await queue.TestId("queue-create").ClickAsync();
         await queue.ConfirmAsync();
-        Assert.Equal(500, (await gateway.Client.GetQueueAsync("mail")).Configuration.MaxLength);
+        Assert.Equal(500, (await _gateway.Client.GetQueueAsync("mail")).Configuration.MaxLength);
     }
 
     [BrowserFact]
     public async Task Gateway_startedAgain_whatWasTypedStaysUnlessSomebodyWroteMeanwhile()
     {
-        await using var gateway = await Gateway.StartAsync();
-        await gateway.PutAsync("restart/typed", 1);
-        await using var tab = await browser.OpenAsync(gateway, "/kv?prefix=restart/&key=restart/typed");
+        await _gateway.PutAsync("restart/typed", 1);
+        await using var tab = await browser.OpenAsync(_gateway, "/kv?prefix=restart/&key=restart/typed");
         await tab.TestId("kv-editor").FillAsync("2");
         await Expect(tab.TestId("kv-save")).ToBeEnabledAsync();
 
@@ -112,24 +106,27 @@ public sealed class RestartTests(Chromium browser)
         await Expect(tab.TestId("kv-editor")).ToHaveValueAsync("2");
         await Expect(tab.TestId("kv-save")).ToBeEnabledAsync();
 
-        await gateway.KillAsync();
+        await _gateway.KillAsync();
         await Expect(tab.TestId("reconnect-modal")).ToBeVisibleAsync();
-        await gateway.RestartAsync();
-        await gateway.PutAsync("restart/typed", 3);
+        await tab.WhileOfflineAsync(async () =>
+        {
+            await _gateway.RestartAsync();
+            await _gateway.PutAsync("restart/typed", 3);
+        });
         await ReloadAsync();
         await Expect(tab.TestId("kv-editor")).ToHaveValueAsync("3");
 
         async Task RestartAsync()
         {
-            await gateway.KillAsync();
+            await _gateway.KillAsync();
             await Expect(tab.TestId("reconnect-modal")).ToBeVisibleAsync();
-            await gateway.RestartAsync();
+            await _gateway.RestartAsync();
             await ReloadAsync();
         }
 
         async Task ReloadAsync()
         {
-            await Expect(tab.TestId("reconnect-modal")).ToBeHiddenAsync(new() { Timeout = ComesBackMs });
+            await Expect(tab.TestId("reconnect-modal")).ToBeHiddenAsync();
             await tab.ExpectLiveAsync();
         }
     }

@@ -118,7 +118,8 @@ public sealed class ScaleTests(Chromium browser, ITestOutputHelper output)
     private static async Task FillAsync(QuorateClient client)
     {
         await ManyAsync(Queues, i => client.PutQueueAsync($"queue/{i:D4}", new QueueConfiguration()));
-        await ManyAsync(Keys, i => client.PutKeyAsync($"key/{i:D5}", Body));
+        await ManyAsync(Keys / Batch, batch => client.RunBatchAsync(
+            new([.. Enumerable.Range(batch * Batch, Batch).Select(i => new Operation.Put($"key/{i:D5}", Body))])));
         await ManyAsync(Locks, i => client.AcquireLockAsync($"lock/{i:D4}", new AcquireLockRequest($"worker-{i % 100}", TtlMs: 600_000)));
         await ManyAsync(Messages / Batch, _ => client.EnqueueAsync(FullQueue, [.. Enumerable.Repeat(new NewQueueMessage(Body), Batch)]));
     }

@@ -1,6 +1,6 @@
 namespace Quorate.EndToEnd;
 
-/// <summary>Every page as people see it, kept under artifacts/screenshots to be looked at; and that no page is wider than its window.</summary>
+/// <summary>No page is wider than its window. With <c>SCREENSHOTS=true</c>, each is saved in artifacts/screenshots.</summary>
 [Collection(OwnGatewayCollection.Name)]
 public sealed class ScreenshotTests(Chromium browser)
 {
@@ -60,7 +60,7 @@ public sealed class ScreenshotTests(Chromium browser)
                     Assert.False(await tab.TestId(ready).EvaluateAsync<bool>("graph => graph.parentElement.scrollWidth > graph.parentElement.clientWidth"), "the graph scrolls sideways");
                 }
 
-                await ShootAsync(tab, $"{name}-{look.Name}.png");
+                await tab.ShootAsync($"{name}-{look.Name}");
                 if (look == Look.Phone && await tab.Page.EvaluateAsync<bool>("[...document.querySelectorAll('table.stacked')].some(table => table.scrollWidth > table.parentElement.clientWidth)"))
                 {
                     tooWide.Add($"a table of {name}");
@@ -74,22 +74,26 @@ public sealed class ScreenshotTests(Chromium browser)
         }
 
         await DialogsAsync(gateway);
-        await ReadmeImagesAsync(gateway);
+        if (Look.WantsPictures)
+        {
+            await ReadmeImagesAsync(gateway);
+        }
+
         Assert.Empty(tooWide);
     }
 
     private async Task DialogsAsync(Gateway gateway)
     {
-        foreach (var look in new[] { Look.Light, Look.Dark, Look.Phone })
+        foreach (var look in Look.All)
         {
             await using var tab = await browser.OpenAsync(gateway, "/faults", look);
             await tab.TestId("node-stop-n2").ClickAsync();
             await Expect(tab.TestId("confirm-reason")).ToBeFocusedAsync();
-            await ShootAsync(tab, $"dialog-{look.Name}.png");
+            await tab.ShootAsync($"dialog-{look.Name}");
             await tab.TestId("confirm-cancel").ClickAsync();
             await tab.TestId("command-palette-open").ClickAsync();
             await Expect(tab.TestId("palette-input")).ToBeFocusedAsync();
-            await ShootAsync(tab, $"palette-{look.Name}.png");
+            await tab.ShootAsync($"palette-{look.Name}");
         }
     }
 
@@ -98,25 +102,22 @@ public sealed class ScreenshotTests(Chromium browser)
         await using var tab = await browser.OpenAsync(gateway, "/");
         await Deadlines.EventuallyAsync(
             async () => (await gateway.Client.GetClusterAsync()).Nodes.Max(node => node.UptimeMs) > SecondsOfLife * 1000, "the demo has run for a while");
-        await KeepAsync(tab, "overview.png");
+        await KeepAsync(tab, "overview");
         await tab.GoAsync("/queues/detail?queue=demo/orders");
         await Expect(tab.TestId("queue-message").First).ToBeVisibleAsync();
-        await KeepAsync(tab, "queue.png");
+        await KeepAsync(tab, "queue");
         await tab.GoAsync("/faults");
         await tab.TestId($"node-stop-{await gateway.LeaderAsync()}").ClickAsync();
         await Expect(tab.TestId("confirm-reason")).ToBeFocusedAsync();
-        await KeepAsync(tab, "consequences.png");
+        await KeepAsync(tab, "consequences");
     }
 
-    private static async Task KeepAsync(Tab tab, string file)
+    private static async Task KeepAsync(Tab tab, string name)
     {
-        await ShootAsync(tab, $"readme-{file}");
-        if (Look.WantsPictures)
+        await tab.ShootAsync($"readme-{name}");
+        if (Look.UpdatesImages)
         {
-            File.Copy(Path.Combine(Paths.Screenshots, $"readme-{file}"), Path.Combine(Paths.Repository, "docs", "images", file), overwrite: true);
+            File.Copy(Path.Combine(Paths.Screenshots, $"readme-{name}.png"), Path.Combine(Paths.Repository, "docs", "images", $"{name}.png"), overwrite: true);
         }
     }
-
-    private static Task ShootAsync(Tab tab, string file) =>
-        tab.Page.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(Paths.Screenshots, file), Animations = ScreenshotAnimations.Disabled });
 }

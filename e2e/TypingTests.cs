@@ -81,8 +81,11 @@ public sealed class TypingTests(SharedGateway shared, Chromium browser)
 
         await tab.Page.EvaluateAsync("window.losing = true");
         await tab.TestId("kv-editor").FillAsync("3");
-        await tab.Page.EvaluateAsync("window.cut()");
-        await Expect(tab.TestId("reconnect-modal")).ToBeVisibleAsync();
+        await tab.WhileOfflineAsync(async () =>
+        {
+            await tab.Page.EvaluateAsync("window.cut()");
+            await Expect(tab.TestId("reconnect-modal")).ToBeVisibleAsync();
+        });
         await Expect(tab.TestId("reconnect-modal")).ToBeHiddenAsync();
         await tab.TestId("kv-save").ClickAsync();
         await Expect(tab.TestId("kv-saved")).ToBeVisibleAsync();

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Deque.AxeCore.Playwright;
 
 namespace Quorate.EndToEnd;
 
@@ -56,11 +55,11 @@ public sealed class WorkflowsTests(SharedGateway shared, Chromium browser)
             {
                 await tab.GoAsync(path);
                 await Expect(tab.TestId(ready).First).ToBeVisibleAsync();
-                await tab.Page.ScreenshotAsync(new() { Path = Path.Combine(Paths.Screenshots, $"workflows-{ready}-{look.Name}.png"), Animations = ScreenshotAnimations.Disabled });
+                await tab.ShootAsync($"workflows-{ready}-{look.Name}");
                 Assert.False(await tab.Page.EvaluateAsync<bool>("document.documentElement.scrollWidth > innerWidth"), $"{path} is too wide");
                 if (look == Look.Chinese)
                 {
-                    Assert.Empty((await tab.Page.RunAxe()).Violations.Select(found => $"{path}: {found.Id} {found.Nodes[0].Html}"));
+                    Assert.Empty((await Axe.ViolationsAsync(tab)).Select(found => $"{path}: {found}"));
                 }
             }
         }

@@ -17,6 +17,12 @@ public sealed class Chromium : IAsyncLifetime
         Environment.GetEnvironmentVariable("CHROMIUM_PATH") ?? "", "/usr/bin/chromium-headless-shell", "/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome",
     ];
 
+    /// <summary>
+    /// <c>QUORATE_TEST_LATENCY_MS</c> delays every message from a page to its circuit. That reproduces the failures of a test
+    /// that continues before the server has processed a click or an input.
+    /// </summary>
+    private static readonly string? Latency = Environment.GetEnvironmentVariable("QUORATE_TEST_LATENCY_MS");
+
     private IPlaywright? _playwright;
     private IBrowser? _browser;
 
@@ -82,6 +88,14 @@ public sealed class Chromium : IAsyncLifetime
         if (look.Language is { } language)
         {
             await context.AddCookiesAsync([new Cookie { Name = "quorate-language", Value = language, Url = address.ToString() }]);
+        }
+
+        if (!string.IsNullOrEmpty(Latency))
+        {
+            await context.AddInitScriptAsync($$"""
+                const send = WebSocket.prototype.send;
+                WebSocket.prototype.send = function (data) { setTimeout(() => send.call(this, data), {{int.Parse(Latency)}}); };
+                """);
         }
 
         context.SetDefaultTimeout((float)Deadlines.Condition.TotalMilliseconds);

@@ -3,9 +3,12 @@ namespace Quorate.EndToEnd.Harness;
 /// <summary>How long a test waits for what should happen soon; generous, because a busy machine is not a defect.</summary>
 internal static class Deadlines
 {
-    public static readonly TimeSpan Condition = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan Condition = TimeSpan.FromSeconds(60);
 
-    public static readonly TimeSpan ProcessStart = TimeSpan.FromSeconds(60);
+    public static readonly TimeSpan ProcessStart = TimeSpan.FromSeconds(120);
+
+    /// <summary>For a shell script, which may pack, restore and build.</summary>
+    public static readonly TimeSpan Script = TimeSpan.FromMinutes(8);
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 

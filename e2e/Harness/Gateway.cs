@@ -6,6 +6,9 @@ namespace Quorate.EndToEnd.Harness;
 /// <summary>A gateway with its embedded cluster: a real process, a port and a data directory of its own, and a client for it.</summary>
 internal sealed class Gateway : IAsyncDisposable
 {
+    /// <summary>Arguments for tests that expect the leader to stay: with the defaults, a 250 ms stall of a busy machine causes an election.</summary>
+    public static readonly string[] StableLeader = ["--Cluster:HeartbeatMs", "250", "--Cluster:ElectionTimeoutMs", "1500-2500"];
+
     private readonly TempDirectory _directory = new();
     private readonly string[] _arguments;
     private readonly string _data;

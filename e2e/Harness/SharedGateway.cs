@@ -2,14 +2,34 @@
 
 namespace Quorate.EndToEnd.Harness;
 
-/// <summary>One gateway for all tests that leave its nodes alone; each test uses names of its own.</summary>
-public sealed class SharedGateway : IAsyncLifetime
+/// <summary>One gateway for a collection or a class. Each test uses names of its own and leaves three healthy voters.</summary>
+public class SharedGateway : IAsyncLifetime
 {
     internal Gateway Gateway { get; private set; } = null!;
 
-    public async Task InitializeAsync() => Gateway = await Gateway.StartAsync();
+    public async Task InitializeAsync() => Gateway = await StartAsync();
 
     public async Task DisposeAsync() => await Gateway.DisposeAsync();
+
+    private protected virtual Task<Gateway> StartAsync() => Gateway.StartAsync(Gateway.StableLeader);
+}
+
+/// <summary>With the default settings, so sign-in is required.</summary>
+public sealed class SignInGateway : SharedGateway
+{
+    private protected override Task<Gateway> StartAsync() => Gateway.StartAsDeliveredAsync();
+}
+
+/// <summary>With an archive that is written five times a second.</summary>
+public sealed class ArchivingGateway : SharedGateway
+{
+    private protected override Task<Gateway> StartAsync() => Gateway.StartAsync("--Archive:Enabled", "true", "--Archive:IntervalMs", "200");
+}
+
+/// <summary>On a port outside the ephemeral range, where another process could take it between a kill and the restart.</summary>
+public sealed class RestartableGateway : SharedGateway
+{
+    private protected override Task<Gateway> StartAsync() => Gateway.StartAsync("--urls", $"http://127.0.0.1:{FreePort.Next()}");
 }
 
 /// <summary>Tests that share one gateway and one browser.</summary>
@@ -19,7 +39,7 @@ public sealed class SharedCollection : ICollectionFixture<SharedGateway>, IColle
     public const string Name = "one gateway for all";
 }
 
-/// <summary>Tests that break things: they share a browser, and each runs a gateway of its own.</summary>
+/// <summary>Tests that break things: they share a browser, and each test or class runs a gateway of its own.</summary>
 [CollectionDefinition(Name)]
 public sealed class OwnGatewayCollection : ICollectionFixture<Chromium>
 {

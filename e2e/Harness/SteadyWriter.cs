@@ -7,6 +7,9 @@ internal sealed class SteadyWriter : IAsyncDisposable
 {
     private const int Progress = 10;
 
+    /// <summary>Without a pause, the writer takes a core away from the cluster under test.</summary>
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
+
     private readonly Gateway _gateway;
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _writing;
@@ -61,6 +64,7 @@ internal sealed class SteadyWriter : IAsyncDisposable
             {
                 await _gateway.PutAsync(Key(_acknowledged), _acknowledged);
                 _acknowledged++;
+                await Task.Delay(Pause);
             }
             catch (QuorateException exception) when (exception.Code == ErrorCodes.NoQuorum)
             {

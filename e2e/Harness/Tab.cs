@@ -80,6 +80,19 @@ internal sealed partial class Tab : IAsyncDisposable
         await Expect(Dialog).ToHaveCountAsync(0);
     }
 
+    /// <summary>Saves a screenshot if <see cref="Look.WantsPictures"/>. No test compares screenshots.</summary>
+    public Task ShootAsync(string name, bool fullPage = false) => Look.WantsPictures
+        ? Page.ScreenshotAsync(new() { Path = Path.Combine(Paths.Screenshots, $"{name}.png"), Animations = ScreenshotAnimations.Disabled, FullPage = fullPage })
+        : Task.CompletedTask;
+
+    /// <summary>Runs an action while the page can open no new connection, so that it cannot reconnect before the action ends.</summary>
+    public async Task WhileOfflineAsync(Func<Task> action)
+    {
+        await _context.SetOfflineAsync(true);
+        await action();
+        await _context.SetOfflineAsync(false);
+    }
+
     /// <summary>Seconds in a duration as the console writes them, such as <c>1 m 12 s</c>.</summary>
     public static async Task<int> SecondsAsync(ILocator duration)
     {
@@ -90,11 +103,26 @@ internal sealed partial class Tab : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         var broken = !Page.IsClosed && await Page.Locator("#blazor-error-ui").IsVisibleAsync();
+        var faults = _faults.ToArray();
+        await EndCircuitAsync();
         await _context.DisposeAsync();
         if (!ExpectsFaults)
         {
-            Assert.Empty(_faults);
+            Assert.Empty(faults);
             Assert.False(broken, "The page shows that its circuit broke.");
+        }
+    }
+
+    /// <summary>A page that is closed without being left keeps its circuit on the gateway for 3 minutes, where it follows every live topic.</summary>
+    private async Task EndCircuitAsync()
+    {
+        try
+        {
+            await Page.GotoAsync("about:blank");
+        }
+        catch (PlaywrightException)
+        {
+            // The page is closed or is reloading, which also ends its circuit.
         }
     }
 

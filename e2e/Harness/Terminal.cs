@@ -44,7 +44,7 @@ public sealed class Terminal : IAsyncLifetime
                 ["QUORATE_TOKEN"] = gateway?.Token,
             },
         })!;
-        await Task.WhenAny(shell.WaitForExitAsync(), Task.Delay(TimeSpan.FromMinutes(3)));
+        await Task.WhenAny(shell.WaitForExitAsync(), Task.Delay(Deadlines.Script));
         shell.Kill(entireProcessTree: true);
         var output = await File.ReadAllTextAsync(Path.Combine(home.Path, ".out"));
         Assert.True(shell is { HasExited: true, ExitCode: 0 }, output + await File.ReadAllTextAsync(Path.Combine(home.Path, ".errors")));
