@@ -13,7 +13,7 @@ public sealed class ClusterClientTests : IAsyncDisposable
     private readonly ScriptedLink _second = new("n2");
     private readonly ClusterClient _client;
 
-    public ClusterClientTests() => _client = new ClusterClient([_first, _second], new ClusterClientOptions { Timeout = TimeSpan.FromSeconds(30) });
+    public ClusterClientTests() => _client = new ClusterClient([_first, _second], new ClusterClientOptions { Timeout = 2 * Eventually.Deadline });
 
     public async ValueTask DisposeAsync() => await _client.DisposeAsync();
 
@@ -101,14 +101,14 @@ public sealed class ClusterClientTests : IAsyncDisposable
             TermStart(index: 3, term: 2, "n2"));
 
         Assert.Empty(_second.Proposals);
-        Assert.IsType<CommandResult.KvWritten>(await write.WaitAsync(TimeSpan.FromSeconds(10)));
+        Assert.IsType<CommandResult.KvWritten>(await write.WaitAsync(Eventually.Deadline));
     }
 
     [Fact]
     public async Task Execute_bytes_under_way_are_reached_refuses_until_one_is_answered()
     {
         var link = new ScriptedLink("n1");
-        await using var client = new ClusterClient([link], new ClusterClientOptions { Timeout = TimeSpan.FromSeconds(30), MaxPendingBytes = 1000 });
+        await using var client = new ClusterClient([link], new ClusterClientOptions { Timeout = 2 * Eventually.Deadline, MaxPendingBytes = 1000 });
         link.Lead(term: 1);
         link.Deliver(TermStart(index: 1, term: 1, "n1"));
         var first = Write();
@@ -116,7 +116,7 @@ public sealed class ClusterClientTests : IAsyncDisposable
         await Assert.ThrowsAsync<OverloadedException>(Write);
 
         link.Deliver(new Entry(new Term(1), new LogIndex(2), HlcTimestamp.FromUnixMs(2), EntryKind.Command, link.Proposals[0].Command));
-        await first.WaitAsync(TimeSpan.FromSeconds(10));
+        await first.WaitAsync(Eventually.Deadline);
         _ = Write();
         Assert.Equal(3, link.Proposals.Count);
         await Assert.ThrowsAsync<OverloadedException>(Write);
@@ -128,7 +128,7 @@ public sealed class ClusterClientTests : IAsyncDisposable
     public async Task Execute_LargeWritesFillTheRoom_RenewalsAreStillTaken()
     {
         var link = new ScriptedLink("n1");
-        await using var client = new ClusterClient([link], new ClusterClientOptions { Timeout = TimeSpan.FromSeconds(30), MaxPendingBytes = 100_000, MaxPendingWrites = 8 });
+        await using var client = new ClusterClient([link], new ClusterClientOptions { Timeout = 2 * Eventually.Deadline, MaxPendingBytes = 100_000, MaxPendingWrites = 8 });
         link.Lead(term: 1);
         link.Deliver(TermStart(index: 1, term: 1, "n1"));
         _ = Write(100_000);

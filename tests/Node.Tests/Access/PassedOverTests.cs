@@ -16,7 +16,7 @@ public sealed class PassedOverTests : IAsyncDisposable
 
     public PassedOverTests()
     {
-        _client = new ClusterClient([_link], new ClusterClientOptions { Timeout = TimeSpan.FromSeconds(30) });
+        _client = new ClusterClient([_link], new ClusterClientOptions { Timeout = 2 * Eventually.Deadline });
         _link.Lead(term: 1);
         Append(EntryKind.TermStart, RaftDataCodec.Encode(new TermStart(new NodeId("n1"), ElectionCause.Timeout, [], 0)), delivered: true);
     }
@@ -32,7 +32,7 @@ public sealed class PassedOverTests : IAsyncDisposable
 
         _link.Restore(Copy());
 
-        var error = await Assert.ThrowsAsync<NoQuorumException>(() => dequeue.WaitAsync(TimeSpan.FromSeconds(10)));
+        var error = await Assert.ThrowsAsync<NoQuorumException>(() => dequeue.WaitAsync(Eventually.Deadline));
         Assert.True(error.MayHaveHappened);
     }
 
@@ -45,7 +45,7 @@ public sealed class PassedOverTests : IAsyncDisposable
 
         _link.Restore(Copy());
 
-        Assert.Single(Assert.IsType<QueueResult.Delivered>(await dequeue.WaitAsync(TimeSpan.FromSeconds(10))).Messages);
+        Assert.Single(Assert.IsType<QueueResult.Delivered>(await dequeue.WaitAsync(Eventually.Deadline)).Messages);
     }
 
     [Fact]
@@ -59,7 +59,7 @@ public sealed class PassedOverTests : IAsyncDisposable
 
         _link.Restore(Copy());
 
-        await Assert.ThrowsAsync<NoQuorumException>(() => acquire.WaitAsync(TimeSpan.FromSeconds(10)));
+        await Assert.ThrowsAsync<NoQuorumException>(() => acquire.WaitAsync(Eventually.Deadline));
     }
 
     [Fact]
@@ -73,7 +73,7 @@ public sealed class PassedOverTests : IAsyncDisposable
         Assert.False(acquire.IsCompleted);
         Others(new LockForceRelease("lock"), delivered: true);
 
-        Assert.IsType<CommandResult.LockGranted>(await acquire.WaitAsync(TimeSpan.FromSeconds(10)));
+        Assert.IsType<CommandResult.LockGranted>(await acquire.WaitAsync(Eventually.Deadline));
     }
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class PassedOverTests : IAsyncDisposable
 
         _link.Restore(Copy());
 
-        Assert.Equal(2, Assert.IsType<CommandResult.KvWritten>(await write.WaitAsync(TimeSpan.FromSeconds(10))).Revision);
+        Assert.Equal(2, Assert.IsType<CommandResult.KvWritten>(await write.WaitAsync(Eventually.Deadline)).Revision);
     }
 
     /// <summary>A request of this client that is applied, and waits.</summary>

@@ -14,7 +14,7 @@ internal sealed class RawClient : IDisposable
 
     public RawClient(QuorateNode node)
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { ReceiveTimeout = 10_000 };
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { ReceiveTimeout = 60_000 };
         socket.Connect(node.EndPoint);
         _stream = new NetworkStream(socket, ownsSocket: true);
         Handshake.Dial(_stream, ConnectionPurpose.Client, new NodeId("raw"), node.Id, secret: null);

@@ -54,7 +54,7 @@ public class PulseTests
                 continue;
             }
 
-            await next.WaitAsync(TimeSpan.FromSeconds(10));
+            await next.WaitAsync(Eventually.Deadline);
         }
 
         speaker.Join();

@@ -6,6 +6,7 @@ using Quorate.Node.Transport;
 
 namespace Quorate.Node.Tests.Processes;
 
+[Trait("Category", "Slow")]
 public sealed class FailoverTests
 {
     [Fact]

@@ -3,6 +3,7 @@ using Quorate.Node.Access;
 
 namespace Quorate.Node.Tests.Processes;
 
+[Trait("Category", "Slow")]
 public sealed class FormatProcessTests
 {
     [Fact]

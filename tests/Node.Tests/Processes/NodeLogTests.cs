@@ -3,6 +3,7 @@ using Quorate.Node.Tests.Access;
 namespace Quorate.Node.Tests.Processes;
 
 /// <summary>What an operator reads.</summary>
+[Trait("Category", "Slow")]
 public sealed class NodeLogTests
 {
     private static readonly string[] Faults = [" warn: ", " fail: ", " crit: "];

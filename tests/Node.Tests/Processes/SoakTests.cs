@@ -5,6 +5,7 @@ namespace Quorate.Node.Tests.Processes;
 
 /// <summary>The soak of real processes, short. Longer: <c>./soak.sh</c>.</summary>
 [Collection(Alone.Name)]
+[Trait("Category", "Slow")]
 public sealed class SoakTests(ITestOutputHelper output)
 {
     private const int Rounds = 10;

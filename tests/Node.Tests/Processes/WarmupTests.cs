@@ -2,6 +2,7 @@ using Quorate.Node.Commands;
 
 namespace Quorate.Node.Tests.Processes;
 
+[Trait("Category", "Slow")]
 public sealed class WarmupTests
 {
     [Fact]

@@ -250,7 +250,7 @@ public sealed class HandshakeTests
 
     private static Socket Dial(TestNode node)
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { ReceiveTimeout = 10_000 };
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { ReceiveTimeout = 60_000 };
         socket.Connect(new IPEndPoint(IPAddress.Loopback, node.Port));
         return socket;
     }

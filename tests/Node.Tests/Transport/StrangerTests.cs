@@ -22,7 +22,7 @@ public sealed class StrangerTests
         using var strangers = new Strangers(a.Transport.LocalEndPoint, count: 400);
 
         TestNode.Join(a, b);
-        using var client = new Socket(SocketType.Stream, ProtocolType.Tcp) { ReceiveTimeout = 10_000 };
+        using var client = new Socket(SocketType.Stream, ProtocolType.Tcp) { ReceiveTimeout = 60_000 };
         client.Connect(a.Transport.LocalEndPoint);
         using var stream = new NetworkStream(client);
         Handshake.Dial(stream, ConnectionPurpose.Client, new NodeId("gateway"), a.Id, secret: null);
@@ -233,7 +233,7 @@ public sealed class StrangerTests
     /// <summary>Why the node does not take somebody who says this of himself.</summary>
     private static HandshakeRefusal? Refusal(QuorateNode node, PeerCard card)
     {
-        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { ReceiveTimeout = 10_000 };
+        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { ReceiveTimeout = 60_000 };
         socket.Connect(node.EndPoint);
         using var stream = new NetworkStream(socket);
         return Assert.Throws<HandshakeException>(() => Handshake.Dial(stream, ConnectionPurpose.Peer, card, node.Id, secret: null)).Refusal;
@@ -251,7 +251,7 @@ public sealed class StrangerTests
         /// <param name="listensAt">Where it says that it can be reached; empty: it does not say.</param>
         public RawPeer(IPEndPoint address, NodeId from, NodeId to, ConnectionPurpose purpose, string listensAt = "")
         {
-            var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { ReceiveTimeout = 10_000 };
+            var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { ReceiveTimeout = 60_000 };
             socket.Connect(address);
             _stream = new NetworkStream(socket, ownsSocket: true);
 
