@@ -19,6 +19,14 @@ internal sealed class Authenticator(string origin) : IDisposable
     private string _user = "";
     private uint _count;
 
+    /// <summary>A device with a passkey that is already registered.</summary>
+    public Authenticator(string origin, ECParameters key, byte[] id, string user)
+        : this(origin)
+    {
+        _key.ImportParameters(key);
+        (_id, _user) = (id, user);
+    }
+
     /// <summary>What <c>navigator.credentials.create</c> answers.</summary>
     public string Create(JsonElement options)
     {

@@ -15,7 +15,11 @@ internal static class GoldenData
     /// <summary>Length of a file whose end was reserved and never written: the archive has only what comes before.</summary>
     private const string Reserved = "reserved";
 
-    public static string PathOf(string version, string file) => Path.Combine(AppContext.BaseDirectory, "Golden", version, file);
+    private static readonly string Root = Path.Combine(AppContext.BaseDirectory, "Golden");
+
+    public static IEnumerable<string> Versions => new DirectoryInfo(Root).EnumerateDirectories().Select(folder => folder.Name).Order(StringComparer.Ordinal);
+
+    public static string PathOf(string version, string file) => Path.Combine(Root, version, file);
 
     public static void Unpack(string version, string name, string directory)
     {
@@ -47,7 +51,7 @@ internal static class GoldenData
         return fromLogAlone ? (Apply(new ClusterState(), entries), entries) : (Apply(state, raft.Entries), entries);
     }
 
-    private static ClusterState Apply(ClusterState state, IEnumerable<Entry> entries)
+    public static ClusterState Apply(ClusterState state, IEnumerable<Entry> entries)
     {
         foreach (var entry in entries)
         {

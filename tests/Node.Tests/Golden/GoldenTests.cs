@@ -13,14 +13,12 @@ public sealed class GoldenTests : IDisposable
 {
     private readonly TempDirectory _data = new();
 
-    public static TheoryData<string, string, string> Directories => new()
-    {
-        { "0.1", "cluster", "n1" },
-        { "0.1", "cluster", "n2" },
-        { "0.1", "cluster", "n3" },
-        { "0.1", "regions", "eu/n1" },
-        { "0.1", "regions", "us/n1" },
-    };
+    public static TheoryData<string> Versions => [.. GoldenData.Versions];
+
+    public static TheoryData<string, string, string> Directories =>
+        InEachVersion(("cluster", "n1"), ("cluster", "n2"), ("cluster", "n3"), ("regions", "eu/n1"), ("regions", "us/n1"));
+
+    public static TheoryData<string, string, string> Backups => InEachVersion(("cluster", "n1"), ("regions", "eu/n1"));
 
     [Theory]
     [MemberData(nameof(Directories))]
@@ -44,19 +42,19 @@ public sealed class GoldenTests : IDisposable
         AssertHolds(version, name, node, StateListing.Of(state, log));
     }
 
-    [Fact]
-    public void Open_FollowerOfAnEarlierVersion_HasEverythingThatItTook()
+    [Theory]
+    [MemberData(nameof(Versions))]
+    public void Open_FollowerOfAnEarlierVersion_HasEverythingThatItTook(string version)
     {
-        GoldenData.Unpack("0.1", "cluster", _data.Path);
+        GoldenData.Unpack(version, "cluster", _data.Path);
 
         using var follower = ReplicaStore.Open(_data.Sub("followers/reader-1"), NullLogger.Instance);
 
-        ListingDifference.AssertNone(File.ReadAllText(GoldenData.PathOf("0.1", "cluster-reader-1.json")), follower.Read(state => StateListing.Of(state, [])));
+        AssertMatches(GoldenData.PathOf(version, "cluster-reader-1.json"), follower.Read(state => StateListing.Of(state, [])));
     }
 
     [Theory]
-    [InlineData("0.1", "cluster", "n1")]
-    [InlineData("0.1", "regions", "eu/n1")]
+    [MemberData(nameof(Backups))]
     public void Restore_BackupOfAnEarlierVersion_HasEverythingThatWasWritten(string version, string name, string node)
     {
         GoldenData.Unpack(version, name, _data.Path);
@@ -67,7 +65,17 @@ public sealed class GoldenTests : IDisposable
         Assert.Equal(ExitCode.Fine, RestoreCommand.Run(GoldenData.PathOf(version, name + ".snapshot"), restored, output));
         Assert.Equal(ExitCode.Fine, VerifyCommand.Run(restored, output));
 
-        AssertHolds(version, name, node, StateListing.Of(GoldenData.Open(restored).State, log));
+        var state = GoldenData.Open(restored).State;
+        if (state.AppliedIndex >= log[^1].Index)
+        {
+            AssertHolds(version, name, node, StateListing.Of(state, log));
+            return;
+        }
+
+        // The log continues behind this backup. Another test compares the results of its entries with the listing.
+        var before = log.Where(entry => entry.Index <= state.AppliedIndex).ToList();
+        Assert.InRange(log.Count - before.Count, 1, 10);
+        ListingDifference.AssertNone(StateListing.Of(GoldenData.Apply(new(), before), before), StateListing.Of(state, before));
     }
 
     [Fact]
@@ -91,6 +99,28 @@ public sealed class GoldenTests : IDisposable
     {
         // The nodes of one cluster hold the same.
         var listing = GoldenData.PathOf(version, node.Split('/') is [var region, _] ? $"{name}-{region}.json" : $"{name}.json");
+        AssertMatches(listing, actual, sections);
+    }
+
+    private static void AssertMatches(string listing, string actual, params string[] sections)
+    {
+        if (!File.Exists(listing))
+        {
+            File.WriteAllText(listing + ".new", actual);
+            Assert.Fail($"There is no listing for this data. README.md describes how to commit {listing}.new.");
+        }
+
         ListingDifference.AssertNone(File.ReadAllText(listing), actual, sections);
+    }
+
+    private static TheoryData<string, string, string> InEachVersion(params (string Name, string Node)[] directories)
+    {
+        var rows = new TheoryData<string, string, string>();
+        foreach (var version in GoldenData.Versions)
+        {
+            Array.ForEach(directories, directory => rows.Add(version, directory.Name, directory.Node));
+        }
+
+        return rows;
     }
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using Quorate.Core.Raft;
 using Quorate.Core.StateMachine;
+using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Cache;
 using Quorate.Core.StateMachine.Locks;
 using Quorate.Core.StateMachine.Queues;
@@ -48,6 +49,16 @@ internal static class StateListing
         Section("followers", state.Sync.Followers.Select(follower => (follower.Id, (object?)follower)).Prepend(("", new { state.Sync.Retention, state.Sync.First, state.Sync.Last })));
         Section("changes", state.Sync.After(0).Select(change => ($"{change.Sequence}", (object?)change)));
         Regions(state);
+        Section("format", [("", state.Formats.Version)]);
+        Section("counters", state.Counters.Range("").Select(counter => (counter.Name, (object?)counter)));
+        Section("limits", state.Limits.Range("").Select(limit => (
+            limit.Name, (object?)new { limit, Uses = state.Limits.Uses(limit, default).Select(use => new { use.Key, use.Shares }) })));
+        Section("barriers", state.Barriers.Range("").Select(barrier => (barrier.Name, (object?)barrier)));
+        Section("access", Enum.GetValues<AccessKind>().SelectMany(state.Access.All).Select(entry => ($"{entry.Kind} {entry.Name}", (object?)entry)));
+        Section("approvals and proposals", state.Approvals.All().Select(approval => ($"{approval.Id}", (object?)approval)));
+        Section("gateway records", state.GatewayRecords.Range("").Select(record => (record.Name, (object?)record)));
+        Section("workflows", state.Workflows.Range("").Select(workflow => (workflow.Name, (object?)workflow)));
+        Section("runs", state.Workflows.Runs("").Select(run => ($"{run.Workflow.Name} {run.Id}", (object?)run)));
         return text.Append("\"end\": {}\n}\n").ToString();
 
         void Section(string name, IEnumerable<(string Name, object? Item)> items) => text.Append(CultureInfo.InvariantCulture, $"\"{name}\": {{")

@@ -1,0 +1,141 @@
+using System.Diagnostics;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorate.Node.Tests.Golden;
+
+namespace Quorate.Gateway.Tests.Compatibility;
+
+/// <summary>
+/// The golden data of one release (tests/Node.Tests/Golden), and a gateway that runs on it. The clock of each gateway continues one minute after the
+/// data was written, so that tokens, silences and history are as old in any year as they were then. Leases do not depend on a wall clock.
+/// </summary>
+internal sealed class ReleasedData(string release) : IAsyncDisposable
+{
+    private const string FactsFile = "cluster-facts.json";
+
+    /// <summary>Members that depend on the time of the request or on the process, and the end of the last term. GoldenTests compares their sources.</summary>
+    private static readonly string[] Volatile =
+    [
+        "expiresAt", "expiresInMs", "waitUntil", "dueAt", "invitedUntil", "movedAt", "lastSeen", "oldestAgeMs", "rates", "recentDepths", "layer",
+        "used", "held", "to",
+    ];
+
+    private readonly DirectoryInfo _scratch = Directory.CreateTempSubdirectory("quorate-released-");
+    private readonly List<CompatibilityGateway> _gateways = [];
+
+    public static IEnumerable<string> Releases => GoldenData.Versions.Where(version => File.Exists(GoldenData.PathOf(version, FactsFile)));
+
+    /// <summary>Credentials and checksums that the writer recorded.</summary>
+    public JsonElement Facts { get; } = JsonElement.Parse(File.ReadAllText(GoldenData.PathOf(release, FactsFile)));
+
+    public CompatibilityGateway Gateway { get; private set; } = null!;
+
+    public ApiClient Admin { get; private set; } = null!;
+
+    /// <summary>The responses to the requests in <c>cluster-responses.json</c>, read before any test changed the state.</summary>
+    public string StateAtStart { get; private set; } = "";
+
+    public string Token(string name) => Facts.GetProperty("tokens").GetProperty(name).GetString()!;
+
+    public async Task OpenAsync()
+    {
+        Gateway = await StartAsync(Unpack("cluster"), "--Replication:Followers=reader-1", "--Approvals:Operations=purgeQueue", "--Archive:IntervalMs=200");
+        await Gateway.AwaitQuorumAsync();
+        Admin = Gateway.Api(Token("admin"));
+        StateAtStart = await ReplayAsync("cluster-responses.json", Admin);
+    }
+
+    public async Task<CompatibilityGateway> StartAsync(string directory, params string[] settings)
+    {
+        var clock = new ContinuedClock(Facts.GetProperty("writtenAt").GetDateTimeOffset().AddMinutes(1));
+        _gateways.Add(await CompatibilityGateway.StartAsync(directory, clock, settings));
+        return _gateways[^1];
+    }
+
+    public string NewDirectory() => _scratch.CreateSubdirectory(Path.GetRandomFileName()).FullName;
+
+    public string Unpack(string name)
+    {
+        var directory = NewDirectory();
+        GoldenData.Unpack(release, name, directory);
+        return directory;
+    }
+
+    /// <summary>Sends the requests of a recording again.</summary>
+    public async Task<string> ReplayAsync(string recording, ApiClient api)
+    {
+        var responses = new JsonObject();
+        foreach (var (path, recorded) in Read(recording))
+        {
+            var response = responses[path] = JsonNode.Parse((await api.GetAsync(path)).Ok().Text)!;
+
+            // An alert that fires after the start is dated back to its cause, which can be within the recorded period.
+            response["items"]?.AsArray().RemoveAll(item => item!["topic"]?.GetValue<string>() == "system.alert.fired"
+                && !recorded!["items"]!.AsArray().Any(known => JsonNode.DeepEquals(known, item)));
+        }
+
+        return Stored(responses).ToJsonString();
+    }
+
+    public void AssertSame(string recording, string replayed) => ListingDifference.AssertNone(Stored(Read(recording)).ToJsonString(), replayed);
+
+    /// <summary>Runs today's <c>quorate</c> with its contexts in <paramref name="home"/>.</summary>
+    public static async Task<string> RunCliAsync(string home, params string[] arguments)
+    {
+        var start = new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "quorate.dll"), .. arguments])
+        {
+            Environment = { ["QUORATE_HOME"] = home, ["QUORATE_URL"] = null, ["QUORATE_TOKEN"] = null },
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        using var process = Process.Start(start)!;
+        var (output, errors) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
+        await process.WaitForExitAsync();
+        Assert.True(process.ExitCode == 0, $"quorate exited with {process.ExitCode}: {await errors}");
+        return await output;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Task.WhenAll(_gateways.Select(gateway => gateway.DisposeAsync().AsTask()));
+        _scratch.Delete(recursive: true);
+    }
+
+    /// <summary>Removes what is not stored data: volatile members, and built-in roles and alert rules.</summary>
+    private static JsonNode Stored(JsonNode node)
+    {
+        if (node is JsonObject members)
+        {
+            Array.ForEach(Volatile, name => members.Remove(name));
+            members.Select(member => member.Value).OfType<JsonNode>().ToList().ForEach(value => Stored(value));
+        }
+        else if (node is JsonArray items)
+        {
+            items.RemoveAll(item => item is JsonObject && item["builtIn"]?.GetValue<bool>() is true);
+            items.OfType<JsonNode>().ToList().ForEach(item => Stored(item));
+        }
+
+        return node;
+    }
+
+    private JsonObject Read(string recording) => JsonNode.Parse(File.ReadAllText(GoldenData.PathOf(release, recording)))!.AsObject();
+
+    private sealed class ContinuedClock(DateTimeOffset start) : TimeProvider
+    {
+        private readonly long _started = System.GetTimestamp();
+
+        public override DateTimeOffset GetUtcNow() => start + GetElapsedTime(_started);
+    }
+}
+
+/// <summary>Opens the data of each release once for all tests of a class.</summary>
+public sealed class ReleasedDataFixture : IAsyncLifetime
+{
+    private readonly Dictionary<string, ReleasedData> _releases = ReleasedData.Releases.ToDictionary(release => release, release => new ReleasedData(release));
+
+    internal ReleasedData this[string release] => _releases[release];
+
+    public Task InitializeAsync() => Task.WhenAll(_releases.Values.Select(data => data.OpenAsync()));
+
+    public Task DisposeAsync() => Task.WhenAll(_releases.Values.Select(data => data.DisposeAsync().AsTask()));
+}

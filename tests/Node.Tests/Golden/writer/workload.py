@@ -1,0 +1,250 @@
+"""Stores one of everything through the API. A release that stores something new adds it here."""
+
+import base64
+import hashlib
+import json
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
+from typing import Any
+from urllib.parse import quote
+
+from release import Gateway, wait_for
+
+DAY_MS = 86_400_000
+LONGEST_WAIT_MS = 600_000
+PASSWORD = "golden test password"
+PLACES = ("snapshot", "log")
+
+#: The generator point of P-256: the public key for the private key 1.
+PASSKEY_X = bytes.fromhex("6b17d1f2e12c4247f8bce6e563a440f277037d812deb33a0f4a13945d898c296")
+PASSKEY_Y = bytes.fromhex("4fe342e2fe1a7f9b8ee7eb4a7c0f9e162bce33576b315ececbb6406837bf51f5")
+PASSKEY_ID = b"golden passkey 1"
+
+#: A request is cancelled when its connection closes.
+open_connections: list[object] = []
+
+
+def account(gateway: Gateway, name: str, *roles: str) -> str:
+    gateway.call("PUT", f"access/accounts/{name}", {"roles": roles})
+    return str(gateway.call("POST", f"access/accounts/{name}/tokens", {"purpose": "golden data"})["token"])
+
+
+def accounts(gateway: Gateway) -> dict[str, str]:
+    gateway.call("PUT", "access/roles/shop", {"grants": [{"area": "keys", "level": "write", "prefix": "log."}, {"area": "queues", "level": "read"}]})
+    tokens = {name: account(gateway, name, role) for name, role in [("shop", "shop"), ("voter-1", "admin"), ("voter-2", "admin")]}
+    tokens["expiring"] = gateway.call("POST", "access/accounts/shop/tokens", {"ttlMs": DAY_MS})["token"]
+    revoked = gateway.call("POST", "access/accounts/shop/tokens", {})
+    gateway.call("DELETE", f"access/tokens/{revoked['id']}")
+    return tokens | {"revoked": revoked["token"]}
+
+
+def people(gateway: Gateway) -> dict[str, Any]:
+    """Creates an account with a password, one with a passkey, and one with an unused invitation."""
+    codes = {}
+    for name in ("with-password", "with-passkey", "invited"):
+        gateway.call("PUT", f"access/accounts/{name}", {"roles": ["shop"]})
+        codes[name] = gateway.call("POST", f"access/accounts/{name}/invitations")["path"].rsplit("/", 1)[1]
+
+    cookie = gateway.submit("/sign-in/credentials", code=codes["with-password"], password=PASSWORD).headers["Set-Cookie"].split(";")[0]
+    challenge = json.loads(gateway.submit("/sign-in/credentials/options", code=codes["with-passkey"]).body)
+    credential = attestation(gateway.url, challenge["options"])
+    if "Set-Cookie" not in gateway.submit("/sign-in/credentials", code=codes["with-passkey"], state=challenge["state"], credential=credential).headers:
+        raise RuntimeError("The passkey was rejected.")
+
+    passkey = {"id": PASSKEY_ID.hex(), "user": challenge["options"]["user"]["id"], "x": PASSKEY_X.hex(), "y": PASSKEY_Y.hex(), "d": f"{1:064x}"}
+    return {"password": PASSWORD, "cookie": cookie, "invitation": codes["invited"], "passkey": passkey}
+
+
+def attestation(origin: str, options: dict[str, Any]) -> str:
+    """A WebAuthn registration with the attestation format `none`, which needs no signature."""
+
+    def text(content: bytes) -> str:
+        return base64.urlsafe_b64encode(content).decode().rstrip("=")
+
+    key = b"\xa5\x01\x02\x03\x26\x20\x01\x21\x58\x20" + PASSKEY_X + b"\x22\x58\x20" + PASSKEY_Y
+    data = hashlib.sha256(options["rp"]["id"].encode()).digest() + b"\x45" + bytes(4 + 16 + 1) + bytes([len(PASSKEY_ID)]) + PASSKEY_ID + key
+    client = json.dumps({"type": "webauthn.create", "challenge": options["challenge"], "origin": origin}).encode()
+    response = {"clientDataJSON": text(client), "attestationObject": text(b"\xa3\x63fmt\x64none\x67attStmt\xa0\x68authData\x58" + bytes([len(data)]) + data)}
+    return json.dumps({"id": text(PASSKEY_ID), "rawId": text(PASSKEY_ID), "type": "public-key", "clientExtensionResults": {}, "response": response})
+
+
+def operations(gateway: Gateway) -> None:
+    expression = 'quorate_queue_messages{queue="snapshot.mail",state="ready"} > 0'
+    gateway.call("PUT", "alerts/rules/backlog", {"expression": expression, "forMs": 0, "severity": "warning", "advice": "Start a consumer."})
+    gateway.call("PUT", "alerts/rules/disabled", {"expression": "quorate_blobs > 9", "severity": "info", "advice": "Delete blobs.", "enabled": False})
+    gateway.call("PUT", "alerts/rules/dead_letters", {"severity": "info", "advice": "Changed advice."})
+    gateway.call("POST", "alerts/silences", {"rule": "disabled", "forMs": DAY_MS}, {"X-Reason": "maintenance"})
+    gateway.call("PUT", "events:routing", {"rules": [{"pattern": "noise.#", "action": "drop"}, {"pattern": "log.#", "action": "forward", "target": "copies"}]})
+    gateway.call("PUT", "/_api/cluster/sync/retention", {"maxEntries": 5000, "maxBytes": 8 << 20})
+
+
+def primitives(gateway: Gateway, place: str, tokens: dict[str, str]) -> int:
+    """Every name begins with `place`. Returns the fencing token of the workflow task that is still running."""
+    call = gateway.call
+    session = call("POST", "sessions", {"name": place, "ttlMs": 3_600_000})["id"]
+    for value in ({"limit": 1}, {"limit": 2, "text": "größe 大小"}):
+        call("PUT", f"kv/{place}.config", {"value": value}, {"X-Reason": "rollout"})
+    call("PUT", f"kv/{place}.expiring", {"value": 1, "ttlMs": DAY_MS})
+    call("PUT", f"kv/{place}.bound", {"value": [True, None], "sessionId": session})
+    call("PUT", f"kv/{place}.deleted", {"value": 0})
+    call("DELETE", f"kv/{place}.deleted")
+    call("PUT", f"cache/{place}.page", {"value": "<p>", "ttlMs": DAY_MS})
+    call("POST", f"counters/{place}.seats/add", {"delta": 7}, {"Idempotency-Key": f"{place}.add"})
+    call("POST", "txn", {"compare": [{"key": f"{place}.config", "exists": True}], "then": [{"op": "put", "key": f"{place}.txn", "value": "then"}]})
+    call("PUT", f"state/{place}.mode", {"value": {"on": True}})
+    call("POST", f"events/{place}.order", {"payload": {"id": 1}})
+
+    call("POST", f"locks/{place}.exclusive/acquire", {"owner": "a", "ttlMs": DAY_MS})
+    for owner in "ab":
+        call("POST", f"locks/{place}.shared/acquire", {"owner": owner, "mode": "shared", "sessionId": session})
+    call("POST", f"locks/{place}.semaphore/acquire", {"owner": "a", "permits": 5, "take": 2, "ttlMs": DAY_MS})
+    for candidate in "ab":
+        call("POST", f"elections/{place}.scheduler/campaign", {"candidate": candidate, "value": {"at": candidate}, "sessionId": session})
+    call("PUT", f"limits/{place}.api", {"permits": 3, "windowMs": DAY_MS})
+    call("POST", f"limits/{place}.api/acquire", {"permits": 2, "key": "tenant"})
+    call("POST", f"barriers/{place}.open/enter", {"party": "a", "parties": 1, "ttlMs": DAY_MS})
+
+    queue = f"queues/{place}.mail"
+    call("PUT", queue, {"maxDeliveries": 1, "visibilityMs": 3_600_000, "maxLength": 100, "dedupWindowMs": DAY_MS})
+    messages = [{"body": "dead"}, {"body": "in flight"}, {"body": "ready", "headers": {"to": "a"}, "dedupId": "once"}, {"body": "delayed", "delayMs": DAY_MS}]
+    call("POST", f"{queue}/messages", {"messages": messages})
+    call("POST", f"{queue}/nack", {"receipts": [call("POST", f"{queue}/dequeue", {"max": 2, "consumer": "mailer"})["messages"][0]["receipt"]]})
+
+    call("POST", "collections", {"name": place, "conflictStrategy": "Manual"})
+    for key in ("kept", "deleted"):
+        call("PUT", f"collections/{place}/docs/{key}", {"value": {"key": key}})
+    call("DELETE", f"collections/{place}/docs/deleted")
+    call("PUT", f"blobs/{place}.small", bytes(range(256)), {"Content-Type": "image/png"})
+    call("PUT", f"blobs/{place}.large", b"".join(f"{place} {part:03}".encode().ljust(16_384, b".") for part in range(70)))
+    call("PUT", f"blobs/{place}.partial", b"p" * (1 << 20), {"Content-Range": f"bytes 0-{(1 << 20) - 1}/{(1 << 20) + 1}"})
+
+    for subject, votes in [("pending", [True]), ("committed", [True, True]), ("rejected", [False])]:
+        change = {"then": [{"op": "put", "key": f"{place}.{subject}", "value": subject}]}
+        request = {"subject": f"{place}.{subject}", "voters": ["voter-1", "voter-2"], "quorum": 2, "change": change, "ttlMs": DAY_MS}
+        proposal = call("POST", "proposals", request)
+        for number, agrees in enumerate(votes, 1):
+            gateway.using(tokens[f"voter-{number}"]).call("POST", f"proposals/{proposal['id']}/vote", {"agrees": agrees})
+
+    gateway.using(tokens["shop"]).send("PUT", "kv/forbidden", {"value": 1}, status=403)
+    call("POST", "annotations", {"text": f"{place} written"})
+    return workflows(gateway, place)
+
+
+def workflows(gateway: Gateway, place: str) -> int:
+    """Leaves a completed, a compensating and a running run, and one that waits at each kind of step."""
+    call, name = gateway.call, f"{place}.orders"
+    steps = [{"name": "reserve", "compensation": f"{place}.undo"}, {"name": "charge", "after": ["reserve"], "maxAttempts": 3}]
+    call("PUT", f"workflows/{name}", {"steps": steps})
+
+    def take() -> int:
+        return int(call("POST", f"task-queues/{name}/take", {"worker": "worker", "leaseMs": 3_600_000})["task"]["fencingToken"])
+
+    for run in ("completed", "compensating", "running"):
+        call("POST", f"workflows/{name}/runs", {"id": run, "input": {"amount": 120}})
+        call("POST", f"task-queues/{name}/complete", {"fencingToken": take(), "output": {"reserved": run}})
+        token = take()
+        if run == "completed":
+            call("POST", f"task-queues/{name}/complete", {"fencingToken": token})
+        elif run == "compensating":
+            call("POST", f"task-queues/{name}/fail", {"fencingToken": token, "error": "declined", "retry": False})
+
+    waits = [{"name": "timer", "kind": "timer", "delayMs": DAY_MS}, {"name": "paid", "kind": "signal"}, {"name": "ship", "after": ["paid"]}]
+    call("PUT", f"workflows/{place}.waits", {"steps": [*waits, {"name": "review", "kind": "approval", "voters": ["voter-1"]}]})
+    call("POST", f"workflows/{place}.waits/runs", {"id": "waiting"})
+    return token
+
+
+def force_snapshots(gateway: Gateway, data: Path) -> None:
+    """Fills the log with transactions that change nothing."""
+    ballast = {"compare": [{"key": "ballast", "exists": True}], "then": [{"op": "put", "key": "ballast", "value": "x" * 500_000}]}
+    wait_for(lambda: gateway.call("POST", "txn", ballast) and len({path.parent for path in data.glob("n?/snapshots/*.snap")}) == 3, "every node has a snapshot")
+
+
+def open_requests(gateway: Gateway, tokens: dict[str, str]) -> None:
+    """Leaves an acknowledged and a resolved alert, an approval that is granted but not used, and requests that wait."""
+
+    def firing(rule: str) -> list[str]:
+        return [alert["id"] for alert in gateway.call("GET", "alerts")["items"] if alert["rule"] == rule and alert["state"] == "firing"]
+
+    rule = {"expression": "quorate_blobs > 0", "forMs": 0, "severity": "info", "advice": "Delete blobs."}
+    gateway.call("PUT", "alerts/rules/resolved", rule)
+    wait_for(lambda: firing("backlog") and firing("resolved"), "the alerts fire")
+    gateway.call("POST", f"alerts/{firing('backlog')[0]}/acknowledge")
+    gateway.call("PUT", "alerts/rules/resolved", rule | {"expression": "quorate_blobs > 9"})
+    wait_for(lambda: gateway.call("GET", "alerts/history")["items"], "an alert is resolved")
+
+    gateway.send("POST", "queues/log.mail/purge", {"state": "dead"}, status=202)
+    gateway.using(tokens["voter-1"]).call("POST", f"approvals/{gateway.call('GET', 'approvals')['items'][0]['id']}/approve")
+
+    open_connections.append(gateway.begin("POST", "locks/log.exclusive/acquire", {"owner": "b", "ttlMs": DAY_MS, "waitMs": LONGEST_WAIT_MS}))
+    open_connections.append(gateway.begin("POST", "barriers/log.waiting/enter", {"party": "a", "parties": 2, "waitMs": LONGEST_WAIT_MS}))
+    wait_for(lambda: b"log.waiting" in gateway.send("GET", "barriers").body, "a party waits at the barrier")
+    wait_for(lambda: gateway.call("GET", "locks/log.exclusive")["waiters"], "a request waits for the lock")
+
+
+def blob_checksums(gateway: Gateway) -> dict[str, str]:
+    return {blob["id"]: hashlib.sha256(gateway.send("GET", f"blobs/{blob['id']}").body).hexdigest() for blob in gateway.call("GET", "blobs")["items"]}
+
+
+def flush_history(gateway: Gateway) -> str:
+    """Returns a time before which everything is in the archive and in the audit files."""
+    now = datetime.now(UTC)
+    wait_for(lambda: datetime.now(UTC) > now + timedelta(seconds=3), "the second of that time has been sampled")
+    gateway.call("POST", "annotations", {"text": "end of data"})
+    wait_for(lambda: b"end of data" in gateway.send("GET", "annotations").body, "the archive is written")
+    return f"{now + timedelta(seconds=1):%Y-%m-%dT%H:%M:%SZ}"
+
+
+def reads(gateway: Gateway) -> list[str]:
+    """Requests whose responses depend on the replicated state alone."""
+    paths = ["kv", "counters", "locks", "elections", "limits", "barriers", "queues", "sessions", "collections", "blobs", "events", "events:routing"]
+    paths += ["workflows", "workflow-runs", "proposals", "approvals", "access/accounts", "access/roles", "alerts/rules", "alerts/silences"]
+    paths += [f"access/accounts/{item['name']}" for item in gateway.call("GET", "access/accounts")["items"]]
+    paths += [f"proposals/{item['id']}" for item in gateway.call("GET", "proposals")["items"]]
+    paths += [f"workflows/{item['workflow']}/runs/{item['id']}" for item in gateway.call("GET", "workflow-runs")["items"]]
+    for place in PLACES:
+        paths += [f"kv/{place}.config/history", f"cache/{place}.page", f"state/{place}.mode", f"locks/{place}.exclusive/history", f"limits/{place}.api"]
+        paths += [f"elections/{place}.scheduler", f"barriers/{place}.open", f"collections/{place}/docs/kept", f"workflows/{place}.waits"]
+        paths += [f"blobs/{place}.partial/upload", *(f"queues/{place}.mail/messages?state={state}" for state in ("ready", "delayed", "inflight", "dead"))]
+    return [f"/api/v1/{path}" for path in paths]
+
+
+def history_reads(until: str) -> list[str]:
+    """Requests that the archive, the audit files and the timeline serve."""
+    since = f"{datetime.fromisoformat(until) - timedelta(minutes=5):%Y-%m-%dT%H:%M:%SZ}"
+    paths = [f"{path}?limit=1000&from={since}&to={until}" for path in ("audit", "timeline", "changes", "events", "cluster/leaders", "alerts/history")]
+    paths += [f"series?query={quote(series)}&from={since}&to={until}" for series in ("quorate_blobs", 'quorate_queue_messages{state="ready"}')]
+    return [f"/api/v1/{path}" for path in (*paths, f"annotations?from={since}&to={until}", f"past?at={until}")]
+
+
+def regions(gateway: Gateway, redis: str) -> None:
+    """Leaves an open and an automatically resolved conflict, an active deletion guard, and changes that wait in the outbox."""
+    call = gateway.call
+
+    def count(collection: str, region: str) -> int:
+        return sum(item["documents"] for item in call("GET", f"collections?region={region}")["items"] if item["name"] == collection)
+
+    def link(action: str) -> None:
+        call("POST", f"lab/links/eu/us/{action}")
+
+    for name, strategy in [("manual", "Manual"), ("latest", "LastWriterWins"), ("guarded", "Fork")]:
+        call("POST", "collections", {"name": name, "conflictStrategy": strategy})
+    call("PUT", "blobs/shared", b"from eu")
+
+    # Not in the other data set: a gateway that opens this data would connect to the address.
+    call("PUT", "systems/cache", {"connectionString": redis})
+    for key in "abcd":
+        call("PUT", f"collections/guarded/docs/{key}", {"value": key})
+    wait_for(lambda: count("guarded", "us") == 4 and call("GET", "blobs?region=us")["items"], "the other region has everything")
+
+    link("cut")
+    for region in ("eu", "us"):
+        for name in ("manual", "latest"):
+            call("PUT", f"collections/{name}/docs/a?region={region}", {"value": region})
+    for key in "abcd":
+        call("DELETE", f"collections/guarded/docs/{key}")
+    link("heal")
+    wait_for(lambda: all(len(call("GET", f"conflicts?region={region}")["items"]) == 2 for region in ("eu", "us")), "both regions have both conflicts")
+    wait_for(lambda: call("GET", "regions/us/brakes")["items"], "the deletion guard is active")
+    link("cut")
+    call("PUT", "collections/latest/docs/unsent?region=us", {"value": "us"})
