@@ -1,0 +1,50 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Diagnostics.Metrics;
+using System.Text.RegularExpressions;
+using Microsoft.Extensions.DependencyInjection;
+using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Tests.Metrics;
+
+namespace Quorate.Gateway.Tests.Compatibility.Names;
+
+/// <summary>The metrics that <c>/metrics</c> exports, with their types and labels.</summary>
+internal static class MetricNames
+{
+    public static async Task<IEnumerable<string>> ReadAsync(ObservedGateway gateway)
+    {
+        var own = Instruments(gateway.Services);
+        var listed = NameList.All.Where(line => line.StartsWith("metric ", StringComparison.Ordinal)).Select(line => line["metric ".Length..]).ToHashSet();
+        var (names, watch) = (new HashSet<string>(), Stopwatch.StartNew());
+        do
+        {
+            await gateway.ChangeDocumentAsync();
+            var families = Exposition.Read(await gateway.Http.GetStringAsync("/metrics"), isOpenMetrics: false).Values;
+            names.UnionWith(families.SelectMany(Names));
+            await Task.Delay(100);
+        }
+        while ((Silent().Count > 0 || !listed.IsSubsetOf(names)) && watch.Elapsed < Eventually.Deadline);
+
+        Assert.True(Silent().Count == 0, $"Labels are unknown. Make {nameof(ObservedGateway)} produce a series of each: {string.Join(", ", Silent())}");
+
+        // The series of .NET and ASP.NET Core depend on what else the process has done. They are guarded once they are listed.
+        return names.Where(name => own.Contains(name.Split(' ')[0]) || listed.Contains(name));
+
+        List<string> Silent() => [.. own.Except(names.Select(name => name.Split(' ')[0]))];
+    }
+
+    private static IEnumerable<string> Names(Family family) => family.Samples
+        .SelectMany(sample => Regex.Matches(sample.Labels, """(\w+)="(?:[^"\\]|\\.)*"(,|$)"""))
+        .Select(label => $"{family.Name} label {label.Groups[1].Value}")
+        .Append($"{family.Name} {family.Type}");
+
+    private static HashSet<string> Instruments(IServiceProvider services)
+    {
+        using var meter = new Meter(nameof(MetricNames));
+        services.GetServices<IInstruments>().ToList().ForEach(feature => feature.Register(meter));
+        var published = new ConcurrentBag<Instrument>();
+        using var listener = new MeterListener { InstrumentPublished = (instrument, _) => published.Add(instrument) };
+        listener.Start();
+        return [.. published.Where(instrument => instrument.Meter == meter).Select(instrument => instrument.Name)];
+    }
+}

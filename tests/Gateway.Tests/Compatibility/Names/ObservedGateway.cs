@@ -1,0 +1,79 @@
+using System.Net;
+using System.Net.Http.Json;
+using System.Net.Sockets;
+using Confluent.Kafka;
+using Quorate.Gateway.Tests.Access;
+
+namespace Quorate.Gateway.Tests.Compatibility.Names;
+
+/// <summary>A gateway with every feature in use, so that it reads each of its settings and exports a series of each metric.</summary>
+public sealed class ObservedGateway : IAsyncLifetime
+{
+    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("quorate-names-");
+    private readonly OpenIdProvider _provider = new(FreePort.Next());
+    private readonly MockKafka _kafka = new("orders");
+    private readonly TcpListener _silentRedis = new(IPAddress.Loopback, 0);
+    private CompatibilityGateway _gateway = null!;
+
+    public IServiceProvider Services => _gateway.Services;
+
+    public string DataDirectory => _directory.FullName;
+
+    public HttpClient Http { get; private set; } = null!;
+
+    public async Task InitializeAsync()
+    {
+        await _provider.StartAsync();
+        _silentRedis.Start();
+        await _kafka.Producer.ProduceAsync("orders", new() { Value = [1] });
+        using (var reader = new ConsumerBuilder<string, string>(new ConsumerConfig { BootstrapServers = _kafka.Hosts, GroupId = "billing" }).Build())
+        {
+            reader.Commit([new("orders", 0, 0)]);
+        }
+
+        _gateway = await CompatibilityGateway.StartAsync(
+            DataDirectory,
+            TimeProvider.System,
+            SettingRecorder.Argument,
+            "--Regions:Embedded=eu,us",
+            "--Replication:Followers=reader",
+            "--Archive:Enabled=false",
+            $"--ConnectionStrings:Redis={_silentRedis.LocalEndpoint}",
+            $"--Systems:kafka=kafka://{_kafka.Hosts}?groups=billing",
+            $"--Auth:Oidc:Authority={_provider.Address}",
+            $"--Auth:Oidc:ClientId={OpenIdProvider.Client}",
+            $"--Auth:Jwt:Authority={_provider.Address}",
+            "--Auth:Jwt:Audience=api",
+            "--Auth:Groups:shop=viewer");
+        await _gateway.AwaitQuorumAsync();
+        Http = _gateway.Browser();
+        Http.DefaultRequestHeaders.Authorization = new("Bearer", _gateway.Token);
+        await UseAsync(_gateway.Api(_gateway.Token));
+    }
+
+    /// <summary>Some series exist only while changes travel between regions.</summary>
+    public async Task ChangeDocumentAsync() =>
+        (await Http.PutAsJsonAsync($"/api/v1/collections/orders/docs/{Guid.NewGuid()}", new { value = 1 })).EnsureSuccessStatusCode().Dispose();
+
+    public async Task DisposeAsync()
+    {
+        await _gateway.DisposeAsync();
+        await _provider.DisposeAsync();
+        _kafka.Dispose();
+        _silentRedis.Dispose();
+        _directory.Delete(recursive: true);
+    }
+
+    private async Task UseAsync(ApiClient api)
+    {
+        (await _gateway.Api(_provider.Sign("api", _provider.Claims)).GetAsync(Routes.Identity)).Ok();
+        Answer[] writes =
+        [
+            await api.PutAsync("/api/v1/queues/mail", "{}"),
+            await api.PostAsync("/api/v1/queues/mail/messages", """{"messages":[{"body":1}]}"""),
+            await api.PutAsync("/api/v1/cache/page:1", """{"value":1}"""),
+            await api.PostAsync("/api/v1/collections", """{"name":"orders"}"""),
+        ];
+        Assert.All(writes, write => Assert.True(write.Status is HttpStatusCode.OK or HttpStatusCode.Created, write.Text));
+    }
+}
