@@ -38,6 +38,7 @@ internal static class GatewayApplication
     public static WebApplication BuildGateway(this WebApplicationBuilder builder)
     {
         var app = builder.Build();
+        DeprecatedSettings.Warn(app.Configuration, app.Logger);
         app.UseQuorateProblems();
         app.UseBrowserGuard();
         app.UseAccess();

@@ -106,16 +106,17 @@ internal static class SettingsFeature
             return new SettingView(key, null, SettingSources.File, file, secret);
         }
 
-        var from = configuration.Providers.LastOrDefault(provider => provider.TryGet(key, out var value) && !string.IsNullOrEmpty(value));
+        var used = configuration.KeyInUse(key);
+        var from = configuration.Providers.LastOrDefault(provider => provider.TryGet(used, out var value) && !string.IsNullOrEmpty(value));
         var (source, place) = from switch
         {
             null => (SettingSources.Default, null),
             CommandLineConfigurationProvider => (SettingSources.CommandLine, null),
-            EnvironmentVariablesConfigurationProvider => (SettingSources.Environment, Secrets.VariableOf(key)),
+            EnvironmentVariablesConfigurationProvider => (SettingSources.Environment, Secrets.VariableOf(used)),
             FileConfigurationProvider { Source: var json } => (SettingSources.File, json.FileProvider?.GetFileInfo(json.Path!).PhysicalPath ?? json.Path),
             _ => (SettingSources.CommandLine, null),
         };
-        return new SettingView(key, secret ? null : from is null ? otherwise : configuration[key], source, place, secret);
+        return new SettingView(key, secret ? null : from is null ? otherwise : configuration[used], source, place, secret);
     }
 
     private static IEnumerable<SettingView> OfCluster(ClusterState state) =>

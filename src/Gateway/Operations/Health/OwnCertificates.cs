@@ -9,7 +9,7 @@ internal sealed class OwnCertificates : IDisposable
     private static readonly string[] Directories = [Listeners.TlsKey, "Cluster:Tls", "Regions:Tls"];
     private static readonly string[] SecretKeys = ["Cluster:Secret", "Regions:Secret"];
 
-    private readonly Dictionary<string, TlsFiles> _certificates = [];
+    private readonly List<TlsFiles> _certificates = [];
     private readonly RenewalWatch _renewals;
 
     public OwnCertificates(IConfiguration configuration, ILogger<OwnCertificates> logger)
@@ -18,22 +18,24 @@ internal sealed class OwnCertificates : IDisposable
         {
             if (Secrets.ReadTls(configuration, key, []) is { } files)
             {
-                _certificates[configuration[key]!] = files;
+                _certificates.Add(files);
             }
         }
 
         var secrets = Array.ConvertAll(SecretKeys, key => Secrets.Read(configuration, key, []));
-        _renewals = new RenewalWatch(() => [.. _certificates.Values.Select(files => files.Problem), .. secrets.Select(secret => secret?.Problem)], logger);
+        _renewals = new RenewalWatch(() => [.. _certificates.Select(files => files.Problem), .. secrets.Select(secret => secret?.Problem)], logger);
     }
 
     /// <summary>By file. Of several authorities in one the last counts: the others are being replaced.</summary>
-    public IReadOnlyList<KeyValuePair<string, DateTimeOffset>> Ends() => [.. _certificates.SelectMany(each => EndsOf(each.Key, each.Value))];
+    public IReadOnlyList<KeyValuePair<string, DateTimeOffset>> Ends() => [.. _certificates.SelectMany(EndsOf).DistinctBy(end => end.Key)];
 
     public void Dispose() => _renewals.Dispose();
 
-    private static KeyValuePair<string, DateTimeOffset>[] EndsOf(string directory, TlsFiles files) =>
+    private static KeyValuePair<string, DateTimeOffset>[] EndsOf(TlsFiles files) =>
     [
-        new(Path.Combine(directory, "tls.crt"), files.Certificate.IntermediateCertificates.Append(files.Certificate.TargetCertificate).Min(certificate => certificate.NotAfter)),
-        new(Path.Combine(directory, "ca.crt"), files.Authorities.Max(certificate => certificate.NotAfter)),
+        new(
+            files.CertificatePath,
+            files.Certificate.IntermediateCertificates.Append(files.Certificate.TargetCertificate).Min(certificate => certificate.NotAfter)),
+        new(files.AuthorityPath, files.Authorities.Max(certificate => certificate.NotAfter)),
     ];
 }

@@ -55,7 +55,9 @@ internal static partial class GatewayConfiguration
     public static string DataDirectory(IConfiguration configuration) => Path.GetFullPath(configuration["Cluster:DataDirectory"] ?? "./data");
 
     public static bool FaultInjectionEnabled(IConfiguration configuration) =>
-        configuration.GetValue("FaultInjection:Enabled", defaultValue: !IsBehindProxy(configuration) && string.IsNullOrEmpty(configuration["Cluster:Members"] + configuration[Secrets.Log]));
+        configuration.GetValue(
+            configuration.KeyInUse(DeprecatedSettings.FaultInjection),
+            defaultValue: !IsBehindProxy(configuration) && string.IsNullOrEmpty(configuration["Cluster:Members"] + configuration[Secrets.Log]));
 
     public static void Apply(IConfiguration configuration, ClusterOptions cluster, GatewayOptions options)
     {
@@ -81,7 +83,8 @@ internal static partial class GatewayConfiguration
 
         ProviderConfiguration.Validate(configuration, errors);
         Flag(BehindProxyKey);
-        Flag("FaultInjection:Enabled");
+        Flag(DeprecatedSettings.FaultInjection);
+        Flag(DeprecatedSettings.Laboratory);
         Flag("Demo:Enabled");
         if (configuration["Environment:Name"] is { } name && name.Length is 0 or > 40)
         {
@@ -93,9 +96,10 @@ internal static partial class GatewayConfiguration
             errors.Add($"Environment:Color must be a CSS colour name or #rrggbb, but is '{color}'.");
         }
 
-        if (errors.Count == 0 && cluster.EmbeddedNodes == 0 && configuration["FaultInjection:Enabled"] is not null && FaultInjectionEnabled(configuration))
+        var faults = configuration.KeyInUse(DeprecatedSettings.FaultInjection);
+        if (errors.Count == 0 && cluster.EmbeddedNodes == 0 && configuration[faults] is not null && FaultInjectionEnabled(configuration))
         {
-            errors.Add("FaultInjection:Enabled needs embedded nodes: nodes run elsewhere are not stopped from here.");
+            errors.Add($"{faults} needs embedded nodes: nodes run elsewhere are not stopped from here.");
         }
 
         foreach (var key in (string[])[Listeners.UrlsKey, Listeners.Http2UrlsKey])

@@ -18,7 +18,7 @@ internal sealed class RegionsConfiguration
     private const string Coordinator = "Regions:Coordinator";
     private const string Secret = "Regions:Secret";
     private const string Topic = Secrets.RegionTopic;
-    private const string Tls = "Regions:Tls";
+    private const string Tls = DeprecatedSettings.RegionTls;
 
     /// <summary>What else is in the data directory.</summary>
     private static readonly string[] Reserved = ["keys", "followers", "admin-token", "curlrc", "gateway-id"];
@@ -92,7 +92,11 @@ internal sealed class RegionsConfiguration
         Require(!Has(Topic) || Has(Secret), $"{Secret} is needed with {Topic}: otherwise whoever may write to the topic could speak for a region.");
         var listen = Has(Topic) && !Has(Listen) ? null : ReadListen();
         var beyond = (listen is not null && !IPAddress.IsLoopback(listen.Address)) || peers.Values.Any(peer => !peer.IsLoopback);
-        Require(!beyond || Has(Tls), $"{Tls} is needed: {Listen} or {Peers} leave this machine, and what travels could be read, changed and sent again.");
+        var hasFiles = _configuration.UsesRegionTlsFiles();
+        Require(!beyond || !hasFiles || Has(Secret), $"{Secret} is needed with {Tls}:Certificate: such certificates need not name their region.");
+        Require(
+            !beyond || Has(Tls) || hasFiles,
+            $"{Tls} is needed: {Listen} or {Peers} leave this machine, and what travels could be read, changed and sent again.");
         Require(tls is null || peers.Values.All(peer => peer.Scheme == Uri.UriSchemeHttps), $"{Peers} must begin with https:// when {Tls} is set.");
         return new(regions, [self], ReadCoordinator(regions, null), 0, listen, peers, secret, tls, ReadLimits()) { Topic = topic };
     }
@@ -166,8 +170,8 @@ internal sealed class RegionsConfiguration
         var preset = new RegionLimits();
         return new RegionLimits(
             Number("Regions:ClockBudgetMs", preset.ClockBudgetMs, 100, 3_600_000),
-            Share("Regions:DeletionGuardShare", preset.DeletionGuardShare),
-            Number("Regions:DeletionGuardMinimum", preset.DeletionGuardMinimum, 1, 1_000_000),
+            Share(_configuration.KeyInUse("Regions:DeletionGuardShare"), preset.DeletionGuardShare),
+            Number(_configuration.KeyInUse("Regions:DeletionGuardMinimum"), preset.DeletionGuardMinimum, 1, 1_000_000),
             Number("Regions:MaxOutbox", preset.MaxOutbox, 1_000, 10_000_000),
             int.TryParse(Text("Gateway:MaxPayloadBytes"), out var payload) ? Math.Max(payload, preset.MaxDocumentBytes) : preset.MaxDocumentBytes);
     }

@@ -127,7 +127,8 @@ public sealed partial class RegionLinkListener : IAsyncDisposable
             var question = RegionFrame.Open(asked);
             key = _secret is null ? null : RegionFrame.KeyOf(_secret, http.Request.Path, asked.Span, proof)
                 ?? throw new RegionLinkException(RefusalCodes.WrongSecret, "The shared secret of the regions is another one here.");
-            if (http.Connection.ClientCertificate is { } shown && CertificateName.Of(shown) is var name && question is RegionQuestion { Region: var claimed } && name.Id != claimed)
+            if (http.Connection.ClientCertificate is { } shown && CertificateName.Of(shown) is { HasRole: true } name
+                && question is RegionQuestion { Region: var claimed } && name.Id != claimed)
             {
                 throw new RegionLinkException(RefusalCodes.UnknownRegion, $"The certificate is that of {name}, the message says '{claimed}'.");
             }

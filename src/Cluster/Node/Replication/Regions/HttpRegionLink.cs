@@ -71,7 +71,9 @@ public sealed class HttpRegionLink : IRegionLink, IRegionChunks, IRegionApi, IDi
 
             var encrypted = new SslStream(plain);
             made = encrypted;
-            var ssl = tls.ForClient(name => name.Role == CertificateName.Region && (_options.Region is null || name.Id == _options.Region));
+            var ssl = tls.ForClient(
+                name => name.Role == CertificateName.Region && (_options.Region is null || name.Id == _options.Region),
+                context.InitialRequestMessage.RequestUri.IdnHost);
             ssl.ApplicationProtocols = [SslApplicationProtocol.Http2];
             await encrypted.AuthenticateAsClientAsync(ssl, cancel).ConfigureAwait(false);
             return encrypted;
