@@ -10,7 +10,11 @@ internal static class HttpServices
     {
         services.TryAddSingleton(TimeProvider.System);
         services.AddRequestDecompression();
-        services.AddResponseCompression(compression => compression.EnableForHttps = true);
+        services.AddResponseCompression(compression =>
+        {
+            compression.EnableForHttps = true;
+            compression.MimeTypes = [.. ResponseCompressionDefaults.MimeTypes, "application/openmetrics-text"];
+        });
         return services.AddSingleton<IResponseCompressionProvider, AnswerCompression>();
     }
 }

@@ -14,6 +14,7 @@ internal sealed class QuorateMeter : IDisposable
     public const string Name = "Quorate";
 
     private readonly Meter _meter;
+    private readonly SeriesOverflow _overflow;
 
     /// <param name="name"><see cref="Name"/>, or another where several gateways share a process.</param>
     public QuorateMeter(string name, IEnumerable<IInstruments> features)
@@ -23,9 +24,15 @@ internal sealed class QuorateMeter : IDisposable
         {
             feature.Register(_meter);
         }
+
+        _overflow = new SeriesOverflow(_meter);
     }
 
-    public void Dispose() => _meter.Dispose();
+    public void Dispose()
+    {
+        _overflow.Dispose();
+        _meter.Dispose();
+    }
 }
 
 internal static class InstrumentsExtensions

@@ -6,6 +6,7 @@ using Quorate.Gateway.Permissions;
 namespace Quorate.Gateway.Metrics;
 
 /// <summary>Leaves out of a scrape the series of queues and systems that the caller may not know of. The exporter collects once for all who ask at the same time, so its text is filtered.</summary>
+/// <remarks>The same pass adds the <see cref="DeprecatedSeries"/>.</remarks>
 internal static partial class ReadableSeries
 {
     public static bool SeesSeriesOf(this Rights rights, string label, string? name) =>
@@ -14,12 +15,12 @@ internal static partial class ReadableSeries
     public static void Narrow(EndpointBuilder endpoint)
     {
         var scrape = endpoint.RequestDelegate!;
-        endpoint.RequestDelegate = context => context.Rights().SeesSeriesOf("queue", null) && context.Rights().SeesSeriesOf("system", null) ? scrape(context) : FilterAsync(context, scrape);
+        endpoint.RequestDelegate = context => FilterAsync(context, scrape);
     }
 
     private static async Task FilterAsync(HttpContext context, RequestDelegate scrape)
     {
-        var (body, rights) = (context.Response.Body, context.Rights());
+        var (body, rights, encodings) = (context.Response.Body, context.Rights(), context.Request.Headers.AcceptEncoding);
         using var whole = new MemoryStream();
         context.Request.Headers.Remove(HeaderNames.AcceptEncoding);
         context.Response.Body = whole;
@@ -29,12 +30,13 @@ internal static partial class ReadableSeries
         }
         finally
         {
-            context.Response.Body = body;
+            (context.Response.Body, context.Request.Headers.AcceptEncoding) = (body, encodings);
         }
 
         context.Response.ContentLength = null;
-        await context.Response.WriteAsync(OfNamed().Replace(
-            Encoding.UTF8.GetString(whole.ToArray()), series => rights.SeesSeriesOf(series.Groups["label"].Value, Regex.Unescape(series.Groups["name"].Value)) ? series.Value : ""));
+        var text = DeprecatedSeries.AddTo(Encoding.UTF8.GetString(whole.GetBuffer(), 0, (int)whole.Length));
+        await context.Response.WriteAsync(rights.SeesSeriesOf("queue", null) && rights.SeesSeriesOf("system", null) ? text : OfNamed().Replace(
+            text, series => rights.SeesSeriesOf(series.Groups["label"].Value, Regex.Unescape(series.Groups["name"].Value)) ? series.Value : ""));
     }
 
     [GeneratedRegex("""^.*?[{,](?<label>queue|system)="(?<name>(?:[^"\\\n]|\\.)*)".*\n""", RegexOptions.Multiline)]

@@ -45,6 +45,9 @@ public sealed record Topology(
     IReadOnlyList<PartitionView> Partitions,
     bool FaultInjectionEnabled)
 {
+    /// <summary>Deprecated: the same as <c>faultInjectionEnabled</c>.</summary>
+    public bool LaboratoryEnabled => FaultInjectionEnabled;
+
     /// <summary>How much the replicated state takes, and how much it may.</summary>
     public StateRoom State { get; init; } = StateRoom.Unknown;
 

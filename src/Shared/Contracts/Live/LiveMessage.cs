@@ -138,4 +138,8 @@ public sealed record EventsPayload(IReadOnlyList<EventView> Items);
 
 /// <summary>The payload of <see cref="LiveKinds.Missed"/>, whatever the topic.</summary>
 /// <param name="Count">How many changes were not delivered one by one; 0 when unknown.</param>
-public sealed record Missed(long Count, string Reason);
+public sealed record Missed(long Count, string Reason)
+{
+    /// <summary>Deprecated: the same as <c>count</c>.</summary>
+    public long Changes => Count;
+}
