@@ -17,7 +17,8 @@ internal static class Granting
             // A request that was ended may have had its body already.
             context.RequestAborted.ThrowIfCancellationRequested();
             admission.ChangesAccess = command is AccessPut or AccessDelete;
-            command = await owner.BindAsync(command, cluster, context.RequestAborted);
+            var owned = await owner.BindAsync(command, cluster, context.RequestAborted);
+            command = headers.RetriesUnowned ? command : owned;
         }
 
         var (result, request) = await cluster.RequestAsync(command, headers.Options, context.RequestAborted);

@@ -15,7 +15,7 @@ namespace Quorate.Gateway.Api;
 /// <param name="requireManage">Takes an area and a name in it, or null; throws when the account may not manage that.</param>
 internal sealed class Owner(string account, string? provider, Action<string, string?> requireManage)
 {
-    private const char Mark = '@';
+    public const char Mark = '@';
 
     /// <summary>What stands behind the names of what the account has.</summary>
     public string Suffix { get; } = Mark + (provider is null ? "" : Escape(provider) + "/") + Escape(account);
@@ -29,14 +29,16 @@ internal sealed class Owner(string account, string? provider, Action<string, str
 
     /// <summary>The headers of a write, as this account means them.</summary>
     /// <exception cref="RefusedRequestException">The session is somebody else's.</exception>
-    public async ValueTask<WriteOptions> BindAsync(WriteOptions options, ClusterClient cluster, CancellationToken cancel)
+    public async ValueTask<WriteHeaders> BindAsync(WriteOptions options, ClusterClient cluster, CancellationToken cancel)
     {
         if (options.Session is { } number)
         {
             await RequireAsync([Session(number.Session)], cluster, cancel);
         }
 
-        return options.IdempotencyKey is { } key ? options with { IdempotencyKey = key + Suffix } : options;
+        return options.IdempotencyKey is not { } key ? new(options)
+            : await UnownedReplies.HasAsync(cluster, key, key + Suffix, cancel) ? new(options) { RetriesUnowned = true }
+            : new(options with { IdempotencyKey = key + Suffix });
     }
 
     /// <summary>A command as this account means it.</summary>

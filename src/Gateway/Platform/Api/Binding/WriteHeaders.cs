@@ -33,6 +33,9 @@ internal sealed record WriteHeaders(WriteOptions Options) : IBindable<WriteHeade
         },
     ];
 
+    /// <summary>Whether the key has one of the <see cref="UnownedReplies"/>. Its command was sent without an owner, and must be again.</summary>
+    public bool RetriesUnowned { get; init; }
+
     /// <exception cref="InvalidArgumentException">A header is not valid; the field is its name.</exception>
     public static async ValueTask<WriteHeaders?> BindAsync(HttpContext context, ParameterInfo parameter) => await ReadAsync(context);
 
@@ -44,7 +47,7 @@ internal sealed record WriteHeaders(WriteOptions Options) : IBindable<WriteHeade
     {
         var read = Read(context);
         return read.Options is not { Session: null, IdempotencyKey: null } && Owner.Of(context) is { } owner
-            ? new WriteHeaders(await owner.BindAsync(read.Options, context.RequestServices.GetRequiredService<ClusterClient>(), context.RequestAborted))
+            ? await owner.BindAsync(read.Options, context.RequestServices.GetRequiredService<ClusterClient>(), context.RequestAborted)
             : read;
     }
 
