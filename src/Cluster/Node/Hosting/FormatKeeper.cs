@@ -9,9 +9,10 @@ namespace Quorate.Node.Hosting;
 public static class FormatKeeper
 {
     /// <summary>
-    /// How far the format may be raised. A cluster in which it never was has nothing to go back to, and takes the newest. While a log is replayed every cluster looks so;
+    /// How far the format may be raised. A cluster that is still in format 1 takes <paramref name="newest"/>. While a log is replayed every cluster looks so;
     /// only a state that has reached the leader's own term tells.
     /// </summary>
+    /// <param name="newest">See <see cref="IEngineWorld.InitialFormat"/>.</param>
     public static int Allowed(RaftNode node, StateFill state, int newest, int byOperator) => state.Format > 1 || byOperator == newest ? byOperator : state.Term == node.Term ? newest : 1;
 
     /// <summary>The version to raise the format to; null when there is nothing to do, and on a node that does not lead.</summary>

@@ -45,6 +45,12 @@ public interface IEngineWorld
     /// <summary>The version that the format of a cluster that is not new may be raised to.</summary>
     int AllowedFormat => Format;
 
+    /// <summary>
+    /// The version that format 1 may be raised to. A node that bootstrapped the cluster knows that it is new, and takes the newest. For any other node,
+    /// format 1 may be that of an upgraded cluster, and <see cref="AllowedFormat"/> applies.
+    /// </summary>
+    int InitialFormat => Format;
+
     /// <summary>What the replicated state counts for, and the quota that it is held to.</summary>
     StateFill Fill => new(Bytes: 0, Quota: 0, Format: 1);
 }
@@ -142,7 +148,7 @@ public sealed class RaftEngine(RaftNode node, IEngineWorld world)
     private void KeepFormat()
     {
         var state = world.Fill;
-        if (FormatKeeper.Wanted(node, state.Format, FormatKeeper.Allowed(node, state, world.Format, world.AllowedFormat)) is { } format
+        if (FormatKeeper.Wanted(node, state.Format, FormatKeeper.Allowed(node, state, world.InitialFormat, world.AllowedFormat)) is { } format
             && _formatProposed != (format, node.Term)
             && node.Propose(CommandCodec.Encode(new CommandEnvelope(default, new FormatRaise(format))), node.Term).Status == ProposeStatus.Accepted)
         {

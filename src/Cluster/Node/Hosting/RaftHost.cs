@@ -114,6 +114,8 @@ public sealed partial class RaftHost : IEngineWorld, IStateReader, IDisposable
 
     public int AllowedFormat => _options.AllowedFormat;
 
+    public int InitialFormat => _options.Founders.Count > 0 ? Core.StateMachine.Formats.FormatTable.Newest : AllowedFormat;
+
     public StateFill Fill => _applier.Fill;
 
     public IReadOnlyList<PeerCard> Connected => _connected();

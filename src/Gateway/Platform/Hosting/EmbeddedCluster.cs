@@ -1,6 +1,5 @@
 using System.Net;
 using Quorate.Core.Raft;
-using Quorate.Core.StateMachine.Formats;
 using Quorate.Node;
 using Quorate.Node.Hosting;
 using Quorate.Node.Storage;
@@ -116,7 +115,7 @@ public sealed class EmbeddedCluster : IDisposable
             LeaseReads = _options.LeaseReads,
             Memory = MemoryPlan.Of(_options.Copies),
             QuotaBytes = _options.QuotaBytes,
-            Format = _options.Format ?? FormatTable.Newest - 1, // The version before can still read it.
+            Format = _options.Format,
         },
         new NodeLogger(_logs, _loggers.CreateLogger(_options.Region == ClusterOptions.LocalRegion ? $"Quorate.Node.{id}" : $"Quorate.Node.{_options.Region}.{id}")));
 

@@ -30,6 +30,9 @@ internal sealed class AccessDirectory : IDisposable
     /// <summary>Read and written with the mirror locked.</summary>
     private Recalled? _recalled;
 
+    /// <summary>See <see cref="AcceptLocally"/>.</summary>
+    private volatile AccessTable? _local;
+
     public AccessDirectory(ClusterClient cluster, TimeProvider time)
     {
         (_cluster, _time) = (cluster, time);
@@ -49,6 +52,18 @@ internal sealed class AccessDirectory : IDisposable
     /// Goes by what was known before the start, for as long as <see cref="IsEmpty"/>. Anything in it may have been revoked since, so it lets callers see how the cluster is and no more.
     /// </summary>
     public void Recall(AccessTable table, DateTimeOffset asOf) => _cluster.Peek(state => _recalled = state.AppliedIndex == LogIndex.Zero ? new(table, asOf) : null);
+
+    /// <summary>Accepts these entries at this gateway, in addition to the cluster's, and in place of those of the previous call.</summary>
+    public void AcceptLocally(params AccessPut[] entries)
+    {
+        _local = entries.Length == 0 ? null : AccessTable.Of(entries.Select(put => new AccessEntry(put.Kind, put.Name, put.Values, default, null)));
+        Volatile.Write(ref _known, new());
+        Volatile.Write(ref _verified, new());
+    }
+
+    /// <summary>The command that makes a token from <see cref="Issue(string, string, long?)"/> valid, without expiry; null if it is not a token.</summary>
+    public static AccessPut? CommandFor(string token, string account, string purpose) =>
+        token.Split('_') is [Token, var id, var secret] ? new AccessPut(AccessKind.Token, id, [account, HashOf(secret), purpose], null) : null;
 
     /// <summary>Reads the table by which callers are let in.</summary>
     public T Peek<T>(Func<AccessTable, T> query) => _cluster.Peek(state => query(_recalled?.Table ?? state.Access));
@@ -141,10 +156,12 @@ internal sealed class AccessDirectory : IDisposable
         var all = Volatile.Read(ref _known);
 
         // Only what exists is remembered: strangers may try any number of ids.
-        return all.TryGetValue((kind, name), out var known) ? known : Peek(table =>
+        return all.TryGetValue((kind, name), out var known) ? known : Peek(Read) ?? (_local is { } local ? Peek(_ => Read(local)) : null);
+
+        Known? Read(AccessTable table) =>
             table.Get(kind, name) is { Values: [var account, var secret, ..] values } && table.Get(AccessKind.Account, account) is { } entry
                 ? all[(kind, name)] = new Known(secret, CallerOf(new SignedIn(account, ProofOf(kind, name, secret), Until: EndOf(values)), Rights.Of(account, entry.Values, table)))
-                : null);
+                : null;
     }
 
     private Caller CallerOf(SignedIn shown, Rights rights) => _recalled is null ? new(shown, rights) : new(shown, rights.Within(AccessRoles.Metrics)) { IsRecalled = true };
