@@ -32,18 +32,16 @@ public sealed class NamesTests
 
     [Theory]
     [MemberData(nameof(Requests))]
-    public async Task Request_WithADotSegmentForAName_IsNeverSent(string what, Func<QuorateClient, string, Task> request)
+    public async Task Request_WithAnEmptyName_IsNeverSent(string what, Func<QuorateClient, string, Task> request)
     {
         var gateway = new Recorder();
         using var http = new HttpClient(gateway) { BaseAddress = new Uri("http://gateway") };
         var client = new QuorateClient(http);
-        foreach (var name in (string[])[".", "..", ""])
-        {
-            var error = await Assert.ThrowsAsync<QuorateException>(() => request(client, name));
 
-            Assert.Equal(ErrorCodes.InvalidArgument, error.Code);
-            Assert.True(gateway.Requests.Count == 0, what);
-        }
+        var error = await Assert.ThrowsAsync<QuorateException>(() => request(client, ""));
+
+        Assert.Equal(ErrorCodes.InvalidArgument, error.Code);
+        Assert.True(gateway.Requests.Count == 0, what);
     }
 
     [Fact]
@@ -51,18 +49,21 @@ public sealed class NamesTests
         typeof(Operation).GetNestedTypes(), operation => Assert.Contains(operation.GetProperties(), member => member.IsDefined(typeof(NameAttribute), inherit: false)));
 
     [Theory]
-    [InlineData("...")]
-    [InlineData(".a")]
-    [InlineData("a/..")]
-    [InlineData("/")]
-    public async Task Request_WithDotsInAName_IsSentAsItIs(string name)
+    [InlineData("...", "...")]
+    [InlineData(".a", ".a")]
+    [InlineData("a/..", "a%2F..")]
+    [InlineData("/", "%2F")]
+    [InlineData(".", "%FF.")]
+    [InlineData("..", "%FF..")]
+    [InlineData("a\0b", "%FFa%2500b")]
+    public async Task Request_WithDotsOrNulInAName_KeepsItInOneSegment(string name, string segment)
     {
         var gateway = new Recorder();
         using var http = new HttpClient(gateway) { BaseAddress = new Uri("http://gateway") };
 
         await Assert.ThrowsAsync<QuorateException>(() => new QuorateClient(http).GetDocumentAsync("orders", name));
 
-        Assert.Equal($"/api/v1/collections/orders/docs/{Uri.EscapeDataString(name)}", Assert.Single(gateway.Requests));
+        Assert.Equal($"/api/v1/collections/orders/docs/{segment}", Assert.Single(gateway.Requests));
     }
 
     private sealed class Recorder : HttpMessageHandler

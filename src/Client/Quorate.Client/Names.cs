@@ -5,9 +5,8 @@ using System.Text.Json.Serialization.Metadata;
 namespace Quorate.Client;
 
 /// <summary>
-/// Refuses names that a URL cannot carry, before anything is sent. Whoever parses one takes <c>.</c> and <c>..</c> for directions, escaped or not: the
-/// document <c>..</c> of a collection is the collection, and to delete the one would drop the other. An empty name does the same. What is created
-/// by a name in a body is later addressed by a URL, so the rule holds there too.
+/// Rejects a request before it is sent if a name is empty, or if its path has a dot segment: <c>docs/..</c> resolves to the collection, so deleting that
+/// document would drop the collection. <see cref="Routes.Segment"/> encodes the names <c>.</c> and <c>..</c> so that they are not dot segments.
 /// </summary>
 internal static class Names
 {
@@ -37,10 +36,10 @@ internal static class Names
         {
             switch (member.Get?.Invoke(part!))
             {
-                case string name:
+                case string { Length: 0 } name:
                     Require(name);
                     break;
-                case IEnumerable parts:
+                case IEnumerable parts and not string:
                     foreach (var each in parts)
                     {
                         RequireIn(each);

@@ -11,9 +11,15 @@ public static partial class Routes
     public const string Api = "/api/v1";
 
     /// <summary>Encodes one path segment; every character that is not unreserved is escaped, <c>/</c> included.</summary>
-    public static string Segment(string value) => Uri.EscapeDataString(value);
+    /// <remarks>
+    /// A URL cannot carry <c>.</c>, <c>..</c> or NUL. Such names can no longer be created, but earlier releases stored them. They are encoded twice, after
+    /// <c>%FF</c>, which is not UTF-8 and so starts no other name.
+    /// </remarks>
+    public static string Segment(string value) => value is "." or ".." || value.Contains('\0', StringComparison.Ordinal)
+        ? "%FF" + Uri.EscapeDataString(Uri.EscapeDataString(value))
+        : Uri.EscapeDataString(value);
 }
 
-/// <summary>Marks a member of a body that names a thing. The thing has a URL too, so the client refuses names that a URL cannot carry.</summary>
+/// <summary>Marks a member of a body that names a thing. The thing has a URL too, so the client refuses an empty name.</summary>
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class NameAttribute : Attribute;

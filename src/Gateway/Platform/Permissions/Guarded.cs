@@ -41,7 +41,11 @@ internal sealed class Guarded(Endpoint endpoint)
         var resource = _pattern[0];
         for (var i = 1; i < _pattern.Length; i += 2)
         {
-            resource = resource + Uri.EscapeDataString(Uri.UnescapeDataString(request.RouteValues[_pattern[i]] as string ?? "")) + _pattern[i + 1];
+            var segment = request.RouteValues[_pattern[i]] as string ?? "";
+            var name = segment.StartsWith(SegmentName.ReservedMark, StringComparison.OrdinalIgnoreCase)
+                ? Uri.UnescapeDataString(segment[SegmentName.ReservedMark.Length..])
+                : segment;
+            resource = resource + Routes.Segment(Uri.UnescapeDataString(name)) + _pattern[i + 1];
         }
 
         return resource;

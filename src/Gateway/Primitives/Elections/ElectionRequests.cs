@@ -30,13 +30,13 @@ internal static class ElectionRequests
         TimeSpan.FromMilliseconds(Durations.Require("waitMs", request.WaitMs, 0, MaxWaitMs) ?? 0);
 
     public static ElectionRenew ToCommand(string name, RenewTermRequest request) =>
-        new(name, Names.Require(Candidate, request.Candidate), RequireToken(request.FencingToken));
+        new(name, Names.RequireReference(Candidate, request.Candidate), RequireToken(request.FencingToken));
 
     public static ElectionProclaim ToCommand(string name, ProclaimRequest request) =>
-        new(name, Names.Require(Candidate, request.Candidate), RequireToken(request.FencingToken), Value(request.Value));
+        new(name, Names.RequireReference(Candidate, request.Candidate), RequireToken(request.FencingToken), Value(request.Value));
 
     public static ElectionResign ToCommand(string name, ResignRequest request) =>
-        new(name, Names.Require(Candidate, request.Candidate), request.FencingToken is { } token ? RequireToken(token) : null);
+        new(name, Names.RequireReference(Candidate, request.Candidate), request.FencingToken is { } token ? RequireToken(token) : null);
 
     private static byte[] Value(JsonElement value)
     {

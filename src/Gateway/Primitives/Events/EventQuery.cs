@@ -17,7 +17,7 @@ internal sealed record EventQuery(string Pattern, long After) : IBindable<EventQ
     {
         var pattern = context.Request.Query[PatternField].ToString();
         return ValueTask.FromResult<EventQuery?>(new EventQuery(
-            pattern.Length == 0 ? Everything : EventRequests.RequirePattern(PatternField, Names.Require(PatternField, pattern)),
+            pattern.Length == 0 ? Everything : EventRequests.RequirePattern(PatternField, Names.RequireReference(PatternField, pattern)),
             QueryFilters.Number(context, AfterField) ?? 0));
     }
 

@@ -54,18 +54,18 @@ internal static class LockRequests
 
     public static LockRenew ToCommand(string name, RenewLockRequest request) => new(
         name,
-        Names.Require(Owner, request.Owner),
+        Names.RequireReference(Owner, request.Owner),
         RequireToken(request.FencingToken),
         Durations.Require(TtlMs, request.TtlMs, MinTtlMs, MaxTtlMs));
 
     public static LockRelease ToCommand(string name, ReleaseLockRequest request) =>
-        new(name, Names.Require(Owner, request.Owner), RequireToken(request.FencingToken));
+        new(name, Names.RequireReference(Owner, request.Owner), RequireToken(request.FencingToken));
 
     private static Batch Each(HeldLocksRequest request, Func<string, string, long, Command> command)
     {
         RequireCount(request.Locks?.Count ?? 0);
-        var owner = Names.Require(Owner, request.Owner);
-        return new Batch([.. request.Locks!.Select(part => command(Names.Require("locks", part?.Name), owner, RequireToken(part!.FencingToken)))]);
+        var owner = Names.RequireReference(Owner, request.Owner);
+        return new Batch([.. request.Locks!.Select(part => command(Names.RequireReference("locks", part?.Name), owner, RequireToken(part!.FencingToken)))]);
     }
 
     private static void RequireCount(int count)

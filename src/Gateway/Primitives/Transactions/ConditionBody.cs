@@ -23,12 +23,12 @@ internal sealed record ConditionBody(string At, TransactionCompare Compare, Righ
 
     /// <summary>The key of a document: who may use it is said by its collection.</summary>
     /// <exception cref="InvalidArgumentException">It is missing, or no name.</exception>
-    public string DocumentKey() => Names.Require($"{At}.key", Compare.Key);
+    public string DocumentKey() => Names.RequireReference($"{At}.key", Compare.Key);
 
     /// <exception cref="InvalidArgumentException">It is missing, or no name.</exception>
     public string Name(string member, string? name)
     {
-        var checkedName = Names.Require($"{At}.{member}", name);
+        var checkedName = Names.RequireReference($"{At}.{member}", name);
         if (Parts.AreaOf(member) is { } area)
         {
             Rights.Require(area, AccessLevels.Read, checkedName);

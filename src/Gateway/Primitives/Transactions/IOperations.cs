@@ -35,7 +35,7 @@ internal interface IOperations
 internal sealed record Operation(string Op, string? Key, Command Command, IOperations Feature);
 
 /// <summary>Finds the feature of an operation or a condition.</summary>
-internal sealed class OperationTable(IEnumerable<IOperations> features)
+internal sealed class OperationTable(IEnumerable<IOperations> features, ClusterClient cluster)
 {
     private readonly IOperations[] _features = [.. features];
 
@@ -46,6 +46,7 @@ internal sealed class OperationTable(IEnumerable<IOperations> features)
         {
             if (feature.ToCommand(body) is { } command)
             {
+                body.RequireStoredNames(cluster);
                 var key = body.Op is OperationNames.Put or OperationNames.Delete or OperationNames.Get ? body.Text("cache") ?? body.Text("key") : null;
                 return new Operation(body.Op!, key, command, feature);
             }

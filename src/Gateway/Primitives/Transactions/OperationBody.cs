@@ -14,6 +14,7 @@ namespace Quorate.Gateway.Transactions;
 internal sealed class OperationBody(string at, string region, Rights rights)
 {
     private readonly List<(string Name, ReadOnlySequence<byte> Value)> _members = new(4);
+    private List<(string Member, string Kind, string Name)>? _reserved;
 
     /// <summary>Reads the value that the reader stands before.</summary>
     public delegate T ValueReader<out T>(ref Utf8JsonReader reader, in ReadOnlySequence<byte> body, string field);
@@ -116,17 +117,48 @@ internal sealed class OperationBody(string at, string region, Rights rights)
 
     /// <summary>The key of a document: who may use it is said by its collection.</summary>
     /// <exception cref="InvalidArgumentException">There is none, or it is no name.</exception>
-    public string DocumentKey() => Names.Require(Field("key"), Text("key"));
+    public string DocumentKey() => RequireName("key", kind: "docs");
 
     /// <summary>A member that names a thing which the caller may use.</summary>
     /// <exception cref="InvalidArgumentException">There is none, or it is no name.</exception>
     /// <exception cref="RefusedRequestException">He may not.</exception>
     public string Name(string member)
     {
-        var name = Names.Require(Field(member), Text(member));
+        var name = RequireName(member, kind: member);
         if (Parts.AreaOf(member) is { } area)
         {
             rights.Require(area, Op == OperationNames.Get ? AccessLevels.Read : AccessLevels.Write, name);
+        }
+
+        return name;
+    }
+
+    /// <summary>Rejects a reserved name that the operation would create. Call it after the operation was read.</summary>
+    /// <exception cref="InvalidArgumentException">Such a name is not stored.</exception>
+    public void RequireStoredNames(ClusterClient cluster)
+    {
+        if (_reserved is null || Op is OperationNames.Get or OperationNames.Delete or OperationNames.Renew or OperationNames.Release
+            or OperationNames.Proclaim or OperationNames.Resign)
+        {
+            return;
+        }
+
+        var collection = Text("collection");
+        foreach (var (member, kind, name) in _reserved)
+        {
+            if (!cluster.Peek(state => StoredNames.Contains(state, kind, name, collection)))
+            {
+                Names.Require(Field(member), name);
+            }
+        }
+    }
+
+    private string RequireName(string member, string kind)
+    {
+        var name = Names.RequireReference(Field(member), Text(member));
+        if (Names.IsReserved(name))
+        {
+            (_reserved ??= []).Add((member, kind, name));
         }
 
         return name;

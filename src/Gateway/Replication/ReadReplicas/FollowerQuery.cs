@@ -11,7 +11,7 @@ internal sealed record FollowerQuery(string Value) : IBindable<FollowerQuery>
 
     /// <exception cref="InvalidArgumentException">It is missing or no name.</exception>
     public static ValueTask<FollowerQuery?> BindAsync(HttpContext context, ParameterInfo parameter) =>
-        ValueTask.FromResult<FollowerQuery?>(new FollowerQuery(Names.Require(Field, context.Request.Query[Field])));
+        ValueTask.FromResult<FollowerQuery?>(new FollowerQuery(Names.RequireReference(Field, context.Request.Query[Field])));
 
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter)
     {

@@ -21,7 +21,7 @@ internal sealed record PullQuery(string Follower, long After, int Limit, TimeSpa
     {
         var query = context.Request.Query;
         return ValueTask.FromResult<PullQuery?>(new PullQuery(
-            Names.Require("follower", query["follower"]),
+            Names.RequireReference("follower", query["follower"]),
             Number(query, "after", 0, long.MaxValue, null),
             (int)Number(query, "limit", 1, MaxLimit, DefaultLimit),
             TimeSpan.FromMilliseconds(Number(query, "waitMs", 0, MaxWaitMs, 0)),

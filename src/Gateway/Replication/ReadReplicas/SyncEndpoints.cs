@@ -30,7 +30,7 @@ internal static class SyncEndpoints
         var (last, known) = await cluster.ReadAsync(state => (state.Sync.Last, state.Sync.Followers.Select(follower => follower.Id).ToList()), cancel);
         if (request?.Follower is { } named)
         {
-            if (!known.Contains(Names.Require("follower", named)))
+            if (!known.Contains(Names.RequireReference("follower", named)))
             {
                 return SyncProblems.NotRegistered;
             }

@@ -37,7 +37,7 @@ internal sealed record ConflictQuery(string? Collection, string? Prefix, string?
     {
         if (collection is not null)
         {
-            Names.Require(CollectionField, collection);
+            Names.RequireReference(CollectionField, collection);
         }
 
         Names.RequireText(PrefixField, prefix ?? "", Names.MaxBytes);

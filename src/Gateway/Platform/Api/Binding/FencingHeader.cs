@@ -31,6 +31,6 @@ internal static class FencingHeader
         }
 
         var name = SegmentName.Decode(text[..colon], Headers.Fencing);
-        return new Fence(Names.Require(Headers.Fencing, name), token);
+        return new Fence(Names.RequireReference(Headers.Fencing, name), token);
     }
 }

@@ -12,7 +12,23 @@ internal static class Names
 
     private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
-    /// <summary>The name itself, when it is one.</summary>
+    /// <summary>Whether no URL can carry the name as it is. Such a name cannot be created, but an earlier release may have stored it.</summary>
+    public static bool IsReserved(string name) => name is "." or ".." || name.Contains('\0');
+
+    /// <summary>Validates a name that the request only refers to, and so may be <see cref="IsReserved">reserved</see>.</summary>
+    /// <exception cref="InvalidArgumentException">It is missing, empty, too long or not text.</exception>
+    public static string RequireReference(string field, [NotNull] string? name)
+    {
+        if (string.IsNullOrEmpty(name))
+        {
+            throw new InvalidArgumentException(field, $"'{field}' is required and must not be empty.");
+        }
+
+        RequireText(field, name, MaxBytes);
+        return name;
+    }
+
+    /// <summary>Validates a name that the request may create.</summary>
     /// <remarks>
     /// Whoever parses a URL takes <c>.</c> and <c>..</c> for directions, escaped or not: to delete the document <c>..</c> would drop its collection.
     /// Only requests are judged: what logs and other regions have under such a name is applied.
@@ -20,11 +36,7 @@ internal static class Names
     /// <exception cref="InvalidArgumentException">It is missing, empty, <c>.</c>, <c>..</c>, too long, not text, or has the character NUL.</exception>
     public static string Require(string field, [NotNull] string? name)
     {
-        if (string.IsNullOrEmpty(name))
-        {
-            throw new InvalidArgumentException(field, $"'{field}' is required and must not be empty.");
-        }
-
+        RequireReference(field, name);
         if (name is "." or "..")
         {
             throw new InvalidArgumentException(field, $"'{field}' must not be '{name}': URLs have another meaning for it. Choose another name.");
@@ -35,7 +47,6 @@ internal static class Names
             throw new InvalidArgumentException(field, $"'{field}' has the character NUL, which no URL can carry. Choose another name.");
         }
 
-        RequireText(field, name, MaxBytes);
         return name;
     }
 

@@ -1,14 +1,19 @@
 using System.Buffers;
 using System.Reflection;
 using System.Text;
+using Microsoft.AspNetCore.Routing.Patterns;
 using Microsoft.OpenApi;
 using Quorate.Gateway.Api.OpenApi;
 
 namespace Quorate.Gateway.Api.Binding;
 
 /// <summary>A key or name that stands in the path as one percent-encoded segment: 1 to 512 bytes of UTF-8, any character but NUL.</summary>
+/// <remarks>Reads and deletions also accept <see cref="Names.IsReserved">reserved names</see>; other writes only those that are stored.</remarks>
 internal sealed class SegmentName : IBindable<SegmentName>
 {
+    /// <summary>Starts the segment of a reserved name, which follows encoded twice; see <see cref="Routes.Segment"/>.</summary>
+    public const string ReservedMark = "%FF";
+
     private static readonly SearchValues<char> HexDigits = SearchValues.Create("0123456789ABCDEFabcdef");
 
     private SegmentName(string value) => Value = value;
@@ -18,8 +23,11 @@ internal sealed class SegmentName : IBindable<SegmentName>
     /// <exception cref="InvalidArgumentException">The segment is not valid; the field is the parameter's name.</exception>
     public static ValueTask<SegmentName?> BindAsync(HttpContext context, ParameterInfo parameter)
     {
-        var segment = (string)context.Request.RouteValues[parameter.Name!]!;
-        return ValueTask.FromResult<SegmentName?>(new SegmentName(Names.Require(parameter.Name!, Decode(segment, parameter.Name!))));
+        var (field, method) = (parameter.Name!, context.Request.Method);
+        var name = Names.RequireReference(field, Decode((string)context.Request.RouteValues[field]!, field));
+        return !Names.IsReserved(name) || HttpMethods.IsGet(method) || HttpMethods.IsHead(method) || HttpMethods.IsDelete(method)
+            ? new(new SegmentName(name))
+            : RequireStoredAsync(context, field, name);
     }
 
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter)
@@ -32,6 +40,27 @@ internal sealed class SegmentName : IBindable<SegmentName>
 
     /// <summary>Decodes a percent-encoded path segment, once.</summary>
     public static string Decode(string segment, string field)
+    {
+        if (segment.StartsWith(ReservedMark, StringComparison.OrdinalIgnoreCase)
+            && Unescape(Unescape(segment[ReservedMark.Length..], field), field) is var reserved && Names.IsReserved(reserved))
+        {
+            return reserved;
+        }
+
+        return Unescape(segment, field);
+    }
+
+    private static async ValueTask<SegmentName?> RequireStoredAsync(HttpContext context, string field, string name)
+    {
+        var parts = ((RouteEndpoint)context.GetEndpoint()!).RoutePattern.PathSegments.Select(segment => segment.Parts[0]);
+        var kind = parts.TakeWhile(part => (part as RoutePatternParameterPart)?.Name != field).OfType<RoutePatternLiteralPart>().Last().Content;
+        var collection = context.Request.RouteValues["collection"] is string segment ? Decode(segment, "collection") : null;
+        var cluster = context.RequestServices.GetRequiredService<ClusterClient>();
+        var isStored = await cluster.ReadAsync(state => StoredNames.Contains(state, kind, name, collection), context.RequestAborted);
+        return new SegmentName(isStored ? name : Names.Require(field, name));
+    }
+
+    private static string Unescape(string segment, string field)
     {
         if (!segment.Contains('%'))
         {

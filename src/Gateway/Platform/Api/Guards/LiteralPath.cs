@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace Quorate.Gateway.Api.Guards;
@@ -9,7 +10,7 @@ namespace Quorate.Gateway.Api.Guards;
 /// <see cref="SegmentName"/> is the only place that decodes. A path that ends with a slash leads nowhere: clients resolve
 /// <c>docs/..</c> to it, and mean something else than what is there.
 /// </summary>
-internal sealed class LiteralPath(RequestDelegate next)
+internal sealed partial class LiteralPath(RequestDelegate next)
 {
     private const string Root = "/api/";
     private const string SyncRoot = "/_api/";
@@ -23,11 +24,15 @@ internal sealed class LiteralPath(RequestDelegate next)
         var written = PathOf(context.Features.Get<IHttpRequestFeature>()?.RawTarget);
         if ((IsApi(written) || IsApi(decoded)) && written.StartsWith('/') && !written.SequenceEqual(decoded))
         {
-            context.Request.Path = new PathString(written.ToString());
+            // Marked, so that a dot segment is not resolved when the request is forwarded to another region.
+            context.Request.Path = new PathString(DotSegment().Replace(written.ToString(), dots => Routes.Segment(Uri.UnescapeDataString(dots.Value))));
         }
 
         return IsApi(context.Request.Path.Value) && context.Request.Path.Value!.EndsWith('/') ? SlashAtTheEnd.ExecuteAsync(context) : next(context);
     }
+
+    [GeneratedRegex(@"(?<=/)(\.|%2[eE]){1,2}(?=/|$)")]
+    private static partial Regex DotSegment();
 
     private static bool IsApi(ReadOnlySpan<char> path) => path.StartsWith(Root, StringComparison.OrdinalIgnoreCase) || path.StartsWith(SyncRoot, StringComparison.OrdinalIgnoreCase);
 
