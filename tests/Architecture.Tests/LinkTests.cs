@@ -18,7 +18,7 @@ public sealed partial class LinkTests
             select $"{link.document}: {link.File}#{link.Anchor}";
 
         Assert.Contains(links, link => link.Anchor is not null);
-        Assert.Equal("", string.Join('\n', broken));
+        Assert.False(broken.Any(), string.Join('\n', broken));
     }
 
     [Fact]

@@ -76,7 +76,7 @@ public sealed class SharedKeysTests : IAsyncLifetime
         });
     }
 
-    /// <summary>"If the secret has leaked" of docs/OPERATIONS.md.</summary>
+    /// <summary>"Replace a leaked secret" of docs/security/tls.md.</summary>
     [Fact]
     public async Task Cookie_AfterTheStepsForALeakedSecret_IsGoodNoMore()
     {
