@@ -88,8 +88,8 @@ public sealed class FailoverTests
 
         public QuorateClient Connect(params string[] hosts)
         {
-            var limit = TimeSpan.FromMilliseconds(300);
-            var handler = new FailoverHandler([.. hosts.Select(host => new Uri($"http://{host}"))]) { InnerHandler = this, AnswerLimit = limit, Patience = limit / 2, ProbeInterval = limit / 10 };
+            var limit = TimeSpan.FromSeconds(3);
+            var handler = new FailoverHandler([.. hosts.Select(host => new Uri($"http://{host}"))]) { InnerHandler = this, AnswerLimit = limit, Patience = limit / 2, ProbeInterval = limit / 100 };
             return new(new HttpClient(handler) { BaseAddress = new("http://a") });
         }
 

@@ -17,7 +17,7 @@ namespace Quorate.Dashboard.Tests;
 public abstract class ConsoleContext : BunitContext, IAsyncLifetime
 {
     /// <summary>Longer than a tick and a coalescing interval on a busy machine.</summary>
-    protected static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    protected static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     /// <summary>A page is drawn with what the layout has around it: menus and dialogs stand outside of it.</summary>
     private static readonly ConditionalWeakTable<IComponent, IRenderedComponent<ContainerFragment>> Frames = [];

@@ -5,8 +5,9 @@ namespace Quorate.Client.Tests;
 public sealed class LeaderElectorTests(BackendServers servers)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
-    private static readonly LeaderElectorOptions Options = new() { Ttl = TimeSpan.FromSeconds(2), RetryInterval = TimeSpan.FromMilliseconds(20) };
+    private static readonly LeaderElectorOptions Options = new() { Ttl = TimeSpan.FromMinutes(9), RetryInterval = TimeSpan.FromMilliseconds(20) };
 
+    private readonly ManualClock _clock = new();
     private readonly string _lock = $"leader-{Guid.NewGuid():N}";
 
     public static TheoryData<string> Backends => BackendServers.All;
@@ -17,17 +18,21 @@ public sealed class LeaderElectorTests(BackendServers servers)
         await using var backend = servers.Open(name);
         await using var otherBackend = servers.Open(name);
         var signals = new List<bool>();
-        var first = new LeaderElector(backend, _lock, Options);
+        var first = new LeaderElector(backend, _lock, Options, _clock);
         first.Changed += signals.Add;
         first.Start();
-        var leadership = await first.WaitAsync().WaitAsync(Limit);
+        var leadership = await LeadsAsync(first);
         await using var second = new LeaderElector(otherBackend, _lock, Options);
         second.Start();
         var waiting = second.WaitAsync();
 
         // It is renewed again and again, and the other does not get it.
-        await Eventually.HoldsAsync(() => leadership.Remaining < TimeSpan.FromSeconds(1.3));
-        await Eventually.HoldsAsync(() => leadership.Remaining > TimeSpan.FromSeconds(1.4));
+        for (var renewal = 0; renewal < 4; renewal++)
+        {
+            _clock.Advance(Options.Ttl / 3);
+            await TickUntilAsync(() => leadership.Remaining > Options.Ttl * 0.7);
+        }
+
         Assert.True(first.IsLeader);
         Assert.False(waiting.IsCompleted);
         Assert.False(second.IsLeader);
@@ -44,15 +49,29 @@ public sealed class LeaderElectorTests(BackendServers servers)
     public async Task Elector_LockTakenAway_IsToldAndStandsAgain(string name)
     {
         await using var backend = servers.Open(name);
-        await using var elector = new LeaderElector(backend, _lock, Options);
+        await using var elector = new LeaderElector(backend, _lock, Options, _clock);
         elector.Start();
-        var first = await elector.WaitAsync().WaitAsync(Limit);
+        var first = await LeadsAsync(elector);
 
         Assert.True(await backend.ReleaseLockAsync(new SyncLock(_lock, first.Owner, first.Fence.Token)));
 
-        await Eventually.HoldsAsync(() => first.LostToken.IsCancellationRequested);
+        _clock.Advance(Options.Ttl / 3);
+        await TickUntilAsync(() => first.LostToken.IsCancellationRequested);
         Assert.False(first.IsHeld);
-        var again = await elector.WaitAsync().WaitAsync(Limit);
+        var again = await LeadsAsync(elector);
         Assert.True(again.Fence.Token > first.Fence.Token);
     }
+
+    private async Task<Leadership> LeadsAsync(LeaderElector elector)
+    {
+        await TickUntilAsync(() => elector.IsLeader);
+        return elector.Current!;
+    }
+
+    /// <summary>Moves the clock in steps that cannot add up to a lease before the deadline.</summary>
+    private Task TickUntilAsync(Func<bool> condition) => Eventually.HoldsAsync(() =>
+    {
+        _clock.Advance(Options.RetryInterval!.Value);
+        return condition();
+    });
 }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 
 namespace Quorate.Client.Tests.Integrations;
 
+[Trait("Category", "Slow")]
 public sealed class SampleProcessTests(ClusterFixture cluster) : IClassFixture<ClusterFixture>
 {
     [Theory]

@@ -9,7 +9,7 @@ namespace Quorate.Client.Tests;
 /// <summary>The live feed over a real WebSocket to a real hub.</summary>
 public sealed class LiveFeedTests : IAsyncLifetime
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan Patience = Eventually.Deadline;
 
     private readonly HubScript _script = new();
     private readonly CancellationTokenSource _stop = new(Patience);

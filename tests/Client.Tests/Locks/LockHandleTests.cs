@@ -182,8 +182,9 @@ public sealed class LockHandleTests
         var clock = BootClock.Instance;
         var before = clock.GetTimestamp();
 
-        Assert.True(SpinWait.SpinUntil(() => clock.GetElapsedTime(before) > TimeSpan.FromMilliseconds(1), TimeSpan.FromSeconds(5)));
-        Assert.InRange(clock.GetElapsedTime(0), TimeSpan.FromMilliseconds(Environment.TickCount64 - 1000), TimeSpan.MaxValue);
+        Assert.True(SpinWait.SpinUntil(() => clock.GetElapsedTime(before) > TimeSpan.FromMilliseconds(1), Eventually.Deadline));
+        var uptime = TimeSpan.FromMilliseconds(Environment.TickCount64 - 1000);
+        Assert.InRange(clock.GetElapsedTime(0), uptime, TimeSpan.MaxValue);
     }
 
     private static TimeSpan Seconds(double seconds) => TimeSpan.FromSeconds(seconds);

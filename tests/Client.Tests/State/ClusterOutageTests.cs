@@ -20,6 +20,7 @@ public sealed class ClusterOutageTests
         await using var cluster = await ClusterFixture.StartAsync();
         await using var backend = Open(cluster.Address);
         await backend.SetAsync("rate", JsonSerializer.SerializeToElement(1));
+        cluster.UseProductionTimeout();
         foreach (var node in cluster.Followers.ToList())
         {
             node.Stop();

@@ -26,7 +26,7 @@ public sealed class RedisOutageTests : IAsyncLifetime
     [RedisFact]
     public async Task Requests_RedisHangs_FailInTimeAndSucceedAfterwards()
     {
-        await using var backend = Open();
+        await using var backend = await ConnectAsync();
         var version = await backend.SetAsync("rate", Number(1));
 
         _redis!.Pause();
@@ -57,7 +57,7 @@ public sealed class RedisOutageTests : IAsyncLifetime
     [RedisFact]
     public async Task Redis_LostEverything_VersionsAndTokensGoOnGrowing()
     {
-        await using var backend = Open();
+        await using var backend = await ConnectAsync();
         var version = await backend.SetAsync("rate", Number(1));
         var held = Assert.IsType<SyncLock>(await backend.TryAcquireLockAsync("door", "me", Long));
 
@@ -75,7 +75,7 @@ public sealed class RedisOutageTests : IAsyncLifetime
     [RedisFact]
     public async Task Sync_RedisRestarts_FollowsTheLossAndWhatIsWrittenNext()
     {
-        await using var backend = Open();
+        await using var backend = await ConnectAsync();
         var service = new SyncService(backend, Eager);
         await service.SetAsync("rate", 1);
         await using var sync = await service.SyncAsync<int>("rate");
@@ -90,7 +90,7 @@ public sealed class RedisOutageTests : IAsyncLifetime
     [RedisFact]
     public async Task Sync_RedisRestarts_HearsMessagesAgain()
     {
-        await using var backend = Open();
+        await using var backend = await ConnectAsync();
         await using var subscription = await backend.SubscribeAsync("topic");
 
         await RestartAsync(backend);
@@ -109,7 +109,7 @@ public sealed class RedisOutageTests : IAsyncLifetime
     [RedisFact]
     public async Task Sync_RedisHangs_KeepsTheValueAndSaysHowOldItIs()
     {
-        await using var backend = Open();
+        await using var backend = await ConnectAsync();
         var service = new SyncService(backend, Eager);
         await service.SetAsync("rate", 1);
         await using var sync = await service.SyncAsync<int>("rate");
@@ -127,11 +127,11 @@ public sealed class RedisOutageTests : IAsyncLifetime
     public async Task Leader_RedisHangs_StepsDownBeforeAnybodyElseCanLead()
     {
         var options = new LeaderElectorOptions { Ttl = TimeSpan.FromSeconds(1), RetryInterval = TimeSpan.FromMilliseconds(20) };
-        await using var backend = Open();
+        await using var backend = await ConnectAsync();
         await using var first = new LeaderElector(backend, "leader", options);
         first.Start();
         var leadership = await first.WaitAsync().WaitAsync(Limit);
-        await using var otherBackend = Open();
+        await using var otherBackend = await ConnectAsync();
         await using var second = new LeaderElector(otherBackend, "leader", options);
         second.Start();
         var waiting = second.WaitAsync();
@@ -165,6 +165,14 @@ public sealed class RedisOutageTests : IAsyncLifetime
     private static JsonElement Number(int number) => JsonSerializer.SerializeToElement(number);
 
     private RedisSyncBackend Open() => new(new RedisSyncOptions { ConnectionString = _redis!.Address, Timeout = Patience });
+
+    /// <summary>The first request includes connecting, which on a busy machine can take longer than the timeout.</summary>
+    private async Task<RedisSyncBackend> ConnectAsync()
+    {
+        var backend = Open();
+        await AnswersAsync(backend);
+        return backend;
+    }
 
     private async Task RestartAsync(RedisSyncBackend backend)
     {

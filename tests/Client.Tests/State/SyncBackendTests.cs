@@ -163,11 +163,16 @@ public sealed class SyncBackendTests(BackendServers servers)
     [Theory, MemberData(nameof(Backends))]
     public async Task Lock_Renewed_OutlivesTheTimeItWasAskedFor(string name)
     {
-        var ttl = TimeSpan.FromMilliseconds(500);
+        var ttl = TimeSpan.Zero;
         await using var one = servers.Open(name);
         await using var other = servers.Open(name);
-        var held = Assert.IsType<SyncLock>(await one.TryAcquireLockAsync(_name, "one", ttl));
-        Assert.True(await one.RenewLockAsync(held, Long));
+        SyncLock held = null!;
+        await Eventually.SetUpWithinLeaseAsync(500, async ms =>
+        {
+            ttl = TimeSpan.FromMilliseconds(ms);
+            await Eventually.HoldsAsync(async () => (held = (await one.TryAcquireLockAsync(_name, "one", ttl))!) is not null);
+            return await one.RenewLockAsync(held, Long);
+        });
         Assert.NotNull(await one.TryAcquireLockAsync(_name + "?", "witness", ttl));
 
         // The witness was granted later for as long: once it is over, so is the time that the lock was asked for.

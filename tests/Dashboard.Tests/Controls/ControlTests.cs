@@ -108,7 +108,7 @@ public class ControlTests : ConsoleContext
 
         Services.GetRequiredService<NavigationManager>().NavigateTo($"/?from={Examples.Now.AddSeconds(-70):s}Z&to={Examples.Now.AddSeconds(-20):s}Z");
 
-        chart.WaitForAssertion(() => Assert.Equal("10\u202f/s|5\u202f/s", chart.Find("b").GetAttribute("data-values")));
+        chart.WaitForAssertion(() => Assert.Equal("10\u202f/s|5\u202f/s", chart.Find("b").GetAttribute("data-values")), Patience);
         Assert.Equal("0 30000", chart.Find("figure").GetAttribute("data-instants"));
     }
 

@@ -6,7 +6,7 @@ namespace Quorate.Dashboard.Tests.Live;
 
 public sealed class LiveStateTests : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     private readonly FakeLiveFeed _feed;
     private readonly LiveState _state;

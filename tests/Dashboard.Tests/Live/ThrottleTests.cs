@@ -1,3 +1,4 @@
+using Quorate.Client.Tests;
 using Quorate.Dashboard.Live;
 
 namespace Quorate.Dashboard.Tests.Live;
@@ -9,8 +10,8 @@ public class ThrottleTests
     [Fact]
     public async Task Ask_ManyTimesAtOnce_RunsOnceAtOnceAndOnceAfterwards()
     {
-        var runs = 0;
-        using var throttle = new Throttle(TimeProvider.System, Interval, _ => Task.FromResult(++runs));
+        var (runs, clock) = (0, new ManualClock());
+        using var throttle = new Throttle(clock, Interval, _ => Task.FromResult(++runs));
 
         var first = throttle.AskAsync();
         for (var i = 0; i < 10; i++)
@@ -19,6 +20,12 @@ public class ThrottleTests
         }
 
         Assert.Equal(1, runs);
+        while (!first.IsCompleted)
+        {
+            clock.Advance(Interval);
+            await Task.Yield();
+        }
+
         await first;
         Assert.Equal(2, runs);
     }

@@ -177,6 +177,7 @@ public sealed class CredentialTests(GuardedFixture gateways)
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Follower_WithAToken_AnswersOnlyWhoShowsIt()
     {
         var directory = Directory.CreateDirectory(Path.Combine(Data, "replica")).FullName;

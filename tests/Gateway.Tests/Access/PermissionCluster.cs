@@ -5,14 +5,8 @@ using Microsoft.AspNetCore.SignalR.Client;
 namespace Quorate.Gateway.Tests.Access;
 
 /// <summary>Two regions whose callers sign in, for all tests that only add accounts and names of their own.</summary>
-public sealed class PermissionCluster : IAsyncLifetime
+public sealed class PermissionCluster() : ConfiguredCluster("--Auth:Mode=Tokens", "--Auth:FailuresPerMinute=1000000", "--Regions:Embedded=eu,us")
 {
-    public ClusterFixture Gateway { get; private set; } = null!;
-
-    public async Task InitializeAsync() => Gateway = await ClusterFixture.StartAsync("--Auth:Mode=Tokens", "--Auth:FailuresPerMinute=1000000", "--Regions:Embedded=eu,us");
-
-    public Task DisposeAsync() => Gateway.DisposeAsync();
-
     /// <summary>The token of a new account.</summary>
     public async Task<string> TokenAsync(params string[] roles)
     {

@@ -24,6 +24,7 @@ public sealed class AlertTests(Databases databases) : IDisposable
 
     /// <summary>A gateway hands nothing over when it ends, so that ending it is as good as killing it.</summary>
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Alert_IsRetriedAndToldOnce_AcrossTheDeathOfTheGatewayThatNoticedIt()
     {
         await using var nodes = await ClusterFixture.StartAsync();
@@ -105,6 +106,7 @@ public sealed class AlertTests(Databases databases) : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Alert_ThatEndsWhileItsChannelIsAway_IsToldAfterwards()
     {
         _receiver.Refuses = true;

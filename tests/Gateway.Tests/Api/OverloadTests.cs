@@ -4,6 +4,7 @@ using Quorate.Gateway.Tests.Hosting;
 namespace Quorate.Gateway.Tests.Api;
 
 /// <summary>More than can be carried is refused at once, and what is carried has a bound in bytes.</summary>
+[Trait("Category", "Slow")]
 public sealed class OverloadTests
 {
     private const int Large = 1_000_000;

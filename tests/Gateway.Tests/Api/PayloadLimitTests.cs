@@ -4,13 +4,11 @@ using Quorate.Gateway.Tests.Hosting;
 
 namespace Quorate.Gateway.Tests.Api;
 
-public sealed class PayloadLimitTests : IAsyncLifetime
+public sealed class PayloadLimitTests(PayloadLimitTests.Cluster fixture) : IClassFixture<PayloadLimitTests.Cluster>
 {
-    private ClusterFixture _cluster = null!;
+    private readonly ClusterFixture _cluster = fixture.Gateway;
 
-    public async Task InitializeAsync() => _cluster = await ClusterFixture.StartAsync("--Gateway:MaxPayloadBytes=2048");
-
-    public Task DisposeAsync() => _cluster.DisposeAsync();
+    public sealed class Cluster() : ConfiguredCluster("--Gateway:MaxPayloadBytes=2048");
 
     [Theory]
     [InlineData(false)]

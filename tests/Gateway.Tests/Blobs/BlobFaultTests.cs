@@ -9,6 +9,7 @@ using Quorate.Node.Blobs;
 namespace Quorate.Gateway.Tests.Blobs;
 
 /// <summary>What can go wrong with disks and nodes while blobs come and go.</summary>
+[Trait("Category", "Slow")]
 public sealed class BlobFaultTests
 {
     private const int Chunk = 1 << 20;

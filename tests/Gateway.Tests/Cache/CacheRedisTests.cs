@@ -94,21 +94,23 @@ public sealed class CacheRedisTests
         await using var redis = await RedisServer.StartAsync();
         await using var cluster = await StartAsync(redis);
         (await cluster.Api.PutAsync("/api/v1/cache/k", """{"value":"before"}""")).Ok();
+        var store = cluster.Service<RedisStore>();
+        var firstFailure = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        store.Changed += status => firstFailure.TrySetResult(status.Failure);
         redis.Pause();
         try
         {
             await RequestsStopAskingRedisAsync(cluster);
             await StateAsync(cluster, "down");
+            Assert.Equal($"no answer within {TimeoutMs} ms", await firstFailure.Task);
             (await cluster.Api.PutAsync("/api/v1/cache/k", """{"value":"meanwhile"}""")).Ok();
             await SpillAsync(cluster);
 
             // Only Redis could have it, and Redis hangs: a miss that does not wait for Redis.
-            var store = cluster.Service<RedisStore>();
             var (failures, skipped) = (store.Failures, store.Skipped);
             (await Fresh(cluster, "k")).Problem(HttpStatusCode.NotFound, ErrorCodes.CacheMiss);
             Assert.Equal(failures, store.Failures);
             Assert.True(store.Skipped > skipped);
-            Assert.Equal($"no answer within {TimeoutMs} ms", store.Status.Failure);
         }
         finally
         {

@@ -6,6 +6,7 @@ using Quorate.Gateway.Hosting;
 namespace Quorate.Gateway.Tests.Cluster;
 
 /// <summary>Whole gateways without nodes.</summary>
+[Trait("Category", "Slow")]
 public sealed class EngineTests
 {
     [EtcdFact]

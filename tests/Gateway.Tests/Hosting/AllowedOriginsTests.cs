@@ -4,18 +4,15 @@ using Quorate.Gateway.Hosting;
 
 namespace Quorate.Gateway.Tests.Hosting;
 
-public sealed class AllowedOriginsTests : IAsyncLifetime
+public sealed class AllowedOriginsTests(AllowedOriginsTests.Cluster fixture) : IClassFixture<AllowedOriginsTests.Cluster>
 {
     private const string Allowed = "https://wiki.example.org:8443";
 
     private static readonly (string, string)[] FromThere = [("Origin", Allowed), ("Sec-Fetch-Site", "cross-site")];
 
-    private ClusterFixture _cluster = null!;
+    private readonly ClusterFixture _cluster = fixture.Gateway;
 
-    public async Task InitializeAsync() =>
-        _cluster = await ClusterFixture.StartAsync("--Cluster:Embedded:Nodes=1", $"--Gateway:AllowedOrigins=http://other.example.org, {Allowed}/");
-
-    public Task DisposeAsync() => _cluster.DisposeAsync();
+    public sealed class Cluster() : ConfiguredCluster("--Cluster:Embedded:Nodes=1", $"--Gateway:AllowedOrigins=http://other.example.org, {Allowed}/");
 
     [Fact]
     public async Task AllowedOrigin_MayActAndReadTheAnswer()

@@ -5,6 +5,7 @@ using System.Text.RegularExpressions;
 namespace Quorate.Gateway.Tests.Live;
 
 /// <summary>The example of the manual, run with Microsoft's client for JavaScript as it stands there.</summary>
+[Trait("Category", "Slow")]
 public sealed partial class JavaScriptTests
 {
     private const string NothingSeen = "seen = {}";

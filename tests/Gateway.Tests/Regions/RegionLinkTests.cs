@@ -185,6 +185,7 @@ public sealed class RegionLinkTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Connection_ThatShowsNoProof_EndsSoon()
     {
         await LinkAsync();

@@ -8,6 +8,7 @@ using Quorate.Gateway.Tests.Hosting;
 namespace Quorate.Gateway.Tests.Regions;
 
 /// <summary>Regions that reach each other over HTTP/2 only, as in processes of their own.</summary>
+[Trait("Category", "Slow")]
 public sealed class SeparateRegionsTests
 {
     private const string Collection = "orders";

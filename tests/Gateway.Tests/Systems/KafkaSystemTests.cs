@@ -5,6 +5,7 @@ using static Quorate.Gateway.Tests.Hosting.GuardedFixture;
 namespace Quorate.Gateway.Tests.Systems;
 
 [Collection(GuardedFixture.Name)]
+[Trait("Category", "Slow")]
 public sealed class KafkaSystemTests(GuardedFixture gateways)
 {
     [ServerFact("java", "npm")]

@@ -20,6 +20,7 @@ public class RegionSeedTests
     public static TheoryData<string> Mistakes => [.. Enum.GetNames<Mistake>().Where(name => name != nameof(Mistake.None))];
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Run_AnySeed_RegionsAgreeInTheEnd()
     {
         for (var seed = 1; seed <= Seeds; seed++)
@@ -40,6 +41,7 @@ public class RegionSeedTests
 
     [Theory]
     [MemberData(nameof(Mistakes))]
+    [Trait("Category", "Slow")]
     public void Run_WithMistakeBuiltIn_IsNoticed(string name)
     {
         var mistake = Enum.Parse<Mistake>(name);

@@ -8,6 +8,7 @@ public class SeedTests
     private const int Seeds = 400;
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Run_ManySeeds_NoneFails()
     {
         var output = new StringWriter();
