@@ -8,7 +8,7 @@ public sealed class FailoverTests(Chromium browser)
     [BrowserFact]
     public async Task Leader_stoppedInTheBrowser_isReplacedWhileWritesGoOn()
     {
-        await using var gateway = await Gateway.StartAsync();
+        await using var gateway = await Gateway.StartAsync(Gateway.StableLeader);
         await using var writer = new SteadyWriter(gateway);
         await using var tab = await browser.OpenAsync(gateway, "/faults");
         await tab.MarkAsync();
@@ -47,15 +47,13 @@ public sealed class FailoverTests(Chromium browser)
         await FrameAsync(4);
 
         // For the README: convert -delay 200 failover-?.png -resize 1100x -layers Optimize failover.gif
-        Task FrameAsync(int number) => Look.WantsPictures
-            ? tab.Page.ScreenshotAsync(new() { Path = Path.Combine(Paths.Screenshots, $"failover-{number}.png"), Animations = ScreenshotAnimations.Disabled })
-            : Task.CompletedTask;
+        Task FrameAsync(int number) => tab.ShootAsync($"failover-{number}");
     }
 
     [BrowserFact]
     public async Task Leader_isolatedInTheBrowser_isReplacedAndFollowsOnceHealed()
     {
-        await using var gateway = await Gateway.StartAsync();
+        await using var gateway = await Gateway.StartAsync(Gateway.StableLeader);
         await using var writer = new SteadyWriter(gateway);
         await using var tab = await browser.OpenAsync(gateway, "/faults");
         var first = await gateway.LeaderAsync();

@@ -1,15 +1,16 @@
 namespace Quorate.EndToEnd;
 
 [Collection(OwnGatewayCollection.Name)]
-public sealed class LeadershipTests(Chromium browser)
+public sealed class LeadershipTests(SharedGateway shared, Chromium browser) : IClassFixture<SharedGateway>
 {
+    private readonly Gateway _gateway = shared.Gateway;
+
     [BrowserFact]
     public async Task Leadership_transferredInTheBrowser_isANewTermWithItsCauseAndEveryNodeBelievesIt()
     {
-        await using var gateway = await Gateway.StartAsync();
-        await using var tab = await browser.OpenAsync(gateway, "/leaders");
+        await using var tab = await browser.OpenAsync(_gateway, "/leaders");
         await tab.MarkAsync();
-        var first = await gateway.LeaderAsync();
+        var first = await _gateway.LeaderAsync();
         var target = new[] { "n1", "n2", "n3" }.First(id => id != first);
 
         await tab.TestId("transfer-leadership").ClickAsync();
@@ -34,22 +35,22 @@ public sealed class LeadershipTests(Chromium browser)
     [BrowserFact]
     public async Task Election_heldInTheBrowser_isANewTermThatAnOperatorCaused()
     {
-        await using var gateway = await Gateway.StartAsync();
-        await using var tab = await browser.OpenAsync(gateway, "/leaders");
-        var before = (await gateway.Client.GetClusterAsync()).Term;
+        await using var tab = await browser.OpenAsync(_gateway, "/leaders");
+        var before = (await _gateway.Client.GetClusterAsync()).Term;
 
         await tab.TestId("hold-election").ClickAsync();
-        await Expect(tab.TestId("confirm-consequences")).ToContainTextAsync(await gateway.LeaderAsync());
+        await Expect(tab.TestId("confirm-consequences")).ToContainTextAsync(await _gateway.LeaderAsync());
         await tab.ConfirmAsync();
 
         await Expect(tab.TestId("leadership-done")).ToBeVisibleAsync();
         await Expect(tab.Rows("term-row").First).ToContainTextAsync("operator", new() { IgnoreCase = true });
-        Assert.True((await gateway.Client.GetClusterAsync()).Term > before);
+        Assert.True((await _gateway.Client.GetClusterAsync()).Term > before);
     }
 
     [BrowserFact]
     public async Task Member_addedAndRemovedInTheBrowser_showsWhatTheQuorumBecomesFirst()
     {
+        // The charts of a gateway keep showing a removed node, so this test cannot share one.
         await using var gateway = await Gateway.StartAsync();
         await using var tab = await browser.OpenAsync(gateway, "/topology?view=members");
 
@@ -66,16 +67,16 @@ public sealed class LeadershipTests(Chromium browser)
         await tab.ConfirmAsync(type: "n4", reason: "it was a test");
         await Expect(row).ToHaveCountAsync(0);
         await Expect(tab.QuorumSentence).ToContainTextAsync("3 of 3 voters healthy");
-        var members = await gateway.Client.GetClusterAsync();
-        Assert.Equal(["n1", "n2", "n3"], members.Nodes.Select(node => node.Id).Order());
+        await Deadlines.EventuallyAsync(
+            async () => (await gateway.Client.GetClusterAsync()).Nodes.Select(node => node.Id).Order().SequenceEqual(["n1", "n2", "n3"]),
+            "the topology lists only n1, n2 and n3");
     }
 
     [BrowserFact]
     public async Task Charts_ofEveryNode_areDrawnWhileWritesGoOn()
     {
-        await using var gateway = await Gateway.StartAsync();
-        await using var writer = new SteadyWriter(gateway);
-        await using var tab = await browser.OpenAsync(gateway, "/topology?view=charts");
+        await using var writer = new SteadyWriter(_gateway);
+        await using var tab = await browser.OpenAsync(_gateway, "/topology?view=charts");
         await writer.ExpectProgressAsync();
 
         await Expect(tab.TestId("node-chart")).ToHaveCountAsync(3);

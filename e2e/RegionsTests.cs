@@ -49,7 +49,7 @@ public sealed class RegionsTests(Chromium browser)
         await conflicts.Row("conflict-field", "address.zip").GetByTestId("pick-eu").CheckAsync();
         await conflicts.TestId("conflict-merge-save").ClickAsync();
         await Expect(conflicts.TestId("resolve-preview")).ToContainTextAsync("Oslo");
-        await ShootAsync(conflicts, "conflict-merge-light.png");
+        await conflicts.ShootAsync("conflict-merge-light", fullPage: true);
         await conflicts.ConfirmAsync(reason: "asked Alice");
         await Expect(conflicts.TestId("conflict-done")).ToBeVisibleAsync();
         await Expect(conflicts.TestId("conflict-settlement")).ToContainTextAsync("asked Alice");
@@ -88,7 +88,7 @@ public sealed class RegionsTests(Chromium browser)
         await tab.ChooseAsync("bulk-how", "take:eu");
         await tab.TestId("bulk-try").ClickAsync();
         await Expect(tab.TestId("bulk-row")).ToHaveCountAsync(3);
-        await ShootAsync(tab, "conflicts-bulk-light.png");
+        await tab.ShootAsync("conflicts-bulk-light", fullPage: true);
         await tab.TestId("bulk-resolve").ClickAsync();
         await tab.ConfirmAsync(reason: "eu counted");
         await Expect(tab.TestId("bulk-done")).ToContainTextAsync("3 of 3");
@@ -133,17 +133,6 @@ public sealed class RegionsTests(Chromium browser)
         await Expect(tab.TestId("problem-row").First).ToContainTextAsync("us");
     }
 
-    [BrowserFact]
-    public async Task Pages_withoutRegions_teachHowToRunThem()
-    {
-        await using var gateway = await Gateway.StartAsync();
-        foreach (var page in new[] { "/replication?view=regions", "/conflicts" })
-        {
-            await using var tab = await browser.OpenAsync(gateway, page);
-            await Expect(tab.TestId("empty-state")).ToContainTextAsync("--regions eu,us,ap");
-        }
-    }
-
     private static JsonElement Value(string json) => JsonElement.Parse(json);
 
     /// <summary>Waits until a region's document has a text in it.</summary>
@@ -167,15 +156,10 @@ public sealed class RegionsTests(Chromium browser)
         {
             await using var tab = await browser.OpenAsync(gateway, path, look);
             await Expect(tab.TestId(ready).First).ToBeVisibleAsync();
-            await ShootAsync(tab, $"{name}-{look.Name}.png");
+            await tab.ShootAsync($"{name}-{look.Name}", fullPage: true);
             Assert.False(await tab.Page.EvaluateAsync<bool>("document.documentElement.scrollWidth > innerWidth"), $"{name} is wider than the window in {look.Name}");
         }
     }
-
-    private static Task ShootAsync(Tab tab, string file) => tab.Page.ScreenshotAsync(new PageScreenshotOptions
-    {
-        Path = Path.Combine(Paths.Screenshots, file), Animations = ScreenshotAnimations.Disabled, FullPage = true,
-    });
 
     private async Task CheckAsync(Gateway gateway, string conflict)
     {

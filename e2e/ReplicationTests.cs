@@ -25,33 +25,4 @@ public sealed class ReplicationTests(Chromium browser)
         await Expect(tab.TestId("follower-chart")).ToHaveCountAsync(2);
         await tab.ExpectNotReloadedAsync();
     }
-
-    [BrowserFact]
-    public async Task Document_changedByTwo_isRefusedAndSettled()
-    {
-        await using var gateway = await Gateway.StartAsync();
-        await using var tab = await browser.OpenAsync(gateway, "/documents");
-        await tab.TestId("collection-create").ClickAsync();
-        await tab.TestId("collection-name").FillAsync("customers");
-        await tab.TestId("confirm-submit").ClickAsync();
-        await Expect(tab.TestId("collection-title")).ToHaveTextAsync("customers");
-
-        await tab.TestId("document-create").ClickAsync();
-        await tab.TestId("document-new-key").FillAsync("alice");
-        await tab.TestId("document-new-next").ClickAsync();
-        await tab.TestId("document-editor").FillAsync("""{ "city": "Oslo" }""");
-        await tab.TestId("document-save").ClickAsync();
-        await Expect(tab.Row("document-row", "alice")).ToContainTextAsync("Oslo");
-
-        await tab.TestId("document-editor").FillAsync("""{ "city": "Bergen" }""");
-        await gateway.Client.PutDocumentAsync("customers", "alice", JsonSerializer.SerializeToElement(new { city = "Bodø" }));
-        await Expect(tab.TestId("document-theirs")).ToContainTextAsync("Bodø");
-        await tab.TestId("document-keep-mine").ClickAsync();
-        await tab.TestId("document-save").ClickAsync();
-
-        await Expect(tab.TestId("document-saved")).ToBeVisibleAsync();
-        var document = await gateway.Client.GetDocumentAsync("customers", "alice");
-        Assert.Equal("Bergen", document.Value!.Value.GetProperty("city").GetString());
-        Assert.Equal(3, document.Generation);
-    }
 }

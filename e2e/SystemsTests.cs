@@ -1,5 +1,3 @@
-using Deque.AxeCore.Playwright;
-
 namespace Quorate.EndToEnd;
 
 /// <summary>A real Kafka, Redis and etcd beside the cluster.</summary>
@@ -45,7 +43,7 @@ public sealed class SystemsTests(Chromium browser)
         await Expect(tab.TestId("confirm-submit")).ToBeDisabledAsync();
         await tab.TestId("system-test").ClickAsync();
         await Expect(tab.TestId("system-tested")).ToHaveTextAsync("live");
-        await ShootAsync(tab, "add-light");
+        await tab.ShootAsync("systems-add-light");
         await tab.ConfirmAsync();
         await Expect(tab.Rows("system-row")).ToHaveCountAsync(3);
         await LookAtEachPageAsync(gateway);
@@ -57,7 +55,7 @@ public sealed class SystemsTests(Chromium browser)
         await tab.TestId("act-reset-offsets").ClickAsync();
         await Expect(tab.TestId("act-preview").Locator("td")).ToHaveTextAsync(["orders:0", "200", "1200", "orders:1", "200", "1200"]);
         await Expect(tab.TestId("confirm-submit")).ToBeDisabledAsync();
-        await ShootAsync(tab, "reset-light");
+        await tab.ShootAsync("systems-reset-light");
         await tab.ConfirmAsync(reason: "skip what cannot be read");
         await Expect(tab.TestId("headline")).ToHaveTextAsync("No group or replica is stuck");
 
@@ -85,12 +83,10 @@ public sealed class SystemsTests(Chromium browser)
         await tab.GoAsync("/topology");
         await Expect(tab.TestId("engine")).ToContainTextAsync("3 in sync, 2 needed");
         await Expect(tab.Rows("gateway-row")).ToHaveCountAsync(1);
-        await ShootAsync(tab, "engine-light");
+        await tab.ShootAsync("systems-engine-light");
         Array.ForEach(etcd.Members[1..], member => member.Kill());
         await Expect(tab.TestId("engine")).ToContainTextAsync("Writes wait for etcd://");
     }
-
-    private static Task ShootAsync(Tab tab, string name) => tab.Page.ScreenshotAsync(new() { Path = Path.Combine(Paths.Screenshots, $"systems-{name}.png"), Animations = ScreenshotAnimations.Disabled });
 
     private async Task LookAtEachPageAsync(Gateway gateway)
     {
@@ -101,11 +97,11 @@ public sealed class SystemsTests(Chromium browser)
             {
                 await tab.GoAsync(path);
                 await Expect(tab.TestId(ready).First).ToBeVisibleAsync();
-                await ShootAsync(tab, $"{name}-{look.Name}");
+                await tab.ShootAsync($"systems-{name}-{look.Name}");
                 Assert.False(await tab.Page.EvaluateAsync<bool>("document.documentElement.scrollWidth > innerWidth"), $"{name} is too wide");
                 if (look == Look.Chinese && name is "list" or "group")
                 {
-                    Assert.Empty((await tab.Page.RunAxe()).Violations.Select(found => $"{name}: {found.Id} {found.Nodes[0].Html}"));
+                    Assert.Empty((await Axe.ViolationsAsync(tab)).Select(found => $"{name}: {found}"));
                 }
             }
         }

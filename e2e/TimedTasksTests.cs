@@ -10,7 +10,7 @@ public sealed class TimedTasksTests(Chromium browser)
     [BrowserFact]
     public async Task Questions_fromTheStartPage_takeTwoClicks()
     {
-        await using var gateway = await Gateway.StartAsync();
+        await using var gateway = await Gateway.StartAsync(Gateway.StableLeader);
         var client = gateway.Client;
         await client.AcquireLockAsync("orders/settle", new AcquireLockRequest("worker-211", TtlMs: 300_000));
         var waiting = client.AcquireLockAsync("orders/settle", new AcquireLockRequest("worker-7", WaitMs: 300_000));

@@ -1,4 +1,6 @@
-[assembly: CollectionBehavior(DisableTestParallelization = true)]
+// The classes without a browser form one collection, because several of them pack or publish the same projects. Each of the three
+// collections keeps about one core busy, so xunit.runner.json runs one collection for every two cores.
+[assembly: CollectionBehavior(CollectionBehavior.CollectionPerAssembly)]
 
 namespace Quorate.EndToEnd.Harness;
 
