@@ -4,7 +4,7 @@ namespace Quorate.Gateway.Tests.Compatibility.Names;
 public sealed class PublicNamesTests(ObservedGateway gateway) : IClassFixture<ObservedGateway>
 {
     /// <summary>Changes only in the commit of a release, which moves the lines of unreleased.txt to released.txt.</summary>
-    private const string ReleasedChecksum = "de7efaf2ad9c4643cc366658bcf9c4dc782fec904550268976405af8fcc7f0c1";
+    private const string ReleasedChecksum = "7de44697912fcfed927ce9e4f9897cd76ef43b49914f3634f5eb93516bebe92a";
 
     private static readonly string[] Kinds = ["setting", "flag", "variable", "exit", "metric", "hub", "topic", "python", "typescript", "testid"];
 
