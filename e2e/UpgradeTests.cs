@@ -59,7 +59,7 @@ public sealed class UpgradeTests : IAsyncLifetime
     {
         var released = await Release.BuildGatewayAsync();
         await using var gateway = await Gateway.StartVersionAsync(released, "--Archive:IntervalMs", "200");
-        var tokens = new Dictionary<string, string>();
+        var steps = new List<(string Name, string Token, DateTimeOffset Measured)>();
         await WriteAndVerifyAsync("before-upgrade");
 
         await gateway.RestartAsync(Paths.GatewayAssembly);
@@ -73,14 +73,20 @@ public sealed class UpgradeTests : IAsyncLifetime
             await AgreeAsync(gateway);
             await FormatIsAsync(gateway, Release.Format);
             await gateway.Client.PutAccountAsync(step, ["viewer"]);
-            tokens[step] = (await gateway.Client.IssueTokenAsync(step)).Token;
+            var (began, issued) = (DateTimeOffset.UtcNow, await gateway.Client.IssueTokenAsync(step));
             await gateway.PutAsync(step, step);
             await PostAsync(gateway, "annotations", new { text = step });
             await ShowsAsync("annotations", step);
             await ShowsAsync($"audit?resource=kv/{step}", step);
 
-            foreach (var (name, token) in tokens)
+            // Only the archive has measurements. A gateway would restore lost annotations from its timeline.
+            var points = new List<SeriesPoint>();
+            await EventuallyAsync(async () => (points = await PointsAsync(began, began.AddMinutes(5))).Count > 0, "a measurement is archived");
+            steps.Add((step, issued.Token, points[0].At));
+
+            foreach (var (name, token, measured) in steps)
             {
+                Assert.NotEmpty(await PointsAsync(measured, measured.AddSeconds(1)));
                 using var http = new HttpClient { BaseAddress = gateway.Address };
                 Assert.Equal(name, (await new QuorateClient(http, token).GetKeyAsync(name)).Value?.GetString());
                 Assert.Contains(name, await gateway.Http.GetStringAsync("/api/v1/annotations"));
@@ -88,6 +94,12 @@ public sealed class UpgradeTests : IAsyncLifetime
             }
 
             Assert.Null((await gateway.Http.GetFromJsonAsync<AuditVerification>("/api/v1/audit/verification", ContractJson.Options))!.Problem);
+        }
+
+        async Task<List<SeriesPoint>> PointsAsync(DateTimeOffset from, DateTimeOffset to)
+        {
+            var path = $"/api/v1/series?query=quorate_keys&from={from.UtcDateTime:s}Z&to={to.UtcDateTime:s}Z";
+            return [.. (await gateway.Http.GetFromJsonAsync<SeriesView>(path, ContractJson.Options))!.Lines.SelectMany(line => line.Points)];
         }
 
         Task ShowsAsync(string path, string text) =>
