@@ -24,15 +24,26 @@ internal static class Prometheus
         services.AddOpenTelemetry().WithMetrics(metrics => metrics
             .AddMeter([name, .. Frameworks])
             .AddInstrumentation(provider => new QuorateMeter(name, provider.GetServices<IInstruments>()))
-
-            // Counted up and down for every request, which costs a write two parts in a hundred; nothing here waits that they would show.
-            .AddView("http.server.active_requests", MetricStreamConfiguration.Drop)
-            .AddView("kestrel.queued_requests", MetricStreamConfiguration.Drop)
-            .AddView("http.server.request.duration", new ExplicitBucketHistogramConfiguration { Boundaries = Bounds })
             .AddPrometheusExporter(options =>
             {
                 options.ScopeInfoEnabled = false;
                 options.ScrapeResponseCacheDurationMilliseconds = 0;
             }));
+        services.ConfigureOpenTelemetryMeterProvider((provider, metrics) =>
+        {
+            var own = provider.GetRequiredService<IMeterFactory>();
+            metrics.AddView(instrument => ViewOf(instrument, own));
+        });
     }
+
+    private static MetricStreamConfiguration? ViewOf(Instrument instrument, IMeterFactory own) => instrument switch
+    {
+        // Another web host in this process. Its instruments would share our series, and end them when it stops.
+        { Meter.Scope: IMeterFactory host } when host != own => MetricStreamConfiguration.Drop,
+
+        // Counted up and down for every request, which costs a write two parts in a hundred; nothing here waits that they would show.
+        { Name: "http.server.active_requests" or "kestrel.queued_requests" } => MetricStreamConfiguration.Drop,
+        { Name: "http.server.request.duration" } => new ExplicitBucketHistogramConfiguration { Boundaries = Bounds },
+        _ => null,
+    };
 }

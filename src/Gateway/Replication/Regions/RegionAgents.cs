@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Quorate.Core.Regions;
 using Quorate.Core.StateMachine.Regions.Exchange;
 using Quorate.Engines.Connections;
@@ -25,6 +26,9 @@ public sealed class RegionAgents : BackgroundService, IAsyncDisposable
     private readonly IRegionChunks _chunks;
     private readonly IRegionApi _api;
     private RegionLinkListener? _listener;
+
+    /// <summary>See <see cref="RegionListenerOptions.Meters"/>.</summary>
+    internal IMeterFactory? Meters { get; set; }
 
     /// <param name="chunks">The content of blobs in the first region, for the others.</param>
     /// <param name="api">The gateway of the first region, for the others.</param>
@@ -86,7 +90,8 @@ public sealed class RegionAgents : BackgroundService, IAsyncDisposable
         if (_options.Listen is { } address)
         {
             _listener = await RegionLinkListener.StartAsync(
-                new RegionListenerOptions(address, _options.Secret, _options.Tls), _coordinator!, _loggers, cancellationToken, _chunks, _api);
+                new RegionListenerOptions(address, _options.Secret, _options.Tls) { Meters = Meters },
+                _coordinator!, _loggers, cancellationToken, _chunks, _api);
         }
 
         await base.StartAsync(cancellationToken);

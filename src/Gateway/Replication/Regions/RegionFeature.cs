@@ -9,7 +9,12 @@ internal static class RegionFeature
     /// <summary>What the regions have to do with each other.</summary>
     public static IServiceCollection AddRegions(this IServiceCollection services) => services
         .AddSingleton<RegionLinkGate>()
-        .AddSingleton<RegionAgents>()
+        .AddSingleton(provider =>
+        {
+            var agents = ActivatorUtilities.CreateInstance<RegionAgents>(provider);
+            agents.Meters = provider.GetService<System.Diagnostics.Metrics.IMeterFactory>();
+            return agents;
+        })
         .AddSingleton<RegionMonitor>()
         .AddHostedService<RegionSetup>()
         .AddHostedService(provider => provider.GetRequiredService<RegionAgents>())

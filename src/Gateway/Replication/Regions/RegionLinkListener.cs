@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using System.Net;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting.Server;
@@ -17,7 +18,11 @@ namespace Quorate.Gateway.Regions;
 /// <summary>How the coordinator's gateway listens for the other regions.</summary>
 /// <param name="Address">Port 0: one that is free.</param>
 /// <param name="Secret">What both ends know. Null: none, which only loopback may do without.</param>
-public sealed record RegionListenerOptions(IPEndPoint Address, ClusterSecret? Secret = null, TlsFiles? Tls = null);
+public sealed record RegionListenerOptions(IPEndPoint Address, ClusterSecret? Secret = null, TlsFiles? Tls = null)
+{
+    /// <summary>The gateway's meters, so that its scrape includes this listener's requests and connections.</summary>
+    internal IMeterFactory? Meters { get; init; }
+}
 
 /// <summary>
 /// Listens for the other regions on a port of its own, HTTP/2 only: they hand over changes, ask for those of others and for the content of blobs, and pass
@@ -56,6 +61,11 @@ public sealed partial class RegionLinkListener : IAsyncDisposable
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(loggers);
         builder.Services.AddRoutingCore();
+        if (options.Meters is { } meters)
+        {
+            builder.Services.AddSingleton(meters);
+        }
+
         var connections = new BoundedConnections { Most = MaxConnections };
         builder.WebHost.UseKestrelCore();
         connections.AddTo(builder.Services);
