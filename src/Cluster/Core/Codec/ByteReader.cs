@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using System.Text;
 
 namespace Quorate.Core.Codec;
@@ -11,8 +12,14 @@ public delegate T Reader<out T>(ref ByteReader reader);
 /// <summary>Reads what <see cref="ByteWriter"/> wrote. Whatever the bytes are, it answers or throws <see cref="FormatException"/>.</summary>
 public ref struct ByteReader(ReadOnlyMemory<byte> source)
 {
+    /// <summary>A value may keep its source alive if the rest of the source is at most 1/8 of the value's length.</summary>
+    private const int SlackDivisor = 8;
+
     private readonly ReadOnlyMemory<byte> _source = source;
     private readonly ReadOnlySpan<byte> _span = source.Span;
+
+    /// <summary>Whether the source is never overwritten, which allows <see cref="OwnedBytes"/> to avoid a copy.</summary>
+    public bool IsSourceImmutable { get; init; }
 
     public int Position { get; private set; }
 
@@ -76,6 +83,15 @@ public ref struct ByteReader(ReadOnlyMemory<byte> source)
         var slice = _source.Slice(Position, length);
         Position += length;
         return slice;
+    }
+
+    /// <summary>Bytes that may be retained: they keep little more memory alive than their own length. Every value in a command is read with this.</summary>
+    public ReadOnlyMemory<byte> OwnedBytes()
+    {
+        var slice = Bytes();
+        return IsSourceImmutable && MemoryMarshal.TryGetArray(slice, out var segment) && segment.Array!.Length - slice.Length <= slice.Length / SlackDivisor
+            ? slice
+            : slice.ToArray();
     }
 
     /// <summary>Passes over texts, and answers the slice of the source that holds them.</summary>

@@ -178,7 +178,7 @@ public static class CommandCodec
         StateFormats.Commands.Write(writer, envelope.Command);
     }
 
-    /// <param name="data">Not copied: values in the command are slices of it.</param>
+    /// <param name="data">Must not change afterwards: a value that fills nearly all of it is a slice of it.</param>
     /// <param name="command">Where the command itself begins in <paramref name="data"/>, after everything that may differ in a retry.</param>
     /// <exception cref="FormatException">The bytes are not a command of this version.</exception>
     public static CommandEnvelope Decode(ReadOnlyMemory<byte> data, out ReadOnlyMemory<byte> command)
@@ -190,7 +190,7 @@ public static class CommandCodec
     /// <summary>As the other, but leaves the audit's context encoded.</summary>
     internal static CommandEnvelope Decode(ReadOnlyMemory<byte> data, out ReadOnlyMemory<byte> command, out ReadOnlyMemory<byte> audit)
     {
-        var reader = new ByteReader(data);
+        var reader = new ByteReader(data) { IsSourceImmutable = true };
         var parts = (Parts)reader.Byte();
         if ((parts & ~Parts.All) != 0)
         {

@@ -15,7 +15,7 @@ internal static class DocumentFormat
             .Add(121, (ref reader) => new CollectionDrop(reader.String()), (writer, drop) => writer.String(drop.Collection))
             .Add(
                 122,
-                (ref reader) => new DocumentPut(reader.String(), reader.String(), reader.OptionalString(), reader.String(), reader.Bytes()),
+                (ref reader) => new DocumentPut(reader.String(), reader.String(), reader.OptionalString(), reader.String(), reader.OwnedBytes()),
                 (writer, put) => writer.String(put.Collection).String(put.Key).OptionalString(put.Expected).String(put.Region).Bytes(put.Value.Span))
             .Add(
                 123,

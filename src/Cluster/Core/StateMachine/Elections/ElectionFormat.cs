@@ -10,7 +10,7 @@ internal static class ElectionFormat
         commands
             .Add(
                 100,
-                (ref reader) => new ElectionCampaign(reader.String(), reader.String(), reader.Bytes(), reader.OptionalInt64(), reader.OptionalInt64()),
+                (ref reader) => new ElectionCampaign(reader.String(), reader.String(), reader.OwnedBytes(), reader.OptionalInt64(), reader.OptionalInt64()),
                 (writer, campaign) => writer
                     .String(campaign.Name).String(campaign.Candidate).Bytes(campaign.Value.Span).OptionalInt64(campaign.TtlMs).OptionalInt64(campaign.Session))
             .Add(
@@ -19,7 +19,7 @@ internal static class ElectionFormat
                 (writer, renew) => writer.String(renew.Name).String(renew.Candidate).VarInt(renew.Token))
             .Add(
                 102,
-                (ref reader) => new ElectionProclaim(reader.String(), reader.String(), reader.VarInt(), reader.Bytes()),
+                (ref reader) => new ElectionProclaim(reader.String(), reader.String(), reader.VarInt(), reader.OwnedBytes()),
                 (writer, proclaim) => writer.String(proclaim.Name).String(proclaim.Candidate).VarInt(proclaim.Token).Bytes(proclaim.Value.Span))
             .Add(
                 103,

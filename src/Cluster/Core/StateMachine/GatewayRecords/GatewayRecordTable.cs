@@ -27,7 +27,7 @@ public sealed class GatewayRecordTable : StateTable
 
     internal override StateFormat? Format => (commands, results) =>
     {
-        commands.Add(245, (ref reader) => new GatewayRecordPut(reader.String(), reader.Bytes(), reader.VarInt()), (writer, put) => writer.String(put.Name).Bytes(put.Value.Span).VarInt(put.Expected), since: 5);
+        commands.Add(245, (ref reader) => new GatewayRecordPut(reader.String(), reader.OwnedBytes(), reader.VarInt()), (writer, put) => writer.String(put.Name).Bytes(put.Value.Span).VarInt(put.Expected), since: 5);
         results.Add(250, (ref reader) => new GatewayRecordRefused(reader.Bool()), (writer, refused) => writer.Bool(refused.IsFull));
     };
 
@@ -50,9 +50,12 @@ public sealed class GatewayRecordTable : StateTable
         return tag == RecordTag;
     }
 
+    /// <summary>Writes a record outside of the log, also when the table is full.</summary>
+    internal void Set(GatewayRecord record) => _records.Set(record.Name, record);
+
     internal CommandResult Apply(GatewayRecordPut put, in ApplyContext context)
     {
-        var (before, after) = (Get(put.Name), new GatewayRecord(put.Name, put.Value.ToArray(), context.Index));
+        var (before, after) = (Get(put.Name), new GatewayRecord(put.Name, put.Value, context.Index));
         if (put.Expected >= 0 && put.Expected != (before?.Revision ?? 0))
         {
             return new GatewayRecordRefused(IsFull: false);

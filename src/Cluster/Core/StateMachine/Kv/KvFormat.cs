@@ -26,5 +26,5 @@ internal static class KvFormat
 
     private static void Write(ByteWriter writer, KvPut put) => writer.String(put.Key).OptionalInt64(put.TtlMs).OptionalInt64(put.Expected).Bytes(put.Value.Span);
 
-    private static KvPut ReadPut(ref ByteReader reader) => new(reader.String(), reader.OptionalInt64(), reader.OptionalInt64(), reader.Bytes());
+    private static KvPut ReadPut(ref ByteReader reader) => new(reader.String(), reader.OptionalInt64(), reader.OptionalInt64(), reader.OwnedBytes());
 }

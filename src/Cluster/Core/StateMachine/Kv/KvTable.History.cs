@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace Quorate.Core.StateMachine.Kv;
 
 /// <summary>
@@ -18,9 +16,6 @@ public sealed partial class KvTable
 
     /// <summary>Earlier revisions of all keys together, each counted with <see cref="KvRevision.Overhead"/>.</summary>
     public const long MaxHistoryBytes = 32L << 20;
-
-    /// <summary>A value is often a slice of the entry that brought it. Kept for long, it must not hold much more than itself.</summary>
-    private const int MaxSlack = 512;
 
     // Histories of keys that do not exist now.
     private readonly CowTree<string, KvHistory> _ended = new(StringComparer.Ordinal);
@@ -114,17 +109,13 @@ public sealed partial class KvTable
     }
 
     /// <summary>
-    /// An item as a history keeps it: without a history of its own, which would keep every ring that ever was, and without much more
-    /// around its value. One that a frozen view may still see is copied instead of changed.
+    /// An item as a history keeps it: without a history of its own, which would keep every ring that ever was.
+    /// One that a frozen view may still see is copied instead of changed.
     /// </summary>
     private KvPast Kept(KvItem item, long until)
     {
         var reason = item.Past?.Reason;
-        if (HasSlack(item.Value))
-        {
-            item = item with { Value = item.Value.ToArray(), Past = null };
-        }
-        else if (item.Past is { } past && !past.IsOf(_epoch))
+        if (item.Past is { } past && !past.IsOf(_epoch))
         {
             item = item with { Past = null };
         }
@@ -221,7 +212,4 @@ public sealed partial class KvTable
     }
 
     private KvHistory? PastOf(string key, KvItem? item) => item is not null ? item.Past : _ended.TryGet(key, out var past) ? past : null;
-
-    private static bool HasSlack(ReadOnlyMemory<byte> value) =>
-        MemoryMarshal.TryGetArray(value, out var segment) && segment.Array!.Length > value.Length + MaxSlack;
 }

@@ -14,7 +14,7 @@ public sealed partial class MessageQueue
         var answers = new EnqueuedMessage[enqueue.Messages.Count];
         for (var i = 0; i < answers.Length; i++)
         {
-            answers[i] = Enqueue(enqueue.Messages[i], keepsEntry: answers.Length == 1, context);
+            answers[i] = Enqueue(enqueue.Messages[i], context);
         }
 
         ServeWaiting(context);
@@ -22,7 +22,7 @@ public sealed partial class MessageQueue
         return new QueueResult.Enqueued(answers);
     }
 
-    private EnqueuedMessage Enqueue(NewMessage message, bool keepsEntry, in ApplyContext context)
+    private EnqueuedMessage Enqueue(NewMessage message, in ApplyContext context)
     {
         if (KnownDuplicate(message.DedupId, context) is { } known)
         {
@@ -31,12 +31,9 @@ public sealed partial class MessageQueue
         }
 
         var id = _sequence.Next();
-
-        // A body is a slice of its log entry: one of many would keep them all in memory.
-        var body = keepsEntry ? message.Body : message.Body.ToArray();
         var delayed = message.DelayMs > 0;
         var stored = new QueueMessage(
-            id, message.Priority, Position: id, body, message.Headers, message.DedupId, context.Time, Deliveries: 0,
+            id, message.Priority, Position: id, message.Body, message.Headers, message.DedupId, context.Time, Deliveries: 0,
             Since: context.Time, Due: delayed ? context.Lease.AddMs(message.DelayMs) : null, Delivery: 0, Consumer: null);
         Put(delayed ? MessageState.Delayed : MessageState.Ready, stored);
         _counters = _counters with { Enqueued = _counters.Enqueued + 1 };

@@ -112,7 +112,7 @@ internal static class QueueFormat
         .List(message.Headers, WriteHeader);
 
     private static NewMessage ReadNewMessage(ref ByteReader reader) =>
-        new(reader.Bytes(), ReadPriority(ref reader), reader.VarInt(), reader.OptionalString(), reader.List(ReadHeader));
+        new(reader.OwnedBytes(), ReadPriority(ref reader), reader.VarInt(), reader.OptionalString(), reader.List(ReadHeader));
 
     private static void Write(ByteWriter writer, Receipt receipt) => writer.VarInt(receipt.Message).VarInt(receipt.Delivery);
 

@@ -17,7 +17,7 @@ internal static class TransactionFormat
             (writer, key) => writer.String(key.Key).Byte((byte)key.Field).Byte((byte)key.Relation).VarInt(key.Operand))
         .Add(
             2,
-            (ref reader) => new KvValueCondition(reader.String(), reader.Bool(), reader.Bytes()),
+            (ref reader) => new KvValueCondition(reader.String(), reader.Bool(), reader.OwnedBytes()),
             (writer, value) => writer.String(value.Key).Bool(value.Equal).Bytes(value.Value.Span))
         .Add(
             3,

@@ -12,12 +12,12 @@ internal static class WorkflowFormat
             .Add(141, (ref reader) => new WorkflowDelete(reader.String()), (writer, delete) => writer.String(delete.Name), since: Since)
             .Add(
                 142,
-                (ref reader) => new RunStart(reader.String(), reader.OptionalString(), reader.Bytes(), reader.List(ReadAwaited)),
+                (ref reader) => new RunStart(reader.String(), reader.OptionalString(), reader.OwnedBytes(), reader.List(ReadAwaited)),
                 (writer, start) => writer.String(start.Workflow).OptionalString(start.Id).Bytes(start.Input.Span).List(start.Proposals, Write),
                 since: Since)
             .Add(
                 143,
-                (ref reader) => new RunSignal(reader.String(), reader.String(), reader.String(), reader.Bytes()),
+                (ref reader) => new RunSignal(reader.String(), reader.String(), reader.String(), reader.OwnedBytes()),
                 (writer, signal) => writer.String(signal.Workflow).String(signal.Id).String(signal.Step).Bytes(signal.Payload.Span),
                 since: Since)
             .Add(144, (ref reader) => new RunCancel(reader.String(), reader.String()), (writer, cancel) => writer.String(cancel.Workflow).String(cancel.Id), since: Since)
@@ -31,7 +31,7 @@ internal static class WorkflowFormat
             .Add(191, (ref reader) => new TaskCancelWait(reader.String(), reader.VarInt()), (writer, cancel) => writer.String(cancel.Queue).VarInt(cancel.Ticket), since: Since)
             .Add(
                 192,
-                (ref reader) => new TaskComplete(reader.String(), reader.VarInt(), reader.Bytes()),
+                (ref reader) => new TaskComplete(reader.String(), reader.VarInt(), reader.OwnedBytes()),
                 (writer, complete) => writer.String(complete.Queue).VarInt(complete.Token).Bytes(complete.Output.Span),
                 since: Since)
             .Add(

@@ -66,7 +66,7 @@ public sealed partial class WorkflowTable
         switch (report)
         {
             case TaskComplete complete:
-                change.Complete(task.Step, complete.Output.ToArray());
+                change.Complete(task.Step, complete.Output);
                 return Accept(change, context);
             case TaskFail fail:
                 change.Fail(task.Step, fail.Error, fail.Retry, fail.HadEffect);

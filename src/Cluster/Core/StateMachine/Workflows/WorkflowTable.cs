@@ -113,7 +113,7 @@ public sealed partial class WorkflowTable : StateTable
         }
 
         var run = new WorkflowRun(
-            workflow, id, NextNumber(context.Index), start.Input.ToArray(), context.Time, [.. workflow.Steps.Select(step => new StepState([], Proposal: ProposalOf(step)))],
+            workflow, id, NextNumber(context.Index), start.Input, context.Time, [.. workflow.Steps.Select(step => new StepState([], Proposal: ProposalOf(step)))],
             Due: workflow.TimeoutMs is { } limit ? context.Lease.AddMs(limit) : null);
         return Accept(Change(run, context), context);
 
@@ -193,7 +193,7 @@ public sealed partial class WorkflowTable : StateTable
             return given.Span.SequenceEqual(signal.Payload.Span) ? Accepted(run, changed: false) : new WorkflowResult.Conflict("The signal was given already, with another payload.");
         }
 
-        change.Signal(step, signal.Payload.ToArray());
+        change.Signal(step, signal.Payload);
         return run.Status == RunStatus.Running ? Accept(change, context) : Conflict(run);
     }
 }

@@ -17,7 +17,7 @@ internal static class ManifestFormat
         reader.String(),
         ReadSize(ref reader),
         ReadDigest(ref reader),
-        CopyChunks(ref reader),
+        ReadChunks(ref reader),
         reader.String(),
         reader.VarInt(),
         reader.Time(),
@@ -36,7 +36,7 @@ internal static class ManifestFormat
         reader.String(),
         reader.VarInt(),
         reader.Bool() ? ReadSize(ref reader) : null,
-        CopyChunks(ref reader),
+        ReadChunks(ref reader),
         reader.String(),
         reader.Time(),
         reader.Lease());
@@ -59,7 +59,7 @@ internal static class ManifestFormat
         reader.String(),
         reader.VarInt(),
         reader.String(),
-        new BlobContent(ReadSize(ref reader), ReadDigest(ref reader), CopyChunks(ref reader), reader.String()),
+        new BlobContent(ReadSize(ref reader), ReadDigest(ref reader), ReadChunks(ref reader), reader.String()),
         reader.Time(),
         reader.Time(),
         ReadPlace(ref reader),
@@ -79,12 +79,9 @@ internal static class ManifestFormat
 
     public static ChunkList ReadChunks(ref ByteReader reader)
     {
-        var packed = reader.Bytes();
+        var packed = reader.OwnedBytes();
         return packed.Length % Digest.Length == 0 ? new ChunkList(packed) : throw new FormatException($"{packed.Length} bytes are no list of chunks");
     }
-
-    /// <summary>What a snapshot is read from may be a large buffer.</summary>
-    private static ChunkList CopyChunks(ref ByteReader reader) => new(ReadChunks(ref reader).Packed.ToArray());
 
     public static long ReadSize(ref ByteReader reader) =>
         reader.VarInt() is >= 0 and <= BlobLimits.MaxBytes and var size ? size : throw new FormatException("the size of a blob is out of range");
