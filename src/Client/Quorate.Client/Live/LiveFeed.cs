@@ -35,7 +35,12 @@ public sealed class LiveFeed(LiveFeedOptions options, TimeProvider time) : ILive
             while (await TryMoveNextAsync(messages, cancellation))
             {
                 attempt = 0;
-                versions[messages.Current.Topic] = messages.Current.Version;
+                if (messages.Current.Kind != LiveKinds.Missed)
+                {
+                    // Only the snapshot that follows brings the subscriber to the version of a "missed" message.
+                    versions[messages.Current.Topic] = messages.Current.Version;
+                }
+
                 yield return messages.Current;
             }
 

@@ -8,6 +8,9 @@ internal sealed class ClusterSubscription(ClusterSyncOptions options, string top
 {
     private readonly CancellationTokenSource _left = new();
 
+    /// <summary>Called when messages were missed, as after a restore. No message is delivered until it has completed.</summary>
+    public Func<CancellationToken, Task>? OnMissed { get; set; }
+
     /// <summary>One segment, whatever the topic: dots and the characters of patterns are escaped.</summary>
     public static string EventTopic(string topic) => "sync." + Uri.EscapeDataString(topic).Replace(".", "%2E", StringComparison.Ordinal);
 
@@ -22,6 +25,7 @@ internal sealed class ClusterSubscription(ClusterSyncOptions options, string top
         {
             if (messages.Current.Kind == LiveKinds.Missed)
             {
+                await (OnMissed?.Invoke(either.Token) ?? Task.CompletedTask);
                 continue;
             }
 

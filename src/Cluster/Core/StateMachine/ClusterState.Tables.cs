@@ -38,6 +38,7 @@ public sealed partial class ClusterState
         Documents = new DocumentTable(Sync, Regions, Blobs);
         BlobExchange = new BlobExchange(Blobs, Documents, Regions);
         SourceCopy = new SourceCopy(Sync, Documents, Blobs);
+        Events = new EventTable(GatewayRecords);
         Grants = new GrantTable(Elections);
         Workflows = new WorkflowTable(Approvals);
         _tables =
@@ -67,7 +68,7 @@ public sealed partial class ClusterState
 
     public WorkflowTable Workflows { get; }
 
-    public EventTable Events { get; } = new();
+    public EventTable Events { get; }
 
     public DocumentTable Documents { get; }
 

@@ -3,6 +3,7 @@ using Quorate.Core.Raft;
 using Quorate.Core.StateMachine.Audit;
 using Quorate.Core.StateMachine.Elections;
 using Quorate.Core.StateMachine.Formats;
+using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Core.StateMachine.Grants;
 using Quorate.Core.StateMachine.Sessions;
 
@@ -18,6 +19,9 @@ namespace Quorate.Core.StateMachine;
 /// </remarks>
 public sealed partial class ClusterState
 {
+    /// <summary>Event ids that a restore leaves out for each log index: an entry can publish many events.</summary>
+    private const long EventsPerSkippedEntry = 10;
+
     // For people only: no part of what is replicated.
     private LeaseCalendar? _calendar;
 
@@ -58,8 +62,15 @@ public sealed partial class ClusterState
         }
     }
 
-    /// <summary>Leaves out numbers of the log that another cluster may have used.</summary>
-    public void PassOver(long entries) => AppliedIndex = new LogIndex(AppliedIndex.Value + entries);
+    /// <summary>The last restore or <c>refound</c>; null if there was none.</summary>
+    public RestorePoint? LastRestore => Events.LastRestore;
+
+    /// <summary>Leaves out log indexes and event ids that another cluster may have used, and records the restore point.</summary>
+    public void PassOver(long entries)
+    {
+        AppliedIndex = new LogIndex(AppliedIndex.Value + entries);
+        Events.Skip(AppliedIndex.Value, entries * EventsPerSkippedEntry);
+    }
 
     /// <summary>Applies the next entry.</summary>
     /// <param name="events">Receives what changed.</param>

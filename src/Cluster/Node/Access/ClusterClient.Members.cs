@@ -51,13 +51,7 @@ public sealed partial class ClusterClient
             return false;
         }
 
-        _leader?.Unfollow();
-
-        _leader = null;
-        _leaderTerm = Term.Zero;
-        FailEverything();
-        ForgetEvents();
-        _mirror = new ClusterState();
+        DiscardMirror();
         return true;
     }
 

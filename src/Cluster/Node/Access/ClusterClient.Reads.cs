@@ -66,6 +66,7 @@ public sealed partial class ClusterClient
                 read.Index = confirmed;
             }
 
+            CatchUpTo(confirmed);
             _confirmed.AddRange(_confirming);
             _confirming.Clear();
             ReleaseReads();

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Quorate.Contracts;
 using Quorate.Core.Clocks;
 using Quorate.Core.StateMachine.Access;
+using Quorate.Core.StateMachine.Limits;
 using Quorate.Node.Diagnostics;
 using Quorate.Node.Hosting;
 using Quorate.Node.Transport;
@@ -217,6 +218,7 @@ public sealed partial class ClusterClient : ILinkEvents, IAsyncDisposable
                 _leader = link;
                 _leaderTerm = status.Term;
                 link.Follow(_mirror.AppliedIndex);
+                CatchUpTo(status.LastIndex);
                 SendParked();
             }
             else if (link == _leader && status.Role != RaftRole.Leader)
@@ -279,6 +281,7 @@ public sealed partial class ClusterClient : ILinkEvents, IAsyncDisposable
             }
 
             _mirror = state;
+            _lastRestore = state.LastRestore;
             ForgetEvents();
             SettleAfterRestore();
             Publish(restored: true);
@@ -304,7 +307,7 @@ public sealed partial class ClusterClient : ILinkEvents, IAsyncDisposable
 
     private void Apply(Entry entry)
     {
-        var result = _mirror.Apply(entry, _events, out var request);
+        var result = ApplyOrDiscard(entry, out var request);
         while (_times.Count < _events.Count)
         {
             _times.Add(entry.Time);
@@ -317,9 +320,9 @@ public sealed partial class ClusterClient : ILinkEvents, IAsyncDisposable
 
         if (request.Client == _clientId)
         {
-            if (result is AccessResult)
+            if (result is AccessResult or LimitResult.Written)
             {
-                // Who remembers what callers may do has to forget it before the caller goes on.
+                // Who remembers what callers may do, or a rate limit, has to forget it before the caller goes on.
                 Publish(restored: false);
             }
 
@@ -334,6 +337,8 @@ public sealed partial class ClusterClient : ILinkEvents, IAsyncDisposable
 
     private void Publish(bool restored)
     {
+        restored |= _isReloading;
+        NoteProgress();
         if (_events.Count > 0 || restored)
         {
             foreach (var change in _events)
@@ -380,20 +385,4 @@ public sealed partial class ClusterClient : ILinkEvents, IAsyncDisposable
 
     // Without the gate: sending takes its time, and a node in this process answers on this very thread.
     private void Flush() => Volatile.Read(ref _leader)?.Flush(_pending.Count > Few);
-}
-
-/// <summary>How long and how much a client waits.</summary>
-public sealed record ClusterClientOptions
-{
-    /// <summary>A request that found no quorum for this long fails.</summary>
-    public TimeSpan Timeout { get; init; } = TimeSpan.FromMilliseconds(1500);
-
-    /// <summary>Writes under way at once; more are refused as overload, and the last eighth is kept for renewals.</summary>
-    public int MaxPendingWrites { get; init; } = 16_384;
-
-    /// <summary>Bytes of the writes under way at once; once they are reached, more writes are refused as overload, small ones an eighth later.</summary>
-    public long MaxPendingBytes { get; init; } = 64 << 20;
-
-    /// <summary>Reads under way at once; more are refused as overload.</summary>
-    public int MaxPendingReads { get; init; } = 65_536;
 }

@@ -6,7 +6,7 @@ using Quorate.Gateway.Live;
 namespace Quorate.Gateway.Cluster;
 
 /// <summary>The history of leaders. Its versions are the log indexes with which the terms began.</summary>
-public sealed class LeadersTopic(ClusterClient cluster) : ITopic
+public sealed class LeadersTopic(ClusterClient cluster) : ITopic, IReplicatedTopic
 {
     private const int Shown = 100;
 

@@ -90,14 +90,15 @@ internal sealed class HistoryRecorder(
             (_cluster, _term, _event) = (cluster, 0, 0);
         }
 
-        var (changes, terms, events) = region.Cluster.Peek(state => (
-            _changes.Take(state), state.Terms.All().Where(term => term.Index > _term).ToList(), state.Events.After(_event).ToList()));
+        var (changes, terms, events, expected) = region.Cluster.Peek(state => (
+            _changes.Take(state), state.Terms.All().Where(term => term.Index > _term).ToList(), state.Events.After(_event).ToList(),
+            state.Events.NextAfter(_event)));
         changes.ForEach(change => archive.Add(region.Id, change));
         archive.Add(terms.Select(term => RecordRow.Of(RecordKinds.Term, region.Id, Times.Of(term.From), RecordRow.KeyOf(term.Term.Value), LeadersTopic.Of(term, null))));
         archive.Add(events.Select(item => RecordRow.Of(RecordKinds.Event, region.Id, Times.Of(item.At), RecordRow.KeyOf(item.Sequence), EventViews.Of(item))));
-        if (_event > 0 && events is [var first, ..] && first.Sequence > _event + 1)
+        if (_event > 0 && events is [var first, ..] && first.Sequence > expected)
         {
-            archive.Add(ArchiveIntake.Gap(region.Id, now, $"The events {_event + 1} to {first.Sequence - 1} had left the cluster before {gateway.Value} saw them."));
+            archive.Add(ArchiveIntake.Gap(region.Id, now, $"The events {expected} to {first.Sequence - 1} had left the cluster before {gateway.Value} saw them."));
         }
 
         (_term, _event) = (terms.LastOrDefault()?.Index ?? _term, events.LastOrDefault()?.Sequence ?? _event);

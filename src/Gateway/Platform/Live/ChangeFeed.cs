@@ -15,6 +15,7 @@ public sealed partial class ChangeFeed : IDisposable
     private readonly Action<HlcTimestamp, Notice> _report;
     private readonly ITimeline _timeline;
     private readonly RingTopic<EventView> _events = new(Topics.Events, KeptEvents, items => new EventsPayload([.. items.Reverse()]));
+    private bool _hadCaughtUp;
 
     internal ChangeFeed(
         ClusterClient cluster, IEnumerable<ITopic> topics, IEnumerable<IStateFollower> followers, IEnumerable<NoticeSource> notices, ITimeline timeline)
@@ -93,8 +94,9 @@ public sealed partial class ChangeFeed : IDisposable
             source.Tell(change, _report);
         }
 
-        if (change.Events.Count > 0 || change.Restored)
+        if (change.Events.Count > 0 || change.Restored || !_hadCaughtUp)
         {
+            _hadCaughtUp = _cluster.HasCaughtUp;
             Changed.Beat();
         }
     }

@@ -40,4 +40,7 @@ public sealed record TopicRead(long Version, object Payload, bool IsDelta, long?
 {
     /// <summary>There is more than fits into one message: ask again at once.</summary>
     public bool HasMore { get; init; }
+
+    /// <summary>Why changes were missed.</summary>
+    internal string Reason { get; init; } = "the subscriber was away or too slow";
 }

@@ -5,7 +5,7 @@ namespace Quorate.Gateway.Live;
 /// It remembers only which names changed when; values are read when somebody asks, which is what coalesces a thousand writes of one
 /// key into one message.
 /// </summary>
-public abstract class KeyedTopic<TItem, TView>(string name, ClusterClient cluster) : INamedTopic, IStateFollower
+public abstract class KeyedTopic<TItem, TView>(string name, ClusterClient cluster) : INamedTopic, IStateFollower, IReplicatedTopic
     where TItem : class
 {
     /// <summary>Changes remembered.</summary>
@@ -122,7 +122,7 @@ public abstract class KeyedTopic<TItem, TView>(string name, ClusterClient cluste
         return Payload(found, gone, Total(state, prefixes), state);
     }
 
-    private sealed class Part(KeyedTopic<TItem, TView> whole, string[] prefixes) : ITopic
+    private sealed class Part(KeyedTopic<TItem, TView> whole, string[] prefixes) : ITopic, IReplicatedTopic
     {
         public string Name => whole.Name;
 

@@ -28,7 +28,7 @@ public sealed class LiveFeed(ChangeFeed feed, LiveTopics all)
                 var more = false;
                 foreach (var topic in topics)
                 {
-                    var read = seen.TryGetValue(topic.Name, out var version) ? topic.Since(version) : topic.Snapshot();
+                    var read = seen.TryGetValue(topic.Name, out var version) ? all.Since(topic, version) : topic.Snapshot();
                     if (read is null)
                     {
                         continue;
@@ -36,7 +36,7 @@ public sealed class LiveFeed(ChangeFeed feed, LiveTopics all)
 
                     if (read.Missed is { } missed)
                     {
-                        yield return Message(topic, read.Version, LiveKinds.Missed, new Missed(missed, "the subscriber was away or too slow"));
+                        yield return Message(topic, read.Version, LiveKinds.Missed, new Missed(missed, read.Reason));
                     }
 
                     yield return Message(topic, read.Version, read.IsDelta ? LiveKinds.Delta : LiveKinds.Snapshot, rights.NarrowPayload(read.Payload));

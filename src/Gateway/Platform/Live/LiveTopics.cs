@@ -38,6 +38,27 @@ public sealed class LiveTopics(ChangeFeed feed, IEnumerable<ITopicFamily> famili
         : feed.Find(name) is INamedTopic named && PartsOf(rights, name) is [not "", ..] parts ? named.Within(parts)
         : feed.Find(name)!;
 
+    /// <summary>As <see cref="ITopic.Since"/>, but no delta is built on a version from before a restore: the subscriber may hold undone values.</summary>
+    internal TopicRead? Since(ITopic topic, long version)
+    {
+        if (topic is not IReplicatedTopic replicated)
+        {
+            return topic.Since(version);
+        }
+
+        // Cluster properties are checked after the read, because the mirror may be replaced meanwhile.
+        var read = topic.Since(version);
+        if (version > 0 && !cluster.HasCaughtUp && read is { IsDelta: false })
+        {
+            // A mirror that is still loading would replace the subscriber's state with an older one.
+            return null;
+        }
+
+        return cluster.LastRestore is { } restore && version < replicated.VersionAt(restore) && version != topic.Version
+            ? topic.Snapshot() with { Missed = 0, Reason = "the cluster was restored" }
+            : read;
+    }
+
     /// <summary>
     /// A subscriber may come from another gateway that was further than this one is: then what it saw is known to the cluster, and this
     /// gateway asks for it before it says anything. Without a quorum it says what it knows.

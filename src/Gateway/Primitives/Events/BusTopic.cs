@@ -1,4 +1,5 @@
 using Quorate.Core.StateMachine.Events;
+using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Gateway.Live;
 
 namespace Quorate.Gateway.Events;
@@ -8,7 +9,7 @@ namespace Quorate.Gateway.Events;
 /// subscriber may resume at any gateway. Local events travel along: they have no number, and one that is away misses them.
 /// One instance serves one subscriber.
 /// </summary>
-public sealed class BusTopic : ITopic, IDisposable
+public sealed class BusTopic : ITopic, IReplicatedTopic, IDisposable
 {
     private const int ShownEvents = 100;
 
@@ -52,6 +53,8 @@ public sealed class BusTopic : ITopic, IDisposable
     }
 
     public void Dispose() => _bus.Left();
+
+    long IReplicatedTopic.VersionAt(RestorePoint restore) => restore.EventPosition;
 
     private TopicRead? Since(long version, IReadOnlyList<LocalEvent> local, ClusterState state)
     {

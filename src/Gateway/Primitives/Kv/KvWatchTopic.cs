@@ -7,7 +7,7 @@ namespace Quorate.Gateway.Kv;
 /// end. Where not all changes are known any more it says so, and begins anew with a snapshot.
 /// </summary>
 /// <remarks>One instance serves one subscriber.</remarks>
-public sealed class KvWatchTopic(string name, string prefix, ClusterClient cluster, KvChangeLog log) : ITopic
+public sealed class KvWatchTopic(string name, string prefix, ClusterClient cluster, KvChangeLog log) : ITopic, IReplicatedTopic
 {
     private const int ShownItems = 1000;
 

@@ -1,7 +1,9 @@
+using Quorate.Core.StateMachine.GatewayRecords;
+
 namespace Quorate.Core.StateMachine.Events;
 
 /// <summary>An event as everybody gets it.</summary>
-/// <param name="Sequence">Counted over all events, from 1, without gaps.</param>
+/// <param name="Sequence">Counted over all events, from 1; only a restore leaves a gap.</param>
 /// <param name="Index">Log index of the entry that published it.</param>
 /// <param name="From">The topic it was published under, when a rule forwarded it.</param>
 /// <param name="Reason">Why, as the publisher said.</param>
@@ -27,10 +29,10 @@ public sealed record EventCounters(long Published, long Forwarded, long Dropped)
 
 /// <summary>The events of the cluster: the newest are kept, so that listeners can go on where they were.</summary>
 /// <remarks>
-/// Invariants: 1. kept events are numbered without gaps up to <see cref="LastSequence"/>, in the order of their times; 2. <see cref="Bytes"/> are theirs,
+/// Invariants: 1. kept events are stored without gaps up to <see cref="LastSequence"/>, in the order of their times; 2. <see cref="Bytes"/> are theirs,
 /// within <see cref="KeptBytes"/> unless one alone is larger; 3. every number is of an event that was published or forwarded and not dropped.
 /// </remarks>
-public sealed class EventTable : StateTable
+public sealed partial class EventTable(GatewayRecordTable records) : StateTable
 {
     /// <summary>Events kept.</summary>
     public const int KeptEvents = 10_000;
@@ -51,11 +53,11 @@ public sealed class EventTable : StateTable
 
     public EventCounters Counters { get; private set; } = EventCounters.Zero;
 
-    /// <summary>The newest event's number; 0 before the first.</summary>
+    /// <summary>The newest event's number; 0 before the first. After a restore: the last number that was left out.</summary>
     public long LastSequence { get; private set; }
 
     /// <summary>The oldest kept event's number; one more than <see cref="LastSequence"/> when none is kept.</summary>
-    public long FirstSequence => LastSequence - _events.Count + 1;
+    public long FirstSequence => ToId(FirstStored);
 
     public int Count => _events.Count;
 
@@ -65,12 +67,12 @@ public sealed class EventTable : StateTable
     internal override long Size => Bytes + _topics.Bytes;
 
     /// <summary>Kept events after a number, oldest first. The table must not change meanwhile.</summary>
-    public IEnumerable<BusEvent> After(long sequence) => _events.From(sequence + 1).Select(pair => pair.Value);
+    public IEnumerable<BusEvent> After(long sequence) => _events.From(ToStored(sequence) + 1).Select(pair => WithId(pair.Value));
 
     /// <summary>How many of the kept events are not older than a time.</summary>
     public long CountSince(HlcTimestamp time)
     {
-        var (low, high) = (FirstSequence, LastSequence + 1);
+        var (low, high) = (FirstStored, LastSequence + 1);
         while (low < high)
         {
             var middle = low + ((high - low) / 2);
@@ -94,11 +96,11 @@ public sealed class EventTable : StateTable
     internal override IEnumerable<SnapshotRecord> Freeze()
     {
         var (routing, counters, lastSequence) = (Routing, Counters, LastSequence);
-        var records = SnapshotRecord.Of(EventFormat.EventTopicTag, _topics.Freeze(), EventFormat.Write)
+        var kept = SnapshotRecord.Of(EventFormat.EventTopicTag, _topics.Freeze(), EventFormat.Write)
             .Concat(SnapshotRecord.Of(EventFormat.EventTag, _events.Freeze(), EventFormat.Write));
         return (routing, counters, lastSequence) == (EventRouting.None, EventCounters.Zero, 0)
-            ? records
-            : records.Prepend(new SnapshotRecord(
+            ? kept
+            : kept.Prepend(new SnapshotRecord(
                 EventFormat.EventSettingsTag, writer => writer.Item(routing, EventFormat.Write).Item(counters, EventFormat.Write).VarInt(lastSequence)));
     }
 
@@ -166,7 +168,7 @@ public sealed class EventTable : StateTable
     {
         while (_events.Count > KeptEvents || (Bytes > bytes && _events.Count > 1))
         {
-            _events.TryGet(FirstSequence, out var oldest);
+            _events.TryGet(FirstStored, out var oldest);
             Bytes -= oldest!.Cost;
             _events.Remove(oldest.Sequence);
         }

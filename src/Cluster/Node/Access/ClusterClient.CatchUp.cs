@@ -1,0 +1,71 @@
+using Quorate.Core.StateMachine.GatewayRecords;
+
+namespace Quorate.Node.Access;
+
+/// <summary>While the mirror replays the log it passes through states of the past, which must not be taken for the present.</summary>
+public sealed partial class ClusterClient
+{
+    private volatile bool _hasCaughtUp;
+    private volatile RestorePoint? _lastRestore;
+    private LogIndex? _catchUpTarget;
+
+    // The mirror was discarded: until it has caught up, every change counts as a replacement of the whole state.
+    private bool _isReloading;
+
+    /// <summary>Whether the mirror has reached a leader's position at least once since it was empty. Takes no lock.</summary>
+    public bool HasCaughtUp => _hasCaughtUp;
+
+    /// <summary>The mirror's <see cref="ClusterState.LastRestore"/>. Takes no lock.</summary>
+    public RestorePoint? LastRestore => _lastRestore;
+
+    private bool IsAtTarget => _mirror.AppliedIndex > LogIndex.Zero && _catchUpTarget is { } target && _mirror.AppliedIndex >= target;
+
+    /// <param name="target">Includes every entry that was committed when this client started.</param>
+    private void CatchUpTo(LogIndex target)
+    {
+        if (_hasCaughtUp)
+        {
+            return;
+        }
+
+        _catchUpTarget = _catchUpTarget is { } earlier && earlier < target ? earlier : target;
+        if (IsAtTarget)
+        {
+            Publish(restored: false);
+        }
+    }
+
+    private void NoteProgress()
+    {
+        if (!_hasCaughtUp && IsAtTarget)
+        {
+            (_hasCaughtUp, _isReloading) = (true, false);
+        }
+    }
+
+    /// <summary>An entry that fails halfway, as when memory runs out, leaves a state that no node has. The mirror is then loaded again.</summary>
+    private CommandResult ApplyOrDiscard(Entry entry, out RequestId request)
+    {
+        try
+        {
+            return _mirror.Apply(entry, _events, out request);
+        }
+        catch
+        {
+            DiscardMirror();
+            throw;
+        }
+    }
+
+    /// <summary>Starts over with the next leader that reports its status. Only with the gate held.</summary>
+    private void DiscardMirror()
+    {
+        (_hasCaughtUp, _isReloading, _catchUpTarget, _lastRestore) = (false, true, null, null);
+        _mirror = new ClusterState();
+        _leader?.Unfollow();
+        _leader = null;
+        _leaderTerm = Term.Zero;
+        FailEverything();
+        ForgetEvents();
+    }
+}
