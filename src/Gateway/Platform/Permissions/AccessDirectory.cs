@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
-using Quorate.Core.Raft;
 using Quorate.Core.StateMachine.Access;
 
 namespace Quorate.Gateway.Permissions;
@@ -20,9 +19,12 @@ internal sealed class AccessDirectory : IDisposable
     private const int SecretLength = 32;
     private const string SecretAlphabet = "abcdefghijklmnopqrstuvwxyz234567";
 
+    private static readonly AccessTable Nobody = new();
+
     private readonly ClusterClient _cluster;
     private readonly TimeProvider _time;
     private ConcurrentDictionary<(AccessKind, string), Known> _known = new();
+    private bool _hadCaughtUp;
 
     /// <summary>Tokens that were found valid, so that not every request costs a SHA-256. By their seeded hash, so that the time of a lookup tells nothing of them.</summary>
     private ConcurrentDictionary<int, (string Token, Caller Caller)> _verified = new();
@@ -45,13 +47,13 @@ internal sealed class AccessDirectory : IDisposable
     /// <summary>The time of the last entry that this gateway heard, while it reaches no leader; null while it does.</summary>
     public DateTimeOffset? AsOf => _cluster.HasLeader ? null : _cluster.Peek(state => _recalled?.AsOf ?? Times.Of(state.Time));
 
-    /// <summary>Whether this gateway has heard nothing of the state since it started, and so cannot tell a good token from a bad one.</summary>
-    public bool IsEmpty => _cluster.AppliedIndex == LogIndex.Zero;
+    /// <summary>Whether this gateway has not caught up with the cluster since it started, and so cannot tell a good token from a bad one.</summary>
+    public bool IsEmpty => !_cluster.HasCaughtUp;
 
     /// <summary>
     /// Goes by what was known before the start, for as long as <see cref="IsEmpty"/>. Anything in it may have been revoked since, so it lets callers see how the cluster is and no more.
     /// </summary>
-    public void Recall(AccessTable table, DateTimeOffset asOf) => _cluster.Peek(state => _recalled = state.AppliedIndex == LogIndex.Zero ? new(table, asOf) : null);
+    public void Recall(AccessTable table, DateTimeOffset asOf) => _cluster.Peek(_ => _recalled = IsEmpty ? new(table, asOf) : null);
 
     /// <summary>Accepts these entries at this gateway, in addition to the cluster's, and in place of those of the previous call.</summary>
     public void AcceptLocally(params AccessPut[] entries)
@@ -66,7 +68,7 @@ internal sealed class AccessDirectory : IDisposable
         token.Split('_') is [Token, var id, var secret] ? new AccessPut(AccessKind.Token, id, [account, HashOf(secret), purpose], null) : null;
 
     /// <summary>Reads the table by which callers are let in.</summary>
-    public T Peek<T>(Func<AccessTable, T> query) => _cluster.Peek(state => query(_recalled?.Table ?? state.Access));
+    public T Peek<T>(Func<AccessTable, T> query) => _cluster.Peek(state => query(IsEmpty ? _recalled?.Table ?? Nobody : state.Access));
 
     /// <summary>A new token, and the command that makes it valid.</summary>
     /// <param name="purpose">For people.</param>
@@ -95,6 +97,25 @@ internal sealed class AccessDirectory : IDisposable
             verified.TryGetValue(hash, out var seen) && token.SequenceEqual(seen.Token) && !IsOver(seen.Caller.SignedIn) ? seen.Caller
             : Find(token.ToString(), Token, AccessKind.Token) is { } known ? (verified[hash] = (token.ToString(), known.Caller)).Caller
             : null);
+    }
+
+    /// <summary>Waits until the mirror is current if the token's id is unknown: another gateway may have issued the token a moment ago.</summary>
+    /// <returns>False if the mirror lags behind a leader, so that the token cannot be rejected yet.</returns>
+    public async Task<bool> CatchUpForAsync(string token, CancellationToken cancel)
+    {
+        if (!_cluster.HasLeader || token.Split('_') is not [Token, { Length: IdDigits } id, { Length: SecretLength }] || Get(AccessKind.Token, id) is not null)
+        {
+            return true;
+        }
+
+        try
+        {
+            return await _cluster.ReadAsync(_ => true, cancel);
+        }
+        catch (Exception error) when (error is NoQuorumException or OverloadedException)
+        {
+            return !_cluster.HasLeader;
+        }
     }
 
     /// <returns>The invitation's id, and whom it is for; null when it is not valid, or was used.</returns>
@@ -179,9 +200,10 @@ internal sealed class AccessDirectory : IDisposable
 
     private void OnChanged(MirrorChange change)
     {
-        if (change.Restored || (_recalled is not null && change.Index != LogIndex.Zero) || change.Events.Any(changed => changed is AccessChanged))
+        var hasCaughtUp = _cluster.HasCaughtUp;
+        if (change.Restored || hasCaughtUp != _hadCaughtUp || change.Events.Any(changed => changed is AccessChanged))
         {
-            _recalled = null;
+            (_hadCaughtUp, _recalled) = (hasCaughtUp, hasCaughtUp ? null : _recalled);
             Volatile.Write(ref _known, new());
             Volatile.Write(ref _verified, new());
             Changed?.Invoke();

@@ -43,11 +43,26 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
 
     private Task VisitAsync(HttpContext context) => limits.Visits(context)?.ExecuteAsync(context) ?? next(context);
 
-    private async Task IdentifyAndAdmitAsync(HttpContext context, Guarded route, bool isApi, bool isHub) => await (
-        await IdentifyAsync(context, isHub) is { } caller ? AdmitAsync(context, route, caller, isApi, isHub)
-        : route.IsPage ? Results.LocalRedirect($"{Routes.SignIn}?to={Uri.EscapeDataString(context.Request.Path + context.Request.QueryString)}").ExecuteAsync(context)
-        : context.Request.Headers.Authorization.Count > 0 && directory.IsEmpty ? AccessProblems.NotKnownYet.ExecuteAsync(context)
-        : (limits.Failed(context) ?? AccessProblems.SignIn).ExecuteAsync(context));
+    private async Task IdentifyAndAdmitAsync(HttpContext context, Guarded route, bool isApi, bool isHub)
+    {
+        var request = context.Request;
+        if (isHub && request.Query["access_token"].ToString() is { Length: > 0 } given)
+        {
+            // Scripts in a page cannot give a WebSocket headers.
+            request.Headers.Authorization = Bearer + given;
+        }
+
+        // Decided before the lookup, since the gateway may catch up between a failed lookup and the response.
+        var wasEmpty = directory.IsEmpty;
+        var lags = !wasEmpty && !await directory.CatchUpForAsync(TokenOf(request).ToString(), context.RequestAborted);
+        var hasCredential = request.Headers.Authorization.Count > 0 || request.Headers.Cookie.Count > 0;
+        await (
+            await IdentifyAsync(context) is { } caller ? AdmitAsync(context, route, caller, isApi, isHub)
+            : route.IsPage ? Results.LocalRedirect($"{Routes.SignIn}?to={Uri.EscapeDataString(request.Path + request.QueryString)}").ExecuteAsync(context)
+            : hasCredential && (wasEmpty || directory.IsEmpty) ? AccessProblems.NotKnownYet.ExecuteAsync(context)
+            : lags ? AccessProblems.Lagging.ExecuteAsync(context)
+            : (limits.Failed(context) ?? AccessProblems.SignIn).ExecuteAsync(context));
+    }
 
     private static ReadOnlySpan<char> TokenOf(HttpRequest request) =>
         request.Headers.Authorization.ToString() is var header && header.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase) ? header.AsSpan(Bearer.Length).Trim() : [];
@@ -73,7 +88,7 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
         if ((limits.Asked(caller) ?? (isApi ? Refuse(context, route.Endpoint, route.Need, level!, caller.Rights) ?? Refuse(context.Request.Headers, caller.Rights) : null)) is { } refused)
         {
             // He will have his own rights once the state is heard: programs are to try again, or elsewhere.
-            return (caller.IsRecalled ? AccessProblems.NotKnownYet : refused).ExecuteAsync(context);
+            return (caller.IsRecalled || directory.IsEmpty ? AccessProblems.NotKnownYet : refused).ExecuteAsync(context);
         }
 
         // What needs an account alone goes by his name, also in another region, and he may have lost that.
@@ -93,14 +108,8 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
         return Task.CompletedTask;
     });
 
-    private async ValueTask<Caller?> IdentifyAsync(HttpContext context, bool isHub)
+    private async ValueTask<Caller?> IdentifyAsync(HttpContext context)
     {
-        if (isHub && context.Request.Query["access_token"].ToString() is { Length: > 0 } given)
-        {
-            // Scripts in a page cannot give a WebSocket headers.
-            context.Request.Headers.Authorization = Bearer + given;
-        }
-
         if (TokenOf(context.Request).ToString() is { Length: > 0 } token)
         {
             if (directory.Find(token) is { } known)

@@ -13,7 +13,12 @@ internal static class AccessProblems
         Unauthorized, "Send a token of this cluster as 'Authorization: Bearer …', or sign in with a browser. The first one is in the file 'admin-token' of the gateway's data directory.");
 
     public static ProblemResult NotKnownYet => new(
-        ApiProblems.NoQuorum, "This gateway has reached no leader since it started, and knows accounts only as they were before. Until it does, they see how the cluster is and no more.") { RetryAfterMs = ApiProblems.NoQuorumRetryMs };
+        ApiProblems.NoQuorum,
+        "This gateway has not caught up with a leader since it started, so its permissions may be stale. Only cluster health can be read until it has.")
+    { RetryAfterMs = ApiProblems.NoQuorumRetryMs };
+
+    public static ProblemResult Lagging => new(ApiProblems.NoQuorum, "This gateway lags behind the leader, so it cannot check the token yet.")
+    { RetryAfterMs = ApiProblems.NoQuorumRetryMs };
 
     /// <param name="name">What it is about; null: all of the area.</param>
     public static ProblemResult Forbidden(string area, string level, string? name) => new ProblemResult(

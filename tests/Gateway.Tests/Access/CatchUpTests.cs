@@ -1,0 +1,85 @@
+using System.Net;
+using Microsoft.Extensions.DependencyInjection;
+using Quorate.Client;
+using Quorate.Core.Raft;
+using Quorate.Gateway.Permissions;
+using Quorate.Node.Access;
+
+namespace Quorate.Gateway.Tests.Access;
+
+/// <summary>A gateway whose mirror is behind neither rejects a valid token nor accepts one from the past.</summary>
+public sealed class CatchUpTests : IAsyncLifetime
+{
+    private const string Tokens = "--Auth:Mode=Tokens";
+
+    private readonly FakeSlowLinks _links = new();
+    private ClusterFixture _cluster = null!;
+    private QuorateClient _admin = null!;
+
+    public async Task InitializeAsync()
+    {
+        _cluster = await ClusterFixture.StartAsync(Tokens);
+        _admin = new QuorateClient(new HttpClient { BaseAddress = _cluster.Address }, _cluster.Token);
+    }
+
+    public Task DisposeAsync() => _cluster.DisposeAsync();
+
+    [Fact]
+    public async Task Directory_WhileTheLogIsReplayed_DecidesNothing()
+    {
+        var revoked = await _admin.IssueTokenAsync("admin");
+        var halfway = _cluster.Cluster.AppliedIndex;
+        await _admin.RevokeTokenAsync(revoked.Id);
+        var valid = await _admin.IssueTokenAsync("admin");
+        var end = _cluster.Cluster.AppliedIndex;
+        await Eventually.HoldsAsync(() => _cluster.Leader.Host!.Status.LastIndex >= end);
+        _links.StopAfter(halfway.Value);
+        await using var client = new ClusterClient(_links.To(_cluster), new ClusterClientOptions());
+        using var directory = new AccessDirectory(client, TimeProvider.System);
+        await Eventually.HoldsAsync(() => client.AppliedIndex == halfway);
+
+        Assert.True(directory.IsEmpty);
+        Assert.Null(directory.Find(revoked.Token));
+
+        _links.Resume(client);
+        await Eventually.HoldsAsync(() => !directory.IsEmpty);
+        Assert.NotNull(directory.Find(valid.Token));
+        Assert.Null(directory.Find(revoked.Token));
+    }
+
+    [Fact]
+    public async Task Token_IssuedAtAnotherGateway_Gets503UntilThisOneHasCaughtUp()
+    {
+        await using var lagging = await ClusterFixture.JoinAsync(_cluster, services => services.AddSingleton(_links.To(_cluster)), Tokens);
+        _links.StopAfter(lagging.Cluster.AppliedIndex.Value);
+        using var api = new ApiClient(lagging.Address, token: (await _admin.IssueTokenAsync("admin")).Token);
+
+        (await api.GetAsync(Routes.Limits)).Problem(HttpStatusCode.ServiceUnavailable, ErrorCodes.NoQuorum);
+
+        _links.Resume(lagging.Cluster);
+        (await api.GetAsync(Routes.Limits)).Ok();
+        using var unknown = new ApiClient(lagging.Address, token: $"qrt_{new string('0', 16)}_{new string('a', 32)}");
+        (await unknown.GetAsync(Routes.Limits)).Problem(HttpStatusCode.Unauthorized, ErrorCodes.Unauthorized);
+    }
+
+    [Fact]
+    public async Task Mirror_ThatFailsToApplyAnEntry_IsDiscardedAndLoadedAgain()
+    {
+        await using var client = new ClusterClient(_links.To(_cluster), new ClusterClientOptions());
+        await Eventually.HoldsAsync(() => client.HasCaughtUp);
+        _links.StopAfter(0);
+        var (events, leader) = ((ILinkEvents)client, client.Leader!.Value.Link);
+
+        // The mirror's lock is reentrant: holding it keeps real entries from coming between.
+        Assert.Throws<FormatException>(() => client.Peek(state =>
+        {
+            events.OnEntries(leader, [new Entry(state.AppliedTerm, state.AppliedIndex.Next, state.Time, EntryKind.TermStart, default)]);
+            return true;
+        }));
+
+        Assert.False(client.HasCaughtUp);
+        events.OnStatus(leader, leader.Status!);
+        _links.Resume(client);
+        await Eventually.HoldsAsync(() => client.HasCaughtUp);
+    }
+}
