@@ -11,6 +11,8 @@ internal static class ClusterFeature
         .AddSingleton<ClusterMonitor>()
         .AddSingleton<ITopologySource>(provider => provider.GetRequiredService<ClusterMonitor>())
         .AddHostedService(provider => provider.GetRequiredService<ClusterMonitor>())
+        .AddSingleton<MemoryExhaustion>()
+        .AddHostedService(provider => provider.GetRequiredService<MemoryExhaustion>())
         .AddSingleton<Members>()
         .AddSingleton<Leadership>()
         .AddSingleton<ConsistencyCheck>()

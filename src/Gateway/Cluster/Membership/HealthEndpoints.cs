@@ -22,8 +22,13 @@ internal static class HealthEndpoints
 
     /// <summary>Says whether requests can be served: a quorum confirms the leader, and this gateway has seen all that is committed.</summary>
     private static async Task<Results<Ok<HealthReport>, JsonHttpResult<HealthReport>>> GetReady(
-        ClusterClient cluster, ITopologySource topology, CancellationToken cancel)
+        ClusterClient cluster, ITopologySource topology, MemoryExhaustion memory, CancellationToken cancel)
     {
+        if (memory.IsExhausted())
+        {
+            return NotReady(cluster, "This gateway has run out of memory. Raise its memory limit, or lower Cluster:QuotaBytes and delete data.");
+        }
+
         if (cluster.Leader is null)
         {
             return NotReady(cluster, LogLink.Of(cluster) is { } log ? $"Writes wait for {log.Address}. {log.Failure}".TrimEnd()
