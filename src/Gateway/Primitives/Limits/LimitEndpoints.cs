@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Quorate.Core.StateMachine.Limits;
+using Quorate.Gateway.Live;
 using Quorate.Gateway.Permissions;
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
@@ -15,6 +16,7 @@ internal static class LimitEndpoints
 
     public static IServiceCollection AddLimits(this IServiceCollection services) => services
         .AddSingleton<LimitPermits>()
+        .AddSingleton<IStateFollower>(provider => provider.GetRequiredService<LimitPermits>())
         .AddRoutes(Map)
         .AddResults(ProblemOf, OutcomeOf);
 

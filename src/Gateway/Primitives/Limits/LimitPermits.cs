@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Quorate.Core.StateMachine.Limits;
+using Quorate.Gateway.Live;
 
 namespace Quorate.Gateway.Limits;
 
@@ -9,9 +10,34 @@ namespace Quorate.Gateway.Limits;
 internal readonly record struct PermitAnswer(bool IsGranted, long Remaining, long RetryAfterMs, CommandResult? Refusal = null);
 
 /// <summary>The permits of all rate limits that this gateway holds, and who waits for some. A limit and key is here for as long as somebody asks for it.</summary>
-internal sealed class LimitPermits(ClusterClient cluster)
+internal sealed class LimitPermits(ClusterClient cluster) : IStateFollower
 {
     private readonly ConcurrentDictionary<(string Name, string Key), LimitQueue> _queues = [];
+
+    public void Note(MirrorChange change)
+    {
+        HashSet<string>? changed = null;
+        for (var i = 0; i < change.Events.Count; i++)
+        {
+            if (change.Events[i] is LimitChanged limit)
+            {
+                (changed ??= []).Add(limit.Name);
+            }
+        }
+
+        if (changed is null && !change.Restored)
+        {
+            return;
+        }
+
+        foreach (var (id, queue) in _queues)
+        {
+            if (change.Restored || changed!.Contains(id.Name))
+            {
+                queue.Invalidate();
+            }
+        }
+    }
 
     /// <param name="key">Empty when all callers share the permits.</param>
     /// <param name="gone">The caller has gone away, and waits no more.</param>

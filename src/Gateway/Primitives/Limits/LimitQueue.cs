@@ -17,7 +17,10 @@ internal sealed class LimitQueue(string name, string key, ClusterClient cluster,
     private readonly Lock _gate = new();
     private readonly LimitHolder _holder = new(name, key);
     private readonly LinkedList<Waiter> _waiting = [];
-    private TaskCompletionSource _arrival = new();
+    private volatile TaskCompletionSource _arrival = new();
+
+    // Completed when the limit has changed since the last request to the cluster.
+    private volatile TaskCompletionSource _change = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _isServed;
 
     // The cluster had too few for a caller who wanted so many. Until it is asked again, nobody behind needs to ask.
@@ -44,20 +47,29 @@ internal sealed class LimitQueue(string name, string key, ClusterClient cluster,
     // A block ends by lease time, which goes on while this machine sleeps.
     private static TimeSpan Now => BootClock.Now;
 
+    private bool IsStale => _change.Task.IsCompleted;
+
+    /// <summary>The limit changed, so neither the block nor the last refusal is valid. Takes no lock, because the caller holds the mirror's.</summary>
+    public void Invalidate()
+    {
+        _change.TrySetResult();
+        _arrival.TrySetResult();
+    }
+
     public async ValueTask<PermitAnswer> AcquireAsync(int permits, TimeSpan wait, CancellationToken gone)
     {
         LinkedListNode<Waiter> place;
         lock (_gate)
         {
             var now = Now;
-            if (_waiting.Count == 0 && _holder.TryUse(permits, now))
+            if (!IsStale && _waiting.Count == 0 && _holder.TryUse(permits, now))
             {
                 return Granted();
             }
 
-            if (now + wait < _pauseEnds && permits <= _most && (_waiting.Count > 0 || permits >= _tooMany))
+            if (!IsStale && now + wait < _pauseEnds && permits <= _most && (_waiting.Count > 0 || permits >= _tooMany))
             {
-                return Refused(now);
+                return Refused(permits, now);
             }
 
             if (_waiting.Count == MaxWaiting)
@@ -89,6 +101,7 @@ internal sealed class LimitQueue(string name, string key, ClusterClient cluster,
             lock (_gate)
             {
                 now = Now;
+                arrival = (_arrival = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
                 (take, rest) = Next(now);
                 if (take is null && rest == TimeSpan.Zero)
                 {
@@ -96,7 +109,10 @@ internal sealed class LimitQueue(string name, string key, ClusterClient cluster,
                     break;
                 }
 
-                arrival = (_arrival = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+                if (take is not null && IsStale)
+                {
+                    (_change, _pauseEnds) = (new(TaskCreationOptions.RunContinuationsAsynchronously), default);
+                }
             }
 
             if (take is null)
@@ -105,7 +121,7 @@ internal sealed class LimitQueue(string name, string key, ClusterClient cluster,
             }
             else if (await TakeAsync(take, now) is var pause && pause > TimeSpan.Zero)
             {
-                await Task.Delay(pause);
+                await _change.Task.WaitAsync(pause).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
 
@@ -121,7 +137,7 @@ internal sealed class LimitQueue(string name, string key, ClusterClient cluster,
             return (_holder.Close(first.Value.Permits, (int)need, now), default);
         }
 
-        if (now < _holder.HeldUntil)
+        if (now < _holder.HeldUntil && !IsStale)
         {
             return (null, _holder.HeldUntil - now);
         }
@@ -189,7 +205,7 @@ internal sealed class LimitQueue(string name, string key, ClusterClient cluster,
             else if (waiter.Until < _pauseEnds)
             {
                 _waiting.Remove(place);
-                waiter.Answer.TrySetResult(Refused(now));
+                waiter.Answer.TrySetResult(Refused(waiter.Permits, now));
             }
 
             place = next;
@@ -198,13 +214,18 @@ internal sealed class LimitQueue(string name, string key, ClusterClient cluster,
         return _waiting.Count == 0 ? default : pause;
     }
 
-    private long FreeIn(ClusterState state, int permits) => state.Limits.FreeInMs(name, key, permits, state.Lease) ?? 0;
+    private long FreeIn(ClusterState state, int permits) => state.Limits.FreeInMs(name, key, permits, cluster.Lease) ?? 0;
 
     private PermitAnswer Granted() => _holder.Remaining is > 0 and var remaining
         ? new(IsGranted: true, remaining, 0)
         : new(IsGranted: true, 0, cluster.Peek(state => FreeIn(state, 1)));
 
-    private PermitAnswer Refused(TimeSpan now) => new(IsGranted: false, 0, Math.Max(1, (long)(_freeAt - now).TotalMilliseconds));
+    /// <summary>Names the time at which this caller's permits are free and the cluster is asked again, whichever is later.</summary>
+    private PermitAnswer Refused(int permits, TimeSpan now)
+    {
+        var freeInMs = permits == _tooMany ? (_freeAt - now).TotalMilliseconds : cluster.Peek(state => FreeIn(state, permits - _holder.Left));
+        return new(IsGranted: false, 0, (long)Math.Ceiling(Math.Max(1, Math.Max(freeInMs, (_pauseEnds - now).TotalMilliseconds))));
+    }
 
     private void End(Action<Waiter> answer)
     {

@@ -31,8 +31,8 @@ public sealed record RateLimit(string Name, int Permits, long WindowMs)
     /// <summary>What a block may have beyond what callers wait for, so that permits which idle at one gateway are few.</summary>
     internal int MostAhead(int free) => Math.Min(free, Math.Min(Permits / Blocks, Math.Max(Permits / Slots, free / 2)));
 
-    /// <summary>When permits will have been used, if whoever holds them is alive and says so in time.</summary>
-    internal LeaseTime UsedBy(LimitShare share) => share.Block == 0 ? share.At : share.At.AddMs(-GraceMs);
+    /// <summary>When permits will have been used, if whoever holds them is alive and says so in time; rounded up as the use will be.</summary>
+    internal LeaseTime UsedBy(LimitShare share) => share.Block == 0 ? share.At : Slot(share.At.AddMs(-GraceMs).MsRoundedUp);
 
     /// <summary>Rounds up: uses of the same part of the window are one, and count until the last of them is over.</summary>
     internal LeaseTime Slot(long ms)
@@ -46,7 +46,7 @@ public sealed record RateLimit(string Name, int Permits, long WindowMs)
 /// <param name="Permits">That may be used in any window of this length; the table keeps both within its bounds.</param>
 public sealed record LimitPut(string Name, int Permits, long WindowMs) : Command
 {
-    internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Limits.Apply(this);
+    internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Limits.Apply(this, context);
 
     internal override long Growth(ClusterState state, in ApplyContext context) => state.Limits.Get(Name) is null ? StateSize.Of(Name) : 0;
 }
@@ -54,7 +54,7 @@ public sealed record LimitPut(string Name, int Permits, long WindowMs) : Command
 /// <summary>Removes a rate limit and forgets what was used of it.</summary>
 public sealed record LimitDelete(string Name) : Command
 {
-    internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Limits.Apply(this);
+    internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Limits.Apply(this, context);
 }
 
 /// <summary>
@@ -73,6 +73,9 @@ public sealed record LimitTake(string Name, string Key, long Block, int Used, lo
 
     internal override long Growth(ClusterState state, in ApplyContext context) => Need > 0 && !state.Limits.IsUsed(Name, Key) ? StateSize.Of(Name + Key) : 0;
 }
+
+/// <summary>A rate limit was created, deleted, or got other values.</summary>
+public sealed record LimitChanged(string Name) : StateEvent;
 
 /// <summary>What became of a command about a rate limit. A closed hierarchy; <see cref="LimitFormat"/> knows every case.</summary>
 public abstract record LimitResult : CommandResult

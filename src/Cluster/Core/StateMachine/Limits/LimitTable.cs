@@ -86,22 +86,33 @@ public sealed class LimitTable : StateTable
 
     internal bool IsUsed(string name, string key) => _uses.TryGet((name, key), out _);
 
-    internal LimitResult Apply(LimitPut put)
+    internal LimitResult Apply(LimitPut put, in ApplyContext context)
     {
-        var existed = Get(put.Name) is not null;
+        var before = Get(put.Name);
         _limits.Set(put.Name, new RateLimit(
             put.Name, Math.Clamp(put.Permits, 1, RateLimit.MaxPermits), Math.Clamp(put.WindowMs, RateLimit.MinWindowMs, RateLimit.MaxWindowMs)));
-        return new LimitResult.Written(existed);
+        if (Get(put.Name) != before)
+        {
+            context.Events.Add(new LimitChanged(put.Name));
+        }
+
+        return new LimitResult.Written(Existed: before is not null);
     }
 
-    internal LimitResult Apply(LimitDelete delete)
+    internal LimitResult Apply(LimitDelete delete, in ApplyContext context)
     {
         foreach (var (id, _) in _uses.From((delete.Name, "")).TakeWhile(pair => pair.Key.Limit == delete.Name).ToList())
         {
             Forget(id);
         }
 
-        return _limits.Remove(delete.Name) ? new LimitResult.Written(Existed: true) : new LimitResult.NotFound();
+        if (!_limits.Remove(delete.Name))
+        {
+            return new LimitResult.NotFound();
+        }
+
+        context.Events.Add(new LimitChanged(delete.Name));
+        return new LimitResult.Written(Existed: true);
     }
 
     internal LimitResult Apply(LimitTake take, in ApplyContext context)
