@@ -83,7 +83,7 @@ internal static class WorkflowEndpoints
             throw new InvalidArgumentException("proposals", "'proposals' names one that does not exist, or that you may not see.");
         }
 
-        return Run(new RunStart(name.Value, request.Id, Payloads.Require("input", request.Input), awaited));
+        return RepeatedRunRequests.Start(new RunStart(name.Value, request.Id, Payloads.Require("input", request.Input), awaited));
     }
 
     /// <summary>Shows where a run stands, with the history of each step. It can wait for the run's next change, or for its end.</summary>
@@ -96,10 +96,13 @@ internal static class WorkflowEndpoints
             if (wait > 0)
             {
                 run = await context.RequestServices.GetRequiredService<ChangeFeed>()
-                    .ReadUntilAsync(Read, found => found is null || found.HasEnded || found.Revision > after, TimeSpan.FromMilliseconds(wait.Value), cancel);
+                    .ReadUntilAsync(Read, found => found is null || found.HasEnded || HasChanged(found), TimeSpan.FromMilliseconds(wait.Value), cancel);
             }
 
             return run is null ? new Refusal(new WorkflowResult.NotFound()) : Answer.Of(WorkflowViews.Of(run, cluster.Calendar));
+
+            // A restore may have undone the revision that the caller saw.
+            bool HasChanged(WorkflowRun found) => found.Revision > after || (found.Revision < after && after < cluster.LastRestore?.Index);
         });
 
         WorkflowRun? Read(ClusterState state) => state.Workflows.GetRun(name.Value, id.Value);
@@ -107,7 +110,7 @@ internal static class WorkflowEndpoints
 
     /// <summary>Gives a step the signal that it waits for. One that comes early is kept.</summary>
     private static Execute<RunResponse> SignalRun(SegmentName name, SegmentName id, SegmentName step, SignalRunRequest request) =>
-        Run(new RunSignal(name.Value, id.Value, step.Value, Payloads.Require("payload", request.Payload)));
+        RepeatedRunRequests.Signal(new RunSignal(name.Value, id.Value, step.Value, Payloads.Require("payload", request.Payload)));
 
     /// <summary>Stops a run, and has what it did undone, the latest first.</summary>
     private static Execute<RunResponse> CancelRun(SegmentName name, SegmentName id) => Run(new RunCancel(name.Value, id.Value));

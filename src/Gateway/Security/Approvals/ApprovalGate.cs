@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Security.Cryptography;
 using System.Text;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Net.Http.Headers;
 using Quorate.Core.StateMachine.Approvals;
 using Quorate.Gateway.Permissions;
@@ -40,6 +41,14 @@ internal sealed class ApprovalGate(RequestDelegate next, ApprovalRules rules)
 
         // The vote, or a change of the thing, may have come through another gateway a moment ago.
         await cluster.ReadAsync(state => state.AppliedIndex, context.RequestAborted);
+        if (EarlierBody(cluster, caller.Person, held) is { } earlier && earlier != held.Body)
+        {
+            // The request continues with the text that the voters saw.
+            (held, body) = (held with { Body = earlier }, Encoding.UTF8.GetBytes(earlier));
+            (request.Body, request.ContentLength) = (new MemoryStream(body), body.Length);
+            context.Features.Set<IRequestBodyPipeFeature>(new RequestBodyPipeFeature(context));
+        }
+
         var (fingerprint, token) = cluster.Peek(state => (FingerprintOf(request, body, revision?.Read(state, name, held.Body)), revision?.Token?.Invoke(state, name)));
         var asked = cluster.Peek(state => state.Approvals.Find(caller.Person, fingerprint));
         if (asked is not null && rules.IsOver(asked))
@@ -70,6 +79,15 @@ internal sealed class ApprovalGate(RequestDelegate next, ApprovalRules rules)
 
         context.Response.Headers[Headers.Approval] = waits.Id.ToString(CultureInfo.InvariantCulture);
         await TypedResults.Accepted(Routes.Approvals, ApprovalEndpoints.ViewOf(approval)).ExecuteAsync(context);
+    }
+
+    /// <summary>The body of this person's open approval for the same request, if it has the same JSON value.</summary>
+    private static string? EarlierBody(ClusterClient cluster, string person, ApprovedRequest held)
+    {
+        var (subject, body) = ($"{held.Method} {held.Target}", Encoding.UTF8.GetBytes(held.Body));
+        return cluster.Peek(state => state.Approvals.All().Where(each => each.Proposal is null && each.Account == person && each.Subject == subject).ToList())
+            .Select(each => JsonSerializer.Deserialize<ApprovedRequest>(each.Content.Span, ContractJson.Options)!.Body)
+            .FirstOrDefault(earlier => JsonValues.Equal(Encoding.UTF8.GetBytes(earlier), body));
     }
 
     private static string FingerprintOf(HttpRequest request, byte[] body, object? revision) => Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes<object?[]>(

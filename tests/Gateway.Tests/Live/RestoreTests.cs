@@ -1,0 +1,148 @@
+using System.Text.Json;
+using Quorate.Client;
+using Quorate.Node.Commands;
+
+namespace Quorate.Gateway.Tests.Live;
+
+/// <summary>A restore undoes changes that subscribers have seen. Each of them must get <c>missed</c>, then a snapshot.</summary>
+public sealed class RestoreTests : IAsyncLifetime
+{
+    private const string Keys = Topics.KvWatch + "k";
+    private const string Orders = Topics.Bus + "orders";
+
+    private static readonly string[] Replicated =
+        [Keys, Orders, Topics.Kv, Topics.Locks, Topics.Queues, Topics.Elections, Topics.Conflicts, Topics.Leaders];
+
+    private readonly string _backup = Path.GetTempFileName();
+    private readonly CancellationTokenSource _limit = new(TimeSpan.FromMinutes(2));
+    private ClusterFixture _cluster = null!;
+
+    public async Task InitializeAsync() => _cluster = await ClusterFixture.StartAsync();
+
+    public async Task DisposeAsync()
+    {
+        await _cluster.DisposeAsync();
+        _limit.Dispose();
+        File.Delete(_backup);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Resume_AfterARestore_GetsMissedThenASnapshot_AlsoWhenTheClusterHasWrittenMoreSince(bool atNewGateway)
+    {
+        await PutAsync("old");
+        var kept = await PublishAsync();
+        await BackUpAsync();
+        await PutAsync("new");
+        var undone = await PublishAsync();
+        var seen = (await ReadAsync(_cluster, null, 1)).ToDictionary(topic => topic.Key, topic => topic.Single().Version);
+
+        await RestoreAsync();
+        long[] later = [await PublishAsync(), await PublishAsync()];
+        await using var other = atNewGateway ? await ClusterFixture.JoinAsync(_cluster) : null;
+        var resumed = await ReadAsync(other ?? _cluster, seen, 2);
+
+        Assert.All(resumed, topic => Assert.Equal([LiveKinds.Missed, LiveKinds.Snapshot], topic.Select(message => message.Kind)));
+        Assert.Equal("old", Payload<KvWatchPayload>(resumed[Keys].Last()).Items.Single().Value!.Value.GetString());
+        Assert.Equal([kept, .. later], Payload<BusPayload>(resumed[Orders].Last()).Events.Select(item => item.Id!.Value));
+        var polled = (await _cluster.Api.GetAsync($"{Routes.Events}?after={undone}")).Ok()["items"];
+        Assert.Equal(later, polled.EnumerateArray().Select(item => item.GetProperty("id").GetInt64()));
+    }
+
+    [Fact]
+    public async Task OpenWatch_ThroughARefound_GetsMissedThenASnapshotThenDeltas()
+    {
+        await PutAsync("old");
+        var survivor = _cluster.Leader;
+        using var http = new HttpClient { BaseAddress = _cluster.Address };
+        await using var watch = new QuorateClient(http).WatchAsync($"{Routes.WatchKeys}?prefix=k", _limit.Token).GetAsyncEnumerator();
+        Assert.Equal(LiveKinds.Snapshot, await NextAsync());
+
+        StopNodes();
+        Assert.Equal(ExitCode.Fine, RefoundCommand.Run(_cluster.DataOf(survivor), TextWriter.Null));
+        survivor.Start();
+
+        Assert.Equal(LiveKinds.Missed, await NextAsync());
+        Assert.Equal(LiveKinds.Snapshot, await NextAsync());
+        Assert.Single(Payload<KvWatchPayload>(watch.Current).Items);
+        await PutAsync("new");
+        Assert.Equal(LiveKinds.Delta, await NextAsync());
+
+        async Task<string> NextAsync() => await watch.MoveNextAsync() ? watch.Current.Kind : "end";
+    }
+
+    [Fact]
+    public async Task DistributedSync_AfterARestore_ReturnsToTheRestoredValueAndKeepsFollowing()
+    {
+        await using var backend = new ClusterSyncBackend(new ClusterSyncOptions { GatewayUrl = _cluster.Address, Timeout = TimeSpan.FromMinutes(1) });
+        var service = new SyncService(backend, new SyncOptions { RefreshInterval = TimeSpan.FromHours(1) });
+        await service.SetAsync("rate", "old");
+        await BackUpAsync();
+        await using var rate = await service.SyncAsync<string>("rate");
+        await service.SetAsync("rate", "new");
+        await Eventually.HoldsAsync(() => rate.Current == "new");
+
+        await RestoreAsync();
+
+        await Eventually.HoldsAsync(() => rate.Current == "old");
+        await service.SetAsync("rate", "newer");
+        await Eventually.HoldsAsync(() => rate.Current == "newer");
+    }
+
+    [Fact]
+    public async Task RunWait_ForARevisionThatWasUndone_ReturnsTheRestoredRun()
+    {
+        (await _cluster.Api.PutAsync(Routes.Workflow("w"), """{"steps":[{"name":"a","kind":"signal"},{"name":"b","kind":"signal"}]}""")).Ok();
+        (await _cluster.Api.PostAsync(Routes.Workflow("w") + "/runs", """{"id":"r"}""")).Ok();
+        await BackUpAsync();
+        (await _cluster.Api.PostAsync(Routes.Signal("w", "r", "a"), "{}")).Ok();
+        var undone = (await _cluster.Api.GetAsync(Routes.Run("w", "r"))).Ok()["revision"].GetInt64();
+
+        await RestoreAsync();
+
+        var run = (await _cluster.Api.GetAsync($"{Routes.Run("w", "r")}?after={undone}&waitMs=600000")).Ok();
+        Assert.InRange(run["revision"].GetInt64(), 1, undone - 1);
+    }
+
+    private static T Payload<T>(LiveMessage message) => message.Payload.Deserialize<T>(ContractJson.Options)!;
+
+    /// <summary>The first <paramref name="count"/> messages of each topic.</summary>
+    private async Task<ILookup<string, LiveMessage>> ReadAsync(ClusterFixture gateway, Dictionary<string, long>? seen, int count)
+    {
+        var messages = new List<LiveMessage>();
+        await foreach (var message in new LiveFeed(new LiveFeedOptions { GatewayUrl = () => gateway.Address }).Subscribe(Replicated, seen, _limit.Token))
+        {
+            Assert.NotEqual(LiveKinds.Delta, message.Kind);
+            messages.Add(message);
+            if (messages.Count == count * Replicated.Length)
+            {
+                break;
+            }
+        }
+
+        return messages.ToLookup(message => message.Topic);
+    }
+
+    private async Task PutAsync(string value) => (await _cluster.Api.PutAsync(Routes.Key("k"), $$"""{"value":"{{value}}"}""")).Ok();
+
+    private async Task<long> PublishAsync() => (await _cluster.Api.PostAsync(Routes.EventsOf("orders"), """{"payload":1}""")).Ok()["id"].GetInt64();
+
+    private async Task BackUpAsync()
+    {
+        using var http = new HttpClient { BaseAddress = _cluster.Address };
+        await File.WriteAllBytesAsync(_backup, await http.GetByteArrayAsync(Routes.Backup));
+    }
+
+    private async Task RestoreAsync()
+    {
+        var node = _cluster.Nodes[0];
+        StopNodes();
+        Directory.Delete(_cluster.DataOf(node), recursive: true);
+        Assert.Equal(ExitCode.Fine, RestoreCommand.Run(_backup, _cluster.DataOf(node), TextWriter.Null));
+        node.Start();
+        await Eventually.HoldsAsync(() => _cluster.Cluster is { HasCaughtUp: true, LastRestore: not null });
+    }
+
+    private void StopNodes() => _cluster.Nodes.ToList().ForEach(node => node.Stop());
+}
