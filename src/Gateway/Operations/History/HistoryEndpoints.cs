@@ -19,7 +19,17 @@ internal static class HistoryEndpoints
 
     private static readonly ProblemKind NotArchived = new(ErrorCodes.NotArchived, StatusCodes.Status404NotFound, "The archive has no picture of that minute");
     private static readonly ProblemKind[] Reading = [ApiProblems.InvalidArgument, RecordReader.Unavailable];
-    private static readonly string[] Exported = [RecordKinds.Change, RecordKinds.Mark, RecordKinds.Event, RecordKinds.Term, RecordKinds.Audit, RecordKinds.Alert];
+    private static readonly OrderedDictionary<string, Type> RowTypes = new()
+    {
+        [RecordKinds.Change] = typeof(EventView),
+        [RecordKinds.Mark] = typeof(EventView),
+        [RecordKinds.Event] = typeof(BusEventView),
+        [RecordKinds.Term] = typeof(LeaderTerm),
+        [RecordKinds.Audit] = typeof(AuditEntry),
+        [RecordKinds.Alert] = typeof(AlertView),
+    };
+
+    private static readonly string[] Exported = [.. RowTypes.Keys];
 
     /// <summary>What all regions of a process share.</summary>
     public static IServiceCollection AddArchive(this IServiceCollection services, ArchiveOptions options) => services
@@ -60,7 +70,7 @@ internal static class HistoryEndpoints
     {
         var rows = from line in (await GetSeries(query, archive, region, time, context)).Value!.Lines
                    from point in line.Points
-                   select JsonSerializer.SerializeToElement(new { Series = line.Name, point.At, point.Min, point.Max, point.Mean, point.Last }, ContractJson.Options);
+                   select new { Series = line.Name, point.At, point.Min, point.Max, point.Mean, point.Last };
         return Export.Of(context, "series", rows.ToAsyncEnumerable());
     }
 
@@ -117,6 +127,6 @@ internal static class HistoryEndpoints
             RecordKinds.Alert => rights.Sees(row.Read<AlertView>().Problem),
             _ => true,
         });
-        return Export.Of(context, kind, rows.Select(row => row.Read<JsonElement>()));
+        return Export.Of(context, kind, RowTypes[kind], rows.Select(row => row.Read<JsonElement>()));
     }
 }

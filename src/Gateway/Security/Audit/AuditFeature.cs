@@ -72,7 +72,7 @@ internal static class AuditFeature
     /// <summary>All entries that match as lines of JSON, or with `format=csv`; newest first. With `from`, the archive follows the files.</summary>
     private static IResult ExportAudit(AuditQuery query, RecordReader archive, RegionSet regions, HttpContext context)
     {
-        return Export.Of(context, RecordKinds.Audit, AllAsync().Select(entry => JsonSerializer.SerializeToElement(entry, ContractJson.Options)));
+        return Export.Of(context, RecordKinds.Audit, AllAsync());
 
         async IAsyncEnumerable<AuditEntry> AllAsync()
         {
