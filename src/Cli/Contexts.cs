@@ -7,7 +7,10 @@ internal sealed record Context(string Url, string? Token = null, string? TokenFi
     public QuorateClient Connect()
     {
         var connection = QuorateConnection.Parse(Url);
-        return new(connection.CreateHttpClient(), (File.Exists(TokenFile) ? File.ReadAllText(TokenFile) : Token ?? connection.Token ?? Environment.GetEnvironmentVariable("QUORATE_TOKEN"))?.Trim());
+        var http = connection.CreateHttpClient();
+        http.DefaultRequestHeaders.Add("Prefer", "handling=strict");
+        var token = File.Exists(TokenFile) ? File.ReadAllText(TokenFile) : Token ?? connection.Token ?? Environment.GetEnvironmentVariable("QUORATE_TOKEN");
+        return new(http, token?.Trim());
     }
 }
 

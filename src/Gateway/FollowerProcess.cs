@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Quorate.Gateway.Api.Input;
 using Quorate.Gateway.Documents;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Http;
@@ -74,6 +75,7 @@ internal static class FollowerProcess
         var reads = app.MapGroup("").AnswersHead().AddEndpointFilter((context, next) => context.HttpContext.Request.Query.ContainsKey(RegionSet.Parameter)
             ? throw new UnknownRegionException("A follower has a copy of the one region that it follows: leave 'region' out.")
             : next(context));
+        InputCheck.ApplyTo(reads);
         CollectionEndpoints.MapReads(reads);
         DocumentEndpoints.MapReads(reads);
         reads.MapGet(Routes.SyncStatus, (FollowerWorker worker) => TypedResults.Ok(new { worker.Id, Sequence = worker.Store.Position, Source = source, worker.Snapshots, worker.Error }));

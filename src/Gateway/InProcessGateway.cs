@@ -7,6 +7,7 @@ using Quorate.Client.Coordination;
 using Quorate.Engines.Links;
 using Quorate.Engines.Logs;
 using Quorate.Gateway.Access;
+using Quorate.Gateway.Api.Input;
 using Quorate.Gateway.Approvals;
 using Quorate.Gateway.Cluster;
 using Quorate.Gateway.Events;
@@ -143,7 +144,9 @@ public sealed class InProcessGateway
     {
         // All pipelines add their routes to one list of the framework's.
         using var alone = _compiling.EnterScope();
-        var pipeline = new ApplicationBuilder(_app.Services).UseRouting().UseEndpoints(map);
+        var pipeline = new ApplicationBuilder(_app.Services).UseRouting()
+            .Use(next => new JsonBodies(next, rejectsRepeats: false).InvokeAsync)
+            .UseEndpoints(routes => map(InputCheck.ApplyTo(routes.MapGroup(""))));
         if (otherwise is not null)
         {
             pipeline.Run(context => otherwise.Value(context));

@@ -3,9 +3,11 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using Microsoft.Net.Http.Headers;
 using Quorate.Gateway.Api.Guards;
+using Quorate.Gateway.Api.Input;
 using Quorate.Gateway.Api.OpenApi;
 using Quorate.Gateway.Approvals;
 using Quorate.Gateway.Http;
+using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Regions;
 
 namespace Quorate.Gateway;
@@ -17,6 +19,7 @@ internal static class QuorateApi
     private static readonly string[] ReadableHeaders =
     [
         HeaderNames.ETag, HeaderNames.Location, HeaderNames.RetryAfter, HeaderNames.ContentRange, Headers.UploadOffset, Headers.ReprDigest, Headers.Approval, Headers.PermissionsAsOf,
+        HeaderNames.Warning,
     ];
 
     /// <summary>Registers what the API needs of its own; its routes come from the features.</summary>
@@ -29,6 +32,7 @@ internal static class QuorateApi
 
         // Bad requests reach the table of problems as exceptions, in every environment.
         services.Configure<RouteHandlerOptions>(handlers => handlers.ThrowOnBadRequest = true);
+        services.AddSingleton<IgnoredInputMeter>().AddSingleton<IInstruments>(provider => provider.GetRequiredService<IgnoredInputMeter>());
         return services.AddSingleton<ResultViews>();
     }
 
@@ -63,7 +67,7 @@ internal static class QuorateApi
     {
         app.UseBodyEncodings();
         app.UseMiddleware<BodyBudget>();
-        app.UseMiddleware<JsonBodies>();
+        app.Use(next => new JsonBodies(next, rejectsRepeats: true).InvokeAsync);
         return app;
     }
 
@@ -74,6 +78,7 @@ internal static class QuorateApi
         var sources = ((IEndpointRouteBuilder)app).DataSources;
         var group = sources.Last();
         Heartbeat.Describe(api);
+        InputCheck.ApplyTo(api);
         foreach (var feature in app.Services.GetServices<FeatureRoutes>())
         {
             feature.Map(api);

@@ -16,6 +16,7 @@ internal sealed class GatewayHttp(IOptions<DashboardOptions> options) : IDisposa
         {
             BaseAddress = LateAddressHandler.Placeholder,
             Timeout = Timeout,
+            DefaultRequestHeaders = { { "Prefer", "handling=strict" } },
         },
         options.Value.AccessToken(circuit));
 

@@ -40,12 +40,17 @@ internal static partial class NameSimilarity
     public static string? Closest(string name, IEnumerable<string> known)
     {
         var given = Spelling.Of(name);
-        (string? Name, Difference Difference) best = (null, Difference.Unrelated);
+        (string? Name, (Difference, int, int) Rank) best = (null, (Difference.Unrelated, 0, 0));
         foreach (var candidate in given.Letters.Length == 0 ? [] : known)
         {
-            if (Compare(given, KnownSpellings.GetOrAdd(candidate, Spelling.Of)) is var difference && difference < best.Difference)
+            var spelling = KnownSpellings.GetOrAdd(candidate, Spelling.Of);
+            var (difference, common) = (Compare(given, spelling), given.Letters.AsSpan().CommonPrefixLength(spelling.Letters));
+
+            // Of several longer or shorter forms, the one that shares the longest beginning wins: 'ifValueSet' means 'ifValue', not 'value'.
+            var rank = difference == Difference.Length ? (difference, -common, spelling.Letters.Length - common) : (difference, 0, 0);
+            if (rank.CompareTo(best.Rank) < 0)
             {
-                best = (candidate, difference);
+                best = (candidate, rank);
             }
         }
 

@@ -63,7 +63,7 @@ public sealed class AccessTests : IAsyncLifetime
             """{"then":[{"op":"put","collection":"c","key":"orders/1","value":1}]}""",
             """{"then":[{"op":"release","lock":"orders/l","owner":"me","fencingToken":1}]}""",
             """{"compare":[{"key":"payroll/1","exists":true}],"then":[]}""",
-            """{"then":[{"op":"get","key":"payroll/1","collection":"x"}]}""",
+            """{"then":[{"op":"get","key":"payroll/1","collection":null}]}""",
         };
         foreach (var part in parts)
         {

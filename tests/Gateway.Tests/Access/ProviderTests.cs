@@ -72,7 +72,7 @@ public sealed class ProviderTests : IAsyncLifetime
         Assert.Contains("; secure", Assert.Single(entered.Headers.GetValues("Set-Cookie"), cookie => cookie.StartsWith("quorate=", StringComparison.Ordinal)), StringComparison.Ordinal);
         Assert.Equal("/sign-in?wrong=provider", (await browser.GetAsync(Providers.Callback)).Headers.Location?.OriginalString);
         Assert.Equal(HttpStatusCode.TooManyRequests, (await browser.GetAsync(Providers.Callback)).StatusCode);
-        await Eventually.HoldsAsync(async () => (await cluster.Api.GetAsync($"{Routes.Audit}?operation=signIn&result=unauthorized"))["items"].GetArrayLength() > 0);
+        await Eventually.HoldsAsync(async () => (await cluster.Api.GetAsync($"{Routes.Audit}?operationId=signIn&result=unauthorized"))["items"].GetArrayLength() > 0);
         await Eventually.HoldsAsync(async () => (await cluster.Api.GetAsync($"{Routes.Audit}?result={ErrorCodes.Overloaded}"))["items"].GetArrayLength() > 0);
     }
 

@@ -15,7 +15,7 @@ public sealed class BadInputTests(ClusterFixture cluster)
     public static readonly TheoryData<string, string, string, string> InvalidMembers = new()
     {
         { "PUT", Key, "{}", "value" },
-        { "PUT", Key, """{"Value":1}""", "value" },
+        { "PUT", Key, """{"Value":1}""", "Value" },
         { "PUT", Key, """{"value":"\ud800"}""", "value" },
         { "PUT", Key, """{"value":{"\udc00":1}}""", "value" },
         { "PUT", Key, $$"""{"value":{{new string('[', 49)}}{{new string(']', 49)}}}""", "value" },

@@ -35,7 +35,7 @@ public sealed class BodyBudgetTests(ClusterFixture cluster)
         var path = Routes.Lock("padded");
         var held = (await cluster.Api.PostAsync($"{path}/acquire", """{"owner":"holder"}""")).Ok();
         var waiting = Enumerable.Range(0, Clients)
-            .Select(i => cluster.Api.PostAsync($"{path}/acquire", Padded($$"""{"owner":"w{{i}}","mode":"shared","waitMs":60000,"other":"?"}""")))
+            .Select(i => cluster.Api.PostAsync($"{path}/acquire", Padded($$"""{"owner":"w{{i}}","mode":"shared","waitMs":60000,"padding":"?"}""")))
             .ToList();
         await Eventually.HoldsAsync(async () =>
             waiting.Exists(request => request.IsCompleted) || (await cluster.Api.GetAsync(path)).Ok()["waiters"].GetArrayLength() == Clients);

@@ -3,7 +3,10 @@ namespace Quorate.Gateway.Tests.Api;
 public sealed class NameSimilarityTests
 {
     private static readonly string[] Known =
-        ["id", "op", "to", "name", "mode", "take", "rev", "delta", "prefix", "compare", "forMs", "ttlMs", "visibilityMs", "dedupId", "fencingToken", "maxDeliveries"];
+    [
+        "id", "op", "to", "name", "mode", "take", "rev", "delta", "prefix", "compare", "forMs", "ttlMs", "visibilityMs", "dedupId", "fencingToken",
+        "maxDeliveries",
+    ];
 
     [Theory]
     [InlineData("TTLMS", "ttlMs")]

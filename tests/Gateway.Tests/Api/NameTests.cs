@@ -53,7 +53,7 @@ public sealed partial class NameTests(ClusterFixture cluster)
     [InlineData("/api/v1/kv/a%252Fb", "a%2Fb")]
     [InlineData("/api/v1/kv/a+b%20c", "a+b c")]
     [InlineData("/API/V1/KV/Case", "Case")]
-    [InlineData("/api/v1/kv/query?prefix=a%2Fb", "query")]
+    [InlineData("/api/v1/kv/query?note=a%2Fb", "query")]
     public async Task Key_EncodedInAnyWay_IsDecodedOnce(string path, string name) =>
         Assert.Equal(name, (await cluster.Api.PutAsync(path, """{"value":1}""")).Ok()["key"].GetString());
 

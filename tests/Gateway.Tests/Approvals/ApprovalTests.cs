@@ -98,7 +98,7 @@ public sealed class ApprovalTests(GuardedFixture gateways) : IAsyncLifetime
     {
         var member = $"{Routes.Members}/{gateways.Plain.Leader.Id}";
 
-        await HeldAsync(HttpMethod.Delete, Routes.Lock("dry") + "?dryRun=true");
+        (await gateways.Strict.Api.DeleteAsync(Routes.Lock("dry") + "?dryRun=true")).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "dryRun");
         await HeldAsync(HttpMethod.Delete, member);
         (await gateways.Strict.Api.DeleteAsync(member + "?dryRun=true")).Ok();
     }

@@ -50,6 +50,14 @@ internal sealed class Heartbeat(RequestDelegate next, TimeProvider time)
         context.Features.Set<IHttpResponseBodyFeature>(held);
         response.Headers[Applied] = Preference;
         response.Headers.ContentType = MediaTypeNames.Application.Json;
+        response.OnStarting(
+            _ =>
+            {
+                // A warning about the request is known before the wait begins, so it can leave with the first space.
+                response.Headers.Warning = answer.Headers.Warning;
+                return Task.CompletedTask;
+            },
+            context);
         try
         {
             var working = next(context);

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using System.Text;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Http.Metadata;
@@ -10,7 +11,8 @@ namespace Quorate.Gateway.Http;
 /// What holds for every JSON body, whoever reads it: a byte order mark is skipped (RFC 8259 §8.1), and a member that is given twice is refused,
 /// since one reader takes the first and another the last (§4). The body stays in the pipe's buffers for the endpoint.
 /// </summary>
-internal sealed class JsonBodies(RequestDelegate next)
+/// <param name="rejectsRepeats">False where only the endpoint's <see cref="IJsonBodyCheck"/> applies.</param>
+internal sealed class JsonBodies(RequestDelegate next, bool rejectsRepeats)
 {
     private const string Json = "application/json";
 
@@ -18,30 +20,51 @@ internal sealed class JsonBodies(RequestDelegate next)
 
     private static ReadOnlySpan<byte> ByteOrderMark => [0xEF, 0xBB, 0xBF];
 
-    public Task InvokeAsync(HttpContext context) =>
-        context.GetEndpoint()?.Metadata.GetMetadata<IAcceptsMetadata>()?.ContentTypes.Contains(Json) == true && context.Request.HasJsonContentType()
-            ? CheckAsync(context)
-            : next(context);
+    public Task InvokeAsync(HttpContext context)
+    {
+        var endpoint = context.GetEndpoint()?.Metadata;
+        var check = endpoint?.GetMetadata<IJsonBodyCheck>();
+        if (endpoint?.GetMetadata<IAcceptsMetadata>() is { } accepts)
+        {
+            return accepts.ContentTypes.Contains(Json) && context.Request.HasJsonContentType() ? CheckAsync(context, check, rejectsRepeats) : next(context);
+        }
 
-    private Task CheckAsync(HttpContext context)
+        // An endpoint that takes no body ignores all of it, which is the check's concern too.
+        return check is not null && context.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody == true
+            ? CheckAsync(context, check, eachOnce: false)
+            : next(context);
+    }
+
+    private Task CheckAsync(HttpContext context, IJsonBodyCheck? check, bool eachOnce)
     {
         // Most bodies are there by now.
         var reader = context.Request.BodyReader;
-        if (context.Request.ContentLength is not null && reader.TryRead(out var read))
+        var read = default(ReadResult);
+        bool hasRead;
+        try
+        {
+            hasRead = context.Request.ContentLength is not null && reader.TryRead(out read);
+        }
+        catch (BadHttpRequestException error)
+        {
+            return PassOnAsync(context, error);
+        }
+
+        if (hasRead)
         {
             if (read.IsCompleted)
             {
-                Check(reader, read.Buffer);
+                Check(context, read.Buffer, check, eachOnce);
                 return next(context);
             }
 
             reader.AdvanceTo(read.Buffer.Start, read.Buffer.End);
         }
 
-        return AwaitAsync(context, reader);
+        return AwaitAsync(context, reader, check, eachOnce);
     }
 
-    private async Task AwaitAsync(HttpContext context, PipeReader reader)
+    private async Task AwaitAsync(HttpContext context, PipeReader reader, IJsonBodyCheck? check, bool eachOnce)
     {
         ReadOnlySequence<byte> body;
         try
@@ -50,25 +73,38 @@ internal sealed class JsonBodies(RequestDelegate next)
         }
         catch (BadHttpRequestException error)
         {
-            context.Features.Set<IRequestBodyPipeFeature>(new FailedBody(error));
-            await next(context);
+            await PassOnAsync(context, error);
             return;
         }
 
-        Check(reader, body);
+        Check(context, body, check, eachOnce);
         await next(context);
     }
 
-    private static void Check(PipeReader reader, in ReadOnlySequence<byte> body)
+    private Task PassOnAsync(HttpContext context, BadHttpRequestException error)
+    {
+        context.Features.Set<IRequestBodyPipeFeature>(new FailedBody(error));
+        return next(context);
+    }
+
+    private static void Check(HttpContext context, in ReadOnlySequence<byte> body, IJsonBodyCheck? check, bool eachOnce)
     {
         var json = StartsWithMark(body) ? body.Slice(ByteOrderMark.Length) : body;
-        if (Repeated(json) is { } member)
+        try
         {
-            reader.AdvanceTo(body.End);
-            throw new InvalidArgumentException(member, $"'{member}' is given twice.");
+            using var document = NeedsParsing(json, check) ? Parse(json, eachOnce, context.Request) : null;
+            if (document is not null)
+            {
+                check?.Check(context, document.RootElement);
+            }
+        }
+        catch
+        {
+            context.Request.BodyReader.AdvanceTo(body.End);
+            throw;
         }
 
-        reader.AdvanceTo(json.Start);
+        context.Request.BodyReader.AdvanceTo(json.Start);
     }
 
     private static async ValueTask<ReadOnlySequence<byte>> ReadAllAsync(PipeReader reader, CancellationToken cancel)
@@ -104,23 +140,48 @@ internal sealed class JsonBodies(RequestDelegate next)
         return first.SequenceEqual(ByteOrderMark);
     }
 
-    /// <returns>Where the first member stands that its object has already; null when there is none, or the endpoint has worse to say of the body.</returns>
-    private static string? Repeated(in ReadOnlySequence<byte> json)
+    private static bool NeedsParsing(in ReadOnlySequence<byte> json, IJsonBodyCheck? check)
     {
-        if (json.IsSingleSegment && !json.FirstSpan.Contains((byte)','))
+        var text = json.FirstSpan;
+        if (!json.IsSingleSegment || text.Contains((byte)','))
         {
-            // One member at most.
-            return null;
+            return true;
         }
 
+        // One member at most, whose name is the first string.
+        var rest = text[(text.IndexOf((byte)'"') + 1)..];
+        return rest.IndexOf((byte)'"') is var length and >= 0 && check?.AcceptsOnlyMember(rest[..length]) == false;
+    }
+
+    /// <returns>Null if the body is not JSON, which the endpoint reports.</returns>
+    /// <exception cref="InvalidArgumentException">A member is given twice.</exception>
+    private static JsonDocument? Parse(in ReadOnlySequence<byte> json, bool eachOnce, HttpRequest request)
+    {
+        if (TryParse(json, eachOnce ? EachOnce : default) is { } document)
+        {
+            return document;
+        }
+
+        if (eachOnce && RepeatedMember.Find(json) is { } member)
+        {
+            throw new InvalidArgumentException(member, $"'{member}' is given twice.");
+        }
+
+        // The framework's binding also reads other charsets, such as UTF-16.
+        return request.GetTypedHeaders().ContentType?.Encoding is { } charset and not UTF8Encoding
+            ? TryParse(new(Encoding.UTF8.GetBytes(charset.GetString(json).TrimStart('\uFEFF'))), default)
+            : TryParse(json, default);
+    }
+
+    private static JsonDocument? TryParse(in ReadOnlySequence<byte> json, JsonDocumentOptions options)
+    {
         try
         {
-            JsonDocument.Parse(json, EachOnce).Dispose();
-            return null;
+            return JsonDocument.Parse(json, options);
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
-            return RepeatedMember.Find(json);
+            return null;
         }
     }
 }

@@ -29,7 +29,7 @@ internal sealed class ElectionOperations : IOperations
         var leader = compare.Leader is null ? null : condition.Name("leader", compare.Leader);
         return leader is null && compare.FencingToken is null && compare.Held is null
             ? throw condition.Invalid("compares leader, fencingToken or held.")
-            : new ElectionCondition(name, leader, compare.FencingToken, compare.Held ?? true);
+            : condition.EqualOnly(new ElectionCondition(name, leader, compare.FencingToken, compare.Held ?? true));
     }
 
     public OperationResult? ViewOf(OperationResult about, CommandResult result, LeaseCalendar calendar) => result switch

@@ -21,13 +21,13 @@ internal sealed class LockOperations : IOperations
     {
         var (compare, name) = (condition.Compare, condition.Name("lock", condition.Compare.Lock));
         var owner = compare.Owner is null ? null : condition.Name("owner", compare.Owner);
-        return compare switch
+        return condition.EqualOnly(compare switch
         {
             { FencingToken: { } token, Held: null } => new LockCondition(name, owner, token),
             { FencingToken: null, Held: { } held } => new LockHeldCondition(name, owner, held),
             { FencingToken: null, Owner: not null } => new LockHeldCondition(name, owner, Held: true),
             _ => throw condition.Invalid("fencingToken", "is required, or one of held and owner."),
-        };
+        });
     }
 
     public OperationResult? ViewOf(OperationResult about, CommandResult result, LeaseCalendar calendar) => result switch

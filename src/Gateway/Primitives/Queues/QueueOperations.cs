@@ -33,7 +33,7 @@ internal sealed class QueueOperations : IOperations
         return (number, compare.Exists) switch
         {
             ({ } one, null) => new QueueCondition(name, one.Field, condition.Relation, one.Operand),
-            (null, { } exists) => new QueueExistsCondition(name, exists),
+            (null, { } exists) => condition.EqualOnly(new QueueExistsCondition(name, exists)),
             _ => throw condition.Invalid("compares one of length, ready, delayed, inFlight, dead and exists."),
         };
     }

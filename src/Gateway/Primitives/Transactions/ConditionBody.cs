@@ -17,6 +17,10 @@ internal sealed record ConditionBody(string At, TransactionCompare Compare, Righ
         _ => throw Invalid("op", "must be =, !=, < or >."),
     };
 
+    /// <summary>For conditions that can only be tested for equality.</summary>
+    /// <exception cref="InvalidArgumentException">The condition asks for another relation.</exception>
+    public Condition EqualOnly(Condition condition) => Relation == Relation.Equal ? condition : throw Invalid("op", "must be = or absent for this condition.");
+
     /// <summary>The only number that was given; null when there is none, or more than one.</summary>
     public static (T Field, long Operand)? OneNumber<T>(params (T Field, long? Operand)[] numbers) =>
         numbers.Where(number => number.Operand is not null).ToArray() is [var only] ? (only.Field, only.Operand!.Value) : null;

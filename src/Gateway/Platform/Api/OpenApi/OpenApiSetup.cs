@@ -38,7 +38,9 @@ internal static class OpenApiSetup
         {
             Title = "Quorate",
             Version = Version,
-            Description = "Locks, sessions and key-value state, agreed by a cluster. Errors are problem details (RFC 9457): branch on `code`.",
+            Description = "Locks, sessions and key-value state, agreed by a cluster. Errors are problem details (RFC 9457): branch on `code`. "
+                + "An unknown member or query parameter that resembles a known one is rejected with `invalid_argument`. "
+                + "Any other is ignored and named in the `Warning` header, unless the request has `Prefer: handling=strict`.",
         });
         options.AddServer(new OpenApiServer { Url = "/", Description = "The gateway that serves this document." });
         options.DocInclusionPredicate((_, operation) => !IsImplied(operation));

@@ -1,0 +1,197 @@
+using System.Reflection;
+using System.Runtime.InteropServices;
+using System.Text;
+
+namespace Quorate.Gateway.Api.Input;
+
+/// <summary>A member of a request body that no reader will use.</summary>
+/// <param name="Parent">The path of its object, such as <c>grants[0].</c>; empty at the top level.</param>
+/// <param name="Variant">The variant of its object; null if the schema has none, or none matches.</param>
+internal readonly record struct UnknownMember(string Parent, string Name, JsonElement Value, ObjectSchema Schema, ObjectVariant? Variant = null);
+
+/// <summary>The members that an object in a request body can have, derived from its contract type. Users' values and dictionaries are opaque.</summary>
+internal sealed class ObjectSchema
+{
+    /// <summary>Hand-written readers compare the names of these types exactly. The serializer, which reads all other types, ignores letter case.</summary>
+    private static readonly Type[] CaseSensitiveTypes =
+    [
+        typeof(PutKeyRequest), typeof(PutDocumentRequest), typeof(ResolveConflictRequest), typeof(EnqueueRequest), typeof(NewQueueMessage),
+        typeof(BatchRequest), typeof(TransactionRequest), typeof(Operation),
+    ];
+
+    /// <summary>These types select what a request affects, so an ignored filter would affect too much.</summary>
+    private static readonly Type[] SelectingTypes =
+    [
+        typeof(PurgeRequest), typeof(RedriveRequest), typeof(RequeueRequest), typeof(DequeueRequest), typeof(ResolveConflictsRequest),
+        typeof(AccessGrant), typeof(IssueTokenRequest),
+    ];
+
+    private readonly Member[] _members;
+    private readonly ObjectVariant[] _variants;
+    private readonly bool _ignoresCase;
+
+    /// <param name="type">Null for an operation that takes no body.</param>
+    /// <param name="responses">The types at the same place in the responses that a caller may write back.</param>
+    public ObjectSchema(Type? type, IReadOnlyList<Type> responses)
+    {
+        var returned = responses.SelectMany(PropertiesOf).ToLookup(NameOf, property => ItemTypeOf(property.PropertyType));
+        var properties = type is null ? [] : type.GetNestedTypes().Where(type.IsAssignableFrom).Prepend(type).SelectMany(PropertiesOf).DistinctBy(NameOf);
+        _members = [.. properties.Select(property => Member.Of(property, [.. returned[NameOf(property)]]))];
+        Names = Array.ConvertAll(_members, member => member.Name);
+        _variants = ObjectVariant.AllOf(type, Names);
+        _ignoresCase = !CaseSensitiveTypes.Contains(type);
+        Selects = type is null || SelectingTypes.Contains(type);
+        ResponseNames = returned.Select(member => member.Key).Except(Names).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        NestedNames =
+        [
+            .. from member in _members
+               from name in member.Schema?.Names ?? []
+               select new OtherInput(name, $"'{member.Name}{(member.IsList ? "[]" : "")}.{name}'"),
+        ];
+    }
+
+    public string[] Names { get; }
+
+    /// <summary>The members that only the matching responses have.</summary>
+    public IReadOnlySet<string> ResponseNames { get; }
+
+    /// <summary>The members one level down.</summary>
+    public OtherInput[] NestedNames { get; }
+
+    public bool Selects { get; }
+
+    public static PropertyInfo[] PropertiesOf(Type type) => type.GetProperties(BindingFlags.Public | BindingFlags.Instance);
+
+    public static string NameOf(PropertyInfo property) => JsonNamingPolicy.CamelCase.ConvertName(property.Name);
+
+    /// <summary>Whether the name is that of a member with no schema below it.</summary>
+    public bool IsLeaf(ReadOnlySpan<byte> name) => IndexOf(name) is var index and >= 0 && _members[index].Schema is null;
+
+    /// <summary>Appends the unknown members at every level to <paramref name="found"/>. Allocates nothing if there are none.</summary>
+    /// <remarks>A value of the wrong kind is left to the endpoint's reader, which reports it.</remarks>
+    public void FindUnknown(JsonElement value, ref List<UnknownMember>? found)
+    {
+        if (value.ValueKind != JsonValueKind.Object)
+        {
+            return;
+        }
+
+        var (first, given, op) = (found?.Count ?? 0, 0UL, default(JsonElement));
+        foreach (var property in value.EnumerateObject())
+        {
+            if (IndexOf(property) is not (var index and >= 0))
+            {
+                (found ??= []).Add(new UnknownMember("", Decode(property), property.Value, this));
+            }
+            else if (property.Value.ValueKind != JsonValueKind.Null)
+            {
+                given |= 1UL << index;
+                op = _members[index].Name == ObjectVariant.OpMember ? property.Value : op;
+                _members[index].FindUnknown(property.Value, ref found);
+            }
+        }
+
+        if (ObjectVariant.Find(_variants, op, given) is not { } variant)
+        {
+            return;
+        }
+
+        if ((given & ~variant.Read) is var unread and not 0)
+        {
+            AddUnread(value, unread, found ??= []);
+        }
+
+        for (var i = first; i < found?.Count; i++)
+        {
+            found[i] = found[i].Schema == this ? found[i] with { Variant = variant } : found[i];
+        }
+    }
+
+    private static Type ItemTypeOf(Type type) =>
+        type.IsGenericType && type.GetGenericArguments() is [var item] ? item : type.GetElementType() ?? type;
+
+    private static string Decode(JsonProperty property)
+    {
+        try
+        {
+            return property.Name;
+        }
+        catch (InvalidOperationException)
+        {
+            // Invalid UTF-8, or half of a surrogate pair.
+            return Encoding.UTF8.GetString(JsonMarshal.GetRawUtf8PropertyName(property));
+        }
+    }
+
+    private void AddUnread(JsonElement value, ulong unread, List<UnknownMember> found)
+    {
+        foreach (var property in value.EnumerateObject())
+        {
+            if (IndexOf(property) is var index and >= 0 && (unread & (1UL << index)) != 0)
+            {
+                found.Add(new UnknownMember("", Names[index], property.Value, this));
+            }
+        }
+    }
+
+    private int IndexOf(JsonProperty property)
+    {
+        var raw = JsonMarshal.GetRawUtf8PropertyName(property);
+        return IndexOf(raw) is var index and >= 0 ? index : raw.Contains((byte)'\\') ? IndexOf(Encoding.UTF8.GetBytes(Decode(property))) : -1;
+    }
+
+    private int IndexOf(ReadOnlySpan<byte> name)
+    {
+        for (var i = 0; i < _members.Length; i++)
+        {
+            var known = _members[i].Utf8Name;
+            if (known.Length == name.Length && (name.SequenceEqual(known) || (_ignoresCase && Ascii.EqualsIgnoreCase(name, known))))
+            {
+                return i;
+            }
+        }
+
+        return -1;
+    }
+
+    /// <param name="Schema">Of the value, or of its items; null if that is not one of the contract's objects.</param>
+    private sealed record Member(string Name, byte[] Utf8Name, ObjectSchema? Schema, bool IsList)
+    {
+        public static Member Of(PropertyInfo property, Type[] responses)
+        {
+            var (name, item) = (NameOf(property), ItemTypeOf(property.PropertyType));
+            var schema = item.IsClass && item.Assembly == typeof(Problem).Assembly ? new ObjectSchema(item, responses) : null;
+            return new Member(name, Encoding.UTF8.GetBytes(name), schema, IsList: item != property.PropertyType);
+        }
+
+        public void FindUnknown(JsonElement value, ref List<UnknownMember>? found)
+        {
+            if (Schema is not null && !IsList)
+            {
+                FindIn(value, index: null, ref found);
+            }
+            else if (Schema is not null && value.ValueKind == JsonValueKind.Array)
+            {
+                var index = 0;
+                foreach (var item in value.EnumerateArray())
+                {
+                    FindIn(item, index++, ref found);
+                }
+            }
+        }
+
+        private void FindIn(JsonElement value, int? index, ref List<UnknownMember>? found)
+        {
+            var first = found?.Count ?? 0;
+            Schema!.FindUnknown(value, ref found);
+            if (found?.Count > first)
+            {
+                var path = index is null ? $"{Name}." : string.Create(CultureInfo.InvariantCulture, $"{Name}[{index}].");
+                foreach (ref var member in CollectionsMarshal.AsSpan(found)[first..])
+                {
+                    member = member with { Parent = path + member.Parent };
+                }
+            }
+        }
+    }
+}

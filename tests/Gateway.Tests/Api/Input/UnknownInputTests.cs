@@ -1,0 +1,216 @@
+using System.Net;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Components;
+using Microsoft.AspNetCore.Components.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using Quorate.Client;
+using Quorate.Gateway.Api.Input;
+
+namespace Quorate.Gateway.Tests.Api.Input;
+
+[Collection(ClusterCollection.Name)]
+public sealed class UnknownInputTests(ClusterFixture cluster)
+{
+    private const string Unsupported = "not supported here";
+
+    private static readonly (string, string) Strict = ("Prefer", "handling=strict");
+
+    private readonly string _name = $"input-{Guid.NewGuid():N}";
+
+    [Theory]
+    [InlineData("PUT access/roles/r", """{"grants":[{"area":"keys","level":"write","prefixes":["app/"]}]}""", "grants[0].prefixes", "mean 'prefix'")]
+    [InlineData("PUT access/roles/r", """{"grants":[{"area":"keys","level":"write"}],"prefix":"app/"}""", "prefix", "mean 'grants[].prefix'")]
+    [InlineData("POST access/accounts/a/tokens", """{"scopes":["read"]}""", "scopes", Unsupported)]
+    [InlineData("POST txn", """{"compares":[{"key":"k","revision":1}],"then":[]}""", "compares", "mean 'compare'")]
+    [InlineData("POST txn", """{"compare":[{"key":"k","exists":true,"owner":"me"}]}""", "compare[0].owner", Unsupported)]
+    [InlineData("POST txn", """{"compare":[{"lock":"l","held":true,"op":"!="}]}""", "compare[0].op", "must be =")]
+    [InlineData("POST txn", """{"compare":[{"election":"e","leader":"me","op":"!="}]}""", "compare[0].op", "must be =")]
+    [InlineData("POST txn", """{"compare":[{"queue":"q","exists":true,"op":"!="}]}""", "compare[0].op", "must be =")]
+    [InlineData("POST batch", """{"compare":[],"operations":[{"op":"get","key":"k"}]}""", "compare", Unsupported)]
+    [InlineData("POST batch", """{"operations":[{"op":"get","key":"k"},{"ttl":5,"op":"put","key":"k","value":1}]}""", "operations[1].ttl", "mean 'ttlMs'")]
+    [InlineData("POST batch", """{"operations":[{"op":"put","key":"k","value":1,"ifValue":0}]}""", "operations[0].ifValue", Unsupported)]
+    [InlineData("POST batch", """{"operations":[{"op":"get","collection":"c","key":"k"}]}""", "operations[0].collection", Unsupported)]
+    [InlineData("POST batch", """{"operations":[{"op":"put","colection":"c","key":"k","value":1}]}""", "operations[0].colection", "mean 'collection'")]
+    [InlineData("POST batch", """{"operations":[{"op":"put","collection":"c","key":"k","value":1,"ttlMs":5}]}""", "operations[0].ttlMs", Unsupported)]
+    [InlineData("POST proposals", """{"subject":"s","voters":[],"change":{"then":[{"op":"put","ttl":5}]}}""", "change.then[0].ttl", "mean 'ttlMs'")]
+    [InlineData("PUT workflows/w", """{"steps":[{"name":"a"},{"name":"deploy","dependsOn":["a"]}]}""", "steps[1].dependsOn", "mean 'after'")]
+    [InlineData("PUT workflows/w", """{"steps":[{"name":"a"},{"name":"deploy","needs":["a"]}]}""", "steps[1].needs", "mean 'after'")]
+    [InlineData("POST queues/q/purge", """{"state":"ready","ids":[1]}""", "ids", Unsupported)]
+    [InlineData("POST queues/q/purge", """{"state":"ready","olderThanMs":5}""", "olderThanMs", Unsupported)]
+    [InlineData("POST queues/q/purge?dryRun=true", """{"state":"ready"}""", "dryRun", Unsupported)]
+    [InlineData("POST queues/q/purge?dry-run", """{"state":"ready"}""", "dry-run", Unsupported)]
+    [InlineData("POST queues/q/purge?max=1", """{"state":"ready"}""", "max", "mean the body member 'max'")]
+    [InlineData("POST conflicts:resolve", """{"strategy":"Fork","dryRun":true}""", "dryRun", "mean the query parameter 'dryRun'")]
+    [InlineData("PUT queues/q", """{"maxAttempts":3}""", "maxAttempts", "mean 'maxDeliveries'")]
+    [InlineData("POST queues/q/messages", """{"messages":[{"body":1,"delay":5}]}""", "messages[0].delay", "mean 'delayMs'")]
+    [InlineData("POST queues/q/messages", """{"messages":[{"body":1}],"delayMs":5}""", "delayMs", "mean 'messages[].delayMs'")]
+    [InlineData("PUT kv/k", """{"value":1,"ttl":5}""", "ttl", "mean 'ttlMs'")]
+    [InlineData("PUT kv/k", """{"value":1,"t\u0074l":5}""", "ttl", "mean 'ttlMs'")]
+    [InlineData("PUT kv/k", """{"value":1,"SessionId":"1"}""", "SessionId", "mean 'sessionId'")]
+    [InlineData("PUT kv/k", """{"value":1,"ifRevision":5}""", "ifRevision", "mean the header 'If-Match'")]
+    [InlineData("PUT kv/k", """{"value":1,"fencingToken":5}""", "fencingToken", "mean the header 'X-Fencing'")]
+    [InlineData("PUT kv/k", """{"\ud800":0,"value":1,"ttl":5}""", "ttl", "mean 'ttlMs'")]
+    [InlineData("DELETE kv/k", """{"ifRevision":5}""", "ifRevision", "mean the header 'If-Match'")]
+    [InlineData("DELETE kv/k?prefix=true", null, "prefix", Unsupported)]
+    [InlineData("GET kv?pageSize=5", null, "pageSize", "mean 'limit'")]
+    [InlineData("GET sessions?prefix=a", null, "prefix", Unsupported)]
+    public async Task NearMiss_IsRejectedByName(string request, string? body, string field, string hint)
+    {
+        var answer = await SendAsync(request, body);
+
+        Assert.Contains(hint, answer.Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, field)["detail"].GetString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task NearMiss_ChangesNothing()
+    {
+        (await SendAsync("PUT queues/*", "{}")).Ok();
+        (await SendAsync("POST queues/*/messages", """{"messages":[{"body":1},{"body":2}]}""")).Ok();
+
+        (await SendAsync("POST queues/*/purge", """{"state":"ready","ids":[1]}""")).Ok(HttpStatusCode.BadRequest);
+        (await SendAsync("POST queues/*/purge?dryRun=true", """{"state":"ready"}""")).Ok(HttpStatusCode.BadRequest);
+
+        Assert.Equal(2, (await SendAsync("GET queues/*", null)).Ok()["ready"].GetInt32());
+    }
+
+    [Fact]
+    public async Task NearMiss_InUtf16_IsRejected()
+    {
+        var body = new StringContent("""{"owner":"me","ttl":5}""", Encoding.Unicode, "application/json");
+
+        var answer = await cluster.Api.SendAsync(HttpMethod.Post, $"{Routes.Lock(_name)}/acquire", body);
+
+        answer.Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "ttl");
+    }
+
+    [Theory]
+    [InlineData("PUT kv/*", """{"value":{"ttl":1,"dryRun":true,"ids":[{"prefixes":1}]},"ttl\u004ds":60000}""")]
+    [InlineData("POST locks/*/acquire", """{"Owner":"me","TTLMS":60000}""")]
+    [InlineData("POST txn", """{"compare":[{"Key":"*","Exists":false,"lock":null}],"then":[{"op":"put","key":"*","value":{"ttl":1},"queue":null}]}""")]
+    [InlineData("POST batch", """{"operations":[{"op":"enqueue","queue":"*","messages":[{"body":{"delay":1},"headers":{"delay":"1"}}]}]}""")]
+    [InlineData("GET kv?PREFIX=*&Limit=1", null)]
+    [InlineData("GET access/roles?region=eu", null)]
+    public async Task UsersValuesAndHonouredSpellings_PassStrictHandling(string request, string? body) =>
+        Assert.Empty((await SendAsync(request, body, Strict)).Ok().Headers.Warning);
+
+    [Theory]
+    [InlineData("PUT kv/*", """{"value":1,"comment":"c","traceId":{"ttl":1}}""", "members: comment, traceId", "comment")]
+    [InlineData("PUT kv/*", """{"value":1,"dryRun":false}""", "members: dryRun", "dryRun")]
+    [InlineData("POST locks/*/acquire", """{"owner":"me","note":"n"}""", "members: note", "note")]
+    [InlineData("POST batch", """{"operations":[{"op":"delete","key":"*","value":1}]}""", "members: operations[0].value", "operations[0].value")]
+    [InlineData("PUT workflows/*", """{"steps":[{"name":"a","description":"d"}]}""", "members: steps[0].description", "steps[0].description")]
+    [InlineData("GET kv?_=17&limit=1", null, "query parameters: _", "_")]
+    [InlineData("GET access/roles?limit=100", null, "query parameters: limit", "limit")]
+    public async Task OtherUnknownName_IsNamedInAWarning_AndRejectedByStrictHandling(string request, string? body, string ignored, string field)
+    {
+        var warning = Assert.Single((await SendAsync(request, body)).Ok().Headers.Warning);
+
+        Assert.Equal((299, $"\"Ignored {ignored}\""), (warning.Code, warning.Text));
+        (await SendAsync(request, body, Strict)).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, field);
+    }
+
+    [Theory]
+    [InlineData("heartbeat, Handling = \"strict\"; x=1", HttpStatusCode.BadRequest)]
+    [InlineData("handling=lenient, handling=strict", HttpStatusCode.OK)]
+    [InlineData("heartbeat", HttpStatusCode.OK)]
+    public async Task Prefer_IsReadAsAListOfPreferences(string prefer, HttpStatusCode status)
+    {
+        var answer = (await SendAsync("POST locks/*/acquire", """{"owner":"me","note":1}""", ("Prefer", prefer))).Ok(status);
+
+        Assert.Equal(status == HttpStatusCode.OK ? 1 : 0, answer.Headers.Warning.Count);
+    }
+
+    [Theory]
+    [InlineData("kv/*", """{"value":1,"ttlMs":60000}""")]
+    [InlineData("cache/*", """{"value":1,"ttlMs":60000}""")]
+    [InlineData("counters/*", """{"value":1}""")]
+    [InlineData("state/*", """{"value":1}""")]
+    [InlineData("limits/*", """{"permits":1,"windowMs":1000}""")]
+    [InlineData("queues/*", "{}")]
+    [InlineData("workflows/*", """{"steps":[{"name":"a"}]}""")]
+    public async Task Response_WrittenBack_IsAccepted(string path, string body)
+    {
+        (await SendAsync($"PUT {path}", body)).Ok();
+
+        Assert.Single((await SendAsync($"PUT {path}", (await SendAsync($"GET {path}", null)).Ok().Text)).Ok().Headers.Warning);
+    }
+
+    [Fact]
+    public async Task Grant_SentBackToRenewAndRelease_IsAccepted()
+    {
+        var grant = (await SendAsync("POST locks/*/acquire", """{"owner":"me"}""")).Ok().Text;
+
+        (await SendAsync("POST locks/*/renew", grant)).Ok();
+        (await SendAsync("POST locks:renew", $$"""{"owner":"me","locks":[{{grant}}]}""")).Ok();
+        (await SendAsync("POST locks/*/release", grant)).Ok();
+    }
+
+    [Fact]
+    public async Task Warning_IsEncodedAndBounded()
+    {
+        var body = new JsonObject { ["value"] = 1, ["x\r\nSet-Cookie: \"名"] = 1, [new string('名', 5000)] = 1 };
+        Enumerable.Range(0, 2000).ToList().ForEach(i => body[$"z{i}"] = i);
+
+        var text = Assert.Single((await SendAsync("PUT kv/*", body.ToJsonString())).Ok().Headers.Warning).Text;
+
+        Assert.Matches(@"^""Ignored members: x%0D%0ASet-Cookie%3A%20%22%E5%90%8D, (%E5%90%8D)+\.\.\.(, z\d+)* and \d+ more""$", text);
+        Assert.InRange(text.Length, 1, IgnoredInputWarning.MaxLength + 50);
+    }
+
+    [Fact]
+    public async Task UnknownMembers_BeyondTheBound_AreRejected()
+    {
+        var members = string.Concat(Enumerable.Range(0, InputCheck.MaxUnknownNames + 1).Select(i => $",\"z{i}\":0"));
+
+        (await SendAsync("PUT kv/*", $"{{\"value\":1{members}}}")).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "body");
+    }
+
+    [Fact]
+    public async Task Console_PrefersStrictHandling()
+    {
+        await using var circuit = cluster.Service<IServiceScopeFactory>().CreateAsyncScope();
+        var navigation = (IHostEnvironmentNavigationManager)circuit.ServiceProvider.GetRequiredService<NavigationManager>();
+        navigation.Initialize(cluster.Address.AbsoluteUri, cluster.Address.AbsoluteUri);
+
+        await AssertStrictAsync(circuit.ServiceProvider.GetRequiredService<QuorateClient>());
+    }
+
+    [Fact]
+    public Task CommandLine_PrefersStrictHandling() => AssertStrictAsync(new Cli.Context(cluster.Address.AbsoluteUri).Connect());
+
+    [Fact]
+    public async Task Probe_WithAnyQuery_Succeeds() => (await cluster.Api.GetAsync(Routes.Live + "?status=1&dryRun=true")).Ok();
+
+    [Fact]
+    public void WellFormedBody_IsCheckedWithoutAllocating()
+    {
+        var schema = new ObjectSchema(typeof(TransactionRequest), []);
+        var body = JsonElement.Parse("""{"compare":[{"key":"k","revision":1}],"then":[{"op":"enqueue","queue":"q","messages":[{"body":{"a":1}}]}]}""");
+        List<UnknownMember>? unknown = null;
+        schema.FindUnknown(body, ref unknown);
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        schema.FindUnknown(body, ref unknown);
+        var allocated = GC.GetAllocatedBytesForCurrentThread() - before;
+
+        Assert.Equal(0, allocated);
+        Assert.Null(unknown);
+    }
+
+    private static async Task AssertStrictAsync(QuorateClient client)
+    {
+        var error = await Assert.ThrowsAsync<QuorateException>(() => client.WatchAsync(Routes.WatchLocks + "?utm=1").FirstAsync().AsTask());
+
+        Assert.Equal(ErrorCodes.InvalidArgument, error.Code);
+    }
+
+    /// <param name="request">Method and target. Here and in the body, * stands for a name of this test's own.</param>
+    private Task<Answer> SendAsync(string request, string? body, params (string, string)[] headers)
+    {
+        var parts = request.Replace("*", _name, StringComparison.Ordinal).Split(' ');
+        var content = body is null ? null : ApiClient.Json(body.Replace("*", _name, StringComparison.Ordinal));
+        return cluster.Api.SendAsync(new HttpMethod(parts[0]), $"/api/v1/{parts[1]}", content, headers);
+    }
+}
