@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Quorate.Core.Codec;
+using Quorate.Node.Storage;
 
 namespace Quorate.Node.Transport;
 
@@ -54,9 +55,12 @@ public sealed class ClusterSecret
 
     private static byte[][] Parse(string text)
     {
-        var secrets = text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        var secrets = SavedText.SecretLines(text);
+
+        // A line with encoding residue counts both ways: earlier versions use it as it is, and a peer's copy may be saved without the residue.
+        var cleaned = secrets.Select(SavedText.WithoutResidue).Where(secret => secret.Length >= Shortest).Except(secrets);
         return secrets.Length is 0 or > Most ? throw new FormatException($"a secret is missing, or there are more than {Most}")
             : secrets.Any(secret => secret.Length < Shortest) ? throw new FormatException($"a secret must have at least {Shortest} characters")
-            : [.. secrets.Select(Encoding.UTF8.GetBytes)];
+            : [.. secrets.Concat(cleaned).Select(Encoding.UTF8.GetBytes)];
     }
 }

@@ -29,7 +29,7 @@ internal sealed record ArchiveOptions(bool Enabled, string Directory, Func<strin
         var options = new ArchiveOptions(
             Enabled: Flag("Archive:Enabled", true),
             Directory: Path.Combine(GatewayConfiguration.DataDirectory(configuration), "archive"),
-            Connection: string.IsNullOrEmpty(given) ? null : () => string.IsNullOrEmpty(file) ? given : File.ReadAllText(file).Trim(),
+            Connection: string.IsNullOrEmpty(given) ? null : () => string.IsNullOrEmpty(file) ? given : Node.Storage.SavedText.ReadSecret(file),
             BufferBytes: Number("Archive:BufferBytes", 256 << 20, 1 << 20, 1L << 36),
             Interval: TimeSpan.FromMilliseconds(Number("Archive:IntervalMs", 5000, 100, 60_000)),
             Days: (int)Number("Archive:Days", 30, 1, 3650),

@@ -1,4 +1,5 @@
 using Quorate.Engines.Connections;
+using Quorate.Node.Storage;
 using Quorate.Node.Transport;
 
 namespace Quorate.Gateway.Hosting;
@@ -40,7 +41,9 @@ internal static class Secrets
 
             try
             {
-                configuration[key] = File.ReadAllText(file).Trim() is { Length: > 0 } secret ? secret : throw new IOException($"'{file}' is empty.");
+                // Alert channels have their own comments, and their errors name lines.
+                var text = key == AlertChannels ? File.ReadAllText(file).Trim() : SavedText.ReadSecret(file);
+                configuration[key] = text is { Length: > 0 } secret ? secret : throw new IOException($"'{file}' is empty.");
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)
             {
