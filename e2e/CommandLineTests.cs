@@ -152,7 +152,7 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
         code quorate kv get a
         code quorate kv put a 1 --if-revision 1
         QUORATE_TOKEN=wrong code quorate status
-        printf '\xff\xfea\0' | code quorate kv put a
+        printf 'caf\xe9' | code quorate kv put a
         echo 'exit 5' > a=b; chmod +x a=b; code quorate lock a -- ./a=b
         echo piped | quorate lock a -- xargs echo @a --try
         """));

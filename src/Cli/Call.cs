@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Encodings.Web;
 using Spectre.Console;
 
 namespace Quorate.Cli;
@@ -11,8 +10,6 @@ internal sealed class Call(ParseResult parsed, Signals signals)
     public static readonly Option<string> ContextName = new("--context") { Description = "A context other than the current one.", Recursive = true };
     public static readonly Option<string> Why = new("--reason") { Description = "Why something is changed, for its history and the audit.", Recursive = true };
     public static readonly Option<string> Format = new Option<string>("--output", "-o") { Description = "For people (default), or a line of JSON for each answer.", Recursive = true }.AcceptOnlyFromAmong("table", "json");
-
-    private static readonly JsonSerializerOptions Json = new(ContractJson.Options) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>A context's token goes to that context's gateways only.</summary>
     public QuorateClient Client => field ??= ((Get(Url) ?? (Get(ContextName) is null ? Environment.GetEnvironmentVariable("QUORATE_URL") : null)) is { Length: > 0 } url
@@ -32,10 +29,8 @@ internal sealed class Call(ParseResult parsed, Signals signals)
 
     public Exit Exit { get; set; }
 
-    public static string JsonOf(object? value) => JsonSerializer.Serialize(value, Json);
-
     /// <summary>A string without its quotes, anything else as JSON.</summary>
-    public static string TextOf(JsonElement? value) => value is { ValueKind: JsonValueKind.String } text ? text.GetString()! : JsonOf(value);
+    public static string TextOf(JsonElement? value) => value is { ValueKind: JsonValueKind.String } text ? text.GetString()! : JsonText.Of(value);
 
     public static void Complain(string sentence) => Console.Error.WriteLine($"quorate: {Cell(sentence)}");
 
@@ -43,7 +38,7 @@ internal sealed class Call(ParseResult parsed, Signals signals)
 
     public T Get<T>(Argument<T> argument) => parsed.GetValue(argument)!;
 
-    public void Print(object answer, string line) => Console.WriteLine(Get(Format) == "json" ? JsonOf(answer) : line);
+    public void Print(object answer, string line) => Console.WriteLine(Get(Format) == "json" ? JsonText.Of(answer) : line);
 
     /// <summary>One line of a table that has no end.</summary>
     public void PrintRow(object answer, params object?[] cells)
@@ -75,7 +70,7 @@ internal sealed class Call(ParseResult parsed, Signals signals)
     private static string Cell(object? value) => string.Concat((value switch
     {
         null => "-",
-        JsonElement json => JsonOf(json),
+        JsonElement json => JsonText.Of(json),
         DateTimeOffset time => time.ToString("u", CultureInfo.InvariantCulture),
         _ => Convert.ToString(value, CultureInfo.InvariantCulture)!,
     }).Select(character => char.IsControl(character) ? '\uFFFD' : character));

@@ -1,3 +1,6 @@
+using System.Text.Json.Serialization;
+using Quorate.Node.Storage;
+
 namespace Quorate.Cli;
 
 /// <summary>A cluster, and who one is there.</summary>
@@ -9,24 +12,87 @@ internal sealed record Context(string Url, string? Token = null, string? TokenFi
         var connection = QuorateConnection.Parse(Url);
         var http = connection.CreateHttpClient();
         http.DefaultRequestHeaders.Add("Prefer", "handling=strict");
-        var token = File.Exists(TokenFile) ? File.ReadAllText(TokenFile) : Token ?? connection.Token ?? Environment.GetEnvironmentVariable("QUORATE_TOKEN");
-        return new(http, token?.Trim());
+        return new(http, TokenFor(connection));
+    }
+
+    /// <summary>Members that this version does not know. They are written back.</summary>
+    [JsonExtensionData]
+    public Dictionary<string, JsonElement>? Other { get; set; }
+
+    private string? TokenFor(QuorateConnection connection)
+    {
+        var (text, source) = File.Exists(TokenFile) ? (File.ReadAllText(TokenFile), $"The token in {TokenFile}")
+            : (Token ?? connection.Token) is { } given ? (given, "The token")
+            : (Environment.GetEnvironmentVariable("QUORATE_TOKEN"), "QUORATE_TOKEN");
+        return (text is null ? null : SavedText.Secret(text)) switch
+        {
+            { } token when token.Contains('\n') => throw new ExitException(Exit.Usage, $"{source} has several lines. Comments must begin with '# '."),
+            { } token when token.AsSpan().ContainsAnyExceptInRange(' ', '~') =>
+                throw new ExitException(Exit.Usage, $"{source} has characters that are not printable ASCII. Copy it again, and save it as UTF-8."),
+            var token => token,
+        };
     }
 }
 
 /// <summary>The contexts of this user.</summary>
 internal sealed record Contexts(string? Current, SortedDictionary<string, Context> All)
 {
+    private const int LockAttempts = 500;
+    private const int LockPauseMs = 20;
+
+    private static readonly JsonSerializerOptions Edited =
+        new(ContractJson.Options) { ReadCommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true };
+
+    /// <summary>Members that this version does not know. They are written back.</summary>
+    [JsonExtensionData]
+    public Dictionary<string, JsonElement>? Other { get; set; }
+
     public static string Home => Environment.GetEnvironmentVariable("QUORATE_HOME") ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".quorate");
 
     private static string FileName => Path.Combine(Home, "contexts.json");
 
-    public static Contexts Load() => File.Exists(FileName) ? JsonSerializer.Deserialize<Contexts>(File.ReadAllText(FileName), ContractJson.Options)! : new(null, []);
+    public static Contexts Load()
+    {
+        try
+        {
+            var text = File.Exists(FileName) ? SavedText.Read(FileName) : "";
+            return string.IsNullOrWhiteSpace(text) ? new(null, [])
+                : JsonSerializer.Deserialize<Contexts>(text, Edited) is { All: { } all } loaded && all.Values.All(context => context?.Url is not null) ? loaded
+                : throw new FormatException("It must have the member 'all', and each context there must have a 'url'.");
+        }
+        catch (Exception error) when (error is JsonException or FormatException)
+        {
+            var cause = error is JsonException json ? $"Invalid JSON at {JsonText.PositionOf(json)}. {JsonText.CauseOf(json)}" : error.Message;
+            throw new ExitException(Exit.Failed, $"{FileName}: {cause}");
+        }
+    }
 
-    public Task SaveAsync() => PrivateFile.WriteAsync(FileName, file => JsonSerializer.SerializeAsync(file, this, ContractJson.Options));
+    /// <summary>Loads, changes and saves the contexts under a file lock, so that concurrent commands keep each other's changes.</summary>
+    public static async Task<Contexts> UpdateAsync(Func<Contexts, Contexts> change)
+    {
+        await using var held = await LockAsync();
+        var changed = change(Load());
+        await PrivateFile.WriteAsync(FileName, file => JsonSerializer.SerializeAsync(file, changed, ContractJson.Options));
+        return changed;
+    }
 
     /// <param name="name">Null: the current one, or a gateway on this machine.</param>
     public Context Choose(string? name) => (name ?? Current) is not { } chosen
         ? new("http://localhost:5080")
         : All.GetValueOrDefault(chosen) ?? throw new ExitException(Exit.NotFound, $"There is no context '{chosen}'. 'quorate context' lists them, and 'quorate login' makes one.");
+
+    private static async Task<FileStream> LockAsync()
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return PrivateFile.Create(FileName + ".lock", FileShare.None);
+            }
+            catch (IOException) when (attempt < LockAttempts && File.Exists(FileName + ".lock"))
+            {
+                await Task.Delay(LockPauseMs);
+            }
+        }
+    }
 }

@@ -33,7 +33,7 @@ internal sealed class Doctor(Call call)
             foreach (var (name, answer) in _read.Append(new("findings", _findings)))
             {
                 await using var entry = new StreamWriter(zip.CreateEntry($"{name}.json").Open());
-                await entry.WriteAsync(Call.JsonOf(answer));
+                await entry.WriteAsync(JsonText.Of(answer));
             }
         }
     }

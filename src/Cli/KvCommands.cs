@@ -10,12 +10,15 @@ internal static class KvCommands
     private static readonly Argument<long?> Revision = new("revision") { Description = "From the history. Default: the value before the last change.", Arity = ArgumentArity.ZeroOrOne };
     private static readonly Option<bool> AsString = Flag<bool>("--string", "Store the value as text, whatever it looks like.");
     private static readonly Option<long?> IfRevision = Flag<long?>("--if-revision", "Only if the key has this revision; 0: only if there is none.");
-    private static readonly Option<TimeSpan?> Ttl = Duration("--ttl", "Delete it after so long.");
+    private static readonly Option<TimeSpan?> Ttl = Duration("--ttl", "Delete the key after this time. Default: keep its remaining TTL.");
+    private static readonly Option<bool> NoTtl = Flag<bool>("--no-ttl", "Remove the key's TTL.");
+    private static readonly Option<bool> NoSession = Flag<bool>("--no-session", "Detach the key from its session.");
 
     public static Command Create() => new("kv", "Keys and their values.")
     {
         new Command("get", "Prints a value.") { Key }.Runs(GetAsync),
-        new Command("put", "Writes a value, and prints its revision.") { Key, Value, AsString, IfRevision, Ttl }.Runs(PutAsync),
+        new Command("put", "Writes a value, and prints its revision. Keeps the TTL and session.") { Key, Value, AsString, IfRevision, Ttl, NoTtl, NoSession }
+            .Runs(PutAsync),
         new Command("delete", "Deletes a key.") { Key, IfRevision }
             .Runs(async call => call.Print(await call.Client.DeleteKeyAsync(call.Get(Key), call.Get(IfRevision), call.Reason, call.Stop), "Deleted.")),
         new Command("list", "Lists keys.") { Prefix }.Runs(ListAsync),
@@ -30,8 +33,22 @@ internal static class KvCommands
         call.Print(key, Call.TextOf(key.Value));
     }
 
-    private static async Task PutAsync(Call call) =>
-        await WriteAsync(call, ValueOf(await OrInputAsync(call.Get(Value), call.Stop), call.Get(AsString)), call.Get(IfRevision), call.Get(Ttl), call.Reason);
+    private static async Task PutAsync(Call call)
+    {
+        if (call.Get(NoTtl) && call.Get(Ttl) is not null)
+        {
+            throw new ExitException(Exit.Usage, "--ttl and --no-ttl cannot be combined.");
+        }
+
+        var value = JsonText.Parse(await OrInputAsync(call.Get(Value), call.Stop), call.Get(AsString));
+        var writer = new KeyWriter(call.Client, call.Get(Key), call.Reason, call.Get(Ttl), call.Get(NoTtl), call.Get(NoSession));
+        var (written, keptLifetime) = await writer.WriteAsync(value, call.Get(IfRevision), call.Stop);
+        call.Print(written, $"{written.Revision}");
+        if (keptLifetime)
+        {
+            Call.Complain($"'{written.Key}' keeps its TTL or session, and ends with it. --no-ttl and --no-session remove them.");
+        }
+    }
 
     private static async Task ListAsync(Call call)
     {
@@ -74,12 +91,12 @@ internal static class KvCommands
         var wanted = (call.Get(Revision) is { } number ? history.Where(each => each.Revision == number) : history.Skip(1)).FirstOrDefault(each => each.Change == KeyChangeKinds.Put)
             ?? throw new ExitException(Exit.NotFound, $"The history of '{call.Get(Key)}' has no such value.");
         wanted = await call.Client.GetKeyRevisionAsync(call.Get(Key), wanted.Revision, call.Stop);
-        await WriteAsync(call, wanted.Value, call.Get(IfRevision) ?? (history[0].Change == KeyChangeKinds.Put ? history[0].Revision : 0), ttl: null, call.Reason ?? $"rollback to revision {wanted.Revision}");
-    }
+        var writer = new KeyWriter(call.Client, call.Get(Key), call.Reason ?? $"rollback to revision {wanted.Revision}");
+        var latest = history[0].Change == KeyChangeKinds.Put ? history[0].Revision : 0;
 
-    private static async Task WriteAsync(Call call, JsonElement? value, long? ifRevision, TimeSpan? ttl, string? reason)
-    {
-        var written = await call.Client.PutKeyAsync(call.Get(Key), value, ifRevision, (long?)ttl?.TotalMilliseconds, reason, cancellation: call.Stop);
+        // The gateway's response escapes characters, which would make the stored value larger than it was.
+        var value = JsonElement.Parse(JsonText.Of(wanted.Value));
+        var (written, _) = await writer.WriteAsync(value, call.Get(IfRevision) ?? latest, call.Stop);
         call.Print(written, $"{written.Revision}");
     }
 

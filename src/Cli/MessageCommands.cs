@@ -1,3 +1,4 @@
+using Quorate.Node.Storage;
 using static Quorate.Cli.Syntax;
 
 namespace Quorate.Cli;
@@ -10,7 +11,7 @@ internal static class MessageCommands
     private static readonly Option<bool> AsString = Flag<bool>("--string", "Send text, whatever it looks like.");
     private static readonly Option<int?> Priority = Flag<int?>("--priority", "0 to 9; the highest is delivered first.");
     private static readonly Option<TimeSpan?> Delay = Duration("--delay", "Deliver only after so long.");
-    private static readonly Option<int?> MaxDeliveries = Flag<int?>("--max-deliveries", "After so many failures a message is a dead letter. Default: 5.");
+    private static readonly Option<int?> MaxDeliveries = Flag<int?>("--max-deliveries", "After so many failures a message is a dead letter. New queues: 5.");
     private static readonly Option<string> Exec = Flag<string>("--exec", "A shell command that gets the body as its input. Exit code 0 acks the message; any other gives it back. Default: print it.");
     private static readonly Option<uint?> Count = Flag<uint?>("--count", "Stop after so many. Default: at a signal.");
     private static readonly Option<TimeSpan?> Ttl = Duration("--ttl", "How long a message stays invisible after this process has died. Default: 15s.");
@@ -18,8 +19,7 @@ internal static class MessageCommands
 
     public static Command Queue() => new("queue", "Message queues.")
     {
-        new Command("create", "Creates a queue, or gives one these settings.") { Name, MaxDeliveries }
-            .Runs(async call => call.Print(await call.Client.PutQueueAsync(call.Get(Name), new(call.Get(MaxDeliveries)), call.Reason, call.Stop), "Ready.")),
+        new Command("create", "Creates a queue. If it exists, changes only the settings that are given.") { Name, MaxDeliveries }.Runs(CreateAsync),
         new Command("send", "Sends messages, and prints their ids.") { Name, Body, AsString, Priority, Delay }.Runs(SendAsync),
         new Command("consume", "Handles messages, one at a time.") { Name, Exec, Count, Ttl }.Runs(ConsumeAsync),
         new Command("redrive", "Makes the dead letters ready again, and prints how many.") { Name }.Runs(RedriveAsync),
@@ -27,27 +27,88 @@ internal static class MessageCommands
 
     public static Command Events() => new("events", "The event bus.") { new Command("tail", "Prints events as they are published.") { Pattern, Count }.Runs(TailAsync) };
 
+    /// <summary>The API replaces all settings and takes no precondition, so this writes only when there is something to change.</summary>
+    private static async Task CreateAsync(Call call)
+    {
+        var (name, existing) = (call.Get(Name), (QueueConfiguration?)null);
+        try
+        {
+            existing = (await call.Client.GetQueueAsync(name, call.Stop)).Configuration;
+        }
+        catch (QuorateException error) when (error.Code == ErrorCodes.QueueNotFound)
+        {
+            // It is created below.
+        }
+
+        var wanted = (existing ?? new()) with { MaxDeliveries = call.Get(MaxDeliveries) ?? existing?.MaxDeliveries };
+        call.Print(wanted == existing ? new(name, Created: false, wanted) : await call.Client.PutQueueAsync(name, wanted, call.Reason, call.Stop), "Ready.");
+    }
+
     private static async Task SendAsync(Call call)
     {
-        using TextReader lines = call.Get(Body) is null or "-" ? Input : TextReader.Null;
-        for (var body = lines == TextReader.Null ? call.Get(Body) : ""; body is not null; body = await Task.Run(lines.ReadLine).WaitAsync(call.Stop))
+        if (call.Get(Body) is { } body and not "-")
         {
-            if (body.Length > 0 || lines == TextReader.Null)
+            Print(await EnqueueAsync(JsonText.Parse(body, call.Get(AsString))));
+            return;
+        }
+
+        var lines = StandardStreams.Lines().GetEnumerator();
+        var (count, place) = (0L, "");
+        try
+        {
+            for (var number = 1L; await Task.Run(lines.MoveNext).WaitAsync(call.Stop); number++)
             {
-                var message = new NewQueueMessage(ValueOf(body, call.Get(AsString)), call.Get(Priority), (long?)call.Get(Delay)?.TotalMilliseconds);
-                var sent = (await call.Client.EnqueueAsync(call.Get(Name), [message], call.Reason, call.Stop)).Messages[0];
-                call.Print(sent, $"{sent.Id}");
+                // Errors from reading the input name the line themselves.
+                place = $"Line {number}: ";
+                if (call.Get(AsString) ? lines.Current.Length > 0 : !string.IsNullOrWhiteSpace(lines.Current.TrimStart(SavedText.ByteOrderMark)))
+                {
+                    var sent = await EnqueueAsync(JsonText.Parse(lines.Current, call.Get(AsString), isLine: true));
+                    count++;
+                    Print(sent);
+                }
+
+                place = "";
             }
         }
+        catch (Exception error) when (ExitException.CodeOf(error) is { } code)
+        {
+            throw new ExitException(code, $"{place}{error.Message.TrimEnd('.')}. Stopped there; messages sent: {count}.");
+        }
+
+        async Task<EnqueuedMessageView> EnqueueAsync(JsonElement value)
+        {
+            var message = new NewQueueMessage(value, call.Get(Priority), (long?)call.Get(Delay)?.TotalMilliseconds);
+            return (await call.Client.EnqueueAsync(call.Get(Name), [message], call.Reason, call.Stop)).Messages[0];
+        }
+
+        void Print(EnqueuedMessageView sent) => call.Print(sent, $"{sent.Id}");
     }
 
     private static async Task ConsumeAsync(Call call)
     {
         var (left, options) = (call.Get(Count), new WorkerOptions { Lease = LeaseCommands.TtlOf(call.Get(Ttl)), OnError = error => Call.Complain(error.Message) });
         using var enough = CancellationTokenSource.CreateLinkedTokenSource(call.Stop, new CancellationToken(left == 0));
+        var (anySucceeded, anyFailed, outputFailed) = (false, false, false);
         await call.Client.ConsumeAsync(call.Get(Name), HandleAsync, options, enough.Token, settled: () => (--left == 0 ? enough : null)?.Cancel());
 
+        // The queue retries a failed message, so some failures are a normal outcome for a consumer.
+        call.Exit = outputFailed || (anyFailed && !anySucceeded && !call.Stop.IsCancellationRequested) ? Exit.Failed : Exit.Done;
+
         async Task HandleAsync(DeliveredMessage message, Lease lease, CancellationToken _)
+        {
+            try
+            {
+                await DeliverAsync(message, lease);
+                anySucceeded = true;
+            }
+            catch
+            {
+                anyFailed = true;
+                throw;
+            }
+        }
+
+        async Task DeliverAsync(DeliveredMessage message, Lease lease)
         {
             if (Signals.IsOutputClosed())
             {
@@ -56,8 +117,19 @@ internal static class MessageCommands
 
             if (call.Get(Exec) is not { } command)
             {
-                call.Print(message, Signals.IsOutputClosed() ? throw new IOException("Nobody reads the output any more.") : Call.TextOf(message.Body));
-                return;
+                var text = Signals.IsOutputClosed() ? throw new IOException("Nobody reads the output any more.") : Call.TextOf(message.Body);
+                try
+                {
+                    call.Print(message, text);
+                    return;
+                }
+                catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+                {
+                    // Stopping first returns the message uncounted. Otherwise a full disk would turn the whole queue into dead letters.
+                    outputFailed = true;
+                    await enough.CancelAsync();
+                    throw;
+                }
             }
 
             var variables = new Dictionary<string, object?> { ["QUORATE_MESSAGE_ID"] = message.Id, ["QUORATE_DELIVERIES"] = message.Deliveries, ["TRACEPARENT"] = message.Headers.GetValueOrDefault("traceparent") };
@@ -85,7 +157,7 @@ internal static class MessageCommands
     private static async Task TailAsync(Call call)
     {
         await using var events = await call.Client.SubscribeEventsAsync(call.Get(Pattern) ?? "#", call.Stop);
-        await foreach (var item in (call.Get(Count) is { } count ? events.Take((int)count) : events).WithCancellation(call.Stop))
+        await foreach (var item in (call.Get(Count) is { } count ? events.Take(int.CreateSaturating(count)) : events).WithCancellation(call.Stop))
         {
             call.PrintRow(item, item.At, item.Topic, item.Payload);
         }

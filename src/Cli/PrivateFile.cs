@@ -3,10 +3,10 @@ namespace Quorate.Cli;
 /// <summary>Files for this user's eyes only.</summary>
 internal static class PrivateFile
 {
-    public static FileStream Create(string path)
+    public static FileStream Create(string path, FileShare share = FileShare.Read)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);
-        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
+        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, Share = share };
         if (!OperatingSystem.IsWindows())
         {
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;

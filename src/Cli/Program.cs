@@ -1,5 +1,6 @@
 using Quorate.Cli;
 
+StandardStreams.UseUtf8();
 if (args is [Supervisor.Verb, var pipe, .. var guarded])
 {
     return await Supervisor.RunAsync(pipe, guarded);

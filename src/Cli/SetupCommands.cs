@@ -1,5 +1,6 @@
 using Quorate.Gateway;
 using Quorate.Gateway.Hosting;
+using Quorate.Node.Storage;
 using Spectre.Console;
 using static Quorate.Cli.Syntax;
 
@@ -20,16 +21,8 @@ internal static class SetupCommands
         {
             var app = GatewayApplication.CreateBuilder(arguments, "quorate").BuildGateway();
             call.Stop.Register(app.Lifetime.StopApplication);
-            app.Lifetime.ApplicationStarted.Register(() =>
-            {
-                var (contexts, name) = (Contexts.Load(), NameOfDev(call));
-                contexts.All[name] = new(app.Urls.First(), TokenFile: Path.GetFullPath(Path.Combine(GatewayConfiguration.DataDirectory(app.Configuration), "admin-token")));
-                (contexts with { Current = contexts.Current ?? name }).SaveAsync().GetAwaiter().GetResult();
-                if ((contexts.Current ?? name) != name)
-                {
-                    Call.Complain($"Commands still go to '{contexts.Current}'. 'quorate context use {name}' changes that.");
-                }
-            });
+            var tokenFile = Path.GetFullPath(Path.Combine(GatewayConfiguration.DataDirectory(app.Configuration), "admin-token"));
+            app.Lifetime.ApplicationStarted.Register(() => SaveDev(NameOfDev(call), new(app.Urls.First(), TokenFile: tokenFile)));
             return app;
         }));
 
@@ -38,11 +31,16 @@ internal static class SetupCommands
         var (url, name) = (Word("url", "Gateways, separated by commas."), Flag<string>("--name", "Of the context. Default: the first gateway's host."));
         return new Command("login", "Checks a token, typed or piped in, and keeps it as the current context.") { url, name }.Runs(async call =>
         {
-            var host = QuorateConnection.Parse(call.Get(url)).Gateways[0].Host;
+            var gateways = QuorateConnection.Parse(call.Get(url)).Gateways;
             var token = await (Console.IsInputRedirected ? OrInputAsync(null, call.Stop) : AnsiConsole.PromptAsync(new TextPrompt<string>("Token (the console has them under Access):").Secret(), call.Stop));
-            var contexts = Contexts.Load() with { Current = call.Get(name) ?? host };
-            var identity = await (contexts.All[contexts.Current] = new(call.Get(url), token)).Connect().GetIdentityAsync(call.Stop);
-            await contexts.SaveAsync();
+            var context = new Context(call.Get(url), SavedText.Secret(token));
+            var identity = await context.Connect().GetIdentityAsync(call.Stop);
+            var contexts = await Contexts.UpdateAsync(saved =>
+            {
+                var chosen = call.Get(name) ?? DefaultName(saved, gateways);
+                saved.All[chosen] = context with { Other = saved.All.GetValueOrDefault(chosen)?.Other };
+                return saved with { Current = chosen };
+            });
             call.Print(identity, $"You are {identity.Account ?? "anybody"} in the context '{contexts.Current}'.");
         });
     }
@@ -53,13 +51,12 @@ internal static class SetupCommands
         name.CompletionSources.Add(_ => Contexts.Load().All.Keys);
         return new Command("context", "Lists the clusters that you have logged in to, or chooses one.")
         {
-            new Command("use", "Makes a context the current one.") { name }.Runs(call => SaveAsync(call, Having(call) with { Current = call.Get(name) })),
-            new Command("delete", "Forgets a context and its token.") { name }.Runs(call =>
+            new Command("use", "Makes a context the current one.") { name }.Runs(call => ChangeAsync(call, saved => saved with { Current = call.Get(name) })),
+            new Command("delete", "Forgets a context and its token.") { name }.Runs(call => ChangeAsync(call, saved =>
             {
-                var contexts = Having(call);
-                contexts.All.Remove(call.Get(name));
-                return SaveAsync(call, contexts.Current == call.Get(name) ? contexts with { Current = null } : contexts);
-            }),
+                saved.All.Remove(call.Get(name));
+                return saved.Current == call.Get(name) ? saved with { Current = null } : saved;
+            })),
         }.Runs(call =>
         {
             var contexts = Contexts.Load();
@@ -68,17 +65,14 @@ internal static class SetupCommands
             return Task.CompletedTask;
         });
 
-        static async Task SaveAsync(Call call, Contexts contexts)
+        async Task ChangeAsync(Call call, Func<Contexts, Contexts> change)
         {
-            await contexts.SaveAsync();
+            var contexts = await Contexts.UpdateAsync(saved =>
+            {
+                saved.Choose(call.Get(name));
+                return change(saved);
+            });
             call.Print(new { contexts.Current }, contexts.Current is null ? "No context is current." : $"Commands go to '{contexts.Current}'.");
-        }
-
-        Contexts Having(Call call)
-        {
-            var contexts = Contexts.Load();
-            contexts.Choose(call.Get(name));
-            return contexts;
         }
     }
 
@@ -86,6 +80,31 @@ internal static class SetupCommands
     {
         var shell = Word("shell", "As in: source <(quorate completion bash)").AcceptOnlyFromAmong([.. Completions.Keys]);
         return new Command("completion", "Prints the script with which a shell completes commands.") { shell }.Runs(call => Console.Out.WriteLineAsync(Completions[call.Get(shell)]));
+    }
+
+    /// <summary>The first gateway's host, with its port if the host already names a context for other gateways.</summary>
+    private static string DefaultName(Contexts saved, IReadOnlyList<Uri> gateways) =>
+        saved.All.GetValueOrDefault(gateways[0].Host) is { } other && !QuorateConnection.Parse(other.Url).Gateways.Intersect(gateways).Any()
+            ? $"{gateways[0].Host}:{gateways[0].Port}"
+            : gateways[0].Host;
+
+    /// <summary>Never replaces a context from <c>quorate login</c>, whose token may be the only copy.</summary>
+    private static void SaveDev(string name, Context dev)
+    {
+        var contexts = Contexts.UpdateAsync(saved =>
+        {
+            var earlier = saved.All.GetValueOrDefault(name);
+            saved.All[name] = earlier is { TokenFile: null } ? earlier : dev with { Other = earlier?.Other };
+            return saved with { Current = saved.Current ?? name };
+        }).GetAwaiter().GetResult();
+        if (contexts.All[name].TokenFile is null)
+        {
+            Call.Complain($"The context '{name}' is from 'quorate login', and is unchanged. Choose another name for this cluster with --context.");
+        }
+        else if (contexts.Current != name)
+        {
+            Call.Complain($"Commands still go to '{contexts.Current}'. 'quorate context use {name}' changes that.");
+        }
     }
 
     private static string NameOfDev(Call call) => call.Get(Call.ContextName) ?? "dev";

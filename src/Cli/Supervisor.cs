@@ -30,6 +30,7 @@ internal static class Supervisor
         await using var pipe = new AnonymousPipeServerStream(PipeDirection.Out, HandleInheritability.Inheritable);
         string[] assembly = Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "dotnet" ? [Environment.GetCommandLineArgs()[0]] : [];
         var start = new ProcessStartInfo(Environment.ProcessPath!, [.. assembly, Verb, pipe.GetClientHandleAsString(), .. command]) { RedirectStandardInput = input is not null };
+        start.StandardInputEncoding = input is null ? null : StandardStreams.Utf8;
         foreach (var (name, value) in variables)
         {
             start.Environment[name] = value?.ToString();

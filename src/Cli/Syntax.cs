@@ -1,16 +1,15 @@
 using System.CommandLine.Parsing;
 using System.Globalization;
-using System.Text;
+using System.Text.Unicode;
 
 namespace Quorate.Cli;
 
 /// <summary>What commands are made of.</summary>
 internal static class Syntax
 {
-    private static readonly Dictionary<string, double> UnitMs = new() { ["ms"] = 1, [""] = 1000, ["s"] = 1000, ["m"] = 60_000, ["h"] = 3_600_000, ["d"] = 86_400_000 };
+    private const string RawArguments = "/proc/self/cmdline";
 
-    /// <summary>Without a byte order mark. What is no UTF-8 is refused, and not stored as something else.</summary>
-    public static TextReader Input => field ??= new StreamReader(Console.OpenStandardInput(), new UTF8Encoding(true, throwOnInvalidBytes: true), detectEncodingFromByteOrderMarks: false);
+    private static readonly Dictionary<string, double> UnitMs = new() { ["ms"] = 1, [""] = 1000, ["s"] = 1000, ["m"] = 60_000, ["h"] = 3_600_000, ["d"] = 86_400_000 };
 
     public static Command Runs(this Command command, Func<Call, Task> action)
     {
@@ -26,6 +25,11 @@ internal static class Syntax
             catch (OperationCanceledException) when (signals.Stop.IsCancellationRequested)
             {
                 call.Exit = Exit.Signalled + signals.Last;
+            }
+            catch (OperationCanceledException)
+            {
+                Call.Complain("The request timed out.");
+                call.Exit = Exit.Unavailable;
             }
             catch (Exception error) when (ExitException.CodeOf(error) is { } code)
             {
@@ -66,24 +70,9 @@ internal static class Syntax
         },
     };
 
-    /// <summary>JSON as it is, and other text as a string. What begins like JSON and is none is a mistake: a broken file must not be rolled out as text.</summary>
-    public static JsonElement ValueOf(string text, bool isString)
-    {
-        try
-        {
-            return isString ? JsonSerializer.SerializeToElement(text) : JsonElement.Parse(text);
-        }
-        catch (JsonException error)
-        {
-            return text.TrimStart() is "" or ['{' or '[', ..] ? throw new ExitException(Exit.Usage, $"The value is no valid JSON; --string takes it as text. {error.Message}") : ValueOf(text, isString: true);
-        }
-    }
-
     /// <summary>An argument, or all of the standard input where it is left out or <c>-</c>.</summary>
-    public static async Task<string> OrInputAsync(string? argument, CancellationToken stop) => argument is null or "-" ? WithoutLastBreak(await Task.Run(Input.ReadToEnd).WaitAsync(stop)) : argument;
-
-    /// <summary>Printing adds it again, so a file comes back as it was.</summary>
-    private static string WithoutLastBreak(string text) => text.EndsWith(Environment.NewLine, StringComparison.Ordinal) ? text[..^Environment.NewLine.Length] : text;
+    public static async Task<string> OrInputAsync(string? argument, CancellationToken stop) =>
+        argument is null or "-" ? await StandardStreams.ReadAllAsync(stop) : argument;
 
     /// <summary>The parser takes a mistyped option for a name or a value, and the runtime replaces bytes that are no UTF-8.</summary>
     private static void RefuseSlips(ParseResult parsed)
@@ -94,9 +83,12 @@ internal static class Syntax
             throw new ExitException(Exit.Usage, $"There is no option {slip.Value}. What only looks like one goes after --.");
         }
 
-        if (parsed.Tokens.Any(token => token.Value.Contains('\uFFFD')))
+        if (parsed.Tokens.Any(token => token.Value.Contains('\uFFFD')) && !ArgumentsAreUtf8())
         {
-            throw new ExitException(Exit.Usage, "An argument is no UTF-8.");
+            throw new ExitException(Exit.Usage, "An argument is not valid UTF-8.");
         }
     }
+
+    /// <summary>Distinguishes a typed U+FFFD from one that replaces invalid bytes, where the system shows the original bytes.</summary>
+    private static bool ArgumentsAreUtf8() => OperatingSystem.IsWindows() || (File.Exists(RawArguments) && Utf8.IsValid(File.ReadAllBytes(RawArguments)));
 }
