@@ -115,7 +115,10 @@ public sealed class Sequencer
         };
         foreach (var writer in reader.List((ref each) => new KnownWriter(Submission.Read(ref each), new(each.VarInt()), each.Lease(), each.Int64())))
         {
-            sequencer._writers.Add(writer.Last.Writer.Id, writer);
+            if (!sequencer._writers.TryAdd(writer.Last.Writer.Id, writer))
+            {
+                throw new FormatException($"writer {writer.Last.Writer.Id} is listed twice");
+            }
         }
 
         return sequencer;

@@ -64,6 +64,11 @@ public sealed partial class WriteAheadLog
             }
 
             _ = SegmentHeader.Decode(bytes, out var start);
+            if (next?.PreviousEnd < start)
+            {
+                throw new WalCorruptedException(PathOf(directory, next.Sequence), 0, $"it states that the previous segment ends at {next.PreviousEnd}");
+            }
+
             var end = next is null ? bytes.Length : (int)Math.Min(next.PreviousEnd, bytes.Length);
             var scan = new SegmentScan(bytes[..end], header.Salt, start, header.FirstBatch);
             var highest = LogIndex.Zero;

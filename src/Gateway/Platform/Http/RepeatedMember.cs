@@ -13,7 +13,8 @@ internal static class RepeatedMember
         var reader = new Utf8JsonReader(json);
         try
         {
-            return reader.Read() ? In(ref reader, "") : null;
+            var path = reader.Read() ? In(ref reader) : null;
+            return path is ['.', .. var member] ? member : path;
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
@@ -22,33 +23,32 @@ internal static class RepeatedMember
     }
 
     /// <summary>Reads the value that the reader stands on to its end. The reader bounds how deep it may be nested.</summary>
-    private static string? In(ref Utf8JsonReader reader, string at)
+    /// <returns>The path below that value. It is built on the way out, because a path for every item would take quadratic memory.</returns>
+    private static string? In(ref Utf8JsonReader reader)
     {
-        var names = new HashSet<string>(StringComparer.Ordinal);
         var isObject = reader.TokenType == JsonTokenType.StartObject;
         if (!isObject && reader.TokenType != JsonTokenType.StartArray)
         {
             return null;
         }
 
+        var names = new HashSet<string>(StringComparer.Ordinal);
         for (var i = 0; reader.Read() && reader.TokenType is not (JsonTokenType.EndObject or JsonTokenType.EndArray); i++)
         {
-            var place = string.Create(CultureInfo.InvariantCulture, $"{at}[{i}]");
-            if (isObject)
+            var name = isObject ? reader.GetString()! : null;
+            if (name is not null)
             {
-                var name = reader.GetString()!;
-                place = at.Length == 0 ? name : $"{at}.{name}";
                 if (!names.Add(name))
                 {
-                    return place;
+                    return $".{name}";
                 }
 
                 reader.Read();
             }
 
-            if (In(ref reader, place) is { } found)
+            if (In(ref reader) is { } below)
             {
-                return found;
+                return name is null ? string.Create(CultureInfo.InvariantCulture, $"[{i}]{below}") : $".{name}{below}";
             }
         }
 

@@ -87,7 +87,8 @@ public sealed partial class BlobTable(SyncTable sync) : StateTable
                 return true;
             case BlobFormat.BlobUploadOwnerTag:
                 var id = reader.String();
-                _uploads.Set(id, GetUpload(id)! with { Owner = reader.String() });
+                var upload = GetUpload(id) ?? throw new FormatException("the owner of an upload comes before its upload");
+                _uploads.Set(id, upload with { Owner = reader.String() });
                 return true;
             case BlobFormat.BlobArrivalTag:
                 Store(ManifestFormat.ReadArrival(ref reader));

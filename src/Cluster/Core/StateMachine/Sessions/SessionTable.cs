@@ -96,7 +96,8 @@ public sealed class SessionTable : StateTable
                 return true;
             case SessionFormat.SessionFloorTag:
                 var (id, floor) = (reader.VarInt(), reader.VarInt());
-                _sessions.Set(id, Get(id)! with { Floor = floor });
+                var session = Get(id) ?? throw new FormatException("the floor of a session comes before its session");
+                _sessions.Set(id, session with { Floor = floor });
                 return true;
             case SessionFormat.SessionReplyTag or SessionFormat.SessionReplyWithWriteTag:
                 StoreReply((reader.VarInt(), reader.VarInt()), SessionFormat.ReadReply(ref reader, withWrite: tag == SessionFormat.SessionReplyWithWriteTag));

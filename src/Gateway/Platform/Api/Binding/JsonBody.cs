@@ -28,7 +28,7 @@ internal static class JsonBody
         {
             return parse(body);
         }
-        catch (JsonException error)
+        catch (Exception error) when (error is JsonException || IsUndecodableText(error))
         {
             throw new MalformedBodyException($"The body is not valid JSON: {error.Message}");
         }
@@ -37,6 +37,10 @@ internal static class JsonBody
             reader.AdvanceTo(body.End);
         }
     }
+
+    /// <summary>The JSON reader finds an escaped half of a surrogate pair only when a name is compared or a string is decoded.</summary>
+    private static bool IsUndecodableText(Exception error) =>
+        error is InvalidOperationException && error.Source?.StartsWith("System.Text.Json", StringComparison.Ordinal) == true;
 
     /// <summary>Reads the beginning of the object that a body is.</summary>
     public static void ReadObjectStart(ref Utf8JsonReader reader)
