@@ -4,23 +4,23 @@ from typing import Any, Literal, NotRequired, TypedDict
 
 
 class AckRequest(TypedDict):
-    #: 1 to 1000, as dequeue gave them.
+    #: 1 to 1,000 receipts returned by dequeue.
     receipts: list[str]
 
 
 class AcquireLockRequest(TypedDict):
-    #: Who asks; the same owner may acquire again (reentrant). 1 to 512 bytes of UTF-8.
+    #: The name of the requesting client: 1 to 512 bytes of UTF-8. Locks are reentrant: the same owner may acquire a lock again.
     owner: str
     mode: NotRequired[Literal["exclusive", "shared", "semaphore"] | None]
-    #: How long the grant lasts unless renewed: 1 to 86,400,000. Default 30,000; with a session, none.
+    #: Milliseconds until the lease expires unless renewed: 1 to 86,400,000. Default 30,000; no limit with a session.
     ttlMs: NotRequired[int | None]
-    #: How long to wait in the queue: 0 (default: do not wait) to 600,000.
+    #: Milliseconds to wait in the lock's queue: 0 (default: do not wait) to 600,000.
     waitMs: NotRequired[int | None]
-    #: Binds the grant to a session: it ends when the session does.
+    #: Binds the lock to a session. The lock is released when the session ends.
     sessionId: NotRequired[str | None]
-    #: Makes it a semaphore with so many permits altogether, 1 to 1,000,000; `mode` is then left out or `semaphore`. The first request fixes the number for as long as anybody holds or waits for a permit.
+    #: Makes the lock a semaphore with this many permits: 1 to 1,000,000. `mode` must then be omitted or `semaphore`. The first request fixes the number while the semaphore has holders or waiters.
     permits: NotRequired[int | None]
-    #: Permits wanted: 1 (default) to `permits`. An owner that has so many already takes no more.
+    #: The number of permits to acquire: 1 (default) to `permits`. An owner that already holds this many acquires no more.
     take: NotRequired[int | None]
 
 
@@ -36,28 +36,28 @@ class AcquireLockResponse(TypedDict):
 
 
 class CampaignRequest(TypedDict):
-    #: Who stands; the same candidate standing again keeps its place and lasts anew. 1 to 512 bytes of UTF-8.
+    #: The candidate's name: 1 to 512 bytes of UTF-8. Campaigning again with the same name renews the lease and keeps the position.
     candidate: str
-    #: Any JSON of at most 4096 bytes, for everybody to see.
+    #: A JSON value of at most 4,096 bytes, visible to all observers.
     value: NotRequired[Any]
-    #: How long the candidacy lasts unless renewed: 100 to 86,400,000. Default 30,000; with a session, none.
+    #: Milliseconds until the candidacy expires unless renewed: 100 to 86,400,000. Default 30,000; no limit with a session.
     ttlMs: NotRequired[int | None]
-    #: How long to wait to be elected before answering: 0 (default) to 600,000. The candidacy goes on after that.
+    #: Milliseconds to wait to be elected: 0 (default) to 600,000. The candidacy continues after the wait times out.
     waitMs: NotRequired[int | None]
-    #: Binds the candidacy to a session: it ends when the session does.
+    #: Binds the candidacy to a session. The candidacy ends when the session ends.
     sessionId: NotRequired[str | None]
 
 
 class CampaignResponse(TypedDict):
     election: str
     candidate: str
-    #: Whether the candidate leads.
+    #: Whether the candidate is the leader.
     elected: bool
-    #: Of its term, when it leads.
+    #: The term's fencing token, if the candidate is the leader.
     fencingToken: int | None
-    #: Its place in the queue, from 1; 0 when it leads.
+    #: The candidate's position in the queue, starting at 1; 0 for the leader.
     position: int
-    #: Who leads.
+    #: The current leader.
     leader: str
     expiresAt: str | None
 
@@ -68,35 +68,35 @@ class DeleteKeyResponse(TypedDict):
 
 
 class DeliveredMessage(TypedDict):
-    #: The message, over all its deliveries.
+    #: The message id, which is the same in every delivery.
     id: int
-    #: This delivery: what ack, nack and extend ask for. Void once `visibleAt` has come.
+    #: Identifies this delivery in ack, nack and extend requests. Valid until `visibleAt`.
     receipt: str
     #: Any JSON value.
     body: Any
     priority: int
-    #: How often it was delivered, this time included.
+    #: The number of deliveries, including this one.
     deliveries: int
     headers: dict[str, str]
     dedupId: str | None
     enqueuedAt: str
-    #: When it becomes visible to others again.
+    #: When the visibility timeout expires and the message can be redelivered.
     visibleAt: str
 
 
 class DequeueRequest(TypedDict):
-    #: Most messages wanted: 1 (default) to 1000. Fewer come when they are large: beyond 4 MiB in all only the first is certain.
+    #: The maximum number of messages: 1 (default) to 1,000. Fewer are returned if they exceed 4 MiB in total, but the first is always included.
     max: NotRequired[int | None]
-    #: How long they are invisible to others: 1 to 86,400,000; null: as the queue is configured.
+    #: Milliseconds for which the messages are hidden from other consumers: 1 to 86,400,000. Null: the queue's setting.
     visibilityMs: NotRequired[int | None]
-    #: How long to wait for the first message: 0 (default) to 600,000. Those who wait are served in the order they came.
+    #: Milliseconds to wait for the first message: 0 (default) to 600,000. Waiting consumers are served in arrival order.
     waitMs: NotRequired[int | None]
-    #: How the queue's list of consumers calls this one; default `anonymous`.
+    #: The name shown in the queue's list of consumers. Default `anonymous`.
     consumer: NotRequired[str | None]
 
 
 class DequeueResponse(TypedDict):
-    #: Highest priority first, first in first out within one; none when there are none.
+    #: The messages, highest priority first and FIFO within a priority. Empty if none were available.
     messages: list[DeliveredMessage]
 
 
@@ -105,22 +105,22 @@ class NewQueueMessage(TypedDict):
     body: Any
     #: 0 (default) to 9; 9 is delivered first.
     priority: NotRequired[int | None]
-    #: Not delivered for this long: 0 (default) to 2,592,000,000.
+    #: Milliseconds until the message can be delivered: 0 (default) to 2,592,000,000.
     delayMs: NotRequired[int | None]
-    #: Within the queue's window a second message with this id is not enqueued. 1 to 512 bytes of UTF-8.
+    #: The deduplication id: 1 to 512 bytes of UTF-8. Another message with this id is not enqueued within the queue's deduplication window.
     dedupId: NotRequired[str | None]
-    #: At most 32 names of 1 to 128 bytes, with values of at most 4096.
+    #: At most 32 headers, with names of 1 to 128 bytes and values of at most 4,096 bytes.
     headers: NotRequired[dict[str, str] | None]
 
 
 class EnqueueRequest(TypedDict):
-    #: 1 to 1000; enqueued in this order, all of them or none.
+    #: 1 to 1,000 messages, enqueued atomically in this order.
     messages: list[NewQueueMessage]
 
 
 class EnqueuedMessageView(TypedDict):
     id: int
-    #: Not enqueued: `id` is the message that came with the same deduplication id before.
+    #: True if the message was not enqueued. `id` then identifies the earlier message with the same deduplication id.
     duplicate: bool
 
 
@@ -130,14 +130,14 @@ class EnqueueResponse(TypedDict):
 
 
 class ExtendRequest(TypedDict):
-    #: 1 to 1000, as dequeue gave them.
+    #: 1 to 1,000 receipts returned by dequeue.
     receipts: list[str]
-    #: The new timeout, from now: 1 to 86,400,000; null: as the queue is configured.
+    #: The new visibility timeout in milliseconds, counted from now: 1 to 86,400,000. Null: the queue's setting.
     visibilityMs: NotRequired[int | None]
 
 
 class KeyView(TypedDict):
-    #: Where it is, when all regions were asked; otherwise absent.
+    #: The item's region, in a list across all regions; otherwise absent.
     region: NotRequired[str | None]
     key: str
     #: The JSON value; null in lists and live messages when it is larger than 4 KiB (see `truncated`).
@@ -153,9 +153,9 @@ class KeyView(TypedDict):
     #: Bytes of the value as UTF-8 JSON.
     size: int
     truncated: bool
-    #: Milliseconds that the key has left, by the cluster's stopwatch: right even where `expiresAt` and the reader's clock disagree. Null in lists and live messages, and when it does not expire.
+    #: The key's remaining lifetime in milliseconds, by the cluster's monotonic clock. Unlike `expiresAt`, it is unaffected by clock skew. Null in lists and live messages, and if the key does not expire.
     expiresInMs: int | None
-    #: The session that the key ends with; null: none.
+    #: The session that the key is bound to; null if there is none.
     sessionId: str | None
 
 
@@ -163,52 +163,52 @@ class KvWatchChange(TypedDict):
     key: str
     revision: int
     change: Literal["put", "deleted", "expired"]
-    #: What the key holds from then on, its value left out above 64 KiB; null when it is gone.
+    #: The key after the change; null if it was deleted or expired. Values larger than 64 KiB are omitted.
     item: KeyView | None
-    #: Why, as the writer said.
+    #: The reason that the writer gave.
     reason: str | None
 
 
 class KvWatchPayload(TypedDict):
-    #: Keys that there are, the first 1000 (snapshot only).
+    #: The first 1,000 existing keys (snapshot only).
     items: list[KeyView]
-    #: Number of keys with the prefix (snapshot only): when it is more than `items`, list the rest.
+    #: The number of keys with the prefix (snapshot only). If it exceeds the length of `items`, list the remaining keys separately.
     total: int
-    #: Every change since the message before, in order (delta only). Empty: only the version went on.
+    #: All changes since the previous message, in order (delta only). Empty if only the version advanced.
     changes: list[KvWatchChange]
 
 
 class LiveMessage(TypedDict):
-    #: As it was subscribed to.
+    #: The topic as named in the subscription.
     topic: str
     #: Position in the topic's history; pass the last one seen to resume. For `locks`, `queues` and `kv` it is a log index.
     version: int
     kind: Literal["snapshot", "delta", "missed"]
     at: str
-    #: Its type depends on the topic, but for `missed`.
+    #: The content. Its type depends on the topic, except in `missed` messages.
     payload: Any
 
 
 class NackRequest(TypedDict):
-    #: 1 to 1000, as dequeue gave them.
+    #: 1 to 1,000 receipts returned by dequeue.
     receipts: list[str]
-    #: 0 (default): back to their old places at once; else at the end after this long, at most 2,592,000,000.
+    #: Milliseconds until redelivery: at most 2,592,000,000. With 0 (default), messages return to their original positions immediately; with a delay, to the end of the queue.
     delayMs: NotRequired[int | None]
-    #: True: the consumer stops, and the messages are not at fault. This delivery does not count toward their death. Not with a delay.
+    #: If true, this delivery does not count toward `maxDeliveries`. Use it when the consumer is shutting down. Cannot be combined with a delay.
     uncounted: NotRequired[bool | None]
 
 
 class Problem(TypedDict):
     type: str
-    #: The code as a short sentence.
+    #: A short human-readable summary of the error code.
     title: str
     status: int
-    #: What happened, to which thing, and what to do.
+    #: The cause, the affected object, and how to fix the error.
     detail: str
     code: Literal["no_quorum", "cluster_upgrading", "overloaded", "disk_full", "quota_exceeded", "invalid_argument", "malformed_body", "unauthorized", "forbidden", "account_not_found", "approval_not_found", "foreign_host", "foreign_origin", "body_timeout", "payload_too_large", "not_found", "key_not_found", "cache_miss", "lock_not_found", "queue_not_found", "election_not_found", "candidate_not_found", "limit_not_found", "rate_limited", "session_not_found", "node_not_found", "collection_not_found", "document_not_found", "blob_not_found", "blob_not_here_yet", "upload_not_found", "upload_mismatch", "wrong_checksum", "range_not_satisfiable", "follower_not_found", "region_not_found", "region_unavailable", "conflict_not_found", "brake_not_found", "conflict_open", "nothing_to_undo", "outbox_full", "collection_exists", "rev_conflict", "limit_reached", "snapshot_required", "read_only", "revision_mismatch", "out_of_bounds", "lock_held", "deadlock", "stale_token", "queue_full", "stale_receipt", "permits_mismatch", "already_waiting", "barrier_not_found", "barrier_incomplete", "barrier_broken", "parties_mismatch", "sequence_too_old", "idempotency_key_reused", "node_exists", "node_address_taken", "unsafe_change", "transfer_failed", "method_not_allowed", "unsupported_media_type", "internal", "archive_unavailable", "not_archived", "alert_not_found", "needs_nodes", "system_not_found", "system_unavailable", "action_not_allowed", "action_refused", "workflow_not_found", "run_conflict", "lease_lost", "proposal_conflict"]
-    #: The request field, header or parameter that is wrong, when one is.
+    #: The invalid request field, header or parameter, if any.
     field: NotRequired[str | None]
-    #: Finds the request in the gateway's log.
+    #: Identifies the request in the gateway's log.
     traceId: str
 
 
@@ -217,7 +217,7 @@ class PutKeyRequest(TypedDict):
     value: Any
     #: Milliseconds until the key expires: 1 to 31,536,000,000. Null: never.
     ttlMs: NotRequired[int | None]
-    #: The session that the key ends with; null: none, also when it had one before.
+    #: Binds the key to a session, so that it is deleted when the session ends. Null removes any existing binding.
     sessionId: NotRequired[str | None]
 
 
@@ -229,38 +229,44 @@ class PutKeyResponse(TypedDict):
 
 
 class QueueConfiguration(TypedDict):
-    #: After so many deliveries without an ack a message is dead: 1 to 1,000,000, default 5.
+    #: The number of unacknowledged deliveries after which a message becomes a dead letter: 1 to 1,000,000. Default 5.
     maxDeliveries: NotRequired[int | None]
-    #: How long a delivered message is invisible to other consumers, unless they say otherwise: 1 to 86,400,000, default 30,000.
+    #: Milliseconds for which a delivered message is hidden from other consumers, unless the dequeue request overrides it: 1 to 86,400,000. Default 30,000.
     visibilityMs: NotRequired[int | None]
-    #: Most ready and delayed messages, 1 to 100,000,000; null (default): no limit.
+    #: The maximum number of ready and delayed messages: 1 to 100,000,000. Null (default): no limit.
     maxLength: NotRequired[int | None]
-    #: Most bytes of ready and delayed messages, bodies and headers: 1 to 1,099,511,627,776; null (default): no limit.
+    #: The maximum total size of the bodies and headers of ready and delayed messages: 1 to 1,099,511,627,776 bytes. Null (default): no limit.
     maxBytes: NotRequired[int | None]
     overflow: NotRequired[Literal["reject", "dropOldest"] | None]
-    #: How long a deduplication id is remembered: 0 (not at all) to 604,800,000, default 300,000.
+    #: Milliseconds for which deduplication ids are retained: 0 (no deduplication) to 604,800,000. Default 300,000.
     dedupWindowMs: NotRequired[int | None]
 
 
 class ReleaseLockRequest(TypedDict):
+    #: The owner that holds the lock.
     owner: str
+    #: The fencing token returned when the lock was acquired.
     fencingToken: int
 
 
 class RenewLockRequest(TypedDict):
+    #: The owner that holds the lock.
     owner: str
+    #: The fencing token returned when the lock was acquired.
     fencingToken: int
-    #: The new time to live, counted from now; null keeps the one asked for at first.
+    #: The new time to live in milliseconds, counted from now. Null: the duration originally requested.
     ttlMs: NotRequired[int | None]
 
 
 class RenewTermRequest(TypedDict):
+    #: The leader's candidate name.
     candidate: str
-    #: Of the term, as campaign answered.
+    #: The term's fencing token, as returned by campaign.
     fencingToken: int
 
 
 class ResignRequest(TypedDict):
+    #: The name of the candidate to remove.
     candidate: str
-    #: Resign only from this term; null: in any case, also from the queue.
+    #: Resigns only from the term with this token. Null: resigns unconditionally, whether the candidate is the leader or waiting.
     fencingToken: NotRequired[int | None]

@@ -27,32 +27,32 @@ internal static class FaultInjectionEndpoints
         links.MapOperation(HttpMethods.Post, "/heal", HealLink, ofLinks);
     }
 
-    /// <summary>Stops a node as if its process had died. A stopped node stays stopped.</summary>
+    /// <summary>Stops a node abruptly to simulate a process crash. Has no effect on a node that is already stopped.</summary>
     private static Task<Results<Ok<NodeFault>, ProblemResult>> StopNode(
         SegmentName id, ReasonHeader reason, [FromServices] IFaultInjector? faults, CancellationToken cancel) =>
         Answer(id, faults?.StopAsync(id.Value, reason.Value, cancel));
 
-    /// <summary>Starts a stopped node from its data directory. A running node goes on.</summary>
+    /// <summary>Restarts a stopped node from its data directory. Has no effect on a running node.</summary>
     private static Task<Results<Ok<NodeFault>, ProblemResult>> StartNode(
         SegmentName id, ReasonHeader reason, [FromServices] IFaultInjector? faults, CancellationToken cancel) =>
         Answer(id, faults?.StartAsync(id.Value, reason.Value, cancel));
 
-    /// <summary>Cuts a running node off from the other nodes, both ways.</summary>
+    /// <summary>Simulates a network partition: blocks traffic in both directions between a running node and the other nodes.</summary>
     private static Task<Results<Ok<NodeFault>, ProblemResult>> IsolateNode(
         SegmentName id, ReasonHeader reason, [FromServices] IFaultInjector? faults, CancellationToken cancel) =>
         Answer(id, faults?.IsolateAsync(id.Value, reason.Value, cancel));
 
-    /// <summary>Lets an isolated node back.</summary>
+    /// <summary>Ends a simulated network partition by reconnecting an isolated node to the other nodes.</summary>
     private static Task<Results<Ok<NodeFault>, ProblemResult>> HealNode(
         SegmentName id, ReasonHeader reason, [FromServices] IFaultInjector? faults, CancellationToken cancel) =>
         Answer(id, faults?.HealAsync(id.Value, reason.Value, cancel));
 
-    /// <summary>Cuts the link between two regions, both directions: neither gets what the other writes until it is healed.</summary>
+    /// <summary>Simulates a network partition between two regions. Neither region receives the other's writes until the link is healed.</summary>
     private static Results<Ok<LinkFault>, ProblemResult> CutLink(
         SegmentName from, SegmentName to, ReasonHeader reason, RegionSet regions, [FromServices] IFaultInjector? faults) =>
         SetLink(regions.Require(from.Value), regions.Require(to.Value), cut: true, reason, faults);
 
-    /// <summary>Heals the link between two regions.</summary>
+    /// <summary>Ends a simulated network partition between two regions, so that replication resumes.</summary>
     private static Results<Ok<LinkFault>, ProblemResult> HealLink(
         SegmentName from, SegmentName to, ReasonHeader reason, RegionSet regions, [FromServices] IFaultInjector? faults) =>
         SetLink(regions.Require(from.Value), regions.Require(to.Value), cut: false, reason, faults);

@@ -24,10 +24,13 @@ internal static class ClusterEndpoints
             .NeedsNodes(Instead);
     }
 
-    /// <summary>Shows the nodes, who leads, and how many failures the cluster still survives.</summary>
+    /// <summary>Returns the cluster topology: the nodes, the current leader, and how many more node failures the cluster can tolerate.</summary>
     private static Ok<Topology> GetCluster(ITopologySource topology) => TypedResults.Ok(topology.Current);
 
-    /// <summary>Lists the terms that had a leader, newest first, as far as the cluster keeps them; with a range of time, those of that time that the archive has too.</summary>
+    /// <summary>
+    /// Lists the Raft terms that had a leader, newest first. Returns the terms that the cluster retains; with a time range, also the archived terms in that
+    /// range.
+    /// </summary>
     private static async Task<PageAnswer<LeaderTerm>> ListLeaders(PageQuery page, RangeQuery range, Region region, RecordReader archive, CancellationToken cancel)
     {
         var kept = region.Cluster.Peek(state => state.Terms.All().ToList()).ConvertAll(term => LeadersTopic.Of(term, null));
@@ -48,10 +51,10 @@ internal static class ClusterEndpoints
         return page.Answer(terms, term => term, term => Cursor.Of(term.Term), isOfRegions: true, isDown: true);
     }
 
-    /// <summary>Shows what each node believes of leader, term and membership.</summary>
+    /// <summary>Returns each node's local Raft status: its own view of the leader, term and membership.</summary>
     private static Ok<IReadOnlyList<NodeBelief>> GetBeliefs(ITopologySource topology) => TypedResults.Ok(topology.Beliefs());
 
-    /// <summary>Hands leadership to another voter, and answers when it leads.</summary>
+    /// <summary>Transfers Raft leadership to another voter. Returns when that voter has become the leader.</summary>
     private static async Task<Results<Ok<TransferLeadershipResponse>, ProblemResult>> TransferLeadership(
         TransferLeadershipRequest? request, ReasonHeader reason, Leadership leadership, CancellationToken cancel)
     {
@@ -63,7 +66,7 @@ internal static class ClusterEndpoints
         };
     }
 
-    /// <summary>Lets the voter that is furthest ahead, other than the leader, stand for election, and answers when somebody has won.</summary>
+    /// <summary>Triggers a Raft election in which the most up-to-date voter other than the leader is the candidate. Returns when a node has won.</summary>
     private static async Task<Ok<TransferLeadershipResponse>> HoldElection(ReasonHeader reason, Leadership leadership, CancellationToken cancel) =>
         TypedResults.Ok(await leadership.HoldElectionAsync(reason.Value, cancel));
 }

@@ -16,11 +16,14 @@ internal static class HealthEndpoints
         health.MapOperation(HttpMethods.Get, Routes.Ready, GetReady).Produces<HealthReport>(StatusCodes.Status503ServiceUnavailable);
     }
 
-    /// <summary>Says that the process is up.</summary>
+    /// <summary>Liveness probe: reports that the gateway process is running.</summary>
     private static Ok<HealthReport> GetLive(ClusterClient cluster) =>
         TypedResults.Ok(Report(cluster, HealthStatuses.Live, detail: null));
 
-    /// <summary>Says whether requests can be served: a quorum confirms the leader, and this gateway has seen all that is committed.</summary>
+    /// <summary>
+    /// Readiness probe: reports whether the gateway can serve requests. It is ready when a quorum confirms the leader and the gateway has applied all committed
+    /// entries.
+    /// </summary>
     private static async Task<Results<Ok<HealthReport>, JsonHttpResult<HealthReport>>> GetReady(
         ClusterClient cluster, ITopologySource topology, MemoryExhaustion memory, CancellationToken cancel)
     {

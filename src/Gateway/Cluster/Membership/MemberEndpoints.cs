@@ -24,12 +24,12 @@ internal static class MemberEndpoints
         members.MapCommand(HttpMethods.Get, Routes.Consistency, CheckConsistency).WithMetadata(new ActsOnRead());
     }
 
-    /// <summary>Lists the members, and those on their way in or out.</summary>
+    /// <summary>Lists the cluster's members, including nodes that are joining or being removed.</summary>
     private static Ok<Page<MemberView>> ListMembers(Members members) => TypedResults.Ok(new Page<MemberView>(members.List(), null));
 
     /// <summary>
-    /// Adds a node: as a learner at first, as a voter once it has caught up. One that was removed returns in the same way. A member gets the new
-    /// address, though it usually tells of that itself. With <c>dryRun=true</c> only says what that does to the quorum.
+    /// Adds a node to the cluster as a learner, and promotes it to a voter once it has caught up. Also re-adds a removed node, or updates a member's address
+    /// (members usually report a new address themselves). With <c>dryRun=true</c>, only reports the effect on the quorum.
     /// </summary>
     private static async Task<Results<Ok<MemberChange>, Accepted<MemberChange>, Refusal>> AddMember(
         AddMemberRequest request, WriteHeaders headers, DryRunQuery dryRun, Members members, CancellationToken cancel)
@@ -77,7 +77,10 @@ internal static class MemberEndpoints
         return result is CommandResult.Done ? TypedResults.Accepted(Routes.Members, change) : new Refusal(result);
     }
 
-    /// <summary>Removes a node, which stops. It returns only when it is added again. With <c>dryRun=true</c> only says what that does to the quorum.</summary>
+    /// <summary>
+    /// Removes a node from the cluster. The node stops, and cannot rejoin until it is added again. With <c>dryRun=true</c>, only reports the effect on the
+    /// quorum.
+    /// </summary>
     private static async Task<Results<Ok<MemberChange>, Accepted<MemberChange>, Refusal>> RemoveMember(
         SegmentName id, WriteHeaders headers, DryRunQuery dryRun, Members members, CancellationToken cancel)
     {
@@ -106,7 +109,7 @@ internal static class MemberEndpoints
         return await members.RemoveAsync(id.Value, cancel) ? TypedResults.Ok(change) : TypedResults.Accepted(Routes.Members, change);
     }
 
-    /// <summary>Compares the state hash of all nodes at the same entry.</summary>
+    /// <summary>Checks that the replicas are consistent by comparing every node's state hash at the same log index.</summary>
     private static async Task<Ok<ConsistencyReport>> CheckConsistency(ConsistencyCheck check, CancellationToken cancel) =>
         TypedResults.Ok(await check.RunAsync(WriteOptions.None, cancel));
 }

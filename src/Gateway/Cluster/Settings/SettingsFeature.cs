@@ -84,7 +84,10 @@ internal static class SettingsFeature
     public static IServiceCollection AddSettings(this IServiceCollection services) => services
         .AddRoutes(routes => routes.MapOperation(HttpMethods.Get, Routes.Settings, GetSettings).WithTags("Cluster").Needs(AccessAreas.Cluster));
 
-    /// <summary>Shows what this gateway runs with, where each value comes from, and what its cluster has agreed on. Secrets are never shown. The answer needs no quorum.</summary>
+    /// <summary>
+    /// Returns this gateway's effective settings with the source of each value, and the cluster-wide settings. Secret values are omitted. Works without a
+    /// quorum.
+    /// </summary>
     private static Microsoft.AspNetCore.Http.HttpResults.Ok<SettingsView> GetSettings(IConfiguration configuration, ClusterClient cluster)
     {
         var version = typeof(SettingsFeature).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion.Split('+')[0];

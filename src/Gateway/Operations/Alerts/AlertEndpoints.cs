@@ -51,7 +51,7 @@ internal static class AlertEndpoints
         _ => null,
     };
 
-    /// <summary>Lists what fires, then what is pending, the worst first: up to 20 of each rule.</summary>
+    /// <summary>Lists firing alerts, then pending alerts, most severe first. Returns up to 20 alerts per rule.</summary>
     private static Ok<Page<AlertView>> ListAlerts(AlertLedger ledger, AlertKeeper keeper, HealthMonitor health, TimeProvider time, HttpContext context)
     {
         var (now, verdicts) = (time.GetUtcNow(), health.Verdicts.ToLookup(verdict => (verdict.Rule, verdict.Problem.Subject)));
@@ -66,11 +66,11 @@ internal static class AlertEndpoints
         return TypedResults.Ok(new Page<AlertView>([.. alerts], null));
     }
 
-    /// <summary>Lists alerts that were resolved, newest first.</summary>
+    /// <summary>Lists resolved alerts, newest first.</summary>
     private static async Task<Ok<Page<AlertView>>> ListAlertHistory(PageQuery page, RangeQuery range, ArchiveStore archive, Region region, HttpContext context) => TypedResults.Ok(
         await archive.PageAsync<AlertView>(new(RecordKinds.Alert, region.Id, range.From, range.To), page, alert => context.Rights().Sees(alert.Problem), context.RequestAborted));
 
-    /// <summary>Puts the caller's name on an alert that fires: he takes care of it.</summary>
+    /// <summary>Acknowledges a firing alert, recording that the caller is handling it.</summary>
     private static async Task<Execute<AlertView>> AcknowledgeAlert(SegmentName id, ClusterClient cluster, HttpContext context)
     {
         await cluster.ReadAsync(_ => true, context.RequestAborted);
@@ -80,11 +80,11 @@ internal static class AlertEndpoints
         return Execute.Command(AlertLedger.Alerts.Put(name, alert with { View = view }, found.Revision), (CommandResult.Done _) => view);
     }
 
-    /// <summary>Lists the rules behind problems and alerts, the worst first.</summary>
+    /// <summary>Lists the alert rules, most severe first. These rules detect health problems and raise alerts.</summary>
     private static Ok<Page<AlertRuleView>> ListAlertRules(ClusterClient cluster, HttpContext context) =>
         TypedResults.Ok(new Page<AlertRuleView>([.. RuleBook.Read(cluster).Where(rule => rule.Kind != ProblemKinds.Custom || context.Rights().SeesProblem(rule.Kind, null)).Select(ViewOf)], null));
 
-    /// <summary>Writes a rule over a series, or tunes one that is built in.</summary>
+    /// <summary>Creates or replaces an alert rule on a metric, or adjusts a built-in rule.</summary>
     private static Execute<AlertRuleView> PutAlertRule(SegmentName name, PutAlertRuleRequest request, SeriesSampler sampler)
     {
         Names.RequireText("advice", request.Advice ?? "", Names.MaxBytes);
@@ -101,10 +101,10 @@ internal static class AlertEndpoints
         return Execute.Command(RuleBook.Written.Put(name.Value, request), (CommandResult.Done _) => ViewOf(rule));
     }
 
-    /// <summary>Deletes a rule; one that is built in becomes what it was at first.</summary>
+    /// <summary>Deletes a custom alert rule, or resets a built-in rule to its defaults.</summary>
     private static Execute<DeletedResponse> DeleteAlertRule(SegmentName name, ClusterClient cluster) => Delete(RuleBook.Written, name.Value, cluster);
 
-    /// <summary>Lists what nobody is told of for now.</summary>
+    /// <summary>Lists the active silences, which suppress alert notifications.</summary>
     private static Ok<Page<SilenceView>> ListSilences(ClusterClient cluster, TimeProvider time, HttpContext context)
     {
         var silences = from silence in AlertLedger.Silences.Read(cluster).Values.Select(silence => silence.Value)
@@ -115,7 +115,10 @@ internal static class AlertEndpoints
         return TypedResults.Ok(new Page<SilenceView>([.. silences], null));
     }
 
-    /// <summary>Has nobody told of what a rule finds, for a while. What still fires then is told. It replaces a silence of the same rule and subject.</summary>
+    /// <summary>
+    /// Silences notifications for an alert rule for a given time. Alerts that are still firing when the silence expires are sent then. Replaces any silence
+    /// with the same rule and subject.
+    /// </summary>
     private static Execute<SilenceView> Silence(SilenceRequest request, ClusterClient cluster, TimeProvider time, HttpContext context)
     {
         Durations.Require("forMs", request.ForMs, 1000, 30 * DayMs);
@@ -126,13 +129,13 @@ internal static class AlertEndpoints
         return Execute.Command(AlertLedger.Silences.Put(silence.Id, silence), (CommandResult.Done _) => silence);
     }
 
-    /// <summary>Ends a silence.</summary>
+    /// <summary>Deletes a silence, so that notifications for its alerts resume.</summary>
     private static Execute<DeletedResponse> DeleteSilence(SegmentName id, ClusterClient cluster) => Delete(AlertLedger.Silences, id.Value, cluster);
 
-    /// <summary>Lists who is told, and how sending went at this gateway.</summary>
+    /// <summary>Lists the alert notification channels, with the result of this gateway's last delivery to each.</summary>
     private static Ok<Page<AlertChannelView>> ListAlertChannels(AlertChannels channels) => TypedResults.Ok(new Page<AlertChannelView>([.. channels.All.Select(channel => channel.View)], null));
 
-    /// <summary>Sends a message that says it is a test. The answer has the failure, if there was one.</summary>
+    /// <summary>Sends a test notification to an alert channel. If delivery fails, the response contains the error.</summary>
     private static async Task<Results<Ok<AlertChannelView>, ProblemResult>> TestAlertChannel(SegmentName name, AlertChannels channels, Region region, TimeProvider time, HttpContext context)
     {
         if (channels.All.FirstOrDefault(channel => channel.View.Name == name.Value) is not { } channel)

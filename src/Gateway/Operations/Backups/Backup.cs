@@ -20,7 +20,8 @@ internal static class Backup
     public static readonly SharedRecords<Stamp> Last = new("backup");
 
     /// <summary>
-    /// Streams a consistent snapshot of the whole state, as of a moment after the request came. With <c>blobs=true</c> it is an archive that has their content as well.
+    /// Downloads a backup: a consistent snapshot of the entire replicated state, taken after the request arrives. With <c>blobs=true</c>, returns an archive
+    /// file that also includes blob content.
     /// </summary>
     public static async Task<IResult> GetBackup(BlobsQuery blobs, ClusterClient cluster, RegionBlobs region, ChunkBuffers buffers, TimeProvider time, HttpResponse answer, CancellationToken cancel)
     {

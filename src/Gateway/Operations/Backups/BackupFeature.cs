@@ -13,7 +13,8 @@ internal static class BackupFeature
     });
 
     /// <summary>
-    /// Asks whether a backup, named by its SHA-256, may be restored beside this cluster. The audit notes it, and it can be made to need a second person. <c>quorate restore</c> asks, and then does it.
+    /// Authorizes restoring a backup, identified by its SHA-256, alongside this cluster. The request is audited and can be configured to require approval. It
+    /// restores nothing itself: <c>quorate restore</c> calls it before restoring.
     /// </summary>
     private static NoContent Restore(SegmentName backup, RestoreRequest request)
     {

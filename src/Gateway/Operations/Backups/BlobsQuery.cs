@@ -18,6 +18,7 @@ internal sealed record BlobsQuery(bool Value) : IBindable<BlobsQuery>
 
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter)
     {
-        yield return new ParameterDoc(Field, ParameterLocation.Query, "true: an archive with the content of blobs as well. Default false.") { Type = JsonSchemaType.Boolean };
+        yield return new ParameterDoc(Field, ParameterLocation.Query,
+            "If true, returns an archive file that also includes blob content. Default false.") { Type = JsonSchemaType.Boolean };
     }
 }

@@ -17,7 +17,7 @@ internal static class HealthFeature
         .AddTopic(_ => new ValueTopic<ProblemsView>(Topics.Problems, ProblemsView.None))
         .AddInstruments<ProblemMeter>();
 
-    /// <summary>Lists what an operator has to do something about, the worst first. The answer needs no quorum.</summary>
+    /// <summary>Lists the health problems that need an operator's attention, most severe first. Works without a quorum.</summary>
     private static Ok<ProblemsView> ListProblems(HealthMonitor monitor, HttpContext context) => TypedResults.Ok(context.Rights().Narrow(monitor.Current));
 
     private sealed class ProblemMeter(HealthMonitor monitor) : IInstruments

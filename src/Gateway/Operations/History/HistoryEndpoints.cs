@@ -53,19 +53,22 @@ internal static class HistoryEndpoints
         history.MapOperation(HttpMethods.Get, Routes.Annotations, ListAnnotations, Reading);
         history.MapOperation(HttpMethods.Post, Routes.Annotations, Annotate, ApiProblems.InvalidArgument, ApiProblems.Overloaded).NeedsPartOf(AccessAreas.Events).WithMetadata(new ChangesBesideTheLog());
         history.MapOperation(HttpMethods.Get, Routes.Past, GetPast, [.. Reading, NotArchived])
-            .WithMetadata(new ParameterDoc("at", ParameterLocation.Query, "The moment, such as 2026-05-01T12:30:00Z; default now."));
+            .WithMetadata(new ParameterDoc("at", ParameterLocation.Query, "The point in time to view, such as 2026-05-01T12:30:00Z. Default: now."));
         history.MapOperation(HttpMethods.Get, Routes.ArchiveExport, ExportArchive, Reading).Exports()
             .WithMetadata(new ParameterDoc("list", ParameterLocation.Query, $"{ClosedSet.Describe(Exported)}; default `{RecordKinds.Change}`."));
     }
 
-    /// <summary>Says which database keeps the history, and since when it lacks what this gateway recorded.</summary>
+    /// <summary>Returns the status of the archive (the history database): its type, and since when this gateway has been unable to write to it.</summary>
     private static Ok<ArchiveStatus> GetArchive(ArchiveWriter writer) => TypedResults.Ok(writer.Status);
 
-    /// <summary>Reads measurements over any range, by default the last hour. The resolution follows from the width, and from what is still kept of that time.</summary>
+    /// <summary>
+    /// Returns a metric's time series for a time range, by default the last hour. The resolution depends on <c>width</c> and on the data retained for that
+    /// range.
+    /// </summary>
     private static async Task<Ok<SeriesView>> GetSeries(SeriesQuery query, ArchiveStore archive, Region region, TimeProvider time, HttpContext context) =>
         TypedResults.Ok(await archive.ReadAsync((database, cancel) => query.ReadAsync(database, region.Id, context.Rights(), time.GetUtcNow(), cancel), context.RequestAborted));
 
-    /// <summary>The same measurements as a file, a point in each row.</summary>
+    /// <summary>Exports a metric's time series as a file with one data point per row.</summary>
     private static async Task<IResult> ExportSeries(SeriesQuery query, ArchiveStore archive, Region region, TimeProvider time, HttpContext context)
     {
         var rows = from line in (await GetSeries(query, archive, region, time, context)).Value!.Lines
@@ -74,15 +77,18 @@ internal static class HistoryEndpoints
         return Export.Of(context, "series", rows.ToAsyncEnumerable());
     }
 
-    /// <summary>Lists what changed, newest first: events, members, settings, keys, queues, alerts and acts of the audit. A page may be short and yet have a cursor.</summary>
+    /// <summary>
+    /// Lists recent changes, newest first: events, members, settings, keys, queues, alerts and audited actions. A short page is not necessarily the last:
+    /// continue while there is a cursor.
+    /// </summary>
     private static async Task<Ok<Page<EventView>>> ListChanges(PageQuery page, TimelineQuery query, ArchiveStore archive, Region region, HttpContext context) => TypedResults.Ok(
         await archive.PageAsync<EventView>(new(RecordKinds.Change, region.Id, query.From, query.To), page, change => query.Matches(change) && context.Rights().Sees(change), context.RequestAborted));
 
-    /// <summary>Lists the marks across charts, newest first: elections, annotations, stopped nodes, cut links, alerts, and gaps of the archive.</summary>
+    /// <summary>Lists chart annotations, newest first: elections, user annotations, stopped nodes, cut links, alerts, and gaps in the archive.</summary>
     private static async Task<Ok<Page<EventView>>> ListAnnotations(PageQuery page, RangeQuery range, ArchiveStore archive, Region region, HttpContext context) => TypedResults.Ok(
         await archive.PageAsync<EventView>(new(RecordKinds.Mark, region.Id, range.From, range.To), page, context.Rights().Sees, context.RequestAborted));
 
-    /// <summary>Puts a mark across all charts, such as for a deployment.</summary>
+    /// <summary>Adds an annotation to all charts, for example to mark a deployment.</summary>
     private static Ok<EventView> Annotate(AnnotateRequest request, ChangeFeed feed, TimelineStore timeline, TimeProvider time, HttpContext context)
     {
         var (text, now) = (request.Text ?? "", time.GetUtcNow());
@@ -102,7 +108,7 @@ internal static class HistoryEndpoints
         return TypedResults.Ok(new EventView(at.ToUnixTimeMilliseconds(), at, notice.Topic, notice.Severity, text, text, notice.Who));
     }
 
-    /// <summary>Shows topology, locks, queues and open conflicts as they were in a minute of the past.</summary>
+    /// <summary>Returns a point-in-time view of the topology, locks, queues and open conflicts at a given minute in the past.</summary>
     private static async Task<Results<Ok<PastView>, ProblemResult>> GetPast(ArchiveStore archive, Region region, TimeProvider time, HttpContext context)
     {
         var at = QueryFilters.Time(context, "at") ?? time.GetUtcNow();
@@ -111,7 +117,9 @@ internal static class HistoryEndpoints
             : new ProblemResult(NotArchived, "No gateway recorded the two minutes before that moment, or they are not kept any more.");
     }
 
-    /// <summary>One of the archive's lists over any range as a file, oldest first, as far as the caller may read it.</summary>
+    /// <summary>
+    /// Exports one list from the archive (the history database) for a time range as a file, oldest first. Includes only entries that the caller may read.
+    /// </summary>
     private static IResult ExportArchive(RangeQuery range, ArchiveStore archive, Region region, HttpContext context)
     {
         var (kind, rights) = (QueryFilters.Word(context, "list", Exported) ?? RecordKinds.Change, context.Rights());

@@ -36,9 +36,10 @@ internal sealed record SeriesQuery(SeriesSelector Selector, DateTimeOffset From,
 
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter) =>
     [
-        new("query", ParameterLocation.Query, """Required: a name of `/metrics`, perhaps with labels, such as `quorate_queue_messages{state="ready"}`."""),
+        new("query", ParameterLocation.Query, """Required: a metric from `/metrics`, optionally with labels: `quorate_queue_messages{state="ready"}`."""),
         .. QueryFilters.TimeDocs,
-        new("width", ParameterLocation.Query, "About the most points that a line is to have; default 300.") { Type = JsonSchemaType.Integer, Minimum = 1, Maximum = MaxWidth },
+        new("width", ParameterLocation.Query,
+            "Approximate maximum number of points per series. Default 300.") { Type = JsonSchemaType.Integer, Minimum = 1, Maximum = MaxWidth },
     ];
 
     public async Task<SeriesView> ReadAsync(ArchiveDatabase database, string region, Rights rights, DateTimeOffset now, CancellationToken cancel)

@@ -11,8 +11,9 @@ internal static class SystemEndpoints
 {
     private const int MaxSystems = 64;
 
-    private static readonly ParameterDoc SystemDoc = new("system", ParameterLocation.Query, "Only the rows of this system; `quorate` is the cluster itself.");
-    private static readonly ParameterDoc IdDoc = new("id", ParameterLocation.Query, "Only the row with this id.");
+    private static readonly ParameterDoc SystemDoc = new("system", ParameterLocation.Query,
+        "Returns only rows of this system. Use `quorate` for the cluster itself.");
+    private static readonly ParameterDoc IdDoc = new("id", ParameterLocation.Query, "Returns only the row with this id.");
 
     public static void Map(IEndpointRouteBuilder routes)
     {
@@ -31,34 +32,39 @@ internal static class SystemEndpoints
         kept.MapCommand(HttpMethods.Delete, Routes.Systems + "/{name}", DeleteSystem);
     }
 
-    /// <summary>Lists the cluster itself and the Redis, Kafka and etcd beside it, with the age of their readings and what could not be read.</summary>
+    /// <summary>
+    /// Lists the monitored systems: this cluster and the external Redis, Kafka and etcd systems. Includes the age of each system's data and what could not be
+    /// read.
+    /// </summary>
     private static Ok<Page<SystemView>> ListSystems(SystemSet systems, HttpContext context) => TypedResults.Ok(context.Rights().Narrow(systems.Views));
 
-    /// <summary>Shows how well one system is known.</summary>
+    /// <summary>Returns the monitoring status of one system: the age of its data and what could not be read.</summary>
     private static Ok<SystemView> GetSystem(SegmentName name, SystemSet systems) => TypedResults.Ok(systems.Require(name.Value).View);
 
-    /// <summary>Lists, over all systems, brokers, servers and members.</summary>
+    /// <summary>Lists the brokers, servers and members of all monitored systems.</summary>
     private static Task<PageAnswer<SystemMember>> ListSystemMembers(TableQuery<SystemMember, SystemsTable<SystemMember>> query, SystemSet systems, HttpContext context) => ListAsync(query, systems, context);
 
-    /// <summary>Lists, over all systems, who leads each partition, shard or cluster, with the copies in sync.</summary>
+    /// <summary>Lists the leader and in-sync replicas of each partition, shard or cluster in all monitored systems.</summary>
     private static Task<PageAnswer<SystemLeader>> ListSystemLeaders(TableQuery<SystemLeader, SystemsTable<SystemLeader>> query, SystemSet systems, HttpContext context) => ListAsync(query, systems, context);
 
-    /// <summary>Lists, over all systems, locks with holder, time left and waiters.</summary>
+    /// <summary>Lists the locks in all monitored systems, with their holders, remaining time and waiters.</summary>
     private static Task<PageAnswer<SystemLock>> ListSystemLocks(TableQuery<SystemLock, SystemsTable<SystemLock>> query, SystemSet systems, HttpContext context) => ListAsync(query, systems, context);
 
-    /// <summary>Lists, over all systems, topics, streams, lists and queues with depth and oldest message.</summary>
+    /// <summary>Lists the topics, streams, lists and queues in all monitored systems, with their depth and oldest message.</summary>
     private static Task<PageAnswer<SystemQueue>> ListSystemQueues(TableQuery<SystemQueue, SystemsTable<SystemQueue>> query, SystemSet systems, HttpContext context) => ListAsync(query, systems, context);
 
-    /// <summary>Lists, over all systems, how far consumer groups and replicas are behind, with a verdict.</summary>
+    /// <summary>Lists the lag and status of consumer groups and replicas in all monitored systems.</summary>
     private static Task<PageAnswer<SystemLag>> ListSystemLag(TableQuery<SystemLag, SystemsTable<SystemLag>> query, SystemSet systems, HttpContext context) => ListAsync(query, systems, context);
 
-    /// <summary>Lists, over all systems, two primaries, locks with two owners, corrupt members and open conflicts.</summary>
+    /// <summary>Lists conflicts in all monitored systems: duplicate primaries, locks with two owners, corrupt members and open document conflicts.</summary>
     private static Task<PageAnswer<SystemConflict>> ListSystemConflicts(TableQuery<SystemConflict, SystemsTable<SystemConflict>> query, SystemSet systems, HttpContext context) => ListAsync(query, systems, context);
 
-    /// <summary>Reads a system once and says what was found and what was denied. Nothing is kept.</summary>
+    /// <summary>Tests a connection to an external system without saving it. Reports what the gateway could read and which requests were denied.</summary>
     private static async Task<Ok<SystemView>> TestSystem(PutSystemRequest request) => TypedResults.Ok(await TestAsync("test", request));
 
-    /// <summary>Tests a system and keeps it, encrypted, for every gateway of the cluster.</summary>
+    /// <summary>
+    /// Adds or updates an external system to monitor. Tests the connection, then stores the connection string, encrypted, for all gateways of the cluster.
+    /// </summary>
     private static async Task<Execute<SystemView>> PutSystem(SegmentName name, PutSystemRequest request, SystemSet systems)
     {
         RequireKept(name.Value, systems);
@@ -71,7 +77,7 @@ internal static class SystemEndpoints
         return tested.ReadAt is null ? throw SystemProblems.Of(tested.Gaps[0]) : Keep(name.Value, systems.Protector.Protect(request.ConnectionString), systems, tested);
     }
 
-    /// <summary>Forgets a system that was added over the API. Nothing changes in the system itself.</summary>
+    /// <summary>Stops monitoring an external system that was added through the API. The external system itself is not changed.</summary>
     private static Execute<DeletedResponse> DeleteSystem(SegmentName name, SystemSet systems)
     {
         RequireKept(name.Value, systems);

@@ -20,9 +20,10 @@ internal static class SystemUseEndpoints
 
     private static readonly object[] LookDocs =
     [
-        new ParameterDoc("position", ParameterLocation.Query, "Where to begin: `next` of the answer before, an offset, `partition:offset`, the id of a stream's entry, or an index."),
-        new ParameterDoc("from", ParameterLocation.Query, "Begins with the first message at this time or later, such as 2026-05-01T12:30:00Z."),
-        new ParameterDoc("text", ParameterLocation.Query, "Only entries in which this text occurs, in capitals or not."),
+        new ParameterDoc("position", ParameterLocation.Query,
+            "Start position: `next` from the previous response, an offset, `partition:offset`, a stream entry id, or an index."),
+        new ParameterDoc("from", ParameterLocation.Query, "Starts at the first message at or after this time, such as 2026-05-01T12:30:00Z."),
+        new ParameterDoc("text", ParameterLocation.Query, "Returns only entries that contain this string (case-insensitive)."),
         PageQuery.Describe(null!).First(),
         new ActsOnRead(),
     ];
@@ -40,28 +41,31 @@ internal static class SystemUseEndpoints
     }
 
     /// <summary>
-    /// Reads messages of a topic, stream or list without consuming or committing anything: the newest, or from a position or a time on, or those with a text. One request
-    /// reads 5,000 messages or 4 MiB at most, and says where to go on.
+    /// Browses a topic, stream or list in an external system without consuming messages or committing offsets. Returns the newest messages, those from a
+    /// position or time, or those containing a string. Each request scans at most 5,000 messages or 4 MiB, and returns the position to continue from.
     /// </summary>
     private static Task<Ok<SystemEntries>> ListSystemMessages(SegmentName name, SegmentName queue, SystemSet systems, HttpContext context) => LookAsync(systems.Require(name.Value), Inspection.Messages, queue, context);
 
-    /// <summary>Reads a key of Redis by its type, a large one in parts.</summary>
+    /// <summary>Reads a key from an external Redis system according to its data type. Large values are paginated.</summary>
     private static Task<Ok<SystemEntries>> GetSystemKey(SegmentName name, SegmentName key, SystemSet systems, HttpContext context) => LookAsync(systems.Require(name.Value), Inspection.Keys, key, context);
 
-    /// <summary>Reads the slow log of a server of Redis.</summary>
+    /// <summary>Returns the slow log of a monitored Redis server.</summary>
     private static Task<Ok<SystemEntries>> ListSlowCommands(SegmentName name, SegmentName member, SystemSet systems, HttpContext context) => LookAsync(systems.Require(name.Value), Inspection.SlowLog, member, context);
 
-    /// <summary>Lists who is connected to a server of Redis.</summary>
+    /// <summary>Lists the clients connected to a monitored Redis server.</summary>
     private static Task<Ok<SystemEntries>> ListSystemClients(SegmentName name, SegmentName member, SystemSet systems, HttpContext context) => LookAsync(systems.Require(name.Value), Inspection.Clients, member, context);
 
     /// <summary>
-    /// Says what an action would change: `reset-offsets` of a group, `release-lock`, `replay` or `publish` of a topic, stream or list, `failover` of a name at Sentinel.
-    /// The system's connection string must allow it.
+    /// Previews the changes that an action would make in an external system. Actions: <c>reset-offsets</c> (consumer group), <c>release-lock</c>, <c>replay</c>
+    /// or <c>publish</c> (topic, stream or list), and <c>failover</c> (Sentinel master name). The system's connection string must allow the action.
     /// </summary>
     private static Task<Ok<SystemPreview>> PreviewSystemAction(SegmentName name, SegmentName action, SegmentName target, SystemActionRequest request, SystemSet systems, HttpContext context) =>
         PlanAsync(systems.Require(name.Value), action.Value, target.Value, request with { Preview = null }, context);
 
-    /// <summary>Carries out what was previewed, if what the preview saw is still so, and answers what was changed. It needs a reason, and stands in the audit.</summary>
+    /// <summary>
+    /// Executes a previewed action in an external system and returns the changes. Fails if the previewed state has changed. Requires an <c>X-Reason</c> header,
+    /// and is recorded in the audit log.
+    /// </summary>
     private static Task<Ok<SystemPreview>> ActOnSystem(
         SegmentName name, SegmentName action, SegmentName target, SystemActionRequest request, ReasonHeader reason, SystemSet systems, HttpContext context)
     {

@@ -15,7 +15,7 @@ internal static class TimelineFeature
         .AddHostedService(provider => provider.GetRequiredService<TimelineStore>())
         .AddRoutes(routes => routes.MapOperation(HttpMethods.Get, Routes.Timeline, GetTimeline, ApiProblems.InvalidArgument).WithTags("Cluster").Needs(AccessAreas.Cluster));
 
-    /// <summary>Lists what happened, newest first: the last 10,000 entries that this gateway knows of. The answer needs no quorum.</summary>
+    /// <summary>Lists the cluster's event timeline, newest first, from the last 10,000 entries known to this gateway. Works without a quorum.</summary>
     private static Ok<TimelineView> GetTimeline(PageQuery page, TimelineQuery query, TimelineStore timeline, TimeProvider time, HttpContext context)
     {
         var all = timeline.All().Where(context.Rights().Sees).ToList();

@@ -29,11 +29,13 @@ internal sealed record TimelineQuery(
 
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter) =>
     [
-        new ParameterDoc(KindField, ParameterLocation.Query, "Only what is about this kind of thing: the second part of the topic, such as lock or node."),
-        new ParameterDoc(SeverityField, ParameterLocation.Query, $"{ClosedSet.Describe(Severities)}: only what is as bad, or worse."),
-        new ParameterDoc(ObjectField, ParameterLocation.Query, "Only what is about the thing of exactly this name."),
-        new ParameterDoc(WhoField, ParameterLocation.Query, "Only what somebody did, or what happened to him, in whose name this text occurs, in capitals or not."),
-        new ParameterDoc(SearchField, ParameterLocation.Query, "Only entries in whose message, object or person this text occurs, in capitals or not."),
+        new ParameterDoc(KindField, ParameterLocation.Query,
+            "Returns only entries about this kind of object: the second segment of the topic, such as `lock` or `node`."),
+        new ParameterDoc(SeverityField, ParameterLocation.Query, $"{ClosedSet.Describe(Severities)}: the minimum severity to return."),
+        new ParameterDoc(ObjectField, ParameterLocation.Query, "Returns only entries about the object with exactly this name."),
+        new ParameterDoc(WhoField, ParameterLocation.Query,
+            "Returns only entries whose actor or affected client has a name that contains this string (case-insensitive)."),
+        new ParameterDoc(SearchField, ParameterLocation.Query, "Returns only entries whose message, object or actor contains this string (case-insensitive)."),
         .. QueryFilters.TimeDocs,
     ];
 

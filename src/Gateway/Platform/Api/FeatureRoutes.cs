@@ -67,5 +67,6 @@ internal static class FeatureRoutesExtensions
 
     /// <summary>Describes the <c>ETag</c> of an answer that is the revision of a key.</summary>
     public static RouteHandlerBuilder AnswersWithETag(this RouteHandlerBuilder endpoint) =>
-        endpoint.WithMetadata(new ResponseHeaderDoc(HeaderNames.ETag, "The revision in quotes; send it as If-Match to change just this one."));
+        endpoint.WithMetadata(new ResponseHeaderDoc(HeaderNames.ETag,
+            "The revision in quotes. Send it as If-Match to make a write conditional on this revision."));
 }

@@ -23,8 +23,8 @@ internal sealed class Heartbeat(RequestDelegate next, TimeProvider time)
     private static readonly ParameterDoc Doc = new(
         Prefer,
         ParameterLocation.Header,
-        $"`{Preference}`: while the request waits, a space is sent every {SignsOfLife.Interval.TotalSeconds} seconds, so that no proxy cuts it off. "
-        + "The status is 200 from the first one on, and a problem says by its `status` what it would have been.");
+        $"`{Preference}`: while the request waits, the gateway sends a space every {SignsOfLife.Interval.TotalSeconds} seconds to prevent proxy timeouts. "
+        + "After the first space the HTTP status is always 200; an error body carries the actual status in `status`.");
 
     /// <summary>Describes the header where it is of use: where the body says how long to wait.</summary>
     public static void Describe(IEndpointConventionBuilder endpoints) => endpoints.Finally(endpoint =>

@@ -20,8 +20,10 @@ internal sealed record ResumePoint(long? Version) : IBindable<ResumePoint>
 
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter)
     {
-        yield return new ParameterDoc(Field, ParameterLocation.Query, "The id of the last event seen; absent: begin with how things are.") { Type = JsonSchemaType.Integer, Minimum = 0 };
-        yield return new ParameterDoc(Header, ParameterLocation.Header, "The same, as browsers send it when they connect again. It counts more than 'after'.") { Type = JsonSchemaType.Integer, Minimum = 0 };
+        yield return new ParameterDoc(Field, ParameterLocation.Query,
+            "The id of the last event received, to resume after it. Omit it to start with the current state.") { Type = JsonSchemaType.Integer, Minimum = 0 };
+        yield return new ParameterDoc(Header, ParameterLocation.Header,
+            "The id of the last event received, as browsers send it when reconnecting. Overrides `after`.") { Type = JsonSchemaType.Integer, Minimum = 0 };
     }
 
     private static long Read(string field, string text) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var version)

@@ -12,7 +12,7 @@ internal static class WatchEndpoints
     private const string Everything = "#";
 
     private static readonly ParameterDoc PatternDoc = new(
-        Pattern, ParameterLocation.Query, "Only topics that match: * stands for one segment, # or ** at the end for the rest. Default #.");
+        Pattern, ParameterLocation.Query, "Topic filter. `*` matches one segment; a trailing `#` or `**` matches all remaining segments. Default `#`.");
 
     public static void Map(IEndpointRouteBuilder routes)
     {
@@ -23,12 +23,12 @@ internal static class WatchEndpoints
         watches.MapOperation(HttpMethods.Get, Routes.WatchCluster, WatchCluster, ApiProblems.InvalidArgument).WithMetadata(new LivePayloadDoc(typeof(Topology)));
     }
 
-    /// <summary>Follows the keys with a prefix: what they hold, then every single change in order.</summary>
+    /// <summary>Watches the keys with a prefix. Streams their current values, then every change in order, as server-sent events.</summary>
     private static EventStream<LiveMessage> WatchKeys(PrefixQuery prefix, ResumePoint after, LiveFeed feed, HttpContext context) => prefix.Parts is [var only]
         ? Follow(context, feed, Topics.KvWatch + only, after)
         : throw new InvalidArgumentException(PrefixQuery.Field, $"A watch follows one prefix: '{PrefixQuery.Field}' must begin with one of {string.Join(", ", prefix.Parts)}.");
 
-    /// <summary>Follows published events: the newest, then each that is published, in order.</summary>
+    /// <summary>Watches the event bus. Streams the most recent events, then each new event in order, as server-sent events.</summary>
     private static EventStream<LiveMessage> WatchEvents(HttpRequest request, ResumePoint after, LiveFeed feed, LiveTopics topics, HttpContext context)
     {
         var pattern = request.Query[Pattern].ToString();
@@ -36,10 +36,10 @@ internal static class WatchEndpoints
         return topics.Exists(topic) ? Follow(context, feed, topic, after) : throw new InvalidArgumentException(Pattern, $"'{Pattern}' must be a pattern of topics, as in order.*.eu or order.#, but is '{pattern}'.");
     }
 
-    /// <summary>Follows all locks: who holds and waits, then those that changed.</summary>
+    /// <summary>Watches all locks. Streams the current holders and waiters, then each lock that changes, as server-sent events.</summary>
     private static EventStream<LiveMessage> WatchLocks(ResumePoint after, LiveFeed feed, HttpContext context) => Follow(context, feed, Topics.Locks, after);
 
-    /// <summary>Follows the nodes and who leads, whole each time.</summary>
+    /// <summary>Watches the cluster's nodes and leader. Streams the complete topology with each update, as server-sent events.</summary>
     private static EventStream<LiveMessage> WatchCluster(ResumePoint after, LiveFeed feed, HttpContext context) => Follow(context, feed, Topics.Topology, after);
 
     private static EventStream<LiveMessage> Follow(HttpContext context, LiveFeed feed, string topic, ResumePoint after) => new(

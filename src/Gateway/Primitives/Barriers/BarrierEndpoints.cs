@@ -35,19 +35,24 @@ internal static class BarrierEndpoints
         named.MapCommand(HttpMethods.Post, "/break", BreakBarrier, NotFound);
     }
 
-    /// <summary>Lists the barriers at which somebody is, by name.</summary>
+    /// <summary>Lists the barriers that have parties waiting or inside, ordered by name.</summary>
     private static Query<Page<BarrierView>> ListBarriers(TableQuery<BarrierState, BarriersTable> query) =>
         query.Answer((state, prefix, after) => state.Barriers.Range(prefix, after), ViewOf);
 
-    /// <summary>Shows who waits at a barrier, who is inside, and how many are missing.</summary>
+    /// <summary>Returns a barrier's waiting parties, the parties inside, and the number still missing.</summary>
     private static Query<BarrierView> GetBarrier(SegmentName name) => Query.Of(state => state.Barriers.Get(name.Value), ViewOf, new BarrierResult.NotThere());
 
-    /// <summary>Waits until all parties have entered; then they go on together. Closing the connection withdraws a party that waits, and one that is told to go on stays inside.</summary>
+    /// <summary>
+    /// Enters a barrier and waits until all parties have entered, then releases them together. Closing the connection removes a waiting party; a party that has
+    /// already been released stays inside.
+    /// </summary>
     private static Execute<EnterBarrierResponse> EnterBarrier(SegmentName name, EnterBarrierRequest request) => Execute.Command(
         ToCommand(name.Value, request),
         (BarrierResult.Opened opened) => new EnterBarrierResponse(name.Value, request.Party, request.Parties, opened.Generation));
 
-    /// <summary>Leaves a barrier, and waits for the others of the round to leave too if asked to. Before the barrier has opened, it is the party's way to give up.</summary>
+    /// <summary>
+    /// Leaves a barrier, and optionally waits for the other parties of the round to leave. If the barrier has not opened yet, cancels the party's wait.
+    /// </summary>
     private static Execute<LeaveBarrierResponse> LeaveBarrier(SegmentName name, LeaveBarrierRequest request, ChangeFeed feed)
     {
         var command = new BarrierLeave(name.Value, Names.Require("party", request.Party));
@@ -63,10 +68,10 @@ internal static class BarrierEndpoints
             (BarrierResult.Left left, LeaseCalendar _) => new LeaveBarrierResponse(name.Value, request.Party, left.Generation, left.Inside));
     }
 
-    /// <summary>Tells everybody who waits that the barrier will not open. It can be used again at once.</summary>
+    /// <summary>Breaks a barrier: notifies all waiting parties that it will not open. The barrier can be reused immediately.</summary>
     private static Execute<BreakBarrierResponse> BreakBarrier(SegmentName name) => Break(name.Value, delete: false);
 
-    /// <summary>Breaks a barrier and forgets who is inside: whoever waits for them to leave goes on.</summary>
+    /// <summary>Deletes a barrier: breaks it and removes the parties inside. Requests that are waiting for those parties to leave return.</summary>
     private static Execute<BreakBarrierResponse> DeleteBarrier(SegmentName name) => Break(name.Value, delete: true);
 
     private static Execute<BreakBarrierResponse> Break(string name, bool delete) =>

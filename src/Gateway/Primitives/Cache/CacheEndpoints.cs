@@ -16,14 +16,17 @@ internal static class CacheEndpoints
         cache.MapCommand(HttpMethods.Delete, Routes.Cache + "/{key}", DeleteCached, ApiProblems.RevisionMismatch);
     }
 
-    /// <summary>Tells how the cache does: hits by layer and by prefix, what the layers hold, and how it stands with Redis.</summary>
+    /// <summary>Returns cache statistics: hits by layer and key prefix, the size of each layer, and the status of Redis.</summary>
     private static Ok<CacheStats> GetCacheStats(CacheService cache, HttpContext context) => TypedResults.Ok(context.Rights().Narrow(cache.Stats()));
 
-    /// <summary>Reads a value: from this gateway's memory, the cluster, or Redis.</summary>
+    /// <summary>Reads a cached value from the first layer that has it: this gateway's memory, the cluster, or Redis.</summary>
     private static async Task<Results<CacheResult, ProblemResult>> GetCached(SegmentName key, FreshHeader fresh, CacheService cache, CancellationToken cancel) =>
         await cache.GetAsync(key.Value, fresh.Value, cancel) is { } hit ? new CacheResult(hit, cache.Calendar) : CacheProblems.Miss;
 
-    /// <summary>Writes a value, if need be only when the key has an expected revision: to the cluster, which takes former values out of every gateway's memory, then to Redis.</summary>
+    /// <summary>
+    /// Writes a cache value, optionally only if the key has an expected revision. The write goes to the cluster, which invalidates every gateway's in-memory
+    /// copy, and then to Redis.
+    /// </summary>
     private static Execute<PutCacheResponse> PutCached(SegmentName key, PutKeyBody body, Precondition precondition, CacheService cache)
     {
         if (body.Value.Length > CacheTable.MaxValueBytes)
@@ -43,7 +46,9 @@ internal static class CacheEndpoints
             written => KeyResult.ETag(written.Revision));
     }
 
-    /// <summary>Takes a key out of the cache, in every layer and at every gateway. A key that is not there is no error, unless a revision is expected.</summary>
+    /// <summary>
+    /// Deletes a cache key from every layer and every gateway. Deleting a missing key succeeds unless the request specifies an expected revision.
+    /// </summary>
     private static Execute<DeleteCacheResponse> DeleteCached(SegmentName key, Precondition precondition, CacheService cache) => Execute.By(
         (_, headers, context) => cache.DeleteAsync(new CacheDelete(key.Value) { Expected = precondition.Expected }, headers.Options, context.RequestAborted),
         (CommandResult.CacheDeleted deleted, LeaseCalendar _) => new DeleteCacheResponse(key.Value, deleted.Revision, deleted.Existed));

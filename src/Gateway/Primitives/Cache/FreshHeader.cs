@@ -18,6 +18,6 @@ internal sealed record FreshHeader(bool Value) : IBindable<FreshHeader>
         yield return new ParameterDoc(
             HeaderNames.CacheControl,
             ParameterLocation.Header,
-            $"`{NoCache}`: the answer sees every write acknowledged before. Without it, it may be as old as Cache:StalenessMs.");
+            $"`{NoCache}`: the read reflects every previously acknowledged write. Otherwise it may be stale by up to Cache:StalenessMs.");
     }
 }

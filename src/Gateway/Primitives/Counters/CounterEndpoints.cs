@@ -28,23 +28,23 @@ internal static class CounterEndpoints
         counters.MapCommand(HttpMethods.Delete, "/{name}", DeleteCounter, ApiProblems.RevisionMismatch);
     }
 
-    /// <summary>Lists counters by name.</summary>
+    /// <summary>Lists counters, ordered by name.</summary>
     private static Query<Page<CounterView>> ListCounters(TableQuery<Counter, CountersTable> query) =>
         query.Answer((state, prefix, after) => state.Counters.Range(prefix, after), ViewOf);
 
-    /// <summary>Reads a counter. One that does not exist has the value 0 and the revision 0.</summary>
+    /// <summary>Returns a counter. A counter that does not exist has value 0 and revision 0.</summary>
     private static Query<CounterView> GetCounter(SegmentName name) => Query.Of(
         state => state.Counters.Get(name.Value) ?? new Counter(name.Value, Value: 0, Revision: 0, default), ViewOf, etag: counter => ETag(counter.Revision));
 
-    /// <summary>Adds to a counter, if what comes of it is within the bounds, and answers what it has then.</summary>
+    /// <summary>Atomically adds to a counter and returns the new value. Fails if the result would be outside the given bounds.</summary>
     private static Execute<CounterResponse> AddToCounter(SegmentName name, AddToCounterRequest request, Precondition precondition) => Counting(Checked(
         new CounterAdd(name.Value, Required("delta", request.Delta), request.Min, request.Max, request.IfValue, precondition.Expected)));
 
-    /// <summary>Gives a counter a value.</summary>
+    /// <summary>Sets a counter's value.</summary>
     private static Execute<CounterResponse> SetCounter(SegmentName name, SetCounterRequest request, Precondition precondition) =>
         Counting(new CounterSet(name.Value, Required("value", request.Value), request.IfValue, precondition.Expected));
 
-    /// <summary>Deletes a counter. One that does not exist is no error.</summary>
+    /// <summary>Deletes a counter. Succeeds even if the counter does not exist.</summary>
     private static Execute<DeleteCounterResponse> DeleteCounter(SegmentName name, Precondition precondition) => Execute.Command(
         new CounterDelete(name.Value, IfValue: null, precondition.Expected),
         (CounterResult.Deleted deleted) => new DeleteCounterResponse(name.Value, deleted.Revision > 0, deleted.Value));

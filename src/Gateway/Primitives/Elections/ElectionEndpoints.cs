@@ -19,20 +19,23 @@ internal static class ElectionEndpoints
         named.MapCommand(HttpMethods.Post, "/resign", Resign, ElectionProblems.CandidateNotFound);
     }
 
-    /// <summary>Lists elections, each with its newest past terms.</summary>
+    /// <summary>Lists leader elections, each with its most recent past terms.</summary>
     private static Query<Page<ElectionView>> ListElections(TableQuery<ElectionState, ElectionsTable> query, HttpContext context)
     {
         var rights = context.Rights();
         return query.Answer((state, prefix, after) => state.Elections.Range(prefix, after).Where(election => rights.Reads(AccessAreas.Elections, election.Name)), ElectionViews.Listed);
     }
 
-    /// <summary>Shows an election with its leader, who waits, and its past terms.</summary>
+    /// <summary>Returns an election's leader, waiting candidates and past terms.</summary>
     private static Query<ElectionView> GetElection(SegmentName name) => Query.Of(
         state => state.Elections.Get(name.Value),
         (found, calendar) => ElectionViews.Of(found, int.MaxValue, calendar),
         new ProblemResult(ElectionProblems.ElectionNotFound, $"Nobody ever stood in '{name.Value}', or it is forgotten."));
 
-    /// <summary>Stands in an election. Whoever waits longest leads next; standing again renews the candidacy and keeps the place. Closing the connection withdraws it.</summary>
+    /// <summary>
+    /// Enters a candidate in a leader election. Candidates become leader in arrival order. Campaigning again renews the candidacy and keeps its position.
+    /// Closing the connection while waiting cancels the candidacy.
+    /// </summary>
     private static Execute<CampaignResponse> Campaign(SegmentName name, CampaignRequest request, ChangeFeed feed)
     {
         var command = ElectionRequests.ToCommand(name.Value, request);
@@ -49,15 +52,17 @@ internal static class ElectionEndpoints
             Standing(name, request.Candidate));
     }
 
-    /// <summary>Lets the leader's term last anew.</summary>
+    /// <summary>Renews the lease of an election's leader, extending its term.</summary>
     private static Execute<CampaignResponse> RenewTerm(SegmentName name, RenewTermRequest request) =>
         Execute.Command(ElectionRequests.ToCommand(name.Value, request), Standing(name, request.Candidate));
 
-    /// <summary>Changes what the leader tells everybody.</summary>
+    /// <summary>Updates the value that an election's leader publishes to observers.</summary>
     private static Execute<CampaignResponse> Proclaim(SegmentName name, ProclaimRequest request) =>
         Execute.Command(ElectionRequests.ToCommand(name.Value, request), Standing(name, request.Candidate));
 
-    /// <summary>Stands no longer, as leader or in the queue. Without a token also an operator's way to make somebody stand down.</summary>
+    /// <summary>
+    /// Removes a candidate from an election, whether it is the leader or waiting. An operator can omit the fencing token to force a candidate to resign.
+    /// </summary>
     private static Execute<ResignResponse> Resign(SegmentName name, ResignRequest request, ClusterClient cluster) => Execute.Command(
         ElectionRequests.ToCommand(name.Value, request),
         (CommandResult.ElectionResigned resigned) => new ResignResponse(

@@ -22,7 +22,9 @@ internal static class EventEndpoints
         events.MapCommand(HttpMethods.Put, Routes.EventRouting, PutEventRouting, ApiProblems.RevisionMismatch).NeedsPartOf(AccessAreas.Events, AccessLevels.Manage);
     }
 
-    /// <summary>Lists the events that are kept, oldest first: a replay from any of them. With a range of time they come from the archive, which is some seconds behind.</summary>
+    /// <summary>
+    /// Lists retained events, oldest first, for replay from any event id. With a time range, reads from the archive, which lags by a few seconds.
+    /// </summary>
     private static Query<Page<BusEventView>> ListEvents(PageQuery page, EventQuery query, RangeQuery range, RecordReader archive, Region region, HttpContext context)
     {
         var rights = context.Rights();
@@ -34,7 +36,10 @@ internal static class EventEndpoints
         bool Matches(string topic) => TopicPattern.Matches(query.Pattern, topic) && rights.Reads(AccessAreas.Events, topic);
     }
 
-    /// <summary>Publishes an event: to everybody in the cluster, kept for a while, or to those who listen at this gateway now.</summary>
+    /// <summary>
+    /// Publishes an event to a topic. A <c>cluster</c> event reaches all subscribers and is retained for replay. A <c>local</c> event reaches only this
+    /// gateway's current subscribers.
+    /// </summary>
     private static async Task<Results<Answer<PublishEventResponse>, Refusal>> PublishEvent(
         SegmentName topic, PublishEventRequest request, WriteHeaders headers, ClusterClient cluster, EventBus bus, CancellationToken cancel)
     {
@@ -55,7 +60,7 @@ internal static class EventEndpoints
         }
     }
 
-    /// <summary>Counts what went over the bus, in the cluster and at this gateway.</summary>
+    /// <summary>Returns event bus statistics for the cluster and for this gateway.</summary>
     private static Query<EventStatistics> GetEventStatistics(EventBus bus, TimeProvider time, HttpContext context)
     {
         var since = HlcTimestamp.FromUnixMs(time.GetUtcNow().ToUnixTimeMilliseconds() - RateMs);
@@ -74,10 +79,10 @@ internal static class EventEndpoints
             [.. state.Events.Topics().Where(topic => context.Rights().Reads(AccessAreas.Events, topic.Topic)).OrderByDescending(topic => topic.Published).Take(ShownTopics).Select(EventViews.Of)]));
     }
 
-    /// <summary>Shows the routing rules.</summary>
+    /// <summary>Returns the event bus routing rules.</summary>
     private static Query<EventRoutingView> GetEventRouting(HttpContext context) => Query.Of(state => EventViews.Of(RoutingRights.Visible(state.Events.Routing, context.Rights())));
 
-    /// <summary>Replaces the routing rules, if need be only when they have an expected version.</summary>
+    /// <summary>Replaces the event bus routing rules, optionally only if they have an expected version.</summary>
     private static Execute<EventRoutingView> PutEventRouting(RouteEventsRequest request, Precondition precondition, ClusterClient cluster, HttpContext context)
     {
         // There are always rules, if only none.

@@ -24,7 +24,9 @@ internal sealed record EventQuery(string Pattern, long After) : IBindable<EventQ
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter)
     {
         yield return new ParameterDoc(
-            PatternField, ParameterLocation.Query, "Only topics that match: * stands for one segment, # or ** at the end for the rest. Default #.");
-        yield return new ParameterDoc(AfterField, ParameterLocation.Query, "Only events with a higher id.") { Type = JsonSchemaType.Integer, Minimum = 0 };
+            PatternField, ParameterLocation.Query,
+            "Topic filter. `*` matches one segment; a trailing `#` or `**` matches all remaining segments. Default `#`.");
+        yield return new ParameterDoc(AfterField, ParameterLocation.Query,
+            "Returns only events with an id greater than this.") { Type = JsonSchemaType.Integer, Minimum = 0 };
     }
 }

@@ -17,35 +17,39 @@ internal static class KvEndpoints
         keys.MapQuery("/{key}/history/{revision}", GetKeyRevision, KvProblems.KeyNotFound);
     }
 
-    /// <summary>Lists keys in order, with values of up to 4 KiB.</summary>
+    /// <summary>Lists keys in key order. Values larger than 4 KiB are omitted.</summary>
     private static Query<Page<KeyView>> ListKeys(TableQuery<KvItem, KeysTable> query) =>
         query.Answer((state, prefix, after) => state.Kv.Range(prefix, after), (item, calendar) => KvViews.Of(item, preview: true, calendar));
 
-    /// <summary>Lists the folders directly below a prefix: what keys begin with, up to their next slash.</summary>
+    /// <summary>Lists the folders directly below a key prefix. A folder is a shared key prefix that ends at the next slash.</summary>
     private static Query<Page<KeyFolderView>> ListKeyFolders(PageQuery page, PrefixQuery prefix) => Query.ByName(
         page,
         (state, after) => state.Kv.Folders(prefix.Asked, after).Where(folder => prefix.Parts.Any(part => folder.StartsWith(part, StringComparison.Ordinal) || part.StartsWith(folder, StringComparison.Ordinal))),
         (folder, _) => new KeyFolderView(folder),
         folder => folder);
 
-    /// <summary>Reads a key. The revision is also the ETag.</summary>
+    /// <summary>Returns a key's value and revision. The revision is also sent as the ETag.</summary>
     private static QueryAs<KeyResult> GetKey(SegmentName key) =>
         Query.As(
             state => state.Kv.Get(key.Value) is { } item ? Tuple.Create(item, state.Lease) : null,
             (found, calendar) => new KeyResult(found.Item1, calendar, now: found.Item2),
             new CommandResult.KvNotFound());
 
-    /// <summary>Writes a key, if need be only when it has an expected revision. With a session the key ends when the session does.</summary>
+    /// <summary>
+    /// Writes a key, optionally only if it has an expected revision (compare-and-swap). A key bound to a session is deleted when the session ends.
+    /// </summary>
     private static Execute<PutKeyResponse> PutKey(SegmentName key, PutKeyBody body, Precondition precondition) => Execute.Command(
         PutKeyBody.ToCommand(new KvPut(key.Value, body.TtlMs, precondition.Expected, body.Value), body.Session),
         (CommandResult.KvWritten written) => new PutKeyResponse(key.Value, written.Revision, written.Created),
         written => KeyResult.ETag(written.Revision));
 
-    /// <summary>Deletes a key, if need be only when it has an expected revision.</summary>
+    /// <summary>Deletes a key, optionally only if it has an expected revision.</summary>
     private static Execute<DeleteKeyResponse> DeleteKey(SegmentName key, Precondition precondition) => Execute.Command(
         new KvDelete(key.Value, precondition.Expected), (CommandResult.KvDeleted deleted) => new DeleteKeyResponse(key.Value, deleted.Revision));
 
-    /// <summary>Lists what a key holds and held before, newest first, with values of up to 64 KiB. Also of keys that are gone.</summary>
+    /// <summary>
+    /// Lists a key's current and previous revisions, newest first. Also works for deleted and expired keys. Values larger than 64 KiB are omitted.
+    /// </summary>
     private static Query<Page<KeyRevisionView>> ListKeyRevisions(SegmentName key, PageQuery page)
     {
         var before = page.AfterNumber ?? long.MaxValue;
@@ -57,7 +61,7 @@ internal static class KvEndpoints
             missing: new CommandResult.KvNotFound());
     }
 
-    /// <summary>Shows one revision of a key with its whole value.</summary>
+    /// <summary>Returns one revision of a key, with its complete value.</summary>
     private static Query<KeyRevisionView> GetKeyRevision(SegmentName key, NumberSegment revision) => Query.Of(
         state => state.Kv.History(key.Value).FirstOrDefault(each => each.Revision == revision.Value),
         (found, _) => KvViews.Of(found, preview: false),

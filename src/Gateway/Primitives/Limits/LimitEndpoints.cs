@@ -35,15 +35,17 @@ internal static class LimitEndpoints
             LimitNotFound, RateLimited);
     }
 
-    /// <summary>Lists rate limits by name, with what was used of each in the last window.</summary>
+    /// <summary>Lists rate limits, ordered by name, with the permits used in the last window.</summary>
     private static Query<Page<LimitView>> ListLimits(TableQuery<LimitView, LimitsTable> query) =>
         query.Answer((state, prefix, after) => state.Limits.Range(prefix, after).Select(limit => ViewOf(limit, state)), (view, _) => view);
 
-    /// <summary>Shows a rate limit, and what was used of it in the last window.</summary>
+    /// <summary>Returns a rate limit and the permits used in the last window.</summary>
     private static Query<LimitView> GetLimit(SegmentName name) => Query.Of(
         state => state.Limits.Get(name.Value) is { } limit ? ViewOf(limit, state) : null, new LimitResult.NotFound());
 
-    /// <summary>Creates a rate limit, or changes how much it allows. What gateways hold of a larger limit may be used for some seconds more.</summary>
+    /// <summary>
+    /// Creates or updates a rate limit. After a limit is lowered, gateways may still grant the permits they already reserved for a few seconds.
+    /// </summary>
     private static Execute<PutLimitResponse> PutLimit(SegmentName name, PutLimitRequest request)
     {
         var permits = Require(request.Permits, RateLimit.MaxPermits);
@@ -53,11 +55,14 @@ internal static class LimitEndpoints
             (LimitResult.Written written) => new PutLimitResponse(name.Value, permits, window, !written.Existed));
     }
 
-    /// <summary>Deletes a rate limit, and forgets what was used of it.</summary>
+    /// <summary>Deletes a rate limit and its usage records.</summary>
     private static Execute<DeleteLimitResponse> DeleteLimit(SegmentName name) =>
         Execute.Command(new LimitDelete(name.Value), (LimitResult.Written _) => new DeleteLimitResponse(name.Value));
 
-    /// <summary>Asks for permits: all that are wanted, or none. In no window do all callers together get more than the limit allows, whichever gateways they ask.</summary>
+    /// <summary>
+    /// Acquires permits from a rate limit: either all requested permits or none. The limit applies to all callers together, across all gateways, in every
+    /// window.
+    /// </summary>
     private static async Task<Results<Answer<AcquirePermitsResponse>, Refusal>> AcquirePermits(
         SegmentName name, AcquirePermitsRequest? request, LimitPermits limits, CancellationToken gone)
     {

@@ -27,63 +27,66 @@ internal static class LockEndpoints
         named.MapCommand(HttpMethods.Post, "/release", ReleaseLock);
     }
 
-    /// <summary>Lists the locks that somebody holds or waits for.</summary>
+    /// <summary>Lists the locks that have holders or waiters.</summary>
     private static Query<Page<LockView>> ListLocks(TableQuery<LockState, LocksTable> query) =>
         query.Answer((state, prefix, after) => state.Locks.Range(prefix, after), LockViews.Of);
 
-    /// <summary>Shows who waits for whom now, and the deadlocks that were found and broken, newest first.</summary>
+    /// <summary>Returns the current wait-for graph of lock owners, and the deadlocks that the cluster detected and broke, newest first.</summary>
     private static Query<WaitGraph> GetWaitGraph(HttpContext context)
     {
         var rights = context.Rights();
         return Query.Of(state => LockViews.Graph(state.Locks, name => rights.Allows(AccessAreas.Locks, AccessLevels.Read, name)));
     }
 
-    /// <summary>Shows a lock with its holders and waiters, and what happened to it lately.</summary>
+    /// <summary>Returns a lock's holders, waiters and recent history.</summary>
     private static Query<LockView> GetLock(SegmentName name) => Query.Of(
         state => state.Locks.Get(name.Value) is { IsIdle: false } found
             ? LockViews.Of(found, state.Calendar) with { History = LockViews.Of(name.Value, found, state.Locks.History(name.Value)) }
             : null,
         new CommandResult.LockNotFound());
 
-    /// <summary>Shows what happened to a lock lately, also when nobody holds it any more.</summary>
+    /// <summary>Returns a lock's recent history, even if the lock is no longer held.</summary>
     private static Query<LockHistoryView> GetLockHistory(SegmentName name) => Query.Of(
         state => (state.Locks.Get(name.Value), state.Locks.History(name.Value)) is var (found, history) && (found is not null || history is not null)
             ? LockViews.Of(name.Value, found, history)
             : null,
         new CommandResult.LockNotFound());
 
-    /// <summary>Takes a lock, or permits of a semaphore, waiting in its queue if asked to. Closing the connection withdraws a waiting request.</summary>
+    /// <summary>
+    /// Acquires a lock or semaphore permits, and returns a fencing token. With <c>waitMs</c>, waits in the lock's queue. Closing the connection cancels a
+    /// waiting request.
+    /// </summary>
     private static Execute<AcquireLockResponse> AcquireLock(SegmentName name, AcquireLockRequest request) => Execute.Command(
         LockRequests.ToCommand(name.Value, request),
         (CommandResult.LockGranted granted, LeaseCalendar calendar) => LockViews.Of(name.Value, granted.Hold, calendar));
 
-    /// <summary>Lets a grant live longer.</summary>
+    /// <summary>Renews the lease on a held lock.</summary>
     private static Execute<RenewLockResponse> RenewLock(SegmentName name, RenewLockRequest request) => Execute.Command(
         LockRequests.ToCommand(name.Value, request),
         (CommandResult.LockRenewed renewed, LeaseCalendar calendar) =>
             new RenewLockResponse(name.Value, renewed.Hold.Owner, renewed.Hold.Token, Times.Of(renewed.Hold.ExpiresAt, calendar)));
 
-    /// <summary>Gives a lock back.</summary>
+    /// <summary>Releases a held lock.</summary>
     private static Execute<ReleaseLockResponse> ReleaseLock(SegmentName name, ReleaseLockRequest request) => Execute.Command(
         LockRequests.ToCommand(name.Value, request),
         (CommandResult.LockReleased released) => new ReleaseLockResponse(name.Value, request.Owner, released.Remaining));
 
-    /// <summary>Takes a lock away from everybody who holds it; the first waiter gets it. An operator's last resort.</summary>
+    /// <summary>Force-releases a lock from all its holders and grants it to the first waiter. Intended as a last resort for operators.</summary>
     private static Execute<ForceReleaseLockResponse> ForceReleaseLock(SegmentName name) => Execute.Command(
         new LockForceRelease(name.Value),
         (CommandResult.LockForceReleased forced, LeaseCalendar calendar) =>
             new ForceReleaseLockResponse(name.Value, [.. forced.Released.Select(hold => LockViews.Of(hold, calendar))]));
 
-    /// <summary>Takes up to 64 locks together or none of them. While it waits it holds nothing.</summary>
+    /// <summary>Acquires up to 64 locks atomically: either all or none. The request holds none of the locks while it waits.</summary>
     private static Execute<AcquireLocksResponse> AcquireLocks(AcquireLocksRequest request, HttpContext context) => Execute.Command(
         Permitted(LockRequests.ToCommand(request), request.Locks.Select(part => part.Name), context),
         (CommandResult.LocksGranted granted, LeaseCalendar calendar) =>
             new AcquireLocksResponse(request.Owner, [.. granted.Holds.Select(each => LockViews.Of(each.Lock, each.Hold, calendar))]));
 
-    /// <summary>Lets up to 64 grants live longer, each by itself.</summary>
+    /// <summary>Renews the leases on up to 64 locks. Each renewal succeeds or fails independently.</summary>
     private static Execute<HeldLocksResponse> RenewLocks(HeldLocksRequest request, HttpContext context) => Each(request, LockRequests.ToRenewals(request), context);
 
-    /// <summary>Gives up to 64 locks back, each by itself.</summary>
+    /// <summary>Releases up to 64 locks. Each release succeeds or fails independently.</summary>
     private static Execute<HeldLocksResponse> ReleaseLocks(HeldLocksRequest request, HttpContext context) => Each(request, LockRequests.ToReleases(request), context);
 
     private static Execute<HeldLocksResponse> Each(HeldLocksRequest request, Batch commands, HttpContext context) => Execute.Command(

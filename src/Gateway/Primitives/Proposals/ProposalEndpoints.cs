@@ -14,7 +14,8 @@ internal static class ProposalEndpoints
     private const string Waiting = "waiting";
 
     private static readonly ProblemKind Conflict = new(ErrorCodes.ProposalConflict, Status409Conflict, "The proposal is in no state for it");
-    private static readonly ParameterDoc WaitingDoc = new(Waiting, ParameterLocation.Query, "true: only those that wait for the caller's vote.") { Type = JsonSchemaType.Boolean };
+    private static readonly ParameterDoc WaitingDoc = new(Waiting, ParameterLocation.Query,
+        "If true, returns only proposals that await the caller's vote.") { Type = JsonSchemaType.Boolean };
 
     public static void Map(IEndpointRouteBuilder routes)
     {
@@ -35,7 +36,7 @@ internal static class ProposalEndpoints
 
     public static Outcome? OutcomeOf(CommandResult result, LeaseCalendar calendar) => result is ApprovalResult.Stands stands ? new("proposal_stands", ResponseOf(stands)) : null;
 
-    /// <summary>Lists proposals: one's own, those for which one is a voter, and those whose subjects one may read.</summary>
+    /// <summary>Lists the change proposals that the caller created, is a voter on, or whose subject the caller may read.</summary>
     private static Query<Page<ProposalView>> ListProposals(TableQuery<Approval, ProposalsTable> query, HttpContext context)
     {
         var waiting = QueryFilters.Word(context, Waiting, ["true", "false"]) == "true";
@@ -44,14 +45,16 @@ internal static class ProposalEndpoints
             (each, calendar) => ViewOf(each, calendar, context));
     }
 
-    /// <summary>Shows what is proposed, who has voted, and what became of it.</summary>
+    /// <summary>Returns a change proposal with its votes and outcome.</summary>
     private static Query<ProposalView> GetProposal(NumberSegment id, HttpContext context) =>
         Query.Of(state => Find(state, id, context), (found, calendar) => ViewOf(found, calendar, context), new ApprovalResult.NotFound());
 
-    /// <summary>Proposes a change. It cannot be altered afterwards: the cluster keeps it and carries it out, once, when enough voters agree in time.</summary>
+    /// <summary>
+    /// Creates an immutable change proposal. The cluster stores the change and executes it once if enough voters approve it before it expires.
+    /// </summary>
     private static Execute<ProposalResponse> Propose(ProposalBody body) => Run(body.Command);
 
-    /// <summary>Votes. A vote is final; the same again changes nothing.</summary>
+    /// <summary>Votes for or against a change proposal. A vote is final. Repeating the same vote has no effect.</summary>
     private static Execute<ProposalResponse> VoteOnProposal(NumberSegment id, VoteRequest request, ClusterClient cluster, HttpContext context)
     {
         var agrees = request.Agrees ?? throw new InvalidArgumentException("agrees", "'agrees' must be true or false.");
@@ -70,10 +73,10 @@ internal static class ProposalEndpoints
         return Run(new ApprovalVote(proposal.Id, voter, agrees));
     }
 
-    /// <summary>Carries out a proposal that has its quorum. For whoever proposed it, or manages its subject.</summary>
+    /// <summary>Executes a change proposal that has enough approvals. The caller must be the proposer or have <c>manage</c> access to its subject.</summary>
     private static Execute<ProposalResponse> CommitProposal(NumberSegment id, ClusterClient cluster, HttpContext context) => Close(id, commits: true, cluster, context);
 
-    /// <summary>Ends a proposal that is open. For whoever proposed it, or manages its subject.</summary>
+    /// <summary>Cancels an open change proposal. The caller must be the proposer or have <c>manage</c> access to its subject.</summary>
     private static Execute<ProposalResponse> WithdrawProposal(NumberSegment id, ClusterClient cluster, HttpContext context) => Close(id, commits: false, cluster, context);
 
     private static Execute<ProposalResponse> Close(NumberSegment id, bool commits, ClusterClient cluster, HttpContext context)

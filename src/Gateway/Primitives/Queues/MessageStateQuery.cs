@@ -21,6 +21,7 @@ internal sealed record MessageStateQuery(MessageState Value) : IBindable<Message
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter)
     {
         yield return new ParameterDoc(
-            Field, ParameterLocation.Query, $"{ClosedSet.Describe(MessageStates.All)}; default `{MessageStates.Ready}`. Ready messages come in order of delivery, others by id.");
+            Field, ParameterLocation.Query,
+            $"{ClosedSet.Describe(MessageStates.All)}; default `{MessageStates.Ready}`. Ready messages are listed in delivery order, others by id.");
     }
 }

@@ -26,19 +26,19 @@ internal static class QueueEndpoints
         QueueMessageEndpoints.Map(named);
     }
 
-    /// <summary>Lists queues, with what is in them and how fast they move.</summary>
+    /// <summary>Lists queues with their message counts and throughput.</summary>
     private static Query<Page<QueueView>> ListQueues(TableQuery<QueueView, QueuesTable> query, QueueSampler sampler) => query.Answer(
         (state, prefix, after) => state.Queues.Range(prefix, after).Select(queue => sampler.View(queue, recent: false)), (view, _) => view with { RecentDepths = sampler.RecentDepths(view.Name) });
 
-    /// <summary>Shows a queue: configuration, depth, consumers, counters and rates.</summary>
+    /// <summary>Returns a queue's configuration, depth, consumers, counters and rates.</summary>
     private static Query<QueueView> GetQueue(SegmentName name, QueueSampler sampler) => Query.Of(
         state => state.Queues.Get(name.Value) is { } queue ? sampler.View(queue, recent: true) : null, new QueueResult.NotFound());
 
-    /// <summary>Shows the last five minutes of a queue, second by second, as this gateway saw them.</summary>
+    /// <summary>Returns this gateway's per-second samples of a queue for the last 5 minutes.</summary>
     private static Query<QueueHistory> GetQueueHistory(SegmentName name, QueueSampler sampler) => Query.Of(
         state => state.Queues.Get(name.Value), (_, _) => new QueueHistory(name.Value, sampler.History(name.Value)), new QueueResult.NotFound());
 
-    /// <summary>Creates a queue, or changes how it behaves from now on. What the body leaves out gets its default.</summary>
+    /// <summary>Creates a queue or replaces its configuration. Settings omitted from the body are reset to their defaults.</summary>
     private static Execute<PutQueueResponse> PutQueue(SegmentName name, QueueConfiguration? configuration)
     {
         var settings = QueueRequests.ToSettings(configuration ?? new QueueConfiguration());
@@ -47,19 +47,21 @@ internal static class QueueEndpoints
             (QueueResult.Configured configured) => new PutQueueResponse(name.Value, configured.Created, QueueViews.Of(settings)));
     }
 
-    /// <summary>Deletes a queue with everything in it. Consumers that wait are told.</summary>
+    /// <summary>Deletes a queue and all its messages. Waiting consumers are notified.</summary>
     private static Execute<DeleteQueueResponse> DeleteQueue(SegmentName name) =>
         Execute.Command(new QueueDelete(name.Value), (QueueResult.Deleted deleted) => new DeleteQueueResponse(name.Value, deleted.Messages));
 
-    /// <summary>Removes messages of one state for good, all or some.</summary>
+    /// <summary>Permanently deletes some or all of a queue's messages in a given state.</summary>
     private static Execute<PurgeResponse> PurgeQueue(SegmentName name, PurgeRequest request) =>
         Execute.Command(QueueRequests.ToCommand(name.Value, request), (QueueResult.Purged purged) => new PurgeResponse(purged.Count, purged.Remaining));
 
-    /// <summary>Makes dead messages ready again, their deliveries forgotten: all, some, or those named.</summary>
+    /// <summary>
+    /// Redrives dead letters: makes them ready again and resets their delivery counts. Applies to all dead letters, a maximum number, or the given ids.
+    /// </summary>
     private static Execute<MoveResponse> RedriveQueue(SegmentName name, RedriveRequest? request) =>
         Move(QueueRequests.ToCommand(name.Value, request ?? new RedriveRequest()));
 
-    /// <summary>Makes delayed or in-flight messages ready now; a consumer that has one loses it.</summary>
+    /// <summary>Makes delayed or in-flight messages ready immediately. The receipts of requeued in-flight messages become invalid.</summary>
     private static Execute<MoveResponse> RequeueMessages(SegmentName name, RequeueRequest request) => Move(QueueRequests.ToCommand(name.Value, request));
 
     private static Execute<MoveResponse> Move(QueueCommand command) =>

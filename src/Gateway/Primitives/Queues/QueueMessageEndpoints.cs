@@ -18,11 +18,11 @@ internal static class QueueMessageEndpoints
         queue.MapCommand(HttpMethods.Post, "/extend", ExtendMessages, Settling);
     }
 
-    /// <summary>Enqueues up to 1000 messages in one round of consensus: all of them, or none when the queue is full.</summary>
+    /// <summary>Adds up to 1,000 messages to an existing queue atomically, in one consensus round. If the queue is full, none are added.</summary>
     private static Execute<EnqueueResponse> EnqueueMessages(SegmentName name, EnqueueBody body) => Execute.Command(
         new QueueEnqueue(name.Value, body.Messages), (QueueResult.Enqueued enqueued) => new EnqueueResponse(QueueViews.Of(enqueued)));
 
-    /// <summary>Shows messages of one state without consuming them, with bodies of up to 4 KiB.</summary>
+    /// <summary>Lists a queue's messages in a given state without consuming them. Bodies larger than 4 KiB are omitted.</summary>
     private static Query<Page<QueueMessageView>> BrowseMessages(SegmentName name, MessageStateQuery state, PageQuery page)
     {
         var after = BrowseCursor.Read(page.Cursor);
@@ -34,28 +34,30 @@ internal static class QueueMessageEndpoints
             missing: new QueueResult.NotFound());
     }
 
-    /// <summary>Shows the message with this id and its whole body, without consuming it.</summary>
+    /// <summary>Returns one queue message with its complete body, without consuming it.</summary>
     private static Query<QueueMessageView> GetMessage(SegmentName name, NumberSegment message, MessageStateQuery state) => Query.Of(
         replicated => replicated.Queues.Get(name.Value)?.Find(state.Value, message.Value),
         (found, calendar) => QueueViews.Of(found, state.Value, preview: false, calendar),
         new ProblemResult(ApiProblems.NotFound, "There is no such message in this state of this queue. It may have moved on."));
 
     /// <summary>
-    /// Takes messages, waiting for the first if asked to. Each has a receipt; without an ack before its visibility timeout ends it is
-    /// delivered again. Closing the connection withdraws a waiting request.
+    /// Receives messages from a queue, optionally waiting for the first (long polling). Acknowledge each message with its receipt before the visibility timeout
+    /// expires, or it is redelivered. Closing the connection cancels a waiting request.
     /// </summary>
     private static ExecuteAs<DeliveredResult> DequeueMessages(SegmentName name, DequeueRequest? request) => Execute.As(
         QueueRequests.ToCommand(name.Value, request ?? new DequeueRequest()),
         (QueueResult.Delivered delivered, LeaseCalendar calendar) => new DeliveredResult(delivered.Messages, calendar));
 
-    /// <summary>Says that messages are done with. Receipts that were void are listed; when all were, that is a problem.</summary>
+    /// <summary>
+    /// Acknowledges processed messages, removing them from the queue. The response lists any stale receipts. The request fails if all receipts are stale.
+    /// </summary>
     private static Execute<SettleResponse> AckMessages(SegmentName name, AckRequest request) =>
         Settle(new QueueAck(name.Value, QueueRequests.ToReceipts(request.Receipts)));
 
-    /// <summary>Gives messages back, to be delivered again at once or later.</summary>
+    /// <summary>Returns delivered messages to the queue (negative acknowledgement) for redelivery, immediately or after a delay.</summary>
     private static Execute<SettleResponse> NackMessages(SegmentName name, NackRequest request) => Settle(QueueRequests.ToCommand(name.Value, request));
 
-    /// <summary>Keeps messages invisible to others for longer.</summary>
+    /// <summary>Extends the visibility timeout of delivered messages, so that they stay hidden from other consumers.</summary>
     private static Execute<ExtendResponse> ExtendMessages(SegmentName name, ExtendRequest request) => Execute.Command(
         QueueRequests.ToCommand(name.Value, request),
         (QueueResult.Extended extended, LeaseCalendar calendar) => extended.Count == 0 ? null : QueueViews.Of(extended, calendar));

@@ -17,21 +17,23 @@ internal static class SessionEndpoints
         routes.MapQuery(Routes.Clients, ListClients).WithTags("Sessions").Needs(AccessAreas.Cluster);
         var sessions = routes.MapGroup(Routes.Sessions).WithTags("Sessions").NeedsPartOf(AccessAreas.Sessions);
         sessions.MapQuery("", ListSessions).Needs(AccessAreas.Sessions);
-        sessions.MapCommand(HttpMethods.Post, "", OpenSession).WithMetadata(new ResponseHeaderDoc(HeaderNames.Location, "Path of the session."));
+        sessions.MapCommand(HttpMethods.Post, "", OpenSession).WithMetadata(new ResponseHeaderDoc(HeaderNames.Location, "The URL path of the new session."));
         sessions.MapQuery("/{id}", GetSession, ApiProblems.SessionNotFound);
         sessions.MapCommand(HttpMethods.Delete, "/{id}", CloseSession);
         sessions.MapCommand(HttpMethods.Post, "/{id}/keepalive", KeepSessionAlive);
         sessions.MapQuery("/{id}/outcomes/{sequence}", GetOutcome, ApiProblems.SessionNotFound, ApiProblems.SequenceTooOld);
     }
 
-    /// <summary>Lists who uses the cluster: how much each client writes, holds and waits for.</summary>
+    /// <summary>Lists the cluster's clients, with each client's write rate and the number of resources it holds and waits for.</summary>
     private static Query<Page<ClientView>> ListClients(TableQuery<ClientView, ClientsTable> query, IEnumerable<ClientSource> sources, CallerRates rates) =>
         query.Answer((state, prefix, after) => ClientsTable.All(state, prefix, sources, rates).Where(client => string.CompareOrdinal(client.Name, after) > 0), (client, _) => client);
 
     /// <summary>Lists the open sessions, oldest first.</summary>
     private static Query<Page<SessionView>> ListSessions(TableQuery<Session, SessionsTable> query) => query.Answer((state, _, after) => state.Sessions.After(Cursor.IdOf(after)), SessionViews.Of);
 
-    /// <summary>Opens a session. What is bound to it ends when it is closed or not kept alive.</summary>
+    /// <summary>
+    /// Opens a session: a lease that locks, keys and other objects can share. Objects bound to the session are released when it is closed or expires.
+    /// </summary>
     private static ExecuteAs<Created<SessionView>> OpenSession(OpenSessionRequest? request)
     {
         var ttl = Durations.Require("ttlMs", request?.TtlMs, MinTtlMs, MaxTtlMs) ?? DefaultTtlMs;
@@ -47,7 +49,7 @@ internal static class SessionEndpoints
         });
     }
 
-    /// <summary>Shows a session.</summary>
+    /// <summary>Returns an open session.</summary>
     private static Query<SessionView> GetSession(SegmentName id, HttpContext context)
     {
         var number = SessionIds.Parse(id.Value);
@@ -58,7 +60,7 @@ internal static class SessionEndpoints
             new CommandResult.SessionUnknown(number));
     }
 
-    /// <summary>Keeps a session open for its time to live from now.</summary>
+    /// <summary>Renews a session's lease for its full time to live, counted from now.</summary>
     private static Execute<SessionView> KeepSessionAlive(SegmentName id)
     {
         var number = SessionIds.Parse(id.Value);
@@ -74,11 +76,11 @@ internal static class SessionEndpoints
             (CommandResult.SessionRenewed renewed, LeaseCalendar calendar) => SessionViews.Of(session!, calendar) with { ExpiresAt = Times.Of(renewed.ExpiresAt, calendar) });
     }
 
-    /// <summary>Closes a session: its locks are released and its waiting requests end.</summary>
+    /// <summary>Closes a session, releasing its locks and cancelling its waiting requests.</summary>
     private static ExecuteAs<NoContent> CloseSession(SegmentName id) =>
         Execute.As(new SessionClose(SessionIds.Parse(id.Value)), (CommandResult.SessionClosed _, LeaseCalendar _) => TypedResults.NoContent());
 
-    /// <summary>Says whether the write with a sequence number was applied, and what it would be answered if it were sent again.</summary>
+    /// <summary>Reports whether a session's write with a given sequence number was applied, and the result that a retry would return.</summary>
     private static async Task<Results<Ok<SessionOutcome>, Refusal>> GetOutcome(
         SegmentName id, NumberSegment sequence, ClusterClient cluster, ResultViews results, HttpContext context, CancellationToken cancel)
     {

@@ -22,14 +22,14 @@ internal static class StateEndpoints
         state.MapCommand(HttpMethods.Put, "", PutState, ApiProblems.RevisionMismatch).AnswersWithETag();
     }
 
-    /// <summary>Reads what processes share under a topic. The version is also the ETag.</summary>
+    /// <summary>Returns the shared state value of a topic. Its version is also sent as the ETag.</summary>
     private static Query<SharedStateView> GetState(SegmentName topic) => Query.Of(
         state => state.Kv.Get(KeyOf(topic)),
         (item, _) => new SharedStateView(topic.Value, JsonElement.Parse(item.Value.Span), item.Revision, Times.Of(item.ModifiedAt), StateBackends.Cluster),
         new CommandResult.KvNotFound(),
         item => KeyResult.ETag(item.Revision));
 
-    /// <summary>Writes what processes share under a topic, if need be only when it has an expected version.</summary>
+    /// <summary>Writes the shared state value of a topic, optionally only if it has an expected version (compare-and-swap).</summary>
     private static Execute<PutStateResponse> PutState(SegmentName topic, PutStateRequest request, Precondition precondition)
     {
         if (request.Value.ValueKind == JsonValueKind.Undefined)

@@ -12,13 +12,14 @@ internal static class TransactionEndpoints
         group.MapCommand(HttpMethods.Post, Routes.Transactions, RunTransaction, own);
     }
 
-    /// <summary>Carries out up to 1000 independent operations in one round of consensus; each has its own result.</summary>
+    /// <summary>Executes up to 1,000 independent operations in one consensus round. Each operation has its own result.</summary>
     private static ExecuteAs<BatchedResult> RunBatch(BatchBody body) => Execute.As(
         body.Command, (CommandResult.Batched batched, LeaseCalendar calendar) => new BatchedResult(body.Operations, batched.Results, calendar));
 
     /// <summary>
-    /// Compares, then does all of one branch: all or nothing, across keys, cache, queues, locks, elections, events and documents. An operation
-    /// that cannot be carried out fails the whole; the problem is its own, and 'field' names its place.
+    /// Executes an atomic transaction across keys, cache, queues, locks, elections, events and documents. Runs <c>then</c> if all <c>compare</c> conditions
+    /// hold, otherwise <c>else</c>. If an operation fails, nothing is applied; the response is that operation's error, and <c>field</c> identifies the
+    /// operation.
     /// </summary>
     private static Execute<TransactionResponse> RunTransaction(TransactionBody body) => Execute.Command(
         body.Command,

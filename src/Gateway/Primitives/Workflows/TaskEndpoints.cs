@@ -18,7 +18,7 @@ internal static class TaskEndpoints
         queue.MapCommand(HttpMethods.Post, "/release", ReleaseTask, WorkflowFeature.LeaseLost);
     }
 
-    /// <summary>Leases the oldest task of a queue. Closing the connection withdraws a worker that waits.</summary>
+    /// <summary>Leases the oldest workflow task in a task queue to a worker. Closing the connection cancels a waiting request.</summary>
     private static Execute<TakeTaskResponse> TakeTask(SegmentName name, TakeTaskRequest request, ClusterClient cluster) => Execute.Command(
         new TaskTake(name.Value, Names.Require("worker", request.Worker), WorkflowRequests.LeaseOf(request.LeaseMs), Durations.Require("waitMs", request.WaitMs, 0, WorkflowEndpoints.MaxWaitMs) ?? 0),
         (WorkflowResult result, LeaseCalendar calendar) => result switch
@@ -28,16 +28,16 @@ internal static class TaskEndpoints
             _ => null,
         });
 
-    /// <summary>Extends a task's lease. It is refused once the run has stopped: that is how a worker hears of it.</summary>
+    /// <summary>Extends a worker's lease on a workflow task. Fails once the run has stopped, which signals the worker to stop.</summary>
     private static Execute<RenewTaskResponse> RenewTask(SegmentName name, RenewTaskRequest request) => Execute.Command(
         new TaskRenew(name.Value, TokenOf(request.FencingToken), WorkflowRequests.LeaseOf(request.LeaseMs)),
         (WorkflowResult.Renewed renewed, LeaseCalendar calendar) => new RenewTaskResponse(Times.Of(renewed.Until, calendar)));
 
-    /// <summary>Reports a task as done. The steps that come after it begin in the same step of the log.</summary>
+    /// <summary>Reports a workflow task as completed. The steps that depend on it start atomically, in the same log entry.</summary>
     private static Execute<RunResponse> CompleteTask(SegmentName name, CompleteTaskRequest request) =>
         WorkflowEndpoints.Run(new TaskComplete(name.Value, TokenOf(request.FencingToken), Payloads.Require("output", request.Output)));
 
-    /// <summary>Reports that an attempt has failed.</summary>
+    /// <summary>Reports that an attempt at a workflow task failed.</summary>
     private static Execute<RunResponse> FailTask(SegmentName name, FailTaskRequest request) => WorkflowEndpoints.Run(new TaskFail(
         name.Value,
         TokenOf(request.FencingToken),
@@ -45,7 +45,7 @@ internal static class TaskEndpoints
         request.Retry ?? true,
         request.HadEffect ?? false));
 
-    /// <summary>Leaves a task to another worker, as one does that shuts down. The attempt does not count.</summary>
+    /// <summary>Releases a workflow task to another worker, for example during shutdown. The attempt does not count toward the step's limit.</summary>
     private static Execute<RunResponse> ReleaseTask(SegmentName name, ReleaseTaskRequest request) => WorkflowEndpoints.Run(new TaskGiveBack(name.Value, TokenOf(request.FencingToken), HadEffect: true));
 
     private static long TokenOf(long token) => token > 0 ? token : throw new InvalidArgumentException("fencingToken", "'fencingToken' is required: the one that came with the task.");

@@ -13,9 +13,11 @@ internal static class WorkflowEndpoints
     public const int MaxWaitMs = 600_000;
 
     private static readonly string[] Statuses = [.. Enum.GetValues<RunStatus>().Select(status => WorkflowViews.WordOf(status))];
-    private static readonly ParameterDoc Status = new("status", ParameterLocation.Query, $"{ClosedSet.Describe(Statuses)}: only such runs.");
-    private static readonly ParameterDoc Wait = new("waitMs", ParameterLocation.Query, "How long to wait for the run's end. Default 0.") { Type = JsonSchemaType.Integer, Minimum = 0, Maximum = MaxWaitMs };
-    private static readonly ParameterDoc After = new("after", ParameterLocation.Query, "Waits only until the run's revision is greater than this.") { Type = JsonSchemaType.Integer, Minimum = 0 };
+    private static readonly ParameterDoc Status = new("status", ParameterLocation.Query, $"{ClosedSet.Describe(Statuses)}: the status to filter by.");
+    private static readonly ParameterDoc Wait = new("waitMs", ParameterLocation.Query,
+        "Milliseconds to wait for the run to end. Default 0.") { Type = JsonSchemaType.Integer, Minimum = 0, Maximum = MaxWaitMs };
+    private static readonly ParameterDoc After = new("after", ParameterLocation.Query,
+        "Ends the wait as soon as the run's revision is greater than this.") { Type = JsonSchemaType.Integer, Minimum = 0 };
 
     public static void Map(IEndpointRouteBuilder routes)
     {
@@ -40,14 +42,17 @@ internal static class WorkflowEndpoints
 
     public static Execute<RunResponse> Run(Command command) => Execute.Command(command, (WorkflowResult.Accepted accepted) => WorkflowViews.Of(accepted));
 
-    /// <summary>Lists the workflows that are defined, by name.</summary>
+    /// <summary>Lists workflow definitions, ordered by name.</summary>
     private static Query<Page<WorkflowView>> ListWorkflows(TableQuery<Workflow, WorkflowsTable> query) =>
         query.Answer((state, prefix, after) => state.Workflows.Range(prefix, after), (workflow, _) => WorkflowViews.Of(workflow));
 
-    /// <summary>Shows a workflow's definition.</summary>
+    /// <summary>Returns a workflow's definition.</summary>
     private static Query<WorkflowView> GetWorkflow(SegmentName name) => Query.Of(state => state.Workflows.Get(name.Value), (workflow, _) => WorkflowViews.Of(workflow), new WorkflowResult.NotFound());
 
-    /// <summary>Defines a workflow for the runs that start from now on. The same definition again changes nothing. The caller must be allowed to write its task queues.</summary>
+    /// <summary>
+    /// Creates or updates a workflow definition, which applies to new runs only. An identical definition has no effect. The caller needs write access to the
+    /// workflow's task queues.
+    /// </summary>
     private static Execute<WorkflowView> PutWorkflow(SegmentName name, WorkflowDefinition definition, HttpContext context)
     {
         var workflow = WorkflowRequests.ToWorkflow(name.Value, definition);
@@ -59,17 +64,17 @@ internal static class WorkflowEndpoints
         return Execute.Command(new WorkflowDefine(workflow), (WorkflowResult.Defined defined) => WorkflowViews.Of(workflow with { Version = defined.Version }));
     }
 
-    /// <summary>Forgets a workflow's definition. Its runs go on.</summary>
+    /// <summary>Deletes a workflow definition. Existing runs continue.</summary>
     private static Execute<DeletedResponse> DeleteWorkflow(SegmentName name) => Execute.Command(new WorkflowDelete(name.Value), (CommandResult.Done _) => new DeletedResponse(name.Value, true));
 
-    /// <summary>Lists runs, by the names of their workflows and their ids.</summary>
+    /// <summary>Lists workflow runs, ordered by workflow name and run id.</summary>
     private static Query<Page<RunSummary>> ListRuns(TableQuery<WorkflowRun, RunsTable> query, HttpContext context)
     {
         RunStatus? status = QueryFilters.Word(context, Status.Name, Statuses) is { } word ? Enum.Parse<RunStatus>(word, ignoreCase: true) : null;
         return query.Answer((state, prefix, after) => state.Workflows.Runs(prefix, after).Where(run => status is null || run.Status == status), (run, _) => WorkflowViews.SummaryOf(run));
     }
 
-    /// <summary>Starts a run, unless there is one of that id.</summary>
+    /// <summary>Starts a workflow run, unless a run with the same id already exists.</summary>
     private static async Task<Execute<RunResponse>> StartRun(SegmentName name, StartRunRequest request, ClusterClient cluster, HttpContext context)
     {
         if (request.Id is not null && Names.Require("id", request.Id).StartsWith('~'))
@@ -86,7 +91,7 @@ internal static class WorkflowEndpoints
         return RepeatedRunRequests.Start(new RunStart(name.Value, request.Id, Payloads.Require("input", request.Input), awaited));
     }
 
-    /// <summary>Shows where a run stands, with the history of each step. It can wait for the run's next change, or for its end.</summary>
+    /// <summary>Returns a workflow run's status and the history of each step. Optionally waits until the run changes or ends.</summary>
     private static Query<RunView> GetRun(SegmentName name, SegmentName id, HttpContext context)
     {
         var (wait, after) = (Durations.Require(Wait.Name, QueryFilters.Number(context, Wait.Name), 0, MaxWaitMs), QueryFilters.Number(context, After.Name));
@@ -108,16 +113,16 @@ internal static class WorkflowEndpoints
         WorkflowRun? Read(ClusterState state) => state.Workflows.GetRun(name.Value, id.Value);
     }
 
-    /// <summary>Gives a step the signal that it waits for. One that comes early is kept.</summary>
+    /// <summary>Sends a signal to a step of a workflow run. If the step is not waiting yet, the signal is stored until it is.</summary>
     private static Execute<RunResponse> SignalRun(SegmentName name, SegmentName id, SegmentName step, SignalRunRequest request) =>
         RepeatedRunRequests.Signal(new RunSignal(name.Value, id.Value, step.Value, Payloads.Require("payload", request.Payload)));
 
-    /// <summary>Stops a run, and has what it did undone, the latest first.</summary>
+    /// <summary>Cancels a workflow run and runs the compensations of its steps in reverse order.</summary>
     private static Execute<RunResponse> CancelRun(SegmentName name, SegmentName id) => Run(new RunCancel(name.Value, id.Value));
 
-    /// <summary>Goes on with the step or the compensation that has failed. What is completed stays so.</summary>
+    /// <summary>Resumes a workflow run by retrying the failed step or compensation. Completed steps are not repeated.</summary>
     private static Execute<RunResponse> ResumeRun(SegmentName name, SegmentName id) => Run(new RunResume(name.Value, id.Value));
 
-    /// <summary>Forgets a run that has ended. Its id is free again.</summary>
+    /// <summary>Deletes a finished workflow run, so that its id can be reused.</summary>
     private static Execute<RunResponse> DeleteRun(SegmentName name, SegmentName id) => Run(new RunDelete(name.Value, id.Value));
 }

@@ -16,12 +16,14 @@ internal static class BlobEndpoints
 {
     private static readonly ResponseHeaderDoc ETagDoc = new(HeaderNames.ETag, "The SHA-256 of the content in quotes.");
 
-    private static readonly ParameterDoc RangeDoc = new(HeaderNames.Range, ParameterLocation.Header, "One range of bytes, as in `bytes=0-1023`; the answer is 206 then.");
+    private static readonly ParameterDoc RangeDoc = new(HeaderNames.Range, ParameterLocation.Header,
+        "A single byte range, such as `bytes=0-1023`. The response status is then 206.");
 
     private static readonly ParameterDoc[] PutDocs =
     [
         new(HeaderNames.ContentRange, ParameterLocation.Header,
-            "Which part this is, as in `bytes 1048576-2097151/5000000`; it begins at a multiple of 1 MiB. Without it the body is the whole blob. `bytes */5000000` with an empty body completes an upload."),
+            "The byte range of this part, such as `bytes 1048576-2097151/5000000`. It must start at a multiple of 1 MiB. Omit it to upload the whole "
+            + "blob. `bytes */5000000` with an empty body completes an upload."),
         new(Headers.ContentSha256, ParameterLocation.Header, "SHA-256 of the whole content, 64 hexadecimal digits."),
         new(Headers.ReprDigest, ParameterLocation.Header, "SHA-256 of the whole content, `sha-256=:base64:` (RFC 9530)."),
         new(Headers.ContentDigest, ParameterLocation.Header, "SHA-256 of the bytes of this request, `sha-256=:base64:` (RFC 9530)."),
@@ -54,16 +56,19 @@ internal static class BlobEndpoints
         blob.MapCommand(HttpMethods.Delete, "/upload", AbortBlobUpload, BlobProblems.UploadNotFound);
     }
 
-    /// <summary>Shows what is on its way in a region: uploads of its whole cluster, blobs that arrive from other regions, downloads from this gateway, and what each node has on its disk.</summary>
+    /// <summary>
+    /// Returns a region's blob transfers: uploads across its cluster, blobs arriving from other regions, and downloads from this gateway. Also reports each
+    /// node's chunk storage.
+    /// </summary>
     private static Ok<BlobStatus> GetBlobTransfers(RegionBlobs blobs, BlobMonitor monitor, HttpContext context) => TypedResults.Ok(context.Rights().Narrow(monitor.Current(blobs)));
 
-    /// <summary>Lists blobs by id.</summary>
+    /// <summary>Lists blobs, ordered by id.</summary>
     private static Query<Page<BlobView>> ListBlobs(TableQuery<BlobManifest, BlobsTable> query) =>
         query.Answer((state, prefix, after) => state.Blobs.Range(prefix, after), (item, _) => BlobViews.Of(item));
 
     /// <summary>
-    /// Reads the content of a blob, or a range of it, with the media type that it was written with. Every chunk is checked before it is sent; a damaged
-    /// one is taken from another node.
+    /// Downloads a blob, or a byte range of it, with its stored media type. Each chunk is verified before it is sent; a corrupt chunk is read from another
+    /// node.
     /// </summary>
     private static async Task<Results<BlobContentResult, Refusal>> GetBlob(
         SegmentName id, RegionBlobs blobs, ChunkBuffers buffers, BlobTransfers transfers, CancellationToken cancel)
@@ -74,14 +79,14 @@ internal static class BlobEndpoints
             : new Refusal(new BlobResult.NotFound());
     }
 
-    /// <summary>Tells size, type and SHA-256 of a blob in the headers, without its content.</summary>
+    /// <summary>Returns a blob's size, media type and SHA-256 in the response headers, without the content.</summary>
     private static Task<Results<BlobContentResult, Refusal>> HeadBlob(
         SegmentName id, RegionBlobs blobs, ChunkBuffers buffers, BlobTransfers transfers, CancellationToken cancel) =>
         GetBlob(id, blobs, buffers, transfers, cancel);
 
     /// <summary>
-    /// Writes a blob, whole or in parts. It becomes visible at once and whole, when every byte is durable on a majority of the nodes. A request that
-    /// breaks off is continued from what was received.
+    /// Uploads a blob in one request or in parts. The blob becomes visible atomically once all its content is durable on a majority of nodes. An interrupted
+    /// upload can be resumed from the bytes received.
     /// </summary>
     private static async Task<Results<Created<PutBlobResponse>, Ok<PutBlobResponse>, Accepted<BlobUploadView>, Refusal>> PutBlob(
         SegmentName id, HttpRequest request, RegionBlobs blobs, HttpResponse response, CancellationToken cancel)
@@ -117,11 +122,11 @@ internal static class BlobEndpoints
         return committed.Created ? TypedResults.Created(Routes.Blob(id.Value), committed) : TypedResults.Ok(committed);
     }
 
-    /// <summary>Deletes a blob. Whoever is reading it reads on.</summary>
+    /// <summary>Deletes a blob. Downloads in progress continue.</summary>
     private static Execute<DeleteBlobResponse> DeleteBlob(SegmentName id) => Execute.Command(
         new BlobDelete(id.Value), (BlobResult.Deleted deleted) => new DeleteBlobResponse(id.Value, deleted.Size));
 
-    /// <summary>Tells how far an upload is: go on from what was received.</summary>
+    /// <summary>Returns the progress of a blob upload. Resume the upload at the byte offset in <c>received</c>.</summary>
     private static Query<BlobUploadView> GetBlobUpload(SegmentName id, HttpResponse response) => Query.Of(
         state => state.Blobs.GetUpload(id.Value),
         (upload, calendar) =>
@@ -131,7 +136,7 @@ internal static class BlobEndpoints
         },
         new BlobResult.UploadUnknown());
 
-    /// <summary>Gives an upload up. The blob that has the id stays as it is.</summary>
+    /// <summary>Aborts a blob upload. An existing blob with the same id is not changed.</summary>
     private static ExecuteAs<NoContent> AbortBlobUpload(SegmentName id) => Execute.As(
         new BlobUploadAbort(id.Value, Number: null), (BlobResult.UploadAborted _, LeaseCalendar _) => TypedResults.NoContent());
 }

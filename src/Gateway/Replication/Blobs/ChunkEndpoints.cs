@@ -17,7 +17,7 @@ internal static class ChunkEndpoints
             .Produces<Stream>(StatusCodes.Status200OK, "application/octet-stream");
     }
 
-    /// <summary>Tells which chunks can be had from some node of this cluster.</summary>
+    /// <summary>Checks which of the given blob chunks are available on at least one node of this cluster.</summary>
     private static async Task<Ok<HasChunksResponse>> HasChunks(HasChunksRequest request, RegionBlobs blobs, CancellationToken cancel)
     {
         if (request.Chunks is not { Count: <= MaxAsked })
@@ -28,7 +28,7 @@ internal static class ChunkEndpoints
         return TypedResults.Ok(new HasChunksResponse(await blobs.Replicas.HasAsync([.. request.Chunks.Select(chunk => Parse("chunks", chunk))], cancel)));
     }
 
-    /// <summary>Reads a chunk by its SHA-256, from any node that has it whole.</summary>
+    /// <summary>Downloads a blob chunk by its SHA-256 from any node that has an intact copy.</summary>
     private static async Task<IResult> GetChunk(SegmentName chunk, RegionBlobs blobs, ChunkBuffers buffers, HttpResponse response, CancellationToken cancel)
     {
         var digest = Parse("chunk", chunk.Value);

@@ -27,7 +27,7 @@ internal static class CollectionEndpoints
             ApiProblems.OutboxFull, DocumentProblems.CollectionNotFound, ApiProblems.ReadOnly).Needs(AccessAreas.Documents, AccessLevels.Manage);
     }
 
-    /// <summary>Lists collections by name. The system's own are listed when the prefix begins with '_'.</summary>
+    /// <summary>Lists document collections, ordered by name. System collections are included only if the prefix begins with <c>_</c>.</summary>
     private static async Task<PageAnswer<CollectionView>> ListCollections(
         PageQuery page, PrefixQuery prefix, IDocumentReader documents, HttpContext context, CancellationToken cancel)
     {
@@ -37,7 +37,7 @@ internal static class CollectionEndpoints
         return page.Answer(items, item => item, item => Cursor.Of(item.Name), isOfRegions: true);
     }
 
-    /// <summary>Shows a collection.</summary>
+    /// <summary>Returns a document collection's conflict strategy, document count and size.</summary>
     private static async Task<Results<Ok<CollectionView>, ProblemResult>> GetCollection(
         SegmentName collection, IDocumentReader documents, CancellationToken cancel)
     {
@@ -49,7 +49,7 @@ internal static class CollectionEndpoints
         return view is null ? DocumentProblems.NoCollection : TypedResults.Ok(view);
     }
 
-    /// <summary>Creates a collection. One that exists with the same strategy is answered as it is.</summary>
+    /// <summary>Creates a document collection. If it already exists with the same conflict strategy, returns it unchanged.</summary>
     private static ExecuteAs<Results<Created<CollectionView>, Ok<CollectionView>>> CreateCollection(CreateCollectionRequest request, ClusterClient cluster, HttpContext context)
     {
         var command = DocumentRequests.ToCommand(request);
@@ -58,7 +58,7 @@ internal static class CollectionEndpoints
         return Execute.As(command, (DocumentResult.CollectionReady ready, LeaseCalendar _) => Made(command, ready.Created, cluster));
     }
 
-    /// <summary>Drops a collection with every document in it. It cannot be undone.</summary>
+    /// <summary>Permanently deletes a collection and all its documents.</summary>
     private static Execute<DropCollectionResponse> DropCollection(SegmentName collection)
     {
         DocumentRequests.RequireWritable(collection.Value);

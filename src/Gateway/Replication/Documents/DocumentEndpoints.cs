@@ -29,7 +29,7 @@ internal static class DocumentEndpoints
             HttpMethods.Delete, "/{key}", DeleteDocument, [DocumentProblems.CollectionNotFound, DocumentProblems.DocumentNotFound, .. Writing]);
     }
 
-    /// <summary>Lists documents by key, with values of up to 4 KiB.</summary>
+    /// <summary>Lists a collection's documents, ordered by key. Values larger than 4 KiB are omitted.</summary>
     private static async Task<Results<PageAnswer<DocumentView>, ProblemResult>> ListDocuments(
         SegmentName collection, TableQuery<ListedDocument, DocumentsTable> query, IDocumentReader documents, CancellationToken cancel)
     {
@@ -50,7 +50,7 @@ internal static class DocumentEndpoints
         return query.Page.Answer(views, each => each.View, each => query.CursorOf(each.Item), isOfRegions: true, total, query.IsDown);
     }
 
-    /// <summary>Reads a document. The revision is also the ETag.</summary>
+    /// <summary>Returns a document. Its revision is also sent as the ETag.</summary>
     private static async Task<Results<Answer<DocumentView>, ProblemResult>> GetDocument(
         SegmentName collection, SegmentName key, IDocumentReader documents, CancellationToken cancel)
     {
@@ -65,7 +65,7 @@ internal static class DocumentEndpoints
         return view is not null ? new Answer<DocumentView>(view, ETag(view.Rev)) : exists ? DocumentProblems.NoDocument : DocumentProblems.NoCollection;
     }
 
-    /// <summary>Writes a document, if need be only when it has the revision that was read.</summary>
+    /// <summary>Writes a document, optionally only if it has an expected revision (compare-and-swap).</summary>
     private static Execute<PutDocumentResponse> PutDocument(
         SegmentName collection, SegmentName key, PutDocumentBody body, RevPrecondition precondition, Region region)
     {
@@ -90,7 +90,7 @@ internal static class DocumentEndpoints
         };
     }
 
-    /// <summary>Deletes a document, if need be only when it has the revision that was read.</summary>
+    /// <summary>Deletes a document, optionally only if it has an expected revision.</summary>
     private static Execute<DeleteDocumentResponse> DeleteDocument(SegmentName collection, SegmentName key, RevPrecondition precondition, Region region)
     {
         DocumentRequests.RequireWritable(collection.Value);

@@ -37,9 +37,10 @@ internal sealed record RevPrecondition(string? Expected, bool MustExist) : IBind
 
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter)
     {
-        yield return new ParameterDoc(Field, ParameterLocation.Query, "Only if the document has this revision.");
-        yield return new ParameterDoc(HeaderNames.IfMatch, ParameterLocation.Header, "Only if the document has this revision, with or without quotes; *: only if it exists.");
-        yield return new ParameterDoc(HeaderNames.IfNoneMatch, ParameterLocation.Header, "With *: only if the document does not exist. No other value is supported.");
+        yield return new ParameterDoc(Field, ParameterLocation.Query, "The revision that the document must have.");
+        yield return new ParameterDoc(HeaderNames.IfMatch, ParameterLocation.Header,
+            "The revision that the document must have, with or without quotes. `*`: the document must exist.");
+        yield return new ParameterDoc(HeaderNames.IfNoneMatch, ParameterLocation.Header, "`*`: the document must not exist. No other value is supported.");
     }
 
     /// <summary>What both say, when only one says something.</summary>

@@ -15,6 +15,6 @@ internal sealed record FollowerQuery(string Value) : IBindable<FollowerQuery>
 
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter)
     {
-        yield return new ParameterDoc(Field, ParameterLocation.Query, "Id of the registered follower that asks.") { Required = true };
+        yield return new ParameterDoc(Field, ParameterLocation.Query, "The id of the calling read replica, which must be registered.") { Required = true };
     }
 }

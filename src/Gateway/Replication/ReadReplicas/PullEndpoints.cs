@@ -18,7 +18,9 @@ internal static class PullEndpoints
         sync.MapQuery("/snapshot", GetSyncSnapshot, SyncProblems.FollowerNotFound).WithMetadata(new ActsOnRead());
     }
 
-    /// <summary>Registers a follower, or says how far it is. The log is pruned up to what every follower has.</summary>
+    /// <summary>
+    /// Registers a read replica or updates its replication position. The change log is pruned up to the position that all read replicas have reached.
+    /// </summary>
     private static Execute<FollowerStanding> ReportFollower(SegmentName id, ReportFollowerRequest request, SyncMonitor monitor)
     {
         var command = SyncRequests.ToCommand(id.Value, request);
@@ -37,7 +39,10 @@ internal static class PullEndpoints
             (SyncResult.Standing standing, LeaseCalendar _) => SyncRequests.Standing(id.Value, standing));
     }
 
-    /// <summary>Answers the changes after a position, waiting a while for the first. A trigger ends the waiting with none.</summary>
+    /// <summary>
+    /// Returns change log entries after a given position to a read replica, optionally waiting for the first (long polling). A replication trigger ends the
+    /// wait with an empty result.
+    /// </summary>
     private static async Task<Results<Ok<SyncBatch>, ProblemResult>> PullSyncLog(
         PullQuery pull, ClusterClient cluster, SyncMonitor monitor, ChangeFeed feed, CancellationToken cancel)
     {
@@ -79,7 +84,10 @@ internal static class PullEndpoints
         }
     }
 
-    /// <summary>Streams all collections, documents and blobs, the latter without their content, as lines of JSON: a header, an entry each, and the header again with their number.</summary>
+    /// <summary>
+    /// Streams a snapshot of all collections, documents and blob metadata to a read replica as JSON Lines: a header, one line per item, and the header again
+    /// with the item count.
+    /// </summary>
     private static async Task<Results<SnapshotResult, Refusal>> GetSyncSnapshot(
         FollowerQuery follower, ClusterClient cluster, SyncMonitor monitor, CancellationToken cancel)
     {

@@ -30,11 +30,11 @@ internal sealed record PullQuery(string Follower, long After, int Limit, TimeSpa
 
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter)
     {
-        yield return new ParameterDoc("follower", ParameterLocation.Query, "Id of the registered follower that asks.") { Required = true };
-        yield return Integer("after", "The last change that the follower has; 0 for the beginning.", 0) with { Required = true };
-        yield return Integer("limit", $"Changes at most, 1 to {MaxLimit}; default {DefaultLimit}. Fewer come when they are large.", 1);
-        yield return Integer("waitMs", $"How long to wait for the first one: 0 to {MaxWaitMs} milliseconds; default 0.", 0);
-        yield return Integer("missingChunks", "Chunks of blobs that the follower is still to fetch, for the operators' eyes.", 0);
+        yield return new ParameterDoc("follower", ParameterLocation.Query, "The id of the calling read replica, which must be registered.") { Required = true };
+        yield return Integer("after", "The sequence number of the replica's last change; 0 starts from the beginning.", 0) with { Required = true };
+        yield return Integer("limit", $"Maximum number of changes: 1 to {MaxLimit}. Default {DefaultLimit}. Fewer are returned if they are large.", 1);
+        yield return Integer("waitMs", $"Milliseconds to wait for the first change: 0 to {MaxWaitMs}. Default 0.", 0);
+        yield return Integer("missingChunks", "Number of blob chunks that the replica has yet to fetch. Used only for monitoring.", 0);
     }
 
     private static ParameterDoc Integer(string name, string text, int min) =>

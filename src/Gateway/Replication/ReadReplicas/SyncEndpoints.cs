@@ -19,10 +19,10 @@ internal static class SyncEndpoints
         PullEndpoints.Map(sync);
     }
 
-    /// <summary>Shows the log of changes, and for each follower its sequence number and its lag.</summary>
+    /// <summary>Returns the status of the change log, and each read replica's position and lag.</summary>
     private static Query<SyncStatus> GetSyncStatus(SyncMonitor monitor) => Query.Of(monitor.Status);
 
-    /// <summary>Makes followers pull now, and if asked waits until they have what there is. They do so by themselves too.</summary>
+    /// <summary>Triggers an immediate pull by read replicas, and optionally waits until they have caught up. Replicas also pull automatically.</summary>
     private static async Task<Results<Ok<TriggerSyncResponse>, ProblemResult>> TriggerSync(
         TriggerSyncRequest? request, ClusterClient cluster, SyncMonitor monitor, ChangeFeed feed, CancellationToken cancel)
     {
@@ -55,14 +55,16 @@ internal static class SyncEndpoints
         }
     }
 
-    /// <summary>Sets how much of the log is kept for followers that do not keep up. One that falls behind further gets a snapshot.</summary>
+    /// <summary>Sets how much of the change log is retained for lagging read replicas. A replica that falls further behind receives a snapshot.</summary>
     private static Execute<SyncRetentionView> SetSyncRetention(SyncRetentionView request)
     {
         var command = SyncRequests.ToCommand(request);
         return Execute.Command(command, (SyncResult.Retained _) => new SyncRetentionView(command.MaxEntries, command.MaxBytes));
     }
 
-    /// <summary>Forgets a follower: nothing is kept for it any more. One that is alive registers again, and may then need a snapshot.</summary>
+    /// <summary>
+    /// Deregisters a read replica, so that the change log is no longer retained for it. A running replica registers again and may then need a snapshot.
+    /// </summary>
     private static Execute<FollowerStanding> RemoveFollower(SegmentName id, SyncMonitor monitor) => Execute.By(
         async (cluster, headers, context) =>
         {

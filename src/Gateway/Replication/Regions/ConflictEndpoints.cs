@@ -23,7 +23,7 @@ internal static class ConflictEndpoints
         conflicts.MapCommand(HttpMethods.Post, Routes.ResolveConflicts, ResolveConflicts, ApiProblems.OutboxFull).WithMetadata(new RevisionOf((state, _, body) => BulkResolution.Revisions(state, body)));
     }
 
-    /// <summary>Lists conflicts, newest first, with values of up to 4 KiB.</summary>
+    /// <summary>Lists document conflicts between regions, newest first. Values larger than 4 KiB are omitted.</summary>
     private static Query<Page<ConflictView>> ListConflicts(ConflictQuery query, PageQuery page, HttpContext context) => Query.Page(
         page,
         state => query.Find(state.Regions.Conflicts, page.Cursor).Where(May(context, AccessLevels.Read)).Select(conflict => new Found(conflict, ConflictViews.Of(state, conflict, preview: true))),
@@ -32,19 +32,21 @@ internal static class ConflictEndpoints
         isOfRegions: true,
         isDown: true);
 
-    /// <summary>Shows a conflict with every version, and what was done about it.</summary>
+    /// <summary>Returns a document conflict with all its versions and its resolution history.</summary>
     private static Query<ConflictView> GetConflict(SegmentName id, HttpContext context) => Query.Of(
         state => state.Regions.Conflicts.Get(id.Value) is { } conflict && May(context, AccessLevels.Read)(conflict) ? ConflictViews.Of(state, conflict) : null,
         new RegionResult.ConflictNotFound());
 
-    /// <summary>Settles a conflict: takes a version, writes another value, or lets all live on. It can be decided otherwise later.</summary>
+    /// <summary>
+    /// Resolves a document conflict by choosing one version, writing a new value, or keeping all versions. The resolution can be changed later.
+    /// </summary>
     private static Execute<ResolveConflictResponse> ResolveConflict(SegmentName id, ResolveConflictBody body) =>
         Settle(id.Value, ConflictRequests.ToCommand(id.Value, body.Request));
 
-    /// <summary>Takes the last decision back, as long as nothing was written since.</summary>
+    /// <summary>Undoes the last resolution of a document conflict, provided that the document has not been written since.</summary>
     private static Execute<ResolveConflictResponse> UndoConflict(SegmentName id) => Settle(id.Value, new ConflictUndo(id.Value));
 
-    /// <summary>Settles all conflicts that a filter finds; a dry run says what would become of them.</summary>
+    /// <summary>Resolves the document conflicts that match a filter. With <c>dryRun=true</c>, only reports the outcome for each.</summary>
     private static async Task<Results<Ok<ResolveConflictsResponse>, Refusal>> ResolveConflicts(
         ResolveConflictsRequest request, DryRunQuery dryRun, ClusterClient cluster, WriteHeaders headers, ResultViews results, HttpContext context, CancellationToken cancel)
     {

@@ -25,11 +25,11 @@ internal sealed record ConflictQuery(string? Collection, string? Prefix, string?
 
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter)
     {
-        yield return new ParameterDoc(CollectionField, ParameterLocation.Query, "Only conflicts of this collection.");
-        yield return new ParameterDoc(PrefixField, ParameterLocation.Query, "Only keys that begin with this text.");
+        yield return new ParameterDoc(CollectionField, ParameterLocation.Query, "Returns only conflicts in this collection.");
+        yield return new ParameterDoc(PrefixField, ParameterLocation.Query, "Returns only conflicts whose key begins with this string.");
         yield return new ParameterDoc(StatusField, ParameterLocation.Query, $"{ClosedSet.Describe(ConflictStatuses.All)}; default all.");
-        yield return new ParameterDoc(StrategyField, ParameterLocation.Query, $"{ClosedSet.Describe(ConflictStrategies.All)}, the collection's; default all.");
-        yield return new ParameterDoc(WriterField, ParameterLocation.Query, "Only conflicts with a version that this region wrote.");
+        yield return new ParameterDoc(StrategyField, ParameterLocation.Query, $"{ClosedSet.Describe(ConflictStrategies.All)}; default all strategies.");
+        yield return new ParameterDoc(WriterField, ParameterLocation.Query, "Returns only conflicts with a version written by this region.");
     }
 
     /// <exception cref="InvalidArgumentException">A filter has a value that nothing can have.</exception>

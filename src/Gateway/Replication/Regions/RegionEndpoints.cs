@@ -24,14 +24,14 @@ internal static class RegionEndpoints
             .WithName("decideBrake").Needs(AccessAreas.Cluster, AccessLevels.Manage);
     }
 
-    /// <summary>Shows the regions that this process knows, and the links between them with lag and catch-up.</summary>
+    /// <summary>Returns the regions known to this gateway and the replication links between them, with their lag and catch-up estimates.</summary>
     private static Ok<RegionsView> GetRegions(RegionMonitor monitor) => TypedResults.Ok(monitor.Current);
 
-    /// <summary>Shows the changes of a region that wait to be sent, in the order of sending.</summary>
+    /// <summary>Returns a region's outbox: the changes waiting to be sent to other regions, in sending order.</summary>
     private static Query<SyncQueueView> GetSyncQueue(Region region, SyncQueueQuery query, PageQuery page, HttpContext context) =>
         Query.Of(state => SyncQueueViews.Of(region.Id, state, query, page, context.Rights()));
 
-    /// <summary>Has changes that were refused so often that they wait for an operator tried again.</summary>
+    /// <summary>Retries the parked changes in a region's outbox. A change is parked after it has been rejected repeatedly.</summary>
     private static async Task<Results<Ok<RetrySyncQueueResponse>, Refusal>> RetrySyncQueue(
         Region region, WriteHeaders headers, RegionAgents agents, CancellationToken cancel)
     {
@@ -53,11 +53,14 @@ internal static class RegionEndpoints
         }
     }
 
-    /// <summary>Lists collections of which other regions want to delete so much that it waits for an operator.</summary>
+    /// <summary>Lists the collections in which the deletion guard is holding a mass deletion from another region for an operator's decision.</summary>
     private static Query<Page<DeletionGuardView>> ListDeletionGuards(Region region, HttpContext context) =>
         Query.Of(state => new Page<DeletionGuardView>([.. DeletionGuardViews.Of(region.Id, state).Where(guard => context.Rights().AllowsDocument(AccessLevels.Read, guard.Collection, null))], null));
 
-    /// <summary>Carries out the deletions that wait, or refuses them: the documents then come back in the regions that deleted them.</summary>
+    /// <summary>
+    /// Applies or rejects the deletions that the deletion guard is holding for a collection. Rejecting them restores the documents in the regions that deleted
+    /// them.
+    /// </summary>
     private static async Task<Results<Ok<DeletionGuardResponse>, Refusal>> DecideDeletionGuard(
         Region region, SegmentName collection, DeletionGuardRequest request, WriteHeaders headers, CancellationToken cancel)
     {

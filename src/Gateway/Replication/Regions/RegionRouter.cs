@@ -33,9 +33,10 @@ internal sealed class RegionRouter(RegionSet regions, RegionServices services, R
 
 internal static class RegionRouting
 {
-    private static readonly ParameterDoc InQuery = new(RegionSet.Parameter, ParameterLocation.Query, "The region that is addressed. Of a list also `all`: each item then says its `region`. Default: the gateway's own.");
+    private static readonly ParameterDoc InQuery = new(RegionSet.Parameter, ParameterLocation.Query,
+        "The target region. Default: the gateway's own. Lists also accept `all`, which adds `region` to each item.");
 
-    private static readonly ParameterDoc InPath = new(RegionSet.Parameter, ParameterLocation.Path, "Id of a region.") { Required = true };
+    private static readonly ParameterDoc InPath = new(RegionSet.Parameter, ParameterLocation.Path, "The region id.") { Required = true };
 
     private static readonly ProblemKind[] Problems = [ApiProblems.InvalidArgument, ApiProblems.RegionNotFound, ApiProblems.RegionUnavailable];
 

@@ -22,7 +22,7 @@ internal sealed record SyncQueueQuery(OutboxState? State, int? Priority) : IBind
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter)
     {
         yield return new ParameterDoc(StateField, ParameterLocation.Query, $"{ClosedSet.Describe(SyncQueueStates.All)}; default all.");
-        yield return new ParameterDoc(PriorityField, ParameterLocation.Query, "0 (deletions) to 3 (collections); default all.")
+        yield return new ParameterDoc(PriorityField, ParameterLocation.Query, "Filters by priority: 0 (deletions) to 3 (collections). Default: all.")
         {
             Type = JsonSchemaType.Integer,
             Minimum = 0,

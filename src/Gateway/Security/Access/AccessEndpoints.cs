@@ -55,7 +55,7 @@ internal static class AccessEndpoints
         _ => null,
     };
 
-    /// <summary>Says who asks, and what he may do.</summary>
+    /// <summary>Returns the caller's identity and permissions.</summary>
     private static Ok<IdentityView> GetIdentity(HttpContext context, ClusterClient cluster, AccessDirectory directory) => TypedResults.Ok(context.Caller() is not { } caller ? context.Rights().View : cluster.Peek(state => caller.Rights.View with
     {
         Proof = caller.Proof,
@@ -66,20 +66,20 @@ internal static class AccessEndpoints
         PermissionsAsOf = directory.AsOf,
     }));
 
-    /// <summary>Lists accounts by name, with what each may do and signs in with.</summary>
+    /// <summary>Lists accounts with their permissions and credentials, ordered by name.</summary>
     private static Query<Page<AccountView>> ListAccounts(PageQuery page) => Query.ByName(
         page,
         (state, after) => state.Access.All(AccessKind.Account).SkipWhile(account => string.CompareOrdinal(account.Name, after) <= 0).Select(account => Read(account, state)),
         (account, calendar) => account.View(calendar),
         account => account.Entry.Name);
 
-    /// <summary>Shows an account: what it may do, and what it signs in with.</summary>
+    /// <summary>Returns an account's permissions and credentials.</summary>
     private static Query<AccountView> GetAccount(SegmentName name) => Query.Of(
         state => state.Access.Get(AccessKind.Account, name.Value) is { } account ? Read(account, state) : null,
         (account, calendar) => account.View(calendar),
         new AccessResult.NoAccount());
 
-    /// <summary>Creates an account, or gives one other roles.</summary>
+    /// <summary>Creates an account or replaces its roles.</summary>
     private static Execute<AccountView> PutAccount(SegmentName name, PutAccountRequest request, ClusterClient cluster, HttpContext context)
     {
         var roles = request.Roles ?? [];
@@ -99,14 +99,14 @@ internal static class AccessEndpoints
             Read(state.Access.Get(AccessKind.Account, name.Value) ?? new AccessEntry(AccessKind.Account, name.Value, roles, state.Time, null), state).View(state.Calendar)));
     }
 
-    /// <summary>Deletes an account with its tokens, which end at once.</summary>
+    /// <summary>Deletes an account and immediately revokes its tokens.</summary>
     private static Execute<DeletedResponse> DeleteAccount(SegmentName name, ClusterClient cluster, HttpContext context)
     {
         RequireOwn(context, OfAccount(cluster, name.Value));
         return Delete(AccessKind.Account, name);
     }
 
-    /// <summary>Makes a token for an account. It is shown this once.</summary>
+    /// <summary>Issues an access token for an account. The token is returned only in this response.</summary>
     private static Execute<IssueTokenResponse> IssueToken(SegmentName name, IssueTokenRequest request, AccessDirectory directory, ClusterClient cluster, HttpContext context)
     {
         Names.RequireText("purpose", request.Purpose ?? "", Names.MaxBytes);
@@ -115,7 +115,10 @@ internal static class AccessEndpoints
         return Execute.Command(command, (AccessResult.Written _) => new IssueTokenResponse(command.Name, token, AccessDirectory.EndOf(command.Values)));
     }
 
-    /// <summary>Lets a person choose how he signs in to an account. The link is shown this once, is good once, and for three days.</summary>
+    /// <summary>
+    /// Creates an invitation link with which a user sets up a passkey or password for an account. The link is returned only in this response, can be used once,
+    /// and expires after 3 days.
+    /// </summary>
     private static Execute<InviteResponse> Invite(SegmentName name, AccessDirectory directory, ClusterClient cluster, HttpContext context)
     {
         Names.RequireText("name", name.Value, MaxPersonBytes);
@@ -124,31 +127,31 @@ internal static class AccessEndpoints
         return Execute.Command(command, (AccessResult.Written _) => new InviteResponse(Routes.Invitation(code), AccessDirectory.EndOf(command.Values)!.Value));
     }
 
-    /// <summary>Ends a passkey at once, with the connections that were opened with it. Everybody may do so with his own.</summary>
+    /// <summary>Revokes a passkey immediately and closes the connections opened with it. Any user may revoke their own passkeys.</summary>
     private static Execute<DeletedResponse> DeletePasskey(SegmentName id, ClusterClient cluster, HttpContext context)
     {
         RequireCredentialsOf(context, cluster, cluster.Peek(state => state.Access.Get(AccessKind.Passkey, id.Value)?.Values[0]));
         return Delete(AccessKind.Passkey, id);
     }
 
-    /// <summary>Ends the password of an account at once, with the connections that were opened with it. Everybody may do so with his own.</summary>
+    /// <summary>Removes an account's password immediately and closes the connections opened with it. Any user may remove their own password.</summary>
     private static Execute<DeletedResponse> DeletePassword(SegmentName name, ClusterClient cluster, HttpContext context)
     {
         RequireCredentialsOf(context, cluster, name.Value);
         return Delete(AccessKind.Password, name);
     }
 
-    /// <summary>Ends a token at once, with the connections that were opened with it.</summary>
+    /// <summary>Revokes an access token immediately and closes the connections opened with it.</summary>
     private static Execute<DeletedResponse> RevokeToken(SegmentName id, ClusterClient cluster, HttpContext context)
     {
         RequireOwn(context, cluster.Peek(state => state.Access.Get(AccessKind.Token, id.Value)?.Values[0]) is { } account ? OfAccount(cluster, account) : []);
         return Delete(AccessKind.Token, id);
     }
 
-    /// <summary>Lists roles with what they allow.</summary>
+    /// <summary>Lists roles and the permissions that they grant.</summary>
     private static Query<Page<RoleView>> ListRoles() => Query.Of(state => new Page<RoleView>([.. Rights.RolesOf(state.Access)], null));
 
-    /// <summary>Creates a role, or lets one allow something else. Whoever has it may do that at once.</summary>
+    /// <summary>Creates a role or replaces its permissions. The change applies immediately to all accounts with the role.</summary>
     private static Execute<RoleView> PutRole(SegmentName name, PutRoleRequest request, ClusterClient cluster, HttpContext context)
     {
         RequireOwnRole(name, cluster, context);
@@ -162,7 +165,7 @@ internal static class AccessEndpoints
         return Execute.Command(new AccessPut(AccessKind.Role, name.Value, [.. grants.Select(Rights.Text)], null), (AccessResult.Written _) => new RoleView(name.Value, grants, BuiltIn: false));
     }
 
-    /// <summary>Deletes a role: accounts that have it keep what their other roles allow.</summary>
+    /// <summary>Deletes a role. Accounts that had it keep the permissions of their other roles.</summary>
     private static Execute<DeletedResponse> DeleteRole(SegmentName name, ClusterClient cluster, HttpContext context)
     {
         RequireOwnRole(name, cluster, context);

@@ -24,7 +24,10 @@ internal static class EmergencyEndpoints
         _ => null,
     };
 
-    /// <summary>Makes the caller an administrator who needs no approvals, for half an hour. It takes the role <c>break-glass</c> and a reason, and everybody is told.</summary>
+    /// <summary>
+    /// Starts break-glass access: makes the caller an administrator, exempt from approvals, for 30 minutes. Requires the <c>break-glass</c> role and an
+    /// <c>X-Reason</c> header. Raises a critical alert.
+    /// </summary>
     private static Execute<BreakGlassResponse> BreakGlass(HttpContext context, TimeProvider time)
     {
         var reason = ReasonHeader.Read(context.Request.Headers) ?? throw new InvalidArgumentException(Headers.Reason, "Give a reason: what is the emergency?");
@@ -37,7 +40,7 @@ internal static class EmergencyEndpoints
         return Execute.Command(emergency.Command, (AccessResult.Written _) => new BreakGlassResponse(emergency.Until));
     }
 
-    /// <summary>Gives up what breaking the glass gave the caller, before its time is over.</summary>
+    /// <summary>Ends the caller's break-glass (emergency administrator) access before it expires.</summary>
     private static Execute<DeletedResponse> EndBreakGlass(HttpContext context) => Execute.Command(
         new AccessDelete(AccessKind.Emergency, context.Caller()?.Person ?? ""), (AccessResult.Deleted deleted) => new DeletedResponse(AccessRoles.BreakGlass, deleted.Existed));
 }

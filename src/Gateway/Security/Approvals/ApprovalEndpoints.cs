@@ -35,16 +35,16 @@ internal static class ApprovalEndpoints
         _ => null,
     };
 
-    /// <summary>Lists requests that wait for somebody else to agree: one's own, and those that one may agree to.</summary>
+    /// <summary>Lists the requests awaiting approval under the two-person rule: the caller's own, and those that the caller may approve.</summary>
     private static Query<Page<ApprovalView>> ListApprovals(ApprovalRules rules, HttpContext context) => Query.Of(
         state => state.Approvals.All().Where(approval => !rules.IsOver(approval) && (approval.Account == context.Caller()?.Person || IsFor(context, approval))).ToList(),
         (found, _) => new Page<ApprovalView>([.. found.Select(ViewOf)], null));
 
-    /// <summary>Agrees to a request of somebody else, who can then send it again. Only who may do it himself can agree.</summary>
+    /// <summary>Approves another account's request, which that account can then resend. The approver must have permission to make the same request.</summary>
     private static Execute<ApproveResponse> ApproveRequest(NumberSegment id, ApprovalRules rules, ClusterClient cluster, HttpContext context) =>
         Execute.Command(Vote(id.Value, agrees: true, rules, cluster, context), (ApprovalResult.Voted voted) => new ApproveResponse(id.Value, voted.Missing));
 
-    /// <summary>Refuses a request of somebody else, who can ask anew.</summary>
+    /// <summary>Rejects another account's request for approval. That account can submit the request again.</summary>
     private static Execute<DeletedResponse> RejectRequest(NumberSegment id, ApprovalRules rules, ClusterClient cluster, HttpContext context) =>
         Execute.Command(Vote(id.Value, agrees: false, rules, cluster, context), (ApprovalResult.Rejected _) => new DeletedResponse(id.Value.ToString(CultureInfo.InvariantCulture), true));
 

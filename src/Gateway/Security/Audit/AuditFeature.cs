@@ -52,8 +52,8 @@ internal static class AuditFeature
     }
 
     /// <summary>
-    /// Lists who did what, newest first, as this gateway recorded it: every change with its entry of the log, refusals, sign-ins, and copies of everything. Values are never
-    /// recorded. With `from`, what is older than its files follows from the archive, with negative ids. The answer needs no quorum.
+    /// Lists this gateway's audit log, newest first: every change with its log index, denied requests, sign-ins and full exports. Values are never recorded.
+    /// With <c>from</c>, entries older than the gateway's audit files are read from the archive and have negative ids. Works without a quorum.
     /// </summary>
     private static async Task<Ok<Page<AuditEntry>>> ListAudit(PageQuery page, AuditQuery query, RecordReader archive, RegionSet regions, IServiceProvider services, CancellationToken cancel)
     {
@@ -69,7 +69,10 @@ internal static class AuditFeature
             : await archive.PageAsync<AuditEntry>(new(RecordKinds.Audit, regions.First.Id, query.From, query.To), page, query.Matches, cancel));
     }
 
-    /// <summary>All entries that match as lines of JSON, or with `format=csv`; newest first. With `from`, the archive follows the files.</summary>
+    /// <summary>
+    /// Exports the matching audit log entries, newest first, as JSON Lines or, with <c>format=csv</c>, as CSV. With <c>from</c>, also includes older entries
+    /// from the archive.
+    /// </summary>
     private static IResult ExportAudit(AuditQuery query, RecordReader archive, RegionSet regions, HttpContext context)
     {
         return Export.Of(context, RecordKinds.Audit, AllAsync());
@@ -91,7 +94,7 @@ internal static class AuditFeature
         }
     }
 
-    /// <summary>Reads what this gateway recorded from the first file to the last, and says whether anything was changed or taken out since.</summary>
+    /// <summary>Verifies the integrity of this gateway's audit log files, and reports whether any entry was modified or removed.</summary>
     private static Ok<AuditVerification> VerifyAudit(IServiceProvider services)
     {
         var logs = services.GetService<AuditRecorder>()?.Logs.Select(log => log.Verify()).ToList() ?? [];

@@ -29,12 +29,15 @@ internal sealed record AuditQuery(
 
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter) =>
     [
-        new ParameterDoc(AccountField, ParameterLocation.Query, "Only what this account did."),
-        new ParameterDoc(OperationField, ParameterLocation.Query, "Only this operation, by its id."),
-        new ParameterDoc(ResourceField, ParameterLocation.Query, "Only what was about this path behind `/api/v1/`, or about something below it, such as `locks/orders`; also as a part of a transaction or a batch."),
-        new ParameterDoc(ResultField, ParameterLocation.Query, "Only what ended so, such as `forbidden`."),
-        new ParameterDoc(LevelField, ParameterLocation.Query, $"{ClosedSet.Describe(Levels)}: only what took this to be allowed to do."),
-        new ParameterDoc(SearchField, ParameterLocation.Query, "Only entries with this text in account, action, resource, parts, reason or address, in capitals or not."),
+        new ParameterDoc(AccountField, ParameterLocation.Query, "Returns only entries of this account."),
+        new ParameterDoc(OperationField, ParameterLocation.Query, "Returns only entries with this operation id."),
+        new ParameterDoc(ResourceField, ParameterLocation.Query,
+            "Returns only entries for this path or below it, relative to `/api/v1/`, such as `locks/orders`. Also matches operations within transactions "
+            + "and batches."),
+        new ParameterDoc(ResultField, ParameterLocation.Query, "Returns only entries with this result, such as `forbidden`."),
+        new ParameterDoc(LevelField, ParameterLocation.Query, $"{ClosedSet.Describe(Levels)}: returns only actions that required this access level."),
+        new ParameterDoc(SearchField, ParameterLocation.Query,
+            "Returns only entries whose account, action, resource, parts, reason or address contains this string (case-insensitive)."),
         .. QueryFilters.TimeDocs,
     ];
 

@@ -140,7 +140,7 @@ public static class AccessLevels
 
 /// <param name="Area">One of <see cref="AccessAreas"/>.</param>
 /// <param name="Level">One of <see cref="AccessLevels"/>.</param>
-/// <param name="Prefix">Only what begins with this text, compared character by character; empty: all of the area.</param>
+/// <param name="Prefix">Limits the grant to names that begin with this string (case-sensitive). Empty: the entire area.</param>
 public sealed record AccessGrant(string Area, string Level, string Prefix = "")
 {
     /// <summary>Whether it allows as much in an area, at least for names with its prefix.</summary>
@@ -166,7 +166,7 @@ public sealed record AccessGrant(string Area, string Level, string Prefix = "")
         area == AccessAreas.Everything || (area is AccessAreas.Documents or AccessAreas.Elections && name?.StartsWith("_system/", StringComparison.Ordinal) == true);
 }
 
-/// <param name="BuiltIn">It is there from the first start, and stays as it is.</param>
+/// <param name="BuiltIn">Whether the role is predefined. Built-in roles cannot be changed.</param>
 public sealed record RoleView(string Name, IReadOnlyList<AccessGrant> Grants, bool BuiltIn)
 {
     /// <summary>With a prefix behind it, the name of a built-in role: <c>developer:orders/</c>.</summary>
@@ -178,56 +178,60 @@ public sealed record RoleView(string Name, IReadOnlyList<AccessGrant> Grants, bo
         : null;
 }
 
-/// <param name="Grants">They add up; what no grant allows is refused.</param>
+/// <param name="Grants">The role's permissions. Grants are additive; anything that no grant allows is denied.</param>
 /// <example>{ "grants": [{ "area": "locks", "level": "write", "prefix": "orders/" }] }</example>
 public sealed record PutRoleRequest(IReadOnlyList<AccessGrant> Grants);
 
-/// <summary>A person or a program.</summary>
-/// <param name="Grants">What its roles allow together.</param>
-/// <param name="Passkeys">What a person signs in with.</param>
-/// <param name="HasPassword">Whether he may sign in with a password as well.</param>
-/// <param name="InvitedUntil">Until when somebody can choose with an invitation how he signs in; null: there is none.</param>
+/// <summary>An account of a user or service.</summary>
+/// <param name="Grants">The combined permissions of the account's roles.</param>
+/// <param name="Passkeys">The passkeys registered for signing in.</param>
+/// <param name="HasPassword">Whether the account can sign in with a password.</param>
+/// <param name="InvitedUntil">When the account's pending invitation expires; null if there is none.</param>
 public sealed record AccountView(
     string Name, IReadOnlyList<string> Roles, IReadOnlyList<AccessGrant> Grants, DateTimeOffset CreatedAt, IReadOnlyList<AccessTokenView> Tokens, IReadOnlyList<PasskeyView> Passkeys, bool HasPassword,
     DateTimeOffset? InvitedUntil);
 
-/// <param name="Id">What is shown of it: only the device of its owner has the secret.</param>
-/// <param name="Label">Where it is, as its owner calls it.</param>
+/// <param name="Id">The passkey's public identifier. The secret stays on the owner's device.</param>
+/// <param name="Label">The owner's name for the device that stores the passkey.</param>
 public sealed record PasskeyView(string Id, string Label, DateTimeOffset CreatedAt);
 
-/// <param name="Path">What follows the address under which people reach the console: whoever opens it first chooses a passkey or password of the account. It is shown this once.</param>
+/// <param name="Path">
+/// The invitation path; append it to the console's URL. The first person to open it sets up a passkey or password for the account. Returned only once.
+/// </param>
 public sealed record InviteResponse(string Path, DateTimeOffset ExpiresAt);
 
-/// <param name="Roles">Names of roles that exist.</param>
+/// <param name="Roles">Names of existing roles.</param>
 /// <example>{ "roles": ["viewer"] }</example>
 public sealed record PutAccountRequest(IReadOnlyList<string> Roles);
 
-/// <param name="Id">What is shown of it: the secret is kept nowhere.</param>
-/// <param name="ExpiresAt">Null: valid until it is revoked.</param>
+/// <param name="Id">The token's public identifier. The secret is not stored.</param>
+/// <param name="ExpiresAt">When the token expires; null if it is valid until revoked.</param>
 public sealed record AccessTokenView(string Id, string Account, string Purpose, DateTimeOffset CreatedAt, DateTimeOffset? ExpiresAt);
 
-/// <param name="Purpose">Where it is used, for people; at most 512 bytes.</param>
-/// <param name="TtlMs">How long it is valid, 1,000 to 315,360,000,000 milliseconds; null: until it is revoked.</param>
+/// <param name="Purpose">A human-readable note on where the token is used. At most 512 bytes.</param>
+/// <param name="TtlMs">The token's lifetime in milliseconds: 1,000 to 315,360,000,000. Null: valid until revoked.</param>
 /// <example>{ "purpose": "deployment", "ttlMs": 86400000 }</example>
 public sealed record IssueTokenRequest(string Purpose = "", long? TtlMs = null);
 
-/// <param name="Token">Sent as <c>Authorization: Bearer …</c>. It is shown this once.</param>
+/// <param name="Token">The secret to send as <c>Authorization: Bearer …</c>. Returned only once.</param>
 public sealed record IssueTokenResponse(string Id, string Token, DateTimeOffset? ExpiresAt);
 
-/// <param name="Until">When the caller is no administrator any more.</param>
+/// <param name="Until">When the caller's break-glass access expires.</param>
 public sealed record BreakGlassResponse(DateTimeOffset Until);
 
-/// <summary>Whether there was something to delete.</summary>
+/// <summary>The result of a deletion: whether the object existed.</summary>
 public sealed record DeletedResponse(string Name, bool Existed);
 
-/// <summary>Who asks, and what he may do.</summary>
-/// <param name="Account">Null: there is no sign-in here, and everybody may do everything.</param>
-/// <param name="Proof">How he proved it: the id of his token, <c>passkey:</c> and its id, <c>password:</c> and which, <c>oidc</c>, or <c>jwt:</c> and the issuer.</param>
-/// <param name="Passkeys">Those of an account of the cluster.</param>
-/// <param name="HasPassword">Whether such an account has one.</param>
-/// <param name="ChoosesCredentials">Whether he may choose them himself.</param>
-/// <param name="BreakGlassUntil">Until when he is an administrator because he broke the glass; null: he has not.</param>
-/// <param name="PermissionsAsOf">Null, unless the gateway reaches no leader: then it knows of nothing that was granted or revoked after this time.</param>
+/// <summary>The caller's identity and permissions.</summary>
+/// <param name="Account">The caller's account; null if authentication is disabled and all callers have full access.</param>
+/// <param name="Proof">
+/// The credential used: a token id, <c>passkey:</c> or <c>password:</c> and an identifier, <c>oidc</c>, or <c>jwt:</c> followed by the issuer.
+/// </param>
+/// <param name="Passkeys">The account's passkeys, if the account is stored in the cluster.</param>
+/// <param name="HasPassword">Whether the account is stored in the cluster and has a password.</param>
+/// <param name="ChoosesCredentials">Whether the caller may manage their own passkeys and password.</param>
+/// <param name="BreakGlassUntil">When the caller's break-glass access expires; null if it is not active.</param>
+/// <param name="PermissionsAsOf">Set only while the gateway cannot reach a leader: permissions granted or revoked after this time are not reflected.</param>
 public sealed record IdentityView(
     string? Account, IReadOnlyList<string> Roles, IReadOnlyList<AccessGrant> Grants, string? Proof = null, IReadOnlyList<PasskeyView>? Passkeys = null, bool HasPassword = false, bool ChoosesCredentials = false,
     DateTimeOffset? BreakGlassUntil = null, DateTimeOffset? PermissionsAsOf = null);

@@ -9,14 +9,14 @@ public static partial class Routes
     public static string Reject(long id) => $"{Approvals}/{id}/reject";
 }
 
-/// <summary>A request that somebody else has to agree to. Whoever sent it sends it again afterwards, and it is carried out once.</summary>
-/// <param name="Account">Who asks, and has no vote himself.</param>
-/// <param name="Request">Method and path.</param>
-/// <param name="Body">What else it says; empty: nothing.</param>
-/// <param name="ExpiresAt">Until when others can agree, and the request can be sent again.</param>
-/// <param name="Voters">Who may agree; empty: everybody else who may do it himself.</param>
-/// <param name="Quorum">How many have to.</param>
-/// <param name="Agreed">Who has.</param>
+/// <summary>A request that requires approval by another account. After approval, the requester resends it and it is executed once.</summary>
+/// <param name="Account">The requester, who cannot vote on the request.</param>
+/// <param name="Request">The HTTP method and path.</param>
+/// <param name="Body">The remaining content of the request; empty if there is none.</param>
+/// <param name="ExpiresAt">The deadline for approving and resending the request.</param>
+/// <param name="Voters">The accounts that may approve. Empty: any other account with permission to make the same request.</param>
+/// <param name="Quorum">The number of approvals required.</param>
+/// <param name="Agreed">The accounts that have approved.</param>
 public sealed record ApprovalView(
     long Id,
     string Account,
@@ -29,5 +29,5 @@ public sealed record ApprovalView(
     int Quorum,
     IReadOnlyList<string> Agreed);
 
-/// <param name="Missing">Votes that are still missing; 0: the request can be sent again.</param>
+/// <param name="Missing">The number of approvals still required. At 0, the requester can resend the request.</param>
 public sealed record ApproveResponse(long Id, int Missing);

@@ -32,31 +32,35 @@ public static class ProposalStatuses
     public const string Failed = "failed";
 }
 
-/// <param name="Subject">What it is about. 1 to 512 bytes of UTF-8.</param>
-/// <param name="Voters">Up to 100 accounts, of people or services. With none it needs no vote.</param>
-/// <param name="Change">Carried out in the step that commits, if its conditions hold then. It has no <c>else</c>, and whoever proposes must be allowed to run it. Default: none, a decision only.</param>
-/// <param name="Payload">What else the voters are told. At most 65,536 bytes, as is the change.</param>
-/// <param name="Quorum">How many have to agree. Default: more than half.</param>
-/// <param name="TtlMs">Until it expires: 100 to 366 days. Default 7 days.</param>
-/// <param name="AutoCommit">False: with its quorum it waits for whoever proposed it to commit it. Default true.</param>
+/// <param name="Subject">The name of what the proposal concerns. 1 to 512 bytes of UTF-8.</param>
+/// <param name="Voters">Up to 100 user or service accounts that may vote. If empty, no vote is required.</param>
+/// <param name="Change">
+/// The transaction to execute on commit, if its conditions hold then. It must have no <c>else</c>, and the proposer needs permission to run it. Default: none;
+/// the proposal only records a decision.
+/// </param>
+/// <param name="Payload">Additional information for the voters. The payload and the change are each limited to 65,536 bytes.</param>
+/// <param name="Quorum">The number of approvals required. Default: a majority of the voters.</param>
+/// <param name="TtlMs">Milliseconds until the proposal expires: 100 ms to 366 days. Default 7 days.</param>
+/// <param name="AutoCommit">Whether the proposal commits automatically once approved. If false, it waits for the proposer to commit it. Default true.</param>
 /// <example>{ "subject": "shop/limit", "voters": ["risk", "finance"], "change": { "then": [{ "op": "put", "key": "shop/limit", "value": 500 }] } }</example>
 public sealed record ProposeRequest(
     string Subject, IReadOnlyList<string> Voters, TransactionRequest? Change = null, JsonElement? Payload = null, int? Quorum = null, long? TtlMs = null, bool? AutoCommit = null);
 
-/// <param name="Voter">Needed where nobody signs in. Elsewhere it is the caller, and may be left out.</param>
+/// <param name="Agrees">True approves the proposal; false votes against it.</param>
+/// <param name="Voter">The voter's name. Required if authentication is disabled; otherwise it is the caller and may be omitted.</param>
 /// <example>{ "agrees": true, "voter": "risk" }</example>
 public sealed record VoteRequest(bool? Agrees, string? Voter = null);
 
 /// <param name="Status">One of <see cref="ProposalStatuses"/>.</param>
-/// <param name="Missing">Votes that the quorum lacks.</param>
+/// <param name="Missing">The number of approvals still required.</param>
 public sealed record ProposalResponse(long Id, string Status, int Missing);
 
 /// <param name="Status">One of <see cref="ProposalStatuses"/>.</param>
-/// <param name="Account">Who proposed it; null: a workflow did.</param>
-/// <param name="Change">The transaction, as it is carried out.</param>
-/// <param name="ExpiresAt">Null once it has ended. It is kept for seven days then.</param>
-/// <param name="Error">Why it has failed.</param>
-/// <param name="MayVoteAs">The voters who have not voted yet and for whom the caller can: the caller alone, or any where nobody signs in.</param>
+/// <param name="Account">The proposer; null if a workflow created the proposal.</param>
+/// <param name="Change">The transaction that is executed on commit.</param>
+/// <param name="ExpiresAt">When the proposal expires; null once it has ended. An ended proposal is retained for 7 days.</param>
+/// <param name="Error">The reason why the proposal failed.</param>
+/// <param name="MayVoteAs">The voters who have not voted and as whom the caller may vote: only the caller, or any voter if authentication is disabled.</param>
 public sealed record ProposalView(
     long Id,
     string Subject,

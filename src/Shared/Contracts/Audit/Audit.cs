@@ -18,21 +18,24 @@ public static partial class AccessAreas
     public const string Audit = "audit";
 }
 
-/// <summary>Something that somebody did, or was not allowed to do.</summary>
-/// <param name="Id">Counted by the gateway that answers: higher than that of every earlier entry.</param>
-/// <param name="Account">Who did it; empty: nobody who is known.</param>
-/// <param name="Credential">What the account was proved with: the id of a token, or who vouched for it.</param>
-/// <param name="Level">One of <see cref="AccessLevels"/>: what it took to be allowed to do it; null: nothing.</param>
-/// <param name="OperationId">The operation, by its id in this description.</param>
-/// <param name="Resource">What it was about: the path of the request behind <c>/api/v1/</c>.</param>
-/// <param name="Parts">What else it was about, each thing once and by its path: the parts of a transaction, a batch or a proposal, names in the body, ids that were given out. Null: nothing.</param>
-/// <param name="Result">What came of it: <c>done</c>, or the code of the problem.</param>
-/// <param name="Revision">The number of its entry in the log, which is the revision of what it changed.</param>
-/// <param name="Region">The region whose log that is; null where there are no regions.</param>
-/// <param name="Address">The network address that the request came from.</param>
-/// <param name="Trace">The trace that the request belonged to, as its client said.</param>
-/// <param name="Count">How often it happened alike, within a second or so.</param>
-/// <param name="PreviousRevision">The revision that a key had before it was written or deleted by itself; null: none.</param>
+/// <summary>An audit log entry: an action that was performed or denied.</summary>
+/// <param name="Id">An increasing number assigned by the responding gateway.</param>
+/// <param name="Account">The acting account; empty if it is unknown.</param>
+/// <param name="Credential">The credential used: a token id or the identity provider.</param>
+/// <param name="Level">One of <see cref="AccessLevels"/>: the access level that the action required; null if it required none.</param>
+/// <param name="OperationId">The operation's id in the OpenAPI document.</param>
+/// <param name="Resource">The request path, relative to <c>/api/v1/</c>.</param>
+/// <param name="Parts">
+/// The distinct paths of other affected resources: operations of a transaction, batch or proposal, names in the body, and generated ids. Null if there are
+/// none.
+/// </param>
+/// <param name="Result">The outcome: <c>done</c> or an error code.</param>
+/// <param name="Revision">The action's log index, which is also the revision of what it changed.</param>
+/// <param name="Region">The region whose log contains the action; null if regions are not configured.</param>
+/// <param name="Address">The client's network address.</param>
+/// <param name="Trace">The trace of the request, as supplied by the client.</param>
+/// <param name="Count">The number of identical events, within about one second, that were merged into this entry.</param>
+/// <param name="PreviousRevision">The key's revision before a single-key write or delete; null if there is none.</param>
 public sealed record AuditEntry(
     long Id,
     DateTimeOffset At,
@@ -51,8 +54,8 @@ public sealed record AuditEntry(
     int Count = 1,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] long? PreviousRevision = null);
 
-/// <summary>Whether the audit's files are as they were written.</summary>
-/// <param name="Entries">Entries that were read.</param>
-/// <param name="From">When the oldest of them was written; null when there is none.</param>
-/// <param name="Problem">What is wrong, and where; null when the chain is whole.</param>
+/// <summary>The result of an integrity check of the audit log files.</summary>
+/// <param name="Entries">The number of entries checked.</param>
+/// <param name="From">The time of the oldest entry; null if there are no entries.</param>
+/// <param name="Problem">The integrity violation and its location; null if the hash chain is intact.</param>
 public sealed record AuditVerification(long Entries, DateTimeOffset? From, string? Problem);

@@ -10,30 +10,30 @@ public static partial class Routes
     public static string BlobUpload(string id) => $"{Blob(id)}/upload";
 }
 
-/// <summary>A blob, without its content.</summary>
-/// <param name="Size">Bytes.</param>
-/// <param name="Sha256">Of the whole content, 64 hexadecimal digits; in quotes it is the ETag.</param>
-/// <param name="Chunks">Pieces of 1 MiB, the last with what is left.</param>
-/// <param name="ContentType">The media type that it was written with, and is answered with.</param>
+/// <summary>A blob's metadata.</summary>
+/// <param name="Size">The size in bytes.</param>
+/// <param name="Sha256">The SHA-256 of the content as 64 hexadecimal digits. In quotes, it is the ETag.</param>
+/// <param name="Chunks">The number of 1 MiB chunks. The last chunk may be smaller.</param>
+/// <param name="ContentType">The media type given at upload and returned on download.</param>
 /// <param name="Index">Log index of the commit.</param>
-/// <param name="ContentEncoding">How the content is encoded, <c>gzip</c> for instance; null when it is not.</param>
+/// <param name="ContentEncoding">The content encoding, such as <c>gzip</c>; null if there is none.</param>
 public sealed record BlobView(
     string Id, long Size, string Sha256, int Chunks, string ContentType, long Index, DateTimeOffset CreatedAt, DateTimeOffset ModifiedAt, string? ContentEncoding = null) : RegionalItem;
 
-/// <summary>A blob was committed: it is visible from now on, whole.</summary>
-/// <param name="Created">False: it replaced another content.</param>
+/// <summary>The result of a completed upload. The whole blob is now visible.</summary>
+/// <param name="Created">True if the blob is new; false if it replaced an existing blob.</param>
 public sealed record PutBlobResponse(string Id, long Size, string Sha256, int Chunks, long Index, bool Created);
 
-/// <param name="Size">Bytes that were deleted.</param>
+/// <param name="Size">The size of the deleted blob in bytes.</param>
 public sealed record DeleteBlobResponse(string Id, long Size);
 
-/// <summary>An upload in progress. What was received is durable on a majority of the nodes, and the blob is not visible yet.</summary>
-/// <param name="Upload">Number of the upload; a later one of the same blob has another.</param>
-/// <param name="Size">Bytes it is going to have; null when the client did not say.</param>
-/// <param name="Received">Bytes that are durable. Go on from here, with <c>Content-Range: bytes {received}-…/{size}</c>.</param>
-/// <param name="Chunks">Chunks that are durable.</param>
-/// <param name="ChunkBytes">Bytes of a chunk: 1 MiB.</param>
-/// <param name="ExpiresAt">When it is given up if nothing more comes.</param>
+/// <summary>An upload in progress. The bytes received are durable on a majority of nodes, but the blob is not visible yet.</summary>
+/// <param name="Upload">The upload's number. Each upload of a blob has a different number.</param>
+/// <param name="Size">The total size in bytes; null if the client did not specify it.</param>
+/// <param name="Received">The number of durable bytes. Resume at this offset with <c>Content-Range: bytes {received}-…/{size}</c>.</param>
+/// <param name="Chunks">The number of durable chunks.</param>
+/// <param name="ChunkBytes">The chunk size in bytes (1 MiB).</param>
+/// <param name="ExpiresAt">When the upload expires unless more data arrives.</param>
 public sealed record BlobUploadView(
     string Id,
     long Upload,
@@ -46,14 +46,14 @@ public sealed record BlobUploadView(
     DateTimeOffset MovedAt,
     DateTimeOffset ExpiresAt);
 
-/// <summary>How blobs do: what is on its way, and what the nodes have.</summary>
-/// <param name="Blobs">Blobs in the cluster.</param>
-/// <param name="Bytes">Of all blobs.</param>
+/// <summary>Blob transfers in progress and each node's chunk storage.</summary>
+/// <param name="Blobs">The number of blobs in the cluster.</param>
+/// <param name="Bytes">The total size of all blobs in bytes.</param>
 /// <param name="Items">Transfers: uploads of the whole cluster, downloads from this gateway, and the oldest 100 blobs that arrive from other regions.</param>
-/// <param name="Nodes">What each node has on its disk.</param>
-/// <param name="Arriving">Blobs that other regions wrote and that cannot be read here yet.</param>
-/// <param name="FetchedFromRegions">Chunks that this gateway got from other regions since it started.</param>
-/// <param name="CorruptFromRegions">Chunks that came damaged from other regions, and were fetched again.</param>
+/// <param name="Nodes">The chunk storage of each node.</param>
+/// <param name="Arriving">The number of blobs from other regions that are not yet readable here.</param>
+/// <param name="FetchedFromRegions">Chunks that this gateway has fetched from other regions since it started.</param>
+/// <param name="CorruptFromRegions">Chunks that arrived corrupt from other regions and were fetched again.</param>
 public sealed record BlobStatus(
     DateTimeOffset At,
     long Blobs,
@@ -65,11 +65,11 @@ public sealed record BlobStatus(
     long CorruptFromRegions = 0);
 
 /// <param name="Kind">One of <see cref="BlobTransferKinds"/>.</param>
-/// <param name="Size">Bytes altogether; null when nobody knows.</param>
-/// <param name="Done">Bytes that are durable, or sent.</param>
-/// <param name="BytesPerSecond">Lately, through this gateway; null when it is not under way here.</param>
-/// <param name="Paused">An upload that waits for its client to go on, or a blob that waits for a region that has it.</param>
-/// <param name="Region">Which region wrote a blob that arrives; null for uploads and downloads.</param>
+/// <param name="Size">The total size in bytes; null if unknown.</param>
+/// <param name="Done">Bytes stored durably or sent so far.</param>
+/// <param name="BytesPerSecond">The recent transfer rate through this gateway; null if the transfer is not active here.</param>
+/// <param name="Paused">Whether the transfer is waiting: for the client to resume an upload, or for a region that has the blob.</param>
+/// <param name="Region">The region that wrote an incoming blob; null for uploads and downloads.</param>
 public sealed record BlobTransfer(
     string Id, string Kind, long? Size, long Done, double? BytesPerSecond, DateTimeOffset StartedAt, bool Paused, string? Region = null);
 
@@ -82,13 +82,13 @@ public static class BlobTransferKinds
     public const string Arrival = "arrival";
 }
 
-/// <summary>The chunks of one node. The counts of what happened begin with its start.</summary>
-/// <param name="Reachable">False: what is said is what it said last.</param>
-/// <param name="Chunks">On its disk, also such as nobody needs any more; counted anew every minute.</param>
-/// <param name="Missing">Needed and not there yet: it fetches them from other nodes.</param>
-/// <param name="Fetched">Got from other nodes.</param>
-/// <param name="Corrupt">Found damaged when they were read; nobody was sent one.</param>
-/// <param name="Repaired">Damaged ones that were replaced by good ones.</param>
-/// <param name="Collected">Deleted, because nobody needed them any more.</param>
+/// <summary>The chunk storage of one node. Event counts are since the node started.</summary>
+/// <param name="Reachable">Whether the node responded. If false, the values are the last ones that it reported.</param>
+/// <param name="Chunks">Chunks on the node's disk, including unreferenced ones. Recounted every minute.</param>
+/// <param name="Missing">Required chunks that the node has yet to fetch from other nodes.</param>
+/// <param name="Fetched">Chunks fetched from other nodes.</param>
+/// <param name="Corrupt">Chunks found corrupt when read. Corrupt chunks are never served.</param>
+/// <param name="Repaired">Corrupt chunks that were replaced with intact copies.</param>
+/// <param name="Collected">Unreferenced chunks that were garbage-collected.</param>
 public sealed record NodeBlobsView(
     string Node, bool Reachable, long Chunks, long Bytes, long Missing, long Fetched, long Corrupt, long Repaired, long Collected);

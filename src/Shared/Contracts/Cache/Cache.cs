@@ -13,12 +13,12 @@ public static partial class Routes
 /// <param name="Revision">Log index of the write; it replaces every earlier value of the key, in every layer.</param>
 public sealed record PutCacheResponse(string Key, long Revision, DateTimeOffset? ExpiresAt);
 
-/// <param name="Deleted">Whether there was anything to delete.</param>
+/// <param name="Deleted">Whether the key existed.</param>
 public sealed record DeleteCacheResponse(string Key, long Revision, bool Deleted);
 
-/// <summary>A value of the cache.</summary>
-/// <param name="Size">Bytes of the value.</param>
-/// <param name="Layer">One of <see cref="CacheLayers"/>: where it was found.</param>
+/// <summary>A cached value.</summary>
+/// <param name="Size">The size of the value in bytes.</param>
+/// <param name="Layer">One of <see cref="CacheLayers"/>: the layer that served the value.</param>
 public sealed record CacheView(
     string Key, JsonElement Value, long Revision, DateTimeOffset WrittenAt, DateTimeOffset? ExpiresAt, int Size, string Layer);
 

@@ -1,10 +1,12 @@
 namespace Quorate.Contracts;
 
-/// <summary>How the cache does, as this gateway sees it. Counts are since the gateway started, those of <see cref="Cluster"/> since the cluster began.</summary>
-/// <param name="State">One of <see cref="CacheStates"/>; degraded while a configured Redis does not answer.</param>
+/// <summary>
+/// Cache statistics of this gateway. Counts are since the gateway started, except those in <see cref="Cluster"/>, which are since the cluster was created.
+/// </summary>
+/// <param name="State">One of <see cref="CacheStates"/>; degraded while a configured Redis is unreachable.</param>
 /// <param name="Total">All reads.</param>
 /// <param name="Prefixes">Reads by the first segment of the key, up to <c>:</c> or <c>/</c>; the busiest first, at most 100.</param>
-/// <param name="SharedLookups">Reads that took part in the lookup of another read of the same key, instead of making one of their own.</param>
+/// <param name="SharedLookups">Reads that were coalesced with a concurrent lookup of the same key.</param>
 public sealed record CacheStats(
     string State,
     CacheReads Total,
@@ -20,34 +22,36 @@ public static class CacheStates
     public const string Degraded = "degraded";
 }
 
-/// <summary>Reads, by where they ended.</summary>
+/// <summary>Read counts by the layer that served them.</summary>
 /// <param name="HitRate">Share of reads that found a value, 0 to 1; null when there were none.</param>
 public sealed record CacheReads(long Reads, long Local, long Cluster, long Redis, long Misses, double? HitRate);
 
-/// <param name="Prefix">Empty for keys without <c>:</c> and <c>/</c>; <c>*</c> for all prefixes beyond those that are counted one by one.</param>
+/// <param name="Prefix">
+/// The key prefix. Empty for keys without <c>:</c> or <c>/</c>. <c>*</c> aggregates the prefixes that are not counted individually.
+/// </param>
 public sealed record CachePrefix(string Prefix, CacheReads Reads);
 
-/// <param name="Evicted">Values that gave way to others.</param>
-/// <param name="Rejected">Values that were not taken in: what they would have replaced is read more often.</param>
-/// <param name="Invalidated">Values that went because the key was written, deleted or expired.</param>
+/// <param name="Evicted">Values evicted to make space for others.</param>
+/// <param name="Rejected">Values not admitted because the entries that they would evict are read more often.</param>
+/// <param name="Invalidated">Values removed because the key was written, deleted or expired.</param>
 public sealed record LocalCacheStats(long Entries, long Bytes, long MaxBytes, long Evicted, long Rejected, long Invalidated);
 
 /// <param name="Entries">Keys whose values are in the replicated state.</param>
-/// <param name="Spilled">Keys whose values gave way: only Redis may still have them.</param>
-/// <param name="Evicted">Values that gave way to newer ones.</param>
-/// <param name="Dropped">Keys that were forgotten, because there were too many.</param>
+/// <param name="Spilled">Keys whose values were evicted from the cluster and may remain only in Redis.</param>
+/// <param name="Evicted">Values evicted to make space for newer ones.</param>
+/// <param name="Dropped">Keys removed because the key limit was reached.</param>
 public sealed record ClusterCacheStats(
     long Entries, long Spilled, long Bytes, long MaxBytes, long MaxKeys, long Evicted, long Dropped, long Expired);
 
 /// <param name="State">One of <see cref="RedisStates"/>.</param>
-/// <param name="Address">Host and port; null when off.</param>
-/// <param name="Since">When the state began.</param>
-/// <param name="Failure">What went wrong last; null when nothing did.</param>
-/// <param name="RetryAt">When it is asked again; null unless it is down.</param>
-/// <param name="Failures">Requests that failed or were not answered in time.</param>
-/// <param name="Skipped">Requests that went on without asking, while it was down.</param>
-/// <param name="Outdated">Values that were read and not served, because the key has been written since.</param>
-/// <param name="Pending">Keys written while it was away, which it gets when it is back.</param>
+/// <param name="Address">The host and port; null if Redis is not configured.</param>
+/// <param name="Since">When Redis entered this state.</param>
+/// <param name="Failure">The last error; null if there was none.</param>
+/// <param name="RetryAt">When the gateway next tries Redis; null unless Redis is down.</param>
+/// <param name="Failures">Requests that failed or timed out.</param>
+/// <param name="Skipped">Requests that bypassed Redis while it was down.</param>
+/// <param name="Outdated">Values read from Redis but discarded because the key had a newer revision.</param>
+/// <param name="Pending">Keys written during a Redis outage, to be sent when Redis recovers.</param>
 public sealed record RedisCacheStats(
     string State,
     string? Address,

@@ -4,7 +4,7 @@ namespace Quorate.Contracts;
 /// <param name="To">When the next leader's term began; null for the current leader.</param>
 /// <param name="Cause">One of <see cref="ElectionCauses"/>.</param>
 /// <param name="Votes">The nodes that voted for the leader, itself included.</param>
-/// <param name="LeaderlessMs">How long the winner knew of no leader before it won; null for the first election of a cluster.</param>
+/// <param name="LeaderlessMs">Milliseconds for which the winner knew of no leader before it won; null for the cluster's first election.</param>
 /// <param name="Index">Log index of the entry with which the leader opened its term.</param>
 public sealed record LeaderTerm(
     string Leader,
@@ -25,8 +25,8 @@ public static class ElectionCauses
     public const string Operator = "operator";
 }
 
-/// <summary>What one node believes. Nodes that disagree are what an operator looks for.</summary>
-/// <param name="Reachable">Whether the node answered; if not, the rest is what it said last.</param>
+/// <summary>One node's local Raft status. Compare the nodes to find disagreements.</summary>
+/// <param name="Reachable">Whether the node responded. If false, the values are the last ones that it reported.</param>
 /// <param name="Role">One of <see cref="NodeRoles"/>.</param>
 public sealed record NodeBelief(
     string Node,
@@ -41,7 +41,7 @@ public sealed record NodeBelief(
     IReadOnlyList<string> Voters,
     IReadOnlyList<string> Learners);
 
-/// <param name="Target">Id of the voter that should lead; null lets the leader choose the one furthest ahead.</param>
+/// <param name="Target">The id of the voter that should become leader. Null: the leader chooses the most up-to-date voter.</param>
 /// <example>{ "target": "n2" }</example>
 public sealed record TransferLeadershipRequest(string? Target = null);
 

@@ -18,10 +18,10 @@ public static partial class Routes
     public static string Member(string id) => $"{Members}/{Segment(id)}";
 }
 
-/// <summary>The cluster as the gateway sees it now.</summary>
-/// <param name="At">When this view was put together.</param>
-/// <param name="Environment">What the operator calls this cluster.</param>
-/// <param name="Leader">Id of the node that leads and has a quorum behind it; null while nobody does.</param>
+/// <summary>The gateway's current view of the cluster.</summary>
+/// <param name="At">When this view was generated.</param>
+/// <param name="Environment">The environment label that the operator configured for this cluster.</param>
+/// <param name="Leader">The id of the leader; null while no leader has a quorum.</param>
 /// <param name="Term">The highest term any node reports.</param>
 /// <param name="LeaderSince">When the current leader was elected.</param>
 /// <param name="HasQuorum">Whether a majority of voters is reachable and agrees on the leader.</param>
@@ -48,35 +48,39 @@ public sealed record Topology(
     /// <summary>Deprecated: the same as <c>faultInjectionEnabled</c>.</summary>
     public bool LaboratoryEnabled => FaultInjectionEnabled;
 
-    /// <summary>How much the replicated state takes, and how much it may.</summary>
+    /// <summary>The size of the replicated state and its quota.</summary>
     public StateRoom State { get; init; } = StateRoom.Unknown;
 
-    /// <summary>Since when this gateway knows of no leader with a majority behind it; absent while there is one.</summary>
+    /// <summary>Since when this gateway has known of no leader with a quorum; absent while there is one.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? LeaderlessSince { get; init; }
 
-    /// <summary>What keeps the log instead of nodes; its brokers or members stand in their place. Absent with own nodes.</summary>
+    /// <summary>The log backend, whose brokers or members are listed as the nodes. Absent if Quorate nodes store the log.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EngineView? Engine { get; init; }
 }
 
-/// <summary>The etcd or Kafka that a cluster runs on.</summary>
-/// <param name="Address">Its connection string, without secrets.</param>
-/// <param name="Needed">Copies that must be in sync for a write.</param>
-/// <param name="RoundTripP99Ms">From appending a record to reading it back, over the last ten seconds; null when none came back.</param>
-/// <param name="Failure">What went wrong last; null while records come back.</param>
-/// <param name="SnapshotFailure">Why the log could not be trimmed; null when it could.</param>
-/// <param name="Gateways">Who writes the log now.</param>
+/// <summary>The log backend: the etcd or Kafka cluster that stores the log.</summary>
+/// <param name="Address">The connection string, without secrets.</param>
+/// <param name="Needed">The number of in-sync replicas that a write requires.</param>
+/// <param name="RoundTripP99Ms">
+/// The 99th percentile of the time from appending a record to reading it back, over the last 10 seconds; null if none was read back.
+/// </param>
+/// <param name="Failure">The last error; null while appended records are being read back.</param>
+/// <param name="SnapshotFailure">The error that prevented trimming the log; null if there was none.</param>
+/// <param name="Gateways">The gateways that currently write to the log.</param>
 public sealed record EngineView(string Address, int Needed, double? RoundTripP99Ms, string? Failure, string? SnapshotFailure, IReadOnlyList<EngineGateway> Gateways);
 
-/// <param name="Position">The last entry that it had read when it last wrote.</param>
-/// <param name="LagMs">How much older than the newest that entry was.</param>
-/// <param name="WallClockAheadMs">How far its clock is ahead of the log's time.</param>
+/// <param name="Position">The last log entry that the gateway had read at its last write.</param>
+/// <param name="LagMs">How much older that entry was than the newest entry, in milliseconds.</param>
+/// <param name="WallClockAheadMs">Milliseconds by which the gateway's clock is ahead of the log's time.</param>
 public sealed record EngineGateway(string Name, long Position, long LagMs, long WallClockAheadMs);
 
-/// <summary>The replicated state against its quota, which is what the smallest voter can hold in memory.</summary>
-/// <param name="Bytes">What keys, documents, messages, locks, histories and remembered answers count for.</param>
-/// <param name="QuotaBytes">Beyond it writes that would let the state grow are answered 507 <c>quota_exceeded</c>; null: there is none yet.</param>
+/// <summary>The size of the replicated state and its quota. The quota is what the smallest voter can hold in memory.</summary>
+/// <param name="Bytes">The accounted size of keys, documents, messages, locks, histories and stored responses.</param>
+/// <param name="QuotaBytes">
+/// The quota in bytes; null if none is set yet. Above it, writes that would grow the state fail with 507 <c>quota_exceeded</c>.
+/// </param>
 /// <param name="Level">One of <see cref="RoomLevels"/>.</param>
 /// <param name="TooSmall">Ids of nodes that cannot hold the state, and therefore do not become voters.</param>
 public sealed record StateRoom(long Bytes, long? QuotaBytes, string Level, IReadOnlyList<string> TooSmall)
@@ -102,19 +106,23 @@ public sealed record EnvironmentBadge(string Name, string Color);
 /// <summary>One node.</summary>
 /// <param name="Role">One of <see cref="NodeRoles"/>.</param>
 /// <param name="Health">One of <see cref="NodeHealths"/>.</param>
-/// <param name="LastContactMs">Milliseconds since this node last heard from the leader (0 on the leader itself); null when unknown.</param>
+/// <param name="LastContactMs">Milliseconds since this node's last contact with the leader (0 on the leader itself); null if unknown.</param>
 /// <param name="LagEntries">Entries committed by the leader that this node has not applied yet; null when either is unknown.</param>
 /// <param name="UptimeMs">Milliseconds since the node started; null while it is stopped.</param>
 /// <param name="FsyncP99Ms">99th percentile of the log's fsync over the last 10 seconds; null before the first.</param>
-/// <param name="KeyCount">Keys this node holds as of its applied index; null when the gateway cannot look inside.</param>
-/// <param name="Hlc">Hybrid logical time of the last entry that it has applied: Unix milliseconds, a dot, a counter; null when the gateway cannot look inside.</param>
-/// <param name="WallClockAheadMs">
-/// How far the node's wall clock is ahead of a majority's, negative when it is behind; null when it is not known. Beyond
-/// <see cref="ClockBudgetMs"/> it needs to be set right.
+/// <param name="KeyCount">The number of keys at the node's applied index; null if the gateway cannot inspect the node's state.</param>
+/// <param name="Hlc">
+/// The hybrid logical time of the last applied entry, as <c>unixMilliseconds.counter</c>; null if the gateway cannot inspect the node's state.
 /// </param>
-/// <param name="ClockOffsetMs">How far that is ahead of the gateway's clock; 0 when it is not, null when it is not known.</param>
-/// <param name="Disk">Null while the node does not answer.</param>
-/// <param name="CertificateEndsAt">Null without TLS, and for a node within the gateway's process.</param>
+/// <param name="WallClockAheadMs">
+/// Milliseconds by which the node's wall clock is ahead of the majority's (negative if behind); null if unknown. Correct the clock if the offset exceeds
+/// <see cref="ClockBudgetMs"/>.
+/// </param>
+/// <param name="ClockOffsetMs">
+/// Milliseconds by which the node's hybrid logical time is ahead of the gateway's clock; 0 if it is not ahead, null if unknown.
+/// </param>
+/// <param name="Disk">The node's disk usage; null while the node is unreachable.</param>
+/// <param name="CertificateEndsAt">When the node's TLS certificate expires; null without TLS, and for a node inside the gateway's process.</param>
 public sealed record NodeView(
     string Id,
     string Address,
@@ -141,13 +149,13 @@ public sealed record NodeView(
     /// <summary>The time that the cluster writes down keeps within so much of a majority's wall clocks, milliseconds.</summary>
     public const long ClockBudgetMs = 1000;
 
-    /// <summary>Whether the wall clock is further away from the others than the budget.</summary>
+    /// <summary>Whether the node's wall clock differs from the others by more than the allowed offset.</summary>
     public bool IsClockOff => Math.Abs(WallClockAheadMs ?? 0) > ClockBudgetMs;
 }
 
 /// <summary>The disk of a node's data directory.</summary>
-/// <param name="FreeBytes">What is free on it.</param>
-/// <param name="LogBytes">What the segments of the log take, reserved ones included.</param>
+/// <param name="FreeBytes">Free disk space in bytes.</param>
+/// <param name="LogBytes">Bytes used by log segments, including preallocated ones.</param>
 /// <param name="State">One of <see cref="DiskStates"/>.</param>
 public sealed record DiskView(long FreeBytes, long LogBytes, string State);
 
@@ -207,7 +215,7 @@ public static class LinkStates
     public const string Cut = "cut";
 }
 
-/// <summary>Where a backup is about to be restored.</summary>
-/// <param name="To">Machine and directory, for people: 1 to 512 bytes.</param>
+/// <summary>The destination of a planned restore.</summary>
+/// <param name="To">A human-readable description of the target machine and directory. 1 to 512 bytes.</param>
 /// <example>{ "to": "node-1:/var/lib/quorate" }</example>
 public sealed record RestoreRequest(string To);

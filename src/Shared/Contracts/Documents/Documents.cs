@@ -13,45 +13,45 @@ public static partial class Routes
     public static string Document(string collection, string key) => $"{Documents(collection)}/{Segment(key)}";
 }
 
-/// <param name="Name">1 to 512 bytes of UTF-8; names that begin with <c>_</c> are the system's.</param>
+/// <param name="Name">The collection name: 1 to 512 bytes of UTF-8. Names that begin with <c>_</c> are reserved for system collections.</param>
 /// <param name="ConflictStrategy">One of <see cref="ConflictStrategies"/>; null: <c>LastWriterWins</c>.</param>
 /// <example>{ "name": "orders", "conflictStrategy": "LastWriterWins" }</example>
 public sealed record CreateCollectionRequest([property: Name] string? Name, string? ConflictStrategy = null);
 
 /// <param name="ConflictStrategy">One of <see cref="ConflictStrategies"/>.</param>
-/// <param name="Documents">Documents in it.</param>
-/// <param name="Bytes">Bytes of their values.</param>
-/// <param name="CreatedAt">Null for the system's own.</param>
-/// <param name="ReadOnly">Whether it is one of the system's own, which can only be read.</param>
+/// <param name="Documents">The number of documents.</param>
+/// <param name="Bytes">The total size of the document values in bytes.</param>
+/// <param name="CreatedAt">When the collection was created; null for system collections.</param>
+/// <param name="ReadOnly">Whether this is a read-only system collection.</param>
 public sealed record CollectionView(
     string Name, string ConflictStrategy, long Documents, long Bytes, DateTimeOffset? CreatedAt, bool ReadOnly = false) : RegionalItem;
 
-/// <param name="Documents">Documents that went with it.</param>
+/// <param name="Documents">The number of documents deleted.</param>
 public sealed record DropCollectionResponse(string Name, long Documents);
 
 /// <param name="Value">Any JSON value.</param>
-/// <param name="Rev">The revision that was read: the write is refused when the document has another one by now. Null: write in any case.</param>
+/// <param name="Rev">The expected revision. The write fails if the document has a different one. Null: write unconditionally.</param>
 /// <example>{ "value": { "item": "anvil" } }</example>
 public sealed record PutDocumentRequest(JsonElement? Value, string? Rev = null);
 
-/// <param name="Rev">The revision that the document has now.</param>
-/// <param name="Sequence">The change's number in the log of changes.</param>
+/// <param name="Rev">The document's new revision.</param>
+/// <param name="Sequence">The sequence number in the change log.</param>
 public sealed record PutDocumentResponse(string Collection, string Key, string Rev, long Sequence, bool Created);
 
-/// <param name="Rev">The revision that the deletion is.</param>
-/// <param name="Sequence">The change's number in the log of changes.</param>
+/// <param name="Rev">The revision of the deletion.</param>
+/// <param name="Sequence">The sequence number in the change log.</param>
 public sealed record DeleteDocumentResponse(string Collection, string Key, string Rev, long Sequence);
 
 /// <summary>A document with its value.</summary>
 /// <param name="Value">The JSON value; null in lists when it is larger than 4 KiB (see <paramref name="Truncated"/>).</param>
-/// <param name="Rev">Generation, dash, hash. Opaque: compare it, send it back, and nothing else.</param>
-/// <param name="Generation">Changes since it was created, from 1.</param>
-/// <param name="Sequence">The last change's number in the log of changes.</param>
-/// <param name="Hlc">Hybrid logical time of the last change: Unix milliseconds, a dot, a counter.</param>
-/// <param name="Clock">Vector clock: the changes of each region that led here.</param>
+/// <param name="Rev">The revision (<c>generation-hash</c>). Treat it as opaque: only compare it for equality or send it back.</param>
+/// <param name="Generation">The number of changes since creation, starting at 1.</param>
+/// <param name="Sequence">The sequence number of the last change in the change log.</param>
+/// <param name="Hlc">The hybrid logical time of the last change, as <c>unixMilliseconds.counter</c>.</param>
+/// <param name="Clock">The vector clock: the changes from each region that this version includes.</param>
 /// <param name="Size">Bytes of the value as UTF-8 JSON.</param>
-/// <param name="Region">Where the last change was made. In a list of all regions: where the document is.</param>
-/// <param name="Conflict">The id of the conflict that the document is in; null when it is in none.</param>
+/// <param name="Region">The region of the last change. In a list across all regions: the region that returned the document.</param>
+/// <param name="Conflict">The id of the document's conflict; null if there is none.</param>
 public sealed record DocumentView(
     string Collection,
     string Key,

@@ -13,11 +13,11 @@ public static partial class Routes
     public static string EventsOf(string topic) => $"{Events}/{Segment(topic)}";
 }
 
-/// <summary>An event that somebody published.</summary>
-/// <param name="Id">Counted over all events of the cluster, from 1; null for an event of local scope.</param>
+/// <summary>A published event.</summary>
+/// <param name="Id">The cluster-wide sequence number, starting at 1; null for a local event.</param>
 /// <param name="Scope">One of <see cref="EventScopes"/>.</param>
-/// <param name="From">The topic it was published under, when a rule forwarded it.</param>
-/// <param name="Reason">Why, as the publisher said in X-Reason.</param>
+/// <param name="From">The original topic, if a routing rule forwarded the event.</param>
+/// <param name="Reason">The X-Reason header of the publish request.</param>
 public sealed record BusEventView(
     long? Id, string Topic, string Scope, DateTimeOffset At, JsonElement Payload, string? From = null, string? Reason = null) : RegionalItem;
 
@@ -38,22 +38,23 @@ public sealed record PublishEventRequest(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] JsonElement Payload, string? Scope = null);
 
 /// <param name="Scope">One of <see cref="EventScopes"/>.</param>
-/// <param name="Id">The event's number; null when it is local or a rule dropped it.</param>
-/// <param name="Dropped">Whether a rule kept it from those who listen to its topic.</param>
-/// <param name="Forwarded">Copies under other topics that rules made.</param>
+/// <param name="Id">The event's id; null if the event is local or a routing rule dropped it.</param>
+/// <param name="Dropped">Whether a routing rule withheld the event from the topic's subscribers.</param>
+/// <param name="Forwarded">The number of copies that routing rules forwarded to other topics.</param>
 public sealed record PublishEventResponse(string Topic, string Scope, long? Id, bool Dropped, int Forwarded);
 
-/// <summary>What happens to events by their topic: rules are asked in order. What was forwarded is not routed again.</summary>
-/// <param name="Version">Of the rules; 0 when there never were any. Send it as If-Match to replace just these.</param>
-/// <param name="Rules">At most 100.</param>
+/// <summary>The event routing rules, evaluated in order against each event's topic. Forwarded events are not routed again.</summary>
+/// <param name="Version">The version of the rules; 0 if none were ever set. Send it as If-Match to make a replacement conditional.</param>
+/// <param name="Rules">The rules in evaluation order. At most 100.</param>
 public sealed record EventRoutingView(long Version, IReadOnlyList<EventRule> Rules);
 
+/// <param name="Rules">The new rules in evaluation order. At most 100.</param>
 /// <example>{ "rules": [{ "pattern": "order.*.eu", "action": "forward", "target": "eu.orders" }] }</example>
 public sealed record RouteEventsRequest(IReadOnlyList<EventRule>? Rules);
 
-/// <param name="Pattern">Of topics: <c>*</c> is one segment, <c>#</c> or <c>**</c> at the end the rest.</param>
+/// <param name="Pattern">The topic pattern. <c>*</c> matches one segment; a trailing <c>#</c> or <c>**</c> matches all remaining segments.</param>
 /// <param name="Action">One of <see cref="EventRuleActions"/>.</param>
-/// <param name="Target">Of a forward: the other topic.</param>
+/// <param name="Target">The destination topic of a forwarding rule.</param>
 public sealed record EventRule([property: Name] string Pattern, string Action, [property: Name] string? Target = null);
 
 public static class EventRuleActions
@@ -65,15 +66,15 @@ public static class EventRuleActions
     public const string Drop = "drop";
 }
 
-/// <summary>What went over the bus.</summary>
-/// <param name="Published">Events of cluster scope, since the cluster began.</param>
-/// <param name="Forwarded">Copies that rules made.</param>
-/// <param name="Dropped">Events that rules dropped.</param>
-/// <param name="PerSecond">Events of cluster scope per second over the last minute, as far as they are kept.</param>
-/// <param name="Kept">Events that can be replayed.</param>
-/// <param name="KeptBytes">What they count against their bound of 16 MiB.</param>
-/// <param name="FirstId">The oldest of them; null when there is none.</param>
-/// <param name="LastId">The newest event's number; 0 before the first.</param>
+/// <summary>Event bus statistics.</summary>
+/// <param name="Published">Cluster-scoped events published since the cluster was created.</param>
+/// <param name="Forwarded">Copies forwarded by routing rules.</param>
+/// <param name="Dropped">Events dropped by routing rules.</param>
+/// <param name="PerSecond">Cluster-scoped events per second over the last minute, based on the retained events.</param>
+/// <param name="Kept">The number of events retained for replay.</param>
+/// <param name="KeptBytes">The size of the retained events, which is limited to 16 MiB.</param>
+/// <param name="FirstId">The id of the oldest retained event; null if there is none.</param>
+/// <param name="LastId">The id of the newest event; 0 if there has been none.</param>
 /// <param name="LocalPublished">Events of local scope at this gateway since it started.</param>
 /// <param name="Delivered">Events handed to subscribers of this gateway since it started.</param>
 /// <param name="Subscribers">Subscriptions at this gateway now.</param>

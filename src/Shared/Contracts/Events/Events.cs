@@ -2,12 +2,14 @@ using System.Text.Json.Serialization;
 
 namespace Quorate.Contracts;
 
-/// <summary>Something that happened in the cluster and that an operator may want to know.</summary>
+/// <summary>An operational event in the cluster's timeline.</summary>
 /// <param name="Id">Increasing within one gateway.</param>
 /// <param name="Topic">Dotted name, such as <c>system.leader.elected</c>, <c>system.node.stopped</c>, <c>system.lock.deadlock</c>.</param>
 /// <param name="Severity">One of <see cref="ProblemSeverities"/>.</param>
 /// <param name="Subject">The node, lock or key concerned.</param>
-/// <param name="Who">Who did it, or to whom it happened: an owner, a candidate, a consumer, the name of a session. Several have commas between them; null when it was nobody in particular.</param>
+/// <param name="Who">
+/// The actor or affected client: an owner, candidate, consumer or session name. Multiple names are comma-separated; null if there is none.
+/// </param>
 public sealed record EventView(long Id, DateTimeOffset At, string Topic, string Severity, string? Subject, string Message, string? Who = null) : RegionalItem
 {
     private const string System = "system.";

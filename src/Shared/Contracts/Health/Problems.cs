@@ -5,9 +5,9 @@ public static partial class Routes
     public const string Problems = Api + "/problems";
 }
 
-/// <summary>What an operator has to do something about, as this gateway sees it.</summary>
-/// <param name="Items">The worst first; at most 20 of a kind, those that last longest.</param>
-/// <param name="Counts">How many there are of each kind; kinds of which there is none are left out.</param>
+/// <summary>The health problems that this gateway has detected.</summary>
+/// <param name="Items">The problems, most severe first. Limited to the 20 longest-lasting of each kind.</param>
+/// <param name="Counts">The number of problems of each kind. Kinds without problems are omitted.</param>
 public sealed record ProblemsView(DateTimeOffset At, IReadOnlyList<HealthProblem> Items, IReadOnlyList<ProblemCount> Counts)
 {
     public static readonly ProblemsView None = new(DateTimeOffset.UnixEpoch, [], []);
@@ -17,15 +17,15 @@ public sealed record ProblemsView(DateTimeOffset At, IReadOnlyList<HealthProblem
 /// <param name="Severity">One of <see cref="ProblemSeverities"/>.</param>
 public sealed record ProblemCount(string Kind, string Severity, long Count);
 
-/// <summary>Something that needs a human, now or soon.</summary>
+/// <summary>A condition that needs an operator's attention now or soon.</summary>
 /// <param name="Kind">One of <see cref="ProblemKinds"/>.</param>
 /// <param name="Severity">One of <see cref="ProblemSeverities"/>.</param>
-/// <param name="Subject">Name of what has the problem: a node, a queue, a lock, a region; null when it is the cluster.</param>
-/// <param name="Since">Since when it is so, as far as this gateway knows.</param>
-/// <param name="Value">How much, in the unit that the kind names; null when there is nothing to measure.</param>
-/// <param name="Detail">Who or what else it is about, as the kind says; null when nobody is.</param>
+/// <param name="Subject">The name of the affected node, queue, lock or region; null for the cluster as a whole.</param>
+/// <param name="Since">When the problem began, as far as this gateway knows.</param>
+/// <param name="Value">The measured value, in a unit that depends on <c>kind</c>; null if there is none.</param>
+/// <param name="Detail">A related client or object, depending on <c>kind</c>; null if there is none.</param>
 /// <param name="Message">The cause in a sentence.</param>
-/// <param name="Advice">What to do about it.</param>
+/// <param name="Advice">The recommended action.</param>
 public sealed record HealthProblem(
     string Kind, string Severity, string? Subject, DateTimeOffset Since, double? Value, string? Detail, string Message, string Advice) : RegionalItem;
 

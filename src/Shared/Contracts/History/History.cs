@@ -11,36 +11,38 @@ public static partial class Routes
     public const string Past = "/api/v1/past";
 }
 
-/// <summary>How far this gateway's measurements have reached the database.</summary>
+/// <summary>The status of this gateway's writes to the archive (the history database).</summary>
 /// <param name="Database">One of <c>sqlite</c>, <c>postgresql</c>, <c>none</c>.</param>
-/// <param name="MissingSince">Since when everything waits in the buffer; null: the database is up to date.</param>
-/// <param name="Failure">Why it waits.</param>
-/// <param name="BufferedBytes">What the buffer takes on disk, with what it keeps for a database that is restored.</param>
+/// <param name="MissingSince">Since when the gateway has been buffering its data; null if the database is up to date.</param>
+/// <param name="Failure">The error that prevents writing to the database.</param>
+/// <param name="BufferedBytes">The buffer's size on disk, including data retained in case the database is restored from a backup.</param>
 public sealed record ArchiveStatus(string Database, DateTimeOffset? MissingSince, string? Failure, long BufferedBytes, long MaxBufferedBytes);
 
-/// <param name="StepSeconds">The time that one point stands for.</param>
-/// <param name="Lines">At most 50, by name.</param>
-/// <param name="Total">Lines that match.</param>
+/// <param name="StepSeconds">The interval that each point covers, in seconds.</param>
+/// <param name="Lines">The matching series, ordered by name. At most 50.</param>
+/// <param name="Total">The total number of matching series.</param>
 public sealed record SeriesView(DateTimeOffset From, DateTimeOffset To, long StepSeconds, IReadOnlyList<SeriesLine> Lines, int Total);
 
-/// <param name="Name">As at <c>/metrics</c>, with its labels. Of a counter, whose name ends in <c>_total</c>, the values are its rate per second.</param>
-/// <param name="Points">Oldest first; none where nothing was measured.</param>
+/// <param name="Name">
+/// The metric name with its labels, as in <c>/metrics</c>. For counters (names ending in <c>_total</c>), the values are rates per second.
+/// </param>
+/// <param name="Points">The data points, oldest first. Intervals without measurements are omitted.</param>
 public sealed record SeriesLine(string Name, IReadOnlyDictionary<string, string> Labels, IReadOnlyList<SeriesPoint> Points);
 
-/// <param name="At">When its step begins.</param>
+/// <param name="At">The start of the point's interval.</param>
 public sealed record SeriesPoint(DateTimeOffset At, double Min, double Max, double Mean, double Last);
 
-/// <param name="Text">What stands at the mark; 1 to 512 bytes.</param>
-/// <param name="At">Within the last 30 days; null: now.</param>
+/// <param name="Text">The annotation text. 1 to 512 bytes.</param>
+/// <param name="At">The time to annotate, within the last 30 days. Null: now.</param>
 /// <example>{ "text": "checkout 4.12 deployed" }</example>
 public sealed record AnnotateRequest(string Text, DateTimeOffset? At = null);
 
-/// <summary>The cluster at a moment of the past, as far as the caller may read it.</summary>
-/// <param name="At">When the picture was taken: within the two minutes before the moment that was asked for.</param>
-/// <param name="Truncated">There were more than 20,000 locks, queues or conflicts, and the first by name are shown.</param>
+/// <summary>A point-in-time view of the cluster, limited to what the caller may read.</summary>
+/// <param name="At">When the history snapshot was taken: at most 2 minutes before the requested time.</param>
+/// <param name="Truncated">Whether there were more than 20,000 locks, queues or conflicts. If so, only the first by name are included.</param>
 public sealed record PastView(DateTimeOffset At, Topology Topology, IReadOnlyList<PastLock> Locks, IReadOnlyList<PastQueue> Queues, IReadOnlyList<PastConflict> Conflicts, bool Truncated);
 
-/// <param name="Waiters">The next first.</param>
+/// <param name="Waiters">The waiters in queue order.</param>
 public sealed record PastLock(string Name, IReadOnlyList<string> Holders, IReadOnlyList<string> Waiters, long FencingToken);
 
 public sealed record PastQueue(string Name, long Ready, long InFlight, long Delayed, long Dead);

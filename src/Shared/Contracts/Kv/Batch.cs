@@ -6,7 +6,7 @@ public static partial class Routes
 }
 
 /// <summary>Independent operations in one request. They share one round of consensus; each succeeds or fails on its own, in order.</summary>
-/// <param name="Operations">1 to 1000.</param>
+/// <param name="Operations">1 to 1,000 operations.</param>
 /// <example>{ "operations": [{ "op": "put", "key": "stock/anvil", "value": 7 }, { "op": "get", "key": "stock/anvil" }] }</example>
 public sealed record BatchRequest(IReadOnlyList<Operation> Operations);
 

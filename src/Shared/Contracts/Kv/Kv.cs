@@ -16,7 +16,7 @@ public static partial class Routes
 
 /// <param name="Value">Any JSON value.</param>
 /// <param name="TtlMs">Milliseconds until the key expires: 1 to 31,536,000,000. Null: never.</param>
-/// <param name="SessionId">The session that the key ends with; null: none, also when it had one before.</param>
+/// <param name="SessionId">Binds the key to a session, so that it is deleted when the session ends. Null removes any existing binding.</param>
 /// <example>{ "value": { "stock": 7 }, "ttlMs": 60000 }</example>
 public sealed record PutKeyRequest(JsonElement? Value, long? TtlMs = null, string? SessionId = null);
 
@@ -32,10 +32,10 @@ public sealed record DeleteKeyResponse(string Key, long Revision);
 /// <param name="Version">Writes since creation, from 1.</param>
 /// <param name="Size">Bytes of the value as UTF-8 JSON.</param>
 /// <param name="ExpiresInMs">
-/// Milliseconds that the key has left, by the cluster's stopwatch: right even where <paramref name="ExpiresAt"/> and the reader's clock disagree. Null in
-/// lists and live messages, and when it does not expire.
+/// The key's remaining lifetime in milliseconds, by the cluster's monotonic clock. Unlike <paramref name="ExpiresAt"/>, it is unaffected by clock skew. Null in
+/// lists and live messages, and if the key does not expire.
 /// </param>
-/// <param name="SessionId">The session that the key ends with; null: none.</param>
+/// <param name="SessionId">The session that the key is bound to; null if there is none.</param>
 public sealed record KeyView(
     string Key,
     JsonElement? Value,
@@ -49,13 +49,13 @@ public sealed record KeyView(
     long? ExpiresInMs = null,
     string? SessionId = null) : RegionalItem;
 
-/// <summary>One state that a key was in.</summary>
+/// <summary>One revision of a key.</summary>
 /// <param name="Change">One of <see cref="KeyChangeKinds"/>.</param>
 /// <param name="At">When it was written.</param>
-/// <param name="Value">The JSON value; null for an end of the key, and in lists when it is larger than 64 KiB (see <paramref name="Truncated"/>).</param>
-/// <param name="Version">Writes since the key was created, from 1; 0 for an end of the key.</param>
+/// <param name="Value">The JSON value; null for a deletion or expiry, and in lists if it is larger than 64 KiB (see <paramref name="Truncated"/>).</param>
+/// <param name="Version">The number of writes since the key was created, starting at 1; 0 for a deletion or expiry.</param>
 /// <param name="Size">Bytes of the value as UTF-8 JSON.</param>
-/// <param name="Reason">Why, as the writer said in X-Reason.</param>
+/// <param name="Reason">The X-Reason header of the write.</param>
 public sealed record KeyRevisionView(
     long Revision, string Change, DateTimeOffset At, JsonElement? Value, long Version, int Size, string? Reason, bool Truncated = false);
 
@@ -67,6 +67,6 @@ public static class KeyChangeKinds
     public const string Expired = "expired";
 }
 
-/// <summary>Keys that begin alike.</summary>
-/// <param name="Prefix">What they begin with, up to a slash and including it.</param>
+/// <summary>A group of keys with a common prefix.</summary>
+/// <param name="Prefix">The common prefix, including its trailing slash.</param>
 public sealed record KeyFolderView(string Prefix);

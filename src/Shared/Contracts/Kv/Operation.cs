@@ -24,7 +24,7 @@ public static class OperationNames
     public static readonly IReadOnlyList<string> All = [Put, Delete, Get, Add, Set, Enqueue, Dequeue, Ack, Nack, Renew, Release, Proclaim, Resign, Publish];
 }
 
-/// <summary>One operation of a transaction or a batch: what a request of its own would do, with the same limits.</summary>
+/// <summary>One operation of a transaction or batch. It has the same effect and limits as the equivalent standalone request.</summary>
 [JsonDerivedType(typeof(Put))]
 [JsonDerivedType(typeof(Delete))]
 [JsonDerivedType(typeof(Get))]
@@ -53,65 +53,65 @@ public abstract record Operation
 
     /// <param name="Value">Any JSON value.</param>
     /// <param name="TtlMs">Milliseconds until the key expires, 1 to 31,536,000,000; null: never.</param>
-    /// <param name="IfRevision">Only in a batch: the revision that the key must have; 0: it must not exist. A transaction has conditions.</param>
-    /// <param name="SessionId">The session that the key ends with; null: none.</param>
+    /// <param name="IfRevision">The revision that the key must have; 0: it must not exist. Batches only; transactions use <c>compare</c>.</param>
+    /// <param name="SessionId">Binds the key to a session, so that it is deleted when the session ends. Null: no session.</param>
     public sealed record Put([property: Name] string Key, JsonElement Value, long? TtlMs = null, long? IfRevision = null, string? SessionId = null) : Operation(OperationNames.Put);
 
-    /// <param name="IfRevision">Only in a batch: the revision that the key must have.</param>
+    /// <param name="IfRevision">The revision that the key must have. Batches only.</param>
     public sealed record Delete([property: Name] string Key, long? IfRevision = null) : Operation(OperationNames.Delete);
 
     public sealed record Get([property: Name] string Key) : Operation(OperationNames.Get);
 
-    /// <param name="Collection">The collection of a document; <c>key</c> is the document's.</param>
+    /// <param name="Collection">The document's collection. <c>key</c> is then the document's key.</param>
     /// <param name="Value">Any JSON value.</param>
     /// <param name="Rev">The revision that the document must have; empty: it must not exist; null: any.</param>
     public sealed record PutDocument([property: Name] string Collection, [property: Name] string Key, JsonElement Value, string? Rev = null) : Operation(OperationNames.Put);
 
-    /// <param name="Collection">The collection of a document; <c>key</c> is the document's.</param>
+    /// <param name="Collection">The document's collection. <c>key</c> is then the document's key.</param>
     /// <param name="Rev">The revision that the document must have; null: any.</param>
     public sealed record DeleteDocument([property: Name] string Collection, [property: Name] string Key, string? Rev = null) : Operation(OperationNames.Delete);
 
-    /// <param name="Cache">A key of the cache, in place of <c>key</c>.</param>
+    /// <param name="Cache">A cache key, used instead of <c>key</c>.</param>
     /// <param name="Value">Any JSON value.</param>
     /// <param name="TtlMs">Milliseconds until the key expires, 1 to 31,536,000,000; null: never.</param>
     public sealed record PutCached([property: Name] string Cache, JsonElement Value, long? TtlMs = null) : Operation(OperationNames.Put);
 
-    /// <param name="Cache">A key of the cache, in place of <c>key</c>.</param>
+    /// <param name="Cache">A cache key, used instead of <c>key</c>.</param>
     public sealed record DeleteCached([property: Name] string Cache) : Operation(OperationNames.Delete);
 
-    /// <param name="Counter">A counter; one that does not exist has the value 0.</param>
+    /// <param name="Counter">The counter's name. A counter that does not exist has value 0.</param>
     /// <param name="Delta">May be negative; 0 only reads.</param>
-    /// <param name="Min">What the counter must at least have afterwards.</param>
-    /// <param name="Max">What the counter may at most have afterwards.</param>
-    /// <param name="IfValue">The value that the counter must have before; null: any.</param>
-    /// <param name="IfRevision">Only in a batch: the revision that the counter must have; 0: it must not exist. A transaction has conditions.</param>
+    /// <param name="Min">The minimum allowed result.</param>
+    /// <param name="Max">The maximum allowed result.</param>
+    /// <param name="IfValue">The value that the counter must currently have. Null: no condition.</param>
+    /// <param name="IfRevision">The revision that the counter must have; 0: it must not exist. Batches only; transactions use <c>compare</c>.</param>
     public sealed record Add([property: Name] string Counter, long Delta, long? Min = null, long? Max = null, long? IfValue = null, long? IfRevision = null) : Operation(OperationNames.Add);
 
     /// <param name="Counter">A counter.</param>
     /// <param name="Value">A 64-bit number.</param>
-    /// <param name="IfValue">The value that the counter must have before; null: any.</param>
-    /// <param name="IfRevision">Only in a batch: the revision that the counter must have; 0: it must not exist. A transaction has conditions.</param>
+    /// <param name="IfValue">The value that the counter must currently have. Null: no condition.</param>
+    /// <param name="IfRevision">The revision that the counter must have; 0: it must not exist. Batches only; transactions use <c>compare</c>.</param>
     public sealed record Set([property: Name] string Counter, long Value, long? IfValue = null, long? IfRevision = null) : Operation(OperationNames.Set);
 
     /// <param name="Messages">1 to 1000, all of them or none.</param>
     public sealed record Enqueue([property: Name] string Queue, IReadOnlyList<NewQueueMessage> Messages) : Operation(OperationNames.Enqueue);
 
     /// <summary>Only in a batch. It never waits.</summary>
-    /// <param name="Max">Most messages wanted, 1 (default) to 1000.</param>
-    /// <param name="VisibilityMs">How long they are invisible to others: 1 to 86,400,000; null: as the queue is configured.</param>
-    /// <param name="Consumer">How the queue's list of consumers calls this one; default <c>anonymous</c>.</param>
+    /// <param name="Max">The maximum number of messages: 1 (default) to 1,000.</param>
+    /// <param name="VisibilityMs">The visibility timeout in milliseconds: 1 to 86,400,000. Null: the queue's setting.</param>
+    /// <param name="Consumer">The name shown in the queue's list of consumers. Default <c>anonymous</c>.</param>
     public sealed record Dequeue([property: Name] string Queue, int? Max = null, long? VisibilityMs = null, string? Consumer = null) : Operation(OperationNames.Dequeue);
 
-    /// <param name="Receipts">1 to 1000, as dequeue gave them. In a transaction all of them must be valid.</param>
+    /// <param name="Receipts">1 to 1,000 receipts returned by dequeue. In a transaction, all must be valid.</param>
     public sealed record Ack([property: Name] string Queue, IReadOnlyList<string> Receipts) : Operation(OperationNames.Ack);
 
-    /// <param name="Receipts">1 to 1000, as dequeue gave them. In a transaction all of them must be valid.</param>
-    /// <param name="DelayMs">Not delivered again for this long: 0 (default) to 2,592,000,000.</param>
+    /// <param name="Receipts">1 to 1,000 receipts returned by dequeue. In a transaction, all must be valid.</param>
+    /// <param name="DelayMs">Milliseconds until redelivery: 0 (default) to 2,592,000,000.</param>
     public sealed record Nack([property: Name] string Queue, IReadOnlyList<string> Receipts, long? DelayMs = null) : Operation(OperationNames.Nack);
 
     /// <param name="Owner">Who holds the lock.</param>
     /// <param name="FencingToken">Of the grant.</param>
-    /// <param name="TtlMs">The new time to live, from now; null: as long as before.</param>
+    /// <param name="TtlMs">The new time to live in milliseconds, counted from now. Null: the previous duration.</param>
     public sealed record Renew([property: Name] string Lock, string Owner, long FencingToken, long? TtlMs = null) : Operation(OperationNames.Renew);
 
     /// <param name="Owner">Who holds the lock.</param>
@@ -128,7 +128,9 @@ public abstract record Operation
         [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] JsonElement Value = default) : Operation(OperationNames.Proclaim);
 
     /// <param name="Candidate">Who leads or waits to.</param>
-    /// <param name="FencingToken">Resign only from this term; null: in any case, also from the queue.</param>
+    /// <param name="FencingToken">
+    /// Resigns only from the term with this token. Null: resigns unconditionally, whether the candidate is the leader or waiting.
+    /// </param>
     public sealed record Resign([property: Name] string Election, string Candidate, long? FencingToken = null) : Operation(OperationNames.Resign);
 
     /// <summary>An event to the whole cluster.</summary>
@@ -136,25 +138,35 @@ public abstract record Operation
     public sealed record Publish([property: Name] string Topic, JsonElement Payload) : Operation(OperationNames.Publish);
 }
 
-/// <summary>One condition, on one thing: what is compared goes with what it is compared on.</summary>
-/// <param name="Key">A key: with one of <c>revision</c>, <c>createRevision</c>, <c>version</c>, <c>exists</c> and <c>value</c>. With <c>collection</c>, a document of it.</param>
-/// <param name="Lock">A lock: with <c>fencingToken</c>, or <c>held</c>, or <c>owner</c> alone.</param>
-/// <param name="Queue">A queue: with one of <c>length</c>, <c>ready</c>, <c>delayed</c>, <c>inFlight</c>, <c>dead</c> and <c>exists</c>.</param>
-/// <param name="Election">An election: with <c>leader</c>, <c>fencingToken</c>, both, or <c>held</c>.</param>
-/// <param name="Counter">A counter: with one of <c>value</c>, <c>revision</c> and <c>exists</c>.</param>
-/// <param name="Collection">The collection of a document: with <c>key</c>, and one of <c>rev</c> and <c>exists</c>.</param>
-/// <param name="Op">One of <c>=</c>, <c>!=</c>, <c>&lt;</c>, <c>&gt;</c>: how numbers, values and revisions compare; values and documents only by the first two. Default <c>=</c>.</param>
-/// <param name="Revision">Of the key's last write; a key that does not exist has 0.</param>
-/// <param name="CreateRevision">Of the write that created the key; a key that does not exist has 0.</param>
-/// <param name="Version">Writes since the key was created; a key that does not exist has 0.</param>
-/// <param name="Exists">Whether the key, the queue or the document must exist, or must not.</param>
-/// <param name="Value">The JSON value; white space does not matter, the order of members does. A key that does not exist never compares.</param>
-/// <param name="FencingToken">The lock must be held, or the election led, with this token.</param>
-/// <param name="Owner">The lock must be held by this owner; null: by any.</param>
-/// <param name="Held">Whether the lock must be held or the election led, or must not.</param>
-/// <param name="Leader">The candidate that must lead; null: any.</param>
-/// <param name="Rev">The document's revision. A document that does not exist never compares.</param>
-/// <param name="Length">Messages ready or delayed. A queue that does not exist never compares.</param>
+/// <summary>A transaction condition. Name one key, lock, queue, election, counter or document, and the property to compare.</summary>
+/// <param name="Key">
+/// The key to test, with one of <c>revision</c>, <c>createRevision</c>, <c>version</c>, <c>exists</c> or <c>value</c>. With <c>collection</c>, the key of a
+/// document.
+/// </param>
+/// <param name="Lock">The lock to test, with <c>fencingToken</c>, with <c>held</c>, or with <c>owner</c> alone.</param>
+/// <param name="Queue">The queue to test, with one of <c>length</c>, <c>ready</c>, <c>delayed</c>, <c>inFlight</c>, <c>dead</c> or <c>exists</c>.</param>
+/// <param name="Ready">Compared with the queue's number of ready messages.</param>
+/// <param name="Delayed">Compared with the queue's number of delayed messages.</param>
+/// <param name="InFlight">Compared with the queue's number of in-flight messages.</param>
+/// <param name="Dead">Compared with the queue's number of dead letters.</param>
+/// <param name="Election">The election to test, with <c>leader</c>, <c>fencingToken</c> or both, or with <c>held</c>.</param>
+/// <param name="Counter">The counter to test, with one of <c>value</c>, <c>revision</c> or <c>exists</c>.</param>
+/// <param name="Collection">The collection of the document to test, with <c>key</c> and either <c>rev</c> or <c>exists</c>.</param>
+/// <param name="Op">
+/// One of <c>=</c>, <c>!=</c>, <c>&lt;</c>, <c>&gt;</c>: the comparison operator. JSON values and document revisions support only the first two. Default
+/// <c>=</c>.
+/// </param>
+/// <param name="Revision">Compared with the revision of the key's last write, which is 0 if the key does not exist.</param>
+/// <param name="CreateRevision">Compared with the revision that created the key, which is 0 if the key does not exist.</param>
+/// <param name="Version">Compared with the number of writes since the key was created, which is 0 if the key does not exist.</param>
+/// <param name="Exists">True: the key, queue or document must exist. False: it must not exist.</param>
+/// <param name="Value">Compared with the JSON value. Whitespace is ignored, but member order matters. The condition is false if the key does not exist.</param>
+/// <param name="FencingToken">The fencing token that the lock's holder or the election's leader must have.</param>
+/// <param name="Owner">The owner that must hold the lock. Null: any owner.</param>
+/// <param name="Held">True: the lock must be held, or the election must have a leader. False: it must not.</param>
+/// <param name="Leader">The candidate that must be the leader. Null: any candidate.</param>
+/// <param name="Rev">Compared with the document's revision. The condition is false if the document does not exist.</param>
+/// <param name="Length">Compared with the number of ready and delayed messages. The condition is false if the queue does not exist.</param>
 public sealed record TransactionCompare(
     [property: Name] string? Key = null,
     [property: Name] string? Lock = null,

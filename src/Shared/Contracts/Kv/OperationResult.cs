@@ -6,67 +6,73 @@ namespace Quorate.Contracts;
 /// <summary>What an operation came to, beyond what concerns keys. Members that say nothing about it are left out.</summary>
 public abstract record OperationResult
 {
-    /// <summary>Of enqueue, in the order of the request.</summary>
+    /// <summary>For enqueue: the enqueued messages, in request order.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<EnqueuedMessageView>? Messages { get; init; }
 
-    /// <summary>Of dequeue: highest priority first; none when there are none.</summary>
+    /// <summary>For dequeue: the delivered messages, highest priority first; empty if none were available.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<DeliveredMessage>? Delivered { get; init; }
 
-    /// <summary>Of ack and nack: messages that were acked or given back.</summary>
+    /// <summary>For ack and nack: the number of messages acknowledged or returned to the queue.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Count { get; init; }
 
-    /// <summary>Of ack and nack in a batch: receipts that were void.</summary>
+    /// <summary>For ack and nack in a batch: the receipts that were no longer valid.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Stale { get; init; }
 
-    /// <summary>Of release: acquisitions of this owner that are still to be released.</summary>
+    /// <summary>For release: the number of reentrant acquisitions that the owner has yet to release.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Remaining { get; init; }
 
-    /// <summary>Of renew and proclaim: when the grant or the term ends unless renewed.</summary>
+    /// <summary>For renew and proclaim: when the lease expires unless it is renewed.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? ExpiresAt { get; init; }
 
-    /// <summary>Of resign: whether the candidate was the leader.</summary>
+    /// <summary>For resign: whether the candidate was the leader.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? Led { get; init; }
 
-    /// <summary>Of publish: the event's number; left out when a rule dropped it.</summary>
+    /// <summary>For publish: the event's id; omitted if a routing rule dropped the event.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Id { get; init; }
 
-    /// <summary>Of publish: copies that rules made.</summary>
+    /// <summary>For publish: the number of copies forwarded by routing rules.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Forwarded { get; init; }
 
-    /// <summary>Of put and delete of a document: the revision that the change is.</summary>
+    /// <summary>For put and delete of a document: the revision of the change.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Rev { get; init; }
 
-    /// <summary>Of put and delete of a document: the change's number in the log of changes.</summary>
+    /// <summary>For put and delete of a document: the sequence number in the change log.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Sequence { get; init; }
 }
 
 /// <param name="Op">One of <see cref="OperationNames"/>.</param>
-/// <param name="Key">Of put, delete and get: which.</param>
-/// <param name="Exists">Whether the key or document existed: for a put and a delete before it, for a get at its place in the transaction. False for a renew
-/// or proclaim whose lock or leadership has ended since, in an answer that is given again. Null for other operations.</param>
-/// <param name="Revision">Of a put: its own; of a get: the key's; of add and set: the counter's; null when the key does not exist, and for other operations.</param>
-/// <param name="Value">Of a get: the value; of add and set: what the counter has then.</param>
+/// <param name="Key">For put, delete and get: the key.</param>
+/// <param name="Exists">
+/// Whether the key or document existed before a put or delete, or at the time of a get. In a replayed response, false for a renew or proclaim whose lock or
+/// leadership has since ended. Null for other operations.
+/// </param>
+/// <param name="Revision">
+/// For put: the new revision. For get: the key's revision. For add and set: the counter's revision. Null if the key does not exist, and for other operations.
+/// </param>
+/// <param name="Value">For get: the value. For add and set: the counter's new value.</param>
 public sealed record TransactionResult(string Op, string? Key = null, bool? Exists = null, long? Revision = null, JsonElement? Value = null) : OperationResult;
 
 /// <summary>The result of one operation.</summary>
-/// <param name="Ok">Whether it was carried out.</param>
-/// <param name="Code">One of <see cref="ErrorCodes"/> when it was not.</param>
-/// <param name="Revision">Of the key or counter after a change, or as read by a get.</param>
-/// <param name="Created">Of a put: whether the key or document is new.</param>
-/// <param name="Value">Of a get: the value; of add and set: what the counter has then.</param>
-/// <param name="Current">With <c>revision_mismatch</c>, <c>out_of_bounds</c> and <c>rev_conflict</c>: what there is instead; null when it does not exist.</param>
-/// <param name="Detail">When not, and it is not about a key: what happened, and what to do.</param>
+/// <param name="Ok">Whether the operation succeeded.</param>
+/// <param name="Code">One of <see cref="ErrorCodes"/> if the operation failed.</param>
+/// <param name="Revision">The revision of the key or counter after a change, or as read by a get.</param>
+/// <param name="Created">For put: whether the key or document is new.</param>
+/// <param name="Value">For get: the value. For add and set: the counter's new value.</param>
+/// <param name="Current">
+/// With <c>revision_mismatch</c>, <c>out_of_bounds</c> and <c>rev_conflict</c>: the object's current state; null if it does not exist.
+/// </param>
+/// <param name="Detail">For a failed operation on anything other than a key: the cause and how to fix it.</param>
 public sealed record BatchResult(
     bool Ok,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Code = null,
@@ -80,22 +86,22 @@ public sealed record BatchResult(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? NewestToken { get; init; }
 
-    /// <summary>With <c>queue_full</c>: what the queue holds and may hold.</summary>
+    /// <summary>With <c>queue_full</c>: the queue's current size and limits.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public QueueLimits? Limits { get; init; }
 
-    /// <summary>With <c>conflict_open</c>: the conflict that waits for a decision.</summary>
+    /// <summary>With <c>conflict_open</c>: the id of the unresolved conflict.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Conflict { get; init; }
 
-    /// <summary>With <c>quota_exceeded</c>: bytes that the replicated state may have.</summary>
+    /// <summary>With <c>quota_exceeded</c>: the quota of the replicated state in bytes.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? QuotaBytes { get; init; }
 }
 
-/// <param name="Revision">Of a key or counter; null for a document.</param>
-/// <param name="Rev">Of a document; null for others.</param>
-/// <param name="ModifiedAt">Of a document: when it was written.</param>
+/// <param name="Revision">The revision of a key or counter; null for a document.</param>
+/// <param name="Rev">The revision of a document; null otherwise.</param>
+/// <param name="ModifiedAt">When the document was last written.</param>
 public sealed record BatchCurrent(
     JsonElement Value,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] long? Revision = null,

@@ -7,31 +7,33 @@ public static partial class Routes
     public static string Limit(string name) => $"{Limits}/{Segment(name)}";
 }
 
-/// <summary>A rate limit, and what counts against it now.</summary>
-/// <param name="Permits">That may be used in any window, whoever asks at whichever gateway.</param>
-/// <param name="WindowMs">The window's length.</param>
-/// <param name="Used">Permits used in the last window, those of all keys together.</param>
-/// <param name="Held">Permits that gateways hold for their callers.</param>
-/// <param name="Keys">Keys with permits of their own of which something counts.</param>
+/// <summary>A rate limit and its current usage.</summary>
+/// <param name="Permits">The permits allowed in any window, across all callers and gateways.</param>
+/// <param name="WindowMs">The window length in milliseconds.</param>
+/// <param name="Used">The permits used in the last window, summed over all keys.</param>
+/// <param name="Held">The permits that gateways have reserved for their callers.</param>
+/// <param name="Keys">The number of keys that currently have usage counted against their own allowance.</param>
 public sealed record LimitView(string Name, int Permits, long WindowMs, long Used, long Held, int Keys) : RegionalItem;
 
-/// <param name="Permits">That may be used in any window: 1 to 1,000,000,000.</param>
-/// <param name="WindowMs">1000 to 86,400,000.</param>
+/// <param name="Permits">The permits allowed in any window: 1 to 1,000,000,000.</param>
+/// <param name="WindowMs">The window length in milliseconds: 1,000 to 86,400,000.</param>
 /// <example>{ "permits": 100, "windowMs": 60000 }</example>
 public sealed record PutLimitRequest(int Permits, long WindowMs);
 
-/// <param name="Created">False: the limit was there, and has other settings from now on.</param>
+/// <param name="Created">True if the limit is new; false if an existing limit was updated.</param>
 public sealed record PutLimitResponse(string Name, int Permits, long WindowMs, bool Created);
 
 public sealed record DeleteLimitResponse(string Name);
 
-/// <param name="Permits">How many are needed, all or none: 1 (default) to what the limit has.</param>
-/// <param name="WaitMs">How long to wait for them: 0 (default) to 600,000. Those who wait at a gateway are served in order.</param>
-/// <param name="Key">Whose permits, such as a user or an address: each key has all that the limit allows. Absent: all callers share them. 1 to 512 bytes of UTF-8.</param>
+/// <param name="Permits">The number of permits to acquire, all or none: from 1 (default) to the limit's total.</param>
+/// <param name="WaitMs">Milliseconds to wait for the permits: 0 (default) to 600,000. Each gateway serves its waiters in arrival order.</param>
+/// <param name="Key">
+/// Applies the limit separately per key, such as a user or an address. If omitted, all callers share the permits. 1 to 512 bytes of UTF-8.
+/// </param>
 /// <example>{ "permits": 1, "waitMs": 0, "key": "tenant-7" }</example>
 public sealed record AcquirePermitsRequest(int? Permits = null, long? WaitMs = null, string? Key = null) : IWaitingRequest;
 
-/// <param name="Granted">Permits that were granted, as many as were asked for.</param>
-/// <param name="Remaining">Permits left for everybody, as far as this gateway knows.</param>
-/// <param name="RetryAfterMs">About when the next will be free; 0: some are left.</param>
+/// <param name="Granted">The number of permits granted, which equals the number requested.</param>
+/// <param name="Remaining">This gateway's estimate of the permits left for all callers.</param>
+/// <param name="RetryAfterMs">Approximate milliseconds until the next permit is available; 0 if permits remain.</param>
 public sealed record AcquirePermitsResponse(int Granted, long Remaining, long RetryAfterMs);

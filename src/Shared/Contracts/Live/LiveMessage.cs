@@ -3,10 +3,10 @@ using System.Text.Json;
 namespace Quorate.Contracts;
 
 /// <summary>One message of the live feed.</summary>
-/// <param name="Topic">As it was subscribed to.</param>
+/// <param name="Topic">The topic as named in the subscription.</param>
 /// <param name="Version">Position in the topic's history; pass the last one seen to resume. For <c>locks</c>, <c>queues</c> and <c>kv</c> it is a log index.</param>
 /// <param name="Kind">One of <see cref="LiveKinds"/>.</param>
-/// <param name="Payload">Its type depends on the topic, but for <c>missed</c>.</param>
+/// <param name="Payload">The content. Its type depends on the topic, except in <c>missed</c> messages.</param>
 public sealed record LiveMessage(string Topic, long Version, string Kind, DateTimeOffset At, JsonElement Payload);
 
 public static class LiveKinds
@@ -86,7 +86,7 @@ public static class Topics
 public sealed record LeadersPayload(IReadOnlyList<LeaderTerm> Items);
 
 /// <param name="Items">Locks that changed (delta) or all, at most 1000 (snapshot).</param>
-/// <param name="Removed">Names of locks that nobody holds or waits for any more.</param>
+/// <param name="Removed">The names of locks that no longer have holders or waiters.</param>
 /// <param name="Total">Number of locks in the cluster.</param>
 public sealed record LocksPayload(IReadOnlyList<LockView> Items, IReadOnlyList<string> Removed, long Total);
 
@@ -100,18 +100,22 @@ public sealed record QueuesPayload(IReadOnlyList<QueueView> Items, IReadOnlyList
 /// <param name="Total">Number of keys in the cluster.</param>
 public sealed record KvPayload(IReadOnlyList<KeyView> Items, IReadOnlyList<string> Removed, long Total);
 
-/// <param name="Items">Keys that there are, the first 1000 (snapshot only).</param>
-/// <param name="Total">Number of keys with the prefix (snapshot only): when it is more than <paramref name="Items"/>, list the rest.</param>
-/// <param name="Changes">Every change since the message before, in order (delta only). Empty: only the version went on.</param>
+/// <param name="Items">The first 1,000 existing keys (snapshot only).</param>
+/// <param name="Total">
+/// The number of keys with the prefix (snapshot only). If it exceeds the length of <paramref name="Items"/>, list the remaining keys separately.
+/// </param>
+/// <param name="Changes">All changes since the previous message, in order (delta only). Empty if only the version advanced.</param>
 public sealed record KvWatchPayload(IReadOnlyList<KeyView> Items, long Total, IReadOnlyList<KvWatchChange> Changes);
 
 /// <summary>One change of one key.</summary>
 /// <param name="Change">One of <see cref="KeyChangeKinds"/>.</param>
-/// <param name="Item">What the key holds from then on, its value left out above 64 KiB; null when it is gone.</param>
-/// <param name="Reason">Why, as the writer said.</param>
+/// <param name="Item">The key after the change; null if it was deleted or expired. Values larger than 64 KiB are omitted.</param>
+/// <param name="Reason">The reason that the writer gave.</param>
 public sealed record KvWatchChange(string Key, long Revision, string Change, KeyView? Item, string? Reason);
 
-/// <param name="Events">The newest 100 (snapshot) or every one since the message before (delta), oldest first. Empty: only the version went on.</param>
+/// <param name="Events">
+/// The newest 100 events (snapshot) or all events since the previous message (delta), oldest first. Empty if only the version advanced.
+/// </param>
 public sealed record BusPayload(IReadOnlyList<BusEventView> Events);
 
 /// <param name="Items">Elections that changed (delta) or all, at most 1000 (snapshot).</param>

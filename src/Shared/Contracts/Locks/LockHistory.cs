@@ -1,15 +1,15 @@
 namespace Quorate.Contracts;
 
-/// <summary>What happened to a lock lately, and how its fence stands.</summary>
-/// <param name="CurrentToken">The newest token that still counts; null when nobody holds the lock.</param>
+/// <summary>A lock's recent history and fencing tokens.</summary>
+/// <param name="CurrentToken">The newest valid fencing token; null if the lock is not held.</param>
 /// <param name="NewestToken">The newest token in the history; null when there is none.</param>
-/// <param name="LastRefused">The last time that somebody came with a token that no longer counted; null when nobody did.</param>
-/// <param name="Transitions">The last 100, newest first.</param>
+/// <param name="LastRefused">The most recent rejection of a stale fencing token; null if there was none.</param>
+/// <param name="Transitions">The last 100 transitions, newest first.</param>
 public sealed record LockHistoryView(
     string Name, long? CurrentToken, long? NewestToken, LockTransitionView? LastRefused, IReadOnlyList<LockTransitionView> Transitions);
 
 /// <param name="Index">Log index of the entry in which it happened.</param>
-/// <param name="Owner">Who did it or to whom it happened; null for a write that was fenced off.</param>
+/// <param name="Owner">The acting or affected owner; null for a write rejected by fencing.</param>
 /// <param name="Mode">One of <see cref="LockModes"/>.</param>
 /// <param name="What">One of <see cref="LockTransitions"/>.</param>
 /// <param name="FencingToken">The token concerned; null when there is none.</param>

@@ -22,12 +22,12 @@ public static class LockModes
     public const string Semaphore = "semaphore";
 }
 
-/// <summary>A lock or semaphore and everybody around it.</summary>
-/// <param name="Mode">One of <see cref="LockModes"/>, as it is held now.</param>
+/// <summary>A lock or semaphore with its holders and waiters.</summary>
+/// <param name="Mode">One of <see cref="LockModes"/>: the mode in which the lock is held.</param>
 /// <param name="FencingToken">The highest token granted so far for this lock.</param>
-/// <param name="Permits">Permits that a semaphore has altogether; null for a lock.</param>
-/// <param name="Available">Permits that nobody holds; null for a lock.</param>
-/// <param name="History">What happened to it lately; null in lists and in the live feed.</param>
+/// <param name="Permits">The semaphore's total permits; null for a lock.</param>
+/// <param name="Available">The semaphore's free permits; null for a lock.</param>
+/// <param name="History">The lock's recent history; null in lists and in the live feed.</param>
 public sealed record LockView(
     string Name,
     string Mode,
@@ -41,8 +41,8 @@ public sealed record LockView(
 /// <param name="Mode">One of <see cref="LockModes"/>.</param>
 /// <param name="FencingToken">Log index of the entry that granted the lock; strictly increasing per lock.</param>
 /// <param name="Count">How many times the owner acquired it without releasing (reentrancy).</param>
-/// <param name="ExpiresAt">Null when bound to a session instead of a TTL.</param>
-/// <param name="Permits">Permits of a semaphore that it has; null for a lock.</param>
+/// <param name="ExpiresAt">When the lease expires; null if it is bound to a session instead of a TTL.</param>
+/// <param name="Permits">The semaphore permits held; null for a lock.</param>
 public sealed record LockHolder(
     string Owner,
     string Mode,
@@ -54,9 +54,9 @@ public sealed record LockHolder(
     int? Permits = null);
 
 /// <param name="Mode">One of <see cref="LockModes"/>.</param>
-/// <param name="Position">Place in the queue, from 1.</param>
-/// <param name="WaitUntil">When the request gives up.</param>
-/// <param name="Permits">Permits of a semaphore that it wants; null for a lock.</param>
+/// <param name="Position">The position in the queue, starting at 1.</param>
+/// <param name="WaitUntil">When the request times out.</param>
+/// <param name="Permits">The semaphore permits requested; null for a lock.</param>
 public sealed record LockWaiter(
     string Owner,
     string Mode,
@@ -66,16 +66,18 @@ public sealed record LockWaiter(
     string? SessionId,
     int? Permits = null);
 
-/// <param name="Owner">Who asks; the same owner may acquire again (reentrant). 1 to 512 bytes of UTF-8.</param>
-/// <param name="Mode">One of <see cref="LockModes"/>; default <c>exclusive</c>, with permits <c>semaphore</c>.</param>
-/// <param name="TtlMs">How long the grant lasts unless renewed: 1 to 86,400,000. Default 30,000; with a session, none.</param>
-/// <param name="WaitMs">How long to wait in the queue: 0 (default: do not wait) to 600,000.</param>
-/// <param name="SessionId">Binds the grant to a session: it ends when the session does.</param>
+/// <param name="Owner">The name of the requesting client: 1 to 512 bytes of UTF-8. Locks are reentrant: the same owner may acquire a lock again.</param>
+/// <param name="Mode">One of <see cref="LockModes"/>. Default: <c>exclusive</c>, or <c>semaphore</c> if <c>permits</c> is set.</param>
+/// <param name="TtlMs">Milliseconds until the lease expires unless renewed: 1 to 86,400,000. Default 30,000; no limit with a session.</param>
+/// <param name="WaitMs">Milliseconds to wait in the lock's queue: 0 (default: do not wait) to 600,000.</param>
+/// <param name="SessionId">Binds the lock to a session. The lock is released when the session ends.</param>
 /// <param name="Permits">
-/// Makes it a semaphore with so many permits altogether, 1 to 1,000,000; <paramref name="Mode"/> is then left out or <c>semaphore</c>. The first
-/// request fixes the number for as long as anybody holds or waits for a permit.
+/// Makes the lock a semaphore with this many permits: 1 to 1,000,000. <paramref name="Mode"/> must then be omitted or <c>semaphore</c>. The first request fixes
+/// the number while the semaphore has holders or waiters.
 /// </param>
-/// <param name="Take">Permits wanted: 1 (default) to <paramref name="Permits"/>. An owner that has so many already takes no more.</param>
+/// <param name="Take">
+/// The number of permits to acquire: 1 (default) to <paramref name="Permits"/>. An owner that already holds this many acquires no more.
+/// </param>
 /// <example>{ "owner": "till-3", "mode": "exclusive", "ttlMs": 10000, "waitMs": 0 }</example>
 public sealed record AcquireLockRequest(
     string Owner, string? Mode = null, long? TtlMs = null, long? WaitMs = null, string? SessionId = null, int? Permits = null, int? Take = null) : IWaitingRequest;
@@ -91,16 +93,20 @@ public sealed record AcquireLockResponse(
     int Count,
     int? Permits = null);
 
-/// <param name="TtlMs">The new time to live, counted from now; null keeps the one asked for at first.</param>
+/// <param name="Owner">The owner that holds the lock.</param>
+/// <param name="FencingToken">The fencing token returned when the lock was acquired.</param>
+/// <param name="TtlMs">The new time to live in milliseconds, counted from now. Null: the duration originally requested.</param>
 /// <example>{ "owner": "till-3", "fencingToken": 40, "ttlMs": 10000 }</example>
 public sealed record RenewLockRequest(string Owner, long? FencingToken, long? TtlMs = null);
 
 public sealed record RenewLockResponse(string Name, string Owner, long FencingToken, DateTimeOffset? ExpiresAt);
 
+/// <param name="Owner">The owner that holds the lock.</param>
+/// <param name="FencingToken">The fencing token returned when the lock was acquired.</param>
 /// <example>{ "owner": "till-3", "fencingToken": 40 }</example>
 public sealed record ReleaseLockRequest(string Owner, long? FencingToken);
 
-/// <param name="Remaining">Acquisitions of this owner that are still to be released; 0 when the lock is free for others.</param>
+/// <param name="Remaining">The number of reentrant acquisitions that the owner has yet to release; 0 if it no longer holds the lock.</param>
 public sealed record ReleaseLockResponse(string Name, string Owner, int Remaining);
 
 /// <param name="Released">The holders that lost the lock.</param>

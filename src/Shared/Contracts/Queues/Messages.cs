@@ -2,38 +2,44 @@ using System.Text.Json;
 
 namespace Quorate.Contracts;
 
-/// <param name="Messages">1 to 1000; enqueued in this order, all of them or none.</param>
+/// <param name="Messages">1 to 1,000 messages, enqueued atomically in this order.</param>
 /// <example>{ "messages": [{ "body": { "item": "anvil" }, "priority": 7, "headers": { "tenant": "acme" } }] }</example>
 public sealed record EnqueueRequest(IReadOnlyList<NewQueueMessage> Messages);
 
 /// <param name="Body">Any JSON value.</param>
 /// <param name="Priority">0 (default) to 9; 9 is delivered first.</param>
-/// <param name="DelayMs">Not delivered for this long: 0 (default) to 2,592,000,000.</param>
-/// <param name="DedupId">Within the queue's window a second message with this id is not enqueued. 1 to 512 bytes of UTF-8.</param>
-/// <param name="Headers">At most 32 names of 1 to 128 bytes, with values of at most 4096.</param>
+/// <param name="DelayMs">Milliseconds until the message can be delivered: 0 (default) to 2,592,000,000.</param>
+/// <param name="DedupId">
+/// The deduplication id: 1 to 512 bytes of UTF-8. Another message with this id is not enqueued within the queue's deduplication window.
+/// </param>
+/// <param name="Headers">At most 32 headers, with names of 1 to 128 bytes and values of at most 4,096 bytes.</param>
 public sealed record NewQueueMessage(
     JsonElement? Body, int? Priority = null, long? DelayMs = null, string? DedupId = null, IReadOnlyDictionary<string, string>? Headers = null);
 
 /// <param name="Messages">In the order of the request.</param>
 public sealed record EnqueueResponse(IReadOnlyList<EnqueuedMessageView> Messages);
 
-/// <param name="Duplicate">Not enqueued: <paramref name="Id"/> is the message that came with the same deduplication id before.</param>
+/// <param name="Duplicate">
+/// True if the message was not enqueued. <paramref name="Id"/> then identifies the earlier message with the same deduplication id.
+/// </param>
 public sealed record EnqueuedMessageView(long Id, bool Duplicate);
 
-/// <param name="Max">Most messages wanted: 1 (default) to 1000. Fewer come when they are large: beyond 4 MiB in all only the first is certain.</param>
-/// <param name="VisibilityMs">How long they are invisible to others: 1 to 86,400,000; null: as the queue is configured.</param>
-/// <param name="WaitMs">How long to wait for the first message: 0 (default) to 600,000. Those who wait are served in the order they came.</param>
-/// <param name="Consumer">How the queue's list of consumers calls this one; default <c>anonymous</c>.</param>
+/// <param name="Max">
+/// The maximum number of messages: 1 (default) to 1,000. Fewer are returned if they exceed 4 MiB in total, but the first is always included.
+/// </param>
+/// <param name="VisibilityMs">Milliseconds for which the messages are hidden from other consumers: 1 to 86,400,000. Null: the queue's setting.</param>
+/// <param name="WaitMs">Milliseconds to wait for the first message: 0 (default) to 600,000. Waiting consumers are served in arrival order.</param>
+/// <param name="Consumer">The name shown in the queue's list of consumers. Default <c>anonymous</c>.</param>
 /// <example>{ "max": 10, "visibilityMs": 30000, "waitMs": 0, "consumer": "worker-1" }</example>
 public sealed record DequeueRequest(int? Max = null, long? VisibilityMs = null, long? WaitMs = null, string? Consumer = null) : IWaitingRequest;
 
-/// <param name="Messages">Highest priority first, first in first out within one; none when there are none.</param>
+/// <param name="Messages">The messages, highest priority first and FIFO within a priority. Empty if none were available.</param>
 public sealed record DequeueResponse(IReadOnlyList<DeliveredMessage> Messages);
 
-/// <param name="Id">The message, over all its deliveries.</param>
-/// <param name="Receipt">This delivery: what ack, nack and extend ask for. Void once <paramref name="VisibleAt"/> has come.</param>
-/// <param name="Deliveries">How often it was delivered, this time included.</param>
-/// <param name="VisibleAt">When it becomes visible to others again.</param>
+/// <param name="Id">The message id, which is the same in every delivery.</param>
+/// <param name="Receipt">Identifies this delivery in ack, nack and extend requests. Valid until <paramref name="VisibleAt"/>.</param>
+/// <param name="Deliveries">The number of deliveries, including this one.</param>
+/// <param name="VisibleAt">When the visibility timeout expires and the message can be redelivered.</param>
 public sealed record DeliveredMessage(
     long Id,
     string Receipt,
@@ -45,44 +51,49 @@ public sealed record DeliveredMessage(
     DateTimeOffset EnqueuedAt,
     DateTimeOffset VisibleAt);
 
-/// <param name="Receipts">1 to 1000, as dequeue gave them.</param>
+/// <param name="Receipts">1 to 1,000 receipts returned by dequeue.</param>
 /// <example>{ "receipts": ["1-1"] }</example>
 public sealed record AckRequest(IReadOnlyList<string> Receipts);
 
-/// <param name="Receipts">1 to 1000, as dequeue gave them.</param>
-/// <param name="DelayMs">0 (default): back to their old places at once; else at the end after this long, at most 2,592,000,000.</param>
-/// <param name="Uncounted">True: the consumer stops, and the messages are not at fault. This delivery does not count toward their death. Not with a delay.</param>
+/// <param name="Receipts">1 to 1,000 receipts returned by dequeue.</param>
+/// <param name="DelayMs">
+/// Milliseconds until redelivery: at most 2,592,000,000. With 0 (default), messages return to their original positions immediately; with a delay, to the end of
+/// the queue.
+/// </param>
+/// <param name="Uncounted">
+/// If true, this delivery does not count toward <c>maxDeliveries</c>. Use it when the consumer is shutting down. Cannot be combined with a delay.
+/// </param>
 /// <example>{ "receipts": ["1-1"], "delayMs": 5000 }</example>
 public sealed record NackRequest(IReadOnlyList<string> Receipts, long? DelayMs = null, bool? Uncounted = null);
 
-/// <param name="Receipts">1 to 1000, as dequeue gave them.</param>
-/// <param name="VisibilityMs">The new timeout, from now: 1 to 86,400,000; null: as the queue is configured.</param>
+/// <param name="Receipts">1 to 1,000 receipts returned by dequeue.</param>
+/// <param name="VisibilityMs">The new visibility timeout in milliseconds, counted from now: 1 to 86,400,000. Null: the queue's setting.</param>
 /// <example>{ "receipts": ["1-1"], "visibilityMs": 60000 }</example>
 public sealed record ExtendRequest(IReadOnlyList<string> Receipts, long? VisibilityMs = null);
 
-/// <param name="Count">Messages that were acked or given back.</param>
-/// <param name="Stale">Receipts that were void: settled before, or their visibility timeout had ended.</param>
+/// <param name="Count">The number of messages acknowledged or returned to the queue.</param>
+/// <param name="Stale">The receipts that were invalid because the message was already settled or its visibility timeout had expired.</param>
 public sealed record SettleResponse(int Count, IReadOnlyList<string> Stale);
 
 /// <param name="VisibleAt">When the messages become visible to others.</param>
 public sealed record ExtendResponse(int Count, DateTimeOffset VisibleAt, IReadOnlyList<string> Stale);
 
-/// <param name="State">One of <see cref="MessageStates"/>: which messages.</param>
-/// <param name="Max">At most so many, those next in order: 1 to 100,000; null: all.</param>
+/// <param name="State">One of <see cref="MessageStates"/>: the state of the messages to delete.</param>
+/// <param name="Max">The maximum number of messages to delete, in queue order: 1 to 100,000. Null: all.</param>
 /// <example>{ "state": "dead", "max": 100 }</example>
 public sealed record PurgeRequest(string State, int? Max = null);
 
 /// <param name="Remaining">Messages left in that state.</param>
 public sealed record PurgeResponse(long Purged, long Remaining);
 
-/// <param name="Ids">Which dead messages, 1 to 1000; null: the oldest.</param>
-/// <param name="Max">At most so many: 1 to 100,000, which is also the most that one request moves.</param>
+/// <param name="Ids">The ids of 1 to 1,000 dead letters. Null: the oldest dead letters.</param>
+/// <param name="Max">The maximum number of messages to move: 1 to 100,000. One request never moves more than 100,000.</param>
 /// <example>{ "max": 100 }</example>
 public sealed record RedriveRequest(IReadOnlyList<long>? Ids = null, int? Max = null);
 
-/// <param name="State">One of <c>delayed</c>, <c>inflight</c>; a consumer that has a message loses it.</param>
-/// <param name="Ids">Which messages, 1 to 1000; null: the oldest.</param>
-/// <param name="Max">At most so many: 1 to 100,000, which is also the most that one request moves.</param>
+/// <param name="State">One of <c>delayed</c>, <c>inflight</c>: the state of the messages to requeue. Receipts of in-flight messages become invalid.</param>
+/// <param name="Ids">The ids of 1 to 1,000 messages. Null: the oldest messages.</param>
+/// <param name="Max">The maximum number of messages to move: 1 to 100,000. One request never moves more than 100,000.</param>
 /// <example>{ "state": "delayed", "max": 100 }</example>
 public sealed record RequeueRequest(string State, IReadOnlyList<long>? Ids = null, int? Max = null);
 
@@ -94,9 +105,9 @@ public sealed record MoveResponse(int Moved, long Remaining);
 /// <param name="State">One of <see cref="MessageStates"/>.</param>
 /// <param name="Body">Null in lists when it is larger than 4 KiB (see <paramref name="Truncated"/>).</param>
 /// <param name="Size">Bytes of the body as UTF-8 JSON.</param>
-/// <param name="Since">Since when it is in this state.</param>
+/// <param name="Since">When the message entered this state.</param>
 /// <param name="DueAt">When its delay or its visibility timeout ends; null when it is ready or dead.</param>
-/// <param name="Consumer">Who has it, or had it last; null before the first delivery.</param>
+/// <param name="Consumer">The current or last consumer; null before the first delivery.</param>
 public sealed record QueueMessageView(
     long Id,
     string State,

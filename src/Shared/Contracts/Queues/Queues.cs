@@ -7,13 +7,20 @@ public static partial class Routes
     public static string Queue(string name) => $"{Queues}/{Segment(name)}";
 }
 
-/// <summary>How a queue behaves. What is left out has its default.</summary>
-/// <param name="MaxDeliveries">After so many deliveries without an ack a message is dead: 1 to 1,000,000, default 5.</param>
-/// <param name="VisibilityMs">How long a delivered message is invisible to other consumers, unless they say otherwise: 1 to 86,400,000, default 30,000.</param>
-/// <param name="MaxLength">Most ready and delayed messages, 1 to 100,000,000; null (default): no limit.</param>
-/// <param name="MaxBytes">Most bytes of ready and delayed messages, bodies and headers: 1 to 1,099,511,627,776; null (default): no limit.</param>
-/// <param name="Overflow">One of <see cref="QueueOverflows"/>: what happens to messages that do not fit. Default <c>reject</c>; <c>dropOldest</c> drops the oldest of the lowest priority.</param>
-/// <param name="DedupWindowMs">How long a deduplication id is remembered: 0 (not at all) to 604,800,000, default 300,000.</param>
+/// <summary>A queue's settings. Omitted settings take their defaults.</summary>
+/// <param name="MaxDeliveries">The number of unacknowledged deliveries after which a message becomes a dead letter: 1 to 1,000,000. Default 5.</param>
+/// <param name="VisibilityMs">
+/// Milliseconds for which a delivered message is hidden from other consumers, unless the dequeue request overrides it: 1 to 86,400,000. Default 30,000.
+/// </param>
+/// <param name="MaxLength">The maximum number of ready and delayed messages: 1 to 100,000,000. Null (default): no limit.</param>
+/// <param name="MaxBytes">
+/// The maximum total size of the bodies and headers of ready and delayed messages: 1 to 1,099,511,627,776 bytes. Null (default): no limit.
+/// </param>
+/// <param name="Overflow">
+/// One of <see cref="QueueOverflows"/>: the behavior when the queue is full. Default <c>reject</c>. <c>dropOldest</c> drops the oldest messages of the lowest
+/// priority.
+/// </param>
+/// <param name="DedupWindowMs">Milliseconds for which deduplication ids are retained: 0 (no deduplication) to 604,800,000. Default 300,000.</param>
 /// <example>{ "maxDeliveries": 5, "visibilityMs": 30000, "maxLength": 100000, "overflow": "reject" }</example>
 public sealed record QueueConfiguration(
     int? MaxDeliveries = null,
@@ -41,22 +48,22 @@ public static class MessageStates
     public static readonly IReadOnlyList<string> All = [Ready, Delayed, InFlight, Dead];
 }
 
-/// <param name="Created">Whether the queue is new; otherwise it behaves as configured from now on, and keeps its messages.</param>
+/// <param name="Created">True if the queue is new; false if an existing queue was reconfigured and kept its messages.</param>
 public sealed record PutQueueResponse(string Name, bool Created, QueueConfiguration Configuration);
 
-/// <param name="Messages">Messages that were in it.</param>
+/// <param name="Messages">The number of messages deleted.</param>
 public sealed record DeleteQueueResponse(string Name, long Messages);
 
-/// <summary>A queue: how it is configured, what is in it now, and what happened since it was created.</summary>
+/// <summary>A queue's configuration, current contents and cumulative counters.</summary>
 /// <remarks><c>enqueued = ready + delayed + inFlight + acked + dead + purged + dropped</c>, always.</remarks>
 /// <param name="ReadyByPriority">Ready messages by priority, from 0 to 9.</param>
-/// <param name="Bytes">Of ready and delayed messages, bodies and headers.</param>
-/// <param name="OldestAgeMs">How long the oldest of the messages that are next has been in the queue; null when none is ready.</param>
-/// <param name="OldestEnqueuedAt">When it came in.</param>
-/// <param name="Waiting">Consumers that wait for a message.</param>
-/// <param name="Rates">Per second, over the last seconds as this gateway saw them.</param>
-/// <param name="Consumers">At most 100, those with the most in flight first.</param>
-/// <param name="RecentDepths">Ready messages second by second, the newest last, at most 60; left out in deltas of the live feed.</param>
+/// <param name="Bytes">The size of the bodies and headers of ready and delayed messages.</param>
+/// <param name="OldestAgeMs">The age in milliseconds of the oldest message that is next for delivery; null if none is ready.</param>
+/// <param name="OldestEnqueuedAt">When the oldest message that is next for delivery was enqueued.</param>
+/// <param name="Waiting">The number of consumers waiting for a message.</param>
+/// <param name="Rates">Messages per second over the last few seconds, as measured by this gateway.</param>
+/// <param name="Consumers">At most 100 consumers, ordered by in-flight messages, highest first.</param>
+/// <param name="RecentDepths">Up to 60 per-second samples of the number of ready messages, oldest first. Omitted in deltas of the live feed.</param>
 public sealed record QueueView(
     string Name,
     QueueConfiguration Configuration,
@@ -75,11 +82,11 @@ public sealed record QueueView(
     IReadOnlyList<QueueConsumerView> Consumers,
     IReadOnlyList<long>? RecentDepths) : RegionalItem;
 
-/// <summary>What happened in a queue since it was created.</summary>
+/// <summary>Cumulative counters since the queue was created.</summary>
 /// <param name="Delivered">Deliveries, repeated ones included.</param>
 /// <param name="Redelivered">Deliveries of messages that had been delivered before.</param>
-/// <param name="DeadLettered">Times that a message became dead.</param>
-/// <param name="Dropped">Messages that gave way to newer ones.</param>
+/// <param name="DeadLettered">The number of times that a message became a dead letter.</param>
+/// <param name="Dropped">Messages dropped to make space for newer ones.</param>
 /// <param name="Duplicates">Messages not enqueued because their deduplication id was known.</param>
 public sealed record QueueCounts(
     long Enqueued, long Delivered, long Acked, long Redelivered, long DeadLettered, long Purged, long Dropped, long Duplicates);
@@ -87,13 +94,13 @@ public sealed record QueueCounts(
 /// <summary>Messages per second.</summary>
 public sealed record QueueRates(double Enqueued, double Delivered, double Acked);
 
-/// <param name="Name">As the consumer calls itself.</param>
-/// <param name="InFlight">Messages it has and has not settled.</param>
-/// <param name="Waiting">Requests of it that wait for messages.</param>
-/// <param name="LastSeen">When it last asked for messages.</param>
+/// <param name="Name">The name that the consumer supplied.</param>
+/// <param name="InFlight">Messages delivered to the consumer and not yet settled.</param>
+/// <param name="Waiting">The consumer's waiting dequeue requests.</param>
+/// <param name="LastSeen">The time of the consumer's last dequeue request.</param>
 public sealed record QueueConsumerView(string Name, long InFlight, long Waiting, long Delivered, long Acked, DateTimeOffset LastSeen);
 
-/// <summary>A queue second by second.</summary>
+/// <summary>Per-second samples of a queue.</summary>
 /// <param name="Samples">At most 300, oldest first.</param>
 public sealed record QueueHistory(string Name, IReadOnlyList<QueueSample> Samples);
 

@@ -10,17 +10,17 @@ public static partial class Routes
     public static string Conflict(string id) => $"{Conflicts}/{Segment(id)}";
 }
 
-/// <summary>A conflict: versions of one document of which none had seen another.</summary>
-/// <param name="Id">The same in every region.</param>
-/// <param name="Regions">Who wrote the versions.</param>
-/// <param name="Versions">What stands, or stood, against each other. Every loser is among them.</param>
-/// <param name="Strategy">One of <see cref="ConflictStrategies"/>: the collection's.</param>
-/// <param name="Winner">The region whose version is shown or was chosen; null when both live on (<c>Fork</c>) or the value is another.</param>
+/// <summary>A conflict: concurrent versions of one document.</summary>
+/// <param name="Id">The conflict's id, which is the same in every region.</param>
+/// <param name="Regions">The regions that wrote the versions.</param>
+/// <param name="Versions">The conflicting versions, including all that lost.</param>
+/// <param name="Strategy">One of <see cref="ConflictStrategies"/>: the collection's conflict strategy.</param>
+/// <param name="Winner">The region whose version is visible or was chosen; null if all versions were kept (<c>Fork</c>) or a new value was written.</param>
 /// <param name="Status">One of <see cref="ConflictStatuses"/>.</param>
 /// <param name="DetectedAt">When the later of the versions was written.</param>
-/// <param name="Settlements">What was done about it, oldest first.</param>
-/// <param name="Current">What the document is now; null when it does not exist.</param>
-/// <param name="CanUndo">Whether undo has something to take back and nothing was written since.</param>
+/// <param name="Settlements">The resolution history, oldest first.</param>
+/// <param name="Current">The current document; null if it does not exist.</param>
+/// <param name="CanUndo">Whether there is a resolution to undo and the document has not been written since.</param>
 public sealed record ConflictView(
     string Id,
     string Collection,
@@ -35,9 +35,9 @@ public sealed record ConflictView(
     DocumentView? Current,
     bool CanUndo) : RegionalItem;
 
-/// <param name="Value">Null: the document was deleted, or, in lists, the value is larger than 4 KiB (see <paramref name="Truncated"/>).</param>
-/// <param name="Key">Under which it can be read now, when it is a copy; null otherwise.</param>
-/// <param name="Copy">What it is called when it is a copy; null for a deletion.</param>
+/// <param name="Value">The JSON value; null for a deletion, and in lists if it is larger than 4 KiB (see <paramref name="Truncated"/>).</param>
+/// <param name="Key">The key under which this version is currently readable as a copy; null if there is no copy.</param>
+/// <param name="Copy">The key that this version gets if it is kept as a copy; null for a deletion.</param>
 public sealed record ConflictVersionView(
     string Region,
     JsonElement? Value,
@@ -53,10 +53,10 @@ public sealed record ConflictVersionView(
     string? Copy = null);
 
 /// <param name="Kind">One of <see cref="SettlementKinds"/>.</param>
-/// <param name="Region">Where it was done.</param>
-/// <param name="Chosen">The region whose version was taken; null when the value is another.</param>
-/// <param name="Value">What the document became; null: deleted.</param>
-/// <param name="Clock">Of the change that did it.</param>
+/// <param name="Region">The region in which the resolution was made.</param>
+/// <param name="Chosen">The region whose version was chosen; null if a new value was written.</param>
+/// <param name="Value">The resulting value; null if the document was deleted.</param>
+/// <param name="Clock">The vector clock of the resolving change.</param>
 public sealed record SettlementView(
     string Kind, string Region, DateTimeOffset At, string? Chosen, string? Reason, string Rev, JsonElement? Value, IReadOnlyDictionary<string, long> Clock);
 
@@ -87,35 +87,38 @@ public static class SettlementKinds
     public const string Undone = "undone";
 }
 
-/// <summary>Exactly one of the three.</summary>
-/// <param name="Strategy">One of <c>LastWriterWins</c>, <c>Fork</c>: the latest version, or the latest under the document's name and each other as a copy.</param>
-/// <param name="Region">Take this region's version.</param>
-/// <param name="Value">Any JSON value, for instance a merge of both.</param>
-/// <param name="Rev">The document's revision that was looked at: refused when it has another one by now. Null: in any case.</param>
+/// <summary>Specify exactly one of <c>strategy</c>, <c>region</c> and <c>value</c>.</summary>
+/// <param name="Strategy">
+/// One of <c>LastWriterWins</c>, <c>Fork</c>. The first keeps only the latest version. The second keeps the latest under the document's key, and the others as
+/// copies.
+/// </param>
+/// <param name="Region">Chooses the version that this region wrote.</param>
+/// <param name="Value">A new JSON value, such as a merge of the versions.</param>
+/// <param name="Rev">The expected revision. The request fails if the document has a different one. Null: resolve unconditionally.</param>
 /// <example>{ "strategy": "LastWriterWins" }</example>
 public sealed record ResolveConflictRequest(string? Strategy = null, string? Region = null, JsonElement? Value = null, string? Rev = null);
 
 /// <param name="Status">One of <see cref="ConflictStatuses"/>.</param>
-/// <param name="Rev">The revision that the document has now; null when it is deleted.</param>
+/// <param name="Rev">The document's new revision; null if it is deleted.</param>
 public sealed record ResolveConflictResponse(string Id, string Status, string? Rev);
 
-/// <summary>Several conflicts at once, by filter.</summary>
-/// <param name="Collection">Null: all.</param>
-/// <param name="Prefix">Keys that begin with it; null: all.</param>
+/// <summary>Resolves the conflicts that match a filter.</summary>
+/// <param name="Collection">Selects conflicts in this collection. Null: all collections.</param>
+/// <param name="Prefix">Selects conflicts whose key begins with this string. Null: all keys.</param>
 /// <param name="Status">One of <see cref="ConflictStatuses"/>; default <c>open</c>.</param>
 /// <param name="Strategy">One of <c>LastWriterWins</c>, <c>Fork</c>, as in <see cref="ResolveConflictRequest"/>.</param>
-/// <param name="Region">As in <see cref="ResolveConflictRequest"/>: those without a version of that region are left alone.</param>
-/// <param name="Max">1 to 1,000. Default 100.</param>
+/// <param name="Region">Chooses the version that this region wrote. Conflicts without a version from this region are skipped.</param>
+/// <param name="Max">The maximum number of conflicts to resolve: 1 to 1,000. Default 100.</param>
 /// <example>{ "collection": "orders", "strategy": "LastWriterWins", "max": 10 }</example>
 public sealed record ResolveConflictsRequest(
     string? Collection = null, string? Prefix = null, string? Status = null, string? Strategy = null, string? Region = null, int? Max = null);
 
-/// <param name="DryRun">Whether nothing was done.</param>
-/// <param name="Matching">Conflicts that the filter found, up to the limit.</param>
-/// <param name="More">Whether there are more than the limit.</param>
+/// <param name="DryRun">Whether this was a dry run, which changes nothing.</param>
+/// <param name="Matching">The number of matching conflicts, up to <c>max</c>.</param>
+/// <param name="More">Whether more than <c>max</c> conflicts match.</param>
 public sealed record ResolveConflictsResponse(bool DryRun, int Matching, int Resolved, bool More, IReadOnlyList<ResolvedConflict> Items);
 
-/// <param name="Becomes">What the document becomes; null: deleted.</param>
-/// <param name="Error">Why this one was left alone; null when it was not.</param>
+/// <param name="Becomes">The resulting value; null if the document is deleted.</param>
+/// <param name="Error">Why the conflict was skipped; null if it was not.</param>
 /// <param name="Truncated">Whether <paramref name="Becomes"/> is left out because it is larger than 4 KiB.</param>
 public sealed record ResolvedConflict(string Id, string Collection, string Key, JsonElement? Becomes, string? Winner, string? Error, bool Truncated = false);

@@ -15,26 +15,26 @@ public static partial class Routes
     public static string RegionDeletionGuard(string region, string collection) => $"{RegionDeletionGuards(region)}/{Segment(collection)}";
 }
 
-/// <summary>The regions that this process knows, and the links between them.</summary>
-/// <param name="Coordinator">The region whose cluster passes changes on.</param>
+/// <summary>The regions known to this gateway, and the replication links between them.</summary>
+/// <param name="Coordinator">The region that relays changes between regions.</param>
 /// <param name="Regions">In the order of the configuration.</param>
 /// <param name="Links">One for each direction between two regions.</param>
-/// <param name="ClockBudgetMs">A change from further in the future is refused, milliseconds.</param>
+/// <param name="ClockBudgetMs">The allowed clock skew in milliseconds. A change with a timestamp further in the future is rejected.</param>
 public sealed record RegionsView(
     DateTimeOffset At, string Coordinator, IReadOnlyList<RegionView> Regions, IReadOnlyList<RegionLinkView> Links, long ClockBudgetMs = 10_000);
 
 /// <summary>A region as one of its gateways sees it.</summary>
-/// <param name="Local">Whether its cluster is reached through this process, so that <c>?region=</c> can address it.</param>
-/// <param name="Phase">One of <see cref="RegionPhases"/>: what its agent does.</param>
-/// <param name="Clock">Its changes that each region has taken in, its own included: how far it has seen everybody.</param>
-/// <param name="Hlc">Its hybrid logical time: Unix milliseconds, a dot, a counter.</param>
+/// <param name="Local">Whether this gateway is connected to the region's cluster, so that <c>?region=</c> can address it.</param>
+/// <param name="Phase">One of <see cref="RegionPhases"/>: the current activity of the region's replication agent.</param>
+/// <param name="Clock">The vector clock: the changes that this region has applied from each region, including itself.</param>
+/// <param name="Hlc">The region's hybrid logical time, as <c>unixMilliseconds.counter</c>.</param>
 /// <param name="ClockOffsetMs">Its hybrid clock minus this process's physical clock, milliseconds.</param>
-/// <param name="QueueSize">Changes that it has not handed to the coordinator yet.</param>
-/// <param name="Deletions">Deleted documents that it still remembers.</param>
-/// <param name="Held">Deletions from elsewhere that wait for an operator.</param>
+/// <param name="QueueSize">The number of changes in the outbox, not yet accepted by the coordinator.</param>
+/// <param name="Deletions">The number of tombstones (records of deleted documents) retained.</param>
+/// <param name="Held">Deletions from other regions that the deletion guard is holding for an operator.</param>
 /// <param name="Conflicts">Open conflicts.</param>
-/// <param name="Error">What keeps its agent from the coordinator; null when nothing does.</param>
-/// <param name="Quorum">Who leads its cluster; null while that is not reached through this process.</param>
+/// <param name="Error">The error that prevents the replication agent from reaching the coordinator; null if there is none.</param>
+/// <param name="Quorum">The leader and quorum status of the region's cluster; null while this gateway cannot reach it.</param>
 public sealed record RegionView(
     string Id,
     bool Local,
@@ -54,11 +54,13 @@ public sealed record RegionView(
     CatchUpView CatchUp,
     RegionQuorumView? Quorum = null);
 
-/// <summary>Whether a region's cluster takes writes, and how fast.</summary>
-/// <param name="Leader">Null while nobody has a majority behind it.</param>
-/// <param name="HealthyVoters">Voters that are in contact with the leader; while there is none, the most that run and reach each other.</param>
-/// <param name="WritesPerSecond">Commands committed per second, since the last look but one second at least.</param>
-/// <param name="WriteP99Ms">Time that nearly all writes through this gateway took in the last ten seconds; null when there were none.</param>
+/// <summary>The write availability and performance of a region's cluster.</summary>
+/// <param name="Leader">The leader's id; null while no leader has a quorum.</param>
+/// <param name="HealthyVoters">
+/// The number of voters in contact with the leader. Without a leader: the size of the largest group of running voters that reach each other.
+/// </param>
+/// <param name="WritesPerSecond">Commands committed per second since the previous sample, measured over at least 1 second.</param>
+/// <param name="WriteP99Ms">The 99th percentile latency of writes through this gateway over the last 10 seconds; null if there were none.</param>
 public sealed record RegionQuorumView(string? Leader, long Term, int Voters, int HealthyVoters, double WritesPerSecond, double? WriteP99Ms);
 
 /// <summary>What an agent does, in the order of a reconnect.</summary>
@@ -91,18 +93,18 @@ public static class RegionPhases
     public static readonly IReadOnlyList<string> All = [Disconnected, Fetching, Comparing, Applying, Pushing, Copying, Streaming, Unknown];
 }
 
-/// <summary>What a region lacks of the others, and when it will have it.</summary>
-/// <param name="Seconds">At the rate of the last minute; null when nothing moves, 0 when nothing is lacking.</param>
+/// <summary>A region's replication backlog and its estimated time to catch up.</summary>
+/// <param name="Seconds">Estimated seconds to catch up at the last minute's rate; null if there is no progress, 0 if there is no backlog.</param>
 public sealed record CatchUpView(long Operations, long Bytes, double? Seconds);
 
-/// <summary>One direction between two regions.</summary>
+/// <summary>The replication link in one direction between two regions.</summary>
 /// <param name="State">One of <see cref="RegionLinkStates"/>.</param>
-/// <param name="Cut">Whether fault injection has cut it.</param>
-/// <param name="Position">The last change of <paramref name="From"/> that <paramref name="To"/> has taken in, by number.</param>
-/// <param name="LagOperations">Changes of <paramref name="From"/> that <paramref name="To"/> lacks, those still in the outbox included.</param>
-/// <param name="LagSeconds">Age of the oldest of them; 0 when there is none.</param>
-/// <param name="Lag">Where the time of recent changes went; null before the first.</param>
-/// <param name="EventsPerSecond">Changes taken in over the last ten seconds.</param>
+/// <param name="Cut">Whether fault injection has cut the link.</param>
+/// <param name="Position">The sequence number of the last change from <paramref name="From"/> that <paramref name="To"/> has applied.</param>
+/// <param name="LagOperations">Changes from <paramref name="From"/> that <paramref name="To"/> has not applied, including those still in the outbox.</param>
+/// <param name="LagSeconds">The age of the oldest unapplied change; 0 if there is none.</param>
+/// <param name="Lag">The replication latency of recent changes by stage; null before the first change.</param>
+/// <param name="EventsPerSecond">The rate of applied changes over the last 10 seconds.</param>
 public sealed record RegionLinkView(
     string From, string To, string State, bool Cut, long Position, long LagOperations, long LagBytes, double LagSeconds, LagPartsView? Lag, double EventsPerSecond);
 
@@ -114,18 +116,18 @@ public static class RegionLinkStates
     public const string Cut = "cut";
 }
 
-/// <summary>Mean over the last changes taken in, milliseconds each.</summary>
-/// <param name="QueueMs">From the write until it was taken from the outbox.</param>
-/// <param name="NetworkMs">From there through the coordinator until it arrived. Between machines it has their clocks' difference in it.</param>
-/// <param name="ApplyMs">From there until it could be read.</param>
+/// <summary>The mean replication latency of recently applied changes by stage, in milliseconds.</summary>
+/// <param name="QueueMs">The time from the write until the change left the outbox.</param>
+/// <param name="NetworkMs">The time from the outbox through the coordinator to the destination. Includes any clock skew between the machines.</param>
+/// <param name="ApplyMs">The time from arrival until the change was readable.</param>
 public sealed record LagPartsView(double QueueMs, double NetworkMs, double ApplyMs);
 
 /// <summary>The outbox of a region.</summary>
-/// <param name="Priorities">0 (deletions) to 3 (collections).</param>
-/// <param name="InFlight">Taken for sending and not yet acknowledged.</param>
-/// <param name="Retrying">Refused or not delivered: they wait for another try.</param>
-/// <param name="Parked">Refused so often that they wait for an operator; never dropped.</param>
-/// <param name="Items">The first of them in the order of sending.</param>
+/// <param name="Priorities">Pending changes by priority: 0 (deletions) to 3 (collections).</param>
+/// <param name="InFlight">Changes being sent and not yet acknowledged.</param>
+/// <param name="Retrying">Changes that were rejected or not delivered, and are waiting for a retry.</param>
+/// <param name="Parked">Changes that were rejected repeatedly and are waiting for an operator. They are never dropped.</param>
+/// <param name="Items">The first changes, in sending order.</param>
 public sealed record SyncQueueView(
     string Region,
     long Size,
@@ -143,8 +145,8 @@ public sealed record SyncQueuePriorityView(int Priority, string Name, long Pendi
 
 /// <param name="State">One of <see cref="SyncQueueStates"/>.</param>
 /// <param name="Kind">One of <see cref="SyncOperations"/>.</param>
-/// <param name="NextRetry">When it is tried again; null when it does not wait for that.</param>
-/// <param name="Error">Why it was refused last.</param>
+/// <param name="NextRetry">The time of the next retry; null if none is scheduled.</param>
+/// <param name="Error">The reason for the last rejection.</param>
 public sealed record SyncQueueItemView(
     long Id, string State, int Priority, string Kind, string Collection, string? Key, int Attempts, DateTimeOffset EnqueuedAt, DateTimeOffset? NextRetry, string? Error);
 
@@ -158,16 +160,16 @@ public static class SyncQueueStates
     public static readonly IReadOnlyList<string> All = [Pending, InFlight, Retrying, Parked];
 }
 
-/// <param name="Retried">Changes that are tried again now.</param>
+/// <param name="Retried">The number of changes being retried.</param>
 public sealed record RetrySyncQueueResponse(string Region, long Retried);
 
-/// <summary>Deletions from elsewhere that one minute brought too many of.</summary>
+/// <summary>Deletions from other regions that are held because too many arrived within one minute.</summary>
 /// <param name="Since">When the guard began to hold deletions.</param>
-/// <param name="Held">Deletions that wait.</param>
-/// <param name="Documents">Documents that the collection has now.</param>
+/// <param name="Held">The number of held deletions.</param>
+/// <param name="Documents">The current number of documents in the collection.</param>
 public sealed record DeletionGuardView(string Region, string Collection, DateTimeOffset Since, long Held, long Documents, IReadOnlyList<string> Origins);
 
-/// <param name="Action">One of <see cref="DeletionGuardActions"/>.</param>
+/// <param name="Action">One of <see cref="DeletionGuardActions"/>: the first applies the held deletions, and the second rejects them.</param>
 /// <example>{ "action": "release" }</example>
 public sealed record DeletionGuardRequest(string? Action);
 
@@ -183,8 +185,8 @@ public static class DeletionGuardActions
 }
 
 /// <param name="Action">One of <see cref="DeletionGuardActions"/>.</param>
-/// <param name="Affected">Deletions carried out or refused.</param>
+/// <param name="Affected">The number of deletions applied or rejected.</param>
 public sealed record DeletionGuardResponse(string Region, string Collection, string Action, long Affected);
 
-/// <summary>A link as fault injection left it; both directions.</summary>
+/// <summary>The fault injection state of a link, in both directions.</summary>
 public sealed record LinkFault(string From, string To, bool Cut);

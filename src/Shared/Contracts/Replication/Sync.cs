@@ -15,12 +15,12 @@ public static partial class Routes
     public static string Follower(string id) => $"{Followers}/{Segment(id)}";
 }
 
-/// <summary>The log of changes, and how far each follower is.</summary>
-/// <param name="Region">Which region's log it is.</param>
-/// <param name="LastSequence">The newest change; 0 before the first.</param>
-/// <param name="FirstSequence">The oldest change kept; one more than <paramref name="LastSequence"/> when none is.</param>
-/// <param name="Entries">Changes kept.</param>
-/// <param name="Bytes">What they count together.</param>
+/// <summary>The status of the change log and of each read replica.</summary>
+/// <param name="Region">The region that the change log belongs to.</param>
+/// <param name="LastSequence">The sequence number of the newest change; 0 if there has been none.</param>
+/// <param name="FirstSequence">The sequence number of the oldest retained change; <paramref name="LastSequence"/> + 1 if none is retained.</param>
+/// <param name="Entries">The number of retained changes.</param>
+/// <param name="Bytes">The total size of the retained changes.</param>
 public sealed record SyncStatus(
     DateTimeOffset At,
     string Region,
@@ -31,21 +31,21 @@ public sealed record SyncStatus(
     SyncRetentionView Retention,
     IReadOnlyList<FollowerView> Followers);
 
-/// <summary>How much of the log is kept for followers that do not keep up.</summary>
-/// <param name="MaxEntries">1 to 10,000,000.</param>
-/// <param name="MaxBytes">1,024 to 4,294,967,296.</param>
+/// <summary>How much of the change log is retained for lagging read replicas.</summary>
+/// <param name="MaxEntries">The maximum number of retained changes: 1 to 10,000,000.</param>
+/// <param name="MaxBytes">The maximum size of the retained changes in bytes: 1,024 to 4,294,967,296.</param>
 /// <example>{ "maxEntries": 100000, "maxBytes": 67108864 }</example>
 public sealed record SyncRetentionView(long MaxEntries, long MaxBytes);
 
 /// <param name="State">One of <see cref="FollowerStates"/>.</param>
-/// <param name="Sequence">The last change that is durable there.</param>
-/// <param name="LagOperations">Changes that it lacks.</param>
-/// <param name="LagSeconds">Age of the oldest change that it lacks; 0 when it lacks none.</param>
-/// <param name="ReportedAt">When it reported a position last.</param>
-/// <param name="LastContact">When it asked this gateway last; null: never since the gateway started.</param>
+/// <param name="Sequence">The sequence number of the last change that is durable on the replica.</param>
+/// <param name="LagOperations">The number of changes that the replica has not applied.</param>
+/// <param name="LagSeconds">The age of the oldest unapplied change; 0 if there is none.</param>
+/// <param name="ReportedAt">When the replica last reported its position.</param>
+/// <param name="LastContact">The replica's last request to this gateway; null if there was none since the gateway started.</param>
 /// <param name="Embedded">Whether it runs inside this gateway's process.</param>
-/// <param name="Error">What keeps it, when it runs in this process and something does.</param>
-/// <param name="MissingChunks">Chunks of blobs that it is still to fetch, as it said last; null when it has not said.</param>
+/// <param name="Error">The error that is blocking an embedded replica, if any.</param>
+/// <param name="MissingChunks">The number of blob chunks that the replica has yet to fetch, as last reported; null if never reported.</param>
 public sealed record FollowerView(
     string Id,
     string State,
@@ -59,11 +59,11 @@ public sealed record FollowerView(
     string? Error,
     long? MissingChunks = null);
 
-/// <param name="Chunks">SHA-256 of each chunk that is asked about, 64 hexadecimal digits; at most 1000.</param>
+/// <param name="Chunks">The SHA-256 of each chunk to check, as 64 hexadecimal digits. At most 1,000 chunks.</param>
 /// <example>{ "chunks": ["e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"] }</example>
 public sealed record HasChunksRequest(IReadOnlyList<string> Chunks);
 
-/// <param name="Present">Whether it can be had here, for each that was asked about.</param>
+/// <param name="Present">For each requested chunk, whether it is available in this cluster.</param>
 public sealed record HasChunksResponse(IReadOnlyList<bool> Present);
 
 public static class FollowerStates
@@ -81,27 +81,29 @@ public static class FollowerStates
     public const string Disconnected = "disconnected";
 }
 
-/// <param name="Follower">Which follower is to pull now; null: all.</param>
-/// <param name="WaitMs">How long to wait until they have what there is now: 0 to 60,000 milliseconds. Default 0.</param>
+/// <param name="Follower">The id of the read replica to trigger. Null: all replicas.</param>
+/// <param name="WaitMs">Milliseconds to wait for the replicas to catch up with the current changes: 0 (default) to 60,000.</param>
 /// <example>{ "waitMs": 1000 }</example>
 public sealed record TriggerSyncRequest(string? Follower = null, long? WaitMs = null) : IWaitingRequest;
 
-/// <param name="LastSequence">The newest change when it was triggered.</param>
-/// <param name="Followers">How many were told.</param>
-/// <param name="InSync">How many of them had that change when this was answered.</param>
+/// <param name="LastSequence">The sequence number of the newest change at the time of the trigger.</param>
+/// <param name="Followers">The number of replicas triggered.</param>
+/// <param name="InSync">The number of triggered replicas that had reached <c>lastSequence</c> when the response was sent.</param>
 public sealed record TriggerSyncResponse(long LastSequence, int Followers, int InSync);
 
-/// <param name="Sequence">The last change that is durable at the follower; 0 before the first.</param>
+/// <param name="Sequence">The sequence number of the last change that is durable on the replica; 0 if there is none.</param>
 /// <example>{ "sequence": 0 }</example>
 public sealed record ReportFollowerRequest(long? Sequence);
 
-/// <param name="Sequence">As reported.</param>
-/// <param name="NeedsSnapshot">Whether the log begins after what the follower has.</param>
+/// <param name="Sequence">The position that the replica reported.</param>
+/// <param name="NeedsSnapshot">Whether the replica needs a snapshot because the change log no longer reaches back to its position.</param>
 public sealed record FollowerStanding(string Id, long Sequence, long FirstSequence, long LastSequence, bool NeedsSnapshot);
 
-/// <param name="Entries">Following each other without a gap.</param>
-/// <param name="LastSequence">The newest change there is.</param>
-/// <param name="Cluster">Whose changes these are: a restored backup is another cluster, and counts on from where the backup was. Empty while the cluster has no id.</param>
+/// <param name="Entries">Consecutive changes, without gaps.</param>
+/// <param name="LastSequence">The sequence number of the newest change in the log.</param>
+/// <param name="Cluster">
+/// The source cluster's id; empty until it has one. A cluster restored from a backup has a new id and continues from the backup's sequence number.
+/// </param>
 public sealed record SyncBatch(IReadOnlyList<SyncEntryView> Entries, long LastSequence, string Cluster = "");
 
 /// <summary>The first line of a snapshot; each further line is a <see cref="SyncEntryView"/>, and the last one again a header with <see cref="Complete"/>.</summary>
@@ -114,11 +116,11 @@ public sealed record SyncSnapshotHeader(long Sequence, long? Complete = null, st
 /// <param name="Sequence">Counted from 1, without gaps.</param>
 /// <param name="Hlc">Hybrid logical time: Unix milliseconds, a dot, a counter.</param>
 /// <param name="Operation">One of <see cref="SyncOperations"/>.</param>
-/// <param name="Key">Of the document; null for collections.</param>
-/// <param name="Rev">Of the change; null for collections.</param>
-/// <param name="Document">What an insert or update left; null otherwise.</param>
-/// <param name="ConflictStrategy">One of <see cref="ConflictStrategies"/>, of a collection that was created; null otherwise.</param>
-/// <param name="Blob">What a blob is made of that was written; null otherwise.</param>
+/// <param name="Key">The document's key; null for collection changes.</param>
+/// <param name="Rev">The revision of the change; null for collection changes.</param>
+/// <param name="Document">The document after an insert or update; null otherwise.</param>
+/// <param name="ConflictStrategy">One of <see cref="ConflictStrategies"/>, for a newly created collection; null otherwise.</param>
+/// <param name="Blob">The manifest of a written blob; null otherwise.</param>
 public sealed record SyncEntryView(
     long Sequence,
     string Hlc,
@@ -130,8 +132,8 @@ public sealed record SyncEntryView(
     string? ConflictStrategy,
     BlobManifestView? Blob = null);
 
-/// <summary>What a blob is made of.</summary>
-/// <param name="Chunks">SHA-256 of each chunk, 32 bytes one after the other, in base64.</param>
+/// <summary>A blob's manifest: its metadata and chunk hashes.</summary>
+/// <param name="Chunks">The concatenated 32-byte SHA-256 hashes of the chunks, in base64.</param>
 /// <param name="Index">Log index of the commit.</param>
 /// <param name="CreatedAt">Hybrid logical time, as in the entry.</param>
 public sealed record BlobManifestView(long Size, string Sha256, string Chunks, string ContentType, long Index, string CreatedAt);

@@ -9,8 +9,8 @@ public static partial class Routes
     public static string Session(string id) => $"{Sessions}/{Segment(id)}";
 }
 
-/// <param name="TtlMs">Without a keepalive for this long the session ends: 100 to 86,400,000. Default 30,000.</param>
-/// <param name="Name">What operators see; need not be unique. At most 512 bytes of UTF-8.</param>
+/// <param name="TtlMs">Milliseconds without a keepalive until the session expires: 100 to 86,400,000. Default 30,000.</param>
+/// <param name="Name">A display name for operators, which need not be unique. At most 512 bytes of UTF-8.</param>
 /// <example>{ "ttlMs": 10000, "name": "till-3" }</example>
 public sealed record OpenSessionRequest(long? TtlMs = null, string? Name = null);
 
@@ -18,7 +18,9 @@ public sealed record SessionView(string Id, string? Name, long TtlMs, DateTimeOf
 
 /// <param name="Status">One of <see cref="OutcomeStatuses"/>; not committed: no write with this number has been applied (yet).</param>
 /// <param name="Index">Log index at which it committed.</param>
-/// <param name="Result">The answer, as a kind and its members. What was granted and has ended since is a refusal: <c>stale_token</c> for a lock.</param>
+/// <param name="Result">
+/// The write's result, as a kind and its members. A grant that has since ended is reported as an error, such as <c>stale_token</c> for a lock.
+/// </param>
 public sealed record SessionOutcome(string SessionId, long Sequence, string Status, long? Index, JsonElement? Result);
 
 public static class OutcomeStatuses

@@ -5,15 +5,15 @@ public static partial class Routes
     public const string Settings = Api + "/settings";
 }
 
-/// <summary>What this gateway runs with, and what its cluster has agreed on.</summary>
-/// <param name="Version">Of the gateway.</param>
+/// <summary>This gateway's effective settings and the cluster-wide settings.</summary>
+/// <param name="Version">The gateway's version.</param>
 public sealed record SettingsView(string Version, IReadOnlyList<SettingView> Items);
 
-/// <param name="Key">As in the configuration; of what the cluster keeps, its name there.</param>
-/// <param name="Value">Null when nothing is set, and of secrets always.</param>
+/// <param name="Key">The configuration key, or the name of a setting stored in the cluster.</param>
+/// <param name="Value">The value; null if it is unset or secret.</param>
 /// <param name="Source">One of <see cref="SettingSources"/>.</param>
-/// <param name="Place">The file or the variable of the environment that it comes from; null for others.</param>
-/// <param name="Secret">Whether the value is not shown to anybody.</param>
+/// <param name="Place">The file or environment variable that supplies the value; null for other sources.</param>
+/// <param name="Secret">Whether the value is secret and therefore never returned.</param>
 public sealed record SettingView(string Key, string? Value, string Source, string? Place, bool Secret);
 
 public static class SettingSources

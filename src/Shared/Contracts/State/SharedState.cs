@@ -10,18 +10,18 @@ public static partial class Routes
     public static string StateOf(string topic) => $"{State}/{Segment(topic)}";
 }
 
-/// <summary>A value that several processes share and change in turn.</summary>
-/// <param name="Version">Grows with each change; send it back to change just this one.</param>
-/// <param name="Backend">One of <see cref="StateBackends"/>: what holds it.</param>
+/// <summary>A versioned value shared between processes.</summary>
+/// <param name="Version">Increases with each change. Send it as <c>ifVersion</c> to make a write conditional.</param>
+/// <param name="Backend">One of <see cref="StateBackends"/>: the store that holds the value.</param>
 public sealed record SharedStateView(string Topic, JsonElement Value, long Version, DateTimeOffset UpdatedAt, string Backend);
 
 /// <param name="Value">Any JSON value.</param>
-/// <param name="IfVersion">Write only when the state has this version; 0: only when there is none. Null writes in any case.</param>
+/// <param name="IfVersion">The version that the state must have; 0: it must not exist. Null: write unconditionally.</param>
 /// <example>{ "value": { "open": true }, "ifVersion": 0 }</example>
 public sealed record PutStateRequest(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] JsonElement Value, long? IfVersion = null);
 
-/// <param name="Created">Whether there was none before.</param>
+/// <param name="Created">Whether the state is new.</param>
 /// <param name="Backend">One of <see cref="StateBackends"/>.</param>
 public sealed record PutStateResponse(string Topic, long Version, bool Created, string Backend);
 

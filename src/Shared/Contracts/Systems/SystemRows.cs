@@ -41,28 +41,28 @@ public static class SystemStates
 }
 
 /// <summary>What the rows of all systems have in common.</summary>
-/// <param name="Type">What it is, as its system calls it.</param>
+/// <param name="Type">The object's type, in its system's terminology.</param>
 /// <param name="State">One of <see cref="SystemStates"/>.</param>
 public abstract record SystemRow(string Name, string Type, string State)
 {
     public string System { get; init; } = "";
 
-    /// <summary>No other row of its facet has it.</summary>
+    /// <summary>An id that is unique within the row's list.</summary>
     public virtual string Id => $"{System}/{Name}";
 }
 
 /// <summary>A broker, a server or a member.</summary>
-/// <param name="Type">Its role.</param>
+/// <param name="Type">The member's role.</param>
 /// <param name="State">One of <see cref="SystemStates"/>.</param>
-/// <param name="Group">Its shard, or what it leads.</param>
-/// <param name="Bytes">What its data takes.</param>
+/// <param name="Group">The member's shard, or what it leads.</param>
+/// <param name="Bytes">The size of the member's data in bytes.</param>
 public sealed record SystemMember(string Name, string Type, string State, string Address, string? Group = null, string? Version = null, long? Bytes = null) : SystemRow(Name, Type, State);
 
-/// <summary>Who leads a partition, a shard or a cluster.</summary>
+/// <summary>The leader of a partition, shard or cluster.</summary>
 /// <param name="State">One of <see cref="SystemStates"/>.</param>
-/// <param name="InSync">The copies that are in sync, the leader's included.</param>
-/// <param name="Copies">How many there should be.</param>
-/// <param name="Epoch">Grows with each new leader.</param>
+/// <param name="InSync">The in-sync replicas, including the leader.</param>
+/// <param name="Copies">The expected number of replicas.</param>
+/// <param name="Epoch">Increases with each new leader.</param>
 public sealed record SystemLeader(string Name, string Type, string State, string? Leader, IReadOnlyList<string> InSync, int Copies, long? Epoch) : SystemRow(Name, Type, State)
 {
     public static SystemLeader Of(string name, string type, string? leader, IReadOnlyList<string> inSync, int copies, long? epoch = null) =>
@@ -70,8 +70,8 @@ public sealed record SystemLeader(string Name, string Type, string State, string
 }
 
 /// <param name="State">One of <see cref="SystemStates"/>.</param>
-/// <param name="Waiters">Null where the lock does not tell.</param>
-/// <param name="ExpiresAt">Null: never by itself.</param>
+/// <param name="Waiters">The number of waiters; null if this type of lock does not expose it.</param>
+/// <param name="ExpiresAt">When the lock expires; null if it does not.</param>
 public sealed record SystemLock(string Name, string Type, string State, IReadOnlyList<string> Holders, long? Waiters, DateTimeOffset? ExpiresAt) : SystemRow(Name, Type, State)
 {
     public static SystemLock Of(string name, string type, IReadOnlyList<string> holders, long? waiters, DateTimeOffset? expiresAt) =>
@@ -80,36 +80,38 @@ public sealed record SystemLock(string Name, string Type, string State, IReadOnl
 
 /// <summary>A topic, a stream, a list or a queue.</summary>
 /// <param name="State">One of <see cref="SystemStates"/>.</param>
-/// <param name="Depth">Messages that it keeps; null while that is not known.</param>
-/// <param name="OldestAt">Null where messages have no time, and while it is not known.</param>
+/// <param name="Depth">The number of retained messages; null if unknown.</param>
+/// <param name="OldestAt">The time of the oldest message; null if it is unknown or messages have no timestamps.</param>
 public sealed record SystemQueue(string Name, string Type, string State, long? Depth, DateTimeOffset? OldestAt, int? Partitions = null) : SystemRow(Name, Type, State);
 
-/// <summary>How far a consumer group or a replica is behind.</summary>
+/// <summary>The lag of a consumer group or replica.</summary>
 /// <param name="State">One of <see cref="SystemStates"/>.</param>
-/// <param name="Reads">What it reads.</param>
+/// <param name="Reads">The source that the group or replica reads from.</param>
 /// <param name="Unit">One of <c>records</c>, <c>bytes</c>.</param>
-/// <param name="Members">Consumers, or for a replica whether it is connected; null when that is not known.</param>
+/// <param name="Members">The number of consumers or, for a replica, whether it is connected; null if unknown.</param>
 public sealed record SystemLag(string Name, string Type, string State, string Reads, string Unit, int? Members, IReadOnlyList<SystemPosition> Parts) : SystemRow(Name, Type, State)
 {
     public override string Id => $"{base.Id}/{Uri.EscapeDataString(Reads)}";
 
     public long Behind => Parts.Sum(part => Math.Max(part.End - part.Position, 0));
 
-    /// <summary>The age of the oldest thing that it has not read.</summary>
+    /// <summary>The age of the oldest unread record in seconds.</summary>
     public double BehindSeconds { get; init; }
 
-    /// <summary>That thing is older than what this gateway has seen, and has no time of its own: the age is the least that it can be.</summary>
+    /// <summary>
+    /// Whether <c>behindSeconds</c> is only a lower bound, because the oldest unread record has no timestamp and predates this gateway's observations.
+    /// </summary>
     public bool IsAtLeast { get; init; }
 
-    /// <summary>When it will have caught up at its pace of the last minutes; null: not at this pace.</summary>
+    /// <summary>Estimated seconds to catch up at the rate of the last few minutes; null if the reader is not catching up.</summary>
     public double? CaughtUpInSeconds { get; init; }
 }
 
-/// <summary>Where a reader stands in one partition.</summary>
-/// <param name="NextAt">The time of what it reads next; null when that is not known.</param>
-/// <param name="Cursor">What the reader itself has noted. The position also moves when what it has not read is deleted.</param>
+/// <summary>A reader's position in one partition.</summary>
+/// <param name="NextAt">The timestamp of the next record to read; null if unknown.</param>
+/// <param name="Cursor">The position that the reader itself recorded. Unlike it, <c>position</c> also advances when unread records are deleted.</param>
 public sealed record SystemPosition(int Partition, long Position, long End, DateTimeOffset? NextAt = null, string? Cursor = null);
 
-/// <summary>Two that claim what only one may have.</summary>
+/// <summary>Competing claims to something exclusive, such as a lock or the primary role.</summary>
 /// <param name="State">One of <see cref="SystemStates"/>.</param>
 public sealed record SystemConflict(string Name, string Type, string State, IReadOnlyList<string> Claims) : SystemRow(Name, Type, State);

@@ -20,17 +20,17 @@ public static partial class AccessAreas
     public const string Systems = "systems";
 }
 
-/// <summary>A system that the console shows, and how well it is known.</summary>
+/// <summary>A monitored system and its monitoring status.</summary>
 /// <param name="Kind">One of <c>quorate</c>, <c>redis</c>, <c>kafka</c>, <c>etcd</c>, <c>unknown</c>.</param>
 /// <param name="Address">Its connection string, without credentials and options.</param>
 /// <param name="Freshness">One of <see cref="SystemFreshness"/>.</param>
-/// <param name="ReadAt">When its rows were read; null when they never were.</param>
+/// <param name="ReadAt">When the system was last read; null if never.</param>
 /// <param name="Gaps">What could not be read, and why.</param>
 /// <param name="Actions">The actions that its connection string allows.</param>
-/// <param name="IsKept">Added over the API, and kept in the replicated state; otherwise the configuration names it.</param>
-/// <param name="Rows">How many rows it has, by facet.</param>
-/// <param name="Troubled">How many of them need a look, by facet.</param>
-/// <param name="Commands">What this gateway has asked of it since the start.</param>
+/// <param name="IsKept">True if the system was added through the API and is stored in the replicated state; false if it comes from the configuration.</param>
+/// <param name="Rows">The number of rows in each list, such as members or locks.</param>
+/// <param name="Troubled">The number of unhealthy rows in each list.</param>
+/// <param name="Commands">The commands that this gateway has sent to the system since it started.</param>
 public sealed record SystemView(
     string Name,
     string Kind,
@@ -49,7 +49,7 @@ public sealed record SystemView(
 }
 
 /// <param name="Request">The command or request.</param>
-/// <param name="IsDenied">The credentials lack the permission for it.</param>
+/// <param name="IsDenied">Whether the request failed because the credentials lack permission.</param>
 public sealed record SystemGap(string Request, string Why, bool IsDenied = false);
 
 public static class SystemFreshness
@@ -67,23 +67,25 @@ public static class SystemFreshness
     public const string Down = "down";
 }
 
-/// <param name="ConnectionString">As <c>kind://[user:password@]host:port[,host:port][?option=value]</c>, with the kind <c>redis</c>, <c>kafka</c> or <c>etcd</c>.</param>
+/// <param name="ConnectionString">
+/// The format is <c>kind://[user:password@]host:port[,host:port][?option=value]</c>, where the kind is <c>redis</c>, <c>kafka</c> or <c>etcd</c>.
+/// </param>
 /// <example>{ "connectionString": "etcd://127.0.0.1:9?locks=/locks/" }</example>
 public sealed record PutSystemRequest(string ConnectionString);
 
-/// <summary>What was found by looking into a system.</summary>
-/// <param name="Type">What was looked into, as the system calls it: a topic, a stream, a hash.</param>
-/// <param name="Scanned">Entries that were read to find these.</param>
-/// <param name="Next">The position at which reading goes on; null at the end, and where it cannot.</param>
-/// <param name="Length">Entries that there are; null when that is not known.</param>
-/// <param name="ExpiresAt">When a key ends; null: never.</param>
+/// <summary>Entries read from an external system.</summary>
+/// <param name="Type">The type of the object read, in the system's terminology, such as topic, stream or hash.</param>
+/// <param name="Scanned">The number of entries scanned to produce this result.</param>
+/// <param name="Next">The position to continue from; null at the end, or if reading cannot be continued.</param>
+/// <param name="Length">The total number of entries; null if unknown.</param>
+/// <param name="ExpiresAt">When the key expires; null if it does not.</param>
 public sealed record SystemEntries(string Type, IReadOnlyList<SystemEntry> Items, int Scanned, string? Next, long? Length, DateTimeOffset? ExpiresAt = null);
 
 /// <summary>A message, a part of a key, a slow command or a client.</summary>
-/// <param name="Position">As the system counts; in a topic <c>partition:offset</c>.</param>
-/// <param name="Value">JSON as it is; text as a string; anything else as base64. At most its first 16 KiB.</param>
+/// <param name="Position">The system's own position of the entry; <c>partition:offset</c> in a topic.</param>
+/// <param name="Value">The first 16 KiB of the value. JSON is returned as JSON, text as a string, and other data as base64.</param>
 /// <param name="Encoding">One of <c>json</c>, <c>text</c>, <c>base64</c>.</param>
-/// <param name="Bytes">Of the whole value.</param>
+/// <param name="Bytes">The size of the complete value in bytes.</param>
 public sealed record SystemEntry(string Position, DateTimeOffset? At, string? Key, JsonElement Value, string Encoding, long Bytes, IReadOnlyDictionary<string, string>? Headers = null);
 
 /// <summary>What can be done to a system. Each is off until the option <c>allow</c> of its connection string names it.</summary>
@@ -106,21 +108,21 @@ public static class SystemActions
     public static readonly IReadOnlyList<string> All = [ResetOffsets, ReleaseLock, Replay, Publish, Failover];
 }
 
-/// <param name="Topic">For <c>reset-offsets</c>: in which topic.</param>
-/// <param name="To">For <c>reset-offsets</c>: <c>earliest</c>, <c>latest</c>, an offset or a time. For <c>replay</c>: where the messages go.</param>
-/// <param name="Partition">For <c>reset-offsets</c> and <c>publish</c>: this one only.</param>
-/// <param name="Count">For <c>replay</c>: how many at most, 1 to 1,000. Default 100.</param>
-/// <param name="Key">For <c>publish</c>: the key in a topic, the field in a stream.</param>
+/// <param name="Topic">For <c>reset-offsets</c>: the topic whose offsets are reset.</param>
+/// <param name="To">For <c>reset-offsets</c>: <c>earliest</c>, <c>latest</c>, an offset or a time. For <c>replay</c>: the destination of the messages.</param>
+/// <param name="Partition">For <c>reset-offsets</c> and <c>publish</c>: restricts the action to this partition.</param>
+/// <param name="Count">For <c>replay</c>: the maximum number of messages, 1 to 1,000. Default 100.</param>
+/// <param name="Key">For <c>publish</c>: the message key in a topic, or the field name in a stream.</param>
 /// <param name="Value">For <c>publish</c>: the message.</param>
-/// <param name="Preview">The id of the preview, without which nothing is carried out.</param>
+/// <param name="Preview">The id returned by the preview. Required to execute the action.</param>
 /// <example>{ "topic": "orders", "to": "earliest" }</example>
 public sealed record SystemActionRequest(string? Topic = null, string? To = null, int? Partition = null, int? Count = null, string? Key = null, string? Value = null, string? Preview = null);
 
-/// <summary>What an action changes.</summary>
-/// <param name="Id">Stands for the request and for what was seen.</param>
+/// <summary>The changes that an action makes.</summary>
+/// <param name="Id">Identifies the request and the state that the preview observed.</param>
 public sealed record SystemPreview(string Id, IReadOnlyList<SystemChange> Changes);
 
 /// <param name="Subject">A partition, a member or a message.</param>
-/// <param name="Before">Null: nothing.</param>
-/// <param name="After">Null: nothing.</param>
+/// <param name="Before">The value before the action; null if there is none.</param>
+/// <param name="After">The value after the action; null if there is none.</param>
 public sealed record SystemChange(string Subject, string? Before, string? After);

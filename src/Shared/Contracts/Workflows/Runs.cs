@@ -35,9 +35,11 @@ public static class StepStatuses
     public const string Compensated = "compensated";
 }
 
-/// <param name="Id">Starting the same id with the same input again starts nothing. It does not begin with <c>~</c>. Default: a new one, which does.</param>
-/// <param name="Input">Given to every task. At most 65,536 bytes.</param>
-/// <param name="Proposals">For each step that waits for a proposal: its id.</param>
+/// <param name="Id">
+/// The run id, which must not begin with <c>~</c>. Repeating an id with the same input starts no new run. Default: a generated id that begins with <c>~</c>.
+/// </param>
+/// <param name="Input">The input passed to every task. At most 65,536 bytes.</param>
+/// <param name="Proposals">The proposal id for each step that waits for a change proposal.</param>
 /// <example>{ "id": "order-1042", "input": { "amount": 120 } }</example>
 public sealed record StartRunRequest([property: Name] string? Id = null, JsonElement? Input = null, IReadOnlyDictionary<string, long>? Proposals = null);
 
@@ -46,32 +48,32 @@ public sealed record StartRunRequest([property: Name] string? Id = null, JsonEle
 public sealed record SignalRunRequest(JsonElement? Payload = null);
 
 /// <param name="Status">One of <see cref="RunStatuses"/>.</param>
-/// <param name="Changed">False: the same had been done before.</param>
+/// <param name="Changed">False if the request repeated an earlier one and changed nothing.</param>
 public sealed record RunResponse(string Workflow, string Id, string Status, bool Changed);
 
 /// <param name="Status">One of <see cref="RunStatuses"/>.</param>
-/// <param name="Active">The steps at which it stands.</param>
-/// <param name="Completed">How many of its <paramref name="Steps"/> are.</param>
+/// <param name="Active">The currently active steps.</param>
+/// <param name="Completed">The number of completed steps, out of <paramref name="Steps"/>.</param>
 public sealed record RunSummary(string Workflow, string Id, string Status, IReadOnlyList<string> Active, int Completed, int Steps, DateTimeOffset StartedAt, DateTimeOffset ChangedAt, string? Error) : RegionalItem;
 
-/// <param name="Version">Of the definition with which it started, and stays.</param>
+/// <param name="Version">The version of the definition that the run started with and continues to use.</param>
 /// <param name="Status">One of <see cref="RunStatuses"/>.</param>
-/// <param name="Revision">Grows with each change.</param>
-/// <param name="EndedAt">Null while something happens or is waited for.</param>
+/// <param name="Revision">Increases with each change to the run.</param>
+/// <param name="EndedAt">When the run ended; null while it is active or waiting.</param>
 /// <param name="Error">Why it failed, or the reason given for cancelling it.</param>
-/// <param name="CanResume">It is stuck, or has failed and nothing of it was undone.</param>
+/// <param name="CanResume">Whether the run can be resumed: it is stuck, or it failed and no step was compensated.</param>
 public sealed record RunView(
     string Workflow, string Id, long Version, string Status, long Revision, JsonElement? Input, DateTimeOffset StartedAt, DateTimeOffset? EndedAt, string? Error, bool CanResume, IReadOnlyList<StepView> Steps);
 
 /// <param name="Status">One of <see cref="StepStatuses"/>.</param>
-/// <param name="Compensates">Status and attempts are those of its compensation.</param>
-/// <param name="DueAt">When its lease, pause, timer or time limit ends.</param>
-/// <param name="Proposal">The one that it waits or waited for.</param>
-/// <param name="History">Oldest first; the last 200.</param>
+/// <param name="Compensates">Whether <c>status</c> and <c>attempts</c> refer to the step's compensation.</param>
+/// <param name="DueAt">When the step's lease, retry delay, timer or timeout expires.</param>
+/// <param name="Proposal">The change proposal that the step waits or waited for.</param>
+/// <param name="History">The last 200 transitions, oldest first.</param>
 public sealed record StepView(
     StepDefinition Definition, string Status, bool Compensates, int Attempts, JsonElement? Output, DateTimeOffset? DueAt, long? Proposal, IReadOnlyList<StepTransitionView> History);
 
 /// <param name="Status">One of <see cref="StepStatuses"/>.</param>
-/// <param name="Detail">The worker that took it, or what went wrong.</param>
-/// <param name="FencingToken">What that worker was given.</param>
+/// <param name="Detail">The worker that leased the task, or the error.</param>
+/// <param name="FencingToken">The fencing token issued to the worker.</param>
 public sealed record StepTransitionView(DateTimeOffset At, string Status, bool Compensates, string? Detail, long? FencingToken);

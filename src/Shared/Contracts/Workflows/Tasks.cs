@@ -2,41 +2,48 @@ using System.Text.Json;
 
 namespace Quorate.Contracts;
 
-/// <param name="LeaseMs">How long the task is the worker's unless it renews: 100 to 86,400,000. Default 30,000.</param>
-/// <param name="WaitMs">How long to wait for one: 0 (default) to 600,000.</param>
+/// <param name="Worker">The worker's name, which is recorded in the step's history.</param>
+/// <param name="LeaseMs">Milliseconds until the worker's lease expires unless renewed: 100 to 86,400,000. Default 30,000.</param>
+/// <param name="WaitMs">Milliseconds to wait for a task: 0 (default) to 600,000.</param>
 /// <example>{ "worker": "worker-1", "leaseMs": 30000, "waitMs": 0 }</example>
 public sealed record TakeTaskRequest(string Worker, long? LeaseMs = null, long? WaitMs = null) : IWaitingRequest;
 
-/// <param name="Task">Null: none came in time, or the worker is to show that it is still there, as after a change of leader. Ask again.</param>
+/// <param name="Task">
+/// The leased task. Null if the wait timed out or the worker must confirm that it is alive, as after a leader change; repeat the request.
+/// </param>
 public sealed record TakeTaskResponse(WorkflowTask? Task);
 
-/// <summary>One attempt at a step. It may not be the first that had an effect: a worker can die between its work and its report.</summary>
-/// <param name="Compensates">The step is to be undone. Where its own output is missing, nobody knows whether it had an effect.</param>
-/// <param name="Attempt">From 1.</param>
-/// <param name="IdempotencyKey">The same in every attempt of the step; its compensation has it with <c>-undo</c> at the end.</param>
-/// <param name="FencingToken">Greater than that of every task before it. Reports name it.</param>
-/// <param name="Input">Of the run.</param>
-/// <param name="Outputs">By step: of those that it comes directly after, and for a compensation the step's own.</param>
-/// <param name="TimeoutMs">From when it was taken, its lease is not renewed beyond this; null: no limit.</param>
+/// <summary>One attempt at a workflow step. An earlier attempt may already have taken effect, because a worker can crash before it reports.</summary>
+/// <param name="Compensates">Whether the task must undo the step. If the step's own output is missing, it is unknown whether the step took effect.</param>
+/// <param name="Attempt">The attempt number, starting at 1.</param>
+/// <param name="IdempotencyKey">A key that is the same in every attempt of the step. The compensation uses the same key with the suffix <c>-undo</c>.</param>
+/// <param name="FencingToken">A token greater than that of every earlier task. Send it in every request about this task.</param>
+/// <param name="Input">The run's input.</param>
+/// <param name="Outputs">The outputs of the step's direct predecessors, by step name. A compensation also receives the step's own output.</param>
+/// <param name="TimeoutMs">The attempt's time limit in milliseconds from when it was leased. The lease cannot be renewed beyond it. Null: no limit.</param>
 public sealed record WorkflowTask(
     string Queue, string Workflow, string Run, string Step, bool Compensates, int Attempt, string IdempotencyKey, long FencingToken, DateTimeOffset ExpiresAt,
     JsonElement? Input, IReadOnlyDictionary<string, JsonElement> Outputs, long? TimeoutMs);
 
-/// <param name="Output">For the steps that come directly after it. At most 65,536 bytes.</param>
+/// <param name="FencingToken">The fencing token of the leased task.</param>
+/// <param name="Output">The output passed to the step's direct successors. At most 65,536 bytes.</param>
 /// <example>{ "fencingToken": 42, "output": { "receipt": "r-77" } }</example>
 public sealed record CompleteTaskRequest(long FencingToken, JsonElement? Output = null);
 
-/// <param name="Error">For the step's history, which keeps 500 characters of it.</param>
-/// <param name="Retry">False: further attempts are of no use. Default true.</param>
-/// <param name="HadEffect">True: the attempt may have left something behind, so the step is compensated too if the run fails. Default false.</param>
+/// <param name="FencingToken">The fencing token of the leased task.</param>
+/// <param name="Error">The error message. The step's history stores up to 500 characters.</param>
+/// <param name="Retry">Whether the step may be retried. Set it to false for a permanent failure. Default true.</param>
+/// <param name="HadEffect">Whether the attempt may have had side effects. If true, this step is also compensated when the run fails. Default false.</param>
 /// <example>{ "fencingToken": 42, "error": "The card was declined.", "retry": false }</example>
 public sealed record FailTaskRequest(long FencingToken, string Error, bool? Retry = null, bool? HadEffect = null);
 
-/// <param name="LeaseMs">From now, but not beyond the attempt's time limit: 100 to 86,400,000. Default 30,000.</param>
+/// <param name="FencingToken">The fencing token of the leased task.</param>
+/// <param name="LeaseMs">The new lease in milliseconds from now, capped at the attempt's time limit: 100 to 86,400,000. Default 30,000.</param>
 /// <example>{ "fencingToken": 42, "leaseMs": 30000 }</example>
 public sealed record RenewTaskRequest(long FencingToken, long? LeaseMs = null);
 
 public sealed record RenewTaskResponse(DateTimeOffset ExpiresAt);
 
+/// <param name="FencingToken">The fencing token of the leased task.</param>
 /// <example>{ "fencingToken": 42 }</example>
 public sealed record ReleaseTaskRequest(long FencingToken);

@@ -37,17 +37,21 @@ public static class StepKinds
     public const string Proposal = "proposal";
 }
 
-/// <param name="Name">Unique within the workflow.</param>
-/// <param name="After">The steps that complete before it begins. Default: none, it begins with the run.</param>
+/// <param name="Name">The step's name, unique within the workflow.</param>
+/// <param name="After">The steps that must complete before this step starts. Default: none; the step starts with the run.</param>
 /// <param name="Kind">One of <see cref="StepKinds"/>. Default: task.</param>
-/// <param name="Queue">Of a task: where workers take it. Default: the workflow's name.</param>
-/// <param name="Compensation">Of a task: the queue of a task that undoes it when the run fails or is cancelled. Default: nothing does.</param>
-/// <param name="MaxAttempts">Of a task, and again of its compensation: 1 to 30. Default 3.</param>
-/// <param name="BackoffMs">Of a task: the pause before its second attempt, which doubles up to 64 times that: 0 to 86,400,000. Default 1,000.</param>
-/// <param name="DelayMs">Of a timer, which needs it: 0 to 366 days.</param>
-/// <param name="TimeoutMs">For each attempt of a task, or for the signal or the votes: 100 to 366 days. Default: none; for an approval 7 days.</param>
-/// <param name="Voters">Of an approval, which needs them: 1 to 100 accounts.</param>
-/// <param name="Quorum">Of an approval: how many have to agree. Default: more than half.</param>
+/// <param name="Queue">For a task: the task queue that workers lease it from. Default: the workflow's name.</param>
+/// <param name="Compensation">For a task: the task queue of the compensation that undoes it if the run fails or is cancelled. Default: no compensation.</param>
+/// <param name="MaxAttempts">For a task: the maximum number of attempts, counted separately for its compensation. 1 to 30; default 3.</param>
+/// <param name="BackoffMs">
+/// For a task: milliseconds before the first retry, 0 to 86,400,000. The delay doubles with each retry, up to 64 times this value. Default 1,000.
+/// </param>
+/// <param name="DelayMs">For a timer (required): the delay in milliseconds, from 0 to 366 days.</param>
+/// <param name="TimeoutMs">
+/// The time limit in milliseconds for each task attempt, or for a signal or approval: 100 ms to 366 days. Default: none, or 7 days for an approval.
+/// </param>
+/// <param name="Voters">For an approval (required): 1 to 100 accounts that may vote.</param>
+/// <param name="Quorum">For an approval: the number of approvals required. Default: a majority of the voters.</param>
 public sealed record StepDefinition(
     [property: Name] string Name,
     IReadOnlyList<string>? After = null,
@@ -61,12 +65,12 @@ public sealed record StepDefinition(
     IReadOnlyList<string>? Voters = null,
     int? Quorum = null);
 
-/// <param name="Steps">1 to 100, in any order, without a cycle.</param>
-/// <param name="TimeoutMs">For a whole run: 100 to 366 days. Default: none.</param>
-/// <param name="KeepMs">How long a run is kept after its end, and its id taken: 1,000 to 366 days. Default: one day.</param>
+/// <param name="Steps">1 to 100 steps in any order. Their dependencies must not form a cycle.</param>
+/// <param name="TimeoutMs">The time limit of a whole run in milliseconds: 100 ms to 366 days. Default: none.</param>
+/// <param name="KeepMs">Milliseconds for which a finished run is retained and its id stays reserved: 1,000 ms to 366 days. Default 1 day.</param>
 /// <example>{ "steps": [{ "name": "reserve", "compensation": "orders" }, { "name": "charge", "after": ["reserve"], "maxAttempts": 5 }] }</example>
 public sealed record WorkflowDefinition(IReadOnlyList<StepDefinition> Steps, long? TimeoutMs = null, long? KeepMs = null);
 
-/// <param name="Version">Counts the definitions of this name, from 1.</param>
-/// <param name="Steps">With their defaults; each behind those that it comes after.</param>
+/// <param name="Version">The version of the definition, starting at 1.</param>
+/// <param name="Steps">The steps with defaults applied, in dependency order.</param>
 public sealed record WorkflowView(string Name, long Version, IReadOnlyList<StepDefinition> Steps, long? TimeoutMs, long KeepMs) : RegionalItem;

@@ -233,7 +233,7 @@ public sealed partial class DocumentTests(ClusterFixture cluster) : IAsyncLifeti
                 "messages", "min", "op", "owner", "payload", "queue", "receipts", "rev", "sessionId", "topic", "ttlMs", "value", "visibilityMs",
             ],
             Schema("Operation").GetProperty("properties").EnumerateObject().Select(member => member.Name).Order(StringComparer.Ordinal));
-        Assert.Contains("Of `renew`: The new time to live", Member("Operation", "ttlMs").GetProperty("description").GetString(), StringComparison.Ordinal);
+        Assert.Contains("For `renew`: The new time to live", Member("Operation", "ttlMs").GetProperty("description").GetString(), StringComparison.Ordinal);
         Assert.True(Member("Operation", "fencingToken").GetProperty("nullable").GetBoolean());
     }
 

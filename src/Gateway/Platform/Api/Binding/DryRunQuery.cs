@@ -20,7 +20,8 @@ internal sealed record DryRunQuery(bool Value) : IBindable<DryRunQuery>
 
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter)
     {
-        yield return new ParameterDoc(Field, ParameterLocation.Query, "true: only say what the change would do. Default false.") { Type = JsonSchemaType.Boolean };
+        yield return new ParameterDoc(Field, ParameterLocation.Query,
+            "If true, reports the effect of the change without applying it. Default false.") { Type = JsonSchemaType.Boolean };
     }
 
     private static bool Read(string text) => bool.TryParse(text, out var dryRun)

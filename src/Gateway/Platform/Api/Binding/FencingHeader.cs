@@ -10,7 +10,8 @@ internal static class FencingHeader
     public static readonly ParameterDoc Doc = new(
         Headers.Fencing,
         ParameterLocation.Header,
-        "A lock and a fencing token, as in `orders%2F7:1234` with the name percent-encoded: the write happens only while the lock is held with this token, else it is `stale_token`.");
+        "A percent-encoded lock name and a fencing token, such as `orders%2F7:1234`. "
+        + "The write fails with `stale_token` unless the lock is held with this token.");
 
     /// <exception cref="InvalidArgumentException">The header is not a lock and a token.</exception>
     public static Fence? Read(IHeaderDictionary headers)

@@ -16,6 +16,7 @@ internal sealed record NumberSegment(long Value) : IBindable<NumberSegment>
 
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter)
     {
-        yield return new ParameterDoc(parameter.Name!, ParameterLocation.Path, "A number from 1.") { Required = true, Type = JsonSchemaType.Integer, Minimum = 1 };
+        yield return new ParameterDoc(parameter.Name!, ParameterLocation.Path,
+            "A positive integer.") { Required = true, Type = JsonSchemaType.Integer, Minimum = 1 };
     }
 }

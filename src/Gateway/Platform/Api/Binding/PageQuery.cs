@@ -41,13 +41,13 @@ internal sealed record PageQuery(int Limit, string? Cursor, bool IsPart) : IBind
 
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter)
     {
-        yield return new ParameterDoc(LimitField, ParameterLocation.Query, $"Items of the page, 1 to {MaxLimit}; default {DefaultLimit}.")
+        yield return new ParameterDoc(LimitField, ParameterLocation.Query, $"Maximum number of items per page: 1 to {MaxLimit}. Default {DefaultLimit}.")
         {
             Type = JsonSchemaType.Integer,
             Minimum = 1,
             Maximum = MaxLimit,
         };
-        yield return new ParameterDoc(Binding.Cursor.Field, ParameterLocation.Query, "The nextCursor of the page before; absent for the first page.");
+        yield return new ParameterDoc(Binding.Cursor.Field, ParameterLocation.Query, "The `nextCursor` of the previous page. Omit it for the first page.");
     }
 
     /// <summary>Cuts what was read, one item more than the limit if there are as many, into the page and where the next one begins.</summary>

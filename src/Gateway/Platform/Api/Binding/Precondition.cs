@@ -36,9 +36,10 @@ internal sealed record Precondition(long? Expected) : IBindable<Precondition>
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter)
     {
         yield return new ParameterDoc(
-            HeaderNames.IfMatch, ParameterLocation.Header, "Only if the key has this revision: 12 or \"12\"; 0: only if it does not exist; *: only if it exists.");
+            HeaderNames.IfMatch, ParameterLocation.Header,
+            "The revision that the key must have, such as 12 or \"12\". 0: the key must not exist. `*`: the key must exist.");
         yield return new ParameterDoc(
-            HeaderNames.IfNoneMatch, ParameterLocation.Header, "With *: only if the key does not exist. No other value is supported.");
+            HeaderNames.IfNoneMatch, ParameterLocation.Header, "`*`: the key must not exist. No other value is supported.");
     }
 
     /// <summary>For changes that cannot be made to depend on a revision: a caller who asks for that must not be told that it was so.</summary>

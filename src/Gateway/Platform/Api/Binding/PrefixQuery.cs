@@ -12,7 +12,7 @@ internal sealed record PrefixQuery(string Asked, IReadOnlyList<string> Parts) : 
 
     public static readonly PrefixQuery All = new("", [""]);
 
-    public static readonly ParameterDoc Doc = new(Field, ParameterLocation.Query, "Only names that begin with this text, compared character by character.");
+    public static readonly ParameterDoc Doc = new(Field, ParameterLocation.Query, "Returns only names that begin with this string (case-sensitive).");
 
     /// <exception cref="InvalidArgumentException">The prefix is longer than any name.</exception>
     public static ValueTask<PrefixQuery?> BindAsync(HttpContext context, ParameterInfo parameter)

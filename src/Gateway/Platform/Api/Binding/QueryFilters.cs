@@ -11,8 +11,8 @@ internal static class QueryFilters
 
     public static readonly ParameterDoc[] TimeDocs =
     [
-        new(FromField, ParameterLocation.Query, "Only what happened at this time or later, such as 2026-05-01T12:30:00Z."),
-        new(ToField, ParameterLocation.Query, "Only what happened before this time."),
+        new(FromField, ParameterLocation.Query, "Start of the time range (inclusive), such as 2026-05-01T12:30:00Z."),
+        new(ToField, ParameterLocation.Query, "End of the time range (exclusive)."),
     ];
 
     /// <summary>Null when it is left out.</summary>

@@ -10,7 +10,8 @@ internal sealed record ReasonHeader(string? Value) : IBindable<ReasonHeader>
     private const int MaxBytes = 512;
 
     public static readonly ParameterDoc Doc = new(
-        Headers.Reason, ParameterLocation.Header, $"Why this is done, for the audit. At most {MaxBytes} bytes of UTF-8; may be percent-encoded.");
+        Headers.Reason, ParameterLocation.Header,
+        $"The reason for the request, recorded in the audit log. At most {MaxBytes} bytes of UTF-8; may be percent-encoded.");
 
     /// <exception cref="InvalidArgumentException">The reason is too long or has control characters.</exception>
     public static ValueTask<ReasonHeader?> BindAsync(HttpContext context, ParameterInfo parameter) =>

@@ -32,7 +32,8 @@ internal sealed class SegmentName : IBindable<SegmentName>
 
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter)
     {
-        yield return new ParameterDoc(parameter.Name!, ParameterLocation.Path, "Percent-encoded as one segment ('/' is %2F). 1 to 512 bytes of UTF-8, but not '.' or '..'.")
+        yield return new ParameterDoc(parameter.Name!, ParameterLocation.Path,
+            "The name or id, percent-encoded as one path segment ('/' is %2F). 1 to 512 bytes of UTF-8; must not be '.' or '..'.")
         {
             Required = true,
         };

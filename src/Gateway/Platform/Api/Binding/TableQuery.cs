@@ -70,10 +70,13 @@ internal sealed record TableQuery<TItem, TTable>(PageQuery Page, PrefixQuery Pre
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter) =>
     [
         .. PageQuery.Describe(parameter),
-        new ParameterDoc(PageQuery.OffsetField, ParameterLocation.Query, "Items to leave out before the page, for a table that is scrolled.") { Type = JsonSchemaType.Integer, Minimum = 0, Maximum = int.MaxValue },
+        new ParameterDoc(PageQuery.OffsetField, ParameterLocation.Query,
+            "Number of items to skip before the page.") { Type = JsonSchemaType.Integer, Minimum = 0, Maximum = int.MaxValue },
         .. TTable.HasPrefix ? PrefixQuery.Describe(parameter) : [],
-        new ParameterDoc(SearchField, ParameterLocation.Query, "Only items in whose name, or in the names of who holds them, waits for them or takes part, this text occurs, in capitals or not."),
-        new ParameterDoc(SortField, ParameterLocation.Query, $"{ClosedSet.Describe(Orders)}: what the list is ordered by, with a hyphen from the last or highest down. Default: `{TTable.Name}`."),
+        new ParameterDoc(SearchField, ParameterLocation.Query,
+            "Returns only items whose name, or the name of a holder, waiter or participant, contains this string (case-insensitive)."),
+        new ParameterDoc(SortField, ParameterLocation.Query,
+            $"{ClosedSet.Describe(Orders)}: the sort field. A leading hyphen sorts in descending order. Default: `{TTable.Name}`."),
     ];
 
     /// <summary>Whether the last position comes first.</summary>

@@ -19,14 +19,15 @@ internal sealed record WriteHeaders(WriteOptions Options) : IBindable<WriteHeade
         new(
             Headers.IdempotencyKey,
             ParameterLocation.Header,
-            $"A retry with the same key and the same request gets the first answer, for 24 hours. 1 to {CommandEnvelope.MaxIdempotencyKey} characters.")
+            $"For 24 hours, a retry with the same key and request returns the first response. 1 to {CommandEnvelope.MaxIdempotencyKey} characters.")
         {
             MaxLength = CommandEnvelope.MaxIdempotencyKey,
         },
         ReasonHeader.Doc,
         FencingHeader.Doc,
-        new(Headers.SessionId, ParameterLocation.Header, $"The session this write belongs to; with {Headers.Sequence} the write happens exactly once."),
-        new(Headers.Sequence, ParameterLocation.Header, $"Number of this write within its session, counted from 1; needs {Headers.SessionId}.")
+        new(Headers.SessionId, ParameterLocation.Header,
+            $"The session that this write belongs to. With {Headers.Sequence}, the write is applied exactly once."),
+        new(Headers.Sequence, ParameterLocation.Header, $"The sequence number of this write within its session, starting at 1. Requires {Headers.SessionId}.")
         {
             Type = JsonSchemaType.Integer,
             Minimum = 1,

@@ -38,9 +38,18 @@ internal static class OpenApiSetup
         {
             Title = "Quorate",
             Version = Version,
-            Description = "Locks, sessions and key-value state, agreed by a cluster. Errors are problem details (RFC 9457): branch on `code`. "
-                + "An unknown member or query parameter that resembles a known one is rejected with `invalid_argument`. "
-                + "Any other is ignored and named in the `Warning` header, unless the request has `Prefer: handling=strict`.",
+            Description = """
+                Quorate is a coordination service on a replicated log. It provides keys, locks, leader elections, queues, workflows, documents and blobs.
+
+                - **Authentication.** If authentication is enabled, send an access token as `Authorization: Bearer TOKEN`.
+                - **Requests.** Send JSON bodies with `Content-Type: application/json`. Percent-encode each name in a path as one segment (`/` is `%2F`).
+                - **Unknown input.** An unknown member or query parameter that resembles a known one is rejected with `invalid_argument`.
+                  Any other is ignored and named in the `Warning` header, unless the request has `Prefer: handling=strict`.
+                - **Time.** Members that end in `Ms` are durations in milliseconds. Timestamps are ISO 8601, such as `2026-05-01T12:30:00Z`.
+                - **Pagination.** Pass a page's `nextCursor` as `cursor` until it is null.
+                - **Retries.** Send an `Idempotency-Key` header with a write that accepts it, so that a retry cannot apply the write twice.
+                - **Errors.** Error responses are problem details (RFC 9457). Test `code`, which is stable, rather than the message.
+                """,
         });
         options.AddServer(new OpenApiServer { Url = "/", Description = "The gateway that serves this document." });
         options.DocInclusionPredicate((_, operation) => !IsImplied(operation));

@@ -37,7 +37,7 @@ internal sealed class OperationFilter : ISchemaFilter
         schema.Description = string.Join(" ", schemas
             .Zip(member, (each, property) => (each.Description, Name: NameOf(property.DeclaringType!)))
             .GroupBy(each => each.Description, each => each.Name)
-            .Select(same => $"Of {string.Join(", ", same.Distinct().Select(each => $"`{each}`"))}{(same.Key is null ? "." : $": {same.Key}")}"));
+            .Select(same => $"For {string.Join(", ", same.Distinct().Select(each => $"`{each}`"))}{(same.Key is null ? "." : $": {same.Key}")}"));
 
         // Null is the same as left out; only a member of any type can have it as its value.
         schema.Type |= schema.Type is null ? null : JsonSchemaType.Null;

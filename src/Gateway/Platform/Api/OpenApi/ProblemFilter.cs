@@ -14,7 +14,7 @@ internal sealed class ProblemFilter : IOperationFilter
 
     private static readonly Dictionary<string, IOpenApiHeader> RetryAfter = new()
     {
-        [HeaderNames.RetryAfter] = ResponseHeaderDoc.ToHeader("Seconds after which a retry makes sense.", JsonSchemaType.Integer),
+        [HeaderNames.RetryAfter] = ResponseHeaderDoc.ToHeader("Seconds to wait before retrying.", JsonSchemaType.Integer),
     };
 
     public void Apply(OpenApiOperation operation, OperationFilterContext context)

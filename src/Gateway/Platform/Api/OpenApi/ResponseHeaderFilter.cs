@@ -34,9 +34,9 @@ internal sealed class ResponseHeaderFilter : IOperationFilter
         {
             Name = HeaderNames.IfNoneMatch,
             In = ParameterLocation.Header,
-            Description = "The ETag of a version that is known already: the answer is 304 while it is the newest.",
+            Description = "An ETag from an earlier response. The gateway returns 304 if that version is still current.",
             Schema = new OpenApiSchema { Type = JsonSchemaType.String },
         });
-        operation.Responses!["304"] = new OpenApiResponse { Description = "The version that If-None-Match names is the newest." };
+        operation.Responses!["304"] = new OpenApiResponse { Description = "Not modified: the version in If-None-Match is still current." };
     }
 }
