@@ -57,7 +57,15 @@ internal sealed class Doctor(Call call)
                 "They differ. Back up, then start the odd node with an empty directory.");
         }
 
-        if (int.TryParse((await ReadAsync("settings", client.GetSettingsAsync(stop)))?.Items.FirstOrDefault(setting => setting.Key == "format")?.Value, out var format))
+        var settings = await ReadAsync("settings", client.GetSettingsAsync(stop));
+        foreach (var (key, suggestion, place) in settings?.Unknown ?? [])
+        {
+            Note(
+                "settings", holds: false, ProblemSeverities.Warning, $"{key} (from {place ?? "the command line"}) is not a setting, and is ignored.",
+                suggestion is null ? "Remove it." : $"Rename it to {suggestion}, and restart the gateway.");
+        }
+
+        if (int.TryParse(settings?.Items.FirstOrDefault(setting => setting.Key == "format")?.Value, out var format))
         {
             Note(
                 "upgrade", format >= FormatTable.Newest, ProblemSeverities.Info, $"The log has format {format}; this version knows {FormatTable.Newest}.",

@@ -18,7 +18,8 @@ internal static class FollowerProcess
     private const string TokenKey = "Replication:Token";
 
     public static bool IsAsked(string[] args) =>
-        !CommandLine.AsksForHelp(args) && args.Any(arg => arg.Split('=')[0] is "--follow" or "--" + FollowKey);
+        !CommandLine.AsksForHelp(args)
+        && args.Any(arg => arg.Split('=')[0] is var name && (name == "--follow" || name.Equals($"--{FollowKey}", StringComparison.OrdinalIgnoreCase)));
 
     public static async Task<int> RunAsync(string[] args)
     {
@@ -63,6 +64,7 @@ internal static class FollowerProcess
         services.AddHostedService<FollowerService>();
 
         var app = builder.Build();
+        UnknownKeys.Warn(app.Configuration, app.Logger);
         app.UseQuorateProblems();
         app.UseBrowserGuard();
         if (builder.Configuration[TokenKey] is { Length: > 0 } token)
@@ -103,7 +105,6 @@ internal static class FollowerProcess
             errors.Add($"{FollowerKey} (--follower) must be an id of 1 to 64 letters, digits, '.', '_' or '-', but is '{id}'.");
         }
 
-        AllowedOrigins.Read(configuration, errors);
         return errors.Count == 0 ? (source!, id) : throw new StartupException(errors);
     }
 

@@ -29,7 +29,7 @@ internal static class GatewayApplication
             options.AccessToken = AccessFeature.TokenOfCircuit;
             options.Provider = ProviderConfiguration.AuthorityOf(builder.Configuration, ProviderConfiguration.Oidc)?.Host;
             options.TokenDirectory = GatewayConfiguration.AsksWhoItIs(builder.Configuration) ? GatewayConfiguration.DataDirectory(builder.Configuration) : null;
-            options.MaxPayloadBytes = builder.Configuration.GetValue("Gateway:MaxPayloadBytes", options.MaxPayloadBytes);
+            options.MaxPayloadBytes = (int)GatewaySettings.MaxPayloadBytes.Read(builder.Configuration);
         });
         builder.Services.AddOptions<DashboardOptions>().Configure<RegionsOptions>((options, regions) => options.Regions = regions.AreOff ? [] : [regions.Served[0], .. regions.All.Where(region => region != regions.Served[0])]);
         return builder;
@@ -39,6 +39,7 @@ internal static class GatewayApplication
     {
         var app = builder.Build();
         DeprecatedSettings.Warn(app.Configuration, app.Logger);
+        UnknownKeys.Warn(app.Configuration, app.Logger);
         app.UseQuorateProblems();
         app.UseBrowserGuard();
         app.UseAccess();

@@ -47,7 +47,7 @@ public static class GatewayFeatures
             .AddRegions()
             .AddSingleton(first => new RegionServices(first.GetRequiredService<RegionSet>(), first, region => CreateServices(region, first, faults)))
             .AddHostedService(provider => provider.GetRequiredService<RegionServices>());
-        if (builder.Configuration.GetValue<bool>("Demo:Enabled"))
+        if (GatewaySettings.DemoEnabled.Read(builder.Configuration))
         {
             builder.Services.AddHostedService<DemoWorkload>();
         }

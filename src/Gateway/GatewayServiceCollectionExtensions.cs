@@ -25,7 +25,7 @@ public static class GatewayServiceCollectionExtensions
         GatewayConfiguration.Validate(builder.Configuration, configured, errors);
         if (errors.Count > 0)
         {
-            throw new StartupException(errors);
+            throw new StartupException(errors.Distinct());
         }
 
         var services = builder.Services;

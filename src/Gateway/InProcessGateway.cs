@@ -78,10 +78,17 @@ public sealed class InProcessGateway
         // The formats of the log take as long to set up as the services do.
         _ = Task.Run(() => new ClusterState().WouldRefuse(new Batch([])));
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.Configuration.AddInMemoryCollection(configuration.GetSection("Cluster").AsEnumerable());
-        builder.Configuration[Deployment.ModeKey] = Deployment.Read(configuration, DeploymentMode.SingleNode, []).Mode.ToString();
+        builder.Configuration.AddInMemoryCollection(OwnSettings(configuration));
+        UnknownKeys.Warn(builder.Configuration, loggers.CreateLogger<InProcessGateway>());
+        var errors = new List<string>();
+        builder.Configuration[Deployment.ModeKey] = Deployment.Read(configuration, DeploymentMode.SingleNode, errors).Mode.ToString();
+        if (errors.Count > 0)
+        {
+            throw new StartupException(errors);
+        }
+
         builder.Configuration[GatewayConfiguration.ModeKey] = GatewayConfiguration.None;
-        builder.Configuration["Archive:Enabled"] = bool.FalseString;
+        builder.Configuration[GatewaySettings.ArchiveEnabled.Key] = bool.FalseString;
         Secrets.ReadFiles(builder.Configuration);
         builder.AddOwnAddress();
         builder.AddCluster().AddFeatures().AddAccess().AddApprovals().Services
@@ -104,6 +111,14 @@ public sealed class InProcessGateway
             throw;
         }
     }
+
+    /// <summary>A copy has one source, so each list is resolved first, while the order of the application's sources is known.</summary>
+    private static IEnumerable<KeyValuePair<string, string?>> OwnSettings(IConfiguration configuration) =>
+        from section in (string[])["Cluster", "Deployment", "Consensus"]
+        from pair in configuration.GetSection(section).AsEnumerable()
+        where pair.Key.Contains(':') && !(ListSetting.IsIndex(ConfigurationPath.GetSectionKey(pair.Key)) && pair.Value is not null
+            && GatewaySettings.Find(ConfigurationPath.GetParentPath(pair.Key)!) is ListSetting)
+        select KeyValuePair.Create(pair.Key, GatewaySettings.TextOf(configuration, pair.Key));
 
     private HttpClient Start()
     {

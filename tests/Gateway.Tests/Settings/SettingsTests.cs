@@ -1,16 +1,17 @@
-using System.Text.RegularExpressions;
-using Quorate.Gateway.Settings;
+using System.Diagnostics;
 using Quorate.Gateway.Tests.Hosting;
 
 namespace Quorate.Gateway.Tests.Settings;
 
-public sealed partial class SettingsTests
+public sealed class SettingsTests
 {
     [Fact]
     public async Task Settings_SayWhereTheyComeFrom_AndShowNoSecret()
     {
         const string Secret = "only-we-may-know-this";
-        await using var cluster = await ClusterFixture.StartAsync("--Cluster:HeartbeatMs=60", $"--Cluster:Secret={Secret}");
+        await using var cluster = await ClusterFixture.StartAsync(
+            "--Cluster:HeartbeatMs=0.06s", $"--Cluster:Secret={Secret}", $"--Cluster:Secrets={Secret}", "--Gateway:Proxies:0=::1",
+            "--Gateway:Proxies:1=10.0.0.1");
 
         var answer = (await cluster.Api.GetAsync(Routes.Settings)).Ok();
 
@@ -19,6 +20,8 @@ public sealed partial class SettingsTests
         Assert.Equal((null, SettingSources.CommandLine), Of("Cluster:Secret"));
         Assert.Equal(("1000", SettingSources.Default), Of("Cache:StalenessMs"));
         Assert.Equal(("100000", SettingSources.Cluster), Of("sync.maxEntries"));
+        Assert.Equal(("::1,10.0.0.1", SettingSources.CommandLine), Of("Gateway:Proxies"));
+        Assert.Equal("""[{"key":"Cluster:Secrets","suggestion":"Cluster:Secret","place":null}]""", answer["unknown"].GetRawText());
 
         (string? Value, string? Source) Of(string key)
         {
@@ -28,17 +31,16 @@ public sealed partial class SettingsTests
     }
 
     [Fact]
-    public void Settings_AreThoseOfTheManual()
+    [Trait("Category", "Slow")]
+    public async Task Doctor_NamesAnUnknownKey()
     {
-        var manual = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "docs/reference/settings.md"));
-        var keys = manual.Split('\n').Where(line => line.StartsWith("| `", StringComparison.Ordinal)).SelectMany(line => Key().Matches(line.Split('|')[1])).Select(match => match.Groups["key"].Value);
+        await using var cluster = await ClusterFixture.StartAsync("--Cluster:Embedded:Nodes=1", "--Cluster:QuotaByte=1GiB");
+        string[] arguments = [Path.Combine(AppContext.BaseDirectory, "quorate.dll"), "doctor", "--url", $"{cluster.Address}", "--output", "json"];
+        using var doctor = Process.Start(new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true })!;
 
-        // Files stand for their secrets, and what follows is no gateway.
-        Assert.Equal(
-            keys.Where(key => !key.EndsWith("File", StringComparison.Ordinal)).Except(["Replication:Follow", "Replication:Follower"]).Order(StringComparer.Ordinal),
-            SettingsFeature.Known.Select(setting => setting.Key).Order(StringComparer.Ordinal));
+        var output = await doctor.StandardOutput.ReadToEndAsync().WaitAsync(TimeSpan.FromMinutes(2));
+
+        Assert.Contains("Cluster:QuotaByte (from the command line) is not a setting", output, StringComparison.Ordinal);
+        Assert.Contains("Rename it to Cluster:QuotaBytes", output, StringComparison.Ordinal);
     }
-
-    [GeneratedRegex("`(?<key>urls|[A-Z][A-Za-z0-9]+(:[A-Za-z0-9]+)+)`")]
-    private static partial Regex Key();
 }

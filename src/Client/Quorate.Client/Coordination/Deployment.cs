@@ -56,7 +56,7 @@ public sealed record Deployment(DeploymentMode Mode, ConsensusAlgorithm Algorith
 
         return deployment;
 
-        bool Has(string key) => !string.IsNullOrEmpty(configuration[key]);
+        bool Has(string key) => (key is GatewayKey or "Cluster:Members" ? ListAt(configuration, key) : configuration[key]) is { Length: > 0 };
 
         T? Word<T>(string key)
             where T : struct, Enum
@@ -66,7 +66,11 @@ public sealed record Deployment(DeploymentMode Mode, ConsensusAlgorithm Algorith
                 return Enum.Parse<T>(configuration[key]!, ignoreCase: true);
             }
 
-            if (Has(key))
+            if (configuration.GetSection(key).GetChildren().Any())
+            {
+                errors.Add($"{key} must be a single value, not an array or an object.");
+            }
+            else if (Has(key))
             {
                 errors.Add($"{key} is '{configuration[key]}', which does not exist in this version. These do: {string.Join(", ", Enum.GetNames<T>())}.");
             }
@@ -74,4 +78,8 @@ public sealed record Deployment(DeploymentMode Mode, ConsensusAlgorithm Algorith
             return null;
         }
     }
+
+    /// <summary>A list that is written as a string with commas, or as an array.</summary>
+    internal static string ListAt(IConfiguration configuration, string key) =>
+        configuration[key] ?? string.Join(',', configuration.GetSection(key).GetChildren().Select(item => item.Value ?? item.Path));
 }

@@ -64,7 +64,7 @@ public static class QuorateServices
             throw new InvalidOperationException(string.Join('\n', errors));
         }
 
-        if (configuration[Deployment.GatewayKey] is { Length: > 0 } connection)
+        if (Deployment.ListAt(configuration, Deployment.GatewayKey) is { Length: > 0 } connection)
         {
             return services.AddQuorate(connection);
         }

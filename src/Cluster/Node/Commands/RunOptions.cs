@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using System.Net.Sockets;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Node.Transport;
@@ -90,13 +89,13 @@ internal sealed class RunOptions
             Founders = joins ? [] : [.. peers.Keys.Select(peer => peer.Value)],
             DataDirectory = Text(parsed, _data) ?? ".",
             Region = Text(parsed, _region) ?? "",
-            HeartbeatMs = ReadNumber(_heartbeat, Text(parsed, _heartbeat), errors) ?? 50,
+            HeartbeatMs = (int?)ReadNumber(_heartbeat, Text(parsed, _heartbeat), Quantity.Milliseconds, int.MaxValue, "a duration such as 50ms", errors) ?? 50,
             ElectionTimeoutMinMs = election.Min,
             ElectionTimeoutMaxMs = election.Max,
             Secret = secret,
             Tls = tls,
-            QuotaBytes = ReadBytes(_quota, Text(parsed, _quota), errors),
-            Format = ReadNumber(_format, Text(parsed, _format), errors),
+            QuotaBytes = ReadNumber(_quota, Text(parsed, _quota), Quantity.Bytes, long.MaxValue, "a size such as 1GiB", errors),
+            Format = (int?)ReadNumber(_format, Text(parsed, _format), Quantity.Count, int.MaxValue, "a number", errors),
             LeaseReads = parsed.GetResult(_leaseReads) is { Implicit: false },
         };
         errors.AddRange(options.Validate());
@@ -196,45 +195,28 @@ internal sealed class RunOptions
             return preset;
         }
 
-        var parts = text.Split('-');
-        if (parts.Length == 2 && TryParse(parts[0], out var min) && TryParse(parts[1], out var max))
+        if (Quantity.MillisecondRange(text) is { } range)
         {
-            return (min, max);
+            return range;
         }
 
-        errors.Add($"--election-ms: '{text}' is not of the form min-max, in milliseconds");
+        errors.Add($"--election-ms: '{text}' is not of the form min-max, such as 250-500 or 1s-2s");
         return preset;
     }
 
-    private static int? ReadNumber(Option option, string? text, List<string> errors)
+    private static long? ReadNumber(Option option, string? text, Func<string, long?> parse, long max, string expected, List<string> errors)
     {
         if (text is null)
         {
             return null;
         }
 
-        if (TryParse(text, out var number))
+        if (parse(text) is { } number and >= 0 && number <= max)
         {
             return number;
         }
 
-        errors.Add($"{option.Name}: '{text}' is not a number");
-        return null;
-    }
-
-    private static long? ReadBytes(Option option, string? text, List<string> errors)
-    {
-        if (text is null)
-        {
-            return null;
-        }
-
-        if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var bytes))
-        {
-            return bytes;
-        }
-
-        errors.Add($"{option.Name}: '{text}' is not a number of bytes");
+        errors.Add($"{option.Name}: '{text}' is not {expected}");
         return null;
     }
 
@@ -253,6 +235,4 @@ internal sealed class RunOptions
         errors.Add($"--log-level: '{text}' is none of {string.Join(", ", Enum.GetNames<LogLevel>()).ToLowerInvariant()}");
         return LogLevel.Information;
     }
-
-    private static bool TryParse(string text, out int number) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number);
 }

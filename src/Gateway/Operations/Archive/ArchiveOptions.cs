@@ -10,7 +10,7 @@ namespace Quorate.Gateway.Archive;
 internal sealed record ArchiveOptions(bool Enabled, string Directory, Func<string>? Connection, long BufferBytes, TimeSpan Interval, int Days, bool AuditWrites)
 {
     /// <summary>Of the file of SQLite, which shares its disk with embedded nodes.</summary>
-    public long MaxBytes { get; init; } = 2L << 30;
+    public long MaxBytes { get; init; } = GatewaySettings.ArchiveMaxBytes.Preset!.Value;
 
     /// <exception cref="StartupException">A setting is wrong; lists all that are.</exception>
     public static ArchiveOptions Read(IConfiguration configuration)
@@ -27,35 +27,14 @@ internal sealed record ArchiveOptions(bool Enabled, string Directory, Func<strin
         }
 
         var options = new ArchiveOptions(
-            Enabled: Flag("Archive:Enabled", true),
+            Enabled: GatewaySettings.ArchiveEnabled.Read(configuration, errors),
             Directory: Path.Combine(GatewayConfiguration.DataDirectory(configuration), "archive"),
             Connection: string.IsNullOrEmpty(given) ? null : () => string.IsNullOrEmpty(file) ? given : Node.Storage.SavedText.ReadSecret(file),
-            BufferBytes: Number("Archive:BufferBytes", 256 << 20, 1 << 20, 1L << 36),
-            Interval: TimeSpan.FromMilliseconds(Number("Archive:IntervalMs", 5000, 100, 60_000)),
-            Days: (int)Number("Archive:Days", 30, 1, 3650),
-            AuditWrites: Flag("Archive:AuditWrites", false));
-        options = options with { MaxBytes = Number("Archive:MaxBytes", options.MaxBytes, 16 << 20, 1L << 40) };
+            BufferBytes: GatewaySettings.ArchiveBufferBytes.Read(configuration, errors),
+            Interval: TimeSpan.FromMilliseconds(GatewaySettings.ArchiveIntervalMs.Read(configuration, errors)),
+            Days: (int)GatewaySettings.ArchiveDays.Read(configuration, errors),
+            AuditWrites: GatewaySettings.ArchiveAuditWrites.Read(configuration, errors));
+        options = options with { MaxBytes = GatewaySettings.ArchiveMaxBytes.Read(configuration, errors) };
         return errors.Count == 0 ? options : throw new StartupException(errors);
-
-        bool Flag(string key, bool otherwise) => Setting(key, otherwise, _ => true, "true or false");
-
-        long Number(string key, long otherwise, long least, long most) => Setting(key, otherwise, number => number >= least && number <= most, $"a number from {least} to {most}");
-
-        T Setting<T>(string key, T otherwise, Predicate<T> isValid, string what)
-            where T : struct, IParsable<T>
-        {
-            if (configuration[key] is not { Length: > 0 } text)
-            {
-                return otherwise;
-            }
-
-            if (T.TryParse(text, CultureInfo.InvariantCulture, out var value) && isValid(value))
-            {
-                return value;
-            }
-
-            errors.Add($"{key} must be {what}, but is '{text}'.");
-            return otherwise;
-        }
     }
 }

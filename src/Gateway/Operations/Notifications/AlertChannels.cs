@@ -9,7 +9,8 @@ internal sealed record AlertChannels(IReadOnlyList<AlertChannel> All)
     public static AlertChannels Read(IConfiguration configuration)
     {
         var (channels, errors) = (new List<AlertChannel>(), new List<string>());
-        foreach (var (index, line) in (configuration[Secrets.AlertChannels] ?? "").Split('\n', StringSplitOptions.TrimEntries).Index().Where(line => line.Item is [not '#', ..]))
+        foreach (var (index, line) in (GatewaySettings.Channels.Text(configuration) ?? "").Split('\n', StringSplitOptions.TrimEntries)
+            .Index().Where(line => line.Item is [not '#', ..]))
         {
             if (Parse(line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries)) is { } channel && !channels.Exists(other => other.View.Name == channel.View.Name))
             {

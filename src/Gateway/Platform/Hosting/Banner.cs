@@ -13,7 +13,7 @@ internal static class Banner
         var data = GatewayConfiguration.DataDirectory(configuration);
         return $"""
 
-            Quorate {version}{(embedded is null ? "" : ", all in one")}{(configuration.GetValue<bool>("Demo:Enabled") ? ", with the demo workload" : "")}
+            Quorate {version}{(embedded is null ? "" : ", all in one")}{(GatewaySettings.DemoEnabled.Read(configuration) ? ", with the demo workload" : "")}
             {string.Join(Environment.NewLine, regions.Served.Select(region => Nodes(region, regions.Options)))}
               data     {(embedded is not null ? data : regions.First.Options.Log?.ToString() ?? "on the nodes")}
               API      curl {(signIn is null ? "" : $"-K '{Path.Combine(data, "curlrc")}' ")}{url}{Routes.Cluster}    (described at {url}/swagger)

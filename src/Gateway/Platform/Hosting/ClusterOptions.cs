@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using Quorate.Client.Coordination;
 using Quorate.Engines.Connections;
 using Quorate.Node;
+using Quorate.Node.Commands;
 using Quorate.Node.Storage;
 using Quorate.Node.Transport;
 
@@ -56,47 +57,35 @@ public sealed record ClusterOptions(
     /// <param name="errors">Gets everything that is wrong, each with its key; the options are then not to be used.</param>
     public static ClusterOptions Read(IConfiguration configuration, List<string> errors)
     {
-        var members = ParseMembers(configuration["Cluster:Members"], errors);
+        var members = ReadMembers(configuration, errors);
         var log = Secrets.ReadConnection(configuration, Secrets.Log, errors, ConnectionString.Etcd, ConnectionString.Kafka);
         var isSingle = Deployment.Read(configuration, DeploymentMode.Cluster, errors).Mode == DeploymentMode.SingleNode;
-        var embedded = Number(configuration, "Cluster:Embedded:Nodes", members.Count > 0 || log is not null ? 0 : isSingle ? 1 : 3, errors);
-        Require(
-            embedded is >= 0 and <= MaxEmbeddedNodes,
-            $"Cluster:Embedded:Nodes must be 0 to {MaxEmbeddedNodes}, but is {embedded}.");
+        var embedded = (int)(GatewaySettings.EmbeddedNodes.Find(configuration, errors)
+            ?? (members.Count > 0 || log is not null ? 0 : isSingle ? 1 : GatewaySettings.EmbeddedNodes.Preset!.Value));
         Require(log is null || embedded + members.Count == 0, "Cluster:Log takes the place of nodes: set neither Cluster:Members nor Cluster:Embedded:Nodes with it.");
         Require(
             log is not null || embedded > 0 != members.Count > 0,
             "Cluster:Members names nodes run elsewhere and Cluster:Embedded:Nodes runs nodes here: set one of them.");
-        var directory = configuration["Cluster:DataDirectory"] ?? "./data";
+        var directory = GatewaySettings.DataDirectory.Text(configuration) ?? GatewaySettings.DataDirectory.Read(configuration);
         Require(!string.IsNullOrWhiteSpace(directory), "Cluster:DataDirectory must not be empty.");
         Require(
             embedded == 0 || !File.Exists(Path.Combine(directory, DirectoryIdentity.FileName)),
             $"Cluster:DataDirectory is the directory of a node, beside whose data an empty cluster would start. Move what is in it to {Path.Combine(directory, "n1")}.");
-        var heartbeat = Number(configuration, "Cluster:HeartbeatMs", 50, errors);
-        long? quota = long.TryParse(configuration["Cluster:QuotaBytes"], NumberStyles.None, CultureInfo.InvariantCulture, out var bytes) ? bytes : null;
-        Require(
-            string.IsNullOrEmpty(configuration["Cluster:QuotaBytes"]) || quota is not null,
-            $"Cluster:QuotaBytes must be a whole number, but is '{configuration["Cluster:QuotaBytes"]}'.");
+        var heartbeat = (int)GatewaySettings.HeartbeatMs.Read(configuration, errors);
+        var quota = GatewaySettings.QuotaBytes.Find(configuration, errors);
         Require(quota is null || members.Count == 0, "Cluster:QuotaBytes is for embedded nodes: nodes run elsewhere have an option of their own, --quota-bytes.");
-        int? format = string.IsNullOrEmpty(configuration["Cluster:Format"]) ? null : Number(configuration, "Cluster:Format", 1, errors);
+        var format = (int?)GatewaySettings.Format.Find(configuration, errors);
         Require(format is null || members.Count == 0, "Cluster:Format is not for nodes run elsewhere: they have an option of their own, --format.");
-        var (min, max) = Range(configuration["Cluster:ElectionTimeoutMs"] ?? "250-500", errors);
+        var (min, max) = Quantity.MillisecondRange(GatewaySettings.ElectionTimeoutMs.Read(configuration, errors))!.Value;
         var secret = Secrets.Read(configuration, "Cluster:Secret", errors);
         var tls = Secrets.ReadTls(configuration, "Cluster:Tls", errors);
         Require(tls is null || members.Count > 0, "Cluster:Tls is for nodes run elsewhere: embedded ones are reached on this machine only.");
-        var demo = bool.TryParse(configuration["Demo:Enabled"], out var enabled) && enabled;
-        var followers = (configuration["Replication:Followers"] ?? (demo ? DemoFollowers : "")).Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        var followers = GatewaySettings.DemoEnabled.Read(configuration, errors) && GatewaySettings.Followers.Text(configuration) is null
+            ? DemoFollowers.Split(',')
+            : GatewaySettings.Followers.Read(configuration, errors);
         Require(followers.Length <= MaxEmbeddedFollowers, $"Replication:Followers may name at most {MaxEmbeddedFollowers} followers, but names {followers.Length}.");
         Require(followers.Distinct(StringComparer.Ordinal).Count() == followers.Length, "Replication:Followers names one follower twice.");
-        foreach (var id in followers.Where(id => !NodeOptions.IsName(id, Core.Raft.NodeId.MaxLength)))
-        {
-            errors.Add($"Replication:Followers must be ids of 1 to 64 letters, digits, '.', '_' or '-', but has '{id}'.");
-        }
-
-        var lease = false;
-        Require(
-            string.IsNullOrEmpty(configuration["Cluster:LeaseReads"]) || bool.TryParse(configuration["Cluster:LeaseReads"], out lease),
-            $"Cluster:LeaseReads must be true or false, but is '{configuration["Cluster:LeaseReads"]}'.");
+        var lease = GatewaySettings.LeaseReads.Read(configuration, errors);
         if (errors.Count == 0)
         {
             // The nodes know best what fits together; a stand-in carries the values to their rules.
@@ -112,7 +101,12 @@ public sealed record ClusterOptions(
                 QuotaBytes = quota,
                 Format = format,
             };
-            errors.AddRange(probe.Validate().Select(error => $"Cluster: {error}."));
+            errors.AddRange(probe.Validate().Select(error => error.Split(' ')[0] switch
+            {
+                "election" => $"{GatewaySettings.ElectionTimeoutMs.Key}: {error}.",
+                "format" => $"{GatewaySettings.Format.Key}: {error}.",
+                _ => $"Cluster: {error}.",
+            }));
         }
 
         return new ClusterOptions(
@@ -139,48 +133,12 @@ public sealed record ClusterOptions(
     private static string? SecretOfThisProcess(int embeddedNodes) =>
         embeddedNodes > 0 ? RandomNumberGenerator.GetHexString(64, lowercase: true) : null;
 
-    private static int Number(IConfiguration configuration, string key, int otherwise, List<string> errors)
-    {
-        var text = configuration[key];
-        if (string.IsNullOrEmpty(text))
-        {
-            return otherwise;
-        }
-
-        if (int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
-        {
-            return number;
-        }
-
-        errors.Add($"{key} must be a whole number, but is '{text}'.");
-        return otherwise;
-    }
-
-    private static (int Min, int Max) Range(string text, List<string> errors)
-    {
-        var parts = text.Split('-');
-        if (parts.Length == 2
-            && int.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out var min)
-            && int.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out var max))
-        {
-            return (min, max);
-        }
-
-        errors.Add($"Cluster:ElectionTimeoutMs must be two numbers of milliseconds such as 250-500, but is '{text}'.");
-        return (0, 0);
-    }
-
-    private static Dictionary<string, string> ParseMembers(string? text, List<string> errors)
+    private static Dictionary<string, string> ReadMembers(IConfiguration configuration, List<string> errors)
     {
         var members = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (var part in (text ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
+        foreach (var pair in GatewaySettings.Members.Read(configuration, errors).Select(member => member.Split('=', 2)))
         {
-            var pair = part.Split('=', 2);
-            if (pair.Length != 2 || !NodeOptions.IsName(pair[0], 64) || !Addresses.TryParse(pair[1], lowestPort: 1, out _))
-            {
-                errors.Add($"Cluster:Members must be id=host:port, separated by commas, but has '{part}'.");
-            }
-            else if (!members.TryAdd(pair[0], pair[1]))
+            if (!members.TryAdd(pair[0], pair[1]))
             {
                 errors.Add($"Cluster:Members names {pair[0]} twice.");
             }

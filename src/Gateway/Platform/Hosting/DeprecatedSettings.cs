@@ -1,21 +1,16 @@
 namespace Quorate.Gateway.Hosting;
 
-/// <summary>Old setting keys that still work as aliases. List a renamed setting here, and read it through <see cref="KeyInUse"/>.</summary>
+/// <summary>Old setting keys that still work as aliases. A renamed setting declares its old key as <see cref="Setting.Alias"/>.</summary>
 internal static partial class DeprecatedSettings
 {
     public const string FaultInjection = "FaultInjection:Enabled";
-    public const string Laboratory = "Laboratory:Enabled";
     public const string RegionTls = "Regions:Tls";
 
     /// <summary>The certificate, its key and the CA certificate, which together stand for the directory <see cref="RegionTls"/>.</summary>
     public static readonly IReadOnlyList<string> RegionTlsFiles = ["Regions:Tls:Certificate", "Regions:Tls:Key", "Regions:Tls:Authority"];
 
-    private static readonly (string Old, string New)[] Renamed =
-    [
-        (Laboratory, FaultInjection),
-        ("Regions:BrakeShare", "Regions:DeletionGuardShare"),
-        ("Regions:BrakeMinimum", "Regions:DeletionGuardMinimum"),
-    ];
+    private static IEnumerable<(string Old, string New)> Renamed =>
+        from setting in GatewaySettings.All where setting.Alias is not null select (setting.Alias!, setting.Key);
 
     /// <summary>
     /// The key that supplies a setting's value: <paramref name="key"/> or its alias. If both are set, the later configuration source wins, and within one
@@ -23,7 +18,7 @@ internal static partial class DeprecatedSettings
     /// </summary>
     public static string KeyInUse(this IConfiguration configuration, string key)
     {
-        if (Array.Find(Renamed, pair => pair.New == key).Old is not { } old || !configuration.Has(old))
+        if (GatewaySettings.Find(key)?.Alias is not { } old || !configuration.Has(old))
         {
             return key;
         }
@@ -45,7 +40,7 @@ internal static partial class DeprecatedSettings
     {
         string[] notes =
         [
-            .. Renamed.Where(pair => configuration.Has(pair.Old)).Select(pair => Note(pair.Old, pair.New, configuration.KeyInUse(pair.New))),
+            .. Renamed.Order().Where(pair => configuration.Has(pair.Old)).Select(pair => Note(pair.Old, pair.New, configuration.KeyInUse(pair.New))),
             .. RegionTlsFiles.Where(old => configuration.Has(old)).Select(old => Note(old, RegionTls, RegionTls)),
         ];
         if (notes.Length > 0)
@@ -59,7 +54,8 @@ internal static partial class DeprecatedSettings
 
     private static bool Has(this IConfiguration configuration, string key) => !string.IsNullOrEmpty(configuration[key]);
 
-    private static int Precedence(IConfiguration configuration, string key) =>
+    /// <summary>The position of the last configuration source that has the key; -1 if none has it.</summary>
+    public static int Precedence(this IConfiguration configuration, string key) =>
         (configuration as IConfigurationRoot)?.Providers.ToList().FindLastIndex(provider => provider.TryGet(key, out _)) ?? 0;
 
     [LoggerMessage(3290, LogLevel.Warning, "These settings are deprecated: {Settings}.")]

@@ -12,13 +12,10 @@ internal static class GatewayHostExtensions
     /// <summary>Makes the builder: settings beside the program and in the working directory, quiet logs, the configured listeners.</summary>
     public static WebApplicationBuilder CreateBuilder(string[] args, string? application = null)
     {
-        var builder = WebApplication.CreateBuilder(new WebApplicationOptions
-        {
-            Args = args,
-            ContentRootPath = AppContext.BaseDirectory,
-            ApplicationName = application ?? typeof(GatewayHostExtensions).Assembly.GetName().Name,
-        });
-        var local = Path.Combine(Environment.CurrentDirectory, "appsettings.json");
+        var local = Path.Combine(Environment.CurrentDirectory, SettingsFile.Name);
+        SettingsFile.Check(local);
+        SettingsFile.Check(Path.Combine(AppContext.BaseDirectory, SettingsFile.Name));
+        var builder = CreateFrameworkBuilder(args, application);
         if (File.Exists(local) && Path.GetFullPath(Environment.CurrentDirectory) != Path.GetFullPath(AppContext.BaseDirectory).TrimEnd('/'))
         {
             // Below environment and command line.
@@ -26,11 +23,12 @@ internal static class GatewayHostExtensions
             sources.Insert(Math.Min(1, sources.Count), new Microsoft.Extensions.Configuration.Json.JsonConfigurationSource
             {
                 FileProvider = new Microsoft.Extensions.FileProviders.PhysicalFileProvider(Environment.CurrentDirectory),
-                Path = "appsettings.json",
+                Path = SettingsFile.Name,
                 Optional = true,
             });
         }
 
+        SettingsCheck.Process(builder.Configuration);
         Secrets.ReadFiles(builder.Configuration);
         builder.Logging.ClearProviders();
         builder.Logging.AddSimpleConsole(options =>
@@ -94,6 +92,25 @@ internal static class GatewayHostExtensions
         var address = new OwnAddress();
         builder.Services.AddSingleton(address);
         return () => address.Url;
+    }
+
+    private static WebApplicationBuilder CreateFrameworkBuilder(string[] args, string? application)
+    {
+        try
+        {
+            return WebApplication.CreateBuilder(new WebApplicationOptions
+            {
+                Args = args,
+                ContentRootPath = AppContext.BaseDirectory,
+                ApplicationName = application ?? typeof(GatewayHostExtensions).Assembly.GetName().Name,
+            });
+        }
+        catch (InvalidDataException error)
+        {
+            // A further file beside the program, such as appsettings.Production.json. The message names it.
+            var line = error.GetBaseException() is JsonException { LineNumber: { } number } ? $" Line {number + 1} is not valid JSON." : "";
+            throw new StartupException(error.Message + line);
+        }
     }
 }
 

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Cryptography;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Options;
 
@@ -13,18 +14,16 @@ internal static class Listeners
     public const string UrlsKey = "urls";
     public const string Http2UrlsKey = "Gateway:Http2Urls";
     public const string TlsKey = "Gateway:Tls";
-
-    private const string DefaultUrl = "http://localhost:5080";
-    private const string EndpointsKey = "Kestrel:Endpoints";
+    public const string EndpointsKey = "Kestrel:Endpoints";
 
     /// <summary>The console asks the API from within, where a certificate is for another name, and no other host is answered.</summary>
     private const string OwnUrl = "http://127.0.0.1:0";
 
     public static void AddListeners(this WebApplicationBuilder builder)
     {
-        var urls = Split(builder.Configuration[UrlsKey] is { Length: > 0 } configured ? configured : DefaultUrl);
+        var urls = GatewaySettings.Urls.Read(builder.Configuration);
         urls = urls.Any(OwnAddress.Suits) ? urls : [.. urls, OwnUrl];
-        var http2 = Split(builder.Configuration[Http2UrlsKey]);
+        var http2 = GatewaySettings.Http2Urls.Read(builder.Configuration);
         var connections = new BoundedConnections();
         var errors = new List<string>();
         var tls = Secrets.ReadTls(builder.Configuration, TlsKey, errors);
@@ -80,7 +79,15 @@ internal static class Listeners
     {
         var configuration = services.GetRequiredService<IConfiguration>();
         var kestrel = services.GetRequiredService<IOptions<KestrelServerOptions>>().Value;
-        kestrel.ConfigurationLoader?.Load();
+        try
+        {
+            kestrel.ConfigurationLoader?.Load();
+        }
+        catch (Exception error) when (error is InvalidOperationException or IOException or UnauthorizedAccessException or CryptographicException)
+        {
+            throw new StartupException($"Kestrel: {error.Message.ReplaceLineEndings(" ")}");
+        }
+
         if (!EndpointsOf(configuration).Any())
         {
             // Endpoints take the place of addresses, which are otherwise bound one after the other.
@@ -162,7 +169,8 @@ internal static class Listeners
         }
     }
 
-    private static IEnumerable<string> UrlsOf(IConfiguration configuration) => [.. Split(configuration[UrlsKey]), .. Split(configuration[Http2UrlsKey]), .. EndpointsOf(configuration)];
+    private static IEnumerable<string> UrlsOf(IConfiguration configuration) =>
+        [.. Split(configuration[UrlsKey]), .. GatewaySettings.Http2Urls.Read(configuration), .. EndpointsOf(configuration)];
 
     private static IEnumerable<string> EndpointsOf(IConfiguration configuration) => configuration.GetSection(EndpointsKey).GetChildren().SelectMany(endpoint => Split(endpoint["Url"]));
 

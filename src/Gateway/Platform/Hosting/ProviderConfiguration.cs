@@ -12,9 +12,9 @@ internal static class ProviderConfiguration
         Uri.TryCreate(configuration[$"{section}:Authority"], UriKind.Absolute, out var authority) ? authority : null;
 
     /// <summary>The roles of each group. Names of groups may have colons, and are compared without regard to case, as all settings are.</summary>
-    public static Dictionary<string, string[]> RolesOfGroups(IConfiguration configuration) => configuration.GetSection(Groups).AsEnumerable(makePathsRelative: true)
-        .Where(pair => !string.IsNullOrWhiteSpace(pair.Value))
-        .ToDictionary(pair => pair.Key, pair => pair.Value!.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries), StringComparer.OrdinalIgnoreCase);
+    public static Dictionary<string, string[]> RolesOfGroups(IConfiguration configuration) => GroupsIn(configuration, configuration.GetSection(Groups))
+        .Where(group => group.Roles.Length > 0)
+        .ToDictionary(group => group.Path[(Groups.Length + 1)..], group => group.Roles, StringComparer.OrdinalIgnoreCase);
 
     /// <param name="errors">Gets everything that is wrong, each with its key.</param>
     public static void Validate(IConfiguration configuration, List<string> errors)
@@ -53,4 +53,14 @@ internal static class ProviderConfiguration
             }
         }
     }
+
+    /// <summary>Children 0, 1, 2… are an array of roles. Any other child continues the name of a group, as in <c>team:42</c>.</summary>
+    private static IEnumerable<(string Path, string[] Roles)> GroupsIn(IConfiguration configuration, IConfigurationSection section) =>
+        section.GetChildren().SelectMany(group => IsArray(group)
+            ? [(group.Path, new ListSetting(group.Path, ',', "").Read(configuration))]
+            : GroupsIn(configuration, group)
+                .Prepend((group.Path, (group.Value ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))));
+
+    private static bool IsArray(IConfigurationSection section) => section.GetChildren().ToList() is [_, ..] items
+        && items.Index().All(each => each.Item.Key == each.Index.ToString(CultureInfo.InvariantCulture) && !each.Item.GetChildren().Any());
 }

@@ -68,7 +68,7 @@ internal sealed class RegionsConfiguration
             regions,
             regions,
             ReadCoordinator(regions, regions.FirstOrDefault("")),
-            Number(NodesPerRegion, 1, 1, ClusterOptions.MaxEmbeddedNodes),
+            Number(GatewaySettings.NodesPerRegion),
             null,
             NoPeers,
             null,
@@ -165,44 +165,18 @@ internal sealed class RegionsConfiguration
         return null;
     }
 
-    private RegionLimits ReadLimits()
-    {
-        var preset = new RegionLimits();
-        return new RegionLimits(
-            Number("Regions:ClockBudgetMs", preset.ClockBudgetMs, 100, 3_600_000),
-            Share(_configuration.KeyInUse("Regions:DeletionGuardShare"), preset.DeletionGuardShare),
-            Number(_configuration.KeyInUse("Regions:DeletionGuardMinimum"), preset.DeletionGuardMinimum, 1, 1_000_000),
-            Number("Regions:MaxOutbox", preset.MaxOutbox, 1_000, 10_000_000),
-            int.TryParse(Text("Gateway:MaxPayloadBytes"), out var payload) ? Math.Max(payload, preset.MaxDocumentBytes) : preset.MaxDocumentBytes);
-    }
+    private RegionLimits ReadLimits() => new(
+        Number(GatewaySettings.ClockBudgetMs),
+        GatewaySettings.DeletionGuardShare.Read(_configuration, _errors),
+        Number(GatewaySettings.DeletionGuardMinimum),
+        Number(GatewaySettings.MaxOutbox),
+        Math.Max(Number(GatewaySettings.MaxPayloadBytes), new RegionLimits().MaxDocumentBytes));
 
-    private int Number(string key, int otherwise, int min, int max)
-    {
-        if (!Has(key))
-        {
-            return otherwise;
-        }
+    private int Number(NumberSetting setting) => (int)setting.Read(_configuration, _errors);
 
-        var read = int.TryParse(Text(key), NumberStyles.None, CultureInfo.InvariantCulture, out var number);
-        Require(read && number >= min && number <= max, $"{key} must be a whole number from {min} to {max}, but is '{Text(key)}'.");
-        return number;
-    }
+    private bool Has(string key) => Text(key).Length > 0;
 
-    private double Share(string key, double otherwise)
-    {
-        if (!Has(key))
-        {
-            return otherwise;
-        }
-
-        var read = double.TryParse(Text(key), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var share);
-        Require(read && share is > 0 and <= 1, $"{key} must be a number above 0 and at most 1, but is '{Text(key)}'.");
-        return share;
-    }
-
-    private bool Has(string key) => !string.IsNullOrEmpty(_configuration[key]);
-
-    private string Text(string key) => _configuration[key] ?? "";
+    private string Text(string key) => GatewaySettings.TextOf(_configuration, key) ?? "";
 
     private static string[] Split(string text) => text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 

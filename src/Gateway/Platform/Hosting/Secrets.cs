@@ -17,9 +17,9 @@ internal static class Secrets
     public const string RegionTopic = "Regions:Topic";
     public const string Systems = "Systems";
 
-    private const string Redis = "ConnectionStrings:Redis";
+    public const string Redis = "ConnectionStrings:Redis";
 
-    public static readonly IReadOnlyList<string> Keys = ["Cluster:Secret", "Regions:Secret", "Replication:Token", Redis, Archive, AlertChannels, Log, RegionTopic, $"{ProviderConfiguration.Oidc}:ClientSecret"];
+    public static IEnumerable<string> Keys => GatewaySettings.All.Where(setting => setting.IsSecret).Select(setting => setting.Key);
 
     /// <summary>Puts what the files hold where it is looked for.</summary>
     /// <exception cref="StartupException">A file cannot be read, or there is a secret beside it; lists every error.</exception>
@@ -33,7 +33,7 @@ internal static class Secrets
                 continue;
             }
 
-            if (!string.IsNullOrEmpty(configuration[key]))
+            if (!string.IsNullOrEmpty(GatewaySettings.TextOf(configuration, key)))
             {
                 errors.Add($"{key} and {FileOf(key)} are two places for one secret: set one of them.");
                 continue;
@@ -63,7 +63,9 @@ internal static class Secrets
     {
         try
         {
-            return configuration[FileOf(key)] is { Length: > 0 } file ? ClusterSecret.FromFile(file) : configuration[key] is { Length: > 0 } text ? ClusterSecret.Of(text) : null;
+            return configuration[FileOf(key)] is { Length: > 0 } file ? ClusterSecret.FromFile(file)
+                : GatewaySettings.TextOf(configuration, key) is { Length: > 0 } text ? ClusterSecret.Of(text)
+                : null;
         }
         catch (FormatException error)
         {
@@ -118,7 +120,7 @@ internal static class Secrets
     public static string? Problem(string option, string value)
     {
         const string Shown = "would show the secret in the list of processes.";
-        var key = Keys.FirstOrDefault(key => option.Equals("--" + key, StringComparison.OrdinalIgnoreCase));
+        var key = Keys.FirstOrDefault(key => $"{option}:".StartsWith($"--{key}:", StringComparison.OrdinalIgnoreCase));
         if (key is null)
         {
             // Such as that of a certificate of the server's.

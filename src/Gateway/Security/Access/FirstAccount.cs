@@ -114,7 +114,7 @@ internal sealed partial class FirstAccount(AccessDirectory directory, ClusterCli
     /// </summary>
     private bool AwaitsOperator(ClusterState state) =>
         state.Formats.Refuse(Account) is { } refusal && (refusal.Version > 1 || state.Terms.Count > 1)
-        && configuration.GetValue<int?>("Cluster:Format").GetValueOrDefault() < refusal.Since;
+        && GatewaySettings.Format.Find(configuration).GetValueOrDefault() < refusal.Since;
 
     private void Write(string token, bool isPending)
     {

@@ -69,7 +69,7 @@ internal static partial class Providers
                     (cookie.SameSite, cookie.SecurePolicy) = (SameSiteMode.Lax, CookieSecurePolicy.SameAsRequest);
                 }
 
-                foreach (var scope in (configuration[$"{ProviderConfiguration.Oidc}:Scopes"] ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries))
+                foreach (var scope in GatewaySettings.OidcScopes.Read(configuration))
                 {
                     oidc.Scope.Add(scope);
                 }
@@ -143,9 +143,10 @@ internal static partial class Providers
     }
 
     private static string NameClaim(IConfiguration configuration, string section) =>
-        configuration[$"{section}:NameClaim"] is { Length: > 0 } claim ? claim : section == ProviderConfiguration.Oidc ? "preferred_username" : "sub";
+        (section == ProviderConfiguration.Oidc ? GatewaySettings.OidcNameClaim : GatewaySettings.JwtNameClaim).Read(configuration);
 
-    private static string GroupsClaim(IConfiguration configuration, string section) => configuration[$"{section}:GroupsClaim"] is { Length: > 0 } claim ? claim : "groups";
+    private static string GroupsClaim(IConfiguration configuration, string section) =>
+        (section == ProviderConfiguration.Oidc ? GatewaySettings.OidcGroupsClaim : GatewaySettings.JwtGroupsClaim).Read(configuration);
 
     [LoggerMessage(3244, LogLevel.Warning, "Somebody could not sign in with the provider of Auth:Oidc: {Problem}")]
     private static partial void NotAnswered(ILogger logger, string problem);

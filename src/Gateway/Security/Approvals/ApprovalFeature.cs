@@ -9,20 +9,17 @@ namespace Quorate.Gateway.Approvals;
 /// <summary>Which operations need more than one person.</summary>
 internal sealed class ApprovalRules(IConfiguration configuration, TimeProvider time)
 {
-    public const string OperationsKey = "Approvals:Operations";
-    public const string VotersKey = "Approvals:Voters";
-    public const string QuorumKey = "Approvals:Quorum";
-
     /// <summary>With these one could make a second person of oneself: they are held up as soon as anything is.</summary>
     private static readonly string[] MakePeople = ["putAccount", "putRole", "issueToken", "invite"];
 
     /// <summary>By their ids in the description of the API.</summary>
-    public IReadOnlySet<string> Operations { get; } = List(configuration, OperationsKey) is [_, ..] named ? named.Concat(MakePeople).ToHashSet(StringComparer.Ordinal) : [];
+    public IReadOnlySet<string> Operations { get; } =
+        GatewaySettings.ApprovalOperations.Read(configuration) is [_, ..] named ? named.Concat(MakePeople).ToHashSet(StringComparer.Ordinal) : [];
 
     /// <summary>Who may agree, as <see cref="Caller.Person"/> has them; empty: everybody else who may do it himself.</summary>
-    public IReadOnlyList<string> Voters { get; } = List(configuration, VotersKey);
+    public IReadOnlyList<string> Voters { get; } = GatewaySettings.ApprovalVoters.Read(configuration);
 
-    public int Quorum { get; } = configuration.GetValue(QuorumKey, 1);
+    public int Quorum { get; } = (int)GatewaySettings.ApprovalQuorum.Read(configuration);
 
     public static TimeSpan Patience { get; } = TimeSpan.FromMinutes(15);
 
@@ -30,9 +27,6 @@ internal sealed class ApprovalRules(IConfiguration configuration, TimeProvider t
     public static DateTimeOffset EndOf(Approval approval) => Times.Of(approval.CreatedAt) + Patience;
 
     public bool IsOver(Approval approval) => EndOf(approval) <= time.GetUtcNow();
-
-    private static string[] List(IConfiguration configuration, string key) =>
-        (configuration[key] ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 }
 
 internal static class ApprovalFeature
@@ -67,15 +61,18 @@ internal static class ApprovalFeature
         var known = ((IEndpointRouteBuilder)app).DataSources.SelectMany(source => source.Endpoints)
             .Where(CanBeHeld)
             .Select(endpoint => endpoint.Metadata.GetMetadata<IEndpointNameMetadata>()?.EndpointName).ToHashSet();
-        errors.AddRange(rules.Operations.Where(operation => !known.Contains(operation)).Select(operation => $"{ApprovalRules.OperationsKey} has '{operation}', which cannot be held up. These can: {string.Join(", ", known.Order(StringComparer.Ordinal))}."));
-        if (rules.Quorum < 1 || (rules.Voters.Count > 0 && rules.Voters.Count < rules.Quorum))
+        errors.AddRange(rules.Operations.Where(operation => !known.Contains(operation)).Select(operation =>
+            $"{GatewaySettings.ApprovalOperations.Key} has '{operation}', which cannot be held up. "
+            + $"These can: {string.Join(", ", known.Order(StringComparer.Ordinal))}."));
+        if (rules.Voters.Count > 0 && rules.Voters.Count < rules.Quorum)
         {
-            errors.Add($"{ApprovalRules.QuorumKey} must be from 1 to the number of {ApprovalRules.VotersKey}, but is {rules.Quorum}.");
+            errors.Add($"{GatewaySettings.ApprovalQuorum.Key} must be from 1 to the number of {GatewaySettings.ApprovalVoters.Key}, but is {rules.Quorum}.");
         }
 
         if (rules.Operations.Count > 0 && !GatewayConfiguration.AsksWhoItIs(app.Configuration))
         {
-            errors.Add($"{ApprovalRules.OperationsKey} needs callers that sign in: with {GatewayConfiguration.ModeKey}={GatewayConfiguration.None} nobody is somebody else.");
+            errors.Add($"{GatewaySettings.ApprovalOperations.Key} needs callers that sign in: "
+                + $"with {GatewayConfiguration.ModeKey}={GatewayConfiguration.None} nobody is somebody else.");
         }
 
         if (errors.Count > 0)

@@ -10,9 +10,6 @@ namespace Quorate.Gateway.Audit;
 /// <summary>Who did what. Where nobody signs in nothing is recorded, for it could not be said who it was.</summary>
 internal static class AuditFeature
 {
-    public const string MaxBytesKey = "Audit:MaxBytes";
-    public const long DefaultMaxBytes = 1L << 30;
-
     public static WebApplicationBuilder AddAudit(this WebApplicationBuilder builder)
     {
         builder.Services.AddRoutes(Map);

@@ -50,7 +50,7 @@ internal sealed partial class AuditRecorder : BackgroundService
     {
         (_results, _archive, _region, _time, _logger) = (results, archive, regions.First.Id, time, logger);
         var directory = Path.Combine(options.DataDirectory, "audit");
-        var maxBytes = configuration.GetValue(AuditFeature.MaxBytesKey, AuditFeature.DefaultMaxBytes);
+        var maxBytes = GatewaySettings.AuditMaxBytes.Read(configuration);
         Logs = [new(Path.Combine(directory, "acts"), maxBytes / 2), new(Path.Combine(directory, "writes"), maxBytes / 8 * 3), new(Path.Combine(directory, "refusals"), maxBytes / 8)];
         _last = Logs.Max(log => log.Last.Entry);
         _before = Array.ConvertAll(Logs, log => log.Last.Positions);

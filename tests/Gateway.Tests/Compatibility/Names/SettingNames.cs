@@ -3,6 +3,7 @@ using System.Net.Http.Json;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Replication;
 using Quorate.Gateway.Settings;
 using Quorate.Gateway.Tests.Compatibility.Names;
@@ -24,10 +25,17 @@ internal static class SettingNames
         string[] links = [$"--Regions:Listen=127.0.0.1:{FreePort.Next()}", $"--Regions:Peers=us={gateway.Http.BaseAddress}"];
         GatewayApplication.CreateBuilder([.. common, "--Regions:Self=eu", "--Regions:Coordinator=eu", .. links]);
         await FollowerProcess.Build([.. common, $"--Replication:Follow={gateway.Http.BaseAddress}", "--Replication:Follower=reader"]).DisposeAsync();
-        new ServiceCollection().AddQuorate(new ConfigurationBuilder().Add(new SettingRecorder()).Build());
+        var recorded = new ConfigurationBuilder().Add(new SettingRecorder()).Build();
+        new ServiceCollection().AddQuorate(recorded);
+
+        // Only a gateway behind a proxy makes this call.
+        GatewayConfiguration.Proxies(recorded, []);
 
         var keys = SettingRecorder.Keys.Keys.Where(key => key == "urls" || (key.Contains(':') && !Framework.Contains(key.Split(':')[0]))).ToList();
         keys.RemoveAll(key => key.Split(':') is ["Systems", not "*", ..] or ["Auth", "Groups", not "*", ..]);
+
+        // A single value is enumerated only to reject an array.
+        keys.RemoveAll(key => key.EndsWith(":*", StringComparison.Ordinal) && GatewaySettings.Find(key[..^2]) is TextSetting);
 
         // A key that is shown but was not read is either ignored by the gateway, or needs a configuration that is missing above.
         var shown = (await gateway.Http.GetFromJsonAsync<SettingsView>(Routes.Settings, ContractJson.Options))!.Items.Select(setting => setting.Key);
@@ -62,8 +70,9 @@ internal sealed class SettingRecorder : ConfigurationProvider, IConfigurationSou
 
     private static void Record(string key)
     {
-        // The settings page looks up every key that it shows, even one that has no effect.
-        if (!Keys.ContainsKey(key) && !Environment.StackTrace.Contains(nameof(SettingsFeature), StringComparison.Ordinal))
+        // These look up every declared or configured key, even one that has no effect.
+        string[] inspectors = [nameof(SettingsFeature), nameof(SettingsCheck), nameof(UnknownKeys)];
+        if (!Keys.ContainsKey(key) && !inspectors.Any(Environment.StackTrace.Contains))
         {
             Keys[key] = true;
         }

@@ -1,0 +1,26 @@
+using Microsoft.Extensions.Configuration.EnvironmentVariables;
+
+namespace Quorate.Gateway.Hosting;
+
+/// <summary>Where the value of a key comes from.</summary>
+/// <param name="Source">One of <see cref="SettingSources"/>.</param>
+/// <param name="Place">The file or the environment variable; null for other sources.</param>
+internal readonly record struct SettingOrigin(string Source, string? Place)
+{
+    /// <summary>The last source with a value for the key, or for an item of its array.</summary>
+    public static SettingOrigin Of(IConfiguration configuration, string key)
+    {
+        string[] keys = [key, .. configuration.GetSection(key).GetChildren().Select(item => item.Path)];
+        var found =
+            from provider in (configuration as IConfigurationRoot)?.Providers ?? []
+            from each in keys.Where(name => provider.TryGet(name, out var value) && !string.IsNullOrEmpty(value)).Take(1)
+            select provider switch
+            {
+                EnvironmentVariablesConfigurationProvider => new SettingOrigin(SettingSources.Environment, Secrets.VariableOf(each)),
+                FileConfigurationProvider { Source: var file } =>
+                    new(SettingSources.File, file.FileProvider?.GetFileInfo(file.Path!).PhysicalPath ?? file.Path),
+                _ => new(SettingSources.CommandLine, null),
+            };
+        return found.LastOrDefault(new SettingOrigin(SettingSources.Default, null));
+    }
+}

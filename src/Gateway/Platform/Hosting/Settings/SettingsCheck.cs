@@ -1,0 +1,65 @@
+namespace Quorate.Gateway.Hosting;
+
+/// <summary>Validates each setting by itself, before anything reads it. Rules that involve several settings are with the options that they build.</summary>
+internal static class SettingsCheck
+{
+    /// <summary>For a process whose whole configuration is ours: a gateway or a read replica.</summary>
+    /// <exception cref="StartupException">A value is invalid, or a security setting is misspelled; lists every error.</exception>
+    public static void Process(IConfiguration configuration)
+    {
+        List<string> errors = [.. UnknownKeys.Find(configuration).Where(key => key.StopsStart).Select(key => key.Message)];
+        Values(configuration, errors);
+        Framework(configuration, errors);
+        if (errors.Count > 0)
+        {
+            throw new StartupException(errors);
+        }
+    }
+
+    /// <param name="errors">Receives a line for each problem, beginning with the key.</param>
+    public static void Values(IConfiguration configuration, List<string> errors)
+    {
+        var files = Secrets.Keys.Select(Secrets.FileOf).Concat(DeprecatedSettings.RegionTlsFiles).Select(key => new TextSetting(key, null, ""));
+        foreach (var setting in GatewaySettings.All.Concat(files))
+        {
+            setting.Check(configuration, errors);
+        }
+
+        // An unset shell variable must not select the default directory.
+        if (GatewaySettings.DataDirectory.Text(configuration) is { } directory && (string.IsNullOrWhiteSpace(directory) || directory.Contains('\0')))
+        {
+            errors.Add($"{GatewaySettings.DataDirectory.Key} must not be empty.");
+        }
+    }
+
+    /// <summary>Values for which ASP.NET Core throws an exception that does not name the key.</summary>
+    private static void Framework(IConfiguration configuration, List<string> errors)
+    {
+        errors.AddRange(
+            from pair in configuration.GetSection("Logging").AsEnumerable()
+            where pair.Key.Contains(":LogLevel:", StringComparison.OrdinalIgnoreCase)
+            where !string.IsNullOrEmpty(pair.Value) && !Enum.TryParse<LogLevel>(pair.Value, ignoreCase: true, out _)
+            select $"{pair.Key} must be one of {string.Join(", ", Enum.GetNames<LogLevel>())}, but is '{pair.Value}'.");
+        errors.AddRange(
+            from endpoint in configuration.GetSection(Listeners.EndpointsKey).GetChildren()
+            where !IsBindingAddress(endpoint["Url"])
+            select $"{endpoint.Path}:Url must be http:// or https:// with a host and perhaps a port, but is '{endpoint["Url"]}'.");
+        errors.AddRange(
+            from setting in (ListSetting[])[GatewaySettings.Urls, GatewaySettings.Http2Urls]
+            from url in setting.Read(configuration, [])
+            where BindingAddress.Parse(url) is { Port: 0 } address && address.Host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
+            select $"{setting.Key} has '{url}', but port 0 needs an IP address such as 127.0.0.1.");
+    }
+
+    private static bool IsBindingAddress(string? url)
+    {
+        try
+        {
+            return BindingAddress.Parse(url ?? "") is { Port: <= ushort.MaxValue } address && address.Scheme.ToLowerInvariant() is "http" or "https";
+        }
+        catch (FormatException)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,92 @@
+using System.Diagnostics;
+using System.Text;
+using Microsoft.Extensions.Configuration;
+using Quorate.Gateway.Hosting;
+
+namespace Quorate.Gateway.Tests.Settings;
+
+public sealed class SettingsFileTests : IDisposable
+{
+    private const string Sample = "// Staging\r\n{\r\n  \"Environment\": { \"Name\": \"Zürich\", }, /* the badge */\r\n}\r\n\r\n";
+
+    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("quorate-settings-");
+
+    private string SettingsPath => Path.Combine(_directory.FullName, SettingsFile.Name);
+
+    public void Dispose() => _directory.Delete(recursive: true);
+
+    [Theory]
+    [InlineData("utf-8")]
+    [InlineData("utf-16")]
+    [InlineData("utf-16BE")]
+    public void File_WithAByteOrderMarkCommentsAndTrailingCommas_IsRead(string encoding)
+    {
+        File.WriteAllText(SettingsPath, Sample, Encoding.GetEncoding(encoding));
+
+        SettingsFile.Check(SettingsPath);
+
+        Assert.Equal("Zürich", GatewaySettings.EnvironmentName.Read(new ConfigurationBuilder().AddJsonFile(SettingsPath).Build()));
+    }
+
+    [Theory]
+    [InlineData("latin1", "Line 3 is not valid UTF-8.")]
+    [InlineData("utf-16", "Line 1 looks like UTF-16 without a byte order mark.")]
+    public void File_ThatCannotBeDecoded_NamesTheCause(string encoding, string expected)
+    {
+        File.WriteAllBytes(SettingsPath, Encoding.GetEncoding(encoding).GetBytes(Sample));
+
+        Assert.StartsWith($"{SettingsPath}: {expected}", Assert.Throws<StartupException>(() =>
+            SettingsFile.Check(SettingsPath)).Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("{\n \"ä\": 1 \"b\": 2\n}", "Line 2, column 9 is not valid JSON. A comma is missing")]
+    [InlineData("{\"a\": {\"b\": 1}\n", "The file ends before its closing }.")]
+    [InlineData("{'a': 1}", "Line 1, column 2 is not valid JSON. Use straight double quotes.")]
+    [InlineData("# note\n{}", "Begin a comment with //.")]
+    [InlineData("""{"a": "C:\data"}""", @"Write each \ in a string as \\.")]
+    [InlineData("""{"Cluster": {"DataDirectory": "C:\temp"}}""", "Cluster:DataDirectory contains a control character.")]
+    [InlineData("""{"Auth": {"Mode": "None", "mode": "Tokens"}}""", "Auth:mode is set twice.")]
+    [InlineData("""{"Auth": {"Mode": []}}""", "Auth:Mode must be a single value")]
+    [InlineData("""{"Auth": {"Groups": ["admin"]}}""", "Auth:Groups must be an object")]
+    [InlineData("[]", "must be a JSON object")]
+    [InlineData("\r\n", "The file is empty.")]
+    public void InvalidFile_GetsOneLineWithThePositionOrTheKey(string text, string expected)
+    {
+        File.WriteAllText(SettingsPath, text);
+
+        var line = Assert.Single(Assert.Throws<StartupException>(() => SettingsFile.Check(SettingsPath)).Message.Split('\n'));
+
+        Assert.Contains(expected, line, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [Trait("Category", "Slow")]
+    [InlineData("Quorate.Gateway.dll --Approvals:Quorum two", "{}", "Approvals:Quorum must be a whole number")]
+    [InlineData("Quorate.Gateway.dll --follow http://127.0.0.1:1 --follower f", """{"a":1 "b":2}""", "appsettings.json: Line 1, column 8")]
+    [InlineData("quorate.dll dev", """{"Approvals":{"Operation":["deleteQueue"]}}""", "Did you mean Approvals:Operations?")]
+    public async Task Program_WithABadSetting_PrintsOneLineAndExitsWith2(string command, string settings, string expected)
+    {
+        await File.WriteAllTextAsync(SettingsPath, settings);
+        var words = command.Split(' ');
+        using var process = Process.Start(
+            new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, words[0]), .. words[1..], "--urls", "http://127.0.0.1:0"])
+        {
+            WorkingDirectory = _directory.FullName,
+            RedirectStandardError = true,
+            Environment = { ["QUORATE_HOME"] = _directory.FullName },
+        })!;
+        try
+        {
+            var errors = await process.StandardError.ReadToEndAsync().WaitAsync(TimeSpan.FromMinutes(2));
+            await process.WaitForExitAsync();
+
+            Assert.Contains(expected, Assert.Single(errors.TrimEnd().Split('\n')), StringComparison.Ordinal);
+            Assert.Equal(2, process.ExitCode);
+        }
+        finally
+        {
+            process.Kill();
+        }
+    }
+}
