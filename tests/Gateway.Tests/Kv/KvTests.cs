@@ -142,6 +142,23 @@ public sealed class KvTests(ClusterFixture cluster)
     }
 
     [Fact]
+    public async Task Get_BetweenLogEntries_CountsTheTtlDown()
+    {
+        (await PutAsync("countdown", """{"value":1,"ttlMs":600000}""")).Ok();
+        var (index, left) = (-1L, 0L);
+
+        await Eventually.HoldsAsync(async () =>
+        {
+            var (earlierIndex, earlierLeft) = (index, left);
+            index = cluster.Cluster.Peek(state => state.AppliedIndex.Value);
+            left = (await GetAsync("countdown"))["expiresInMs"].GetInt64();
+            return left < earlierLeft && cluster.Cluster.Peek(state => state.AppliedIndex.Value) == earlierIndex;
+        });
+
+        (await DeleteAsync("countdown")).Ok();
+    }
+
+    [Fact]
     public async Task Put_WithTtl_Expires()
     {
         (await PutAsync("ttl", """{"value":1,"ttlMs":100}""")).Ok();

@@ -19,14 +19,14 @@ internal sealed class KeyResult(KvItem item, LeaseCalendar calendar, LeaseTime n
         response.Headers.ETag = ETag(item.Revision);
         using (var writer = new Utf8JsonWriter(response.BodyWriter))
         {
-            Write(writer);
+            Write(writer, context);
         }
 
         // Not flushed: head and body leave in one piece when the request ends.
         return Task.CompletedTask;
     }
 
-    private void Write(Utf8JsonWriter writer)
+    private void Write(Utf8JsonWriter writer, HttpContext context)
     {
         writer.WriteStartObject();
         writer.WriteString("key"u8, item.Key);
@@ -50,7 +50,9 @@ internal sealed class KeyResult(KvItem item, LeaseCalendar calendar, LeaseTime n
         writer.WriteBoolean("truncated"u8, false);
         if (item.ExpiresAt is { } end)
         {
-            writer.WriteNumber("expiresInMs"u8, Math.Max(0, end.Ms - now.Ms));
+            // On an idle cluster the time of the last entry is seconds old, and a client that writes the TTL back would extend it.
+            var nowMs = Math.Max(now.Ms, context.RequestServices.GetRequiredService<ClusterClient>().Lease.Ms);
+            writer.WriteNumber("expiresInMs"u8, Math.Max(0, end.Ms - nowMs));
         }
         else
         {
