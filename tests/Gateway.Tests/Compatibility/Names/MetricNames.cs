@@ -33,6 +33,11 @@ internal static class MetricNames
         List<string> Silent() => [.. own.Except(names.Select(name => name.Split(' ')[0]))];
     }
 
+    /// <summary>The instruments and tags of the .NET client.</summary>
+    public static IEnumerable<string> OfClient() => Regex
+        .Matches(File.ReadAllText(Path.Combine(NameList.Repository, "src/Client/Quorate.Client/QuorateTelemetry.cs")), @"""([a-z]+(?:\.[a-z_]+)+)""")
+        .Select(literal => literal.Groups[1].Value);
+
     private static IEnumerable<string> Names(Family family) => family.Samples
         .SelectMany(sample => Regex.Matches(sample.Labels, """(\w+)="(?:[^"\\]|\\.)*"(,|$)"""))
         .Select(label => $"{family.Name} label {label.Groups[1].Value}")

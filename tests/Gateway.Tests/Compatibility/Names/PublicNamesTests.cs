@@ -4,9 +4,10 @@ namespace Quorate.Gateway.Tests.Compatibility.Names;
 public sealed class PublicNamesTests(ObservedGateway gateway) : IClassFixture<ObservedGateway>
 {
     /// <summary>Changes only in the commit of a release, which moves the lines of unreleased.txt to released.txt.</summary>
-    private const string ReleasedChecksum = "7de44697912fcfed927ce9e4f9897cd76ef43b49914f3634f5eb93516bebe92a";
+    private const string ReleasedChecksum = "1d825474a817bc7db23bd886c6fd019406562386413ca3186d1da6f09eb4ec1f";
 
-    private static readonly string[] Kinds = ["setting", "flag", "variable", "exit", "metric", "hub", "topic", "python", "typescript", "testid"];
+    private static readonly string[] Kinds =
+        ["setting", "flag", "variable", "exit", "metric", "telemetry", "hub", "topic", "python", "typescript", "testid"];
 
     [Fact]
     public void ReleasedNames_AreNeverDeletedFromTheList()
@@ -31,6 +32,9 @@ public sealed class PublicNamesTests(ObservedGateway gateway) : IClassFixture<Ob
 
     [Fact]
     public async Task MetricsAndLabels() => NameList.AssertMatches("metric", await MetricNames.ReadAsync(gateway));
+
+    [Fact]
+    public void ClientTelemetry() => NameList.AssertMatches("telemetry", MetricNames.OfClient());
 
     [Fact]
     public void HubMethodsAndMessages() => NameList.AssertMatches("hub", new LiveFeedNames(gateway.Services).Hub());
