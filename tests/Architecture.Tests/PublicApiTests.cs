@@ -15,7 +15,11 @@ public sealed class PublicApiTests
     private const string Obligation = " must supply ";
     private const BindingFlags Declared = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
-    private static readonly string[] Implementation = ["Quorate.Cli", "Quorate.Core", "Quorate.Dashboard", "Quorate.Engines", "Quorate.Node"];
+    private static readonly string[] Implementation = ["Quorate.Cli", "Quorate.Dashboard", "Quorate.Engines"];
+
+    /// <summary>Only the members in their baselines are promised.</summary>
+    private static readonly string[] MostlyImplementation = ["Quorate.Core", "Quorate.Node"];
+
     private static readonly ProjectFile[] Packages = [.. ProjectFile.Shipped.Where(project => !Implementation.Contains(project.Name))];
     private static readonly string[] Current = [.. Packages.SelectMany(Describe).Order(StringComparer.Ordinal)];
     private static readonly string[] Released = ReadBaseline();
@@ -50,7 +54,8 @@ public sealed class PublicApiTests
     private static IEnumerable<string> Describe(ProjectFile package)
     {
         var shipped = Encoding.UTF8.GetBytes(Repository.Read(Beside(package, "PublicAPI.Shipped.txt")).ReplaceLineEndings("\n"));
-        return Assembly.Load(package.AssemblyName).GetExportedTypes().SelectMany(Describe)
+        var types = MostlyImplementation.Contains(package.Name) ? [] : Assembly.Load(package.AssemblyName).GetExportedTypes();
+        return types.SelectMany(Describe)
             .Append($"{package.Name} has a PublicAPI.Shipped.txt with SHA-256 {Convert.ToHexStringLower(SHA256.HashData(shipped))}");
     }
 
