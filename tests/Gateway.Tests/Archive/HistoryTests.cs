@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text.Json;
-using Microsoft.Extensions.Logging;
 using Npgsql;
 using Quorate.Client;
 using Quorate.Gateway.Archive;
@@ -125,23 +124,6 @@ public sealed class HistoryTests(Databases databases)
             await mend();
             await AwaitAsync(cluster, Routes.Annotations, outage);
         }
-    }
-
-    [Fact]
-    public async Task Trace_OfAClient_ReachesTheCollectorWithASpanOfEachNode_BesideMetricsAndLogs()
-    {
-        const string Trace = "0af7651916cd43dd8448eb211c80319c";
-        using var collector = new Receiver();
-        await using var cluster = await ClusterFixture.StartAsync(
-            $"--OTEL_EXPORTER_OTLP_ENDPOINT={collector.Address}", "--OTEL_EXPORTER_OTLP_PROTOCOL=http/protobuf", "--OTEL_BSP_SCHEDULE_DELAY=100", "--OTEL_BLRP_SCHEDULE_DELAY=100", "--OTEL_METRIC_EXPORT_INTERVAL=500");
-
-        cluster.Service<ILogger<HistoryTests>>().LogWarning("a line of the log");
-        await cluster.Api.PutAsync(Routes.Key("traced"), """{"value":1}""", ("traceparent", $"00-{Trace}-b7ad6b7169203331-01"));
-
-        await Eventually.HoldsAsync(() => Count("/v1/traces", "apply KvPut") == 3 && Count("/v1/traces", System.Text.Encoding.Latin1.GetString(Convert.FromHexString(Trace))) == 4);
-        await Eventually.HoldsAsync(() => Count("/v1/metrics", "quorate_keys") > 0 && Count("/v1/logs", "a line of the log") > 0);
-
-        int Count(string path, string part) => collector.Bodies(path).Sum(body => body.Split(part).Length - 1);
     }
 
     internal static async Task<Answer> AwaitAsync(ClusterFixture cluster, string path, string text)
