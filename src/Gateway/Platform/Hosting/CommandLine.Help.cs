@@ -17,7 +17,7 @@ public static partial class CommandLine
           --nodes VALUE                   Nodes in this process. It is 0 with Cluster:Members or Cluster:Log. 0 to 9. Default: 3
           --members VALUE                 External nodes, each as id=host:port. List (,).
           --format VALUE                  Finalizes an upgrade: the newest log format that the cluster may use. Raising the
-                                          format cannot be undone. 1 or more. Default: The previous version's format; the newest
+                                          format cannot be undone. 1 or more. Default: The format of the stored data; the newest
                                           on a log backend
           --followers VALUE               Up to 8 read replicas in this process. They are stored under followers in the data
                                           directory. List (,). Default: None; reader-1,reader-2 with the demo

@@ -81,7 +81,7 @@ internal static class GatewaySettings
     public static readonly NumberSetting Format = new(
         "Cluster:Format", Count, null, 1, int.MaxValue,
         "Finalizes an [upgrade](../operations/upgrade.md): the newest log format that the cluster may use. Raising the format cannot be undone.")
-    { Option = "--format", DefaultNote = "The previous version's format; the newest on a log backend" };
+    { Option = "--format", DefaultNote = "The format of the stored data; the newest on a log backend" };
 
     public static readonly NumberSetting QuotaBytes = new(
         "Cluster:QuotaBytes", Bytes, null, MiB, long.MaxValue, "[State quota](../operations/sizing.md#the-state-quota) of each embedded node.")
