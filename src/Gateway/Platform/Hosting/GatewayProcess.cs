@@ -51,10 +51,13 @@ internal static class GatewayProcess
         // The banner promises a page that works.
         var cluster = app.Services.GetRequiredService<ClusterClient>();
         var token = GatewayConfiguration.AsksWhoItIs(app.Configuration) ? app.Services.GetRequiredService<OwnToken>() : null;
-        for (var waited = TimeSpan.Zero; (cluster.Leader is null || token is { Value: null }) && waited < FirstLeaderWait; waited += TimeSpan.FromMilliseconds(20))
+        for (var waited = TimeSpan.Zero; IsStarting() && waited < FirstLeaderWait; waited += TimeSpan.FromMilliseconds(20))
         {
             await Task.Delay(TimeSpan.FromMilliseconds(20));
         }
+
+        // A new cluster has log format 1, and rejects newer commands, until its first leader has received a report from every member.
+        bool IsStarting() => cluster.Leader is null || token is { Value: null } || cluster.Peek(state => state.Formats.Version == 1);
     }
 
     /// <summary>The first request has every endpoint compiled, which takes a second: it need not be a caller's, and the nodes elect meanwhile.</summary>
