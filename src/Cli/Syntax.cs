@@ -9,7 +9,8 @@ internal static class Syntax
 {
     private const string RawArguments = "/proc/self/cmdline";
 
-    private static readonly Dictionary<string, double> UnitMs = new() { ["ms"] = 1, [""] = 1000, ["s"] = 1000, ["m"] = 60_000, ["h"] = 3_600_000, ["d"] = 86_400_000 };
+    private static readonly Dictionary<string, double> UnitMs =
+        new() { ["ms"] = 1, [""] = 1000, ["s"] = 1000, ["m"] = 60_000, ["h"] = 3_600_000, ["d"] = 86_400_000 };
 
     public static Command Runs(this Command command, Func<Call, Task> action)
     {

@@ -13,7 +13,8 @@ public sealed class PublicApiTests
 {
     private const string Baseline = "tests/Architecture.Tests/released-api.txt";
     private const string Obligation = " must supply ";
-    private const BindingFlags Declared = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
+    private const BindingFlags Declared =
+        BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
     private static readonly string[] Implementation = ["Quorate.Cli", "Quorate.Dashboard", "Quorate.Engines"];
 

@@ -73,7 +73,8 @@ public sealed class MatrixTests(PermissionCluster cluster)
         }
 
         var manual = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "docs/reference/permissions.md"));
-        var (found, file) = (manual[..(manual.LastIndexOf("---|\n", StringComparison.Ordinal) + "---|\n".Length)] + table, Path.Combine(AppContext.BaseDirectory, "permissions.found.md"));
+        var (found, file) = (manual[..(manual.LastIndexOf("---|\n", StringComparison.Ordinal) + "---|\n".Length)] + table,
+            Path.Combine(AppContext.BaseDirectory, "permissions.found.md"));
         await File.WriteAllTextAsync(file, found);
         Assert.True(manual == found, $"Who may do what has changed. If it is meant so, copy {file} to docs/reference/permissions.md.");
 

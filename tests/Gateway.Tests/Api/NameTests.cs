@@ -176,7 +176,8 @@ public sealed partial class NameTests(ClusterFixture cluster)
     [Fact]
     public async Task Entry_WithADotSegmentForAName_IsAppliedAndListed()
     {
-        Assert.IsType<CommandResult.KvWritten>(await cluster.Cluster.ExecuteAsync(new KvPut("..\0", null, null, "1"u8.ToArray()), WriteOptions.None, CancellationToken.None));
+        Assert.IsType<CommandResult.KvWritten>(await cluster.Cluster.ExecuteAsync(new KvPut("..\0", null, null, "1"u8.ToArray()), WriteOptions.None,
+            CancellationToken.None));
 
         var keys = (await cluster.Api.GetAsync($"{Routes.Kv}?prefix=..")).Ok()["items"].EnumerateArray();
         Assert.Contains("..\0", keys.Select(key => key.GetProperty("key").GetString()));

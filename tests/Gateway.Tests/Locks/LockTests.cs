@@ -120,7 +120,8 @@ public sealed class LockTests(ClusterFixture cluster)
         using var impatience = new CancellationTokenSource();
         var patient = cluster.Api.SendAsync(
             HttpMethod.Post, $"{Routes.Lock(_name)}/acquire", ApiClient.Json("""{"owner":"me","waitMs":600000}"""), [], impatience.Token);
-        await Eventually.HoldsAsync(() => cluster.Cluster.Peek(state => state.Locks.Get(_name)!.Waits is [var wait] && wait.Until > state.Lease.AddMs(300_000)));
+        await Eventually.HoldsAsync(() =>
+            cluster.Cluster.Peek(state => state.Locks.Get(_name)!.Waits is [var wait] && wait.Until > state.Lease.AddMs(300_000)));
 
         await impatience.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => patient);

@@ -128,7 +128,8 @@ public sealed class ClusterClientTests : IAsyncDisposable
     public async Task Execute_LargeWritesFillTheRoom_RenewalsAreStillTaken()
     {
         var link = new ScriptedLink("n1");
-        await using var client = new ClusterClient([link], new ClusterClientOptions { Timeout = 2 * Eventually.Deadline, MaxPendingBytes = 100_000, MaxPendingWrites = 8 });
+        await using var client = new ClusterClient([link],
+            new ClusterClientOptions { Timeout = 2 * Eventually.Deadline, MaxPendingBytes = 100_000, MaxPendingWrites = 8 });
         link.Lead(term: 1);
         link.Deliver(TermStart(index: 1, term: 1, "n1"));
         _ = Write(100_000);

@@ -31,7 +31,8 @@ internal static class ClusterEndpoints
     /// Lists the Raft terms that had a leader, newest first. Returns the terms that the cluster retains; with a time range, also the archived terms in that
     /// range.
     /// </summary>
-    private static async Task<PageAnswer<LeaderTerm>> ListLeaders(PageQuery page, RangeQuery range, Region region, RecordReader archive, CancellationToken cancel)
+    private static async Task<PageAnswer<LeaderTerm>> ListLeaders(
+        PageQuery page, RangeQuery range, Region region, RecordReader archive, CancellationToken cancel)
     {
         var kept = region.Cluster.Peek(state => state.Terms.All().ToList()).ConvertAll(term => LeadersTopic.Of(term, null));
         var older = range.IsGiven && !(kept.FirstOrDefault()?.From <= range.From)

@@ -98,7 +98,8 @@ internal sealed class HistoryRecorder(
         archive.Add(events.Select(item => RecordRow.Of(RecordKinds.Event, region.Id, Times.Of(item.At), RecordRow.KeyOf(item.Sequence), EventViews.Of(item))));
         if (_event > 0 && events is [var first, ..] && first.Sequence > expected)
         {
-            archive.Add(ArchiveIntake.Gap(region.Id, now, $"The events {expected} to {first.Sequence - 1} had left the cluster before {gateway.Value} saw them."));
+            archive.Add(ArchiveIntake.Gap(
+                region.Id, now, $"The events {expected} to {first.Sequence - 1} had left the cluster before {gateway.Value} saw them."));
         }
 
         (_term, _event) = (terms.LastOrDefault()?.Index ?? _term, events.LastOrDefault()?.Sequence ?? _event);

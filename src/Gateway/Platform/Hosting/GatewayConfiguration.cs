@@ -15,7 +15,7 @@ internal static class GatewayConfiguration
     /// <summary>Requests of one account in a second, <c>Auth:RequestsPerSecond</c>.</summary>
     public static int RequestsPerSecond(IConfiguration configuration) => (int)GatewaySettings.RequestsPerSecond.Read(configuration);
 
-    /// <summary>How often somebody at one address may fail to say who he is in a minute, <c>Auth:FailuresPerMinute</c>.</summary>
+    /// <summary>Failed sign-in attempts allowed per address and minute, <c>Auth:FailuresPerMinute</c>.</summary>
     public static int FailuresPerMinute(IConfiguration configuration) => (int)GatewaySettings.FailuresPerMinute.Read(configuration);
 
     /// <summary>Whether a proxy passes on what others ask: then even a listener on loopback serves them.</summary>

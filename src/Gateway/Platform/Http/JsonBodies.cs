@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Http.Metadata;
 namespace Quorate.Gateway.Http;
 
 /// <summary>
-/// What holds for every JSON body, whoever reads it: a byte order mark is skipped (RFC 8259 §8.1), and a member that is given twice is refused,
+/// Rules for every JSON body, regardless of its reader: a byte order mark is skipped (RFC 8259 §8.1), and a member that is given twice is refused,
 /// since one reader takes the first and another the last (§4). The body stays in the pipe's buffers for the endpoint.
 /// </summary>
 /// <param name="rejectsRepeats">False where only the endpoint's <see cref="IJsonBodyCheck"/> applies.</param>

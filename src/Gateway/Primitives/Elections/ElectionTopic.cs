@@ -19,7 +19,8 @@ internal sealed class ElectionTopic(ClusterClient cluster) : KeyedTopic<Election
         new ElectionsPayload(items, gone, total ?? state.Elections.Count);
 
     /// <summary>What operators are told.</summary>
-    public static Notice? Tell(StateEvent item) => item is not StateEvent.ElectionTermEnded { Term: var ended, Name: not IRecordWriter.Election } election ? null : new(
+    public static Notice? Tell(StateEvent item) =>
+        item is not StateEvent.ElectionTermEnded { Term: var ended, Name: not IRecordWriter.Election } election ? null : new(
         "system.election.decided",
         ended.Cause == TermEnd.Resigned ? Notice.Info : Notice.Warning,
         election.Name,

@@ -25,7 +25,8 @@ internal static class EventEndpoints
     /// <summary>
     /// Lists retained events, oldest first, for replay from any event id. With a time range, reads from the archive, which lags by a few seconds.
     /// </summary>
-    private static Query<Page<BusEventView>> ListEvents(PageQuery page, EventQuery query, RangeQuery range, RecordReader archive, Region region, HttpContext context)
+    private static Query<Page<BusEventView>> ListEvents(
+        PageQuery page, EventQuery query, RangeQuery range, RecordReader archive, Region region, HttpContext context)
     {
         var rights = context.Rights();
         return range.IsGiven

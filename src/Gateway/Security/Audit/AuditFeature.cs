@@ -52,9 +52,12 @@ internal static class AuditFeature
     /// Lists this gateway's audit log, newest first: every change with its log index, denied requests, sign-ins and full exports. Values are never recorded.
     /// With <c>from</c>, entries older than the gateway's audit files are read from the archive and have negative ids. Works without a quorum.
     /// </summary>
-    private static async Task<Ok<Page<AuditEntry>>> ListAudit(PageQuery page, AuditQuery query, RecordReader archive, RegionSet regions, IServiceProvider services, CancellationToken cancel)
+    private static async Task<Ok<Page<AuditEntry>>> ListAudit(
+        PageQuery page, AuditQuery query, RecordReader archive, RegionSet regions, IServiceProvider services, CancellationToken cancel)
     {
-        var own = RecordReader.IsCursor(page.Cursor) ? null : page.Cut([.. Find(services, query, page.AfterNumber ?? long.MaxValue).Take(page.Limit + 1)], entry => entry, entry => Cursor.Of(entry.Id));
+        var own = RecordReader.IsCursor(page.Cursor)
+            ? null
+            : page.Cut([.. Find(services, query, page.AfterNumber ?? long.MaxValue).Take(page.Limit + 1)], entry => entry, entry => Cursor.Of(entry.Id));
         if (own is not null && (own.NextCursor is not null || query is { From: null, To: null } || !archive.IsEnabled))
         {
             return TypedResults.Ok(own);

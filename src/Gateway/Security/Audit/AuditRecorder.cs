@@ -46,7 +46,9 @@ internal sealed partial class AuditRecorder : BackgroundService
     private List<Made> _forArchive = [];
     private bool _isBehind;
 
-    public AuditRecorder(RegionSet regions, ClusterOptions options, IConfiguration configuration, ResultViews results, IRecordWriter archive, TimeProvider time, ILogger<AuditRecorder> logger)
+    public AuditRecorder(
+        RegionSet regions, ClusterOptions options, IConfiguration configuration, ResultViews results, IRecordWriter archive,
+        TimeProvider time, ILogger<AuditRecorder> logger)
     {
         (_results, _archive, _region, _time, _logger) = (results, archive, regions.First.Id, time, logger);
         var directory = Path.Combine(options.DataDirectory, "audit");
@@ -139,7 +141,8 @@ internal sealed partial class AuditRecorder : BackgroundService
     private void Add(in Seen seen, Made made, ReadOnlySpan<byte> who = default)
     {
         var log = made.Authorizes || IsAct(made.Entry) ? Acts : IsRefusal(made.Entry) ? Refusals : Writes;
-        var isArchived = _archive.ArchivesAuditWrites || made.Authorizes || made.Entry is { Level: not AccessLevels.Write } or { Result: ErrorCodes.Forbidden or ErrorCodes.Unauthorized };
+        var isArchived = _archive.ArchivesAuditWrites || made.Authorizes
+            || made.Entry is { Level: not AccessLevels.Write } or { Result: ErrorCodes.Forbidden or ErrorCodes.Unauthorized };
         if (isArchived)
         {
             _forArchive.Add(made);

@@ -15,7 +15,8 @@ internal static class ApprovalFormat
         commands
             .Add(
                 221,
-                (ref reader) => new ApprovalOpen(reader.String(), reader.String(), reader.OwnedBytes(), reader.String(), ReadNames(ref reader), (int)reader.VarInt(), reader.VarInt()),
+                (ref reader) => new ApprovalOpen(
+                    reader.String(), reader.String(), reader.OwnedBytes(), reader.String(), ReadNames(ref reader), (int)reader.VarInt(), reader.VarInt()),
                 (writer, open) => writer
                     .String(open.Account).String(open.Subject).Bytes(open.Content.Span).String(open.Fingerprint).List(open.Voters, WriteName).VarInt(open.Quorum).VarInt(open.TtlMs),
                 since: Since)
@@ -24,7 +25,8 @@ internal static class ApprovalFormat
             .Add(
                 210,
                 (ref reader) => new ProposalOpen(
-                    reader.String(), reader.String(), reader.OwnedBytes(), reader.OwnedBytes(), ReadNames(ref reader), (int)reader.VarInt(), reader.VarInt(), reader.Bool()),
+                    reader.String(), reader.String(), reader.OwnedBytes(), reader.OwnedBytes(), ReadNames(ref reader), (int)reader.VarInt(), reader.VarInt(),
+                    reader.Bool()),
                 (writer, open) => writer
                     .String(open.Account).String(open.Subject).Bytes(open.Content.Span).Bytes(open.Change.Span).List(open.Voters, WriteName).VarInt(open.Quorum)
                     .VarInt(open.TtlMs).Bool(open.CommitsByItself),

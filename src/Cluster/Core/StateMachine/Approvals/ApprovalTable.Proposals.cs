@@ -23,7 +23,8 @@ public sealed partial class ApprovalTable
     public IEnumerable<Approval> Proposals(long after = 0) => _proposals.From(after + 1).Select(pair => pair.Value);
 
     internal Approval Open(ProposalOpen open, in ApplyContext context) => Change(
-        new Approval(NextId(context), open.Account, open.Subject, open.Content, Fingerprint: "", open.Voters, open.Quorum, [], context.Reason, context.Time, context.Lease.AddMs(open.TtlMs))
+        new Approval(NextId(context), open.Account, open.Subject, open.Content, Fingerprint: "", open.Voters, open.Quorum, [], context.Reason, context.Time,
+            context.Lease.AddMs(open.TtlMs))
         {
             Proposal = new Proposal(ProposalStatus.Pending, open.Change, open.CommitsByItself, [], Refusal: null),
         },

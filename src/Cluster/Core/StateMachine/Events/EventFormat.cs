@@ -10,7 +10,10 @@ internal static class EventFormat
     public static void Declare(TaggedFormat<Command> commands, TaggedFormat<CommandResult> results)
     {
         commands
-            .Add(110, (ref reader) => new EventPublish(reader.String(), reader.OwnedBytes()), (writer, publish) => writer.String(publish.Topic).Bytes(publish.Payload.Span))
+            .Add(
+                110,
+                (ref reader) => new EventPublish(reader.String(), reader.OwnedBytes()),
+                (writer, publish) => writer.String(publish.Topic).Bytes(publish.Payload.Span))
             .Add(
                 111,
                 (ref reader) => new EventRoute(reader.List(ReadRule), reader.OptionalInt64()),

@@ -31,7 +31,7 @@ public sealed record RateLimit(string Name, int Permits, long WindowMs)
     /// <summary>What a block may have beyond what callers wait for, so that permits which idle at one gateway are few.</summary>
     internal int MostAhead(int free) => Math.Min(free, Math.Min(Permits / Blocks, Math.Max(Permits / Slots, free / 2)));
 
-    /// <summary>When permits will have been used, if whoever holds them is alive and says so in time; rounded up as the use will be.</summary>
+    /// <summary>When permits will have been used, if their holder is alive and reports in time. Rounded up to a slot, as the use will be.</summary>
     internal LeaseTime UsedBy(LimitShare share) => share.Block == 0 ? share.At : Slot(share.At.AddMs(-GraceMs).MsRoundedUp);
 
     /// <summary>Rounds up: uses of the same part of the window are one, and count until the last of them is over.</summary>

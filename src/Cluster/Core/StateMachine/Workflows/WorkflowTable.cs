@@ -113,7 +113,8 @@ public sealed partial class WorkflowTable : StateTable
         }
 
         var run = new WorkflowRun(
-            workflow, id, NextNumber(context.Index), start.Input, context.Time, [.. workflow.Steps.Select(step => new StepState([], Proposal: ProposalOf(step)))],
+            workflow, id, NextNumber(context.Index), start.Input, context.Time,
+            [.. workflow.Steps.Select(step => new StepState([], Proposal: ProposalOf(step)))],
             Due: workflow.TimeoutMs is { } limit ? context.Lease.AddMs(limit) : null);
         return Accept(Change(run, context), context);
 
