@@ -1,6 +1,4 @@
-using System.Collections;
 using System.Globalization;
-using System.Resources;
 using System.Text.RegularExpressions;
 
 namespace Quorate.Dashboard.Resources;
@@ -9,17 +7,16 @@ namespace Quorate.Dashboard.Resources;
 /// Says in another language what the gateway tells operators in English. The keys of the resources are its sentences with holes for what varies; what fills a
 /// hole may be such a phrase itself. A sentence may go on with the reason that an operator gave.
 /// </summary>
-internal sealed partial class Sentences(ResourceManager words)
+internal sealed partial class Sentences(Dictionary<string, string> words)
 {
     private const string Group = "Said.";
 
     /// <summary>Whole sentences come before phrases, which would be found in them.</summary>
     private readonly Lazy<(Regex Form, string Words)[]> _known = new(() =>
-        [.. words.GetResourceSet(CultureInfo.InvariantCulture, createIfNotExists: true, tryParents: false)!.Cast<DictionaryEntry>()
-            .Select(entry => (Key: (string)entry.Key, Words: (string)entry.Value!))
+        [.. words
             .Where(entry => entry.Key.StartsWith(Group, StringComparison.Ordinal))
             .OrderByDescending(entry => entry.Key.EndsWith('.')).ThenByDescending(entry => entry.Key.Length)
-            .Select(entry => (FormOf(entry.Key[Group.Length..]), entry.Words))]);
+            .Select(entry => (FormOf(entry.Key[Group.Length..]), entry.Value))]);
 
     /// <returns>Null when nobody has translated it.</returns>
     public string? Translate(string text)

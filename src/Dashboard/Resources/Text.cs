@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Globalization;
 using System.Resources;
 
@@ -9,11 +10,11 @@ public sealed class Text
     public const string English = "en";
     public const string Chinese = "zh";
 
-    private static readonly ResourceManager EnglishWords = Words("Strings");
-    private static readonly ResourceManager ChineseWords = Words("Strings.zh");
+    private static readonly Dictionary<string, string> EnglishWords = Load(isChinese: false);
+    private static readonly Dictionary<string, string> ChineseWords = Load(isChinese: true);
     private static readonly Sentences ChineseSentences = new(ChineseWords);
 
-    private ResourceManager _words = EnglishWords;
+    private Dictionary<string, string> _words = EnglishWords;
 
     /// <summary><see cref="English"/> or <see cref="Chinese"/>; anything else becomes English.</summary>
     public string Language
@@ -23,7 +24,7 @@ public sealed class Text
     }
 
     /// <summary>The text of a key; a key that has none is shown itself, where a test and a reader will notice it.</summary>
-    public string this[string key] => _words.GetString(key, CultureInfo.InvariantCulture) ?? key;
+    public string this[string key] => _words.GetValueOrDefault(key) ?? key;
 
     /// <summary>Names among the arguments are written as <see cref="Format.Name"/> has them.</summary>
     public string this[string key, params object?[] arguments] =>
@@ -34,27 +35,27 @@ public sealed class Text
         this[number == 1 ? $"{key}.one" : $"{key}.other", [Format.Number(number), .. more]];
 
     /// <summary>The words for a value of the contract; one that a newer gateway invented is shown as it is.</summary>
-    public string Word(string group, string value) => _words.GetString($"{group}.{value}", CultureInfo.InvariantCulture) ?? value;
+    public string Word(string group, string value) => _words.GetValueOrDefault($"{group}.{value}") ?? value;
 
     /// <summary>Why somebody was not let in.</summary>
     /// <param name="problem">One of <see cref="SignInProblems"/>; null where it is none.</param>
-    public string? SignInProblem(string? problem) => _words.GetString($"SignIn.Wrong.{problem}", CultureInfo.InvariantCulture);
+    public string? SignInProblem(string? problem) => _words.GetValueOrDefault($"SignIn.Wrong.{problem}");
 
     /// <summary>Why the gateway refused: the words for its code, where there are any, around the detail that it gave.</summary>
     public string Refusal(string code, string detail) =>
-        $"{string.Format(CultureInfo.InvariantCulture, _words.GetString($"Refusal.{code}", CultureInfo.InvariantCulture) ?? "{0}", Said(detail))} ({code})";
+        $"{string.Format(CultureInfo.InvariantCulture, _words.GetValueOrDefault($"Refusal.{code}") ?? "{0}", Said(detail))} ({code})";
 
     /// <summary>The cause of a problem. In English the gateway says it, also of kinds that this console does not know.</summary>
-    public string Of(HealthProblem problem) => _words.GetString($"Problem.{problem.Kind}", CultureInfo.InvariantCulture) is { } words
+    public string Of(HealthProblem problem) => _words.GetValueOrDefault($"Problem.{problem.Kind}") is { } words
         ? string.Format(CultureInfo.InvariantCulture, words, Format.Name(problem.Subject ?? ""), Format.Number((long?)problem.Value), problem.Detail)
         : Format.Name(problem.Message);
 
     /// <summary>What to do about a problem, as <see cref="Of"/> says the cause.</summary>
     public string AdviceOn(HealthProblem problem) =>
-        string.Format(CultureInfo.InvariantCulture, _words.GetString($"Advice.{problem.Kind}", CultureInfo.InvariantCulture) ?? "{0}", problem.Advice);
+        string.Format(CultureInfo.InvariantCulture, _words.GetValueOrDefault($"Advice.{problem.Kind}") ?? "{0}", problem.Advice);
 
     /// <summary>What kind of thing happened, and to what; null in English, where the gateway says it with all details.</summary>
-    public string? What(EventView item) => _words.GetString($"Event.{item.Topic}", CultureInfo.InvariantCulture) is { } words
+    public string? What(EventView item) => _words.GetValueOrDefault($"Event.{item.Topic}") is { } words
         ? string.Format(CultureInfo.InvariantCulture, words, Format.Name(item.Subject ?? ""))
         : null;
 
@@ -65,9 +66,13 @@ public sealed class Text
     public string Said(string sentence) => Format.Name((Language == Chinese ? ChineseSentences.Translate(sentence) : null) ?? sentence);
 
     /// <summary>What stands at a chart when this happened; null: it explains nothing there.</summary>
-    public string? Mark(EventView item) => _words.GetString($"Mark.{item.Topic}", CultureInfo.InvariantCulture) is { } words
+    public string? Mark(EventView item) => _words.GetValueOrDefault($"Mark.{item.Topic}") is { } words
         ? string.Format(CultureInfo.InvariantCulture, words, Format.Name(item.Subject ?? ""))
         : null;
 
-    private static ResourceManager Words(string name) => new($"{typeof(Text).Namespace}.{name}", typeof(Text).Assembly);
+    /// <summary>Merges the resource files of one language. A key that two files define throws.</summary>
+    private static Dictionary<string, string> Load(bool isChinese) => typeof(Text).Assembly.GetManifestResourceNames()
+        .Where(name => name.EndsWith(".resources", StringComparison.Ordinal) && name.EndsWith(".zh.resources", StringComparison.Ordinal) == isChinese)
+        .SelectMany(name => new ResourceSet(typeof(Text).Assembly.GetManifestResourceStream(name)!).Cast<DictionaryEntry>())
+        .ToDictionary(entry => (string)entry.Key, entry => (string)entry.Value!);
 }

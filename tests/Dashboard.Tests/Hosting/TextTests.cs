@@ -8,8 +8,8 @@ namespace Quorate.Dashboard.Tests.Hosting;
 public partial class TextTests
 {
     internal static readonly string Source = FindSource();
-    private static readonly Dictionary<string, string> English = Read("Strings.resx");
-    private static readonly Dictionary<string, string> Chinese = Read("Strings.zh.resx");
+    private static readonly Dictionary<string, string> English = Read(isChinese: false);
+    private static readonly Dictionary<string, string> Chinese = Read(isChinese: true);
 
     [Fact]
     public void Languages_Keys_AreTheSame() => Assert.Equal(
@@ -119,8 +119,9 @@ public partial class TextTests
             .Where(path => path.EndsWith(".razor") || path.EndsWith(".cs"))
             .Select(File.ReadAllText);
 
-    private static Dictionary<string, string> Read(string file) =>
-        XDocument.Load(Path.Combine(Source, "Resources", file)).Root!.Elements("data")
+    private static Dictionary<string, string> Read(bool isChinese) =>
+        Directory.EnumerateFiles(Path.Combine(Source, "Resources"), "*.resx").Where(path => path.EndsWith(".zh.resx", StringComparison.Ordinal) == isChinese)
+            .SelectMany(path => XDocument.Load(path).Root!.Elements("data"))
             .ToDictionary(data => data.Attribute("name")!.Value, data => data.Element("value")!.Value);
 
     private static string FindSource()
