@@ -9,7 +9,7 @@ public static class CacheCharts
     public static IReadOnlyList<Sample> Line(IReadOnlyList<CacheSample> samples, Func<CacheSample, double> value) =>
         [.. samples.Select(sample => new Sample(sample.At, value(sample)))];
 
-    public static string Percent(double? value) => value is null ? Format.Unknown : $"{Format.Number(value)}{Format.Space}%";
+    public static string Percent(double? value) => Format.Percent(value / 100);
 
     private static double? HitRate(CacheSample sample)
     {

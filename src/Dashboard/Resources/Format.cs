@@ -3,7 +3,10 @@ using System.Text;
 
 namespace Quorate.Dashboard.Resources;
 
-/// <summary>Numbers and durations as the console writes them: narrow no-break spaces between thousands and before units, a dash for what is unknown.</summary>
+/// <summary>
+/// The console's number format, which English and Chinese share: <c>2,890.5</c>, a no-break space before a unit, and a dash for an unknown value.
+/// The durations here are in English. <see cref="Text"/> formats them in the user's language.
+/// </summary>
 public static class Format
 {
     public const string Unknown = "–";
@@ -17,7 +20,7 @@ public static class Format
 
     private static readonly NumberFormatInfo Numbers = new()
     {
-        NumberGroupSeparator = Space.ToString(),
+        NumberGroupSeparator = ",",
         NumberGroupSizes = [3],
         NumberDecimalSeparator = ".",
         NegativeSign = "−",
@@ -63,12 +66,11 @@ public static class Format
 
     public static string PerSecond(double? value) => WithUnit(Number(value), "/s");
 
-    public static string Milliseconds(double? value) => value switch
-    {
-        < 1 and > 0 => WithUnit(Number(value, 2), "ms"),
-        >= 10_000 => Duration(TimeSpan.FromMilliseconds(value.Value)),
-        _ => WithUnit(Number(value), "ms"),
-    };
+    /// <param name="share">1 is 100%.</param>
+    public static string Percent(double? share) => Number(share * 100) is var number and not Unknown ? $"{number}%" : Unknown;
+
+    /// <inheritdoc cref="TimeFormat.Milliseconds"/>
+    public static string Milliseconds(double? value) => TimeFormat.English.Milliseconds(value);
 
     /// <summary>Decimal units: 1 kB is 1000 bytes.</summary>
     public static string Bytes(long? bytes)
@@ -89,39 +91,15 @@ public static class Format
         return WithUnit(unit == 0 ? Number(count) : Number(size), ByteUnits[unit]);
     }
 
-    /// <summary>The two most significant parts, cut off and never rounded up: <c>3 m 12 s</c>. Below a second: <c>0 s</c>.</summary>
-    public static string Duration(TimeSpan? duration)
-    {
-        if (duration is not { } time)
-        {
-            return Unknown;
-        }
+    /// <inheritdoc cref="TimeFormat.Duration"/>
+    public static string Duration(TimeSpan? duration) => TimeFormat.English.Duration(duration);
 
-        time = time.Duration();
-        (int Value, string Unit)[] parts = [(time.Days, "d"), (time.Hours, "h"), (time.Minutes, "m"), (time.Seconds, "s")];
-        var first = Array.FindIndex(parts, part => part.Value != 0);
-        if (first < 0)
-        {
-            return $"0{Space}s";
-        }
+    /// <inheritdoc cref="TimeFormat.Seconds"/>
+    public static string Seconds(double? seconds) => TimeFormat.English.Seconds(seconds);
 
-        var shown = parts.Skip(first).Take(2).Where(part => part.Value != 0);
-        return string.Join(Space, shown.Select(part => $"{part.Value}{Space}{part.Unit}"));
-    }
-
-    /// <summary>Milliseconds below a second, one decimal below ten, then as <see cref="Duration"/>: lags are often shorter than a second.</summary>
-    public static string Seconds(double? seconds) => seconds switch
-    {
-        null or double.NaN => Unknown,
-        <= 0 => WithUnit("0", "s"),
-        < 1 => Milliseconds(seconds * 1000),
-        < 10 => WithUnit(Number(seconds), "s"),
-        var some => Duration(TimeSpan.FromSeconds(Math.Min(some.Value, TimeSpan.MaxValue.TotalSeconds / 2))),
-    };
+    internal static string WithUnit(string number, string unit) => number == Unknown ? number : $"{number}{Space}{unit}";
 
     private static bool IsHidden(Rune rune) => rune.Value is not (' ' or Space) && (rune == Rune.ReplacementChar || Rune.GetUnicodeCategory(rune)
         is UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator
         or UnicodeCategory.SpaceSeparator or UnicodeCategory.PrivateUse or UnicodeCategory.OtherNotAssigned);
-
-    private static string WithUnit(string number, string unit) => number == Unknown ? number : $"{number}{Space}{unit}";
 }

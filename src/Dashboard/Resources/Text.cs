@@ -23,6 +23,8 @@ public sealed class Text
         set => _words = value == Chinese ? ChineseWords : EnglishWords;
     }
 
+    private TimeFormat Times => Language == Chinese ? TimeFormat.Chinese : TimeFormat.English;
+
     /// <summary>The text of a key; a key that has none is shown itself, where a test and a reader will notice it.</summary>
     public string this[string key] => _words.GetValueOrDefault(key) ?? key;
 
@@ -33,6 +35,15 @@ public sealed class Text
     /// <summary>Picks <c>key.one</c> or <c>key.other</c>; the number is argument 0.</summary>
     public string Count(string key, long number, params object?[] more) =>
         this[number == 1 ? $"{key}.one" : $"{key}.other", [Format.Number(number), .. more]];
+
+    /// <inheritdoc cref="TimeFormat.Duration"/>
+    public string Duration(TimeSpan? duration) => Times.Duration(duration);
+
+    /// <inheritdoc cref="TimeFormat.Seconds"/>
+    public string Seconds(double? seconds) => Times.Seconds(seconds);
+
+    /// <inheritdoc cref="TimeFormat.Milliseconds"/>
+    public string Milliseconds(double? value) => Times.Milliseconds(value);
 
     /// <summary>The words for a value of the contract; one that a newer gateway invented is shown as it is.</summary>
     public string Word(string group, string value) => _words.GetValueOrDefault($"{group}.{value}") ?? value;

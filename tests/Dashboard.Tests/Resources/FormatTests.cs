@@ -18,15 +18,15 @@ public class FormatTests
     [Theory]
     [InlineData(0L, "0")]
     [InlineData(999L, "999")]
-    [InlineData(12480L, "12 480")]
-    [InlineData(-1234567L, "−1 234 567")]
+    [InlineData(12480L, "12,480")]
+    [InlineData(-1234567L, "−1,234,567")]
     [InlineData(null, "–")]
     public void Number_Whole_SeparatesThousands(long? value, string expected) =>
         Assert.Equal(Thin(expected), Format.Number(value));
 
     [Theory]
     [InlineData(8.66, "8.7")]
-    [InlineData(12480.4, "12 480")]
+    [InlineData(12480.4, "12,480")]
     [InlineData(3.0, "3")]
     [InlineData(double.NaN, "–")]
     [InlineData(double.PositiveInfinity, "–")]
@@ -37,7 +37,7 @@ public class FormatTests
     [InlineData(0.62, "0.62 ms")]
     [InlineData(8.7, "8.7 ms")]
     [InlineData(0.0, "0 ms")]
-    [InlineData(192_000.0, "3 m 12 s")]
+    [InlineData(192_000.0, "3 min 12 s")]
     [InlineData(null, "–")]
     public void Milliseconds_AnySize_CarryAUnit(double? value, string expected) =>
         Assert.Equal(Thin(expected), Format.Milliseconds(value));
@@ -54,12 +54,32 @@ public class FormatTests
     [Theory]
     [InlineData(0, "0 s")]
     [InlineData(59, "59 s")]
-    [InlineData(60, "1 m")]
-    [InlineData(192, "3 m 12 s")]
+    [InlineData(60, "1 min")]
+    [InlineData((19 * 60) + 37, "19 min")]
+    [InlineData(1200 * 86_400, "1,200 d")]
+    [InlineData(192, "3 min 12 s")]
     [InlineData(3600 + 59, "1 h")]
     [InlineData((26 * 3600) + 300, "1 d 2 h")]
-    public void Duration_Long_HasTwoParts(int seconds, string expected) =>
+    public void Duration_HasASecondPart_OnlyAfterASingleDigit(int seconds, string expected) =>
         Assert.Equal(Thin(expected), Format.Duration(TimeSpan.FromSeconds(seconds)));
+
+    [Theory]
+    [InlineData(Text.English, "19 min", "4.5 s", "8.7 ms")]
+    [InlineData(Text.Chinese, "19 分钟", "4.5 秒", "8.7 毫秒")]
+    public void Durations_UseTheUnitsOfTheLanguage(string language, string duration, string seconds, string milliseconds)
+    {
+        var text = new Text { Language = language };
+
+        Assert.Equal(
+            (Thin(duration), Thin(seconds), Thin(milliseconds)), (text.Duration(TimeSpan.FromSeconds(1177)), text.Seconds(4.5), text.Milliseconds(8.7)));
+    }
+
+    [Theory]
+    [InlineData(0.3, "30%")]
+    [InlineData(0.875, "87.5%")]
+    [InlineData(double.NaN, "–")]
+    [InlineData(null, "–")]
+    public void Percent_HasNoSpace(double? share, string expected) => Assert.Equal(expected, Format.Percent(share));
 
     [Fact]
     public void Id_Large_HasNoSeparators() => Assert.Equal("12480", Format.Id(12480));
