@@ -21,7 +21,7 @@ public sealed class CacheTests(SharedGateway shared, Chromium browser)
 
         await tab.TestId("cache-delete").ClickAsync();
         await tab.ConfirmAsync(reason: "price changed");
-        await Expect(tab.TestId("cache-panel")).ToContainTextAsync("No layer has this key");
+        await Expect(tab.TestId("cache-panel")).ToContainTextAsync("Key not found in any layer");
         Assert.Equal("cache_miss", (await Assert.ThrowsAsync<Quorate.Client.QuorateException>(() => _gateway.Client.GetCachedAsync("e2e:anvil"))).Code);
     }
 }

@@ -37,7 +37,7 @@ public sealed class ElectionsTests(SharedGateway shared, Chromium browser)
         await Expect(tab.TestId("election-candidate")).ToContainTextAsync("bob");
 
         await tab.TestId("election-resign").ClickAsync();
-        await Expect(tab.TestId("confirm-consequences")).ToContainTextAsync("bob leads next");
+        await Expect(tab.TestId("confirm-consequences")).ToContainTextAsync("bob becomes the leader");
         await tab.ConfirmAsync(type: "jobs/clean", reason: "alice hangs");
 
         await Expect(tab.TestId("election-leader")).ToContainTextAsync("bob");

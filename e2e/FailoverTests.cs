@@ -19,8 +19,8 @@ public sealed class FailoverTests(Chromium browser)
         await FrameAsync(1);
         await tab.TestId($"node-stop-{first}").ClickAsync();
         var consequences = tab.TestId("confirm-consequences");
-        await Expect(consequences).ToContainTextAsync("2 of 3 voters remain; writes go on; the next failure stops writes.");
-        await Expect(consequences).ToContainTextAsync($"{first} leads now.");
+        await Expect(consequences).ToContainTextAsync("2 of 3 voters remain; writes continue; the next failure stops writes.");
+        await Expect(consequences).ToContainTextAsync($"{first} is the leader.");
         await FrameAsync(2);
         await tab.ConfirmAsync(reason: "failover drill");
 
@@ -33,7 +33,7 @@ public sealed class FailoverTests(Chromium browser)
 
         await FrameAsync(3);
         await tab.TestId($"node-stop-{second}").ClickAsync();
-        await Expect(consequences).ToContainTextAsync("1 of 3 voters remain: no quorum. Every write is refused until a majority is back.");
+        await Expect(consequences).ToContainTextAsync("1 of 3 voters remain: no quorum. All writes are rejected until a majority is available.");
         await tab.TestId("confirm-cancel").ClickAsync();
         await Expect(tab.Dialog).ToHaveCountAsync(0);
 
@@ -81,5 +81,5 @@ public sealed class FailoverTests(Chromium browser)
     }
 
     private static Task ExpectWholeAsync(Tab tab) =>
-        Expect(tab.QuorumSentence).ToContainTextAsync("3 of 3 voters healthy, survives 1 failure");
+        Expect(tab.QuorumSentence).ToContainTextAsync("3 of 3 voters healthy, tolerates 1 failure");
 }

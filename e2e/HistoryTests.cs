@@ -24,7 +24,7 @@ public sealed class HistoryTests(ArchivingGateway shared, Chromium browser) : IC
         await tab.Rows("mark-row").Filter(new() { HasText = "checkout deployed" }).GetByRole(AriaRole.Link).ClickAsync();
 
         await Expect(tab.Rows("past-row")).ToContainTextAsync("worker-211");
-        await Expect(tab.TestId("past").GetByTestId("headline")).ToContainTextAsync("As it was at");
+        await Expect(tab.TestId("past").GetByTestId("headline")).ToContainTextAsync("Point-in-time view at");
         await AccessibilityTests.CheckAsync(tab, "moment");
         await tab.TestId("past-live").ClickAsync();
         await Expect(tab.TestId("empty-state")).ToBeVisibleAsync();

@@ -79,7 +79,7 @@ public sealed class KeyValueTests(SharedGateway shared, Chromium browser)
         await Expect(row).ToContainTextAsync("stew");
 
         await tab.TestId("kv-delete").ClickAsync();
-        await Expect(tab.TestId("confirm-consequences")).ToContainTextAsync("until somebody takes it back");
+        await Expect(tab.TestId("confirm-consequences")).ToContainTextAsync("You can undo the deletion");
         await tab.ConfirmAsync(reason: "out of season");
         await Expect(tab.TestId("kv-panel")).ToHaveCountAsync(0);
         await Expect(row).ToHaveCountAsync(0);
@@ -98,7 +98,7 @@ public sealed class KeyValueTests(SharedGateway shared, Chromium browser)
         await editor.FillAsync("11");
         await Expect(tab.TestId("kv-save")).ToBeEnabledAsync();
         await _gateway.PutAsync("conflict/price", 20);
-        await Expect(tab.TestId("kv-conflict")).ToContainTextAsync("Somebody else changed the key");
+        await Expect(tab.TestId("kv-conflict")).ToContainTextAsync("Another client changed the key");
         await Expect(tab.TestId("kv-theirs")).ToHaveTextAsync("20");
         await Expect(tab.TestId("kv-mine")).ToHaveTextAsync("11");
         await Expect(editor).ToHaveValueAsync("11");
@@ -111,7 +111,7 @@ public sealed class KeyValueTests(SharedGateway shared, Chromium browser)
         await _gateway.PutAsync("conflict/price", 30);
         await Expect(tab.TestId("kv-theirs")).ToHaveTextAsync("30");
         await tab.TestId("kv-save").ClickAsync();
-        await Expect(tab.TestId("kv-conflict")).ToContainTextAsync("Not saved: somebody else wrote first");
+        await Expect(tab.TestId("kv-conflict")).ToContainTextAsync("Not saved: another client changed the value first");
         Assert.Equal(30, (await _gateway.Client.GetKeyAsync("conflict/price")).Value!.Value.GetInt32());
 
         await tab.TestId("kv-keep-mine").ClickAsync();

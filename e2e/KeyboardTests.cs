@@ -19,7 +19,7 @@ public sealed class KeyboardTests(SharedGateway shared, Chromium browser)
         await tab.Page.Keyboard.PressAsync("Enter");
         await tab.ExpectUrlAsync("/topology");
         await Expect(palette).ToHaveCountAsync(0);
-        await Expect(tab.TestId("headline")).ToHaveTextAsync("All 3 nodes are healthy, and any one may stop");
+        await Expect(tab.TestId("headline")).ToHaveTextAsync("All 3 nodes are healthy; any one can be stopped safely");
 
         await tab.Page.Keyboard.PressAsync("Control+k");
         await Expect(tab.TestId("palette-input")).ToBeFocusedAsync();

@@ -48,7 +48,7 @@ public sealed class LockWaitsTests(SharedGateway shared, Chromium browser)
         const string Name = "waits/door";
         var old = await TakeAsync(Name, "slow");
         await using var tab = await browser.OpenAsync(_gateway, $"/locks?lock={Uri.EscapeDataString(Name)}");
-        await Expect(tab.TestId("lock-last-refused")).ToContainTextAsync("no stale token seen");
+        await Expect(tab.TestId("lock-last-refused")).ToContainTextAsync("no stale tokens");
 
         await _gateway.Client.ForceReleaseLockAsync(Name, "too slow");
         var next = await TakeAsync(Name, "next");

@@ -44,8 +44,8 @@ public sealed class LocksTests(SharedGateway shared, Chromium browser)
 
         await panel.GetByTestId("lock-force-release").ClickAsync();
         var consequences = tab.TestId("confirm-consequences");
-        await Expect(consequences).ToContainTextAsync($"alice loses the lock at once and is not told. Its token {grant.FencingToken} no longer counts");
-        await Expect(consequences).ToContainTextAsync("bob gets the lock next");
+        await Expect(consequences).ToContainTextAsync($"alice loses the lock immediately and is not notified. Its token {grant.FencingToken} becomes invalid");
+        await Expect(consequences).ToContainTextAsync("bob acquires the lock next");
         await Expect(tab.TestId("confirm-input")).ToBeFocusedAsync();
         await tab.TestId("confirm-reason").FillAsync("alice is on leave");
         await Expect(tab.Dialog.GetByTestId("command")).ToContainTextAsync("X-Reason: alice is on leave");

@@ -41,7 +41,7 @@ public sealed class QueuesTests(SharedGateway shared, Chromium browser)
         await _gateway.Client.NackAsync("parcels/lost", new NackRequest([.. taken.Messages.Select(message => message.Receipt)]));
 
         await using var tab = await browser.OpenAsync(_gateway, "/queues/detail?queue=parcels/lost");
-        await Expect(tab.TestId("queue-dead-notice")).ToContainTextAsync("3 messages used up their deliveries (1)");
+        await Expect(tab.TestId("queue-dead-notice")).ToContainTextAsync("3 messages reached the delivery limit (1)");
         await tab.TestId("queue-dead-notice").GetByRole(AriaRole.Link).ClickAsync();
         var first = tab.TestId("queue-message").First;
         await first.ClickAsync();

@@ -22,7 +22,7 @@ public sealed class RegionsTests(Chromium browser)
         await using var tab = await browser.OpenAsync(gateway, "/replication?view=regions");
         await tab.MarkAsync();
         await tab.TestId("link-cut-eu-us").ClickAsync();
-        await Expect(tab.TestId("confirm-consequences")).ToContainTextAsync("stop in both directions");
+        await Expect(tab.TestId("confirm-consequences")).ToContainTextAsync("stops in both directions");
         await tab.ConfirmAsync(reason: "drill");
         await Expect(tab.TestId("region-link-eu-us")).ToHaveAttributeAsync("data-state", "cut");
 

@@ -21,7 +21,7 @@ public sealed class ReplicationTests(Chromium browser)
 
         await Expect(tab.TestId("sync-last")).ToContainTextAsync("31");
         await tab.TestId("sync-trigger").ClickAsync();
-        await Expect(tab.TestId("sync-answer")).ToContainTextAsync("2 of 2 followers have everything up to change 31");
+        await Expect(tab.TestId("sync-answer")).ToContainTextAsync("2 of 2 read replicas are in sync up to change 31");
         await Expect(tab.TestId("follower-chart")).ToHaveCountAsync(2);
         await tab.ExpectNotReloadedAsync();
     }

@@ -32,7 +32,7 @@ public sealed class RestartTests(RestartableGateway shared, Chromium browser) : 
 
         await _gateway.KillAsync();
         await Expect(tab.TestId("reconnect-modal")).ToBeVisibleAsync();
-        await Expect(tab.TestId("reconnect-modal")).ToContainTextAsync("out of date");
+        await Expect(tab.TestId("reconnect-modal")).ToContainTextAsync("stale");
         await Expect(tab.Page.Locator("main")).ToHaveCSSAsync("filter", "grayscale(1)");
 
         await _gateway.RestartAsync();

@@ -27,7 +27,7 @@ public sealed class ScaleTests(Chromium browser, ITestOutputHelper output)
         await using var tab = await browser.OpenAsync(gateway, "/");
 
         await OpenAsync(tab, "/locks", "lock-row");
-        await Expect(tab.TestId("row-count")).ToContainTextAsync("5\u202f000 rows");
+        await Expect(tab.TestId("row-count")).ToContainTextAsync("5,000 rows");
         await tab.TestId("table-filter").FillAsync("lock/4711");
         await Expect(tab.TestId("lock-row")).ToHaveCountAsync(1);
         await tab.TestId("lock-row").ClickAsync();
@@ -36,10 +36,10 @@ public sealed class ScaleTests(Chromium browser, ITestOutputHelper output)
         await OpenAsync(tab, "/queues", "queue-row");
         await Expect(tab.TestId("queue-row").First).ToHaveAttributeAsync("data-key", FullQueue);
         await OpenAsync(tab, $"/queues/detail?queue={FullQueue}", "queue-message");
-        await Expect(tab.TestId("queue-figures")).ToContainTextAsync("200\u202f000");
+        await Expect(tab.TestId("queue-figures")).ToContainTextAsync("200,000");
 
         await OpenAsync(tab, "/kv", "kv-row");
-        await Expect(tab.TestId("row-count")).ToContainTextAsync("20\u202f000");
+        await Expect(tab.TestId("row-count")).ToContainTextAsync("20,000");
         await ScrollToTheEndAsync(tab, "key/01");
         await OpenAsync(tab, "/kv?prefix=key/&sort=-key&filter=KEY", "kv-row");
         Assert.Equal(Enumerable.Range(0, Keys).Reverse().Select(i => $"key/{i:D5}"), (await ExportAsync(tab)).Skip(1).Select(line => line.Split(',')[0]));
@@ -49,7 +49,7 @@ public sealed class ScaleTests(Chromium browser, ITestOutputHelper output)
         await Expect(tab.TestId("kv-row")).ToHaveCountAsync(1);
 
         await OpenAsync(tab, "/", "overview-region");
-        await Expect(tab.TestId("messages-chart").Locator("summary b")).ToHaveTextAsync("200\u202f000");
+        await Expect(tab.TestId("messages-chart").Locator("summary b")).ToHaveTextAsync("200,000");
         if (Environment.GetEnvironmentVariable("QUORATE_MEASURE") == "true")
         {
             await MeasureAsync(gateway, tab);

@@ -57,7 +57,7 @@ public sealed class SystemsTests(Chromium browser)
         await Expect(tab.TestId("confirm-submit")).ToBeDisabledAsync();
         await tab.ShootAsync("systems-reset-light");
         await tab.ConfirmAsync(reason: "skip what cannot be read");
-        await Expect(tab.TestId("headline")).ToHaveTextAsync("No group or replica is stuck");
+        await Expect(tab.TestId("headline")).ToHaveTextAsync("No group or replica is stalled");
 
         await tab.GoAsync("/locks");
         var held = tab.Row("system-locks-row", "cache-redis/lock:invoice-7");
@@ -78,14 +78,14 @@ public sealed class SystemsTests(Chromium browser)
         await using var etcd = await LocalEtcd.StartAsync(3);
         await using var gateway = await Gateway.StartAsync("--Cluster:Log", $"etcd://{etcd.Hosts}");
         await using var tab = await browser.OpenAsync(gateway, "/blobs");
-        await Expect(tab.TestId("headline")).ToContainTextAsync("own nodes");
+        await Expect(tab.TestId("headline")).ToContainTextAsync("Quorate nodes");
 
         await tab.GoAsync("/topology");
         await Expect(tab.TestId("engine")).ToContainTextAsync("3 in sync, 2 needed");
         await Expect(tab.Rows("gateway-row")).ToHaveCountAsync(1);
         await tab.ShootAsync("systems-engine-light");
         Array.ForEach(etcd.Members[1..], member => member.Kill());
-        await Expect(tab.TestId("engine")).ToContainTextAsync("Writes wait for etcd://");
+        await Expect(tab.TestId("engine")).ToContainTextAsync("Writes are waiting for etcd://");
     }
 
     private async Task LookAtEachPageAsync(Gateway gateway)

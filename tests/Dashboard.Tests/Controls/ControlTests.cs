@@ -35,7 +35,7 @@ public class ControlTests : ConsoleContext
     {
         var time = Render<RelativeTime>(p => p.Add(c => c.At, Examples.Now.AddSeconds(-192))).Find("time");
 
-        Assert.Equal("3\u202fm\u202f12\u202fs ago", time.TextContent);
+        Assert.Equal("3\u202fmin\u202f12\u202fs ago", time.TextContent);
         Assert.Equal("2026-03-01 14:00:08.000 +00:00", time.GetAttribute("title"));
     }
 

@@ -18,7 +18,7 @@ public class LayoutTests : ConsoleContext
         ShowCluster(Examples.Cluster());
 
         Eventually(layout, () => Assert.Equal("true", Find(layout, "frame").GetAttribute("data-ready")));
-        Eventually(layout, () => Assert.Contains("3 of 3 voters healthy, survives 1 failure, leader n2", Find(layout, "quorum-sentence").TextContent));
+        Eventually(layout, () => Assert.Contains("3 of 3 voters healthy, tolerates 1 failure, leader n2", Find(layout, "quorum-sentence").TextContent));
         Assert.Equal("polite", Find(layout, "quorum-sentence").GetAttribute("aria-live"));
         Assert.Contains("demo", Find(layout, "environment-badge").TextContent);
         Eventually(layout, () => Assert.Equal("connected", Find(layout, "live-indicator").GetAttribute("data-state")));
@@ -100,7 +100,7 @@ public class LayoutTests : ConsoleContext
         Feed.Snapshot(Topics.Lag, RegionExamples.Lag(RegionExamples.Regions(
             [RegionExamples.Region("eu"), RegionExamples.Region("us") with { Quorum = new RegionQuorumView("n1", 3, 3, 2, 5, 1) }, RegionExamples.Region("ap") with { Quorum = new RegionQuorumView(null, 3, 3, 1, 0, null) }])));
 
-        Eventually(layout, () => Assert.Equal("No quorum in ap: writes are refused there, the next failure stops them in us", Find(layout, "quorum-sentence").TextContent.Trim()));
+        Eventually(layout, () => Assert.Equal("No quorum in ap: writes are rejected there, the next failure stops writes in us", Find(layout, "quorum-sentence").TextContent.Trim()));
         Assert.Equal("critical", Find(layout, "quorum-sentence").GetAttribute("data-severity"));
     }
 
@@ -167,11 +167,11 @@ public class LayoutTests : ConsoleContext
         Assert.Empty(All(layout, "quota-banner"));
 
         ShowCluster(Examples.Cluster() with { State = new StateRoom(85_000_000, 100_000_000, RoomLevels.Near, []) });
-        Eventually(layout, () => Assert.Contains("nearly full: its state has 85\u202fMB of 100\u202fMB", Find(layout, "quota-banner").TextContent));
+        Eventually(layout, () => Assert.Contains("nearly full: 85\u202fMB of 100\u202fMB used", Find(layout, "quota-banner").TextContent));
 
         ShowCluster(Examples.Cluster() with { State = new StateRoom(99_000_000, 100_000_000, RoomLevels.Full, []) });
         Eventually(layout, () => Assert.Equal("full", Find(layout, "quota-banner").GetAttribute("data-level")));
-        Assert.Contains("Delete what is not needed", Find(layout, "quota-banner").TextContent);
+        Assert.Contains("Delete unneeded data", Find(layout, "quota-banner").TextContent);
 
         ShowCluster(Examples.Cluster() with { State = new StateRoom(50_000_000, 100_000_000, RoomLevels.Room, []) });
         Eventually(layout, () => Assert.Empty(All(layout, "quota-banner")));

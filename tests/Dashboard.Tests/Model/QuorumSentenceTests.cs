@@ -15,7 +15,7 @@ public class QuorumSentenceTests
     {
         var result = QuorumSentence.Of(Examples.Cluster(), _text, _clock);
 
-        Assert.Equal("3 of 3 voters healthy, survives 1 failure, leader n2 since 14:00, term 7", result.Sentence);
+        Assert.Equal("3 of 3 voters healthy, tolerates 1 failure, leader n2 since 14:00, term 7", result.Sentence);
         Assert.Equal(Severity.Healthy, result.Severity);
     }
 
@@ -33,7 +33,7 @@ public class QuorumSentenceTests
     {
         var result = QuorumSentence.Of(LeftAlone(), _text, _clock);
 
-        Assert.Equal("No quorum: writes are refused, 1 of 3 voters run and reach each other, 1 more voter needed, term 7", result.Sentence);
+        Assert.Equal("No quorum: writes are rejected, 1 of 3 voters are running and connected, 1 more voter needed, term 7", result.Sentence);
         Assert.Equal(Severity.Critical, result.Severity);
     }
 
@@ -47,7 +47,7 @@ public class QuorumSentenceTests
         var cluster = Examples.Cluster(quorum: false);
         var apart = cluster with { Links = [.. cluster.Links.Select(link => link with { State = LinkStates.Cut })] };
 
-        Assert.Contains("1 of 3 voters run and reach each other, 1 more voter needed", QuorumSentence.Of(apart, _text, _clock).Sentence);
+        Assert.Contains("1 of 3 voters are running and connected, 1 more voter needed", QuorumSentence.Of(apart, _text, _clock).Sentence);
     }
 
     [Fact]

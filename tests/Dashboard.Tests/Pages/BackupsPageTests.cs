@@ -12,7 +12,7 @@ public class BackupsPageTests : ConsoleContext
         ShowCluster(Examples.Cluster() with { State = new StateRoom(12_000_000, null, RoomLevels.Room, []) });
         Feed.Snapshot(Topics.Blobs, new BlobStatus(Examples.Now, 3, 9_000_000, [], []));
 
-        Eventually(page, () => Assert.Equal("A backup taken now has 12\u202fMB of state and 3 blobs of 9\u202fMB", Find(page, "backup-title").TextContent));
+        Eventually(page, () => Assert.Equal("A backup taken now contains 12\u202fMB of state and 3 blobs (9\u202fMB)", Find(page, "backup-title").TextContent));
         Assert.Equal("http://localhost/api/v1/cluster/backup", Find(page, "backup-download").GetAttribute("href"));
         Assert.Equal("http://localhost/api/v1/cluster/backup?blobs=true", Find(page, "backup-download-blobs").GetAttribute("href"));
         Assert.All(["backup-download", "backup-download-blobs"], id => Assert.True(Find(page, id).HasAttribute("download")));

@@ -42,7 +42,7 @@ public class BarriersPageTests : ConsoleContext
         Gateway.Answer(method, path, new BreakBarrierResponse("start", 2));
         var page = Open<BarriersPage>("/barriers");
         Press(page, button);
-        Assert.Contains("2 parties that wait", Find(page, "confirm-consequences").TextContent, StringComparison.Ordinal);
+        Assert.Contains("2 waiting parties", Find(page, "confirm-consequences").TextContent, StringComparison.Ordinal);
 
         Type(page, "confirm-input", "start");
         Type(page, "confirm-reason", "a worker hangs");

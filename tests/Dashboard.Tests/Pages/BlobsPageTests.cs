@@ -53,7 +53,7 @@ public class BlobsPageTests : ConsoleContext
 
         Eventually(page, () => Assert.Contains("3", Find(page, "blobs-corrupt").TextContent));
         Assert.Contains("7", Find(page, "blobs-missing").TextContent);
-        Assert.Equal(["complete", "catching up", "not reachable"], All(page, "blob-node").Select(row => Line(row).QuerySelector(".chip")!.TextContent.Trim()));
+        Assert.Equal(["complete", "catching up", "unreachable"], All(page, "blob-node").Select(row => Line(row).QuerySelector(".chip")!.TextContent.Trim()));
     }
 
     [Fact]
@@ -92,7 +92,7 @@ public class BlobsPageTests : ConsoleContext
         var page = Show(Status(arrival) with { Arriving = 1, FetchedFromRegions = 17, CorruptFromRegions = 2 });
 
         Assert.Contains("from us", Find(page, "blob-transfer").TextContent);
-        Assert.Contains("waiting for a region", Find(page, "blob-transfer").TextContent);
+        Assert.Contains("waiting for a source region", Find(page, "blob-transfer").TextContent);
         Assert.Empty(All(page, "blob-abort"));
         Eventually(page, () => Assert.Contains("17", Find(page, "blobs-arriving").TextContent));
     }

@@ -27,7 +27,7 @@ public class CachePageTests : ConsoleContext
         Assert.Equal("down", strip.GetAttribute("data-state"));
         Assert.Equal("alert", strip.GetAttribute("role"));
         Assert.Contains("no answer within 100 ms", strip.TextContent);
-        Assert.Contains("nothing old is ever served", strip.TextContent);
+        Assert.Contains("stale values are never served", strip.TextContent);
     }
 
     [Fact]
@@ -59,7 +59,7 @@ public class CachePageTests : ConsoleContext
         Gateway.Refuse("GET", Routes.CacheKey("nothing"), FakeGateway.Problem(404, ErrorCodes.CacheMiss));
         var page = Show("/cache?key=nothing", Examples.Cache());
 
-        Assert.Contains("No layer has this key", Find(page, "empty-state").TextContent);
+        Assert.Contains("Key not found in any layer", Find(page, "empty-state").TextContent);
         Assert.True(Find(page, "cache-delete").HasAttribute("disabled"));
     }
 

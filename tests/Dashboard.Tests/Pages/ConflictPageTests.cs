@@ -25,7 +25,7 @@ public class ConflictPageTests : ConsoleContext
     {
         var page = Show(RegionExamples.Conflict(settlements: RegionExamples.Settlement()));
 
-        Assert.Contains("eu, us wrote alice without having seen each other", Find(page, "conflict-story").TextContent);
+        Assert.Contains("eu, us wrote alice concurrently", Find(page, "conflict-story").TextContent);
         Assert.Equal("/documents?collection=customers&key=alice", Find(page, "conflict-document").GetAttribute("href"));
         Assert.Contains("asked alice", Find(page, "conflict-settlement").TextContent);
         Assert.Equal(["ancestor", "version", "version", "resolved"], All(page, "causal-node").Select(node => node.GetAttribute("data-kind")));
@@ -117,7 +117,7 @@ public class ConflictPageTests : ConsoleContext
         Assert.Contains("Boston", Find(page, "resolve-preview").TextContent);
         Confirm(page);
 
-        Eventually(page, () => Assert.Contains("Taken back", Find(page, "conflict-done").TextContent));
+        Eventually(page, () => Assert.Contains("Undone", Find(page, "conflict-done").TextContent));
     }
 
     [Fact]
@@ -131,7 +131,7 @@ public class ConflictPageTests : ConsoleContext
 
         Assert.NotNull(Find(page, "conflict-same"));
         Press(page, "conflict-take-us");
-        Assert.Contains("alice is gone", Find(page, "resolve-preview").TextContent);
+        Assert.Contains("alice is deleted", Find(page, "resolve-preview").TextContent);
     }
 
     [Fact]
@@ -140,7 +140,7 @@ public class ConflictPageTests : ConsoleContext
         Gateway.Refuse("GET", "/api/v1/conflicts/no", FakeGateway.Problem(404, "conflict_not_found"));
         var page = Open<ConflictPage>("/conflicts/detail?conflict=no");
 
-        Eventually(page, () => Assert.Contains("no such conflict", Find(page, "empty-state").TextContent));
+        Eventually(page, () => Assert.Contains("Conflict not found", Find(page, "empty-state").TextContent));
     }
 
     private IRenderedComponent<ConflictPage> Show(ConflictView conflict)

@@ -19,7 +19,7 @@ public class ConflictsPageTests : ConsoleContext
     {
         Gateway.Answer("GET", "/api/v1/conflicts?limit=100", new Page<ConflictView>([], null));
         var page = Show("/conflicts");
-        Eventually(page, () => Assert.Contains("Every version", Find(page, "empty-state").TextContent, StringComparison.OrdinalIgnoreCase));
+        Eventually(page, () => Assert.Contains("concurrently", Find(page, "empty-state").TextContent, StringComparison.OrdinalIgnoreCase));
 
         Gateway.Answer("GET", "/api/v1/conflicts?limit=100", new Page<ConflictView>([RegionExamples.Conflict()], null));
         Feed.Snapshot(Topics.Conflicts, new ConflictsPayload([RegionExamples.Conflict()], 1));
@@ -94,7 +94,7 @@ public class ConflictsPageTests : ConsoleContext
         Press(page, "bulk-resolve");
         Submit(page, "confirm-dialog");
 
-        Eventually(page, () => Assert.Contains("2 of 3 conflicts are settled. There are more", Find(page, "bulk-done").TextContent));
+        Eventually(page, () => Assert.Contains("Resolved 2 of 3 conflicts. More conflicts match", Find(page, "bulk-done").TextContent));
         var body = Examples.Json(Gateway.Requests.Last(request => request.Asked == "POST /api/v1/conflicts:resolve").Body!);
         Assert.Equal(("customers", "eu"), (body.GetProperty("collection").GetString(), body.GetProperty("region").GetString()));
         Assert.Empty(All(page, "bulk-row"));

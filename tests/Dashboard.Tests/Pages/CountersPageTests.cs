@@ -31,7 +31,7 @@ public class CountersPageTests : ConsoleContext
     {
         Gateway.List(Routes.Counters, () => (CounterView[])[new("seats", 7, 12, At), new("tickets", -1, 13, At)]);
         var page = Open<CountersPage>("/counters?filter=tick");
-        Eventually(page, () => Assert.Equal("2 counters are kept", Find(page, "headline").TextContent));
+        Eventually(page, () => Assert.Equal("2 counters", Find(page, "headline").TextContent));
 
         Gateway.Forget(Routes.Counters);
 

@@ -60,7 +60,7 @@ public class ElectionsPageTests : ConsoleContext
         Gateway.Answer("POST", "/api/v1/elections/a/resign", new ResignResponse("a", "worker-1", true, "worker-2"));
         var page = Show("/elections?election=a", Examples.Election("a", "worker-2"));
         Press(page, "election-resign");
-        Assert.Contains("worker-2 leads next", Find(page, "confirm-consequences").TextContent);
+        Assert.Contains("worker-2 becomes the leader", Find(page, "confirm-consequences").TextContent);
 
         Type(page, "confirm-input", "a");
         Type(page, "confirm-reason", "it hangs");
@@ -79,7 +79,7 @@ public class ElectionsPageTests : ConsoleContext
         Gateway.Refuse("GET", "/api/v1/elections/gone", FakeGateway.Problem(404, ErrorCodes.ElectionNotFound));
         var page = Show("/elections?election=gone");
 
-        Eventually(page, () => Assert.Contains("not known", Find(page, "election-panel").TextContent));
+        Eventually(page, () => Assert.Contains("not found", Find(page, "election-panel").TextContent));
     }
 
     private IRenderedComponent<ElectionsPage> Show(string address, params ElectionView[] elections)

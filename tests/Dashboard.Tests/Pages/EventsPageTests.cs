@@ -41,7 +41,7 @@ public class EventsPageTests : ConsoleContext
         Bus.Lose(TimeSpan.FromSeconds(3));
 
         Eventually(page, () => Assert.Equal("stale", Find(page, "event-state").GetAttribute("data-state")));
-        Assert.Contains("not connected", Find(page, "event-state").TextContent);
+        Assert.Contains("disconnected", Find(page, "event-state").TextContent);
     }
 
     [Fact]
@@ -89,7 +89,7 @@ public class EventsPageTests : ConsoleContext
     {
         var page = Open<EventsPage>("/events?pattern=" + pattern);
 
-        Assert.Contains("no pattern", Find(page, "event-pattern-invalid").TextContent);
+        Assert.Contains("Invalid pattern", Find(page, "event-pattern-invalid").TextContent);
     }
 
     [Fact]
@@ -108,7 +108,7 @@ public class EventsPageTests : ConsoleContext
 
         var page = Open<EventsPage>("/events?view=statistics");
 
-        Assert.Equal("12\u202f480", Find(page, "event-published").TextContent);
+        Assert.Equal("12,480", Find(page, "event-published").TextContent);
         Assert.Contains("order.created", Line(Assert.Single(All(page, "event-topic"))).TextContent);
     }
 

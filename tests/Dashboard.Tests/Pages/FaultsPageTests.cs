@@ -13,8 +13,8 @@ public class FaultsPageTests : ConsoleContext
         Press(page, "node-stop-n2");
 
         var words = Find(page, "confirm-consequences").TextContent;
-        Assert.Contains("2 of 3 voters remain; writes go on; the next failure stops writes.", words);
-        Assert.Contains("n2 leads now", words);
+        Assert.Contains("2 of 3 voters remain; writes continue; the next failure stops writes.", words);
+        Assert.Contains("n2 is the leader", words);
         Assert.Contains("curl -X POST 'http://localhost/api/v1/lab/nodes/n2/stop'", Find(page, "command").TextContent);
         Assert.Empty(Gateway.Requests);
     }

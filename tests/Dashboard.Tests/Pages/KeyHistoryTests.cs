@@ -4,7 +4,7 @@ using Quorate.Dashboard.Tests.Fakes;
 
 namespace Quorate.Dashboard.Tests.Pages;
 
-/// <summary>What a key held before, and what to do when somebody else wrote first.</summary>
+/// <summary>What a key held before, and what to do when another client changed the value first.</summary>
 public class KeyHistoryTests : ConsoleContext
 {
     private const string Start = """{"rate":10,"burst":5,"note":"x"}""";

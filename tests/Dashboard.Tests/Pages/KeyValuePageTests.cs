@@ -245,15 +245,15 @@ public class KeyValuePageTests : ConsoleContext
             Act(page, "pick", box => box.Change(true), box => box.GetAttribute("data-key") == key);
         }
 
-        Assert.Contains("3 rows picked", Find(page, "picked").TextContent);
+        Assert.Contains("3 rows selected", Find(page, "picked").TextContent);
 
         Press(page, "keys-delete");
-        Assert.Contains("a (1\u202fB) is gone for every client", Find(page, "confirm-consequences").TextContent);
+        Assert.Contains("a (1\u202fB) is deleted for all clients", Find(page, "confirm-consequences").TextContent);
         Submit(page, "confirm-dialog");
 
         Eventually(page, () => Assert.NotEmpty(Find(page, "confirm-error").TextContent));
         Assert.Equal(["DELETE /api/v1/kv/a", "DELETE /api/v1/kv/b", "DELETE /api/v1/kv/c"], Gateway.Requests.Select(request => request.Asked).Where(asked => asked.StartsWith("DELETE")));
-        Assert.Contains("1 row picked", Find(page, "picked").TextContent);
+        Assert.Contains("1 row selected", Find(page, "picked").TextContent);
     }
 
     [Fact]
@@ -274,10 +274,10 @@ public class KeyValuePageTests : ConsoleContext
         Submit(page, "confirm-dialog");
         Eventually(notices, () => Assert.Contains("Deleted: 2 keys", notices.Markup));
 
-        _ = notices.InvokeAsync(() => notices.FindAll("button").First(button => button.TextContent.Contains("Take it back")).Click());
+        _ = notices.InvokeAsync(() => notices.FindAll("button").First(button => button.TextContent.Contains("Undo")).Click());
 
         Eventually(notices, () => Assert.Contains("Restored: large", notices.Markup));
-        Assert.Contains("a is not restored", notices.Markup);
+        Assert.Contains("a was not restored", notices.Markup);
         Assert.Contains("4711", Gateway.Requests.Single(request => request.Asked == "PUT /api/v1/kv/large").Body);
     }
 

@@ -23,7 +23,7 @@ public class LeadersPageTests : ConsoleContext
     {
         var page = Show();
 
-        Assert.Equal("Last change 14:00:20: n2. The previous leader went silent; 212\u202fms without a leader.", Find(page, "leaders-summary").TextContent);
+        Assert.Equal("Last change 14:00:20: n2. The previous leader timed out; 212\u202fms without a leader.", Find(page, "leaders-summary").TextContent);
     }
 
     [Fact]
@@ -56,7 +56,7 @@ public class LeadersPageTests : ConsoleContext
         Press(page, "term-bar", bar => bar.GetAttribute("data-term") == "6");
 
         Assert.Equal("/leaders?range=day&term=6", Address);
-        Eventually(page, () => Assert.Contains("Elected at first start", Find(page, "term-panel").TextContent));
+        Eventually(page, () => Assert.Contains("Initial election", Find(page, "term-panel").TextContent));
         Press(page, "panel-close");
         Assert.Equal("/leaders?range=day", Address);
     }
@@ -91,7 +91,7 @@ public class LeadersPageTests : ConsoleContext
     {
         var page = Show();
 
-        Eventually(page, () => Assert.Contains("all agree", Find(page, "beliefs-verdict").TextContent));
+        Eventually(page, () => Assert.Contains("consistent", Find(page, "beliefs-verdict").TextContent));
         Assert.Equal("0", Find(page, "beliefs").GetAttribute("data-disagreements"));
     }
 
@@ -104,7 +104,7 @@ public class LeadersPageTests : ConsoleContext
         Eventually(page, () => Assert.Equal("2", Find(page, "beliefs").GetAttribute("data-disagreements")));
         var cell = page.Find("[data-testid='belief-row'][data-key='n1'] [data-column='leader']");
         Assert.Equal("true", cell.GetAttribute("data-disagrees"));
-        Assert.Contains("other leader", cell.TextContent);
+        Assert.Contains("different leader", cell.TextContent);
         Assert.NotNull(cell.QuerySelector("svg.icon"));
     }
 
@@ -136,7 +136,7 @@ public class LeadersPageTests : ConsoleContext
         Eventually(page, () => Assert.Equal(3, All(page, "term-row").Count));
 
         Press(page, "transfer-leadership");
-        Assert.Equal("the voter furthest ahead", Find(page, "transfer-target").GetAttribute("value"));
+        Assert.Equal("most up-to-date voter", Find(page, "transfer-target").GetAttribute("value"));
         Choose(page, "transfer-target", "n3");
 
         Assert.Equal("n3 (healthy)", Find(page, "transfer-target").GetAttribute("value"));
@@ -154,7 +154,7 @@ public class LeadersPageTests : ConsoleContext
 
         Choose(page, "transfer-target", "n3");
 
-        Assert.Contains("n3 is stopped now: the transfer is likely to fail", Find(page, "confirm-consequences").TextContent);
+        Assert.Contains("The state of n3 is “stopped”. The transfer will probably fail", Find(page, "confirm-consequences").TextContent);
     }
 
     [Fact]
@@ -168,7 +168,7 @@ public class LeadersPageTests : ConsoleContext
 
         Submit(page, "confirm-dialog");
 
-        Eventually(page, () => Assert.Contains("n1 leads now, term 8.", Find(page, "leadership-done").TextContent));
+        Eventually(page, () => Assert.Contains("n1 is now the leader in term 8.", Find(page, "leadership-done").TextContent));
         var request = Gateway.Requests.Single(request => request.Asked == "POST /api/v1/cluster/leadership");
         Assert.Equal(("""{"target":"n1"}""", "kernel update"), (request.Body, request.Headers["X-Reason"]));
         Assert.Empty(All(page, "confirm-dialog"));
@@ -183,7 +183,7 @@ public class LeadersPageTests : ConsoleContext
 
         Submit(page, "confirm-dialog");
 
-        Eventually(page, () => Assert.Contains("Leadership stayed where it was", Find(page, "confirm-error").TextContent));
+        Eventually(page, () => Assert.Contains("The leadership transfer failed", Find(page, "confirm-error").TextContent));
     }
 
     [Fact]
@@ -196,7 +196,7 @@ public class LeadersPageTests : ConsoleContext
 
         Submit(page, "confirm-dialog");
 
-        Eventually(page, () => Assert.Contains("n3 leads now, term 9.", Find(page, "leadership-done").TextContent));
+        Eventually(page, () => Assert.Contains("n3 is now the leader in term 9.", Find(page, "leadership-done").TextContent));
     }
 
     [Fact]
@@ -207,7 +207,7 @@ public class LeadersPageTests : ConsoleContext
 
         Press(page, "hold-election");
 
-        Assert.Contains("1 of 3 voters are healthy. Nobody can win", Find(page, "confirm-consequences").TextContent);
+        Assert.Contains("1 of 3 voters are healthy. No candidate can win", Find(page, "confirm-consequences").TextContent);
     }
 
     [Fact]
@@ -217,7 +217,7 @@ public class LeadersPageTests : ConsoleContext
 
         Press(page, "hold-election");
 
-        Assert.Contains("2 of 3 voters reach each other: one of them can win", Find(page, "confirm-consequences").TextContent);
+        Assert.Contains("2 of 3 voters are connected, so one of them can win", Find(page, "confirm-consequences").TextContent);
     }
 
     private IRenderedComponent<LeadersPage> Show(string address = "/leaders", Topology? cluster = null)

@@ -26,7 +26,7 @@ public class LockHistoryTests : ConsoleContext
         Answer("a", new LockHistoryView("a", 11000, 11000, null, [Granted]));
         var page = Show("/locks?lock=a", Examples.Lock("a"));
         Eventually(page, () => Assert.Single(All(page, "lock-transition")));
-        Assert.Contains("no stale token seen", Find(page, "lock-last-refused").TextContent);
+        Assert.Contains("no stale tokens", Find(page, "lock-last-refused").TextContent);
 
         Answer("a", new LockHistoryView("a", 11000, 11000, Stale, [Stale, Granted]));
         Feed.Snapshot(Topics.Locks, new LocksPayload([], [], 1));
@@ -41,7 +41,7 @@ public class LockHistoryTests : ConsoleContext
         var page = Show("/locks?lock=gone", Examples.Lock("a"));
 
         Eventually(page, () => Assert.Equal(2, All(page, "lock-transition").Count));
-        Assert.Contains("none: nobody holds it", Find(page, "lock-fence").TextContent);
+        Assert.Contains("none: the lock is free", Find(page, "lock-fence").TextContent);
     }
 
     [Fact]

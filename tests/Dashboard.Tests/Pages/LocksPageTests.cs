@@ -116,7 +116,7 @@ public class LocksPageTests : ConsoleContext
 
         var page = Show("/locks?lock=gone", Examples.Lock("a"));
 
-        Eventually(page, () => Assert.Contains("Nobody holds or waits", Find(page, "lock-panel").TextContent));
+        Eventually(page, () => Assert.Contains("no holders or waiters", Find(page, "lock-panel").TextContent));
     }
 
     [Fact]
@@ -128,7 +128,7 @@ public class LocksPageTests : ConsoleContext
 
         var words = Find(page, "confirm-consequences").TextContent;
         Assert.Contains("worker-1 loses the lock", words);
-        Assert.Contains("worker-2 gets the lock next; 1 more keep waiting.", words);
+        Assert.Contains("worker-2 acquires the lock next; 1 more keep waiting.", words);
     }
 
     [Fact]

@@ -50,7 +50,7 @@ public class MembersSectionTests : ConsoleContext
         Press(page, "member-remove-n3");
 
         Eventually(page, () => Assert.Contains("3 → 2", Find(page, "member-effect").TextContent));
-        Assert.Contains("2, as before", Find(page, "member-effect").TextContent);
+        Assert.Contains("2, unchanged", Find(page, "member-effect").TextContent);
         Assert.Contains("the next failure of a voter stops all writes", Find(page, "member-effect").TextContent);
         Assert.Contains("never join this cluster again", Find(page, "confirm-consequences").TextContent);
         Assert.True(Find(page, "confirm-submit").HasAttribute("disabled"));
@@ -122,8 +122,8 @@ public class MembersSectionTests : ConsoleContext
     }
 
     [Theory]
-    [InlineData(ErrorCodes.NodeAddressTaken, "listens at this address")]
-    [InlineData(ErrorCodes.NodeExists, "is a member already")]
+    [InlineData(ErrorCodes.NodeAddressTaken, "uses this address")]
+    [InlineData(ErrorCodes.NodeExists, "already exists")]
     public void Add_RefusedId_SaysWhyInWords(string code, string words)
     {
         Gateway.Refuse("POST", "/api/v1/cluster/members?dryRun=true", FakeGateway.Problem(409, code));
@@ -150,7 +150,7 @@ public class MembersSectionTests : ConsoleContext
 
         Submit(page, "confirm-dialog");
 
-        Eventually(page, () => Assert.Contains("not heard of yet", Find(page, "member-progress").TextContent));
+        Eventually(page, () => Assert.Contains("no contact yet", Find(page, "member-progress").TextContent));
         Assert.Contains("\"id\":\"n4\"", Asked("POST /api/v1/cluster/members").Body);
     }
 
@@ -162,7 +162,7 @@ public class MembersSectionTests : ConsoleContext
 
         Press(page, "consistency-check");
 
-        Eventually(page, () => Assert.Contains("all equal", Find(page, "consistency-verdict").TextContent));
+        Eventually(page, () => Assert.Contains("all match", Find(page, "consistency-verdict").TextContent));
         Assert.Equal(2, All(page, "consistency-hash").Count);
         Assert.Contains("At index 42", Find(page, "consistency").TextContent);
     }
@@ -175,9 +175,9 @@ public class MembersSectionTests : ConsoleContext
 
         Press(page, "consistency-check");
 
-        Eventually(page, () => Assert.Contains("nodes differ", Find(page, "consistency-verdict").TextContent));
+        Eventually(page, () => Assert.Contains("hash mismatch", Find(page, "consistency-verdict").TextContent));
         Assert.Contains("critical", Find(page, "consistency-verdict").ClassName);
-        Assert.Contains("no answer in time", Find(page, "consistency").TextContent);
+        Assert.Contains("timed out", Find(page, "consistency").TextContent);
     }
 
     private IRenderedComponent<TopologyPage> Show(Topology? cluster = null)

@@ -26,12 +26,12 @@ public class OverviewPageTests : ConsoleContext
 
         Eventually(page, () => Assert.Equal(2, All(page, "event-row").Count));
         var region = Find(page, "overview-region").TextContent;
-        Assert.Contains("3 of 3, survives 1 failure", region);
+        Assert.Contains("3 of 3, tolerates 1 failure", region);
         Assert.Contains("n2", region);
-        Assert.Contains("1\u202f100\u202f/s", region);
-        Assert.Equal("1\u202f234", Value(page, "messages-chart"));
+        Assert.Contains("1,100\u202f/s", region);
+        Assert.Equal("1,234", Value(page, "messages-chart"));
         Assert.Equal("2", Value(page, "waiters-chart"));
-        Assert.Equal("1\u202f100\u202f/s", Value(page, "writes-chart"));
+        Assert.Equal("1,100\u202f/s", Value(page, "writes-chart"));
         Assert.Contains("critical", All(page, "event-row")[0].TextContent);
         Assert.Empty(All(page, "skeleton"));
     }
@@ -50,9 +50,9 @@ public class OverviewPageTests : ConsoleContext
         var rows = All(page, "overview-region");
         Assert.Equal(["warning", "critical", "unknown"], rows.Select(row => row.GetAttribute("data-severity")));
         Assert.Contains("2 of 3, the next failure stops writes", rows[0].TextContent);
-        Assert.Contains("0 of 3, writes are refused now", rows[1].TextContent);
+        Assert.Contains("0 of 3, writes unavailable", rows[1].TextContent);
         Assert.Contains("4.5\u202fs", rows[1].TextContent);
-        Assert.Contains("not reached from here", rows[2].TextContent);
+        Assert.Contains("unreachable from this gateway", rows[2].TextContent);
     }
 
     [Fact]
@@ -62,13 +62,13 @@ public class OverviewPageTests : ConsoleContext
 
         Feed.Snapshot(Topics.Problems, Examples.Problems((ProblemKinds.NodeAway, 1), (ProblemKinds.DeadLetters, 30), ("from_a_newer_gateway", 1)));
 
-        Eventually(page, () => Assert.Equal("32 problems can wait", Find(page, "problems-title").TextContent));
+        Eventually(page, () => Assert.Equal("32 warnings", Find(page, "problems-title").TextContent));
         Assert.Equal(["/topology?node=x", "/queues/detail?queue=x&view=dead", null], All(page, "problem-row").Select(row => row.QuerySelector("a")?.GetAttribute("href")));
         Assert.StartsWith("The cause of node_away.", All(page, "problem-row")[0].QuerySelector("p")!.TextContent);
-        Assert.Equal("and 29 more of these", Find(page, "problems-more").TextContent);
+        Assert.Equal("and 29 similar problems", Find(page, "problems-more").TextContent);
 
         Feed.Delta(Topics.Problems, Examples.Problems());
-        Eventually(page, () => Assert.Equal("Nothing needs you", Find(page, "problems-title").TextContent));
+        Eventually(page, () => Assert.Equal("No problems", Find(page, "problems-title").TextContent));
     }
 
     [Fact]
@@ -80,7 +80,7 @@ public class OverviewPageTests : ConsoleContext
 
         Feed.Delta(Topics.Topology, Examples.Cluster(healthy: 1, quorum: false));
 
-        Eventually(page, () => Assert.Contains("writes are refused now", Find(page, "overview-region").TextContent));
+        Eventually(page, () => Assert.Contains("writes unavailable", Find(page, "overview-region").TextContent));
         Assert.Contains("No leader", Find(page, "overview-region").TextContent);
     }
 
@@ -95,7 +95,7 @@ public class OverviewPageTests : ConsoleContext
         Feed.Lose(TimeSpan.FromSeconds(3));
 
         Eventually(page, () => Assert.Equal("stale", Find(page, "overview-regions").GetAttribute("data-state")));
-        Eventually(page, () => Assert.Contains("stale · index 12\u202f480, 12\u202fs ago", Find(page, "overview-regions").TextContent));
+        Eventually(page, () => Assert.Contains("stale · index 12,480, 12\u202fs ago", Find(page, "overview-regions").TextContent));
         Assert.Contains("n2", Find(page, "overview-regions").TextContent);
     }
 

@@ -14,7 +14,7 @@ public class QueuePageTests : ConsoleContext
 
         Assert.Equal(["1", "2", "3", "4"], new[] { "queue-ready", "queue-delayed", "queue-inflight", "queue-dead" }.Select(id => Find(page, id).TextContent));
         Eventually(page, () => Assert.Contains("""{"order":1}""", Line(Find(page, "queue-message")).TextContent));
-        Assert.Contains("4 messages used up their deliveries (5) without an ack", Find(page, "queue-dead-notice").TextContent);
+        Assert.Contains("4 messages reached the delivery limit (5) without an ack", Find(page, "queue-dead-notice").TextContent);
     }
 
     [Fact]
@@ -25,7 +25,7 @@ public class QueuePageTests : ConsoleContext
         var page = Show("/queues/detail?queue=orders", Examples.Queue("orders"));
 
         Eventually(page, () => Assert.Equal("2 rows", Find(page, "row-count").TextContent));
-        Assert.Contains("Read", Find(page, "queue-messages-read").TextContent);
+        Assert.Contains("Updated", Find(page, "queue-messages-read").TextContent);
     }
 
     [Fact]
@@ -36,7 +36,7 @@ public class QueuePageTests : ConsoleContext
         var page = Show("/queues/detail?queue=orders", Examples.Queue("orders", ready: 3, oldestSeconds: 90));
 
         Assert.Equal("stuck", Find(page, "queue-story").GetAttribute("data-mood"));
-        Assert.Contains("3 are ready, the next for 1\u202fm\u202f30\u202fs", Find(page, "queue-story").TextContent);
+        Assert.Contains("3 ready; the oldest has waited 1\u202fmin\u202f30\u202fs", Find(page, "queue-story").TextContent);
     }
 
     [Fact]

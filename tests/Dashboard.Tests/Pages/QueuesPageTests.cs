@@ -16,7 +16,7 @@ public class QueuesPageTests : ConsoleContext
         _queues = [Examples.Queue("orders", ready: 1234)];
         Feed.Snapshot(Topics.Queues, new QueuesPayload([], [], 1));
 
-        Eventually(page, () => Assert.Contains("1\u202f234", Line(Find(page, "queue-row")).TextContent));
+        Eventually(page, () => Assert.Contains("1,234", Line(Find(page, "queue-row")).TextContent));
     }
 
     [Fact]
@@ -43,7 +43,7 @@ public class QueuesPageTests : ConsoleContext
     {
         var page = Show("/queues", Examples.Queue("orders", ready: 3, oldestSeconds: 60));
 
-        Assert.Contains("nobody takes", Line(Find(page, "queue-row")).TextContent);
+        Assert.Contains("no consumers", Line(Find(page, "queue-row")).TextContent);
     }
 
     [Fact]
@@ -80,7 +80,7 @@ public class QueuesPageTests : ConsoleContext
         Type(page, "queue-form-name", "q");
 
         Type(page, "queue-form-MaxBytes", "many");
-        Assert.Contains("limits are whole numbers", Find(page, "queue-form-MaxBytes").Closest(".mud-input-control")!.TextContent);
+        Assert.Contains("limits as whole numbers", Find(page, "queue-form-MaxBytes").Closest(".mud-input-control")!.TextContent);
 
         Eventually(page, () => Assert.True(Find(page, "confirm-submit").HasAttribute("disabled")));
     }

@@ -58,7 +58,7 @@ public class RegionsSectionTests : ConsoleContext
         Eventually(page, () => Assert.False(Find(page, "link-cut-eu-us").HasAttribute("disabled")));
 
         Press(page, "link-cut-eu-us");
-        Assert.Contains("stop in both directions", Find(page, "confirm-consequences").TextContent);
+        Assert.Contains("stops in both directions", Find(page, "confirm-consequences").TextContent);
         Type(page, "confirm-reason", "drill");
         Assert.Contains("/api/v1/lab/links/eu/us/cut", Find(page, "command").TextContent);
         Submit(page, "confirm-dialog");
@@ -85,7 +85,7 @@ public class RegionsSectionTests : ConsoleContext
 
         var state = page.Find("[data-testid='region-state'][data-key='us']");
         Assert.Equal(["done", "now", "now", "waiting", "waiting", "waiting"], state.QuerySelectorAll("li").Select(step => step.GetAttribute("data-state")));
-        Assert.Equal("1\u202f200 changes, 4\u202fMB; has them in 12\u202fs", state.QuerySelector("[data-testid='region-catch-up']")!.TextContent.Trim());
+        Assert.Equal("1,200 changes, 4\u202fMB; catches up in 12\u202fs", state.QuerySelector("[data-testid='region-catch-up']")!.TextContent.Trim());
         Assert.Contains("the coordinator is slow", state.TextContent);
     }
 
@@ -97,7 +97,7 @@ public class RegionsSectionTests : ConsoleContext
         var page = Show(RegionExamples.Regions([RegionExamples.Region("eu"), lacking], RegionExamples.Link("eu", "us", RegionLinkStates.Cut, lag: 43)));
 
         var words = page.Find("[data-testid='region-state'][data-key='us'] [data-testid='region-catch-up']").TextContent;
-        Assert.Equal("43 changes, 17.3\u202fkB; come once the link is up again", words.Trim());
+        Assert.Equal("43 changes, 17.3\u202fkB; waiting for the link to recover", words.Trim());
     }
 
     [Fact]
@@ -106,10 +106,10 @@ public class RegionsSectionTests : ConsoleContext
         Gateway.Answer("GET", "/api/v1/regions/us/brakes", new Page<DeletionGuardView>([new("us", "customers", Examples.Now, 300, 500, ["eu"])], null));
         Gateway.Answer("POST", "/api/v1/regions/us/brakes/customers", new DeletionGuardResponse("us", "customers", "release", 300));
         var page = Show(RegionExamples.Regions([RegionExamples.Region("eu"), RegionExamples.Region("us", held: 300)]));
-        Assert.Contains("300 deletions wait for you in us", Find(page, "brake").TextContent);
+        Assert.Contains("300 deletions require approval in us", Find(page, "brake").TextContent);
 
         Press(page, "brake-release");
-        Assert.Contains("300 documents are deleted in us; 200 stay", Find(page, "confirm-consequences").TextContent);
+        Assert.Contains("300 documents are deleted in us; 200 remain", Find(page, "confirm-consequences").TextContent);
         Assert.True(Find(page, "confirm-submit").HasAttribute("disabled"));
         Type(page, "confirm-input", "customers");
         Submit(page, "confirm-dialog");
@@ -143,7 +143,7 @@ public class RegionsSectionTests : ConsoleContext
 
         Press(page, "sync-retry-parked");
         Submit(page, "confirm-dialog");
-        Eventually(page, () => Assert.Contains("1 change is tried again", Find(page, "sync-retried").TextContent));
+        Eventually(page, () => Assert.Contains("Retrying 1 change", Find(page, "sync-retried").TextContent));
     }
 
     [Fact]

@@ -14,7 +14,7 @@ public class SessionsPageTests : ConsoleContext
         Eventually(page, () => Assert.Contains("till-3", Line(Find(page, "session-row")).TextContent));
 
         Press(page, "session-close");
-        Assert.Contains("Its locks are released", Find(page, "confirm-consequences").TextContent);
+        Assert.Contains("locks are released", Find(page, "confirm-consequences").TextContent);
         Gateway.List(Routes.Sessions, () => (SessionView[])[]);
         Type(page, "confirm-reason", "till is gone");
         Submit(page, "confirm-dialog");

@@ -16,7 +16,7 @@ public class TimelinePageTests : ConsoleContext
     {
         var page = Show();
 
-        Assert.Equal("2 things went wrong since 12:03", Find(page, "timeline-title").TextContent);
+        Assert.Equal("2 warnings or errors since 12:03", Find(page, "timeline-title").TextContent);
         Assert.Equal(["14:00", "13:00", "12:00"], page.FindAll("h2").Select(hour => hour.TextContent));
         Assert.Equal(
             ["/leaders", "/locks?lock=jobs%2Fnightly", "/topology?node=n3", null],
@@ -98,7 +98,7 @@ public class TimelinePageTests : ConsoleContext
 
         var page = Open<TimelinePage>("/timeline");
 
-        Eventually(page, () => Assert.StartsWith("Nothing went wrong since", Find(page, "timeline-title").TextContent));
+        Eventually(page, () => Assert.StartsWith("No warnings or errors since", Find(page, "timeline-title").TextContent));
     }
 
     [Fact]

@@ -15,7 +15,7 @@ public class TopologyPageTests : ConsoleContext
         Assert.Equal("leader", Find(page, "node-card-n2").GetAttribute("data-role"));
         Assert.Equal("up", Find(page, "link-n1-n2").GetAttribute("data-state"));
         Assert.Equal(3, All(page, "node-row").Count);
-        Assert.Contains("12\u202f480", Line(All(page, "node-row")[0]).TextContent);
+        Assert.Contains("12,480", Line(All(page, "node-row")[0]).TextContent);
     }
 
     [Fact]
@@ -24,7 +24,7 @@ public class TopologyPageTests : ConsoleContext
         var cluster = Examples.Cluster();
         var page = Show(cluster with { Nodes = [cluster.Nodes[0] with { WallClockAheadMs = 3_600_000 }, cluster.Nodes[1] with { WallClockAheadMs = -900 }, cluster.Nodes[2]] });
 
-        Assert.Contains("The wall clock of n1 is +1", Find(page, "clock-off-n1").TextContent);
+        Assert.Contains("The wall clock of n1 differs from the other nodes by +1", Find(page, "clock-off-n1").TextContent);
         Assert.Empty(page.FindAll("[data-testid=clock-off-n2]"));
     }
 
@@ -49,7 +49,7 @@ public class TopologyPageTests : ConsoleContext
 
         Assert.Equal("/topology?node=n3", Address);
         Assert.Contains("127.0.0.1:703", Find(page, "node-panel").TextContent);
-        Assert.Contains("2 of 3 voters remain; writes go on; the next failure stops writes.", Find(page, "node-if-stopped").TextContent);
+        Assert.Contains("2 of 3 voters remain; writes continue; the next failure stops writes.", Find(page, "node-if-stopped").TextContent);
 
         Press(page, "panel-close");
         Assert.Equal("/topology", Address);

@@ -41,7 +41,7 @@ public class WaitGraphTests : ConsoleContext
         Eventually(page, () => Assert.Equal("/locks?view=waits&deadlock=8812", Address));
         Eventually(page, () => Assert.Equal(["refused", "cycle"], All(page, "wait-edge").Select(edge => edge.GetAttribute("data-state"))));
         Assert.Equal("clerk", Assert.Single(All(page, "wait-node"), node => node.GetAttribute("data-victim") == "true").GetAttribute("data-key"));
-        Assert.Contains("clerk asked for ledger/sales", Find(page, "deadlock-words").TextContent);
+        Assert.Contains("clerk requested ledger/sales", Find(page, "deadlock-words").TextContent);
         Assert.Equal(2, All(page, "deadlock-step").Count);
 
         Press(page, "waits-now");
@@ -53,7 +53,7 @@ public class WaitGraphTests : ConsoleContext
     {
         Gateway.Answer("GET", Path, new WaitGraph([], [], null, []));
         var page = Open<LocksPage>("/locks?view=waits");
-        Eventually(page, () => Assert.Contains("Nobody waits for a lock", page.Markup));
+        Eventually(page, () => Assert.Contains("No lock waiters", page.Markup));
 
         Gateway.Answer("GET", Path, Waiting);
         Feed.Snapshot(Topics.Locks, new LocksPayload([Examples.Lock("ledger/sales", "auditor", "clerk")], [], 1));

@@ -1,0 +1,44 @@
+using System.Text.RegularExpressions;
+using System.Xml.Linq;
+using Quorate.Dashboard.Tests.Hosting;
+
+namespace Quorate.Dashboard.Tests.Resources;
+
+/// <summary>The English resource files use the standard terms of the field and the console's number format.</summary>
+public class WordingTests
+{
+    private static readonly (string Key, string Value)[] English =
+    [
+        .. Directory.EnumerateFiles(Path.Combine(TextTests.Source, "Resources"), "*.resx").Where(path => !path.EndsWith(".zh.resx", StringComparison.Ordinal))
+            .SelectMany(path => XDocument.Load(path).Root!.Elements("data"))
+            .Select(data => (data.Attribute("name")!.Value, data.Element("value")!.Value)),
+    ];
+
+    [Theory]
+    [InlineData("whoever|somebody|nobody|everybody|anybody|he|his|him", "the caller, a user, no client")]
+    [InlineData("answers?|answered", "respond, reachable")]
+    [InlineData("asks?|asked|asking", "request")]
+    [InlineData("says|tells?|told", "report, notify")]
+    [InlineData("hears?|heard", "receive, observe")]
+    [InlineData("refuses?|refused|refusing|refusals?", "reject, deny")]
+    [InlineData("agrees?|agreed", "approve")]
+    [InlineData("carr(y|ies|ied) out|takes? in", "execute, apply")]
+    [InlineData("(go|goes|went) on", "continue, resume")]
+    [InlineData("at once|anew|under way|if need be", "immediately, again, in progress, optionally")]
+    [InlineData("h(old|olds|eld) up", "block, require approval")]
+    [InlineData("stands? (at|in|for)", "current step, is a candidate")]
+    [InlineData("so (many|often|long)", "the number")]
+    [InlineData("g(ive|ives|ave) way|forgets?|forgotten", "evict, expire, delete")]
+    [InlineData("cut off|damaged|stranger|elsewhere", "partitioned, corrupt, unauthenticated, remote")]
+    [InlineData("believes?|beliefs?|brake|the way back|sign of life", "Raft status, deletion guard, downgrade, heartbeat")]
+    [InlineData("settles?|settled", "resolve")]
+    [InlineData("act now|can wait|needs? you|went wrong", "critical, warning")]
+    [InlineData("^read again|in force|^in time|all of it", "Refresh, Enabled, Time lag, View all")]
+    [InlineData(@"\d+\s\d{3}|\d{5,}(?! ms)|\d+\sm", "2,890 and 19 min")]
+    public void English_AvoidsParaphrases(string paraphrase, string term)
+    {
+        var found = English.Where(entry => Regex.IsMatch(entry.Value, $@"\b({paraphrase})\b", RegexOptions.IgnoreCase)).ToList();
+
+        Assert.True(found.Count == 0, $"Write \"{term}\" in:\n{string.Join('\n', found)}");
+    }
+}
