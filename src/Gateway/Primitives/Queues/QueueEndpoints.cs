@@ -39,9 +39,15 @@ internal static class QueueEndpoints
         state => state.Queues.Get(name.Value), (_, _) => new QueueHistory(name.Value, sampler.History(name.Value)), new QueueResult.NotFound());
 
     /// <summary>Creates a queue or replaces its configuration. Settings omitted from the body are reset to their defaults.</summary>
-    private static Execute<PutQueueResponse> PutQueue(SegmentName name, QueueConfiguration? configuration)
+    private static Execute<PutQueueResponse> PutQueue(SegmentName name, PutQueueRequest? request)
     {
-        var settings = QueueRequests.ToSettings(configuration ?? new QueueConfiguration());
+        var settings = QueueRequests.ToSettings(new QueueConfiguration(
+            request?.MaxDeliveries ?? request?.Configuration?.MaxDeliveries,
+            request?.VisibilityMs ?? request?.Configuration?.VisibilityMs,
+            request?.MaxLength ?? request?.Configuration?.MaxLength,
+            request?.MaxBytes ?? request?.Configuration?.MaxBytes,
+            request?.Overflow ?? request?.Configuration?.Overflow,
+            request?.DedupWindowMs ?? request?.Configuration?.DedupWindowMs));
         return Execute.Command(
             new QueueConfigure(name.Value, settings),
             (QueueResult.Configured configured) => new PutQueueResponse(name.Value, configured.Created, QueueViews.Of(settings)));

@@ -30,6 +30,24 @@ public sealed record QueueConfiguration(
     string? Overflow = null,
     long? DedupWindowMs = null);
 
+/// <summary>A queue's settings. They can be top-level members, or members of <c>configuration</c> as in responses.</summary>
+/// <param name="MaxDeliveries">Overrides <c>configuration.maxDeliveries</c>.</param>
+/// <param name="VisibilityMs">Overrides <c>configuration.visibilityMs</c>.</param>
+/// <param name="MaxLength">Overrides <c>configuration.maxLength</c>.</param>
+/// <param name="MaxBytes">Overrides <c>configuration.maxBytes</c>.</param>
+/// <param name="Overflow">One of <see cref="QueueOverflows"/>. Overrides <c>configuration.overflow</c>.</param>
+/// <param name="DedupWindowMs">Overrides <c>configuration.dedupWindowMs</c>.</param>
+/// <param name="Configuration">Supplies the settings that the top-level members omit.</param>
+/// <example>{ "maxDeliveries": 5, "visibilityMs": 30000, "maxLength": 100000, "overflow": "reject" }</example>
+public sealed record PutQueueRequest(
+    int? MaxDeliveries = null,
+    long? VisibilityMs = null,
+    long? MaxLength = null,
+    long? MaxBytes = null,
+    string? Overflow = null,
+    long? DedupWindowMs = null,
+    QueueConfiguration? Configuration = null);
+
 /// <summary>The values of <see cref="QueueConfiguration.Overflow"/>.</summary>
 public static class QueueOverflows
 {

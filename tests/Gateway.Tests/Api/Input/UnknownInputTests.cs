@@ -138,6 +138,18 @@ public sealed class UnknownInputTests(ClusterFixture cluster)
     }
 
     [Fact]
+    public async Task Queue_ModifiedAndWrittenBack_KeepsItsOtherSettings()
+    {
+        const string Settings = """{"maxDeliveries":7,"visibilityMs":1000,"maxLength":9,"maxBytes":4096,"overflow":"dropOldest","dedupWindowMs":5}""";
+        (await SendAsync("PUT queues/*", Settings)).Ok();
+        var read = (await SendAsync("GET queues/*", null)).Ok().Text;
+
+        (await SendAsync("PUT queues/*", read.Replace("\"maxDeliveries\":7", "\"maxDeliveries\":8"))).Ok();
+
+        Assert.Equal(Settings.Replace('7', '8'), (await SendAsync("GET queues/*", null)).Ok()["configuration"].GetRawText());
+    }
+
+    [Fact]
     public async Task Grant_SentBackToRenewAndRelease_IsAccepted()
     {
         var grant = (await SendAsync("POST locks/*/acquire", """{"owner":"me"}""")).Ok().Text;
