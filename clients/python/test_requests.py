@@ -2,7 +2,8 @@
 
 import os
 import unittest
-from threading import Event
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from threading import Event, Thread
 from urllib.parse import quote
 
 from quorate import Quorate, QuorateError
@@ -11,7 +12,30 @@ from test_support import LONG_TTL, GatewayTest
 INTEGERS = [2**53 + 1, -(2**53) - 1, 2**63 - 1, -(2**63)]
 
 
+class FakeRedirectingProxy(BaseHTTPRequestHandler):
+    def do_POST(self):
+        self.rfile.read(int(self.headers["Content-Length"]))
+        self.send_response(301)
+        self.send_header("Location", "/moved")
+        self.end_headers()
+
+    def do_GET(self):
+        self.send_response(200)
+        self.end_headers()
+
+    def log_message(self, *_):
+        pass
+
+
 class RequestTests(GatewayTest):
+    def test_write_that_is_redirected_as_a_get_raises(self):
+        proxy = HTTPServer(("127.0.0.1", 0), FakeRedirectingProxy)
+        self.addCleanup(proxy.server_close)
+        self.addCleanup(proxy.shutdown)
+        Thread(target=proxy.serve_forever, daemon=True).start()
+        with self.assertRaisesRegex(QuorateError, "redirected to .*/moved"):
+            Quorate(f"http://127.0.0.1:{proxy.server_port}").request("POST", "queues/a/messages", {})
+
     def test_reason_is_recorded_as_given(self):
         reasons = {each: each for each in ["Größe", "修复 🚀", "ü a%2Fb + 100%", "50% done"]} | {quote("schön"): "schön"}
         for header in "X-Reason", "x-reason":

@@ -162,6 +162,8 @@ async function send(url: string, path: string, request: HttpRequest, alwaysBigIn
   const response = await fetchBypassingProxy(`${url}/api/v1/${path}`, request);
   if (response.ok) return response;
   const text = await response.text();
+  const location = response.status < 400 && response.headers.get("Location");
+  if (location) throw new QuorateError(`The request was not executed: it was redirected to ${location}. Use that address for the gateway.`, response.status);
   const problem = text && response.headers.get("Content-Type")?.includes("problem+json") ? (parse(text, alwaysBigInt) as QuorateError["problem"]) : undefined;
   throw new QuorateError(problem?.detail ?? `${url} answers ${response.status}.`, response.status, problem, 1000 * Number(response.headers.get("Retry-After")) || 0);
 }

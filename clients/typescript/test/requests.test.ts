@@ -60,3 +60,13 @@ it("an error after a heartbeat throws", async () => {
   const waiting = new Quorate({ url: `http://127.0.0.1:${fakeGateway.address().port}` });
   await rejects(waiting.request("POST", "locks/a/acquire", {}), { status: 409, code: "lock_held" });
 });
+
+it("a write follows only redirects that keep its method", async () => {
+  const fakeProxy = createServer((request, response) => request.url === "/moved"
+    ? response.end(JSON.stringify({ method: request.method }))
+    : response.writeHead(Number(request.url?.slice(1, 4)), { Location: "/moved" }).end());
+  await once(fakeProxy.listen(0, "127.0.0.1").unref(), "listening");
+  const enqueue = status => new Quorate({ url: `http://127.0.0.1:${fakeProxy.address().port}/${status}` }).request("POST", "queues/a/messages", {});
+  for (const status of [301, 302, 303]) await rejects(enqueue(status), { status, message: /redirected to \/moved/ });
+  for (const status of [307, 308]) deepEqual(await enqueue(status), { method: "POST" });
+});

@@ -90,7 +90,16 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
             request.RequestUri = new Uri(WithQuery(request.RequestUri!.OriginalString, ("region", _region)), UriKind.RelativeOrAbsolute);
         }
 
+        var method = request.Method;
         var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation);
+        if (response.RequestMessage is { } last && last.Method != method)
+        {
+            // HttpClient follows a 301, 302 or 303 with a GET, whose success says nothing about the write.
+            response.Dispose();
+            var detail = $"The request was not executed: it was redirected to {last.RequestUri}. Use that address for the gateway.";
+            throw new QuorateException(QuorateException.ProblemOf(302, "The request was redirected", detail, QuorateException.Redirected));
+        }
+
         if (response.IsSuccessStatusCode && !response.Headers.Contains(Headers.Approval))
         {
             return response;

@@ -6,9 +6,12 @@ public sealed class QuorateException(Problem problem) : Exception(Describe(probl
     /// <summary>Somebody else has to agree before the request is sent again: the gateway answered 202.</summary>
     public const string ApprovalNeeded = "approval_needed";
 
+    /// <summary>A proxy redirected a write in a way that turns it into a GET.</summary>
+    public const string Redirected = "redirected";
+
     public Problem Problem { get; } = problem;
 
-    /// <summary>One of <see cref="ErrorCodes"/>, or <see cref="ApprovalNeeded"/>.</summary>
+    /// <summary>One of <see cref="ErrorCodes"/>, <see cref="ApprovalNeeded"/> or <see cref="Redirected"/>.</summary>
     public string Code => Problem.Code;
 
     /// <summary>A problem that no gateway has described, and so none has in its log.</summary>
