@@ -1,5 +1,9 @@
 using System.Text.Json;
+using Microsoft.Extensions.Caching.Hybrid;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
 using Quorate.Client;
+using Quorate.Extensions;
 using Quorate.Node.Commands;
 
 namespace Quorate.Gateway.Tests.Live;
@@ -88,6 +92,30 @@ public sealed class RestoreTests : IAsyncLifetime
         await Eventually.HoldsAsync(() => rate.Current == "old");
         await service.SetAsync("rate", "newer");
         await Eventually.HoldsAsync(() => rate.Current == "newer");
+    }
+
+    [Fact]
+    public async Task ConfigurationAndHybridCache_AfterARestore_ReturnToTheRestoredValues()
+    {
+        using var http = new HttpClient { BaseAddress = _cluster.Address };
+        var client = new QuorateClient(http);
+        var services = new ServiceCollection().AddLogging().AddSingleton(client);
+        services.AddQuorateHybridCache(configure: options => options.DefaultEntryOptions = new() { LocalCacheExpiration = TimeSpan.FromHours(1) });
+        await using var provider = services.BuildServiceProvider();
+        var cache = provider.GetRequiredService<HybridCache>();
+        await PutAsync("old");
+        await BackUpAsync();
+        await PutAsync("new");
+        await cache.SetAsync("price", "undone");
+        using var configuration = (ConfigurationRoot)new ConfigurationBuilder().AddQuorate(client, "").Build();
+        Assert.Equal(("new", "undone"), (configuration["k"], await PriceAsync()));
+
+        await RestoreAsync();
+
+        await Eventually.HoldsAsync(() => configuration["k"] == "old");
+        await Eventually.HoldsAsync(async () => await PriceAsync() == "recomputed");
+
+        async Task<string> PriceAsync() => await cache.GetOrCreateAsync("price", _ => ValueTask.FromResult("recomputed"));
     }
 
     [Fact]
