@@ -121,6 +121,22 @@ public sealed class ExchangeTests(RegionsFixture regions) : IDisposable
     }
 
     [Fact]
+    public async Task Conflict_BetweenEqualJsonValues_IsResolvedWithoutAnOperator()
+    {
+        await Client.CreateCollectionAsync(_name, ConflictStrategies.Manual);
+        await Eventually.HoldsAsync(async () => (await Client.In("us").ListCollectionsAsync(_name)).Items.Count == 1);
+        await Client.CutLinkAsync("eu", "us");
+        await Client.PutDocumentAsync(_name, "different", Json("""{"a":1,"b":2}"""));
+        await Client.In("us").PutDocumentAsync(_name, "different", Json("""{"b":1,"a":2}"""));
+        await Client.PutDocumentAsync(_name, "equal", Json("""{"a":1,"b":2}"""));
+        await Client.In("us").PutDocumentAsync(_name, "equal", Json("""{"b":2.0,"a":1}"""));
+        await Client.HealLinkAsync("eu", "us");
+
+        await Eventually.HoldsAsync(async () => (await Client.ListConflictsAsync(ConflictStatuses.Resolved, _name)).Items is [{ Key: "equal" }]);
+        Assert.Equal("different", Assert.Single(await OpenAsync("eu")).Key);
+    }
+
+    [Fact]
     public async Task Conflict_ResolvedWithNull_MakesTheDocumentNull()
     {
         await Client.CreateCollectionAsync(_name, ConflictStrategies.Manual);

@@ -14,6 +14,9 @@ public sealed class ByteWriter(int capacity = 256) : IBufferWriter<byte>
 
     public int Length { get; private set; }
 
+    /// <summary>Whether the bytes are only hashed, never read, so that JSON is written in its canonical form.</summary>
+    internal bool IsCanonical { get; init; }
+
     public ReadOnlySpan<byte> WrittenSpan => _buffer.AsSpan(0, Length);
 
     public ReadOnlyMemory<byte> WrittenMemory => _buffer.AsMemory(0, Length);
@@ -56,10 +59,23 @@ public sealed class ByteWriter(int capacity = 256) : IBufferWriter<byte>
         return Byte((byte)rest);
     }
 
-    public ByteWriter Bytes(ReadOnlySpan<byte> value)
+    public ByteWriter Bytes(ReadOnlySpan<byte> value) => VarInt(value.Length).Raw(value);
+
+    /// <summary>As <see cref="Bytes"/>, for a JSON value in a command. A retry may format that value differently.</summary>
+    internal ByteWriter Json(ReadOnlySpan<byte> value) => IsCanonical ? JsonValues.WriteCanonical(this, value) : Bytes(value);
+
+    internal ByteWriter OptionalJson(ReadOnlyMemory<byte>? value) => value is { } json ? Bool(true).Json(json.Span) : Bool(false);
+
+    /// <summary>Without a length.</summary>
+    internal ByteWriter Raw(ReadOnlySpan<byte> value)
     {
-        VarInt(value.Length);
         value.CopyTo(Take(value.Length));
+        return this;
+    }
+
+    internal ByteWriter Truncate(int length)
+    {
+        Length = length;
         return this;
     }
 

@@ -19,6 +19,7 @@ internal static class RegionFeature
         .AddHostedService<RegionSetup>()
         .AddHostedService(provider => provider.GetRequiredService<RegionAgents>())
         .AddHostedService<RegionWatch>()
+        .AddHostedService<EqualVersionResolver>()
         .AddSingleton<IRegionApi, OwnApi>()
         .AddSingleton<RegionsElsewhere>()
         .AddSingleton<QuorumsElsewhere>()
