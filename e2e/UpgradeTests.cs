@@ -1,4 +1,3 @@
-using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
 using Quorate.Client;
@@ -116,13 +115,13 @@ public sealed class UpgradeTests : IAsyncLifetime
         await FormatIsAsync(gateway, Previous.Format);
 
         await RollAsync(current, "n1", "n2", "n3");
-        await NothingNewIsWrittenAsync();
+        await KeepsPreviousFormatAsync();
 
         // After a power cut all replay their logs, which begin as those of a new cluster do.
         _nodes.Values.ToList().ForEach(node => node.Kill());
         await StartAllAsync(current);
         await AllAgreeAsync();
-        await NothingNewIsWrittenAsync();
+        await KeepsPreviousFormatAsync();
 
         // The earlier version has to read this one's snapshots as well as its log.
         await ForceSnapshotsAsync(gateway);
@@ -131,11 +130,11 @@ public sealed class UpgradeTests : IAsyncLifetime
         await RollAsync(finishing, "n1", "n2");
         await EventuallyAsync(async () => (await gateway.Client.TransferLeadershipAsync("n1")).Leader == "n1", "a new node leads an old one");
         await AllAgreeAsync();
-        await NothingNewIsWrittenAsync();
+        await KeepsPreviousFormatAsync();
 
         await RollAsync(finishing, "n3");
         await FormatIsAsync(gateway, Previous.Format + 1);
-        (await UseNewestFormatAsync(gateway)).EnsureSuccessStatusCode();
+        Assert.True(await UsesNewestFormatAsync(gateway));
         await AllAgreeAsync();
         await writer.ExpectNothingLostAsync();
 
@@ -154,12 +153,10 @@ public sealed class UpgradeTests : IAsyncLifetime
             await AgreeAsync(gateway);
         }
 
-        async Task NothingNewIsWrittenAsync()
+        async Task KeepsPreviousFormatAsync()
         {
-            using var refused = await UseNewestFormatAsync(gateway);
-            Assert.Equal(HttpStatusCode.ServiceUnavailable, refused.StatusCode);
-            Assert.Contains(ErrorCodes.ClusterUpgrading, await refused.Content.ReadAsStringAsync());
-            Assert.DoesNotContain("a-new-kind", await ReadLogAsync());
+            Assert.False(await UsesNewestFormatAsync(gateway));
+            await FormatIsAsync(gateway, Previous.Format);
         }
     }
 
@@ -189,12 +186,13 @@ public sealed class UpgradeTests : IAsyncLifetime
         _data.Dispose();
     }
 
-    /// <summary>A request that needs today's log format and stores the name <c>a-new-kind</c>. Replace it when there is a new format.</summary>
-    private static Task<HttpResponseMessage> UseNewestFormatAsync(Gateway gateway) => gateway.Http.SendAsync(new(HttpMethod.Put, "/api/v1/workflows/a-new-kind")
+    /// <summary>Tries a behavior of today's log format: a condition that ignores the order of members. Replace it when there is a new format.</summary>
+    private static async Task<bool> UsesNewestFormatAsync(Gateway gateway)
     {
-        Headers = { { "Idempotency-Key", "define" } },
-        Content = JsonContent.Create(new { steps = new[] { new { name = "ship" } } }),
-    });
+        await gateway.Client.PutKeyAsync("ordered", JsonElement.Parse("""{"a":1,"b":2}"""));
+        var transaction = new { compare = new[] { new { key = "ordered", value = new { b = 2, a = 1 } } }, then = new[] { new { op = "get", key = "ordered" } } };
+        return (await PostAsync(gateway, "txn", transaction)).GetProperty("succeeded").GetBoolean();
+    }
 
     /// <summary>One gateway starts a workflow run under a lock and the other finishes both, so each handles what the other wrote.</summary>
     private static async Task HandOverAsync(Gateway first, Gateway second)
@@ -239,9 +237,6 @@ public sealed class UpgradeTests : IAsyncLifetime
             }
         },
         what);
-
-    /// <summary>Which of the names that the test uses are on the nodes' disks. There are always keys, or grep fails.</summary>
-    private Task<string> ReadLogAsync() => LocalServer.RunAsync("grep", "-rahoE", "a-new-kind|steady/000000", _data.Path);
 
     private Task ForceSnapshotsAsync(Gateway gateway) => EventuallyAsync(
         async () =>

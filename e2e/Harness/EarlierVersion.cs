@@ -10,8 +10,8 @@ internal sealed record EarlierVersion(string Commit, int Format)
     /// <summary>The latest release.</summary>
     public static EarlierVersion Release { get; } = new("f9340098", 6);
 
-    /// <summary>The last version with the log format before today's. When a new format is added, this becomes <see cref="Release"/>.</summary>
-    public static EarlierVersion PreviousFormat { get; } = new("93e03afe", 5);
+    /// <summary>The last version with the log format before today's.</summary>
+    public static EarlierVersion PreviousFormat => Release;
 
     /// <returns>The assembly.</returns>
     public Task<string> BuildNodeAsync() => BuildAsync("src/Cluster/Node", "quorate-node.dll");

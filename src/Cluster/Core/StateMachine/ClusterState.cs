@@ -119,7 +119,7 @@ public sealed partial class ClusterState
     /// <summary>The answer that is kept for a write with a number or a key, as a retry would get it; null when none is.</summary>
     public CommandResult? Remembered(CommandEnvelope envelope)
     {
-        var fingerprint = RetryTable.Fingerprint(CommandCodec.Body(envelope.Command));
+        var fingerprint = FingerprintOf(envelope, CommandCodec.Body(envelope.Command));
         var kept = (envelope.Session is { } number ? Sessions.Repeated(number, fingerprint) : null)
             ?? (envelope.IdempotencyKey is { } key ? Retries.Refuse(key, fingerprint) : null);
         return kept is null ? null : envelope.Command.AsOfNow(kept, this);
@@ -168,7 +168,7 @@ public sealed partial class ClusterState
 
     private CommandResult ApplyOnce(CommandEnvelope envelope, ReadOnlyMemory<byte> body, ReadOnlyMemory<byte> audit, in ApplyContext context)
     {
-        var fingerprint = RetryTable.Fingerprint(body);
+        var fingerprint = FingerprintOf(envelope, body);
         if (envelope.Session is { } number && Sessions.Refuse(number, fingerprint) is { } answered)
         {
             return GiveAgain(envelope, answered, Sessions.Reply(number)?.Index);
@@ -198,6 +198,17 @@ public sealed partial class ClusterState
         }
 
         return result;
+    }
+
+    private ReadOnlyMemory<byte> FingerprintOf(CommandEnvelope envelope, ReadOnlyMemory<byte> body)
+    {
+        // A result that was kept before the format was raised has the fingerprint of the exact bytes.
+        var isExact = Formats.Version < FormatTable.ComparesJsonByValue
+            || (envelope.Session is { } number && IsOfBody(Sessions.Reply(number)?.Write?.Fingerprint))
+            || (envelope.IdempotencyKey is { } key && IsOfBody(Retries.Get(key)?.Fingerprint));
+        return RetryTable.Fingerprint(isExact ? body : CommandCodec.Body(envelope.Command, isCanonical: true));
+
+        bool IsOfBody(ReadOnlyMemory<byte>? kept) => kept is { } known && known.Span.SequenceEqual(RetryTable.Fingerprint(body).Span);
     }
 
     /// <summary>A fence is checked in the step that writes: nothing comes between.</summary>

@@ -130,9 +130,9 @@ public static class CommandCodec
     }
 
     /// <summary>The bytes of the command alone, which are the same in every retry.</summary>
-    internal static byte[] Body(Command command)
+    internal static byte[] Body(Command command, bool isCanonical = false)
     {
-        var writer = new ByteWriter();
+        var writer = new ByteWriter { IsCanonical = isCanonical };
         StateFormats.Commands.Write(writer, command);
         return writer.ToArray();
     }

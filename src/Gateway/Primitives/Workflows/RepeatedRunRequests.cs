@@ -1,3 +1,4 @@
+using Quorate.Core.Codec;
 using Quorate.Core.StateMachine.Workflows;
 
 namespace Quorate.Gateway.Workflows;

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Net.Http.Headers;
+using Quorate.Core.Codec;
 using Quorate.Core.StateMachine.Approvals;
 using Quorate.Gateway.Permissions;
 

@@ -160,7 +160,7 @@ public abstract record Operation
 /// <param name="CreateRevision">Compared with the revision that created the key, which is 0 if the key does not exist.</param>
 /// <param name="Version">Compared with the number of writes since the key was created, which is 0 if the key does not exist.</param>
 /// <param name="Exists">True: the key, queue or document must exist. False: it must not exist.</param>
-/// <param name="Value">Compared with the JSON value. Whitespace is ignored, but member order matters. The condition is false if the key does not exist.</param>
+/// <param name="Value">Compared by value: whitespace, member order and number notation are ignored. The condition is false if the key does not exist.</param>
 /// <param name="FencingToken">The fencing token that the lock's holder or the election's leader must have.</param>
 /// <param name="Owner">The owner that must hold the lock. Null: any owner.</param>
 /// <param name="Held">True: the lock must be held, or the election must have a leader. False: it must not.</param>

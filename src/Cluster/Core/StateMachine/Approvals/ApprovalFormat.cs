@@ -18,7 +18,7 @@ internal static class ApprovalFormat
                 (ref reader) => new ApprovalOpen(
                     reader.String(), reader.String(), reader.OwnedBytes(), reader.String(), ReadNames(ref reader), (int)reader.VarInt(), reader.VarInt()),
                 (writer, open) => writer
-                    .String(open.Account).String(open.Subject).Bytes(open.Content.Span).String(open.Fingerprint).List(open.Voters, WriteName).VarInt(open.Quorum).VarInt(open.TtlMs),
+                    .String(open.Account).String(open.Subject).Json(open.Content.Span).String(open.Fingerprint).List(open.Voters, WriteName).VarInt(open.Quorum).VarInt(open.TtlMs),
                 since: Since)
             .Add(222, (ref reader) => new ApprovalVote(reader.VarInt(), reader.String(), reader.Bool()), (writer, vote) => writer.VarInt(vote.Id).String(vote.Account).Bool(vote.Agrees), since: Since)
             .Add(223, (ref reader) => new ApprovalUse(reader.String(), reader.String()), (writer, use) => writer.String(use.Account).String(use.Fingerprint), since: Since)
@@ -28,7 +28,7 @@ internal static class ApprovalFormat
                     reader.String(), reader.String(), reader.OwnedBytes(), reader.OwnedBytes(), ReadNames(ref reader), (int)reader.VarInt(), reader.VarInt(),
                     reader.Bool()),
                 (writer, open) => writer
-                    .String(open.Account).String(open.Subject).Bytes(open.Content.Span).Bytes(open.Change.Span).List(open.Voters, WriteName).VarInt(open.Quorum)
+                    .String(open.Account).String(open.Subject).Json(open.Content.Span).Item(open.Change, WriteChange).List(open.Voters, WriteName).VarInt(open.Quorum)
                     .VarInt(open.TtlMs).Bool(open.CommitsByItself),
                 since: ProposalsSince)
             .Add(211, (ref reader) => new ProposalClose(reader.VarInt(), reader.Bool()), (writer, close) => writer.VarInt(close.Id).Bool(close.Commits), since: ProposalsSince);
@@ -63,4 +63,24 @@ internal static class ApprovalFormat
     public static string[] ReadNames(ref ByteReader reader) => reader.List((ref each) => each.String());
 
     public static void WriteName(ByteWriter writer, string name) => writer.String(name);
+
+    /// <summary>The change is an encoded transaction, whose JSON values have a canonical form too.</summary>
+    private static void WriteChange(ByteWriter writer, ReadOnlyMemory<byte> change)
+    {
+        try
+        {
+            var reader = new ByteReader(change);
+            if (writer.IsCanonical && StateFormats.Commands.Read(ref reader) is Transactions.Transaction transaction)
+            {
+                StateFormats.Commands.Write(writer, transaction);
+                return;
+            }
+        }
+        catch (FormatException)
+        {
+            // Committing the proposal reports the error.
+        }
+
+        writer.Bytes(change.Span);
+    }
 }

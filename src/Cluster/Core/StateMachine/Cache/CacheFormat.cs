@@ -12,12 +12,12 @@ internal static class CacheFormat
             .Add(
                 160,
                 (ref reader) => new CachePut(reader.String(), reader.OptionalInt64(), reader.OwnedBytes()),
-                (writer, put) => writer.String(put.Key).OptionalInt64(put.TtlMs).Bytes(put.Value.Span))
+                (writer, put) => writer.String(put.Key).OptionalInt64(put.TtlMs).Json(put.Value.Span))
             .Add(161, (ref reader) => new CacheDelete(reader.String()), (writer, delete) => writer.String(delete.Key))
             .Add(
                 162,
                 (ref reader) => new CachePut(reader.String(), reader.OptionalInt64(), reader.OwnedBytes()) { Expected = reader.VarInt() },
-                (writer, put) => writer.String(put.Key).OptionalInt64(put.TtlMs).Bytes(put.Value.Span).VarInt(put.Expected!.Value),
+                (writer, put) => writer.String(put.Key).OptionalInt64(put.TtlMs).Json(put.Value.Span).VarInt(put.Expected!.Value),
                 when: put => put.Expected is not null,
                 since: 2)
             .Add(

@@ -16,7 +16,7 @@ internal static class DocumentFormat
             .Add(
                 122,
                 (ref reader) => new DocumentPut(reader.String(), reader.String(), reader.OptionalString(), reader.String(), reader.OwnedBytes()),
-                (writer, put) => writer.String(put.Collection).String(put.Key).OptionalString(put.Expected).String(put.Region).Bytes(put.Value.Span))
+                (writer, put) => writer.String(put.Collection).String(put.Key).OptionalString(put.Expected).String(put.Region).Json(put.Value.Span))
             .Add(
                 123,
                 (ref reader) => new DocumentDelete(reader.String(), reader.String(), reader.OptionalString(), reader.String()),

@@ -12,7 +12,7 @@ internal static class ElectionFormat
                 100,
                 (ref reader) => new ElectionCampaign(reader.String(), reader.String(), reader.OwnedBytes(), reader.OptionalInt64(), reader.OptionalInt64()),
                 (writer, campaign) => writer
-                    .String(campaign.Name).String(campaign.Candidate).Bytes(campaign.Value.Span).OptionalInt64(campaign.TtlMs).OptionalInt64(campaign.Session))
+                    .String(campaign.Name).String(campaign.Candidate).Json(campaign.Value.Span).OptionalInt64(campaign.TtlMs).OptionalInt64(campaign.Session))
             .Add(
                 101,
                 (ref reader) => new ElectionRenew(reader.String(), reader.String(), reader.VarInt()),
@@ -20,7 +20,7 @@ internal static class ElectionFormat
             .Add(
                 102,
                 (ref reader) => new ElectionProclaim(reader.String(), reader.String(), reader.VarInt(), reader.OwnedBytes()),
-                (writer, proclaim) => writer.String(proclaim.Name).String(proclaim.Candidate).VarInt(proclaim.Token).Bytes(proclaim.Value.Span))
+                (writer, proclaim) => writer.String(proclaim.Name).String(proclaim.Candidate).VarInt(proclaim.Token).Json(proclaim.Value.Span))
             .Add(
                 103,
                 (ref reader) => new ElectionResign(reader.String(), reader.String(), reader.OptionalInt64()),

@@ -13,7 +13,7 @@ internal static class EventFormat
             .Add(
                 110,
                 (ref reader) => new EventPublish(reader.String(), reader.OwnedBytes()),
-                (writer, publish) => writer.String(publish.Topic).Bytes(publish.Payload.Span))
+                (writer, publish) => writer.String(publish.Topic).Json(publish.Payload.Span))
             .Add(
                 111,
                 (ref reader) => new EventRoute(reader.List(ReadRule), reader.OptionalInt64()),

@@ -33,8 +33,11 @@ public sealed class FormatTable : StateTable
     /// <summary>From this version on commands say who asked for them.</summary>
     public const int SaysWhoActs = 4;
 
+    /// <summary>From this version on, conditions and retries compare JSON by value.</summary>
+    internal const int ComparesJsonByValue = 7;
+
     /// <summary>The newest version that this program understands.</summary>
-    public static int Newest => Math.Max(SaysWhoActs, StateFormats.Commands.Newest);
+    public static int Newest => Math.Max(ComparesJsonByValue, StateFormats.Commands.Newest);
 
     /// <summary>The version that the cluster writes.</summary>
     public int Version { get; private set; } = 1;

@@ -30,7 +30,7 @@ public sealed class GatewayRecordTable : StateTable
         commands.Add(
             245,
             (ref reader) => new GatewayRecordPut(reader.String(), reader.OwnedBytes(), reader.VarInt()),
-            (writer, put) => writer.String(put.Name).Bytes(put.Value.Span).VarInt(put.Expected),
+            (writer, put) => writer.String(put.Name).Json(put.Value.Span).VarInt(put.Expected),
             since: 5);
         results.Add(250, (ref reader) => new GatewayRecordRefused(reader.Bool()), (writer, refused) => writer.Bool(refused.IsFull));
     };

@@ -24,7 +24,7 @@ internal static class KvFormat
             .Add(14, (ref reader) => new CommandResult.KvFound(reader.Optional(KvTable.ReadItem)), (writer, found) => writer.Optional(found.Item, KvTable.WriteItem));
     }
 
-    private static void Write(ByteWriter writer, KvPut put) => writer.String(put.Key).OptionalInt64(put.TtlMs).OptionalInt64(put.Expected).Bytes(put.Value.Span);
+    private static void Write(ByteWriter writer, KvPut put) => writer.String(put.Key).OptionalInt64(put.TtlMs).OptionalInt64(put.Expected).Json(put.Value.Span);
 
     private static KvPut ReadPut(ref ByteReader reader) => new(reader.String(), reader.OptionalInt64(), reader.OptionalInt64(), reader.OwnedBytes());
 }

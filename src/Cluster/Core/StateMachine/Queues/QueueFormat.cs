@@ -105,11 +105,11 @@ internal static class QueueFormat
         reader.OptionalString());
 
     private static void Write(ByteWriter writer, NewMessage message) => writer
-        .Bytes(message.Body.Span)
+        .Json(message.Body.Span)
         .Byte(message.Priority)
         .VarInt(message.DelayMs)
         .OptionalString(message.DedupId)
-        .List(message.Headers, WriteHeader);
+        .List(writer.IsCanonical ? [.. message.Headers.OrderBy(header => header.Key, StringComparer.Ordinal)] : message.Headers, WriteHeader);
 
     private static NewMessage ReadNewMessage(ref ByteReader reader) =>
         new(reader.OwnedBytes(), ReadPriority(ref reader), reader.VarInt(), reader.OptionalString(), reader.List(ReadHeader));

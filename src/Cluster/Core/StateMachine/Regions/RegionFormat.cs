@@ -27,7 +27,7 @@ internal static class RegionFormat
                 (ref reader) => new ConflictResolve(
                     reader.String(), reader.OneOf<ConflictChoice>(), reader.OptionalString(), reader.OptionalCopy(), reader.OptionalString()),
                 (writer, resolve) => writer
-                    .String(resolve.Id).Byte((byte)resolve.Choice).OptionalString(resolve.Region).OptionalBytes(resolve.Value).OptionalString(resolve.Expected))
+                    .String(resolve.Id).Byte((byte)resolve.Choice).OptionalString(resolve.Region).OptionalJson(resolve.Value).OptionalString(resolve.Expected))
             .Add(152, (ref reader) => new ConflictUndo(reader.String(), reader.Bool()), (writer, undo) => writer.String(undo.Id).Bool(undo.Force))
             .Add(153, (ref reader) => new DeletionGuardRelease(reader.String(), (int)reader.VarInt()), (writer, release) => writer.String(release.Collection).VarInt(release.Max))
             .Add(154, (ref reader) => new DeletionGuardRefuse(reader.String(), (int)reader.VarInt()), (writer, refuse) => writer.String(refuse.Collection).VarInt(refuse.Max));

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Queues;
 
 namespace Quorate.Core.StateMachine.Transactions;
@@ -55,11 +56,13 @@ public sealed record KvCondition(string Key, KvField Field, Relation Relation, l
 }
 
 /// <summary>A key has a value, or exists and has another.</summary>
-/// <param name="Value">UTF-8 JSON; compared token by token, so that white space and escapes do not matter, but the order of members does.</param>
+/// <param name="Value">UTF-8 JSON. Compared by value, or token by token before log format 7.</param>
 /// <param name="Equal">Whether it must be this value or must be another.</param>
 public sealed record KvValueCondition(string Key, bool Equal, ReadOnlyMemory<byte> Value) : Condition
 {
-    internal override bool Holds(ClusterState state) => state.Kv.Get(Key) is { } item && JsonTokens.Equal(item.Value.Span, Value.Span) == Equal;
+    internal override bool Holds(ClusterState state) => state.Kv.Get(Key) is { } item && Equal == (state.Formats.Version < FormatTable.ComparesJsonByValue
+        ? JsonTokens.Equal(item.Value.Span, Value.Span)
+        : JsonValues.Equal(item.Value.Span, Value.Span));
 }
 
 /// <summary>A lock is held with a fencing token.</summary>

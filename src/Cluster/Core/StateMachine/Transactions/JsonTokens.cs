@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Quorate.Core.StateMachine.Transactions;
 
-/// <summary>Compares JSON by what it says and not by how it is spaced.</summary>
+/// <summary>The comparison of JSON in logs before format 7, which must replay unchanged.</summary>
 internal static class JsonTokens
 {
     /// <summary>Whether two texts have the same tokens: texts after escapes are resolved, numbers by their digits, members in their order.</summary>

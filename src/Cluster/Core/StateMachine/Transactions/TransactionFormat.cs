@@ -18,7 +18,7 @@ internal static class TransactionFormat
         .Add(
             2,
             (ref reader) => new KvValueCondition(reader.String(), reader.Bool(), reader.OwnedBytes()),
-            (writer, value) => writer.String(value.Key).Bool(value.Equal).Bytes(value.Value.Span))
+            (writer, value) => writer.String(value.Key).Bool(value.Equal).Json(value.Value.Span))
         .Add(
             3,
             (ref reader) => new LockCondition(reader.String(), reader.OptionalString(), reader.VarInt()),

@@ -13,12 +13,12 @@ internal static class WorkflowFormat
             .Add(
                 142,
                 (ref reader) => new RunStart(reader.String(), reader.OptionalString(), reader.OwnedBytes(), reader.List(ReadAwaited)),
-                (writer, start) => writer.String(start.Workflow).OptionalString(start.Id).Bytes(start.Input.Span).List(start.Proposals, Write),
+                (writer, start) => writer.String(start.Workflow).OptionalString(start.Id).Json(start.Input.Span).List(start.Proposals, Write),
                 since: Since)
             .Add(
                 143,
                 (ref reader) => new RunSignal(reader.String(), reader.String(), reader.String(), reader.OwnedBytes()),
-                (writer, signal) => writer.String(signal.Workflow).String(signal.Id).String(signal.Step).Bytes(signal.Payload.Span),
+                (writer, signal) => writer.String(signal.Workflow).String(signal.Id).String(signal.Step).Json(signal.Payload.Span),
                 since: Since)
             .Add(144, (ref reader) => new RunCancel(reader.String(), reader.String()), (writer, cancel) => writer.String(cancel.Workflow).String(cancel.Id), since: Since)
             .Add(145, (ref reader) => new RunResume(reader.String(), reader.String()), (writer, resume) => writer.String(resume.Workflow).String(resume.Id), since: Since)
@@ -32,7 +32,7 @@ internal static class WorkflowFormat
             .Add(
                 192,
                 (ref reader) => new TaskComplete(reader.String(), reader.VarInt(), reader.OwnedBytes()),
-                (writer, complete) => writer.String(complete.Queue).VarInt(complete.Token).Bytes(complete.Output.Span),
+                (writer, complete) => writer.String(complete.Queue).VarInt(complete.Token).Json(complete.Output.Span),
                 since: Since)
             .Add(
                 193,
