@@ -120,5 +120,5 @@ await proxy ready "https://localhost:$proxy"
 
 echo "console  https://localhost:$proxy$(grep -o '/sign-in/[0-9a-f]*' gateway1.log)"
 echo "API      curl --cacert '$PWD/secrets/ca.crt' -K '$PWD/gateway1/curlrc' https://localhost:$proxy/api/v1/cluster"
-echo "Ctrl+C stops it; the data stays."
+echo "Press Ctrl+C to stop; the data is kept."
 wait

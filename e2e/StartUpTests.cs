@@ -54,7 +54,7 @@ public sealed class StartUpTests : IDisposable
     [InlineData("--urls https://192.0.2.1:5443 --Gateway:BehindProxy true")]
     [InlineData("--Kestrel:Endpoints:Own:Url https://127.0.0.1:0")]
     public async Task Start_withHttpsAndNoCertificate_saysSoInOneLine(string arguments) => Assert.Equal(
-        $"https needs a certificate: name its directory with Gateway:Tls. {ConfigurationError}",
+        $"https requires a certificate: set Gateway:Tls to its directory. {ConfigurationError}",
         await Terminal.RunAsync($"HOME=$PWD code dotnet {Paths.GatewayAssembly} {arguments} 2>&1", gateway: null));
 
     [Fact]

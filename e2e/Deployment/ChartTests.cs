@@ -62,7 +62,7 @@ public sealed class ChartTests
             gateway = Pod("gateway", chart.One<V1Deployment>().Spec.Template), hook = Pod("hook", chart.One<V1Job>().Spec.Template);
 
         await first.StartAsync();
-        await LivesUnreadyAsync("waits for its peers");
+        await LivesUnreadyAsync("waiting for peers");
         await Task.WhenAll(second.StartAsync(), third.StartAsync(), gateway.StartAsync());
         await Task.WhenAll(first.ReadyAsync(), second.ReadyAsync(), third.ReadyAsync(), gateway.ReadyAsync());
 
@@ -82,7 +82,7 @@ public sealed class ChartTests
 
         second.Kill();
         third.Kill();
-        await LivesUnreadyAsync("knows no leader");
+        await LivesUnreadyAsync("no known leader");
 
         LocalPod Pod(string name, V1PodTemplateSpec template) => new(name, template.Spec, chart.One<V1Secret>(), (pod, port) => ports.GetOrAdd((pod, port), _ => FreePort.Next()));
 

@@ -6,10 +6,21 @@ namespace Quorate.Cli;
 /// <summary>One run of a command: what it was given, the cluster that it talks to, and how it answers.</summary>
 internal sealed class Call(ParseResult parsed, Signals signals)
 {
-    public static readonly Option<string> Url = new("--url") { Description = "Gateways, separated by commas; their token is QUORATE_TOKEN. Default: QUORATE_URL, or the context's.", Recursive = true };
-    public static readonly Option<string> ContextName = new("--context") { Description = "A context other than the current one.", Recursive = true };
-    public static readonly Option<string> Why = new("--reason") { Description = "Why something is changed, for its history and the audit.", Recursive = true };
-    public static readonly Option<string> Format = new Option<string>("--output", "-o") { Description = "For people (default), or a line of JSON for each answer.", Recursive = true }.AcceptOnlyFromAmong("table", "json");
+    public static readonly Option<string> Url = new("--url")
+    {
+        Description = "Comma-separated gateway URLs, used with the token in QUORATE_TOKEN. Default: QUORATE_URL, or the current context.", Recursive = true,
+    };
+
+    public static readonly Option<string> ContextName = new("--context") { Description = "Use this context instead of the current one.", Recursive = true };
+    public static readonly Option<string> Why = new("--reason")
+    {
+        Description = "The reason for the change, recorded in the history and the audit log.", Recursive = true,
+    };
+
+    public static readonly Option<string> Format = new Option<string>("--output", "-o")
+    {
+        Description = "Output format: table (default), or one line of JSON for each result.", Recursive = true,
+    }.AcceptOnlyFromAmong("table", "json");
 
     /// <summary>A context's token goes to that context's gateways only.</summary>
     public QuorateClient Client => field ??= ((Get(Url) ?? (Get(ContextName) is null ? Environment.GetEnvironmentVariable("QUORATE_URL") : null)) is { Length: > 0 } url

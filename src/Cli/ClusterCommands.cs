@@ -4,7 +4,7 @@ namespace Quorate.Cli;
 
 internal static class ClusterCommands
 {
-    public static Command Status() => new Command("status", "Shows the nodes. Exits with 69 without a quorum.").Runs(async call =>
+    public static Command Status() => new Command("status", "Shows the status of the nodes. Exits with 69 if there is no quorum.").Runs(async call =>
     {
         var cluster = await call.Client.GetClusterAsync(call.Stop);
         call.PrintTable(
@@ -15,13 +15,14 @@ internal static class ClusterCommands
 
     public static Command Members()
     {
-        var (id, address) = (Word("id", "Of the node."), Word("address", "host:port. Default: a node inside the gateway.", isOptional: true));
-        var dryRun = Flag<bool>("--dry-run", "Only say what it does to the quorum.");
-        return new Command("members", "Lists the members, or changes them.")
+        var id = Word("id", "The node id.");
+        var address = Word("address", "The node's address as host:port. Default: start an embedded node in the gateway.", isOptional: true);
+        var dryRun = Flag<bool>("--dry-run", "Show the effect on the quorum without changing anything.");
+        return new Command("members", "Lists, adds or removes cluster members.")
         {
-            new Command("add", "Adds a node. It votes once it has caught up.") { id, address, dryRun }
+            new Command("add", "Adds a node as a learner. It becomes a voter when it has caught up.") { id, address, dryRun }
                 .Runs(async call => Print(call, await call.Client.AddMemberAsync(new(call.Get(id), call.Get(address)), call.Get(dryRun), call.Reason, call.Stop))),
-            new Command("remove", "Removes a node, unless that loses the quorum.") { id, dryRun }
+            new Command("remove", "Removes a node, unless the cluster would lose its quorum.") { id, dryRun }
                 .Runs(async call => Print(call, await call.Client.RemoveMemberAsync(call.Get(id), call.Get(dryRun), call.Reason, call.Stop))),
         }.Runs(async call =>
         {
@@ -30,9 +31,11 @@ internal static class ClusterCommands
         });
 
         static void Print(Call call, MemberChange change) =>
-            call.Print(change, string.Join('\n', [$"Failures that the cluster survives: {change.Before.FaultTolerance} before, {change.After.FaultTolerance} after.", .. change.Warnings]));
+            call.Print(change, string.Join(
+                '\n', [$"Tolerated node failures: {change.Before.FaultTolerance} before, {change.After.FaultTolerance} after.", .. change.Warnings]));
     }
 
     public static string Summary(Topology cluster) =>
-        $"{cluster.HealthyVoters} of {cluster.Voters} voters are healthy; " + (cluster.HasQuorum ? $"{cluster.Leader} leads, and {cluster.FaultTolerance} more may fail." : "there is no quorum.");
+        $"{cluster.HealthyVoters} of {cluster.Voters} voters are healthy; "
+        + (cluster.HasQuorum ? $"{cluster.Leader} is the leader, and {cluster.FaultTolerance} more can fail." : "there is no quorum.");
 }

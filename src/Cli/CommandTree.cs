@@ -3,7 +3,7 @@ namespace Quorate.Cli;
 /// <summary>All commands and options of <c>quorate</c>.</summary>
 internal static class CommandTree
 {
-    public static RootCommand Create() => new("Locks, elections, keys and queues of a Quorate cluster, and the cluster itself.")
+    public static RootCommand Create() => new("Command-line client for Quorate: locks, elections, keys, queues and cluster administration.")
     {
         Call.Url, Call.ContextName, Call.Format, Call.Why,
         SetupCommands.Dev(), LeaseCommands.Lock(), LeaseCommands.Elect(), KvCommands.Create(), MessageCommands.Queue(), MessageCommands.Events(),

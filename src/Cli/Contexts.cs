@@ -58,7 +58,7 @@ internal sealed record Contexts(string? Current, SortedDictionary<string, Contex
             var text = File.Exists(FileName) ? SavedText.Read(FileName) : "";
             return string.IsNullOrWhiteSpace(text) ? new(null, [])
                 : JsonSerializer.Deserialize<Contexts>(text, Edited) is { All: { } all } loaded && all.Values.All(context => context?.Url is not null) ? loaded
-                : throw new FormatException("It must have the member 'all', and each context there must have a 'url'.");
+                : throw new FormatException("It must have the member 'all', and each context in it must have a 'url'.");
         }
         catch (Exception error) when (error is JsonException or FormatException)
         {
@@ -79,7 +79,8 @@ internal sealed record Contexts(string? Current, SortedDictionary<string, Contex
     /// <param name="name">Null: the current one, or a gateway on this machine.</param>
     public Context Choose(string? name) => (name ?? Current) is not { } chosen
         ? new("http://localhost:5080")
-        : All.GetValueOrDefault(chosen) ?? throw new ExitException(Exit.NotFound, $"There is no context '{chosen}'. 'quorate context' lists them, and 'quorate login' makes one.");
+        : All.GetValueOrDefault(chosen) ?? throw new ExitException(
+            Exit.NotFound, $"There is no context '{chosen}'. List contexts with 'quorate context', or create one with 'quorate login'.");
 
     private static async Task<FileStream> LockAsync()
     {

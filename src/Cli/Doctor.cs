@@ -9,19 +9,25 @@ internal sealed class Doctor(Call call)
 {
     private const string Ok = "ok";
 
-    private static readonly Option<string> Bundle = Flag<string>("--bundle", "Also write all that was read into this zip file, for whoever helps. It has names, but no values and no secrets.");
+    private static readonly Option<string> Bundle = Flag<string>(
+        "--bundle", "Also write a support bundle to this zip file. It contains names, but no values or secrets.");
 
     private readonly List<Finding> _findings = [];
     private readonly Dictionary<string, object> _read = [];
 
-    public static Command Create() => new Command("doctor", "Checks the cluster, and says what to do. Exits with 1 when something is critical.") { Bundle }.Runs(call => new Doctor(call).RunAsync());
+    public static Command Create() =>
+        new Command("doctor", "Checks the cluster and suggests fixes. Exits with 1 if a problem is critical.") { Bundle }
+            .Runs(call => new Doctor(call).RunAsync());
 
     private async Task RunAsync()
     {
         var (client, stop) = (call.Client, call.Stop);
         if (await ReadAsync("sign-in", client.GetIdentityAsync(stop)) is { } identity)
         {
-            Note("sign-in", identity.Account is not null, ProblemSeverities.Warning, identity.Account is { } account ? $"You are {account}." : "Everybody may do everything.", "Remove Auth:Mode=None.");
+            Note(
+                "sign-in", identity.Account is not null, ProblemSeverities.Warning,
+                identity.Account is { } account ? $"Authenticated as {account}." : "Authentication is disabled: every caller has full access.",
+                "Remove Auth:Mode=None.");
             await CheckClusterAsync(client, stop);
         }
 
@@ -48,13 +54,16 @@ internal sealed class Doctor(Call call)
         var skew = (DateTimeOffset.UtcNow - cluster.At).Duration();
         Note(
             "quorum", cluster is { HasQuorum: true, FaultTolerance: > 0 }, cluster.HasQuorum ? ProblemSeverities.Warning : ProblemSeverities.Critical, ClusterCommands.Summary(cluster),
-            "Start the nodes that are down ('quorate status'), or add some ('quorate members add').");
-        Note("clock", skew.TotalSeconds < 5, ProblemSeverities.Warning, $"This machine and the gateway are {skew.TotalSeconds:0} s apart.", "Run NTP on both.");
+            "Start the nodes that are down ('quorate status'), or add nodes ('quorate members add').");
+        Note(
+            "clock", skew.TotalSeconds < 5, ProblemSeverities.Warning,
+            $"The clocks of this machine and the gateway differ by {skew.TotalSeconds:0} s.", "Run NTP on both.");
         if (cluster.HasQuorum && await ReadAsync("consistency", client.CheckConsistencyAsync(stop)) is { } report)
         {
             Note(
-                "consistency", report.Consistent is not false, ProblemSeverities.Critical, $"{report.Nodes.Count(node => node.Hash is not null)} copies were compared at index {report.Index}.",
-                "They differ. Back up, then start the odd node with an empty directory.");
+                "consistency", report.Consistent is not false, ProblemSeverities.Critical,
+                $"Compared the state of {report.Nodes.Count(node => node.Hash is not null)} nodes at index {report.Index}.",
+                "The states differ. Take a backup, then restart the divergent node with an empty data directory.");
         }
 
         var settings = await ReadAsync("settings", client.GetSettingsAsync(stop));
@@ -68,8 +77,8 @@ internal sealed class Doctor(Call call)
         if (int.TryParse(settings?.Items.FirstOrDefault(setting => setting.Key == "format")?.Value, out var format))
         {
             Note(
-                "upgrade", format >= FormatTable.Newest, ProblemSeverities.Info, $"The log has format {format}; this version knows {FormatTable.Newest}.",
-                $"Once all nodes are upgraded and need not go back, restart them with --format {FormatTable.Newest}.");
+                "upgrade", format >= FormatTable.Newest, ProblemSeverities.Info, $"The log format is {format}; this version supports {FormatTable.Newest}.",
+                $"When all nodes are upgraded and you no longer need to downgrade, restart them with --format {FormatTable.Newest}.");
         }
 
         _findings.AddRange((await ReadAsync("problems", client.GetProblemsAsync(stop)))?.Items.Select(problem => new Finding(problem.Kind, problem.Severity, problem.Message, problem.Advice)) ?? []);
@@ -92,8 +101,8 @@ internal sealed class Doctor(Call call)
         catch (Exception error) when (ExitException.CodeOf(error) is { } code)
         {
             Note(check, holds: false, ProblemSeverities.Critical, error.Message, code == Exit.Denied
-                ? "Get a token that may read the cluster, then 'quorate login'."
-                : "Check the address ('quorate context'), and that the gateway runs. 'quorate dev' starts one.");
+                ? "Get a token with read access to the cluster, then run 'quorate login'."
+                : "Check the address ('quorate context') and that the gateway is running. 'quorate dev' starts a local one.");
             return null;
         }
     }

@@ -39,7 +39,7 @@ internal static partial class JsonText
             var position = isLine ? $"byte {error.BytePositionInLine + 1}" : PositionOf(error);
             return cause is null
                 ? Parse(json, isString: true)
-                : throw new ExitException(Exit.Usage, $"The value is not valid JSON at {position}. {cause} Use --string to store it as text.");
+                : throw new ExitException(Exit.Usage, $"The value is not valid JSON at {position}. {cause} Use --string to store it as a string.");
         }
     }
 

@@ -4,27 +4,32 @@ namespace Quorate.Cli;
 
 internal static class KvCommands
 {
-    private static readonly Argument<string> Key = Word("key", "Such as shop/limit.");
-    private static readonly Argument<string> Prefix = Word("prefix", "Default: all keys.", isOptional: true);
-    private static readonly Argument<string> Value = Word("value", "JSON, or else text. Default: the standard input.", isOptional: true);
-    private static readonly Argument<long?> Revision = new("revision") { Description = "From the history. Default: the value before the last change.", Arity = ArgumentArity.ZeroOrOne };
-    private static readonly Option<bool> AsString = Flag<bool>("--string", "Store the value as text, whatever it looks like.");
-    private static readonly Option<long?> IfRevision = Flag<long?>("--if-revision", "Only if the key has this revision; 0: only if there is none.");
+    private static readonly Argument<string> Key = Word("key", "The key, such as shop/limit.");
+    private static readonly Argument<string> Prefix = Word("prefix", "The key prefix. Default: all keys.", isOptional: true);
+    private static readonly Argument<string> Value = Word(
+        "value", "The value: JSON, or otherwise a string. Default: read from standard input.", isOptional: true);
+    private static readonly Argument<long?> Revision = new("revision")
+    {
+        Description = "The revision to restore. Default: the value before the last change.", Arity = ArgumentArity.ZeroOrOne,
+    };
+    private static readonly Option<bool> AsString = Flag<bool>("--string", "Store the value as a string, even if it is valid JSON.");
+    private static readonly Option<long?> IfRevision = Flag<long?>(
+        "--if-revision", "Write only if the key has this revision (compare-and-swap). 0 means that the key must not exist.");
     private static readonly Option<TimeSpan?> Ttl = Duration("--ttl", "Delete the key after this time. Default: keep its remaining TTL.");
     private static readonly Option<bool> NoTtl = Flag<bool>("--no-ttl", "Remove the key's TTL.");
     private static readonly Option<bool> NoSession = Flag<bool>("--no-session", "Detach the key from its session.");
 
-    public static Command Create() => new("kv", "Keys and their values.")
+    public static Command Create() => new("kv", "Reads, writes and watches keys.")
     {
-        new Command("get", "Prints a value.") { Key }.Runs(GetAsync),
+        new Command("get", "Prints the value of a key.") { Key }.Runs(GetAsync),
         new Command("put", "Writes a value, and prints its revision. Keeps the TTL and session.") { Key, Value, AsString, IfRevision, Ttl, NoTtl, NoSession }
             .Runs(PutAsync),
         new Command("delete", "Deletes a key.") { Key, IfRevision }
             .Runs(async call => call.Print(await call.Client.DeleteKeyAsync(call.Get(Key), call.Get(IfRevision), call.Reason, call.Stop), "Deleted.")),
         new Command("list", "Lists keys.") { Prefix }.Runs(ListAsync),
-        new Command("watch", "Prints the keys as they are, then each change.") { Prefix }.Runs(WatchAsync),
-        new Command("history", "Lists the revisions of a key that are kept, newest first.") { Key }.Runs(HistoryAsync),
-        new Command("rollback", "Writes an earlier value again, unless somebody changes the key meanwhile.") { Key, Revision, IfRevision }.Runs(RollBackAsync),
+        new Command("watch", "Prints the current keys, then each change.") { Prefix }.Runs(WatchAsync),
+        new Command("history", "Lists the retained revisions of a key, newest first.") { Key }.Runs(HistoryAsync),
+        new Command("rollback", "Restores an earlier value. Fails if the key is changed concurrently.") { Key, Revision, IfRevision }.Runs(RollBackAsync),
     };
 
     private static async Task GetAsync(Call call)
@@ -46,7 +51,7 @@ internal static class KvCommands
         call.Print(written, $"{written.Revision}");
         if (keptLifetime)
         {
-            Call.Complain($"'{written.Key}' keeps its TTL or session, and ends with it. --no-ttl and --no-session remove them.");
+            Call.Complain($"'{written.Key}' keeps its TTL or session, and will expire with it. --no-ttl and --no-session remove them.");
         }
     }
 
@@ -62,7 +67,7 @@ internal static class KvCommands
         {
             if (message.Kind == LiveKinds.Missed)
             {
-                Call.Complain("Changes were missed. The keys follow as they are now.");
+                Call.Complain("Some changes were missed. The current keys follow.");
                 continue;
             }
 

@@ -11,16 +11,23 @@ internal static class LeaseCommands
     /// <summary>For the answer, beyond the time that is waited: enough to pass over a gateway that cannot be reached.</summary>
     private static readonly TimeSpan Slack = TimeSpan.FromSeconds(8);
 
-    private static readonly Argument<string> Name = Word("name", "The same for all who compete.");
-    private static readonly Argument<string[]> Guarded = new("command") { Description = $"After --. It finds its fencing token in {TokenVariable}, and its exit code is returned.", Arity = ArgumentArity.OneOrMore };
-    private static readonly Option<bool> Try = Flag<bool>("--try", "Do not wait: exit with 75 when somebody else has it.");
-    private static readonly Option<TimeSpan?> Wait = Duration("--wait", "Wait at most so long, then exit with 75. Default: for ever, unless no gateway answers from the start.");
-    private static readonly Option<TimeSpan?> Ttl = Duration("--ttl", "How long it outlives this process, 1s to 1d. It is renewed meanwhile. Default: 15s.");
+    private static readonly Argument<string> Name = Word("name", "The name of the lock or election. All contenders use the same name.");
+    private static readonly Argument<string[]> Guarded = new("command")
+    {
+        Description = $"The command to run, after --. It receives the fencing token in {TokenVariable}, and its exit code is returned.",
+        Arity = ArgumentArity.OneOrMore,
+    };
+
+    private static readonly Option<bool> Try = Flag<bool>("--try", "Do not wait: exit with 75 if another process holds it.");
+    private static readonly Option<TimeSpan?> Wait = Duration(
+        "--wait", "Maximum time to wait before exiting with 75. Default: no limit, provided that a gateway responds at the start.");
+    private static readonly Option<TimeSpan?> Ttl = Duration("--ttl", "The lease TTL, 1s to 1d. The lease is renewed while this process runs. Default: 15s.");
 
     public static Command Lock()
     {
-        var permits = Flag<int?>("--permits", "So many may run at a time. Default: one.");
-        return new Command("lock", "Runs a command while holding a lock, and stops it before the lock can go to somebody else.") { Name, Guarded, Try, Wait, Ttl, permits }.Runs(async call =>
+        var permits = Flag<int?>("--permits", "Number of commands that may run concurrently (a semaphore). Default: 1.");
+        const string Description = "Runs a command while holding a lock, and stops it before another process can acquire the lock.";
+        return new Command("lock", Description) { Name, Guarded, Try, Wait, Ttl, permits }.Runs(async call =>
         {
             var options = new LockOptions { Ttl = TtlOf(call.Get(Ttl)), Permits = call.Get(permits) };
             await using var held = await WaitForAsync(call, LockOptions.LongestWait, (wait, cancel) => call.Client.Locks.TryAcquireAsync(call.Get(Name), options with { Wait = wait }, cancel));
@@ -28,7 +35,7 @@ internal static class LeaseCommands
         });
     }
 
-    public static Command Elect() => new Command("elect", "Stands in an election, and runs a command for as long as it leads.") { Name, Guarded, Try, Wait, Ttl }.Runs(async call =>
+    public static Command Elect() => new Command("elect", "Runs a command while leading an election.") { Name, Guarded, Try, Wait, Ttl }.Runs(async call =>
     {
         var (client, name, ttl, sentAt) = (call.Client, call.Get(Name), TtlOf(call.Get(Ttl)), 0L);
         var stand = new CampaignRequest($"{Environment.MachineName}/{Environment.ProcessId}/{Guid.NewGuid():N}", TtlMs: (long)ttl.TotalMilliseconds);
@@ -59,7 +66,7 @@ internal static class LeaseCommands
     {
         if (!call.Verbatim.SequenceEqual(call.Get(Guarded)))
         {
-            throw new ExitException(Exit.Usage, "One name comes first, then --, then the command.");
+            throw new ExitException(Exit.Usage, "Specify one name, then --, then the command.");
         }
 
         var (patience, waited) = (call.Get(Try) ? TimeSpan.Zero : call.Get(Wait) ?? TimeSpan.MaxValue, Stopwatch.StartNew());
@@ -81,13 +88,15 @@ internal static class LeaseCommands
             }
             catch (Exception error) when (Outages.IsTransient(error) && !call.Stop.IsCancellationRequested)
             {
-                failure = error is OperationCanceledException ? "No gateway with a quorum answers. 'quorate doctor' finds out why." : error.Message;
+                failure = error is OperationCanceledException
+                    ? "No gateway with a quorum is responding. Run 'quorate doctor' to find the cause."
+                    : error.Message;
             }
 
             // A wrong address must not pile up the jobs of a crontab.
             if (waited.Elapsed >= patience || (failure is not null && call.Get(Wait) is null && waited.Elapsed < 2 * Slack))
             {
-                throw new ExitException(failure is null ? Exit.Busy : Exit.Unavailable, failure ?? $"Somebody else has '{call.Get(Name)}'.");
+                throw new ExitException(failure is null ? Exit.Busy : Exit.Unavailable, failure ?? $"Another process holds '{call.Get(Name)}'.");
             }
 
             if (failure is not null)

@@ -6,26 +6,31 @@ namespace Quorate.Cli;
 /// <summary>Queues and events.</summary>
 internal static class MessageCommands
 {
-    private static readonly Argument<string> Name = Word("queue", "Its name.");
-    private static readonly Argument<string> Body = Word("body", "JSON, or else text. Default: a message for each line of the standard input.", isOptional: true);
-    private static readonly Option<bool> AsString = Flag<bool>("--string", "Send text, whatever it looks like.");
-    private static readonly Option<int?> Priority = Flag<int?>("--priority", "0 to 9; the highest is delivered first.");
-    private static readonly Option<TimeSpan?> Delay = Duration("--delay", "Deliver only after so long.");
-    private static readonly Option<int?> MaxDeliveries = Flag<int?>("--max-deliveries", "After so many failures a message is a dead letter. New queues: 5.");
-    private static readonly Option<string> Exec = Flag<string>("--exec", "A shell command that gets the body as its input. Exit code 0 acks the message; any other gives it back. Default: print it.");
-    private static readonly Option<uint?> Count = Flag<uint?>("--count", "Stop after so many. Default: at a signal.");
-    private static readonly Option<TimeSpan?> Ttl = Duration("--ttl", "How long a message stays invisible after this process has died. Default: 15s.");
-    private static readonly Argument<string> Pattern = Word("pattern", "Of topics, such as 'order.*'. Default: all.", isOptional: true);
+    private static readonly Argument<string> Name = Word("queue", "The queue name.");
+    private static readonly Argument<string> Body = Word(
+        "body", "The message body: JSON, or otherwise a string. Default: one message for each line of standard input.", isOptional: true);
+    private static readonly Option<bool> AsString = Flag<bool>("--string", "Send the body as a string, even if it is valid JSON.");
+    private static readonly Option<int?> Priority = Flag<int?>("--priority", "Priority from 0 to 9. Higher priorities are delivered first.");
+    private static readonly Option<TimeSpan?> Delay = Duration("--delay", "Delay before the first delivery.");
+    private static readonly Option<int?> MaxDeliveries = Flag<int?>(
+        "--max-deliveries", "Number of failed deliveries after which a message is dead-lettered. Default for a new queue: 5.");
+    private static readonly Option<string> Exec = Flag<string>(
+        "--exec", "A shell command that receives the body on standard input. Exit code 0 acks the message, and any other nacks it. Default: print the body.");
+    private static readonly Option<uint?> Count = Flag<uint?>("--count", "Stop after this many messages. Default: run until interrupted.");
+    private static readonly Option<TimeSpan?> Ttl = Duration(
+        "--ttl", "Visibility timeout: how long a message stays hidden after this process dies. Default: 15s.");
+    private static readonly Argument<string> Pattern = Word("pattern", "A topic pattern, such as 'order.*'. Default: all topics.", isOptional: true);
 
-    public static Command Queue() => new("queue", "Message queues.")
+    public static Command Queue() => new("queue", "Creates queues, and sends and receives messages.")
     {
         new Command("create", "Creates a queue. If it exists, changes only the settings that are given.") { Name, MaxDeliveries }.Runs(CreateAsync),
         new Command("send", "Sends messages, and prints their ids.") { Name, Body, AsString, Priority, Delay }.Runs(SendAsync),
-        new Command("consume", "Handles messages, one at a time.") { Name, Exec, Count, Ttl }.Runs(ConsumeAsync),
-        new Command("redrive", "Makes the dead letters ready again, and prints how many.") { Name }.Runs(RedriveAsync),
+        new Command("consume", "Consumes messages, one at a time.") { Name, Exec, Count, Ttl }.Runs(ConsumeAsync),
+        new Command("redrive", "Returns dead letters to the queue, and prints their number.") { Name }.Runs(RedriveAsync),
     };
 
-    public static Command Events() => new("events", "The event bus.") { new Command("tail", "Prints events as they are published.") { Pattern, Count }.Runs(TailAsync) };
+    public static Command Events() =>
+        new("events", "Reads the event bus.") { new Command("tail", "Prints events as they are published.") { Pattern, Count }.Runs(TailAsync) };
 
     /// <summary>The API replaces all settings and takes no precondition, so this writes only when there is something to change.</summary>
     private static async Task CreateAsync(Call call)
@@ -72,7 +77,7 @@ internal static class MessageCommands
         }
         catch (Exception error) when (ExitException.CodeOf(error) is { } code)
         {
-            throw new ExitException(code, $"{place}{error.Message.TrimEnd('.')}. Stopped there; messages sent: {count}.");
+            throw new ExitException(code, $"{place}{error.Message.TrimEnd('.')}. Stopped at this point; messages sent: {count}.");
         }
 
         async Task<EnqueuedMessageView> EnqueueAsync(JsonElement value)
@@ -117,7 +122,7 @@ internal static class MessageCommands
 
             if (call.Get(Exec) is not { } command)
             {
-                var text = Signals.IsOutputClosed() ? throw new IOException("Nobody reads the output any more.") : Call.TextOf(message.Body);
+                var text = Signals.IsOutputClosed() ? throw new IOException("Standard output was closed.") : Call.TextOf(message.Body);
                 try
                 {
                     call.Print(message, text);
@@ -136,7 +141,7 @@ internal static class MessageCommands
             string[] shell = OperatingSystem.IsWindows() ? ["cmd.exe", "/c", command] : ["/bin/sh", "-c", command];
             if (await Supervisor.GuardAsync(lease, options.Lease, shell, variables, call.Signals, Call.TextOf(message.Body)) is not 0 and var code)
             {
-                throw new ExitException(Exit.Failed, $"Message {message.Id} is given back: the command exited with {code}.");
+                throw new ExitException(Exit.Failed, $"Message {message.Id} was returned to the queue: the command exited with {code}.");
             }
         }
     }

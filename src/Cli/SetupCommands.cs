@@ -16,7 +16,8 @@ internal static class SetupCommands
         ["fish"] = """complete -c quorate -f -a '(quorate "[suggest:"(commandline -cp | string length)"]" (commandline -cp))'""",
     };
 
-    public static Command Dev() => new Command("dev", "Starts three nodes and the console, as the context 'dev' or that of --context. Takes a gateway's options, such as --demo, --urls and --data.") { TreatUnmatchedTokensAsErrors = false }
+    public static Command Dev() => new Command("dev", "Starts a local three-node cluster and the console, as the context 'dev' or --context. "
+        + "Accepts gateway options, such as --demo, --urls and --data.") { TreatUnmatchedTokensAsErrors = false }
         .Runs(async call => call.Exit = (Exit)await GatewayProcess.RunAsync(["--data", Path.Combine(Contexts.Home, NameOfDev(call)), .. call.Rest], arguments =>
         {
             var app = GatewayApplication.CreateBuilder(arguments, "quorate").BuildGateway();
@@ -28,11 +29,13 @@ internal static class SetupCommands
 
     public static Command Login()
     {
-        var (url, name) = (Word("url", "Gateways, separated by commas."), Flag<string>("--name", "Of the context. Default: the first gateway's host."));
-        return new Command("login", "Checks a token, typed or piped in, and keeps it as the current context.") { url, name }.Runs(async call =>
+        var (url, name) = (Word("url", "Comma-separated gateway URLs."), Flag<string>("--name", "The context name. Default: the host of the first gateway."));
+        return new Command("login", "Verifies a typed or piped token, and saves it as the current context.") { url, name }.Runs(async call =>
         {
             var gateways = QuorateConnection.Parse(call.Get(url)).Gateways;
-            var token = await (Console.IsInputRedirected ? OrInputAsync(null, call.Stop) : AnsiConsole.PromptAsync(new TextPrompt<string>("Token (the console has them under Access):").Secret(), call.Stop));
+            var token = await (Console.IsInputRedirected
+                ? OrInputAsync(null, call.Stop)
+                : AnsiConsole.PromptAsync(new TextPrompt<string>("Token (create one in the console, under Access):").Secret(), call.Stop));
             var context = new Context(call.Get(url), SavedText.Secret(token));
             var identity = await context.Connect().GetIdentityAsync(call.Stop);
             var contexts = await Contexts.UpdateAsync(saved =>
@@ -41,18 +44,18 @@ internal static class SetupCommands
                 saved.All[chosen] = context with { Other = saved.All.GetValueOrDefault(chosen)?.Other };
                 return saved with { Current = chosen };
             });
-            call.Print(identity, $"You are {identity.Account ?? "anybody"} in the context '{contexts.Current}'.");
+            call.Print(identity, $"Logged in as {identity.Account ?? "anonymous"} in the context '{contexts.Current}'.");
         });
     }
 
     public static Command Context()
     {
-        var name = Word("name", "Of the context.");
+        var name = Word("name", "The context name.");
         name.CompletionSources.Add(_ => Contexts.Load().All.Keys);
-        return new Command("context", "Lists the clusters that you have logged in to, or chooses one.")
+        return new Command("context", "Lists, selects or removes contexts (saved clusters and their tokens).")
         {
-            new Command("use", "Makes a context the current one.") { name }.Runs(call => ChangeAsync(call, saved => saved with { Current = call.Get(name) })),
-            new Command("delete", "Forgets a context and its token.") { name }.Runs(call => ChangeAsync(call, saved =>
+            new Command("use", "Selects the current context.") { name }.Runs(call => ChangeAsync(call, saved => saved with { Current = call.Get(name) })),
+            new Command("delete", "Removes a context and its token.") { name }.Runs(call => ChangeAsync(call, saved =>
             {
                 saved.All.Remove(call.Get(name));
                 return saved.Current == call.Get(name) ? saved with { Current = null } : saved;
@@ -72,14 +75,15 @@ internal static class SetupCommands
                 saved.Choose(call.Get(name));
                 return change(saved);
             });
-            call.Print(new { contexts.Current }, contexts.Current is null ? "No context is current." : $"Commands go to '{contexts.Current}'.");
+            call.Print(new { contexts.Current }, contexts.Current is null ? "No context is selected." : $"The current context is '{contexts.Current}'.");
         }
     }
 
     public static Command Completion()
     {
-        var shell = Word("shell", "As in: source <(quorate completion bash)").AcceptOnlyFromAmong([.. Completions.Keys]);
-        return new Command("completion", "Prints the script with which a shell completes commands.") { shell }.Runs(call => Console.Out.WriteLineAsync(Completions[call.Get(shell)]));
+        var shell = Word("shell", "The shell. Example: source <(quorate completion bash)").AcceptOnlyFromAmong([.. Completions.Keys]);
+        return new Command("completion", "Prints the shell completion script.") { shell }
+            .Runs(call => Console.Out.WriteLineAsync(Completions[call.Get(shell)]));
     }
 
     /// <summary>The first gateway's host, with its port if the host already names a context for other gateways.</summary>
@@ -99,11 +103,11 @@ internal static class SetupCommands
         }).GetAwaiter().GetResult();
         if (contexts.All[name].TokenFile is null)
         {
-            Call.Complain($"The context '{name}' is from 'quorate login', and is unchanged. Choose another name for this cluster with --context.");
+            Call.Complain($"The context '{name}' was created by 'quorate login' and is unchanged. Choose another name for this cluster with --context.");
         }
         else if (contexts.Current != name)
         {
-            Call.Complain($"Commands still go to '{contexts.Current}'. 'quorate context use {name}' changes that.");
+            Call.Complain($"The current context is still '{contexts.Current}'. Run 'quorate context use {name}' to switch.");
         }
     }
 

@@ -55,7 +55,7 @@ internal sealed class Signals : IDisposable
     {
         if (!OperatingSystem.IsWindows())
         {
-            _ = setsid() >= 0 ? signal(BrokenPipe, 0) : throw new InvalidOperationException("No process group could be made.");
+            _ = setsid() >= 0 ? signal(BrokenPipe, 0) : throw new InvalidOperationException("Cannot create a process group.");
         }
     }
 

@@ -53,7 +53,7 @@ internal static class Supervisor
         Signals.SendToSession(supervisor.Id, Signals.Kill);
         signals.Received -= Forward;
         return wasLate && supervisor.ExitCode == (int)Exit.Signalled + Signals.Kill
-            ? throw new ExitException(Exit.LeaseLost, "The lease was taken away or could not be renewed, so the command was stopped.")
+            ? throw new ExitException(Exit.LeaseLost, "The lease was revoked or could not be renewed, so the command was stopped.")
             : supervisor.ExitCode;
 
         // In its first moments it leads no group yet.

@@ -81,7 +81,7 @@ internal static class Syntax
         var words = parsed.CommandResult.Children.OfType<ArgumentResult>().SelectMany(argument => argument.Tokens);
         if (parsed.Tokens.TakeWhile(token => token.Type != TokenType.DoubleDash).Intersect(words).FirstOrDefault(word => word.Value is ['-', not (>= '0' and <= '9'), ..]) is { } slip)
         {
-            throw new ExitException(Exit.Usage, $"There is no option {slip.Value}. What only looks like one goes after --.");
+            throw new ExitException(Exit.Usage, $"There is no option {slip.Value}. Put arguments that begin with a hyphen after --.");
         }
 
         if (parsed.Tokens.Any(token => token.Value.Contains('\uFFFD')) && !ArgumentsAreUtf8())

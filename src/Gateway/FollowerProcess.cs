@@ -29,7 +29,8 @@ internal static class FollowerProcess
             Listeners.Check(app.Services);
             await app.StartListeningAsync();
             var worker = app.Services.GetRequiredService<FollowerWorker>();
-            Console.Out.WriteLine($"Quorate follower {worker.Id} of {app.Configuration[FollowKey]} at {app.Urls.First()}. Ctrl+C stops it; the data stays.");
+            Console.Out.WriteLine($"Quorate follower {worker.Id} (read replica) of {app.Configuration[FollowKey]} at {app.Urls.First()}. "
+                + $"Press Ctrl+C to stop; the data is kept.");
             await app.WaitForShutdownAsync();
             return 0;
         }
@@ -49,7 +50,7 @@ internal static class FollowerProcess
         builder.Configuration[GatewayConfiguration.BehindProxyKey] = bool.FalseString;
         if (Listeners.ServeOthers(builder.Configuration))
         {
-            throw new StartupException("A follower knows no accounts, and serves this machine alone: listen on localhost, 127.0.0.1 or [::1].");
+            throw new StartupException("A read replica has no accounts and serves only this machine: listen on localhost, 127.0.0.1 or [::1].");
         }
 
         var (source, id) = Read(builder.Configuration);
@@ -71,11 +72,11 @@ internal static class FollowerProcess
         {
             app.Use((context, next) => context.Request.Path.StartsWithSegments("/healthz") || Shows(context.Request, token)
                 ? next(context)
-                : new ProblemResult(AccessProblems.Unauthorized, "Send the token that this follower has itself, as 'Authorization: Bearer …'.").ExecuteAsync(context));
+                : new ProblemResult(AccessProblems.Unauthorized, "Send this read replica's own token as 'Authorization: Bearer …'.").ExecuteAsync(context));
         }
 
         var reads = app.MapGroup("").AnswersHead().AddEndpointFilter((context, next) => context.HttpContext.Request.Query.ContainsKey(RegionSet.Parameter)
-            ? throw new UnknownRegionException("A follower has a copy of the one region that it follows: leave 'region' out.")
+            ? throw new UnknownRegionException("A read replica serves only the region that it follows. Omit 'region'.")
             : next(context));
         InputCheck.ApplyTo(reads);
         CollectionEndpoints.MapReads(reads);
@@ -84,9 +85,10 @@ internal static class FollowerProcess
         reads.MapGet(Routes.Live, (FollowerWorker worker) => TypedResults.Ok(Health(worker, HealthStatuses.Live, detail: null)));
         reads.MapGet(Routes.Ready, (FollowerWorker worker) => worker.HasCopy
             ? TypedResults.Json(Health(worker, HealthStatuses.Ready, worker.Error))
-            : TypedResults.Json(Health(worker, HealthStatuses.NotReady, worker.Error ?? "The first copy is being loaded."), statusCode: StatusCodes.Status503ServiceUnavailable));
+            : TypedResults.Json(Health(worker,
+                HealthStatuses.NotReady, worker.Error ?? "The initial snapshot is being loaded."), statusCode: StatusCodes.Status503ServiceUnavailable));
         app.MapFallback("/api/{**path}", () => new ProblemResult(
-            ApiProblems.ReadOnly, $"This is a read replica of {source}: it answers reads of documents and nothing else. Write there."));
+            ApiProblems.ReadOnly, $"This read replica of {source} serves only document reads. Send other requests to the source."));
         return app;
     }
 

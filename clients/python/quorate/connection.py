@@ -44,7 +44,7 @@ class Connection:
         url = url or os.environ.get("QUORATE_URL") or "http://localhost:5080"
         self._urls = [each.strip().rstrip("/") for each in (url.split(",") if isinstance(url, str) else url)]
         if not all(each.startswith(("http://", "https://")) for each in self._urls):
-            raise ValueError(f"A gateway's address begins with http:// or https://, but url is {url!r}.")
+            raise ValueError(f"A gateway address must begin with http:// or https://, but url is {url!r}.")
         self._token = (os.environ.get("QUORATE_TOKEN", "") if token is None else token).strip()
         self._timeout, self._retry, self._current = timeout, retry, 0
 
@@ -110,7 +110,7 @@ class Connection:
             except QuorateError as reported:
                 error = reported
         except (OSError, HTTPException, json.JSONDecodeError, UnicodeDecodeError) as cause:
-            error = QuorateError(f"{url} does not answer: {cause}")
+            error = QuorateError(f"{url} does not respond: {cause}")
         if error.transient and self._current == current:
             self._current = (current + 1) % len(self._urls)
         raise error
@@ -132,7 +132,7 @@ def refusal(url: str, answer: HTTPError) -> QuorateError:
     with answer:
         problem = json.loads(answer.read() or "null") if "problem+json" in answer.headers.get("Content-Type", "") else None
     after = answer.headers.get("Retry-After", "")
-    return QuorateError(problem["detail"] if problem else f"{url} answers {answer.code}.", answer.code, problem, int(after) if after.isdigit() else 0)
+    return QuorateError(problem["detail"] if problem else f"{url} returned status {answer.code}.", answer.code, problem, int(after) if after.isdigit() else 0)
 
 
 def back_off() -> Iterator[float]:
@@ -144,5 +144,5 @@ def back_off() -> Iterator[float]:
 
 def segment(name: str) -> str:
     if name in ("", ".", ".."):
-        raise ValueError(f"{name!r} cannot be a name: a URL does not carry it.")
+        raise ValueError(f"{name!r} is not a valid name, because a URL path cannot contain it.")
     return quote(name, safe="")

@@ -172,6 +172,6 @@ export class Quorate extends Connection {
 const identity = () => `${hostname()}:${process.pid}:${randomUUID().slice(0, 13)}`;
 
 function segment(name: string) {
-  if (["", ".", ".."].includes(name)) throw new TypeError(`'${name}' cannot be a name: a URL does not carry it.`);
+  if (["", ".", ".."].includes(name)) throw new TypeError(`'${name}' is not a valid name, because a URL path cannot contain it.`);
   return encodeURIComponent(name);
 }

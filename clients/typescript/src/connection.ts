@@ -68,7 +68,7 @@ export class Connection {
     url = process.env.QUORATE_URL || "http://localhost:5080", token = process.env.QUORATE_TOKEN, timeoutMs = 5_000, retryMs = 30_000, alwaysBigInt = false,
   }: Options = {}) {
     this.#urls = String(url).split(",").map(each => each.trim().replace(/\/+$/, ""));
-    if (!this.#urls.every(each => /^https?:\/\/./.test(each))) throw new TypeError(`A gateway's address begins with http:// or https://, but url is '${url}'.`);
+    if (!this.#urls.every(each => /^https?:\/\/./.test(each))) throw new TypeError(`url must begin with http:// or https://, but is '${url}'.`);
     this.#token = token?.trim();
     this.timeoutMs = timeoutMs;
     this.retryMs = retryMs;
@@ -137,7 +137,7 @@ export class Connection {
 
   /** Goes on to the next gateway, or throws where that would not help. */
   #leave(url: string, caught: unknown): QuorateError {
-    const error = caught instanceof QuorateError ? caught : new QuorateError(`${url} does not answer: ${(caught as Error).cause ?? caught}`);
+    const error = caught instanceof QuorateError ? caught : new QuorateError(`${url} does not respond: ${(caught as Error).cause ?? caught}`);
     if (!isTransient(error)) throw error;
     if (this.#urls[0] === url) this.#urls.push(this.#urls.shift()!);
     return error;
@@ -165,5 +165,6 @@ async function send(url: string, path: string, request: HttpRequest, alwaysBigIn
   const location = response.status < 400 && response.headers.get("Location");
   if (location) throw new QuorateError(`The request was not executed: it was redirected to ${location}. Use that address for the gateway.`, response.status);
   const problem = text && response.headers.get("Content-Type")?.includes("problem+json") ? (parse(text, alwaysBigInt) as QuorateError["problem"]) : undefined;
-  throw new QuorateError(problem?.detail ?? `${url} answers ${response.status}.`, response.status, problem, 1000 * Number(response.headers.get("Retry-After")) || 0);
+  const retryAfterMs = 1000 * Number(response.headers.get("Retry-After")) || 0;
+  throw new QuorateError(problem?.detail ?? `${url} returned status ${response.status}.`, response.status, problem, retryAfterMs);
 }

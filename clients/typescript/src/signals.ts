@@ -19,7 +19,7 @@ export class Deadline extends AbortController {
   }
 
   /** Replaces the time that was set before. */
-  in(ms: number, reason = new Error(`no answer within ${ms} ms`)): this {
+  in(ms: number, reason = new Error(`no response within ${ms} ms`)): this {
     clearTimeout(this.#timer);
     if (!this.signal.aborted) this.#timer = globalThis.setTimeout(() => this.abort(reason), Math.max(0, ms));
     return this;

@@ -60,7 +60,7 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
             {
                 if (!MovesOn() || !(repetition.IsSafe || error is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError }))
                 {
-                    throw new HttpRequestException($"No gateway answers ({string.Join(", ", gateways)}): {error.GetBaseException().Message}", error);
+                    throw new HttpRequestException($"No gateway is responding ({string.Join(", ", gateways)}): {error.GetBaseException().Message}", error);
                 }
             }
 
@@ -92,7 +92,7 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(request.Content is null or JsonContent ? ActLimit : Timeout.InfiniteTimeSpan);
         return gateways.Count > 1 && await IsFrozenAsync(place).WaitAsync(cancellation)
-            ? throw new HttpRequestException(HttpRequestError.ConnectionError, $"{gateways[place]} gives no sign of life.")
+            ? throw new HttpRequestException(HttpRequestError.ConnectionError, $"{gateways[place]} does not respond to health checks.")
             : await base.SendAsync(request, limit.Token);
     }
 

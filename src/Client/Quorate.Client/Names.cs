@@ -59,7 +59,7 @@ internal static class Names
         if (name is "" or "." or "..")
         {
             throw new QuorateException(QuorateException.ProblemOf(
-                BadRequest, "An argument is not valid", $"'{name}' cannot be a name: URLs have another meaning for it. Choose another.", ErrorCodes.InvalidArgument));
+                BadRequest, "Invalid argument", $"'{name}' is not a valid name, because it has a special meaning in URLs.", ErrorCodes.InvalidArgument));
         }
     }
 }

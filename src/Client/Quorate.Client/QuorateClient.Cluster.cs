@@ -54,7 +54,7 @@ public sealed partial class QuorateClient
         }
         catch (TimeoutException)
         {
-            throw new IOException("The gateway has sent nothing of the backup for a minute.");
+            throw new IOException("The gateway has sent no backup data for one minute.");
         }
     }
 

@@ -64,7 +64,7 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
         using var request = message;
         using var response = await AnswerAsync(request, cancellation);
         return await response.Content.ReadFromJsonAsync(ClientJson.Of<T>(), cancellation)
-            ?? throw new JsonException($"{request.Method} {request.RequestUri} answered null instead of {typeof(T).Name}.");
+            ?? throw new JsonException($"{request.Method} {request.RequestUri} returned null instead of {typeof(T).Name}.");
     }
 
     private async Task SendAsync(HttpRequestMessage message, CancellationToken cancellation)
@@ -115,7 +115,8 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
     {
         var approval = (await response.Content.ReadFromJsonAsync(ClientJson.Of<ApprovalView>(), cancellation))!;
         return QuorateException.ProblemOf(
-            (int)response.StatusCode, "Somebody else has to agree", $"Approval {approval.Id} waits for somebody else until {approval.ExpiresAt:HH:mm} UTC. Send the request again afterwards.",
+            (int)response.StatusCode,
+                "Approval is required", $"Another user must grant approval {approval.Id} by {approval.ExpiresAt:HH:mm} UTC. Then send the request again.",
             QuorateException.ApprovalNeeded);
     }
 

@@ -17,14 +17,14 @@ public sealed class QuorateConnection
         const string TokenIs = "token=";
         if (text.Split(';', Tidy) is not [var first, .. { Length: <= 1 } rest] || first.Split(',', Tidy) is not [_, ..] addresses || !rest.All(part => part.StartsWith(TokenIs, StringComparison.OrdinalIgnoreCase)))
         {
-            throw new FormatException("A connection to Quorate is written as https://a:5080,https://b:5080;token=…, with or without the token.");
+            throw new FormatException("A Quorate connection string has the form https://a:5080,https://b:5080;token=…. The token is optional.");
         }
 
         return new([.. addresses.Select(Gateway)], rest is [{ Length: > 6 } token] ? token[TokenIs.Length..] : null);
 
         static Uri Gateway(string address, int place) => Uri.TryCreate(address, UriKind.Absolute, out var url) && url is { Scheme: "http" or "https", PathAndQuery: "/", UserInfo: "" }
             ? url
-            : throw new FormatException($"Gateway {place + 1} of the connection to Quorate must be http://host:port or https://host:port.");
+            : throw new FormatException($"Gateway {place + 1} in the Quorate connection string must be http://host:port or https://host:port.");
     }
 
     /// <summary>A client that goes from gateway to gateway (<see cref="FailoverHandler"/>). It has no time limit, since a lock may be waited for.</summary>

@@ -29,9 +29,11 @@ public sealed class QuorateOptions
             errors.Add($"{nameof(Connection)}: {error.Message}");
         }
 
-        Require(Token?.All(c => c is > ' ' and <= '~') != false, $"{nameof(Token)} has a space, a line break or another character that no token has.");
-        Require(RetryFor >= TimeSpan.Zero && RetryFor <= Longest, $"{nameof(RetryFor)} must be 0 to an hour, but is {RetryFor}.");
-        Require(ConnectTimeout > TimeSpan.Zero && ConnectTimeout <= Longest, $"{nameof(ConnectTimeout)} must be more than 0 and at most an hour, but is {ConnectTimeout}.");
+        Require(Token?.All(c => c is > ' ' and <= '~') != false, $"{nameof(Token)} contains a space, a line break or another invalid character.");
+        Require(RetryFor >= TimeSpan.Zero && RetryFor <= Longest, $"{nameof(RetryFor)} must be from 0 to 1 hour, but is {RetryFor}.");
+        Require(
+            ConnectTimeout > TimeSpan.Zero && ConnectTimeout <= Longest,
+            $"{nameof(ConnectTimeout)} must be greater than 0 and at most 1 hour, but is {ConnectTimeout}.");
         return errors;
 
         void Require(bool holds, string sentence)

@@ -14,10 +14,10 @@ public static class QuorateTelemetry
     private static readonly Meter Meter = new(Name);
 
     private static readonly Histogram<double> Duration = Meter.CreateHistogram<double>(
-        "quorate.client.operation.duration", "s", "Time until a call is answered, with its retries and waits.", tags: null,
+        "quorate.client.operation.duration", "s", "Duration of a call, including retries and waits.", tags: null,
         new() { HistogramBucketBoundaries = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 10, 60] });
 
-    internal static readonly Counter<long> Retries = Meter.CreateCounter<long>("quorate.client.retries", "{retry}", "Requests that were sent again.");
+    internal static readonly Counter<long> Retries = Meter.CreateCounter<long>("quorate.client.retries", "{retry}", "Requests that were retried.");
 
     internal static async Task<HttpResponseMessage> ObserveAsync(HttpRequestMessage request, Func<Task<HttpResponseMessage>> send)
     {

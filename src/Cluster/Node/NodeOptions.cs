@@ -79,10 +79,10 @@ public sealed record NodeOptions
         Require(HeartbeatMs is >= 10 and <= 10_000, Invariant($"heartbeat must be 10 to 10,000 ms, but is {HeartbeatMs}"));
         Require(
             ElectionTimeoutMinMs >= 4 * HeartbeatMs,
-            Invariant($"election timeout must be at least four heartbeats ({4 * HeartbeatMs} ms), but begins at {ElectionTimeoutMinMs} ms"));
+            Invariant($"election timeout must be at least four heartbeats ({4 * HeartbeatMs} ms), but starts at {ElectionTimeoutMinMs} ms"));
         Require(
             ElectionTimeoutMaxMs > ElectionTimeoutMinMs && ElectionTimeoutMaxMs <= 60_000,
-            Invariant($"election timeout must end above where it begins and at 60,000 ms at most, but is {ElectionTimeoutMinMs}-{ElectionTimeoutMaxMs} ms"));
+            Invariant($"election timeout must be a rising range up to 60,000 ms, but is {ElectionTimeoutMinMs}-{ElectionTimeoutMaxMs} ms"));
         Require(
             QuotaBytes is null or >= MemoryPlan.LeastQuota, Invariant($"quota must be at least {MemoryPlan.LeastQuota} bytes, but is {QuotaBytes}"));
         Require(Format is null || (Format >= 1 && Format <= FormatTable.Newest), Invariant($"format must be 1 to {FormatTable.Newest} with this version, but is {Format}"));

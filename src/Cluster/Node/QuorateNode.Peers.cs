@@ -78,12 +78,13 @@ public sealed partial class QuorateNode
         var name = card.Id.Name;
         if (_host is not { } host)
         {
-            return (HandshakeRefusal.Unavailable, "this node does not know yet where it belongs");
+            return (HandshakeRefusal.Unavailable, "this node has not joined a cluster yet");
         }
 
         if (card.Cluster.IsOther(_identity.ClusterId))
         {
-            return (HandshakeRefusal.OtherCluster, $"'{name}' belongs to cluster {card.Cluster}, this node to {_identity.ClusterId}. Check its address or its data directory");
+            return (HandshakeRefusal.OtherCluster,
+                $"'{name}' belongs to cluster {card.Cluster}, but this node belongs to {_identity.ClusterId}. Check its address or its data directory");
         }
 
         if (Judge(card, host) is { } verdict)
@@ -132,7 +133,8 @@ public sealed partial class QuorateNode
         var known = host.Wanted.FirstOrDefault(node => node.Id == name.Value);
         if (known?.Member == card.Id && !card.Follows(known.Run))
         {
-            return (HandshakeRefusal.Copied, $"the data directory of '{name}' has run on elsewhere, this is an old copy{(card.Marks.Count > 1 ? "" : ", or its file 'identity' was lost")}");
+            return (HandshakeRefusal.Copied,
+                $"the data directory of '{name}' is an outdated copy{(card.Marks.Count > 1 ? "" : ", or its file 'identity' was lost")}");
         }
 
         // A newcomer whose state is still from before the leader's own directory was new would wait for that leader for ever.
@@ -155,14 +157,17 @@ public sealed partial class QuorateNode
 
         if (known.Member != card.Id)
         {
-            return isMember || card.IsNew ? null : (HandshakeRefusal.Replaced, $"another data directory has taken the place of this one of '{name}'");
+            return isMember || card.IsNew ? null : (HandshakeRefusal.Replaced, $"'{name}' has rejoined with another data directory, which replaces this one");
         }
 
         // The leader has it written down first, so that a directory and a copy of it are never heard in different places.
-        return known.Run.Count == 0 || known.Run == card.Run || status.Role == RaftRole.Leader ? null : (HandshakeRefusal.Unavailable, $"the leader does not know yet that '{name}' was started again");
+        return known.Run.Count == 0 || known.Run == card.Run || status.Role == RaftRole.Leader
+            ? null
+            : (HandshakeRefusal.Unavailable, $"the leader has not yet recorded the restart of '{name}'");
     }
 
-    private static (HandshakeRefusal Why, string Reason) Stranger(NodeId name) => (HandshakeRefusal.UnknownSender, $"node '{name}' is not a member, and nobody has asked for it");
+    private static (HandshakeRefusal Why, string Reason) Stranger(NodeId name) =>
+        (HandshakeRefusal.UnknownSender, $"node '{name}' is not a member, and has not been added");
 
     /// <summary>Some refusals are for good: the cluster has gone on without this data directory. Called by the transport.</summary>
     private void OnRefused(HandshakeRefusal refusal, string reason)

@@ -3,9 +3,9 @@ namespace Quorate.Client.Tests.Coordination;
 public sealed class DeploymentTests
 {
     [Theory]
-    [InlineData("These do: SingleNode, Cluster.", "Deployment:Mode=P2P")]
-    [InlineData("These do: SingleNode, Cluster.", "Deployment:Mode=1")]
-    [InlineData("These do: None, Raft, Log.", "Consensus:Algorithm=Byzantine")]
+    [InlineData("Supported values: SingleNode, Cluster.", "Deployment:Mode=P2P")]
+    [InlineData("Supported values: SingleNode, Cluster.", "Deployment:Mode=1")]
+    [InlineData("Supported values: None, Raft, Log.", "Consensus:Algorithm=Byzantine")]
     [InlineData("Cluster with Raft or Log", "Deployment:Mode=Cluster", "Consensus:Algorithm=None")]
     [InlineData("needs Cluster:Log", "Consensus:Algorithm=Log")]
     [InlineData("remove Cluster:Members", "Deployment:Mode=SingleNode", "Cluster:Members=n1=127.0.0.1:1")]

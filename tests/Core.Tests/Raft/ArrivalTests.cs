@@ -41,7 +41,7 @@ public sealed class ArrivalTests
         var node = new Arrival("n1", "a", ["n1", "n2"], null);
         node.Hear(new Arrival("n2", "b", Names, null).Introduction);
 
-        Assert.Contains("n2 was given n1, n2, n3", Assert.IsType<ArrivalStep.Wait>(node.Next()).Reason);
+        Assert.Contains("n2 has n1, n2, n3", Assert.IsType<ArrivalStep.Wait>(node.Next()).Reason);
     }
 
     [Fact]
@@ -49,7 +49,7 @@ public sealed class ArrivalTests
     {
         var node = new Arrival("n1", "new", Names, null);
         node.Hear(Member("n2", ["n1", "n2", "n3"]));
-        Assert.Contains("n2 to have a leader", Assert.IsType<ArrivalStep.Wait>(node.Next()).Reason);
+        Assert.Contains("n2 to elect a leader", Assert.IsType<ArrivalStep.Wait>(node.Next()).Reason);
 
         node.Hear(Member("n2", ["n1", "n2", "n3"]) with { HasLeader = true });
 

@@ -104,7 +104,7 @@ public sealed class CredentialTests(GuardedFixture gateways)
 
         File.Copy(Path.Combine(Certify("longer", days: 100), "tls.crt"), Path.Combine(own, "tls.crt"), overwrite: true);
 
-        await Eventually.HoldsAsync(() => log.Any(line => line.Contains("tls.key is not the key of tls.crt", StringComparison.Ordinal)));
+        await Eventually.HoldsAsync(() => log.Any(line => line.Contains("tls.key does not match tls.crt", StringComparison.Ordinal)));
         Assert.Equal(before, certificates.Ends());
     }
 

@@ -36,7 +36,7 @@ public sealed class PermissionCluster() : ConfiguredCluster("--Auth:Mode=Tokens"
         {
             return (await hub.StreamAsync<JsonElement>("Subscribe", new[] { topic }, null).FirstAsync()).GetRawText();
         }
-        catch (HubException refused) when (refused.Message.Contains("may read none", StringComparison.Ordinal))
+        catch (HubException refused) when (refused.Message.Contains("no permission to read", StringComparison.Ordinal))
         {
             return null;
         }

@@ -75,7 +75,7 @@ public sealed class RequestLimitsTests
     }
 
     [Theory]
-    [InlineData(20, "asks more than it may")]
+    [InlineData(20, "request rate limit")]
     [InlineData(100_000, "at most 256 subscriptions")]
     public async Task Subscriptions_OfOneConnection_AreLimited_UntilSomeEnd(int perSecond, string refusal)
     {

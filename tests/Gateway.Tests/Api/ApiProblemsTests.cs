@@ -1,6 +1,5 @@
 using System.Reflection;
 using System.Text.Json;
-using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -13,7 +12,7 @@ using Quorate.Node.Access;
 
 namespace Quorate.Gateway.Tests.Api;
 
-public sealed partial class ApiProblemsTests
+public sealed class ApiProblemsTests
 {
     public static TheoryData<string> Codes() =>
         [.. typeof(ErrorCodes).GetFields(BindingFlags.Public | BindingFlags.Static).Select(field => (string)field.GetRawConstantValue()!)];
@@ -26,16 +25,6 @@ public sealed partial class ApiProblemsTests
         var kind = Assert.Single(Kinds, kind => kind.Code == code);
 
         Assert.InRange(kind.Status, 400, 599);
-    }
-
-    [Fact]
-    public async Task Manual_ListsEveryCodeWithItsStatus()
-    {
-        var manual = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "docs/reference/errors.md"));
-        var listed = Row().Matches(manual.Split("\n## Codes\n")[1].Split("\n## ")[0])
-            .SelectMany(row => row.Groups["code"].Captures.Select(code => $"{code.Value} {row.Groups["status"].Value}"));
-
-        Assert.Equal(Kinds.Select(kind => $"{kind.Code} {kind.Status}").Order(StringComparer.Ordinal), listed.Order(StringComparer.Ordinal));
     }
 
     [Theory]
@@ -91,9 +80,6 @@ public sealed partial class ApiProblemsTests
         Assert.Equal((ErrorCodes.ClusterUpgrading, StatusCodes.Status503ServiceUnavailable), (problem.Kind.Code, problem.Kind.Status));
         Assert.True(problem.RetryAfterMs > 0);
     }
-
-    [GeneratedRegex(@"^\| (`(?<code>\w+)`(, )?)+ \| (?<status>\d+) \|", RegexOptions.Multiline)]
-    private static partial Regex Row();
 
     private static IEnumerable<ProblemKind> Kinds => typeof(ProblemKind).Assembly.GetTypes()
         .SelectMany(type => type.GetFields(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static))

@@ -58,7 +58,7 @@ public sealed class AuditLogTests : IDisposable
 
         File.WriteAllText(Single(), text.Replace(from, to, StringComparison.Ordinal));
 
-        Assert.Contains("was changed before line", log.Verify().Problem, StringComparison.Ordinal);
+        Assert.Contains("was modified before line", log.Verify().Problem, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -70,7 +70,7 @@ public sealed class AuditLogTests : IDisposable
 
         File.Delete(Files()[1]);
 
-        Assert.Contains("does not go on", log.Verify().Problem, StringComparison.Ordinal);
+        Assert.Contains("does not continue", log.Verify().Problem, StringComparison.Ordinal);
     }
 
     [Fact]

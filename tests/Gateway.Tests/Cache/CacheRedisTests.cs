@@ -102,7 +102,7 @@ public sealed class CacheRedisTests
         {
             await RequestsStopAskingRedisAsync(cluster);
             await StateAsync(cluster, "down");
-            Assert.Equal($"no answer within {TimeoutMs} ms", await firstFailure.Task);
+            Assert.Equal($"no response within {TimeoutMs} ms", await firstFailure.Task);
             (await cluster.Api.PutAsync("/api/v1/cache/k", """{"value":"meanwhile"}""")).Ok();
             await SpillAsync(cluster);
 

@@ -100,6 +100,6 @@ public sealed class EngineTests
             answer => answer.Problem(HttpStatusCode.Conflict, ErrorCodes.NeedsNodes));
 
         fail();
-        await Eventually.HoldsAsync(async () => (await second.Api.GetAsync(Routes.Ready)).Text.Contains("Writes wait for"));
+        await Eventually.HoldsAsync(async () => (await second.Api.GetAsync(Routes.Ready)).Text.Contains("Writes are waiting for"));
     }
 }

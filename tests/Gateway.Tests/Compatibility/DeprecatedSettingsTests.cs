@@ -42,7 +42,7 @@ public sealed class DeprecatedSettingsTests
     [InlineData("Laboratory:Enabled=no", "Laboratory:Enabled must be true or false")]
     [InlineData("Regions:Embedded=eu,us Regions:BrakeShare=2", "Regions:BrakeShare must be")]
     [InlineData("Regions:Self=eu Regions:Tls:Key=missing.pem", "Regions:Tls:Certificate must be a PEM file")]
-    [InlineData("Regions:Self=eu Regions:Listen=0.0.0.0:7100 Regions:Tls:Key=missing.pem", "Regions:Secret is needed")]
+    [InlineData("Regions:Self=eu Regions:Listen=0.0.0.0:7100 Regions:Tls:Key=missing.pem", "Regions:Secret is required")]
     public void InvalidValue_IsReportedUnderTheKeyThatWasSet(string settings, string error)
     {
         var (configuration, errors) = (Sources(settings), new List<string>());

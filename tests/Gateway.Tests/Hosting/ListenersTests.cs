@@ -27,7 +27,7 @@ public sealed class ListenersTests
             Listeners.Check(app.Services);
         });
 
-        Assert.Contains("which needs encryption", error.Message, StringComparison.Ordinal);
+        Assert.Contains("which requires encryption", error.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -40,7 +40,7 @@ public sealed class ListenersTests
     {
         await using var app = GatewayHostExtensions.CreateBuilder(settings).Build();
 
-        Assert.Contains($"which needs {missing}", Assert.Throws<StartupException>(() => Listeners.Check(app.Services)).Message, StringComparison.Ordinal);
+        Assert.Contains($"which requires {missing}", Assert.Throws<StartupException>(() => Listeners.Check(app.Services)).Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -68,7 +68,8 @@ public sealed class ListenersTests
         var builder = GatewayHostExtensions.CreateBuilder(["--urls=http://192.0.2.1:5080", "--Gateway:BehindProxy=true"]);
         await using var app = builder.Build();
 
-        Assert.Contains("Cannot listen at http://192.0.2.1:5080", (await Assert.ThrowsAsync<StartupException>(app.StartListeningAsync)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "Cannot listen on http://192.0.2.1:5080", (await Assert.ThrowsAsync<StartupException>(app.StartListeningAsync)).Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -66,7 +66,7 @@ public sealed class SeparateRegionsTests
         }
 
         var problem = (await first.Api.GetAsync(Routes.Locks + "?region=us")).Problem(HttpStatusCode.ServiceUnavailable, ErrorCodes.RegionUnavailable);
-        Assert.Contains("It last did", problem["detail"].GetString(), StringComparison.Ordinal);
+        Assert.Contains("It last responded", problem["detail"].GetString(), StringComparison.Ordinal);
         var listed = await client.In("all").ListKeysAsync();
         Assert.Equal(("a", "us"), (listed.Items.Single().Key, listed.Missing!.Single().Region));
     }

@@ -3,7 +3,7 @@ using System.Reflection;
 using System.Text;
 using System.Text.RegularExpressions;
 using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Tests.Compatibility.Names;
+using static Quorate.Gateway.Tests.Reference.GeneratedFile;
 
 namespace Quorate.Gateway.Tests.Settings;
 
@@ -12,16 +12,13 @@ namespace Quorate.Gateway.Tests.Settings;
 /// </summary>
 public sealed class GeneratedTextTests
 {
-    private const string Update = "UPDATE_SETTINGS=1 dotnet test tests/Gateway.Tests --filter GeneratedTextTests";
-    private const string Marker = "<!-- Generated tables -->\n";
     private const int KeyWidth = 32;
     private const int HelpWidth = 120;
 
     [Fact]
     public void Reference_IsCurrent()
     {
-        const string Page = "docs/reference/settings.md";
-        var text = new StringBuilder(Read(Page).Split(Marker)[0] + Marker);
+        var text = new StringBuilder();
         foreach (var (category, setting) in Declared())
         {
             text.Append(category is null ? "" : $"\n## {category}\n\n| Key | Default | Values | Meaning |\n|---|---|---|---|\n");
@@ -30,7 +27,7 @@ public sealed class GeneratedTextTests
             text.Append($"| {keys} | {preset} | {ValuesOf(setting)} | {setting.Meaning} |\n");
         }
 
-        AssertCurrent(Page, text.ToString());
+        AssertTables("docs/reference/settings.md", text.ToString());
     }
 
     [Fact]
@@ -44,7 +41,7 @@ public sealed class GeneratedTextTests
             "",
             .. GatewaySettings.All.Where(setting => setting.Option is not null)
                 .SelectMany(setting => Entry(setting is FlagSetting ? setting.Option! : $"{setting.Option} VALUE", Summary(setting))),
-            .. Entry("--help", "This text."),
+            .. Entry("--help", "Show this help."),
             "",
             "Give any setting as --Section:Key VALUE, in appsettings.json, or as an environment variable with __ for each colon.",
             "Sizes and durations take units, such as 1GiB and 30s. A list is a JSON array, or one string with separators.",
@@ -101,16 +98,4 @@ public sealed class GeneratedTextTests
 
     private static IEnumerable<string> Entry(string name, string text) => Regex.Matches(text, $@"\S.{{0,{HelpWidth - KeyWidth - 3}}}(?=\s|$)")
         .Select((line, index) => $"  {(index == 0 ? name : ""),-KeyWidth}{line.Value}");
-
-    private static string Read(string path) => File.ReadAllText(Path.Combine(NameList.Repository, path)).ReplaceLineEndings("\n");
-
-    private static void AssertCurrent(string path, string expected)
-    {
-        if (Environment.GetEnvironmentVariable("UPDATE_SETTINGS") == "1")
-        {
-            File.WriteAllText(Path.Combine(NameList.Repository, path), expected);
-        }
-
-        Assert.True(Read(path) == expected.ReplaceLineEndings("\n"), $"{path} differs from GatewaySettings. Run: {Update}");
-    }
 }

@@ -37,11 +37,11 @@ public sealed class TcpNodeLinkTests
     }
 
     [Theory]
-    [InlineData("", "no node is named")]
+    [InlineData("", "at least one node")]
     [InlineData("n1", "'n1' is not of the form id=host:port")]
     [InlineData("n1=localhost:70000", "with a port from 1 to 65535")]
     [InlineData("n 1=localhost:7000", "the id 'n 1' must be")]
-    [InlineData("n1=localhost:7000,n1=localhost:7001", "the id 'n1' is there twice")]
+    [InlineData("n1=localhost:7000,n1=localhost:7001", "the id 'n1' is listed twice")]
     public void Client_connected_by_wrong_addresses_says_what_is_wrong(string members, string message)
     {
         var error = Assert.Throws<FormatException>(() => ClusterClient.Connect(members));

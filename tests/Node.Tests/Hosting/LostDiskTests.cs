@@ -30,7 +30,8 @@ public sealed class LostDiskTests : IDisposable
         _cluster.ReplaceDisk(N2);
 
         // The two are a majority by name. Long enough for several elections.
-        Eventually.True(() => _cluster.Logger.Lines.Any(line => line.Text.Contains("n3 to have a leader", StringComparison.Ordinal)), "n2 has found the cluster, and says what it waits for");
+        Eventually.True(() => _cluster.Logger.Lines.Any(line => line.Text.Contains("n3 to elect a leader", StringComparison.Ordinal)),
+            "n2 has found the cluster, and says what it waits for");
         Assert.False(SpinWait.SpinUntil(() => N2.Host is not null || N3.Host!.Status.Role == RaftRole.Leader, TimeSpan.FromSeconds(3)));
 
         N1.Start();
@@ -59,7 +60,7 @@ public sealed class LostDiskTests : IDisposable
         N2.Start();
 
         Eventually.True(() => reason is not null, "n2 gives up");
-        Assert.Contains("taken this node's place", reason);
+        Assert.Contains("with another data directory", reason);
         await using var client = _cluster.Client();
         await client.PutAsync("k", "goes on");
     }
@@ -92,7 +93,7 @@ public sealed class LostDiskTests : IDisposable
         N2.Start();
 
         Eventually.True(() => reason is not null, "n2 gives up");
-        Assert.Contains("has run on elsewhere", reason);
+        Assert.Contains("outdated copy", reason);
     }
 
     [Fact]

@@ -32,7 +32,7 @@ public sealed class ExitCodeTests : IDisposable
 
     [Fact]
     public void Address_that_others_can_reach_without_a_secret_exits_with_2() =>
-        AssertOneLine(2, "needs certificates or a secret", "--id", "n1", "--listen", "0.0.0.0:0", "--peers", "n1=127.0.0.1:7001", "--data", _data.Path);
+        AssertOneLine(2, "requires certificates or a secret", "--id", "n1", "--listen", "0.0.0.0:0", "--peers", "n1=127.0.0.1:7001", "--data", _data.Path);
 
     [Fact]
     public void Port_that_is_taken_exits_with_2()
@@ -66,8 +66,8 @@ public sealed class ExitCodeTests : IDisposable
     {
         var damaged = WriteDamagedLog(out var offset);
 
-        AssertOneLine(1, $"{damaged} is damaged at offset {offset}", Arguments(_data.Path));
-        AssertOneLine(1, $"{damaged} is damaged at offset {offset}", "verify", "--data", _data.Path);
+        AssertOneLine(1, $"{damaged} is corrupt at offset {offset}", Arguments(_data.Path));
+        AssertOneLine(1, $"{damaged} is corrupt at offset {offset}", "verify", "--data", _data.Path);
     }
 
     [Fact]
@@ -82,7 +82,7 @@ public sealed class ExitCodeTests : IDisposable
         Assert.Equal(0, exitCode);
         Assert.Contains("1 segment, entries 1 to 3, term 2, voted for n1", output);
         Assert.Contains("snapshot  entry 0, term 0,", output);
-        Assert.Contains("checksums right", output);
+        Assert.Contains("checksums valid", output);
         Assert.Equal(before, Contents());
     }
 
@@ -95,12 +95,12 @@ public sealed class ExitCodeTests : IDisposable
         bytes[^30] ^= 1;
         File.WriteAllBytes(path, bytes);
 
-        AssertOneLine(1, $"{path} is damaged at offset", "verify", "--data", _data.Path);
+        AssertOneLine(1, $"{path} is corrupt at offset", "verify", "--data", _data.Path);
     }
 
     [Fact]
     public void Verify_of_no_data_directory_exits_with_2() =>
-        AssertOneLine(2, "no data of a node", "verify", "--data", _data.Path);
+        AssertOneLine(2, "no node data", "verify", "--data", _data.Path);
 
     [Fact]
     public void Restore_makes_a_directory_that_a_node_starts_on()
@@ -113,7 +113,7 @@ public sealed class ExitCodeTests : IDisposable
         Assert.Matches($"\"user\":\"{Environment.UserName}\".*\"act\":\"restore\",\"reason\":\"drill\"", File.ReadAllText(Path.Combine(target, "acts.jsonl")));
         Assert.Equal("", errors);
         Assert.Equal(0, NodeProcess.Run(out var output, out _, "verify", "--data", target));
-        Assert.Contains("checksums right", output);
+        Assert.Contains("checksums valid", output);
         using var node = NodeProcess.Start(Arguments(target));
         Eventually.True(() => node.Output.Contains("peers   n1=", StringComparison.Ordinal), "the node runs");
         node.Terminate();
@@ -140,7 +140,7 @@ public sealed class ExitCodeTests : IDisposable
         var archive = _data.Sub("backup.tar");
         WriteArchive(archive, WriteSnapshot(_data.Sub("old")), BackupArchive.NameOf(default), [1, 2, 3]);
 
-        AssertOneLine(1, "has other content than its name says", "restore", "--from", archive, "--data", _data.Sub("new"));
+        AssertOneLine(1, "does not match its checksum", "restore", "--from", archive, "--data", _data.Sub("new"));
     }
 
     [Fact]
@@ -161,7 +161,7 @@ public sealed class ExitCodeTests : IDisposable
         var backup = WriteSnapshot(_data.Sub("old"));
         File.WriteAllBytes(backup, File.ReadAllBytes(backup)[..^1]);
 
-        AssertOneLine(1, $"{backup} is damaged at offset", "restore", "--from", backup, "--data", _data.Sub("new"));
+        AssertOneLine(1, $"{backup} is corrupt at offset", "restore", "--from", backup, "--data", _data.Sub("new"));
 
         Assert.False(Directory.Exists(_data.Sub("new")));
     }

@@ -52,7 +52,7 @@ public sealed class FailoverTests
             cluster[id].Terminate();
             Assert.Equal(0, cluster[id].AwaitExit());
             Assert.Equal(0, NodeProcess.Run(out var output, out _, "verify", "--data", cluster.DataOf(id)));
-            Assert.Contains("no damage found", output);
+            Assert.Contains("no corruption found", output);
         }
 
         foreach (var id in cluster.Ids)

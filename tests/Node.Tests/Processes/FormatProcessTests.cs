@@ -18,6 +18,6 @@ public sealed class FormatProcessTests
         await Assert.ThrowsAsync<NoQuorumException>(() => client.ExecuteAsync(new FormatRaise(FormatTable.Newest + 1), WriteOptions.None, CancellationToken.None));
 
         Assert.NotEqual(0, node.AwaitExit());
-        Assert.Contains($"this node understands {FormatTable.Newest}. Upgrade it.", node.Output + node.Errors);
+        Assert.Contains($"supports only up to {FormatTable.Newest}. Upgrade it.", node.Output + node.Errors);
     }
 }

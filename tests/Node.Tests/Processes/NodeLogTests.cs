@@ -29,7 +29,7 @@ public sealed class NodeLogTests
         Eventually.True(() => Faulty(one).Any(IsAboutTheSecret) && Faulty(other).Any(IsAboutTheSecret), "both name it");
         foreach (var node in (NodeProcess[])[one, other])
         {
-            Assert.Single(Faulty(node), line => line.Contains("Give all nodes", StringComparison.Ordinal));
+            Assert.Single(Faulty(node), line => line.Contains("Use the same secret", StringComparison.Ordinal));
             Assert.InRange(Faulty(node).Count(), 1, 2);
         }
 
@@ -42,5 +42,5 @@ public sealed class NodeLogTests
 
     private static bool IsFault(string line) => Faults.Any(fault => line.Contains(fault, StringComparison.Ordinal));
 
-    private static bool IsAboutTheSecret(string line) => line.Contains("Give all nodes", StringComparison.Ordinal);
+    private static bool IsAboutTheSecret(string line) => line.Contains("Use the same secret", StringComparison.Ordinal);
 }

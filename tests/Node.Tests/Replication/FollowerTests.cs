@@ -222,7 +222,7 @@ public sealed class FollowerTests : IDisposable
                     load([entry]);
                 }
 
-                return BreakSnapshots ? throw new SyncSourceException("broke off") : Task.FromResult((State.Sync.Last, State.Nodes.Cluster));
+                return BreakSnapshots ? throw new SyncSourceException("is truncated") : Task.FromResult((State.Sync.Last, State.Nodes.Cluster));
             }
         }
     }

@@ -229,7 +229,7 @@ public sealed class WalTests : IDisposable
             Assert.Throws<WalDiskFullException>(log.Flush);
             Assert.Throws<WalDiskFullException>(log.Flush);
             Assert.False(log.HasFailed);
-            Assert.Contains("New entries are refused", Assert.Single(logger.Lines, line => line.Level == LogLevel.Error).Text, StringComparison.Ordinal);
+            Assert.Contains("New entries are rejected", Assert.Single(logger.Lines, line => line.Level == LogLevel.Error).Text, StringComparison.Ordinal);
 
             _files.OnCreate = _ => null;
             log.Flush();

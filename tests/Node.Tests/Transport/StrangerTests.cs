@@ -35,7 +35,7 @@ public sealed class StrangerTests
         using var strangers = new Strangers(a.Transport.LocalEndPoint, count: 1);
 
         Eventually.True(() => strangers.Closed == 1, "it is closed although it goes on sending");
-        Eventually.True(() => a.Logger.Lines.Any(line => line.Text.Contains("did not end within 0.5 s", StringComparison.Ordinal)), "the log says why");
+        Eventually.True(() => a.Logger.Lines.Any(line => line.Text.Contains("did not complete within 0.5 s", StringComparison.Ordinal)), "the log says why");
     }
 
     [Fact]

@@ -167,7 +167,7 @@ public sealed class TcpTransportTests
         Assert.Empty(a.Disconnected);
         Assert.False(a.Send(b, 1));
         Eventually.True(() => !b.Send(a, 1), "b cannot send to it");
-        Eventually.True(() => b.Link(a.Id).LastError?.Contains("takes no connections", StringComparison.Ordinal) == true, "b is refused");
+        Eventually.True(() => b.Link(a.Id).LastError?.Contains("is not accepting connections", StringComparison.Ordinal) == true, "b is refused");
         Assert.True(b.IsLinkedWith(c.Id));
 
         a.Transport.SetIsolated(false);

@@ -120,7 +120,7 @@ public sealed class TlsTests : IDisposable
 
         CertsCommand.Run(_temp.Sub("ours"), days: 0, [new CertificateName(CertificateName.Node, "a")], TextWriter.Null);
 
-        Eventually.True(() => a.Logger.Lines.Any(line => line.Text.Contains("tls.crt is valid from", StringComparison.Ordinal)), "it is logged");
+        Eventually.True(() => a.Logger.Lines.Any(line => line.Text.Contains("tls.crt is valid only from", StringComparison.Ordinal)), "it is logged");
         Assert.Same(before, options.Tls.Certificate);
     }
 

@@ -43,10 +43,10 @@ public sealed record Deployment(DeploymentMode Mode, ConsensusAlgorithm Algorith
         var error = deployment switch
         {
             (DeploymentMode.SingleNode, not ConsensusAlgorithm.None) or (DeploymentMode.Cluster, ConsensusAlgorithm.None) =>
-                $"{ModeKey}={mode} does not go with {AlgorithmKey}={algorithm}. There are SingleNode with None, and Cluster with Raft or Log.",
-            (DeploymentMode.SingleNode, _) when others is not null => $"{ModeKey}={mode} is one node in this process: remove {others}, or choose Cluster.",
-            (_, ConsensusAlgorithm.Raft) when hasLog => $"{LogKey} is for {AlgorithmKey}=Log.",
-            (_, ConsensusAlgorithm.Log) when !hasLog && !Has(GatewayKey) => $"{AlgorithmKey}=Log needs {LogKey}, such as etcd://host:2379/quorate.",
+                $"{ModeKey}={mode} cannot be combined with {AlgorithmKey}={algorithm}. Use SingleNode with None, or Cluster with Raft or Log.",
+            (DeploymentMode.SingleNode, _) when others is not null => $"{ModeKey}={mode} runs one node in this process: remove {others}, or choose Cluster.",
+            (_, ConsensusAlgorithm.Raft) when hasLog => $"{LogKey} requires {AlgorithmKey}=Log.",
+            (_, ConsensusAlgorithm.Log) when !hasLog && !Has(GatewayKey) => $"{AlgorithmKey}=Log requires {LogKey}, such as etcd://host:2379/quorate.",
             _ => null,
         };
         if (error is not null)
@@ -72,7 +72,7 @@ public sealed record Deployment(DeploymentMode Mode, ConsensusAlgorithm Algorith
             }
             else if (Has(key))
             {
-                errors.Add($"{key} is '{configuration[key]}', which does not exist in this version. These do: {string.Join(", ", Enum.GetNames<T>())}.");
+                errors.Add($"{key} is '{configuration[key]}', which this version does not support. Supported values: {string.Join(", ", Enum.GetNames<T>())}.");
             }
 
             return null;

@@ -70,7 +70,8 @@ public static class QuorateServices
         }
 
         var open = Type.GetType(Server)?.GetMethod("Open")!.CreateDelegate<Func<IConfiguration, ILoggerFactory, HttpClient>>()
-            ?? throw new InvalidOperationException($"To run Quorate in this process, reference Quorate.Gateway. To talk to a gateway, set {Deployment.GatewayKey}.");
+            ?? throw new InvalidOperationException(
+                $"To run Quorate in this process, reference Quorate.Gateway. To connect to a gateway, set {Deployment.GatewayKey}.");
         return services.AddOver(provider => open(configuration, provider.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance), token: null);
     }
 

@@ -24,7 +24,7 @@ internal sealed class StateSynchronizer(QuorateClient client) : IStateSynchroniz
     {
         if (await CheckConsistencyAsync(cancellation) is { Consistent: false } report)
         {
-            throw new InvalidDataException($"The copies of the state differ at index {report.Index}.");
+            throw new InvalidDataException($"The replicas of the state differ at index {report.Index}.");
         }
     }
 }

@@ -27,7 +27,7 @@ public sealed class LockSetHandle : Lease
     /// <exception cref="ArgumentException">It is none of these locks.</exception>
     public LockFence FenceOf(string name) => Fences.FirstOrDefault(fence => fence.Lock == name) is { Lock: not null } found
         ? found
-        : throw new ArgumentException($"'{name}' is not among the locks that were taken.", nameof(name));
+        : throw new ArgumentException($"'{name}' is not one of the acquired locks.", nameof(name));
 
     protected override async Task<Renewal> RenewAsync(CancellationToken cancellation)
     {

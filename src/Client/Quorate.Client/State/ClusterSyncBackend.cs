@@ -91,7 +91,7 @@ public sealed class ClusterSyncBackend : ISyncBackend
         }
         catch (OperationCanceledException error) when (!cancellation.IsCancellationRequested)
         {
-            throw new SyncBackendException(Name, $"no answer within {_options.Timeout.TotalSeconds} s", error);
+            throw new SyncBackendException(Name, $"no response within {_options.Timeout.TotalSeconds} s", error);
         }
         catch (Exception error) when (error is QuorateException or HttpRequestException or IOException)
         {

@@ -14,7 +14,8 @@ public static class SyncBackends
         SyncProvider[] all = [new(StateBackends.Memory, _ => new MemorySyncBackend()), new(Uri.UriSchemeHttp, text => Of(new Uri(text))), .. providers];
         var scheme = connectionString.Split("://")[0];
         return Array.Find(all, provider => scheme == provider.Scheme || scheme == provider.Scheme + "s")?.Open(connectionString)
-            ?? throw new FormatException($"The connection string of a backend begins with one of {string.Join(", ", all.Select(provider => provider.Scheme + "://"))}.");
+            ?? throw new FormatException(
+                $"The connection string of a backend must begin with one of {string.Join(", ", all.Select(provider => provider.Scheme + "://"))}.");
     }
 
     private static ClusterSyncBackend Of(Uri gateway) =>

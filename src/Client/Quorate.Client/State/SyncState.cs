@@ -5,7 +5,7 @@ public sealed record SyncState<T>(T Value, long Version);
 
 /// <summary>Other processes changed the value each time before an update could be written.</summary>
 public sealed class SyncConflictException(string topic, int attempts)
-    : Exception($"The state '{topic}' was changed by others {attempts} times in a row while it was to be updated.")
+    : Exception($"The update of state '{topic}' conflicted with other writers {attempts} times in a row.")
 {
     public string Topic { get; } = topic;
 }

@@ -114,23 +114,23 @@ public sealed class Arrival
         if (members.Count > 0)
         {
             // Joining a cluster that may never have a leader again would only bind this directory to it.
-            return new ArrivalStep.Wait(LostVoters(members[0]) ?? $"the cluster of {members[0].Name} to have a leader");
+            return new ArrivalStep.Wait(LostVoters(members[0]) ?? $"the cluster of {members[0].Name} to elect a leader");
         }
 
         if (_peers.Count == 0)
         {
-            return new ArrivalStep.Wait("any member of the cluster to answer");
+            return new ArrivalStep.Wait("any member of the cluster to respond");
         }
 
         var missing = _peers.Where(peer => peer != _name && !_heard.ContainsKey(peer)).ToList();
         if (missing.Count > 0)
         {
-            return new ArrivalStep.Wait($"{string.Join(", ", missing)} to say whether there is a cluster already");
+            return new ArrivalStep.Wait($"{string.Join(", ", missing)} to report whether a cluster already exists");
         }
 
         if (_heard.Values.FirstOrDefault(other => _peers.Contains(other.Name) && !other.Peers.SequenceEqual(_peers)) is { } odd)
         {
-            return new ArrivalStep.Wait($"the same peers everywhere: {odd.Name} was given {Named(odd.Peers)}, this node {Named(_peers)}");
+            return new ArrivalStep.Wait($"all nodes to have the same --peers: {odd.Name} has {Named(odd.Peers)}, and this node has {Named(_peers)}");
         }
 
         var founding = Founding.Of(_peers.Select(peer => new Founder(peer, peer == _name ? _incarnation : _heard[peer].Incarnation)));
@@ -149,8 +149,8 @@ public sealed class Arrival
     {
         var lost = member.Voters.Where(voter => voter == _name || (_heard.TryGetValue(voter, out var other) && other.Stage != ArrivalStage.Member)).ToList();
         return lost.Count > member.Voters.Count / 2
-            ? $"an operator: {Named(lost)} lost their data, which is a majority of the {member.Voters.Count} voters, so that {member.Name} cannot elect a leader. "
-                + $"Found the cluster anew from what {member.Name} has (quorate-node refound), or restore a backup"
+            ? $"an operator: {Named(lost)} lost their data and are a majority of the {member.Voters.Count} voters, so {member.Name} cannot elect a leader. "
+                + $"Force a new cluster from the data of {member.Name} (quorate-node refound), or restore a backup"
             : null;
     }
 

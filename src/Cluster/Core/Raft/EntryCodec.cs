@@ -47,7 +47,7 @@ public static class EntryCodec
         var kind = (EntryKind)(flags & ~HasLease);
         if (kind is < EntryKind.TermStart or > EntryKind.Clock)
         {
-            throw new FormatException($"{(byte)kind} at {reader.Position - 1} is not a kind of entry");
+            throw new FormatException($"{(byte)kind} at {reader.Position - 1} is not a valid entry type");
         }
 
         LeaseTime? lease = null;

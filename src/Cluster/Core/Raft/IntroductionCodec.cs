@@ -27,7 +27,7 @@ public static class IntroductionCodec
     private static ArrivalStage ReadStage(ref ByteReader reader)
     {
         var stage = (ArrivalStage)reader.Byte();
-        return stage is >= ArrivalStage.Empty and <= ArrivalStage.Member ? stage : throw new FormatException($"{(byte)stage} is no stage of an arrival");
+        return stage is >= ArrivalStage.Empty and <= ArrivalStage.Member ? stage : throw new FormatException($"{(byte)stage} is not a valid join stage");
     }
 
     private static Founding ReadFounding(ref ByteReader reader)
@@ -35,7 +35,7 @@ public static class IntroductionCodec
         var names = ReadNames(ref reader);
         return names.Count % 2 == 0
             ? new Founding([.. names.Chunk(2).Select(pair => new Founder(pair[0], pair[1]))])
-            : throw new FormatException("a founder without an incarnation");
+            : throw new FormatException("an initial member has no incarnation");
     }
 
     internal static void WriteNames(ByteWriter writer, IReadOnlyList<string> names)

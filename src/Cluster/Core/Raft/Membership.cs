@@ -74,7 +74,7 @@ public sealed record Membership(
         {
             if (Voters.Contains(learner))
             {
-                throw new InvalidOperationException($"{learner} is voter and learner at once");
+                throw new InvalidOperationException($"{learner} is both a voter and a learner");
             }
         }
     }

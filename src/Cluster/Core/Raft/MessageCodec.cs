@@ -142,7 +142,7 @@ public static class MessageCodec
             Tag.SnapshotResponse => new SnapshotResponse(
                 group, from, to, term, EntryCodec.ReadIndex(ref reader), EntryCodec.NotNegative(ref reader), reader.Bool()),
             Tag.TimeoutNow => new TimeoutNow(group, from, to, term),
-            _ => throw new FormatException($"{(byte)tag} is not a kind of message"),
+            _ => throw new FormatException($"{(byte)tag} is not a valid message type"),
         };
     }
 

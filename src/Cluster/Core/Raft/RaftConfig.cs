@@ -67,16 +67,16 @@ public sealed record RaftConfig
     /// <exception cref="ArgumentException">A value is out of its range; the message names it.</exception>
     public void Validate()
     {
-        Require(!Id.IsNone && Id.Value.Length <= NodeId.MaxLength, $"{nameof(Id)} has 1 to {NodeId.MaxLength} characters");
-        Require(HeartbeatTicks >= 1, $"{nameof(HeartbeatTicks)} is at least 1");
-        Require(ElectionTicksMin >= 2 * HeartbeatTicks, $"{nameof(ElectionTicksMin)} is at least twice {nameof(HeartbeatTicks)}");
-        Require(ElectionTicksMax > ElectionTicksMin, $"{nameof(ElectionTicksMax)} is more than {nameof(ElectionTicksMin)}");
-        Require(MaxAppendEntries >= 1, $"{nameof(MaxAppendEntries)} is at least 1");
-        Require(MaxInflightAppends >= 1, $"{nameof(MaxInflightAppends)} is at least 1");
-        Require(MaxLogBytes >= 2L * MaxInflightBytes, $"{nameof(MaxLogBytes)} is at least twice {nameof(MaxInflightBytes)}");
-        Require(MaxCommittedEntries >= 1, $"{nameof(MaxCommittedEntries)} is at least 1");
-        Require(SnapshotChunkBytes >= 1, $"{nameof(SnapshotChunkBytes)} is at least 1");
-        Require(LeaseDriftPercent is >= 1 and <= 90, $"{nameof(LeaseDriftPercent)} is 1 to 90");
+        Require(!Id.IsNone && Id.Value.Length <= NodeId.MaxLength, $"{nameof(Id)} must have 1 to {NodeId.MaxLength} characters");
+        Require(HeartbeatTicks >= 1, $"{nameof(HeartbeatTicks)} must be at least 1");
+        Require(ElectionTicksMin >= 2 * HeartbeatTicks, $"{nameof(ElectionTicksMin)} must be at least twice {nameof(HeartbeatTicks)}");
+        Require(ElectionTicksMax > ElectionTicksMin, $"{nameof(ElectionTicksMax)} must be greater than {nameof(ElectionTicksMin)}");
+        Require(MaxAppendEntries >= 1, $"{nameof(MaxAppendEntries)} must be at least 1");
+        Require(MaxInflightAppends >= 1, $"{nameof(MaxInflightAppends)} must be at least 1");
+        Require(MaxLogBytes >= 2L * MaxInflightBytes, $"{nameof(MaxLogBytes)} must be at least twice {nameof(MaxInflightBytes)}");
+        Require(MaxCommittedEntries >= 1, $"{nameof(MaxCommittedEntries)} must be at least 1");
+        Require(SnapshotChunkBytes >= 1, $"{nameof(SnapshotChunkBytes)} must be at least 1");
+        Require(LeaseDriftPercent is >= 1 and <= 90, $"{nameof(LeaseDriftPercent)} must be 1 to 90");
     }
 
     private static void Require(bool holds, string rule)

@@ -13,17 +13,17 @@ public sealed partial class RaftNode
         var furthest = FurthestIndexOf(message);
         if (message.Group != _config.Group)
         {
-            return $"a message for group {message.Group}, which does not exist here";
+            return $"a message for the unknown group {message.Group}";
         }
 
         if (message.Term > Reach.HighestTerm(_wallMs))
         {
-            return $"term {message.Term}, while this node is in term {Term}: no cluster has had so many elections";
+            return $"the implausibly high term {message.Term}, while this node is in term {Term}";
         }
 
         if (furthest > Reach.HighestIndex(_wallMs))
         {
-            return $"entry {furthest}, while this node's log ends at {LastIndex}: no log is that long";
+            return $"the implausibly high index {furthest}, while this node's log ends at {LastIndex}";
         }
 
         return message switch
@@ -33,7 +33,8 @@ public sealed partial class RaftNode
             AppendRequest append when append.Term >= Term => ObjectionTo(append),
             SnapshotChunk chunk when chunk.Meta.Term > chunk.Term => $"a snapshot of term {chunk.Meta.Term} in term {chunk.Term}",
             AppendResponse or SnapshotResponse when LeadsIn(message.Term) && furthest > LastIndex => $"to have entry {furthest}, while the leader's log ends at {LastIndex}",
-            HeartbeatResponse response when LeadsIn(message.Term) && response.ReadRound > _readRound => $"an answer to heartbeat {response.ReadRound}, which was not sent",
+            HeartbeatResponse response when LeadsIn(message.Term) && response.ReadRound > _readRound =>
+                $"a response to heartbeat {response.ReadRound}, which was not sent",
             _ => null,
         };
     }
@@ -57,20 +58,20 @@ public sealed partial class RaftNode
         var (index, term) = (append.PreviousIndex, append.PreviousTerm);
         if (ContradictsCommitted(index, term))
         {
-            return $"another entry {index} than the one that is committed";
+            return $"an entry {index} that differs from the committed one";
         }
 
         foreach (var entry in append.Entries)
         {
             if (entry.Index != index.Next || entry.Term < term || entry.Term > append.Term || !RaftDataCodec.IsReadable(entry))
             {
-                return $"an entry {entry.Index} of term {entry.Term} after entry {index} of term {term}, which is none";
+                return $"an invalid entry {entry.Index} of term {entry.Term} after entry {index} of term {term}";
             }
 
             (index, term) = (entry.Index, entry.Term);
             if (ContradictsCommitted(index, term))
             {
-                return $"another entry {index} than the one that is committed";
+                return $"an entry {index} that differs from the committed one";
             }
         }
 

@@ -237,7 +237,7 @@ public sealed partial class RaftNode
     {
         if (from <= CommitIndex)
         {
-            throw new InvalidOperationException($"{Id} was asked to undo committed entry {from}; committed up to {CommitIndex}");
+            throw new InvalidOperationException($"{Id} was asked to truncate committed entry {from}; the commit index is {CommitIndex}");
         }
 
         _log.Truncate(from);

@@ -36,7 +36,7 @@ public static class CoordinatorAnswers
             if (!log.Reaches(after))
             {
                 return new RefusedAnswer(
-                    RefusalCodes.CopyRequired, $"{request.Region} has {origin} up to {after}, and the log begins after {log.Pruned}.");
+                    RefusalCodes.CopyRequired, $"{request.Region} has the changes of {origin} up to {after}, but the log begins after {log.Pruned}.");
             }
 
             var share = asked.Count - i;

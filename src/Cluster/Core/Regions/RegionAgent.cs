@@ -118,7 +118,7 @@ public sealed partial class RegionAgent(AgentSettings settings)
                 Send(AgentStep.Hello, new HelloRequest(settings.Region, _session, _settled));
                 break;
             case (AgentStep.Begin, ExchangeResult.AgentElsewhere elsewhere):
-                Error = (RefusalCodes.Unavailable, $"The agent of another gateway has the outbox ({elsewhere.Session.Agent}).");
+                Error = (RefusalCodes.Unavailable, $"The agent of another gateway owns the outbox ({elsewhere.Session.Agent}).");
                 _retryAt = _sight.NowMs + (settings.LeaseMs / 3);
                 break;
             case (AgentStep.Resume, ExchangeResult.OutboxStanding standing):
@@ -140,13 +140,14 @@ public sealed partial class RegionAgent(AgentSettings settings)
                 OnCopied();
                 break;
             case (_, ExchangeResult.SessionEnded):
-                Fail(RefusalCodes.StaleSession, "A later session of this region's outbox has begun.");
+                Fail(RefusalCodes.StaleSession, "A newer session owns this region's outbox.");
                 break;
             case (_, _) when HadNoRoom(result):
-                Fail(RefusalCodes.Overloaded, "This region's cluster is full. What the others changed waits until something is deleted here, or the quota is raised.");
+                Fail(RefusalCodes.Overloaded,
+                    "This region has reached its state quota. Changes from other regions wait until data is deleted here or the quota is raised.");
                 break;
             default:
-                Fail(RefusalCodes.Unavailable, $"The cluster answered {step} with {result}.");
+                Fail(RefusalCodes.Unavailable, $"The cluster responded to {step} with {result}.");
                 break;
         }
     }
@@ -174,7 +175,7 @@ public sealed partial class RegionAgent(AgentSettings settings)
                 OnCopy(copy);
                 break;
             default:
-                Fail(RefusalCodes.Malformed, $"The coordinator answered {step} with {answer.GetType().Name}.");
+                Fail(RefusalCodes.Malformed, $"The coordinator responded to {step} with {answer.GetType().Name}.");
                 break;
         }
     }

@@ -133,7 +133,7 @@ public sealed class LogPeer(WriterCard card, int partBytes)
     {
         if (log.Format > Card.Format)
         {
-            throw new NotSupportedException($"The log's format is version {log.Format}, and this process understands {Card.Format}. Upgrade it.");
+            throw new NotSupportedException($"The log format is {log.Format}, but this process supports only up to {Card.Format}. Upgrade it.");
         }
     }
 

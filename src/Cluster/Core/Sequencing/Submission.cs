@@ -35,7 +35,7 @@ public sealed record Submission(
             var reader = new ByteReader(record);
             return reader.UInt32() != Magic ? null
                 : reader.Byte() == Version ? Read(ref reader)
-                : throw new NotSupportedException("The log has records of a later version of Quorate. Upgrade this process.");
+                : throw new NotSupportedException("The log contains records from a newer version of Quorate. Upgrade this process.");
         }
         catch (FormatException)
         {

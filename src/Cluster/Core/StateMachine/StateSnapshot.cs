@@ -19,7 +19,7 @@ public static class StateSnapshot
         {
             if (ended)
             {
-                throw new FormatException("the snapshot goes on after its end");
+                throw new FormatException("the snapshot has data after its end");
             }
 
             var reader = new ByteReader(record);
@@ -44,7 +44,7 @@ public static class StateSnapshot
 
         if (!ended)
         {
-            throw new FormatException("the snapshot has no end");
+            throw new FormatException("the snapshot is truncated");
         }
 
         foreach (var restored in state.Tables)
@@ -60,7 +60,7 @@ public static class StateSnapshot
         var version = reader.VarInt();
         if (version != Version)
         {
-            throw new FormatException($"the snapshot is of version {version}, this program reads {Version}");
+            throw new FormatException($"the snapshot has version {version}, but this program reads version {Version}");
         }
 
         state.AppliedIndex = new LogIndex(reader.VarInt());
@@ -84,6 +84,6 @@ public static class StateSnapshot
             }
         }
 
-        throw new FormatException($"snapshot record tag {tag} is not of this version");
+        throw new FormatException($"snapshot record tag {tag} is unknown to this version");
     }
 }

@@ -78,7 +78,7 @@ public sealed partial class ClusterClient : ILinkEvents, IAsyncDisposable
         var addresses = Addresses.ParsePeers(members, errors, nameof(members));
         if (addresses.Count == 0 && errors.Count == 0)
         {
-            errors.Add($"{nameof(members)}: no node is named");
+            errors.Add($"{nameof(members)}: at least one node is required");
         }
 
         if (errors.Count > 0)

@@ -7,14 +7,15 @@ public abstract class ClusterUnavailableException(string message) : Exception(me
 /// <param name="mayHaveHappened">Whether the write was handed to a leader and its outcome is unknown.</param>
 public sealed class NoQuorumException(bool mayHaveHappened) : ClusterUnavailableException(
     mayHaveHappened
-        ? "No quorum answered in time. The write may still be applied: retry with the same Idempotency-Key to be safe."
-        : "No quorum is available, and nothing was changed. Retry when a majority of nodes is back.")
+        ? "No quorum responded in time. The write may still be applied, so retry it with the same Idempotency-Key."
+        : "No quorum is available, and nothing was changed. Retry when a majority of nodes is up.")
 {
     public bool MayHaveHappened { get; } = mayHaveHappened;
 }
 
 /// <summary>Too much is under way already.</summary>
-public sealed class OverloadedException() : ClusterUnavailableException("Too many writes are under way. Retry a little later.");
+public sealed class OverloadedException() : ClusterUnavailableException("Too many writes are in flight. Retry later.");
 
 /// <summary>The leader's disk is full; reads go on.</summary>
-public sealed class DiskFullException() : ClusterUnavailableException("The disks of the leader and of every node that could take over are full: writes are refused, reads go on. Free space in their data directories.");
+public sealed class DiskFullException() : ClusterUnavailableException(
+    "The disks of the leader and of all possible successors are full. Writes are rejected, and reads continue. Free space in their data directories.");

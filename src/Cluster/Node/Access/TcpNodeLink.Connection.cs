@@ -82,7 +82,7 @@ public sealed partial class TcpNodeLink
             var first = ReadReply(frames) ?? throw new EndOfStreamException("the node closed the connection");
             if (first is not ClientReply.Welcome { Version: ClientProtocol.Version })
             {
-                throw new FormatException("the node speaks another version of the client protocol");
+                throw new FormatException("the node uses a different version of the client protocol");
             }
 
             LastError = null;

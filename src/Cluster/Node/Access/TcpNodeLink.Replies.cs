@@ -32,7 +32,7 @@ public sealed partial class TcpNodeLink
                 OnAnswer(answer);
                 break;
             default:
-                throw new FormatException($"{reply.GetType().Name} out of turn");
+                throw new FormatException($"unexpected {reply.GetType().Name}");
         }
     }
 
@@ -41,7 +41,7 @@ public sealed partial class TcpNodeLink
         if (status.Term > Reach.HighestTerm(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()))
         {
             // Believed, no later leader would ever be followed.
-            throw new FormatException($"the node claims to be in term {status.Term}, which no cluster can have reached");
+            throw new FormatException($"the node reports the implausibly high term {status.Term}");
         }
 
         var before = _status;
@@ -92,7 +92,7 @@ public sealed partial class TcpNodeLink
     {
         while (true)
         {
-            switch (ReadReply(frames) ?? throw new EndOfStreamException("the connection ended inside a state"))
+            switch (ReadReply(frames) ?? throw new EndOfStreamException("the connection ended during a state transfer"))
             {
                 case ClientReply.StatePart part:
                     foreach (var record in ClientReplyCodec.Unpack(part.Packed))
@@ -106,7 +106,7 @@ public sealed partial class TcpNodeLink
                 case ClientReply.StateEnd:
                     throw new StateAbandonedException();
                 case ClientReply.StateBegin or ClientReply.Entries or ClientReply.Behind:
-                    throw new FormatException("something else of the log inside a state");
+                    throw new FormatException("unexpected log data during a state transfer");
                 case var between:
                     Handle(between, frames);
                     break;

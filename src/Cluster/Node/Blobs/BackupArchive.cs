@@ -30,7 +30,7 @@ public static class BackupArchive
         using var reader = new TarReader(File.OpenRead(archive));
         if (reader.GetNextEntry() is not { Name: Snapshot } entry)
         {
-            throw new InvalidDataException($"{archive} is no backup: {Snapshot} does not stand first in it.");
+            throw new InvalidDataException($"{archive} is not a backup: its first entry is not {Snapshot}.");
         }
 
         entry.ExtractToFile(to, overwrite: true);
@@ -56,7 +56,7 @@ public static class BackupArchive
             var digest = Digest.Read(SHA256.HashData(content));
             if (entry.Name != NameOf(digest))
             {
-                throw new InvalidDataException($"{archive} is damaged: {entry.Name} has other content than its name says.");
+                throw new InvalidDataException($"{archive} is corrupt: the content of {entry.Name} does not match its checksum.");
             }
 
             to.Store(digest, content);

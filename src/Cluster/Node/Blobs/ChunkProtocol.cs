@@ -55,7 +55,9 @@ internal static class ChunkProtocol
     public static (byte Kind, int Length) ReadHeader(ReadOnlySpan<byte> header)
     {
         var length = BinaryPrimitives.ReadInt32LittleEndian(header);
-        return length is >= 0 and <= MaxBodyBytes ? (header[4], length) : throw new FormatException($"a frame of {length} bytes; 0 to {MaxBodyBytes} are accepted");
+        return length is >= 0 and <= MaxBodyBytes
+            ? (header[4], length)
+            : throw new FormatException($"a frame has {length} bytes, but must have 0 to {MaxBodyBytes}");
     }
 
     public static byte[] Encode(ChunkStatus status)
@@ -75,7 +77,7 @@ internal static class ChunkProtocol
     {
         if (bytes.Length != 7 * sizeof(long))
         {
-            throw new FormatException($"{bytes.Length} bytes are no status of chunks");
+            throw new FormatException($"{bytes.Length} bytes are not a valid chunk status");
         }
 
         return new ChunkStatus(At(bytes, 0), At(bytes, 1), At(bytes, 2), At(bytes, 3), At(bytes, 4), At(bytes, 5), At(bytes, 6));

@@ -51,7 +51,7 @@ internal sealed class ChunkServer(ChunkStore store, Func<ChunkStatus> status, Fu
                 bytes.CopyTo(content);
                 return (ChunkProtocol.Answer.Done, bytes.Length);
             default:
-                throw new FormatException($"request {(byte)kind} with {body.Length} bytes is not of this protocol");
+                throw new FormatException($"request {(byte)kind} with {body.Length} bytes is not valid in this protocol");
         }
     }
 

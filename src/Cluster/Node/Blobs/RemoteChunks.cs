@@ -37,7 +37,7 @@ public sealed class RemoteChunks : IChunkReplica, IDisposable
             var (_, content) = await AskAsync(ChunkProtocol.Kind.Has, ChunkList.Of(part).Packed, default, null, cancel);
             answers.AddRange(content.Length == part.Length
                 ? content.ToArray().Select(flag => flag == 1)
-                : throw new ChunkSourceException($"node {Name} answered {content.Length} of {part.Length} questions"));
+                : throw new ChunkSourceException($"node {Name} reported on {content.Length} of {part.Length} chunks"));
         }
 
         return [.. answers];
@@ -53,7 +53,7 @@ public sealed class RemoteChunks : IChunkReplica, IDisposable
 
         return ChunkStore.DigestOf(content.Span) == chunk
             ? content.Length
-            : throw new ChunkSourceException($"chunk {chunk} of node {Name} was damaged on its way");
+            : throw new ChunkSourceException($"chunk {chunk} from node {Name} was corrupted in transit");
     }
 
     public async Task StoreAsync(Digest chunk, ReadOnlyMemory<byte> data, CancellationToken cancel) =>
@@ -104,7 +104,7 @@ public sealed class RemoteChunks : IChunkReplica, IDisposable
         {
             stream?.Dispose();
             stream = null;
-            throw new ChunkSourceException($"no chunks from or to node {Name}: {error.Message}", error);
+            throw new ChunkSourceException($"cannot exchange chunks with node {Name}: {error.Message}", error);
         }
         catch (OperationCanceledException)
         {
@@ -141,7 +141,7 @@ public sealed class RemoteChunks : IChunkReplica, IDisposable
         var (answer, length) = ChunkProtocol.ReadHeader(header);
         if (length > buffer?.Length)
         {
-            throw new FormatException($"an answer of {length} bytes where {buffer.Value.Length} are the most");
+            throw new FormatException($"a response has {length} bytes, but the limit is {buffer.Value.Length}");
         }
 
         var content = (buffer ?? new byte[length])[..length];
@@ -153,7 +153,7 @@ public sealed class RemoteChunks : IChunkReplica, IDisposable
     {
         ChunkProtocol.Answer.Done or ChunkProtocol.Answer.Missing => reply,
         ChunkProtocol.Answer.DiskFull => throw new ChunkSourceException($"the disk of node {Name} is full", diskFull: true),
-        ChunkProtocol.Answer.WrongDigest => throw new ChunkSourceException($"a chunk was damaged on its way to node {Name}"),
+        ChunkProtocol.Answer.WrongDigest => throw new ChunkSourceException($"a chunk was corrupted in transit to node {Name}"),
         _ => throw new ChunkSourceException($"node {Name} cannot store a chunk: {Encoding.UTF8.GetString(reply.Content.Span)}"),
     };
 

@@ -150,7 +150,7 @@ internal sealed class ClientOutput
         {
             if (_overrun)
             {
-                throw new IOException($"more than {_limits.QueuedReplies} answers wait for the client");
+                throw new IOException($"more than {_limits.QueuedReplies} responses are queued for the client");
             }
 
             if (_closed)

@@ -82,7 +82,7 @@ internal static class ClientReplyCodec
             Kind.Behind => new ClientReply.Behind(reader.VarInt()),
             Kind.Report => new ClientReply.Report(ClientStatusCodec.Read(ref reader)),
             Kind.Answer => new ClientReply.Answer(reader.VarInt(), reader.Bool()),
-            _ => throw new FormatException($"{kind} is not a kind of reply"),
+            _ => throw new FormatException($"{kind} is not a valid reply type"),
         };
         reader.End();
         return reply;
@@ -139,7 +139,7 @@ internal static class ClientReplyCodec
         var status = (ProposeStatus)reader.Byte();
         return status is > ProposeStatus.Accepted and <= ProposeStatus.ChangePending
             ? status
-            : throw new FormatException($"{(byte)status} is not a reason to refuse");
+            : throw new FormatException($"{(byte)status} is not a valid rejection status");
     }
 
     private static LogIndex? ReadOptionalIndex(ref ByteReader reader) => reader.Bool() ? EntryCodec.ReadIndex(ref reader) : null;

@@ -65,7 +65,7 @@ internal static class ClientRequestCodec
             Kind.Unfollow => new ClientRequest.Unfollow(),
             Kind.Transfer => new ClientRequest.Transfer(reader.VarInt(), EntryCodec.ReadNode(ref reader)),
             Kind.Campaign => new ClientRequest.Campaign(reader.VarInt()),
-            _ => throw new FormatException($"{kind} is not a kind of request"),
+            _ => throw new FormatException($"{kind} is not a valid request type"),
         };
         reader.End();
         return request;

@@ -111,7 +111,7 @@ internal sealed class ClientSession : IProposalSender
         if (request is not ClientRequest.Hello { Version: ClientProtocol.Version or ClientProtocol.WithoutDiskSize } greeting)
         {
             throw new FormatException(request is ClientRequest.Hello hello
-                ? $"the client speaks version {hello.Version} of the client protocol, this node {ClientProtocol.Version}"
+                ? $"the client uses version {hello.Version} of the client protocol, and this node uses {ClientProtocol.Version}"
                 : "the client did not begin with a hello");
         }
 
@@ -147,7 +147,7 @@ internal sealed class ClientSession : IProposalSender
                 });
                 break;
             default:
-                throw new FormatException($"{request.GetType().Name} came twice");
+                throw new FormatException($"{request.GetType().Name} was received twice");
         }
     }
 

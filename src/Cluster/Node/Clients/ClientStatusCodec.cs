@@ -162,7 +162,9 @@ internal static class ClientStatusCodec
     private static ProgressState ReadProgress(ref ByteReader reader)
     {
         var state = (ProgressState)reader.Byte();
-        return state is >= ProgressState.Probe and <= ProgressState.Snapshot ? state : throw new FormatException($"{(byte)state} is not a state of progress");
+        return state is >= ProgressState.Probe and <= ProgressState.Snapshot
+            ? state
+            : throw new FormatException($"{(byte)state} is not a valid replication state");
     }
 
     private static TimeSpan? ReadDuration(ref ByteReader reader) => reader.OptionalInt64() is { } ticks ? new TimeSpan(ticks) : null;

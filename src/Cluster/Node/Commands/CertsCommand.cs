@@ -29,7 +29,7 @@ internal static class CertsCommand
             using var made = MakeAuthority(key);
             Write(keyPath, key.ExportPkcs8PrivateKeyPem());
             Write(certificatePath, made.ExportCertificatePem());
-            output.WriteLine($"{keyPath} signs certificates: keep it where no node is");
+            output.WriteLine($"{keyPath} is the CA's private key: do not copy it to the nodes");
         }
 
         using var authority = X509Certificate2.CreateFromPemFile(certificatePath, keyPath);
@@ -42,7 +42,7 @@ internal static class CertsCommand
             Write(Path.Combine(own, "tls.crt"), certificate.ExportCertificatePem());
             Write(Path.Combine(own, "tls.key"), key.ExportPkcs8PrivateKeyPem());
             Write(Path.Combine(own, "ca.crt"), File.ReadAllText(certificatePath));
-            output.WriteLine($"{own} is for {name}, until {certificate.NotAfter:yyyy-MM-dd}");
+            output.WriteLine($"{own} is for {name}, valid until {certificate.NotAfter:yyyy-MM-dd}");
         }
 
         return ExitCode.Fine;

@@ -19,7 +19,9 @@ internal static class LeadCommand
             if (deadline.IsCancellationRequested)
             {
                 return NodeCommandLine.Complain(
-                    ExitCode.Fault, leader is null ? "no leader was found: check the quorum, --peers, the secret and the certificates" : $"{leader.Id} still leads: {target} is down, behind or no voter");
+                    ExitCode.Fault, leader is null
+                        ? "no leader was found: check the quorum, --peers, the secret and the certificates"
+                        : $"{leader.Id} is still the leader: {target} is down, lagging or not a voter");
             }
 
             // Whatever the answer: only who leads afterwards counts.
@@ -27,7 +29,7 @@ internal static class LeadCommand
             SpinWait.SpinUntil(() => cluster.Leader?.Link != leader, Pause);
         }
 
-        Console.WriteLine($"{target} leads");
+        Console.WriteLine($"{target} is the leader");
         return ExitCode.Fine;
     }
 }

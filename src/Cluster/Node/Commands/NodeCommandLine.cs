@@ -14,48 +14,54 @@ internal static class NodeCommandLine
     private static readonly RunOptions RunOptions = new();
     private static readonly Option<string> VerifyData = new("--data")
     {
-        Description = "Data directory of a node. Nothing in it is changed; best used while the node is stopped.",
+        Description = "The node's data directory. It is not modified. Stop the node first for a reliable result.",
         HelpName = "DIR",
         Required = true,
     };
 
     private static readonly Option<string> RefoundData = new("--data")
     {
-        Description = "Data directory of the node that has the most.",
+        Description = "The data directory of the surviving node with the most recent log.",
         HelpName = "DIR",
         Required = true,
     };
 
     private static readonly Option<string> RestoreFrom = new("--from")
     {
-        Description = "The backup: a snapshot file, as GET /api/v1/cluster/backup streams it.",
+        Description = "The backup file, from 'quorate backup' or GET /api/v1/cluster/backup.",
         HelpName = "FILE",
         Required = true,
     };
 
     private static readonly Option<string> RestoreData = new("--data")
     {
-        Description = "Data directory to restore into: new or empty.",
+        Description = "The data directory to restore into. It must be new or empty.",
         HelpName = "DIR",
         Required = true,
     };
 
-    private static readonly Option<string> Reason = new("--reason") { Description = $"Why. It is kept in {LocalActs.FileName} of the data directory, with who and when.", HelpName = "TEXT" };
+    private static readonly Option<string> Reason = new("--reason")
+    {
+        Description = $"The reason, recorded with the user and the time in {LocalActs.FileName} in the data directory.", HelpName = "TEXT",
+    };
 
     private static readonly Option<string> CertsOut = new("--out")
     {
-        Description = "Directory for the authority, and one below it for each certificate. An authority that is there is used again.",
+        Description = "Output directory for the CA, with a subdirectory for each certificate. An existing CA in it is reused.",
         HelpName = "DIR",
         Required = true,
     };
 
-    private static readonly Option<int> CertsDays = new("--days") { Description = "How long they are valid.", HelpName = "DAYS", DefaultValueFactory = _ => 365 };
+    private static readonly Option<int> CertsDays = new("--days")
+    {
+        Description = "Validity of the certificates in days, 1 to 3650.", HelpName = "DAYS", DefaultValueFactory = _ => 365,
+    };
 
     private static readonly (string Role, Option<string[]> Names)[] CertsFor =
     [
-        (CertificateName.Node, Names("--nodes", "Ids of nodes, such as n1,n2,n3.")),
-        (CertificateName.Gateway, Names("--gateways", "Hosts at which browsers and programs reach gateways, such as console.example.org.")),
-        (CertificateName.Region, Names("--regions", "Regions that exchange changes, such as eu,us.")),
+        (CertificateName.Node, Names("--nodes", "Comma-separated node ids, such as n1,n2,n3.")),
+        (CertificateName.Gateway, Names("--gateways", "Comma-separated host names at which clients reach the gateways, such as console.example.org.")),
+        (CertificateName.Region, Names("--regions", "Comma-separated regions that exchange changes, such as eu,us.")),
     ];
 
     public static int Run(string[] args)
@@ -89,7 +95,7 @@ internal static class NodeCommandLine
 
     public static RootCommand Root()
     {
-        var root = new RootCommand("Runs one node of a Quorate cluster. Exit codes: 0 all well, 1 a fault, 2 a configuration error.");
+        var root = new RootCommand("Runs one node of a Quorate cluster. Exit codes: 0 success, 1 fault, 2 configuration error.");
         RunOptions.AddTo(root);
         root.SetAction(parsed =>
         {
@@ -98,7 +104,8 @@ internal static class NodeCommandLine
             return errors.Count == 0 ? RunCommand.Run(settings) : Complain(ExitCode.Configuration, errors);
         });
 
-        var verify = new Command("verify", "Checks log and snapshots of a data directory without changing anything. Exit codes: 0 undamaged, 1 damaged, 2 not a data directory.")
+        var verify = new Command(
+            "verify", "Checks the log and snapshots in a data directory without changing them. Exit codes: 0 intact, 1 corrupt, 2 not a data directory.")
         {
             VerifyData,
         };
@@ -106,7 +113,7 @@ internal static class NodeCommandLine
 
         var restore = new Command(
             "restore",
-            "Prepares a data directory from a backup. One node is started with it and founds a new cluster; the others start empty and join.")
+            "Restores a backup into a data directory. One node starts with it and bootstraps a new cluster; the others start empty and join.")
         {
             RestoreFrom,
             RestoreData,
@@ -115,20 +122,20 @@ internal static class NodeCommandLine
         restore.SetAction(parsed => RestoreCommand.Run(parsed.GetRequiredValue(RestoreFrom), parsed.GetRequiredValue(RestoreData), Console.Out, parsed.GetValue(Reason)));
         var refound = new Command(
             "refound",
-            "For a cluster that lost a majority of its voters' disks: founds a new one from the data directory of a node that is left. Run it on one node only, while it is stopped.")
+            "Forces a new cluster from the data of a surviving node, after a majority of voters lost their disks. Run it on one stopped node only.")
         {
             RefoundData,
             Reason,
         };
         refound.SetAction(parsed => RefoundCommand.Run(parsed.GetRequiredValue(RefoundData), Console.Out, parsed.GetValue(Reason)));
-        var certs = new Command("certs", "Makes certificates for --tls and for the gateway's settings, and an authority that signs them.") { CertsOut, CertsDays };
+        var certs = new Command("certs", "Creates a CA, and certificates for --tls and for the gateway's TLS settings.") { CertsOut, CertsDays };
         Array.ForEach(CertsFor, each => certs.Add(each.Names));
         certs.SetAction(parsed => MakeCertificates(
             parsed.GetRequiredValue(CertsOut),
             parsed.GetValue(CertsDays),
             [.. CertsFor.SelectMany(each => (parsed.GetValue(each.Names) ?? []).SelectMany(names => names.Split(',')).Select(name => new CertificateName(each.Role, name.Trim())))]));
-        var url = new Argument<string>("URL") { Description = "Such as http://127.0.0.1:7080/healthz/ready." };
-        var probe = new Command("probe", "Asks a node or a gateway for its health. Exit codes: 0 well, 1 not.") { url };
+        var url = new Argument<string>("URL") { Description = "The health check URL, such as http://127.0.0.1:7080/healthz/ready." };
+        var probe = new Command("probe", "Calls the health check of a node or gateway. Exit codes: 0 healthy, 1 unhealthy.") { url };
         probe.SetAction(parsed => Probes.AskAsync(parsed.GetRequiredValue(url)).GetAwaiter().GetResult());
         root.Add(probe);
         root.Add(RunOptions.Lead());
@@ -143,11 +150,12 @@ internal static class NodeCommandLine
 
     private static int MakeCertificates(string directory, int days, IReadOnlyList<CertificateName> names)
     {
-        var errors = names.Where(name => !NodeOptions.IsName(name.Id, NodeId.MaxLength)).Select(name => $"'{name.Id}' is not 1 to {NodeId.MaxLength} letters, digits, '.', '_' or '-'").ToList();
-        errors.AddRange(names.CountBy(name => name.Id).Where(count => count.Value > 1).Select(count => $"'{count.Key}' is named twice"));
+        var errors = names.Where(name => !NodeOptions.IsName(name.Id, NodeId.MaxLength)).Select(name =>
+            $"'{name.Id}' must be 1 to {NodeId.MaxLength} letters, digits, '.', '_' or '-'").ToList();
+        errors.AddRange(names.CountBy(name => name.Id).Where(count => count.Value > 1).Select(count => $"'{count.Key}' is listed twice"));
         if (names.Count == 0)
         {
-            errors.Add($"name somebody: {string.Join(", ", CertsFor.Select(each => each.Names.Name))}");
+            errors.Add($"specify at least one of {string.Join(", ", CertsFor.Select(each => each.Names.Name))}");
         }
 
         if (days is < 1 or > 3650)

@@ -31,7 +31,8 @@ internal static class Probes
         app.Run(async context =>
         {
             var path = context.Request.Path.Value;
-            (context.Response.StatusCode, var text) = path is not (Routes.Live or Routes.Ready) ? (StatusCodes.Status404NotFound, $"ask for {Routes.Live} or {Routes.Ready}")
+            (context.Response.StatusCode, var text) = path is not (Routes.Live or Routes.Ready)
+                ? (StatusCodes.Status404NotFound, $"use {Routes.Live} or {Routes.Ready}")
                 : await (path is Routes.Live ? WhyNotLiveAsync(node) : WhyNotReadyAsync(node)) is { } why ? (StatusCodes.Status503ServiceUnavailable, why)
                 : (StatusCodes.Status200OK, node.Host?.Status.Role.ToString().ToLowerInvariant() ?? "starting");
             await context.Response.WriteAsync(text + "\n");
@@ -77,7 +78,7 @@ internal static class Probes
         }
         catch (Exception e) when (e is TimeoutException or InvalidOperationException)
         {
-            return "its Raft loop does not answer";
+            return "the Raft loop is not responding";
         }
     }
 
@@ -85,7 +86,7 @@ internal static class Probes
     {
         if (node.Host is not { } host)
         {
-            return "reads its data, or waits for its peers";
+            return "loading data or waiting for peers";
         }
 
         // Under load a node is always a little behind. It has to reach what was committed when it was asked.
@@ -95,9 +96,9 @@ internal static class Probes
             await Task.Delay(Pause);
         }
 
-        return host.Status.Leader.IsNone ? "knows no leader"
-            : host.Status.AppliedIndex < committed ? "catches up with the log"
-            : !host.HasItsPlace ? "does not vote yet"
+        return host.Status.Leader.IsNone ? "no known leader"
+            : host.Status.AppliedIndex < committed ? "catching up with the log"
+            : !host.HasItsPlace ? "not a voter yet"
             : await WhyNotLiveAsync(node);
     }
 }

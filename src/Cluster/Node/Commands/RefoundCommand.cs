@@ -15,21 +15,21 @@ internal static class RefoundCommand
         var layout = new DataLayout(directory);
         if (!Directory.Exists(layout.Log))
         {
-            throw new DataDirectoryException($"there is no data of a node in {Path.GetFullPath(directory)}");
+            throw new DataDirectoryException($"there is no node data in {Path.GetFullPath(directory)}");
         }
 
         // Holds the directory, so that no node runs with it meanwhile.
         using var log = WriteAheadLog.Open(layout.Log, new WalOptions(), NullLogger.Instance);
         if (log.Recovered.IsBlank)
         {
-            throw new DataDirectoryException($"the log in {Path.GetFullPath(directory)} is empty: there is nothing to found a cluster from");
+            throw new DataDirectoryException($"the log in {Path.GetFullPath(directory)} is empty, so a cluster cannot be created from it");
         }
 
         var identity = (DirectoryIdentity.Read(directory) ?? new DirectoryIdentity("", "")).Refounded();
         LocalActs.Record(directory, "refound", reason);
         identity.Save(directory);
-        output.WriteLine($"cluster {identity.Cluster} begins with {Path.GetFullPath(directory)}, which has entries up to {log.Recovered.LastIndex}");
-        output.WriteLine("Start this node. Empty the directories of the others, then start them: they join.");
+        output.WriteLine($"created cluster {identity.Cluster} from {Path.GetFullPath(directory)}, which has entries up to {log.Recovered.LastIndex}");
+        output.WriteLine("Start this node. Then empty the data directories of the other nodes and start them. They join automatically.");
         return ExitCode.Fine;
     }
 }

@@ -44,12 +44,12 @@ internal static class RestoreCommand
         {
             // The content first: without it, nothing may be left that a node would start with.
             BackupArchive.ExtractSnapshot(from, snapshot);
-            output.WriteLine($"The content of blobs is there: {BackupArchive.ExtractChunks(from, new ChunkStore(new DataLayout(directory).Chunks))} chunk(s).");
+            output.WriteLine($"Restored the blob content: {BackupArchive.ExtractChunks(from, new ChunkStore(new DataLayout(directory).Chunks))} chunk(s).");
             return code = Restore(snapshot, SnapshotCheck.Of(snapshot), directory, output, reason);
         }
         catch (EndOfStreamException cut)
         {
-            throw new IOException($"{from} is cut short.", cut);
+            throw new IOException($"{from} is truncated.", cut);
         }
         finally
         {
@@ -89,7 +89,8 @@ internal static class RestoreCommand
         WriteLog(layout, meta);
         CopySnapshot(layout, meta, from);
         output.WriteLine($"restored entry {meta.Index} of term {meta.Term} into {Path.GetFullPath(directory)}, as cluster {identity.Cluster}");
-        output.WriteLine($"Start one node with it (inside a gateway: as DATA/n1). Start the others (of {string.Join(", ", meta.Membership.All().Select(member => member.Name))}) with empty directories: they join.");
+        output.WriteLine($"Start one node with this directory (for an embedded node: DATA/n1). Start the other members (of "
+            + $"{string.Join(", ", meta.Membership.All().Select(member => member.Name))}) with empty directories. They join automatically.");
         return ExitCode.Fine;
     }
 
@@ -116,7 +117,7 @@ internal static class RestoreCommand
             var progress = store.ReceiveChunk(meta, offset, buffer.AsSpan(0, read), done);
             if (done != progress.Installed)
             {
-                throw new StorageException($"{from} changed while it was read. Try again with a file that nobody writes to.");
+                throw new StorageException($"{from} changed while it was being read. Retry when the file is complete.");
             }
 
             offset += read;

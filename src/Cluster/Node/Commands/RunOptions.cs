@@ -14,46 +14,65 @@ internal sealed class RunOptions
 {
     public const string SecretVariable = "QUORATE_SECRET";
 
-    private readonly Option<string> _id = Required("--id", "ID", "Name of this node in the cluster: 1 to 64 letters, digits, '.', '_' or '-'.");
-    private readonly Option<string> _listen = Required("--listen", "HOST:PORT", "Where to listen for nodes and clients. Anything but loopback needs certificates or a secret. Port 0 to 65535; 0 takes a free one.");
-    private readonly Option<string> _peers = Required("--peers", "ID=HOST:PORT,...", "All nodes of the cluster, this one included. They found a cluster when all of them are there and empty; where there is one already, an empty node joins it. Host names are looked up with each attempt to connect.");
-    private readonly Option<string> _data = Required("--data", "DIR", "Directory for everything durable; created when it is missing. One node per directory.");
-    private readonly Option<string> _region = Optional("--region", "NAME", "local", "Name of the region: 1 to 64 letters, digits, '.', '_' or '-'.");
-    private readonly Option<string> _heartbeat = Optional("--heartbeat-ms", "MS", "50", "Time between two heartbeats of the leader, in milliseconds: 10 to 10000. The same on every node.");
-    private readonly Option<string> _election = Optional("--election-ms", "MIN-MAX", "250-500", "Range of the election timeout, in milliseconds: at least four heartbeats, at most 60000. The same on every node.");
+    private readonly Option<string> _id = Required("--id", "ID", "The node's name in the cluster: 1 to 64 letters, digits, '.', '_' or '-'.");
+    private readonly Option<string> _listen = Required(
+        "--listen", "HOST:PORT", "The address for nodes and gateways. A non-loopback address requires certificates or a secret. Port 0 picks a free port.");
+    private readonly Option<string> _peers = Required("--peers", "ID=HOST:PORT,...",
+        "All nodes, including this one. They bootstrap a cluster when all are up and empty; otherwise an empty node joins the existing cluster. "
+        + "Host names are resolved on each connection attempt.");
+    private readonly Option<string> _data = Required("--data", "DIR", "The data directory, created if missing. Each node needs its own.");
+    private readonly Option<string> _region = Optional("--region", "NAME", "local", "The region's name: 1 to 64 letters, digits, '.', '_' or '-'.");
+    private readonly Option<string> _heartbeat = Optional(
+        "--heartbeat-ms", "MS", "50", "The leader's heartbeat interval in milliseconds, 10 to 10000. Must be the same on all nodes.");
+    private readonly Option<string> _election = Optional("--election-ms",
+        "MIN-MAX", "250-500", "The election timeout range in milliseconds, from at least four heartbeats to at most 60000. Must be the same on all nodes.");
     private readonly Option<string> _quota = new("--quota-bytes")
     {
         HelpName = "BYTES",
-        Description = "The replicated state that this node can hold: from 1048576. The smallest voter's is the quota of the cluster. Default: three tenths of the memory there is.",
+        Description = "The size of replicated state that this node can hold, at least 1048576. The smallest value among the voters is the cluster's quota. "
+            + "Default: 30% of memory.",
     };
 
     private readonly Option<string> _format = new("--format")
     {
         HelpName = "VERSION",
-        Description = $"Finishes an upgrade: the log's format is raised to this version, {FormatTable.Newest} at most, once all members understand it. There is no way back from it. Default: the format stays as it is; a new cluster has the newest.",
+        Description = $"Finalizes an upgrade: raises the log format to this version (at most {FormatTable.Newest}) once all members support it. "
+            + $"This cannot be undone. Default: unchanged, or the newest in a new cluster.",
     };
 
     private readonly Option<string> _secretFile = new("--secret-file")
     {
         HelpName = "FILE",
-        Description = $"File with the secret that nodes and gateways share, at least 8 characters; two lines are two secrets, while one takes the place of the other. Read again when it changes. Default: the environment variable {SecretVariable}, or none.",
+        Description = $"File with the secret that nodes and gateways share, at least 8 characters. During a rotation, put both secrets on separate lines. "
+            + $"Reloaded when it changes. Default: the environment variable {SecretVariable}, or none.",
     };
 
     private readonly Option<string> _tls = new("--tls")
     {
         HelpName = "DIR",
-        Description = "Encrypts all connections. Directory with tls.crt, tls.key and ca.crt, as 'quorate-node certs' makes them; read again when they change. The same on every node. Default: none.",
+        Description = "Enables mTLS. A directory with tls.crt, tls.key and ca.crt, as created by 'quorate-node certs'. Reloaded when the files change. "
+            + "Must be enabled on all nodes or none. Default: off.",
     };
 
     private readonly Option<string> _probes = new("--probes")
     {
         HelpName = "HOST:PORT",
-        Description = "Where to answer /healthz/live and /healthz/ready, in plain HTTP and to anybody. Default: nowhere.",
+        Description = "The address for /healthz/live and /healthz/ready, served over plain HTTP without authentication. Default: off.",
     };
 
-    private readonly Option<bool> _join = new("--join") { Description = "Never found a cluster with the peers, only join one that exists. Not needed: an empty node finds out. Default: off." };
-    private readonly Option<bool> _leaseReads = new("--lease-reads") { Description = "Serve reads from a lease of the leader instead of asking a quorum each time. Needs clocks that drift by less than a fifth; slows the replacement of a crashed leader to the election timeout. The same on every node. Default: off." };
-    private readonly Option<string> _logLevel = Optional("--log-level", "LEVEL", "information", "Least level that is logged: trace, debug, information, warning, error, critical or none.");
+    private readonly Option<bool> _join = new("--join")
+    {
+        Description = "Never bootstrap a new cluster; only join an existing one. An empty node normally detects this itself. Default: off.",
+    };
+
+    private readonly Option<bool> _leaseReads = new("--lease-reads")
+    {
+        Description = "Serves reads from the leader's lease, without a quorum round trip. Requires clock drift below 20%, "
+            + "and a crashed leader is then replaced only after the election timeout. Must be the same on all nodes. Default: off.",
+    };
+
+    private readonly Option<string> _logLevel = Optional(
+        "--log-level", "LEVEL", "information", "The minimum log level: trace, debug, information, warning, error, critical or none.");
 
     public void AddTo(Command command)
     {
@@ -69,7 +88,7 @@ internal sealed class RunOptions
         var peers = Addresses.ParsePeers(Text(parsed, _peers) ?? "", errors);
         if (Text(parsed, _peers) is not null && peers.Count == 0)
         {
-            errors.Add("--peers names no node");
+            errors.Add("--peers must list at least one node");
         }
 
         var listen = ReadListen(_listen, Text(parsed, _listen), errors);
@@ -77,7 +96,8 @@ internal sealed class RunOptions
         var (secret, tls) = (ReadSecret(Text(parsed, _secretFile), errors, out var hasSecret), ReadTls(Text(parsed, _tls), errors, out var hasTls));
         if (beyond && !hasSecret && !hasTls)
         {
-            errors.Add($"--listen {listen} can be reached from other machines, which needs certificates or a secret: give --tls, --secret-file, set {SecretVariable}, or listen on 127.0.0.1");
+            errors.Add($"--listen {listen} is reachable from other machines, which requires certificates or a secret: "
+                + $"use --tls, --secret-file or {SecretVariable}, or listen on 127.0.0.1");
         }
 
         var joins = parsed.GetResult(_join) is { Implicit: false };
@@ -105,14 +125,15 @@ internal sealed class RunOptions
     /// <summary>The command <c>lead</c>, which reaches the nodes with the options that they have themselves.</summary>
     public Command Lead()
     {
-        var target = new Argument<string>("ID") { Description = "The node that is to lead." };
-        var lead = new Command("lead", "Makes a node the leader, such as the one that is restarted last. Gives up after 30 seconds.") { target, _peers, _secretFile, _tls };
+        var target = new Argument<string>("ID") { Description = "The id of the new leader." };
+        var lead = new Command(
+            "lead", "Transfers leadership to a node, for example before a rolling restart. Times out after 30 seconds.") { target, _peers, _secretFile, _tls };
         lead.SetAction(parsed =>
         {
             var (id, peers, errors) = (parsed.GetRequiredValue(target), parsed.GetRequiredValue(_peers), new List<string>());
             if (Addresses.ParsePeers(peers, errors).Keys.All(peer => peer.Value != id))
             {
-                errors.Add($"'{id}' is not among --peers");
+                errors.Add($"'{id}' is not listed in --peers");
             }
 
             var (secret, tls) = (ReadSecret(Text(parsed, _secretFile), errors, out _), ReadTls(Text(parsed, _tls), errors, out _));
@@ -152,7 +173,7 @@ internal sealed class RunOptions
         }
         catch (SocketException e)
         {
-            errors.Add($"{option.Name}: the host of '{text}' cannot be looked up: {e.Message}");
+            errors.Add($"{option.Name}: the host of '{text}' cannot be resolved: {e.Message}");
             return null;
         }
     }
@@ -232,7 +253,7 @@ internal sealed class RunOptions
             return level;
         }
 
-        errors.Add($"--log-level: '{text}' is none of {string.Join(", ", Enum.GetNames<LogLevel>()).ToLowerInvariant()}");
+        errors.Add($"--log-level: '{text}' is not one of {string.Join(", ", Enum.GetNames<LogLevel>()).ToLowerInvariant()}");
         return LogLevel.Information;
     }
 }

@@ -19,7 +19,7 @@ internal sealed record SnapshotCheck(string Path, long Bytes, SnapshotMeta? Meta
         }
         catch (FormatException e)
         {
-            return new SnapshotCheck(path, file.Length, reader?.Meta, $"{path} is damaged at offset {reader?.BlockOffset ?? 0}: {e.Message}");
+            return new SnapshotCheck(path, file.Length, reader?.Meta, $"{path} is corrupt at offset {reader?.BlockOffset ?? 0}: {e.Message}");
         }
 
         return new SnapshotCheck(path, file.Length, reader.Meta, ReadState(path));
@@ -35,7 +35,7 @@ internal sealed record SnapshotCheck(string Path, long Bytes, SnapshotMeta? Meta
         }
         catch (FormatException e)
         {
-            return $"{path} holds no state that this program can read, at offset {reader.BlockOffset}: {e.Message}";
+            return $"{path} contains state that this version cannot read, at offset {reader.BlockOffset}: {e.Message}";
         }
     }
 }

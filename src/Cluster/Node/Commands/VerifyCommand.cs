@@ -13,7 +13,7 @@ internal static class VerifyCommand
         var layout = new DataLayout(directory);
         if (!Directory.Exists(layout.Log))
         {
-            throw new DataDirectoryException($"there is no data of a node in {Path.GetFullPath(directory)}");
+            throw new DataDirectoryException($"there is no node data in {Path.GetFullPath(directory)}");
         }
 
         var faults = new List<string>();
@@ -34,7 +34,7 @@ internal static class VerifyCommand
             return NodeCommandLine.Complain(ExitCode.Fault, faults);
         }
 
-        output.WriteLine("no damage found");
+        output.WriteLine("no corruption found");
         return ExitCode.Fine;
     }
 
@@ -43,7 +43,10 @@ internal static class VerifyCommand
         try
         {
             var identity = DirectoryIdentity.Read(directory);
-            output.WriteLine(identity is null ? "identity  none: older than identities" : $"identity  {identity.Member} of cluster {identity.ClusterId}, started {Count(identity.Starts, "time")}");
+            output.WriteLine(
+                identity is null
+                ? "identity  none: written by a version without identities"
+                : $"identity  {identity.Member} of cluster {identity.ClusterId}, started {Count(identity.Starts, "time")}");
             return identity;
         }
         catch (StorageException e)
@@ -63,14 +66,15 @@ internal static class VerifyCommand
             output.WriteLine($"log       {Count(log.Segments, "segment")}, {entries}, term {log.HardState.Term}, {vote}");
             if (log.Torn is { } torn)
             {
-                output.WriteLine($"          an interrupted write at offset {torn.Offset} of {torn.File}: nothing that was promised, the next start cuts it");
+                output.WriteLine(
+                    $"          an incomplete write at offset {torn.Offset} of {torn.File}: it was never acknowledged, and the next start truncates it");
             }
 
             return log;
         }
         catch (WalCorruptedException e)
         {
-            output.WriteLine($"log       damaged at offset {e.Offset} of {e.File}");
+            output.WriteLine($"log       corrupt at offset {e.Offset} of {e.File}");
             faults.Add(e.Message);
             return null;
         }
@@ -85,13 +89,13 @@ internal static class VerifyCommand
         {
             if (path.EndsWith(SnapshotFormat.DamagedExtension, StringComparison.Ordinal))
             {
-                output.WriteLine($"snapshot  {path} was found damaged earlier and set aside");
+                output.WriteLine($"snapshot  {path} was found corrupt earlier and quarantined");
             }
             else if (path.EndsWith(SnapshotFormat.Extension, StringComparison.Ordinal))
             {
                 var check = SnapshotCheck.Of(path);
                 var where = check.Meta is null ? "unknown" : $"entry {check.Meta.Index}, term {check.Meta.Term}";
-                output.WriteLine($"snapshot  {where}, {Bytes(check.Bytes)}, checksums {(check.Damage is null ? "right" : "WRONG")}");
+                output.WriteLine($"snapshot  {where}, {Bytes(check.Bytes)}, checksums {(check.Damage is null ? "valid" : "INVALID")}");
                 if (check.Damage is not null)
                 {
                     faults.Add(check.Damage);

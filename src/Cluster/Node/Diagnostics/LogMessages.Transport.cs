@@ -3,7 +3,7 @@ namespace Quorate.Node.Diagnostics;
 /// <summary>Log messages of the transport. Event ids 2100-2199.</summary>
 internal static partial class TransportLog
 {
-    [LoggerMessage(2100, LogLevel.Information, "Node {Node} listens on {Address}.")]
+    [LoggerMessage(2100, LogLevel.Information, "Node {Node} is listening on {Address}.")]
     public static partial void Listening(ILogger logger, NodeId node, EndPoint address);
 
     [LoggerMessage(2101, LogLevel.Information, "{Node} is connected to {Peer} at {Address}.")]
@@ -18,19 +18,20 @@ internal static partial class TransportLog
     [LoggerMessage(2104, LogLevel.Warning, "{Node} closed the connection from {Remote}: {Reason}")]
     public static partial void ConnectionClosed(ILogger logger, NodeId node, EndPoint? remote, string reason);
 
-    [LoggerMessage(2110, LogLevel.Debug, "The connection of {Node} from {Remote} has ended: {Reason}")]
+    [LoggerMessage(2110, LogLevel.Debug, "The connection to {Node} from {Remote} has ended: {Reason}")]
     public static partial void ConnectionEnded(ILogger logger, NodeId node, EndPoint? remote, string reason);
 
-    [LoggerMessage(2105, LogLevel.Warning, "{Node} could not accept a connection and goes on: {Reason}")]
+    [LoggerMessage(2105, LogLevel.Warning, "{Node} could not accept a connection and continues to listen: {Reason}")]
     public static partial void AcceptFailed(ILogger logger, NodeId node, string reason);
 
     [LoggerMessage(2106, LogLevel.Error, "{Kind} of up to {Size} bytes for {Peer} does not fit into a frame of {Limit} bytes and was dropped.")]
     public static partial void TooLarge(ILogger logger, string kind, int size, NodeId peer, int limit);
 
-    [LoggerMessage(2108, LogLevel.Error, "{Node} closed the connection from {Peer}, which claimed {Claim}. Whoever says so is not that node, or its data directory is damaged. Set a secret, so that strangers are not heard.")]
+    [LoggerMessage(2108, LogLevel.Error, "{Node} closed the connection from {Peer}, which claimed {Claim}. "
+        + "The sender is impersonating that node, or its data directory is corrupt. Set a cluster secret to reject unauthenticated peers.")]
     public static partial void Disbelieved(ILogger logger, NodeId node, NodeId peer, string claim);
 
-    [LoggerMessage(2109, LogLevel.Error, "New certificates or secrets are not in use: {Problem} Those before stay in use.")]
+    [LoggerMessage(2109, LogLevel.Error, "Cannot load the new certificates or secrets: {Problem} The previous ones stay in use.")]
     public static partial void FilesNotUsed(ILogger logger, string problem);
 
     [LoggerMessage(2107, LogLevel.Warning, "{Node} isolated from its peers: {Isolated}.")]

@@ -240,7 +240,8 @@ internal sealed class Applier : IDisposable
             // It would pass over what it does not understand, and hold another state than the others.
             if (_state.Formats.Version > FormatTable.Newest)
             {
-                throw new NotSupportedException($"The log's format is version {_state.Formats.Version}, and this node understands {FormatTable.Newest}. Upgrade it.");
+                throw new NotSupportedException(
+                    $"The log format is {_state.Formats.Version}, but this node supports only up to {FormatTable.Newest}. Upgrade it.");
             }
         }
 

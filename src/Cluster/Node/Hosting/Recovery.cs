@@ -55,7 +55,8 @@ internal static class Recovery
         if (recovered.Entries.Count > 0 && recovered.Entries[^1].Term > highest)
         {
             throw new StorageException(
-                $"the log in {recovered.Directory} has entries of term {recovered.Entries[^1].Term}, which no cluster can have reached: a stranger wrote them. Restore the cluster from a backup.");
+                $"the log in {recovered.Directory} has entries of the implausibly high term {recovered.Entries[^1].Term}, probably from an unauthenticated "
+                    + $"peer. Restore the cluster from a backup.");
         }
 
         StorageLog.TermTakenBack(logger, recovered.Directory, state.Term.Value, highest.Value);
@@ -92,7 +93,8 @@ internal static class Recovery
             return remembered.Index == LogIndex.Zero
                 ? remembered
                 : throw new StorageException(
-                    $"the log in {log.Recovered.Directory} follows a snapshot at entry {remembered.Index}, which is missing. Empty the directory, then start the node: it joins anew. Where there is no other node, restore a backup.");
+                    $"the log in {log.Recovered.Directory} follows a snapshot at entry {remembered.Index}, which is missing. "
+                        + $"Empty the directory and start the node, so that it rejoins. If there is no other node, restore a backup.");
         }
 
         var membership = options.Founders.Count == 0 ? Membership.Empty : Membership.Of(options.Founders);

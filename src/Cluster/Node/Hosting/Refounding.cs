@@ -39,7 +39,8 @@ internal static class Refounding
     private static (ClusterState State, Membership Members) Read(WriteAheadLog log, SnapshotStore snapshots)
     {
         using var reader = snapshots.TryOpenLatest();
-        var start = reader?.Meta ?? log.Recovered.InstalledSnapshot ?? throw new StorageException($"{log.Recovered.Directory} has nothing to found a cluster from.");
+        var start = reader?.Meta ?? log.Recovered.InstalledSnapshot ?? throw new StorageException(
+            $"{log.Recovered.Directory} has no data from which to create a cluster.");
         var (state, members, events) = (Recovery.ReadState(reader), start.Membership, new List<StateEvent>());
         foreach (var entry in Recovery.FitsLog(start, log.Recovered) ? log.Recovered.After(reader?.Meta) : [])
         {

@@ -94,14 +94,15 @@ public sealed partial class FollowerWorker(string id, ReplicaStore store, ISyncS
             var (cluster, entries) = await source.PullAsync(position, BatchSize, cancel);
             if (cluster.IsOther(store.Source))
             {
-                throw new SnapshotRequiredException($"The source is cluster {cluster} now, and was {store.Source}: it has been restored from a backup, or the address is another cluster's.");
+                throw new SnapshotRequiredException($"The source's cluster id changed to {cluster} from {store.Source}: "
+                    + $"it was restored from a backup, or the address belongs to another cluster.");
             }
 
             Keep(cluster);
             store.RequireRoom(entries);
             if (entries.Count > 0 && store.Execute(new ReplicaApply(entries)) is SyncResult.Gap)
             {
-                throw new SyncSourceException($"the source sent change {entries[0].Sequence} after {position}: changes are missing between them");
+                throw new SyncSourceException($"the source sent change {entries[0].Sequence} after {position}, so changes are missing");
             }
 
             return position;
@@ -143,9 +144,9 @@ public sealed partial class FollowerWorker(string id, ReplicaStore store, ISyncS
     [LoggerMessage(3101, LogLevel.Warning, "Follower {Id}: {Problem}")]
     private static partial void Failed(ILogger logger, string id, string problem);
 
-    [LoggerMessage(3102, LogLevel.Warning, "Follower {Id} begins anew with a snapshot. {Why}")]
+    [LoggerMessage(3102, LogLevel.Warning, "Read replica {Id} is resynchronizing from a snapshot. {Why}")]
     private static partial void SnapshotBegins(ILogger logger, string id, string why);
 
-    [LoggerMessage(3103, LogLevel.Information, "Follower {Id} has loaded a snapshot up to change {Sequence}.")]
+    [LoggerMessage(3103, LogLevel.Information, "Read replica {Id} has loaded a snapshot up to change {Sequence}.")]
     private static partial void SnapshotLoaded(ILogger logger, string id, long sequence);
 }

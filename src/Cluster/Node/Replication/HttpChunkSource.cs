@@ -65,7 +65,7 @@ public sealed class HttpChunkSource(HttpClient http, Func<Uri> gateway) : IChunk
         catch (Exception error) when (error is HttpRequestException or IOException or JsonException
             || (error is OperationCanceledException && !cancel.IsCancellationRequested))
         {
-            throw new ChunkSourceException($"no chunks from {gateway()}: {error.Message}", error);
+            throw new ChunkSourceException($"cannot fetch chunks from {gateway()}: {error.Message}", error);
         }
     }
 }

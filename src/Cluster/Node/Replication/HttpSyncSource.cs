@@ -72,13 +72,13 @@ public sealed class HttpSyncSource(HttpClient http, Func<Uri> gateway, string fo
                     }
                 }
 
-                throw new FormatException("the snapshot broke off");
+                throw new FormatException("the snapshot is truncated");
             },
             cancel);
     }
 
     private static T Read<T>(string? line) =>
-        (line is null ? default : JsonSerializer.Deserialize<T>(line, ContractJson.Options)) ?? throw new FormatException("the snapshot broke off");
+        (line is null ? default : JsonSerializer.Deserialize<T>(line, ContractJson.Options)) ?? throw new FormatException("the snapshot is truncated");
 
     private async Task<HttpResponseMessage> SendAsync(HttpMethod method, string path, object? body, CancellationToken cancel)
     {
@@ -95,7 +95,7 @@ public sealed class HttpSyncSource(HttpClient http, Func<Uri> gateway, string fo
             var problem = await GuardAsync(patience => response.Content.ReadFromJsonAsync<Problem>(ContractJson.Options, patience.Token), cancel);
             throw response.StatusCode == HttpStatusCode.Gone
                 ? new SnapshotRequiredException(problem?.Detail ?? "")
-                : new SyncSourceException($"{gateway()} refused ({problem?.Code}): {problem?.Detail}");
+                : new SyncSourceException($"{gateway()} rejected the request ({problem?.Code}): {problem?.Detail}");
         }
     }
 
@@ -111,7 +111,7 @@ public sealed class HttpSyncSource(HttpClient http, Func<Uri> gateway, string fo
         }
         catch (OperationCanceledException error) when (!cancel.IsCancellationRequested)
         {
-            throw new SyncSourceException($"{gateway()} did not answer within {(Patience + Grace).TotalSeconds} seconds.", error);
+            throw new SyncSourceException($"{gateway()} did not respond within {(Patience + Grace).TotalSeconds} seconds.", error);
         }
         catch (Exception error) when (error is HttpRequestException or (IOException and not StorageException))
         {
@@ -119,7 +119,7 @@ public sealed class HttpSyncSource(HttpClient http, Func<Uri> gateway, string fo
         }
         catch (Exception error) when (error is JsonException or FormatException)
         {
-            throw new SyncSourceException($"{gateway()} answered what cannot be read: {error.Message}", error);
+            throw new SyncSourceException($"{gateway()} sent an invalid response: {error.Message}", error);
         }
     }
 }

@@ -64,7 +64,8 @@ public sealed class ReplicaStore : IStateReader, IDisposable
             catch (FormatException error)
             {
                 log.Dispose();
-                throw new StorageException($"the snapshot in {layout.Snapshots} cannot be used: {error.Message}. Delete {directory}; the follower begins anew.", error);
+                throw new StorageException(
+                    $"the snapshot in {layout.Snapshots} cannot be used: {error.Message}. Delete {directory}, and the read replica will resynchronize.", error);
             }
             catch
             {
@@ -119,7 +120,8 @@ public sealed class ReplicaStore : IStateReader, IDisposable
         if (growth > 0 && bytes + growth > _capacity)
         {
             throw new StorageException(
-                $"its copy has {bytes >> 20} MiB and would outgrow the {_capacity >> 20} MiB that there is memory for. Give the follower more memory, or delete documents at the source.");
+                $"its copy has {bytes >> 20} MiB and would exceed the {_capacity >> 20} MiB of available memory. "
+                    + $"Give the read replica more memory, or delete documents at the source.");
         }
     }
 

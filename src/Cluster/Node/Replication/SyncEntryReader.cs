@@ -52,20 +52,20 @@ internal static class SyncEntryReader
         var (id, blob) = (view.Key, view.Blob);
         if (id is null || blob is null || !Digest.TryParse(blob.Sha256, out var sha256))
         {
-            throw new FormatException($"change {view.Sequence} does not say what the blob is made of");
+            throw new FormatException($"change {view.Sequence} has no blob manifest");
         }
 
         var chunks = Convert.FromBase64String(blob.Chunks);
         return blob.Size is >= 0 and <= BlobLimits.MaxBytes && chunks.Length == (long)BlobLimits.ChunksOf(blob.Size) * Digest.Length
             ? new BlobManifest(id, blob.Size, sha256, new ChunkList(chunks), blob.ContentType, blob.Index, Time(blob.CreatedAt), at)
-            : throw new FormatException($"the chunks of change {view.Sequence} do not make {blob.Size} bytes");
+            : throw new FormatException($"the chunks of change {view.Sequence} do not add up to {blob.Size} bytes");
     }
 
     private static HlcTimestamp Time(string text) => text.Split('.') is [var ms, var counter]
         && long.TryParse(ms, NumberStyles.None, CultureInfo.InvariantCulture, out var unixMs)
         && ushort.TryParse(counter, NumberStyles.None, CultureInfo.InvariantCulture, out var count)
             ? new HlcTimestamp(HlcTimestamp.FromUnixMs(unixMs).Value + count)
-            : throw new FormatException($"'{text}' is no hybrid logical time");
+            : throw new FormatException($"'{text}' is not a hybrid logical time");
 
     private static SyncOperation Operation(string name) => name switch
     {
@@ -76,9 +76,9 @@ internal static class SyncEntryReader
         SyncOperations.DropCollection => SyncOperation.DropCollection,
         SyncOperations.PutBlob => SyncOperation.PutBlob,
         SyncOperations.DeleteBlob => SyncOperation.DeleteBlob,
-        _ => throw new FormatException($"'{name}' is no operation"),
+        _ => throw new FormatException($"'{name}' is not an operation"),
     };
 
     private static ConflictStrategy Strategy(string name) =>
-        ConflictStrategyNames.Parse(name) ?? throw new FormatException($"'{name}' is no strategy for conflicts");
+        ConflictStrategyNames.Parse(name) ?? throw new FormatException($"'{name}' is not a conflict strategy");
 }

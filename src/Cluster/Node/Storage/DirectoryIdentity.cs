@@ -70,7 +70,7 @@ public sealed record DirectoryIdentity(string Name, string Incarnation)
         }
         catch (Exception e) when (e is JsonException or IOException or UnauthorizedAccessException)
         {
-            throw new StorageException($"{path} cannot be read: {e.Message} Restore the directory, or empty it: the node then joins anew.", e);
+            throw new StorageException($"{path} cannot be read: {e.Message} Restore the directory, or empty it so that the node rejoins.", e);
         }
     }
 
@@ -139,7 +139,7 @@ public sealed record DirectoryIdentity(string Name, string Incarnation)
 
     /// <summary>What a directory without a log lacks; null when it may be without.</summary>
     public string? WhatIsMissing(bool hasSnapshot) => IsMember || hasSnapshot
-        ? "the log is missing, and with it the node's votes and what it acknowledged. Restore the directory, or empty it: the node then joins anew."
+        ? "the log is missing, including the node's votes and acknowledged entries. Restore the directory, or empty it so that the node rejoins."
         : null;
 
     private static string PathIn(string directory) => Path.Combine(Path.GetFullPath(directory), FileName);

@@ -50,7 +50,7 @@ public static partial class PrivateFiles
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new DataDirectoryException($"cannot keep the directory {directory} to this user: {e.Message} Check its owner.", e);
+            throw new DataDirectoryException($"cannot restrict the directory {directory} to this user: {e.Message} Check its owner.", e);
         }
     }
 

@@ -27,7 +27,7 @@ public sealed record RecoveredLog(
         if (first > covered.Next)
         {
             throw new WalCorruptedException(
-                Directory, 0, $"the log begins at entry {first}, but the usable snapshot ends at {covered}; what lies between is missing");
+                Directory, 0, $"the log begins at entry {first}, but the usable snapshot ends at {covered}; the entries between them are missing");
         }
 
         var skip = (int)Math.Min(covered.Next - first, Entries.Count);

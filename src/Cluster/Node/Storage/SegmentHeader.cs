@@ -68,7 +68,7 @@ internal sealed record SegmentHeader(
         var version = reader.UInt32();
         if (version != Version)
         {
-            throw new FormatException($"log format {version}, this program reads {Version}");
+            throw new FormatException($"the segment has version {version}, but this program reads version {Version}");
         }
 
         var bodyLength = reader.UInt32();

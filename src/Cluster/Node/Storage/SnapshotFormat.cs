@@ -60,14 +60,14 @@ internal static class SnapshotFormat
         var version = reader.UInt32();
         if (version != Version)
         {
-            throw new FormatException($"snapshot format {version}, this program reads {Version}");
+            throw new FormatException($"the snapshot has version {version}, but this program reads version {Version}");
         }
 
         var length = reader.UInt32();
         var checksum = reader.UInt32();
         if (length > MaxHeaderBytes)
         {
-            throw new FormatException("the header's length is damaged");
+            throw new FormatException("the header length is corrupt");
         }
 
         var body = new byte[length];

@@ -75,7 +75,7 @@ public sealed class SnapshotReader : IDisposable
         {
             if (AtEnd())
             {
-                throw new FormatException("the last record is cut short");
+                throw new FormatException("the last record is truncated");
             }
 
             var part = Math.Min(destination.Length, _length - _used);
@@ -105,7 +105,7 @@ public sealed class SnapshotReader : IDisposable
 
         if (length > SnapshotFormat.BlockBytes)
         {
-            throw new FormatException($"block {_blocks} has an impossible length");
+            throw new FormatException($"block {_blocks} has an invalid length");
         }
 
         ReadExactly(_block.AsSpan(0, (int)length));
@@ -144,7 +144,7 @@ public sealed class SnapshotReader : IDisposable
     {
         if (_file.ReadAtLeast(destination, destination.Length, throwOnEndOfStream: false) < destination.Length)
         {
-            throw new FormatException("the file ends too early");
+            throw new FormatException("the file is truncated");
         }
     }
 }

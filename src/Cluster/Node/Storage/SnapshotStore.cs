@@ -142,7 +142,7 @@ public sealed partial class SnapshotStore : IDisposable
                 var count = RandomAccess.Read(handle, data.AsSpan(read), offset + read);
                 if (count == 0)
                 {
-                    throw new StorageException($"{file.Path} is shorter than it was.");
+                    throw new StorageException($"{file.Path} has been truncated.");
                 }
 
                 read += count;
@@ -186,7 +186,7 @@ public sealed partial class SnapshotStore : IDisposable
 
     internal static StorageException Refused(string path, Exception cause) => new(
         DiskErrors.IsDiskFull(cause)
-            ? $"no space left on the disk of {path}. Free space there; snapshots go on by themselves."
+            ? $"no space left on the disk of {path}. Free space there; snapshots resume automatically."
             : $"cannot use {path}: {cause.Message} Check its owner, permissions and disk.",
         cause);
 

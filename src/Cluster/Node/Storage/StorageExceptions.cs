@@ -10,7 +10,8 @@ public sealed class DataDirectoryException(string message, Exception? inner = nu
 /// <param name="file">The damaged file, or the one that is missing.</param>
 /// <param name="offset">Where the damage begins, in bytes from the start of <paramref name="file"/>.</param>
 public sealed class WalCorruptedException(string file, long offset, string what)
-    : StorageException($"{file} is damaged at offset {offset}: {what}. Empty the directory, then start the node: it joins anew. Where there is no other node, restore a backup.")
+    : StorageException($"{file} is corrupt at offset {offset}: {what}. Empty the directory and start the node, so that it rejoins. "
+        + $"If there is no other node, restore a backup.")
 {
     public string File { get; } = file;
 
@@ -31,6 +32,6 @@ public sealed class WalFailedException(string file, Exception inner)
 public sealed class WalDiskFullException(string file, Exception? inner)
     : StorageException(
         inner is not null && DiskErrors.IsOutOfFiles(inner)
-            ? $"this process has too many files open to write {file}. Raise the limit (ulimit -n); the log goes on by itself."
-            : $"no space left on the disk of {file}. Free space there; the log goes on by itself.",
+            ? $"this process has too many open files to write {file}. Raise the limit (ulimit -n); writes resume automatically."
+            : $"no space left on the disk of {file}. Free space there; writes resume automatically.",
         inner);

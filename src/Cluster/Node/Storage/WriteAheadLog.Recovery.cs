@@ -54,13 +54,13 @@ public sealed partial class WriteAheadLog
             var bytes = Load(path, Array.MaxLength);
             if (header.FirstBatch != NextBatch)
             {
-                throw new WalCorruptedException(path, 0, $"it begins with batch {header.FirstBatch} where {NextBatch} is due");
+                throw new WalCorruptedException(path, 0, $"it begins with batch {header.FirstBatch} instead of {NextBatch}");
             }
 
             // The space was there before the first record: a crash leaves it, and whoever cut it off may have cut off what was acknowledged.
             if (bytes.Length < header.Length)
             {
-                throw new WalCorruptedException(path, bytes.Length, $"the file ends here and had {header.Length} bytes");
+                throw new WalCorruptedException(path, bytes.Length, $"the file ends here, but should have {header.Length} bytes");
             }
 
             _ = SegmentHeader.Decode(bytes, out var start);
@@ -88,7 +88,7 @@ public sealed partial class WriteAheadLog
             {
                 return scan.Position == next.PreviousEnd
                     ? null
-                    : throw new WalCorruptedException(path, scan.Position, $"its records should go on to {next.PreviousEnd}");
+                    : throw new WalCorruptedException(path, scan.Position, $"its records should continue to {next.PreviousEnd}");
             }
 
             if (scan.RestIsZero() && scan.BatchEnded)
@@ -163,7 +163,7 @@ public sealed partial class WriteAheadLog
 
             if (header.Sequence != sequence)
             {
-                throw new WalCorruptedException(path, 0, $"it calls itself segment {header.Sequence}");
+                throw new WalCorruptedException(path, 0, $"its header identifies it as segment {header.Sequence}");
             }
 
             if (header.Group != options.Group || (!header.Node.IsNone && !options.Node.IsNone && header.Node != options.Node))

@@ -55,7 +55,7 @@ public static class Addresses
             }
             else if (!peers.TryAdd(new NodeId(part[..separator]), address))
             {
-                errors.Add($"{option}: the id '{part[..separator]}' is there twice");
+                errors.Add($"{option}: the id '{part[..separator]}' is listed twice");
             }
         }
 

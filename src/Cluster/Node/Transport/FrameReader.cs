@@ -35,7 +35,7 @@ internal sealed class FrameReader(Stream stream, int maxFrameBytes, Socket? dire
         var length = BinaryPrimitives.ReadUInt32LittleEndian(_buffer.AsSpan(_start));
         if (length == 0 || length > maxFrameBytes)
         {
-            throw new FormatException($"a frame of {length} bytes; 1 to {maxFrameBytes} are accepted");
+            throw new FormatException($"a frame has {length} bytes, but must have 1 to {maxFrameBytes}");
         }
 
         Fill(PrefixSize + (int)length);

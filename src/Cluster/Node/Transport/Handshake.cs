@@ -103,7 +103,7 @@ internal static class Handshake
     {
         if (NameOf(stream) is { } name && !to.IsNone && name.Id != to.Name.Value)
         {
-            throw new HandshakeException($"the certificate there is that of {name}, not of {CertificateName.Node} '{to.Name}'");
+            throw new HandshakeException($"the peer presented the certificate of {name}, not of {CertificateName.Node} '{to.Name}'");
         }
 
         var writer = new ByteWriter();
@@ -122,7 +122,7 @@ internal static class Handshake
         // Anybody could say this, so that it has no consequence but another attempt. What has is proved below.
         if (challenge.Byte() is var first && first is not (Welcome or (byte)HandshakeRefusal.WrongReceiver or (byte)HandshakeRefusal.WrongVersion or (byte)HandshakeRefusal.WrongCertificate))
         {
-            throw new HandshakeException($"{to} answered with something unknown");
+            throw new HandshakeException($"{to} sent an unknown response");
         }
 
         ThrowUnlessWelcome(first, to);
@@ -141,7 +141,7 @@ internal static class Handshake
         var theirs = verdict.Bytes().ToArray();
         if (secret is not null && answer != (byte)HandshakeRefusal.WrongSecret && secret.Match([theirs], Said(Side.Listening, answer, hello, nonce)) is null)
         {
-            throw new HandshakeException($"{to} could not prove that it knows the cluster secret of this node. Give all nodes and gateways the same one");
+            throw new HandshakeException($"{to} could not prove that it knows this node's cluster secret. Use the same secret on all nodes and gateways");
         }
 
         ThrowUnlessWelcome(answer, to);
@@ -165,12 +165,12 @@ internal static class Handshake
         var hello = ReadHello(stream);
         if (hello.To != self && !(hello.To.IsNone && hello.Purpose == ConnectionPurpose.Client))
         {
-            throw Refuse(stream, HandshakeRefusal.WrongReceiver, $"it is for node '{hello.To}', this is '{self}'");
+            throw Refuse(stream, HandshakeRefusal.WrongReceiver, $"the peer expected node '{hello.To}', but this is '{self}'");
         }
 
         if (NameOf(stream) is { } name && !MayBe(name, hello))
         {
-            throw Refuse(stream, HandshakeRefusal.WrongCertificate, $"it says that it is '{hello.From}', with the certificate of {name}");
+            throw Refuse(stream, HandshakeRefusal.WrongCertificate, $"the peer claims to be '{hello.From}', but presented the certificate of {name}");
         }
 
         var nonce = RandomNumberGenerator.GetBytes(NonceBytes);
@@ -189,7 +189,8 @@ internal static class Handshake
         var key = secret?.Match(proofs, Said(Side.Dialling, Welcome, hello.Word, nonce));
         if (key is null && (secret is not null || proofs.Length > 0))
         {
-            throw Refuse(stream, HandshakeRefusal.WrongSecret, secret is null ? $"'{hello.From}' has a cluster secret, this node has none" : $"'{hello.From}' does not know the cluster secret");
+            throw Refuse(stream, HandshakeRefusal.WrongSecret,
+                secret is null ? $"'{hello.From}' has a cluster secret, but this node has none" : $"'{hello.From}' does not know the cluster secret");
         }
 
         if (refuse(hello) is var (why, reason))
@@ -235,13 +236,13 @@ internal static class Handshake
         var reader = new ByteReader(word);
         if (reader.UInt32() != Magic)
         {
-            throw new HandshakeException("it does not speak this protocol");
+            throw new HandshakeException("the peer does not use this protocol");
         }
 
         var version = reader.Byte();
         if (version != Version)
         {
-            throw Refuse(stream, HandshakeRefusal.WrongVersion, $"it speaks version {version}, this node {Version}");
+            throw Refuse(stream, HandshakeRefusal.WrongVersion, $"the peer uses protocol version {version}, and this node uses {Version}");
         }
 
         var purpose = (ConnectionPurpose)reader.Byte();
@@ -288,17 +289,19 @@ internal static class Handshake
                 (HandshakeRefusal)verdict switch
                 {
                     HandshakeRefusal.UnknownSender => $"{to} does not know this node. Add it: POST /api/v1/cluster/members",
-                    HandshakeRefusal.WrongReceiver => $"another node than {to} listens there",
-                    HandshakeRefusal.WrongSecret => $"{to} has another cluster secret. Give all nodes and gateways the same one",
-                    HandshakeRefusal.WrongVersion => $"{to} speaks another version of the protocol. Upgrade the older of the two",
-                    HandshakeRefusal.Unavailable => $"{to} takes no connections at the moment",
-                    HandshakeRefusal.OtherCluster => $"{to} belongs to another cluster than this data directory. Check the addresses, or empty the directory to join",
+                    HandshakeRefusal.WrongReceiver => $"the node at this address is not {to}",
+                    HandshakeRefusal.WrongSecret => $"{to} has a different cluster secret. Use the same secret on all nodes and gateways",
+                    HandshakeRefusal.WrongVersion => $"{to} uses a different protocol version. Upgrade the older of the two",
+                    HandshakeRefusal.Unavailable => $"{to} is not accepting connections",
+                    HandshakeRefusal.OtherCluster =>
+                        $"{to} belongs to a different cluster than this data directory. Check the addresses, or empty the directory to join",
                     HandshakeRefusal.Removed => "this node was removed from the cluster. Add it again (POST /api/v1/cluster/members), then start it",
-                    HandshakeRefusal.Replaced => "another data directory has taken this node's place in the cluster. Empty this one, then start the node: it joins anew",
-                    HandshakeRefusal.Copied => "this data directory has run on elsewhere, here or in a copy, and is out of date. Empty it, then start the node: it joins anew",
-                    HandshakeRefusal.RunsAlready => $"another process that is this node is connected to {to}. Stop one of the two",
-                    HandshakeRefusal.WrongCertificate => $"{to} refuses the certificate of this process: it names somebody else",
-                    _ => $"{to} answered with something unknown",
+                    HandshakeRefusal.Replaced =>
+                        "this node has rejoined the cluster with another data directory. Empty this one and start the node, so that it rejoins",
+                    HandshakeRefusal.Copied => "this data directory is an outdated copy. Empty it and start the node, so that it rejoins",
+                    HandshakeRefusal.RunsAlready => $"another process with this node's id is connected to {to}. Stop one of the two",
+                    HandshakeRefusal.WrongCertificate => $"{to} rejected the certificate of this process, because it was issued for a different name",
+                    _ => $"{to} sent an unknown response",
                 },
                 (HandshakeRefusal)verdict);
         }
@@ -331,7 +334,7 @@ internal static class Handshake
         var length = BinaryPrimitives.ReadUInt32LittleEndian(prefix);
         if (length is 0 or > MaxWordBytes)
         {
-            throw new HandshakeException("it does not speak this protocol");
+            throw new HandshakeException("the peer does not use this protocol");
         }
 
         var word = new byte[length];

@@ -27,7 +27,7 @@ internal static class HandshakeDeadline
         }
         catch (Exception) when (Volatile.Read(ref passed))
         {
-            throw new HandshakeException($"the handshake did not end within {limit.TotalSeconds:0.###} s");
+            throw new HandshakeException($"the handshake did not complete within {limit.TotalSeconds:0.###} s");
         }
     }
 }

@@ -17,7 +17,9 @@ public static class OpenFiles
     /// What a program has to say, and end, when it may open fewer than <paramref name="least"/>; null when that is enough. To be asked before anything else: the libraries that
     /// the runtime loads are files too, and the first that cannot be opened ends the process, whatever it is doing.
     /// </summary>
-    public static string? Lack(int least) => Limit >= least ? null : $"This process may open {Limit} files and needs {least}: raise the limit (ulimit -n).";
+    public static string? Lack(int least) => Limit >= least
+        ? null
+        : $"The open file limit is {Limit}, but this process needs {least}. Raise the limit (ulimit -n).";
 
     private static int Read()
     {

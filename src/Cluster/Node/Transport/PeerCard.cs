@@ -50,7 +50,7 @@ public sealed record PeerCard(NodeId Id, ClusterId Cluster, string Address, stri
         var marks = new uint[reader.Count()];
         if (card.Starts < 0 || marks.Length > card.Starts)
         {
-            throw new FormatException($"{marks.Length} marks of {card.Starts} starts");
+            throw new FormatException($"{marks.Length} start markers for {card.Starts} starts");
         }
 
         for (var i = 0; i < marks.Length; i++)

@@ -37,7 +37,8 @@ public sealed partial class TcpTransport
         catch (SocketException e)
         {
             listener.Dispose();
-            throw new TransportException($"cannot listen on {_options.Listen}: {e.Message}. Choose another address or port, or stop what uses it.", e);
+            throw new TransportException(
+                $"cannot listen on {_options.Listen}: {e.Message}. Choose another address or port, or stop the process that uses it.", e);
         }
 
         LocalEndPoint = (IPEndPoint)listener.LocalEndPoint!;
@@ -192,7 +193,7 @@ public sealed partial class TcpTransport
         catch (EndOfStreamException)
         {
             stream?.Dispose();
-            throw new HandshakeException("it left in the middle of the handshake, as whoever has another cluster secret does");
+            throw new HandshakeException("the peer disconnected during the handshake, which usually means that it has a different cluster secret");
         }
         catch
         {
@@ -210,7 +211,7 @@ public sealed partial class TcpTransport
             ConnectionPurpose.Introduction => _handlers.Introduced is not null && !_isolated,
             _ => !_isolated,
         };
-        return !isTaken ? (HandshakeRefusal.Unavailable, "it is not taken at the moment")
+        return !isTaken ? (HandshakeRefusal.Unavailable, "the connection cannot be accepted now")
             : hello.Purpose == ConnectionPurpose.Peer ? RefusePeer(hello.Card)
             : null;
     }
@@ -222,12 +223,14 @@ public sealed partial class TcpTransport
         {
             if (_inbound.TryGetValue(name, out var other) && other.Card.Run != card.Run)
             {
-                return (HandshakeRefusal.RunsAlready, $"another process that is '{name}' is connected");
+                return (HandshakeRefusal.RunsAlready, $"another process with the id '{name}' is connected");
             }
         }
 
         return _handlers.Refuse(card)
-            ?? (Volatile.Read(ref _outbound).ContainsKey(name) ? null : (HandshakeRefusal.UnknownSender, $"node '{name}' is not a member, and nobody has asked for it"));
+            ?? (Volatile.Read(ref _outbound).ContainsKey(name)
+                ? null
+                : (HandshakeRefusal.UnknownSender, $"node '{name}' is not a member, and has not been added"));
     }
 
     private void Receive(Socket socket, Stream stream, PeerCard card)

@@ -115,7 +115,7 @@ public sealed class TlsFiles
         catch (AuthenticationException e)
         {
             stream.Dispose();
-            throw new HandshakeException($"the certificates do not fit: {e.Message}");
+            throw new HandshakeException($"the TLS handshake failed: {e.Message}");
         }
         catch
         {
@@ -135,7 +135,7 @@ public sealed class TlsFiles
             var own = WithKey(texts[0], texts[1]);
             return authorities.Count == 0 ? throw new CryptographicException("ca.crt has no certificate.")
                 : isRenewal && (DateTime.Now < own.NotBefore || DateTime.Now > own.NotAfter)
-                    ? throw new CryptographicException($"tls.crt is valid from {own.NotBefore.ToUniversalTime():u} to {own.NotAfter.ToUniversalTime():u}.")
+                    ? throw new CryptographicException($"tls.crt is valid only from {own.NotBefore.ToUniversalTime():u} to {own.NotAfter.ToUniversalTime():u}.")
                 : new Set(SslStreamCertificateContext.Create(own, chain, offline: true), authorities);
         }
 
@@ -147,7 +147,7 @@ public sealed class TlsFiles
             }
             catch (ArgumentException e)
             {
-                throw new CryptographicException("tls.key is not the key of tls.crt.", e);
+                throw new CryptographicException("tls.key does not match tls.crt.", e);
             }
         }
     }

@@ -61,14 +61,14 @@ internal static class FaultInjectionEndpoints
     {
         if (from.Id == to.Id)
         {
-            throw new InvalidArgumentException("to", "A link is between two regions, but both are the same.");
+            throw new InvalidArgumentException("to", "A link connects two different regions.");
         }
 
         return faults is null ? Off() : TypedResults.Ok(faults.SetLink(from.Id, to.Id, cut, reason.Value));
     }
 
     private static ProblemResult Off() => new(
-        ApiProblems.NotFound, "Fault injection is off. It needs nodes inside this process and FaultInjection:Enabled=true.");
+        ApiProblems.NotFound, "Fault injection is disabled. It requires embedded nodes and FaultInjection:Enabled=true.");
 
     private static async Task<Results<Ok<NodeFault>, ProblemResult>> Answer(SegmentName id, Task<NodeFault?>? action)
     {

@@ -8,7 +8,7 @@ namespace Quorate.Gateway.Cluster;
 /// <summary>What an operator asks about the nodes themselves. The answers need no quorum: they are wanted most when there is none.</summary>
 internal static class ClusterEndpoints
 {
-    private const string Instead = "The engine elects its leaders: use etcdctl move-leader, or kafka-leader-election.";
+    private const string Instead = "The log backend elects its own leaders: use etcdctl move-leader, or kafka-leader-election.";
 
     public static void Map(IEndpointRouteBuilder routes)
     {

@@ -6,24 +6,27 @@ namespace Quorate.Gateway.Cluster;
 internal static class ClusterProblems
 {
     public static readonly ProblemKind NodeNotFound = new(ErrorCodes.NodeNotFound, Status404NotFound, "The node does not exist");
-    public static readonly ProblemKind NodeExists = new(ErrorCodes.NodeExists, Status409Conflict, "The node is a member already");
-    public static readonly ProblemKind NodeAddressTaken = new(ErrorCodes.NodeAddressTaken, Status409Conflict, "Another member listens at the address");
-    public static readonly ProblemKind UnsafeChange = new(ErrorCodes.UnsafeChange, Status409Conflict, "The change would cost the quorum", ("change", typeof(MemberChange)));
-    public static readonly ProblemKind TransferFailed = new(ErrorCodes.TransferFailed, Status409Conflict, "Leadership was not handed over");
+    public static readonly ProblemKind NodeExists = new(ErrorCodes.NodeExists, Status409Conflict, "The node is already a member");
+    public static readonly ProblemKind NodeAddressTaken = new(ErrorCodes.NodeAddressTaken, Status409Conflict, "Another member has this address");
+    public static readonly ProblemKind UnsafeChange = new(
+        ErrorCodes.UnsafeChange, Status409Conflict, "The change would lose the quorum", ("change", typeof(MemberChange)));
+    public static readonly ProblemKind TransferFailed = new(ErrorCodes.TransferFailed, Status409Conflict, "The leadership transfer failed");
 
     /// <summary>A node restarts in about this time.</summary>
     private const int UpgradingRetryMs = 5000;
 
     public static ProblemResult? Of(CommandResult result, LeaseCalendar calendar) => result switch
     {
-        CommandResult.NodeAddressTaken taken => new(NodeAddressTaken, $"'{taken.Holder}' listens at this address.") { Field = "address" },
+        CommandResult.NodeAddressTaken taken => new(NodeAddressTaken, $"'{taken.Holder}' already has this address.") { Field = "address" },
         CommandResult.QuotaExceeded exceeded => new ProblemResult(
                 ApiProblems.QuotaExceeded,
-                $"The replicated state has {exceeded.Bytes} of {exceeded.Quota} bytes, and this write would let it grow beyond. Nothing was changed. Delete what is not needed, or give every node more memory.")
+                $"The replicated state uses {exceeded.Bytes} of {exceeded.Quota} bytes, and this write would exceed the quota. Nothing was changed. "
+                    + $"Delete data, or give every node more memory.")
             .With("quotaBytes", exceeded.Quota),
         CommandResult.FormatTooNew tooNew => new(
             ApiProblems.ClusterUpgrading,
-            $"This request needs version {tooNew.Since} of the log's format, and the cluster writes {tooNew.Version}. Nothing was changed. Finish the upgrade: all nodes run the new version, with --format {tooNew.Since}.")
+            $"This request requires log format {tooNew.Since}, but the cluster uses {tooNew.Version}. Nothing was changed. Finalize the upgrade: "
+                + $"run the new version on all nodes, with --format {tooNew.Since}.")
         {
             RetryAfterMs = UpgradingRetryMs,
         },

@@ -34,9 +34,10 @@ internal static class HealthEndpoints
 
         if (cluster.Leader is null)
         {
-            return NotReady(cluster, LogLink.Of(cluster) is { } log ? $"Writes wait for {log.Address}. {log.Failure}".TrimEnd()
+            return NotReady(cluster, LogLink.Of(cluster) is { } log ? $"Writes are waiting for {log.Address}. {log.Failure}".TrimEnd()
                 : cluster.Links.Any(link => link.Status is not null) ? "No leader is known."
-                : $"None of the members answers: {string.Join(", ", cluster.Links.Select(link => $"{link.Id}={link.Address}"))}. If all of them have moved or were replaced, say where they are now in Cluster:Members.");
+                : $"No member is responding: {string.Join(", ", cluster.Links.Select(link => $"{link.Id}={link.Address}"))}. "
+                    + $"If all of them have moved or were replaced, set their new addresses in Cluster:Members.");
         }
 
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
@@ -53,7 +54,7 @@ internal static class HealthEndpoints
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            return NotReady(cluster, "No quorum has confirmed the leader in time, or this gateway does not keep up with it.");
+            return NotReady(cluster, "No quorum confirmed the leader in time, or this gateway is lagging behind the leader.");
         }
     }
 

@@ -30,16 +30,16 @@ internal sealed partial class Leadership(ClusterClient cluster, ILogger<Leadersh
             return Failed($"Node '{target}' cannot be reached.");
         }
 
-        LogTransfer(logger, leader.Id.Value, target ?? "the voter furthest ahead", reason ?? "none given");
+        LogTransfer(logger, leader.Id.Value, target ?? "the most up-to-date voter", reason ?? "none given");
         using var next = new NextLeader(cluster, term);
         if (!await leader.TransferLeadershipAsync(target is null ? NodeId.None : new NodeId(target), cancel))
         {
-            return Failed("The leader has no such voter to hand over to, or has just stopped leading.");
+            return Failed("The target is not a voter, or the leader has just lost its leadership.");
         }
 
         if (await next.WaitAsync(Limit, cancel) is not { } elected)
         {
-            return Failed($"No other node took over within {Limit.TotalSeconds:0} seconds; '{leader.Id}' goes on leading.");
+            return Failed($"No other node took over within {Limit.TotalSeconds:0} seconds; '{leader.Id}' is still the leader.");
         }
 
         return target is null || elected.Leader == target
@@ -65,10 +65,10 @@ internal sealed partial class Leadership(ClusterClient cluster, ILogger<Leadersh
 
     private static TransferOutcome Failed(string detail) => new(new ProblemResult(ClusterProblems.TransferFailed, detail));
 
-    [LoggerMessage(EventId = 3104, Level = LogLevel.Information, Message = "Leadership is handed from {Leader} to {Target}; reason: {Reason}")]
+    [LoggerMessage(EventId = 3104, Level = LogLevel.Information, Message = "Transferring leadership from {Leader} to {Target}; reason: {Reason}")]
     private static partial void LogTransfer(ILogger logger, string leader, string target, string reason);
 
-    [LoggerMessage(EventId = 3105, Level = LogLevel.Information, Message = "{Candidate} is asked to stand for election; reason: {Reason}")]
+    [LoggerMessage(EventId = 3105, Level = LogLevel.Information, Message = "Requesting that {Candidate} start an election; reason: {Reason}")]
     private static partial void LogElection(ILogger logger, string candidate, string reason);
 
     /// <summary>Sees the first leader of a term after a known one, from the moment of its making on.</summary>

@@ -8,7 +8,7 @@ namespace Quorate.Gateway.Cluster;
 /// <summary>Who is in the cluster: adding and removing nodes, checking that they agree, taking a backup.</summary>
 internal static class MemberEndpoints
 {
-    private const string Instead = "Members are added and removed with the engine's own tools; a gateway joins by starting with the same Cluster:Log.";
+    private const string Instead = "Add and remove members with the log backend's own tools. A gateway joins by starting with the same Cluster:Log.";
 
     /// <summary>What it does to add or remove one depends on all the others.</summary>
     private static readonly RevisionOf Revision = new((state, _, _) => state.Nodes.All().Select(node => new { node.Id, node.Incarnation, node.Voter, node.Retired }));
@@ -37,32 +37,32 @@ internal static class MemberEndpoints
         var id = Names.Require("id", request.Id);
         if (!NodeOptions.IsName(id, Core.Raft.NodeId.MaxLength))
         {
-            throw new InvalidArgumentException("id", $"An id has 1 to {Core.Raft.NodeId.MaxLength} letters, digits, '.', '_' or '-'.");
+            throw new InvalidArgumentException("id", $"The id must have 1 to {Core.Raft.NodeId.MaxLength} letters, digits, '.', '_' or '-'.");
         }
 
         if (request.Address is null && !members.RunsNodesHere)
         {
-            throw new InvalidArgumentException("address", "Name the address of the node as host:port: nodes are not started from here.");
+            throw new InvalidArgumentException("address", "Specify the node's address as host:port. This gateway cannot start nodes.");
         }
 
         if (request.Address is not null && !Addresses.TryParse(request.Address, lowestPort: 1, out _))
         {
-            throw new InvalidArgumentException("address", "An address is host:port, with a port from 1 to 65535.");
+            throw new InvalidArgumentException("address", "The address must be host:port, with a port from 1 to 65535.");
         }
 
         if (request.Region is not null && !NodeOptions.IsName(request.Region, Core.Raft.NodeId.MaxLength))
         {
-            throw new InvalidArgumentException("region", "A region has 1 to 64 letters, digits, '.', '_' or '-'.");
+            throw new InvalidArgumentException("region", "The region must have 1 to 64 letters, digits, '.', '_' or '-'.");
         }
 
         if (members.IsMember(id) && (request.Address is null || members.Find(id)?.Address == request.Address))
         {
-            return (Refusal)new ProblemResult(ClusterProblems.NodeExists, $"'{id}' is a member already.") { Field = "id" };
+            return (Refusal)new ProblemResult(ClusterProblems.NodeExists, $"'{id}' is already a member.") { Field = "id" };
         }
 
         if (request.Address is not null && members.HolderOf(request.Address, id) is { } holder)
         {
-            return (Refusal)new ProblemResult(ClusterProblems.NodeAddressTaken, $"'{holder}' listens at this address.") { Field = "address" };
+            return (Refusal)new ProblemResult(ClusterProblems.NodeAddressTaken, $"'{holder}' already has this address.") { Field = "address" };
         }
 
         var known = members.Find(id);

@@ -16,9 +16,9 @@ internal static class Banner
             Quorate {version}{(embedded is null ? "" : ", all in one")}{(GatewaySettings.DemoEnabled.Read(configuration) ? ", with the demo workload" : "")}
             {string.Join(Environment.NewLine, regions.Served.Select(region => Nodes(region, regions.Options)))}
               data     {(embedded is not null ? data : regions.First.Options.Log?.ToString() ?? "on the nodes")}
-              API      curl {(signIn is null ? "" : $"-K '{Path.Combine(data, "curlrc")}' ")}{url}{Routes.Cluster}    (described at {url}/swagger)
-              console  {url}{(signIn is null ? "" : $"{signIn}    (signs in once, within ten minutes)")}
-            Ctrl+C stops it; the data stays.
+              API      curl {(signIn is null ? "" : $"-K '{Path.Combine(data, "curlrc")}' ")}{url}{Routes.Cluster}    (reference at {url}/swagger)
+              console  {url}{(signIn is null ? "" : $"{signIn}    (single-use sign-in link, valid for 10 minutes)")}
+            Press Ctrl+C to stop; the data is kept.
 
             """;
     }

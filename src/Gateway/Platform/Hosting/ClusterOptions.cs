@@ -62,29 +62,34 @@ public sealed record ClusterOptions(
         var isSingle = Deployment.Read(configuration, DeploymentMode.Cluster, errors).Mode == DeploymentMode.SingleNode;
         var embedded = (int)(GatewaySettings.EmbeddedNodes.Find(configuration, errors)
             ?? (members.Count > 0 || log is not null ? 0 : isSingle ? 1 : GatewaySettings.EmbeddedNodes.Preset!.Value));
-        Require(log is null || embedded + members.Count == 0, "Cluster:Log takes the place of nodes: set neither Cluster:Members nor Cluster:Embedded:Nodes with it.");
+        Require(
+            log is null || embedded + members.Count == 0,
+            "Cluster:Log replaces nodes, and cannot be combined with Cluster:Members or Cluster:Embedded:Nodes.");
         Require(
             log is not null || embedded > 0 != members.Count > 0,
-            "Cluster:Members names nodes run elsewhere and Cluster:Embedded:Nodes runs nodes here: set one of them.");
+            "Cluster:Members (external nodes) and Cluster:Embedded:Nodes cannot both be set.");
         var directory = GatewaySettings.DataDirectory.Text(configuration) ?? GatewaySettings.DataDirectory.Read(configuration);
         Require(!string.IsNullOrWhiteSpace(directory), "Cluster:DataDirectory must not be empty.");
         Require(
             embedded == 0 || !File.Exists(Path.Combine(directory, DirectoryIdentity.FileName)),
-            $"Cluster:DataDirectory is the directory of a node, beside whose data an empty cluster would start. Move what is in it to {Path.Combine(directory, "n1")}.");
+            $"Cluster:DataDirectory is a node's data directory, so an empty cluster would start beside its data. "
+                + $"Move its contents to {Path.Combine(directory, "n1")}.");
         var heartbeat = (int)GatewaySettings.HeartbeatMs.Read(configuration, errors);
         var quota = GatewaySettings.QuotaBytes.Find(configuration, errors);
-        Require(quota is null || members.Count == 0, "Cluster:QuotaBytes is for embedded nodes: nodes run elsewhere have an option of their own, --quota-bytes.");
+        Require(quota is null || members.Count == 0, "Cluster:QuotaBytes applies only to embedded nodes. Start external nodes with --quota-bytes.");
         var format = (int?)GatewaySettings.Format.Find(configuration, errors);
-        Require(format is null || members.Count == 0, "Cluster:Format is not for nodes run elsewhere: they have an option of their own, --format.");
+        Require(format is null || members.Count == 0, "Cluster:Format does not apply to external nodes. Start them with --format.");
         var (min, max) = Quantity.MillisecondRange(GatewaySettings.ElectionTimeoutMs.Read(configuration, errors))!.Value;
         var secret = Secrets.Read(configuration, "Cluster:Secret", errors);
         var tls = Secrets.ReadTls(configuration, "Cluster:Tls", errors);
-        Require(tls is null || members.Count > 0, "Cluster:Tls is for nodes run elsewhere: embedded ones are reached on this machine only.");
+        Require(tls is null || members.Count > 0, "Cluster:Tls applies only to external nodes. Embedded nodes are reachable only from this machine.");
         var followers = GatewaySettings.DemoEnabled.Read(configuration, errors) && GatewaySettings.Followers.Text(configuration) is null
             ? DemoFollowers.Split(',')
             : GatewaySettings.Followers.Read(configuration, errors);
-        Require(followers.Length <= MaxEmbeddedFollowers, $"Replication:Followers may name at most {MaxEmbeddedFollowers} followers, but names {followers.Length}.");
-        Require(followers.Distinct(StringComparer.Ordinal).Count() == followers.Length, "Replication:Followers names one follower twice.");
+        Require(
+            followers.Length <= MaxEmbeddedFollowers,
+            $"Replication:Followers must list at most {MaxEmbeddedFollowers} read replicas, but lists {followers.Length}.");
+        Require(followers.Distinct(StringComparer.Ordinal).Count() == followers.Length, "Replication:Followers lists a read replica twice.");
         var lease = GatewaySettings.LeaseReads.Read(configuration, errors);
         if (errors.Count == 0)
         {
@@ -140,7 +145,7 @@ public sealed record ClusterOptions(
         {
             if (!members.TryAdd(pair[0], pair[1]))
             {
-                errors.Add($"Cluster:Members names {pair[0]} twice.");
+                errors.Add($"Cluster:Members lists {pair[0]} twice.");
             }
         }
 

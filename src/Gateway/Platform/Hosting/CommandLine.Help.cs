@@ -1,4 +1,4 @@
-// Generated from GatewaySettings: UPDATE_SETTINGS=1 dotnet test tests/Gateway.Tests --filter GeneratedTextTests
+// Generated from GatewaySettings: UPDATE_REFERENCE=1 dotnet test tests/Gateway.Tests --filter Generated
 using System.Diagnostics.CodeAnalysis;
 
 namespace Quorate.Gateway.Hosting;
@@ -27,7 +27,7 @@ public static partial class CommandLine
           --regions VALUE                 Regions in this process, such as eu,us,ap. Each has its own cluster in the data
                                           directory. The first is the default for requests. List (,).
           --demo                          Runs a sample workload under demo/. Default: false
-          --help                          This text.
+          --help                          Show this help.
 
         Give any setting as --Section:Key VALUE, in appsettings.json, or as an environment variable with __ for each colon.
         Sizes and durations take units, such as 1GiB and 30s. A list is a JSON array, or one string with separators.

@@ -31,7 +31,8 @@ internal static class ConnectionLimit
         var free = OpenFiles.Limit - open - Spare;
         if (free < Least)
         {
-            throw new StartupException($"The process may open {OpenFiles.Limit} files, and has {open} open before it serves anybody: raise the limit (ulimit -n) to {open + Spare + Least} or more.");
+            throw new StartupException($"The open file limit is {OpenFiles.Limit}, and {open} files are already open at startup. "
+                + $"Raise the limit (ulimit -n) to {open + Spare + Least} or more.");
         }
 
         // A WebSocket of the console brings its own connection to the gateway, with two ends here.

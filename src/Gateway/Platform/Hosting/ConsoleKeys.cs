@@ -78,9 +78,11 @@ internal sealed partial class ConsoleKeys(DirectoryInfo directory, ILoggerFactor
         }
     }
 
-    [LoggerMessage(3230, LogLevel.Warning, "The console's keys cannot be written to {Directory} and stay in memory: {Problem} Make room there, or check its owner.")]
+    [LoggerMessage(3230, LogLevel.Warning,
+        "The console's session keys cannot be written to {Directory} and stay in memory: {Problem} Free disk space, or check the directory's owner.")]
     private static partial void NotWritten(ILogger logger, string directory, string problem);
 
-    [LoggerMessage(3231, LogLevel.Warning, "The console's key {File} cannot be read and is left out: {Problem} Delete the file; whoever signed in with it may have to again.")]
+    [LoggerMessage(3231,
+        LogLevel.Warning, "The console's session key {File} cannot be read and is ignored: {Problem} Delete the file. Some users may have to sign in again.")]
     private static partial void NotRead(ILogger logger, string file, string problem);
 }

@@ -48,7 +48,7 @@ internal static class GatewayConfiguration
         ProviderConfiguration.Validate(configuration, errors);
         if (errors.Count == 0 && cluster.EmbeddedNodes == 0 && GatewaySettings.FaultInjectionEnabled.Read(configuration))
         {
-            errors.Add($"{configuration.KeyInUse(DeprecatedSettings.FaultInjection)} needs embedded nodes: nodes run elsewhere are not stopped from here.");
+            errors.Add($"{configuration.KeyInUse(DeprecatedSettings.FaultInjection)} requires embedded nodes. The gateway cannot stop external nodes.");
         }
 
         if (GatewaySettings.Follow.IsSet(configuration))

@@ -76,11 +76,12 @@ internal static class GatewayHostExtensions
         }
         catch (IOException error) when (error is not StorageException)
         {
-            throw new StartupException($"{error.Message.TrimEnd('.')}. Stop what listens there, or choose another address with --urls.");
+            throw new StartupException($"{error.Message.TrimEnd('.')}. Stop the process that uses the address, or choose another with --urls.");
         }
         catch (SocketException error)
         {
-            throw new StartupException($"Cannot listen at {app.Configuration[Listeners.UrlsKey]}: {error.Message}. Choose an address of this machine with --urls; a port below 1024 needs privileges.");
+            throw new StartupException($"Cannot listen on {app.Configuration[Listeners.UrlsKey]}: {error.Message}. "
+                + $"Choose an address of this machine with --urls; a port below 1024 requires privileges.");
         }
 
         app.Services.GetRequiredService<ServerLogs>().AreHeard = true;

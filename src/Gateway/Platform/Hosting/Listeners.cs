@@ -39,7 +39,7 @@ internal static class Listeners
             var unjudged = UrlsOf(builder.Configuration).Where(url => IsLoopback(url) || GatewayConfiguration.IsBehindProxy(builder.Configuration));
             if (unjudged.Any(IsHttps) && !HasCertificate(builder.Configuration) && !HasCertificateForDevelopment(kestrel.ApplicationServices))
             {
-                throw new StartupException($"https needs a certificate: name its directory with {TlsKey}.");
+                throw new StartupException($"https requires a certificate: set {TlsKey} to its directory.");
             }
 
             kestrel.AddServerHeader = false;
@@ -143,12 +143,13 @@ internal static class Listeners
         string[] missing =
         [
             .. GatewayConfiguration.AsksWhoItIs(configuration) ? (string[])[] : ["sign-in (Auth:Mode=Tokens)"],
-            .. isOpen && !isProxied ? (string[])["encryption (https with Gateway:Tls, or Gateway:BehindProxy=true where a proxy does it)"] : [],
+            .. isOpen && !isProxied ? (string[])["encryption (https with Gateway:Tls, or Gateway:BehindProxy=true if a proxy terminates TLS)"] : [],
             .. GatewayConfiguration.FaultInjectionEnabled(configuration) ? (string[])["no fault injection (FaultInjection:Enabled=false)"] : [],
         ];
         if (missing.Length > 0)
         {
-            throw new StartupException($"{listen} can be reached from other machines, which needs {string.Join(", ", missing)}. Otherwise listen on localhost, 127.0.0.1 or [::1], without a proxy.");
+            throw new StartupException($"{listen} is reachable from other machines, which requires {string.Join(", ", missing)}. "
+                + $"Otherwise listen on localhost, 127.0.0.1 or [::1], without a proxy.");
         }
     }
 

@@ -7,7 +7,7 @@ internal sealed class OwnAddress
 {
     private Uri? _url;
 
-    public Uri Url => _url ?? throw new InvalidOperationException("The gateway does not listen yet.");
+    public Uri Url => _url ?? throw new InvalidOperationException("The gateway is not listening yet.");
 
     /// <summary>Whether a listener is reached on loopback without TLS. To the server every name but localhost means all addresses.</summary>
     /// <param name="url">Not checked yet.</param>

@@ -26,7 +26,7 @@ internal static class ProviderConfiguration
             {
                 if (!string.IsNullOrEmpty(configuration[$"{section}:{needed}"]))
                 {
-                    errors.Add($"{section}:{needed} needs {key}.");
+                    errors.Add($"{section}:{needed} requires {key}.");
                 }
 
                 continue;
@@ -34,22 +34,22 @@ internal static class ProviderConfiguration
 
             if (AuthorityOf(configuration, section) is not { } authority || !(authority.Scheme == Uri.UriSchemeHttps || (authority.Scheme == Uri.UriSchemeHttp && authority.IsLoopback)))
             {
-                errors.Add($"{key} must be the https:// address of a provider, but is '{text}'.");
+                errors.Add($"{key} must be the https:// address of an identity provider, but is '{text}'.");
             }
 
             if (string.IsNullOrEmpty(configuration[$"{section}:{needed}"]))
             {
-                errors.Add($"{key} needs {section}:{needed}.");
+                errors.Add($"{key} requires {section}:{needed}.");
             }
 
             if (!GatewayConfiguration.AsksWhoItIs(configuration))
             {
-                errors.Add($"{key} has no use with {GatewayConfiguration.ModeKey}={GatewayConfiguration.None}: nobody signs in.");
+                errors.Add($"{key} cannot be combined with {GatewayConfiguration.ModeKey}={GatewayConfiguration.None}, which disables authentication.");
             }
 
             if (RolesOfGroups(configuration).Count == 0)
             {
-                errors.Add($"{key} needs {Groups}:GROUP=ROLE: without a role nobody may do anything.");
+                errors.Add($"{key} requires {Groups}:GROUP=ROLE, because users without a role have no permissions.");
             }
         }
     }

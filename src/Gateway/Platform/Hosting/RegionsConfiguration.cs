@@ -39,7 +39,7 @@ internal sealed class RegionsConfiguration
     {
         foreach (var key in (string[])[NodesPerRegion, Listen, Peers, Coordinator, Topic])
         {
-            Require(!Has(key), $"{key} needs {Embedded} (several regions in this process) or {Self} (the region of this process).");
+            Require(!Has(key), $"{key} requires {Embedded} (several regions in this process) or {Self} (the region of this process).");
         }
 
         return new([ClusterOptions.LocalRegion], [ClusterOptions.LocalRegion], ClusterOptions.LocalRegion, 0, null, NoPeers, null, null, new RegionLimits());
@@ -49,19 +49,19 @@ internal sealed class RegionsConfiguration
     {
         foreach (var key in (string[])[Self, Listen, Peers, Topic])
         {
-            Require(!Has(key), $"{key} is for a region in a process of its own, and {Embedded} for several in one: set one of them.");
+            Require(!Has(key), $"{key} (one region per process) and {Embedded} (several in one process) cannot both be set.");
         }
 
         foreach (var key in (string[])["Cluster:Members", "Cluster:Embedded:Nodes", Secrets.Log])
         {
-            Require(!Has(key), $"{key} does not go with {Embedded}, which runs a cluster for each region: set {NodesPerRegion}.");
+            Require(!Has(key), $"{key} cannot be combined with {Embedded}, which runs a cluster for each region. Set {NodesPerRegion} instead.");
         }
 
         var regions = Split(Text(Embedded));
         CheckNames(Embedded, regions);
         foreach (var name in regions.Intersect(Reserved))
         {
-            _errors.Add($"{Embedded} has '{name}', which is the name of something else below Cluster:DataDirectory.");
+            _errors.Add($"{Embedded} contains '{name}', which is a reserved name in Cluster:DataDirectory.");
         }
 
         return new(
@@ -78,25 +78,25 @@ internal sealed class RegionsConfiguration
 
     private RegionsOptions ReadSelf()
     {
-        Require(!Has(NodesPerRegion), $"{NodesPerRegion} needs {Embedded}; with {Self} set Cluster:Embedded:Nodes.");
+        Require(!Has(NodesPerRegion), $"{NodesPerRegion} requires {Embedded}. With {Self}, set Cluster:Embedded:Nodes instead.");
         var self = Text(Self);
         var peers = ReadPeers();
         peers.Remove(self);
         var regions = Split(Text(Peers)).Select(part => part.Split('=')[0]).Append(self).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal).ToArray();
         CheckNames(Self, [self]);
-        Require(Has(Topic) ? regions.Length > 1 : peers.Count > 0, $"{Peers} must name the other regions, such as us=http://10.0.0.2:7100.");
-        Require(regions.Length <= RegionSettings.MaxRegions, $"{Peers} may name at most {RegionSettings.MaxRegions} regions, but names {regions.Length}.");
+        Require(Has(Topic) ? regions.Length > 1 : peers.Count > 0, $"{Peers} must list the other regions, such as us=http://10.0.0.2:7100.");
+        Require(regions.Length <= RegionSettings.MaxRegions, $"{Peers} must list at most {RegionSettings.MaxRegions} regions, but lists {regions.Length}.");
         var (secret, tls) = (Secrets.Read(_configuration, Secret, _errors), Secrets.ReadTls(_configuration, Tls, _errors));
         var topic = Secrets.ReadConnection(_configuration, Topic, _errors, ConnectionString.Kafka);
-        Require(topic is not { Path: null }, $"{Topic} must name its topic, as in kafka://broker:9092/quorate-regions.");
-        Require(!Has(Topic) || Has(Secret), $"{Secret} is needed with {Topic}: otherwise whoever may write to the topic could speak for a region.");
+        Require(topic is not { Path: null }, $"{Topic} must include the topic, such as kafka://broker:9092/quorate-regions.");
+        Require(!Has(Topic) || Has(Secret), $"{Secret} is required with {Topic}. Otherwise any client that can write to the topic could impersonate a region.");
         var listen = Has(Topic) && !Has(Listen) ? null : ReadListen();
         var beyond = (listen is not null && !IPAddress.IsLoopback(listen.Address)) || peers.Values.Any(peer => !peer.IsLoopback);
         var hasFiles = _configuration.UsesRegionTlsFiles();
-        Require(!beyond || !hasFiles || Has(Secret), $"{Secret} is needed with {Tls}:Certificate: such certificates need not name their region.");
+        Require(!beyond || !hasFiles || Has(Secret), $"{Secret} is required with {Tls}:Certificate, because such certificates need not identify their region.");
         Require(
             !beyond || Has(Tls) || hasFiles,
-            $"{Tls} is needed: {Listen} or {Peers} leave this machine, and what travels could be read, changed and sent again.");
+            $"{Tls} is required, because {Listen} or {Peers} has a non-loopback address. Without TLS, the traffic could be read, modified and replayed.");
         Require(tls is null || peers.Values.All(peer => peer.Scheme == Uri.UriSchemeHttps), $"{Peers} must begin with https:// when {Tls} is set.");
         return new(regions, [self], ReadCoordinator(regions, null), 0, listen, peers, secret, tls, ReadLimits()) { Topic = topic };
     }
@@ -110,10 +110,10 @@ internal sealed class RegionsConfiguration
             _errors.Add($"{key} must be 1 to {NodeId.MaxLength} letters, digits, '.', '_' or '-' for each region, but has '{name}'.");
         }
 
-        Require(!names.Contains(RegionSet.All), $"{key} has '{RegionSet.All}', which means every region.");
-        Require(names.Distinct(StringComparer.Ordinal).Count() == names.Count, $"{key} names one region twice.");
-        Require(key != Embedded || names.Count >= 2, $"{Embedded} (--regions) must name at least two regions, such as eu,us,ap.");
-        Require(names.Count <= RegionSettings.MaxRegions, $"{key} may name at most {RegionSettings.MaxRegions} regions, but names {names.Count}.");
+        Require(!names.Contains(RegionSet.All), $"{key} contains '{RegionSet.All}', which is reserved for selecting all regions.");
+        Require(names.Distinct(StringComparer.Ordinal).Count() == names.Count, $"{key} lists a region twice.");
+        Require(key != Embedded || names.Count >= 2, $"{Embedded} (--regions) must list at least two regions, such as eu,us,ap.");
+        Require(names.Count <= RegionSettings.MaxRegions, $"{key} must list at most {RegionSettings.MaxRegions} regions, but lists {names.Count}.");
     }
 
     private string ReadCoordinator(IReadOnlyList<string> regions, string? otherwise)
@@ -141,7 +141,7 @@ internal sealed class RegionsConfiguration
             }
             else
             {
-                Require(peers.TryAdd(name, address), $"{Peers} names {name} twice.");
+                Require(peers.TryAdd(name, address), $"{Peers} lists {name} twice.");
             }
         }
 
@@ -152,7 +152,7 @@ internal sealed class RegionsConfiguration
     {
         if (!Has(Listen))
         {
-            _errors.Add($"{Listen} is missing: where the other regions reach this one, such as 127.0.0.1:7100.");
+            _errors.Add($"{Listen} is required: the address at which other regions reach this one, such as 127.0.0.1:7100.");
             return null;
         }
 

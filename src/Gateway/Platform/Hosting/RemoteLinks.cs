@@ -29,7 +29,8 @@ internal static class RemoteLinks
         if (link.Prepared.GetAwaiter().GetResult() is [_, ..] problems)
         {
             link.Cluster.DisposeAsync().AsTask().GetAwaiter().GetResult();
-            throw new StartupException(problems.Append("Where data may be lost, as in a test, add ?unsafe=true.").Select(problem => $"{Secrets.Log}: {problem}"));
+            throw new StartupException(
+                problems.Append("If data loss is acceptable, as in a test, add ?unsafe=true.").Select(problem => $"{Secrets.Log}: {problem}"));
         }
 
         return link.Cluster;
@@ -37,5 +38,5 @@ internal static class RemoteLinks
 
     // Checked by ClusterOptions.
     private static EndPoint EndPointOf(string address) =>
-        Addresses.TryParse(address, lowestPort: 1, out var endPoint) ? endPoint : throw new ArgumentException($"{address} is no address");
+        Addresses.TryParse(address, lowestPort: 1, out var endPoint) ? endPoint : throw new ArgumentException($"{address} is not a valid address");
 }

@@ -35,7 +35,7 @@ internal static class Secrets
 
             if (!string.IsNullOrEmpty(GatewaySettings.TextOf(configuration, key)))
             {
-                errors.Add($"{key} and {FileOf(key)} are two places for one secret: set one of them.");
+                errors.Add($"{key} and {FileOf(key)} cannot both be set.");
                 continue;
             }
 
@@ -119,7 +119,7 @@ internal static class Secrets
     /// <summary>What is wrong with an option of the command line; null when everybody may know it.</summary>
     public static string? Problem(string option, string value)
     {
-        const string Shown = "would show the secret in the list of processes.";
+        const string Shown = "would expose the secret in the process list.";
         var key = Keys.FirstOrDefault(key => $"{option}:".StartsWith($"--{key}:", StringComparison.OrdinalIgnoreCase));
         if (key is null)
         {
@@ -130,7 +130,7 @@ internal static class Secrets
 
         return key is Redis or Log or RegionTopic && !ConnectionString.HasSecret(value)
             ? null
-            : $"{option} {Shown} Put it into a file and name that with --{FileOf(key)}, or set the environment variable {VariableOf(key)}.";
+            : $"{option} {Shown} Put it in a file and pass --{FileOf(key)}, or set the environment variable {VariableOf(key)}.";
     }
 
     /// <summary>The variable of the environment that holds a setting.</summary>

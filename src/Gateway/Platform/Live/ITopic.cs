@@ -42,5 +42,5 @@ public sealed record TopicRead(long Version, object Payload, bool IsDelta, long?
     public bool HasMore { get; init; }
 
     /// <summary>Why changes were missed.</summary>
-    internal string Reason { get; init; } = "the subscriber was away or too slow";
+    internal string Reason { get; init; } = "the subscriber was disconnected or too slow";
 }

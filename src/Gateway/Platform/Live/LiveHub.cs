@@ -29,19 +29,19 @@ public sealed class LiveHub(RegionSet regions, RegionServices services, IService
     {
         if (topics is not { Length: > 0 })
         {
-            throw new HubException($"Name at least one topic: {string.Join(", ", Topics.All)}.");
+            throw new HubException($"Specify at least one topic: {string.Join(", ", Topics.All)}.");
         }
 
         if (topics.Length > MaxTopics)
         {
-            throw new HubException($"A subscription has at most {MaxTopics} topics.");
+            throw new HubException($"A subscription can have at most {MaxTopics} topics.");
         }
 
         var request = Context.GetHttpContext()!;
         var (caller, rights) = (request.Caller(), request.Rights());
         if (caller is not null && gateway.GetRequiredService<RequestLimits>().Asked(caller) is not null)
         {
-            throw Refusal(caller, ErrorCodes.Overloaded, "", "Your account asks more than it may in a second.");
+            throw Refusal(caller, ErrorCodes.Overloaded, "", "Your account has exceeded its request rate limit.");
         }
 
         var own = services.Of(regions.Require(request.Request.Query[RegionSet.Parameter]));
@@ -56,7 +56,7 @@ public sealed class LiveHub(RegionSet regions, RegionServices services, IService
         names.RemoveAll(name => !LiveTopics.MayRead(rights, name));
         if (names.Count == 0)
         {
-            throw Refusal(caller!, ErrorCodes.Forbidden, string.Join(',', topics), "Your account may read none of these topics.");
+            throw Refusal(caller!, ErrorCodes.Forbidden, string.Join(',', topics), "Your account has no permission to read any of these topics.");
         }
 
         var messages = own.GetRequiredService<LiveFeed>().FollowAsync(names, resumeFrom ?? new Dictionary<string, long>(), rights, cancel);
@@ -75,7 +75,7 @@ public sealed class LiveHub(RegionSet regions, RegionServices services, IService
     {
         if (!Room.Wait(0))
         {
-            throw new HubException($"A connection has at most {MaxSubscriptions} subscriptions. End one, or name several topics in each.");
+            throw new HubException($"A connection can have at most {MaxSubscriptions} subscriptions. Close one, or combine topics in one subscription.");
         }
 
         try

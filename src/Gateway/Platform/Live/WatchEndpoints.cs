@@ -26,14 +26,17 @@ internal static class WatchEndpoints
     /// <summary>Watches the keys with a prefix. Streams their current values, then every change in order, as server-sent events.</summary>
     private static EventStream<LiveMessage> WatchKeys(PrefixQuery prefix, ResumePoint after, LiveFeed feed, HttpContext context) => prefix.Parts is [var only]
         ? Follow(context, feed, Topics.KvWatch + only, after)
-        : throw new InvalidArgumentException(PrefixQuery.Field, $"A watch follows one prefix: '{PrefixQuery.Field}' must begin with one of {string.Join(", ", prefix.Parts)}.");
+        : throw new InvalidArgumentException(
+            PrefixQuery.Field, $"A watch covers one prefix: '{PrefixQuery.Field}' must begin with one of {string.Join(", ", prefix.Parts)}.");
 
     /// <summary>Watches the event bus. Streams the most recent events, then each new event in order, as server-sent events.</summary>
     private static EventStream<LiveMessage> WatchEvents(HttpRequest request, ResumePoint after, LiveFeed feed, LiveTopics topics, HttpContext context)
     {
         var pattern = request.Query[Pattern].ToString();
         var topic = Topics.Bus + (pattern.Length == 0 ? Everything : pattern);
-        return topics.Exists(topic) ? Follow(context, feed, topic, after) : throw new InvalidArgumentException(Pattern, $"'{Pattern}' must be a pattern of topics, as in order.*.eu or order.#, but is '{pattern}'.");
+        return topics.Exists(topic)
+            ? Follow(context, feed, topic, after)
+            : throw new InvalidArgumentException(Pattern, $"'{Pattern}' must be a topic pattern, such as order.*.eu or order.#, but is '{pattern}'.");
     }
 
     /// <summary>Watches all locks. Streams the current holders and waiters, then each lock that changes, as server-sent events.</summary>

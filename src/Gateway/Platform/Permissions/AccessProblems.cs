@@ -6,11 +6,13 @@ namespace Quorate.Gateway.Permissions;
 /// <summary>Why somebody is not let in, or may not do what he asks.</summary>
 internal static class AccessProblems
 {
-    public static readonly ProblemKind Unauthorized = new(ErrorCodes.Unauthorized, Status401Unauthorized, "Nobody is signed in");
-    public static readonly ProblemKind NotAllowed = new(ErrorCodes.Forbidden, Status403Forbidden, "The account may not do this", ("area", typeof(string)), ("level", typeof(string)));
+    public static readonly ProblemKind Unauthorized = new(ErrorCodes.Unauthorized, Status401Unauthorized, "Authentication is required");
+    public static readonly ProblemKind NotAllowed = new(
+        ErrorCodes.Forbidden, Status403Forbidden, "Permission denied", ("area", typeof(string)), ("level", typeof(string)));
 
     public static ProblemResult SignIn => new(
-        Unauthorized, "Send a token of this cluster as 'Authorization: Bearer …', or sign in with a browser. The first one is in the file 'admin-token' of the gateway's data directory.");
+        Unauthorized, "Send a valid token as 'Authorization: Bearer …', or sign in with a browser. "
+            + "The initial token is in the file 'admin-token' in the gateway's data directory.");
 
     public static ProblemResult NotKnownYet => new(
         ApiProblems.NoQuorum,
@@ -22,7 +24,9 @@ internal static class AccessProblems
 
     /// <param name="name">What it is about; null: all of the area.</param>
     public static ProblemResult Forbidden(string area, string level, string? name) => new ProblemResult(
-        NotAllowed, $"This needs the right to {level} {(AccessGrant.IsEverything(area, name) ? "everything" : name is null ? $"all {area}" : $"'{name}' in {area}")}. Ask whoever manages access for a role that has it.")
+        NotAllowed, $"This requires permission to {level} "
+            + $"{(AccessGrant.IsEverything(area, name) ? "everything" : name is null ? $"all {area}" : $"'{name}' in {area}")}. "
+            + $"Ask an administrator for a role that grants it.")
         .With("area", area).With("level", level);
 }
 

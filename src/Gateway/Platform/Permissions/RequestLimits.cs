@@ -30,7 +30,7 @@ internal sealed class RequestLimits(IConfiguration configuration) : IDisposable
     public ProblemResult? Asked(Caller caller)
     {
         using var lease = _requests.AttemptAcquire(caller.Owner.Suffix);
-        return lease.IsAcquired ? null : Refusal(lease, "Your account asks more than it may in a second.");
+        return lease.IsAcquired ? null : Refusal(lease, "Your account has exceeded its request rate limit.");
     }
 
     /// <summary>Somebody did not say who he is, or nothing that is true.</summary>
@@ -43,7 +43,7 @@ internal sealed class RequestLimits(IConfiguration configuration) : IDisposable
 
     /// <summary>Somebody asks for what everybody may have.</summary>
     /// <returns>What to answer when his address has asked too much; null when it has not.</returns>
-    public ProblemResult? Visits(HttpContext context) => Count(_visits, context, "There were too many requests from your address.");
+    public ProblemResult? Visits(HttpContext context) => Count(_visits, context, "Too many requests came from your address.");
 
     /// <returns>What to answer when the next failure at this address would be one too many; null when it would not.</returns>
     public ProblemResult? HasFailed(HttpContext context) => _failures.GetStatistics(context)?.CurrentAvailablePermits == 0 ? Failed(context) : null;
@@ -56,7 +56,8 @@ internal sealed class RequestLimits(IConfiguration configuration) : IDisposable
         _requests.Dispose();
     }
 
-    private static ProblemResult? Count(PartitionedRateLimiter<HttpContext> limiter, HttpContext context, string detail = "There were too many attempts to sign in from your address.")
+    private static ProblemResult? Count(
+        PartitionedRateLimiter<HttpContext> limiter, HttpContext context, string detail = "Too many sign-in attempts came from your address.")
     {
         using var lease = limiter.AttemptAcquire(context);
         return lease.IsAcquired ? null : Refusal(lease, detail);

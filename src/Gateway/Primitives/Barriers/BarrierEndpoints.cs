@@ -13,10 +13,12 @@ internal static class BarrierEndpoints
     private const long MinTtlMs = 100;
     private const long MaxTtlMs = 86_400_000;
 
-    private static readonly ProblemKind NotFound = new(ErrorCodes.BarrierNotFound, Status404NotFound, "The party is not at the barrier, or nobody is");
-    private static readonly ProblemKind Incomplete = new(ErrorCodes.BarrierIncomplete, Status409Conflict, "Too few parties came to the barrier", ("present", typeof(int)));
+    private static readonly ProblemKind NotFound = new(ErrorCodes.BarrierNotFound, Status404NotFound, "The barrier or the party does not exist");
+    private static readonly ProblemKind Incomplete = new(
+        ErrorCodes.BarrierIncomplete, Status409Conflict, "Too few parties reached the barrier", ("present", typeof(int)));
     private static readonly ProblemKind Broken = new(ErrorCodes.BarrierBroken, Status409Conflict, "The barrier was broken", ("reason", typeof(string)));
-    private static readonly ProblemKind PartiesMismatch = new(ErrorCodes.PartiesMismatch, Status409Conflict, "The barrier is for another number of parties", ("parties", typeof(int)));
+    private static readonly ProblemKind PartiesMismatch = new(
+        ErrorCodes.PartiesMismatch, Status409Conflict, "The barrier has a different number of parties", ("parties", typeof(int)));
 
     public static IServiceCollection AddBarriers(this IServiceCollection services) => services
         .AddRoutes(Map).AddResults(ProblemOf, OutcomeOf)
@@ -101,15 +103,17 @@ internal static class BarrierEndpoints
 
     private static ProblemResult? ProblemOf(CommandResult result, LeaseCalendar calendar) => result switch
     {
-        BarrierResult.NotThere => new(NotFound, "The party is not at the barrier, or nobody is: it has left, or its time to live or session has ended."),
+        BarrierResult.NotThere => new(NotFound, "The barrier has no such party. The party has left, or its TTL or session has expired."),
         BarrierResult.Incomplete incomplete => new ProblemResult(
-                Incomplete, $"{incomplete.Present} of {incomplete.Parties} parties were there when this one's time ended or it left. Enter again to wait for the others.")
+                Incomplete, $"Only {incomplete.Present} of {incomplete.Parties} parties had arrived when this party timed out or left. "
+                    + $"Enter again to wait for the others.")
             .With("present", incomplete.Present),
-        BarrierResult.Broken broken => new ProblemResult(Broken, "Somebody broke the barrier while parties waited there. It can be entered again.").With("reason", broken.Reason),
+        BarrierResult.Broken broken =>
+            new ProblemResult(Broken, "A caller broke the barrier while parties were waiting. It can be entered again.").With("reason", broken.Reason),
         BarrierResult.PartiesDiffer differ => new ProblemResult(
-                PartiesMismatch, $"Others wait at the barrier for {differ.Parties} parties to come. All of a round must name the same number.")
+                PartiesMismatch, $"Other parties are waiting with 'parties' set to {differ.Parties}. All parties of a round must specify the same number.")
             .With("parties", differ.Parties),
-        BarrierResult.Full full => ApiProblems.Overload($"{full.Limit} parties are at the barrier already, those inside included."),
+        BarrierResult.Full full => ApiProblems.Overload($"The barrier already has {full.Limit} parties, including those that have passed it."),
         _ => null,
     };
 

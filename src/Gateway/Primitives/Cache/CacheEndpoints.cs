@@ -36,7 +36,7 @@ internal static class CacheEndpoints
 
         if (body.Session is not null)
         {
-            throw new InvalidArgumentException("sessionId", "A key of the cache does not end with a session.");
+            throw new InvalidArgumentException("sessionId", "A cache key cannot be attached to a session.");
         }
 
         var put = new CachePut(key.Value, body.TtlMs, body.Value) { Expected = precondition.Expected };

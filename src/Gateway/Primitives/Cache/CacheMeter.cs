@@ -8,16 +8,19 @@ internal sealed class CacheMeter(CacheService cache) : IInstruments
 {
     public void Register(Meter meter)
     {
-        meter.CreateObservableCounter("quorate_cache_reads_total", () => Reads(cache.Reads), description: "Reads of the cache, by the layer that answered.");
-        Layers("quorate_cache_bytes", stats => (stats.Local.Bytes, stats.Cluster.Bytes), "Bytes of the values that a layer holds.");
-        Layers("quorate_cache_entries", stats => (stats.Local.Entries, stats.Cluster.Entries), "Keys whose values a layer holds.");
         meter.CreateObservableCounter(
-            "quorate_cache_evicted_total", () => Each(cache, stats => (stats.Local.Evicted, stats.Cluster.Evicted)), description: "Values that gave way to others.");
+            "quorate_cache_reads_total", () => Reads(cache.Reads),
+            description: "Cache reads by the layer that served them: local, cluster, redis, or none for a miss.");
+        Layers("quorate_cache_bytes", stats => (stats.Local.Bytes, stats.Cluster.Bytes), "Size of the values in a cache layer.");
+        Layers("quorate_cache_entries", stats => (stats.Local.Entries, stats.Cluster.Entries), "Values in a cache layer.");
+        meter.CreateObservableCounter(
+            "quorate_cache_evicted_total", () => Each(cache, stats => (stats.Local.Evicted, stats.Cluster.Evicted)),
+            description: "Values evicted from a cache layer.");
         meter.CreateObservableGauge(
             "quorate_redis_up", () => cache.Stats().Redis.State switch { RedisStates.Up => [new(1)], RedisStates.Off => [], _ => (Measurement<int>[])[new(0)] },
-            description: "Whether the configured Redis answers.");
-        meter.CreateObservableCounter("quorate_redis_failures_total", () => cache.Redis.Failures, description: "Requests to Redis that failed or were not answered in time.");
-        meter.CreateObservableCounter("quorate_redis_skipped_total", () => cache.Redis.Skipped, description: "Requests that went on without Redis while it was down.");
+            description: "1 while the cache's Redis responds. Absent without Redis.");
+        meter.CreateObservableCounter("quorate_redis_failures_total", () => cache.Redis.Failures, description: "Redis requests that failed or timed out.");
+        meter.CreateObservableCounter("quorate_redis_skipped_total", () => cache.Redis.Skipped, description: "Requests that bypassed Redis while it was down.");
 
         void Layers(string name, Func<CacheStats, (long Local, long Cluster)> value, string description) =>
             meter.CreateObservableGauge(name, () => Each(cache, value), description: description);

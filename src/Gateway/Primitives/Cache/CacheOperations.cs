@@ -11,8 +11,8 @@ internal sealed class CacheOperations : IOperations
     {
         not (OperationNames.Put or OperationNames.Delete) => null,
         _ when !operation.Has("cache") => null,
-        _ when operation.Has("key") || operation.Has("collection") => throw operation.Invalid("cache", "stands in place of 'key' and 'collection'."),
-        _ when operation.Has("ifRevision") => throw operation.Invalid("ifRevision", "goes with a key or a counter."),
+        _ when operation.Has("key") || operation.Has("collection") => throw operation.Invalid("cache", "cannot be combined with 'key' or 'collection'."),
+        _ when operation.Has("ifRevision") => throw operation.Invalid("ifRevision", "applies only to a key or a counter."),
         OperationNames.Put => new CachePut(operation.Name("cache"), operation.Duration("ttlMs", PutKeyBody.MinTtlMs, PutKeyBody.MaxTtlMs), Value(operation)),
         _ => new CacheDelete(operation.Name("cache")),
     };
@@ -26,5 +26,5 @@ internal sealed class CacheOperations : IOperations
 
     private static byte[] Value(OperationBody operation) => operation.RequireJson("value") is { Length: <= CacheTable.MaxValueBytes } value
         ? value
-        : throw operation.Invalid("value", $"may have at most {CacheTable.MaxValueBytes} bytes.");
+        : throw operation.Invalid("value", $"must have at most {CacheTable.MaxValueBytes} bytes.");
 }

@@ -129,7 +129,7 @@ public sealed partial class RedisStore : IAsyncDisposable
 
     private string Describe(Exception error) => error switch
     {
-        TimeoutException => string.Create(CultureInfo.InvariantCulture, $"no answer within {_options.Timeout.TotalMilliseconds} ms"),
+        TimeoutException => string.Create(CultureInfo.InvariantCulture, $"no response within {_options.Timeout.TotalMilliseconds} ms"),
         RedisConnectionException => "no connection",
         _ => error.Message.Split('\n', ';')[0],
     };

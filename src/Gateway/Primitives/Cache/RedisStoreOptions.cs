@@ -30,7 +30,7 @@ public sealed record RedisStoreOptions
     {
         try
         {
-            return ConfigurationOptions.Parse(connectionString).EndPoints.Count == 0 ? "it names no host" : null;
+            return ConfigurationOptions.Parse(connectionString).EndPoints.Count == 0 ? "it has no host" : null;
         }
         catch (ArgumentException error)
         {

@@ -30,7 +30,7 @@ internal static class ElectionEndpoints
     private static Query<ElectionView> GetElection(SegmentName name) => Query.Of(
         state => state.Elections.Get(name.Value),
         (found, calendar) => ElectionViews.Of(found, int.MaxValue, calendar),
-        new ProblemResult(ElectionProblems.ElectionNotFound, $"Nobody ever stood in '{name.Value}', or it is forgotten."));
+        new ProblemResult(ElectionProblems.ElectionNotFound, $"The election '{name.Value}' has never had a candidate, or is no longer retained."));
 
     /// <summary>
     /// Enters a candidate in a leader election. Candidates become leader in arrival order. Campaigning again renews the candidacy and keeps its position.

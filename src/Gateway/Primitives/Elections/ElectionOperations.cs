@@ -28,7 +28,7 @@ internal sealed class ElectionOperations : IOperations
         var (compare, name) = (condition.Compare, condition.Name("election", condition.Compare.Election));
         var leader = compare.Leader is null ? null : condition.Name("leader", compare.Leader);
         return leader is null && compare.FencingToken is null && compare.Held is null
-            ? throw condition.Invalid("compares leader, fencingToken or held.")
+            ? throw condition.Invalid("must compare leader, fencingToken or held.")
             : condition.EqualOnly(new ElectionCondition(name, leader, compare.FencingToken, compare.Held ?? true));
     }
 

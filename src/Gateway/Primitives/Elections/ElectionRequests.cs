@@ -52,11 +52,11 @@ internal static class ElectionRequests
     public static byte[] RequireSize(string field, byte[] value) => value.Length <= MaxValueBytes
         ? value
         : throw new InvalidArgumentException(
-            field, string.Create(CultureInfo.InvariantCulture, $"'{field}' may have at most {MaxValueBytes} bytes of JSON, but has {value.Length}."));
+            field, string.Create(CultureInfo.InvariantCulture, $"'{field}' must have at most {MaxValueBytes} bytes of JSON, but has {value.Length}."));
 
     private static long RequireToken(long? token) => token switch
     {
-        null => throw new InvalidArgumentException("fencingToken", "'fencingToken' is required: the one that campaign answered."),
+        null => throw new InvalidArgumentException("fencingToken", "'fencingToken' is required. Use the token that campaign returned."),
         <= 0 => throw new InvalidArgumentException("fencingToken", "'fencingToken' must be positive."),
         { } value => value,
     };

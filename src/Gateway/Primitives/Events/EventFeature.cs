@@ -14,7 +14,7 @@ internal static class EventFeature
         .AddTopicFamily<BusTopics>();
 
     private static ProblemResult? ProblemOf(CommandResult result, LeaseCalendar calendar) => result is not CommandResult.EventRoutingMismatch mismatch ? null
-        : new ProblemResult(ApiProblems.RevisionMismatch, $"The routing rules have version {mismatch.Version}. Read them again and decide anew.")
+        : new ProblemResult(ApiProblems.RevisionMismatch, $"The routing rules have version {mismatch.Version}. Read them again before retrying.")
             .With("current", new CurrentRevision(Value: null, mismatch.Version));
 
     private static Outcome? OutcomeOf(CommandResult result, LeaseCalendar calendar) => result switch

@@ -14,18 +14,19 @@ internal static class EventRequests
     {
         if (!TopicPattern.IsTopic(topic))
         {
-            throw new InvalidArgumentException(field, $"'{field}' must be segments with dots between, none of them empty, without * and #: order.created.eu.");
+            throw new InvalidArgumentException(
+                field, $"'{field}' must consist of non-empty segments separated by dots, without * or #, such as order.created.eu.");
         }
 
         return topic == Reserved || topic.StartsWith(Reserved + TopicPattern.Separator, StringComparison.Ordinal)
-            ? throw new InvalidArgumentException(field, $"'{field}' begins with '{Reserved}', which is the cluster's own.")
+            ? throw new InvalidArgumentException(field, $"'{field}' must not begin with '{Reserved}', which is reserved for cluster events.")
             : topic;
     }
 
     public static string RequirePattern(string field, string pattern) => TopicPattern.IsPattern(pattern)
         ? pattern
         : throw new InvalidArgumentException(
-            field, $"'{field}' must be a pattern of topics: * stands for one segment, # or ** at the end for the rest: order.*.eu, order.#.");
+            field, $"'{field}' must be a topic pattern, such as order.*.eu or order.#. * matches one segment, and a trailing # or ** matches the rest.");
 
     public static JsonElement RequirePayload(PublishEventRequest request) => request.Payload.ValueKind == JsonValueKind.Undefined
         ? throw new InvalidArgumentException("payload", "'payload' is required; it may be null.")
@@ -39,7 +40,7 @@ internal static class EventRequests
         var rules = request.Rules ?? throw new InvalidArgumentException("rules", "'rules' is required; it may be empty.");
         return rules.Count <= EventRouting.MaxRules
             ? new EventRoute([.. rules.Select((rule, i) => ToRule($"rules[{i}]", rule))], expected)
-            : throw new InvalidArgumentException("rules", $"There are at most {EventRouting.MaxRules} rules.");
+            : throw new InvalidArgumentException("rules", $"At most {EventRouting.MaxRules} rules are allowed.");
     }
 
     private static RoutingRule ToRule(string at, EventRule? rule)
@@ -55,7 +56,7 @@ internal static class EventRequests
             EventRuleActions.Forward => new RoutingRule(
                 pattern, RoutingAction.Forward, RequireTopic($"{at}.target", Names.Require($"{at}.target", rule.Target))),
             EventRuleActions.Drop when rule.Target is null => new RoutingRule(pattern, RoutingAction.Drop, Target: null),
-            EventRuleActions.Drop => throw new InvalidArgumentException($"{at}.target", $"'{at}.target' does not go with drop."),
+            EventRuleActions.Drop => throw new InvalidArgumentException($"{at}.target", $"'{at}.target' cannot be combined with drop."),
             _ => throw new InvalidArgumentException($"{at}.action", $"'{at}.action' must be forward or drop."),
         };
     }

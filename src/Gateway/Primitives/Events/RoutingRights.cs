@@ -33,7 +33,8 @@ internal static class RoutingRights
         // Never a later version than that which was merged: rules of others could be lost.
         return others.Count + own.Count <= EventRouting.MaxRules
             ? new EventRoute([.. placed, .. fresh], Math.Min(asked.Expected ?? current.Version, current.Version))
-            : throw new InvalidArgumentException("rules", $"There are at most {EventRouting.MaxRules} rules, and others have {others.Count}.");
+            : throw new InvalidArgumentException(
+                "rules", $"At most {EventRouting.MaxRules} rules are allowed, and {others.Count} rules outside your permissions already exist.");
     }
 
     private static bool Allows(Rights rights, RoutingRule rule, string ofSource, string ofTarget) =>

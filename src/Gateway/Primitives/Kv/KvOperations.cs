@@ -32,7 +32,7 @@ internal sealed class KvOperations : IOperations
         var hasValue = compare.Value.ValueKind is not JsonValueKind.Undefined && (compare.Value.ValueKind is not JsonValueKind.Null || others == 0);
         if (others + (hasValue ? 1 : 0) != 1)
         {
-            throw condition.Invalid("compares one of revision, createRevision, version, exists and value.");
+            throw condition.Invalid("must compare exactly one of revision, createRevision, version, exists and value.");
         }
 
         if (ConditionBody.OneNumber(numbers) is { } only)
@@ -42,7 +42,7 @@ internal sealed class KvOperations : IOperations
 
         if (relation is not (Relation.Equal or Relation.NotEqual) || (compare.Exists is not null && compare.Op is not null))
         {
-            throw condition.Invalid("op", hasValue ? "must be = or != for a value." : "does not go with exists.");
+            throw condition.Invalid("op", hasValue ? "must be = or != for a value." : "cannot be combined with exists.");
         }
 
         return compare.Exists is { } exists
@@ -94,7 +94,9 @@ internal sealed class KvOperations : IOperations
     }
 
     private static string Key(OperationBody operation) =>
-        operation.Text("rev") is null ? operation.Name("key") : throw operation.Invalid("rev", "goes with the 'collection' of a document; a key has revisions.");
+        operation.Text("rev") is null
+            ? operation.Name("key")
+            : throw operation.Invalid("rev", "applies only to a document and requires 'collection'. For a key, use its revision.");
 
     private static void WriteFailure(Utf8JsonWriter writer, ProblemKind problem)
     {

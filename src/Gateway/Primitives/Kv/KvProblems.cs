@@ -9,7 +9,7 @@ internal static class KvProblems
     {
         CommandResult.KvNotFound => new(KeyNotFound, "The key does not exist, or has expired."),
         CommandResult.KvMismatch { Current: { } current } => new ProblemResult(
-                ApiProblems.RevisionMismatch, $"The key has revision {current.Revision}. Read it again and decide anew.")
+                ApiProblems.RevisionMismatch, $"The key has revision {current.Revision}. Read it again before retrying.")
             .With("current", new CurrentRevision(JsonElement.Parse(current.Value.Span), current.Revision)),
         CommandResult.KvMismatch => new ProblemResult(ApiProblems.RevisionMismatch, "The key does not exist.").With<object?>("current", null),
         _ => null,

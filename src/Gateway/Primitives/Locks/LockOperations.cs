@@ -26,7 +26,7 @@ internal sealed class LockOperations : IOperations
             { FencingToken: { } token, Held: null } => new LockCondition(name, owner, token),
             { FencingToken: null, Held: { } held } => new LockHeldCondition(name, owner, held),
             { FencingToken: null, Owner: not null } => new LockHeldCondition(name, owner, Held: true),
-            _ => throw condition.Invalid("fencingToken", "is required, or one of held and owner."),
+            _ => throw condition.Invalid("fencingToken", "is required unless held or owner is specified."),
         });
     }
 

@@ -34,7 +34,7 @@ internal static class LockRequests
         {
             if (parts[i].Name == parts[i - 1].Name)
             {
-                throw new InvalidArgumentException("locks", $"'locks' names '{parts[i].Name}' twice.");
+                throw new InvalidArgumentException("locks", $"'locks' lists '{parts[i].Name}' twice.");
             }
         }
 
@@ -72,7 +72,7 @@ internal static class LockRequests
     {
         if (count is 0 or > LockAcquireAll.MaxLocks)
         {
-            throw new InvalidArgumentException("locks", $"'locks' must name 1 to {LockAcquireAll.MaxLocks} locks, but names {count}.");
+            throw new InvalidArgumentException("locks", $"'locks' must list 1 to {LockAcquireAll.MaxLocks} locks, but lists {count}.");
         }
     }
 
@@ -88,12 +88,12 @@ internal static class LockRequests
     {
         if (permits is null && mode != LockModes.Semaphore)
         {
-            return take is null ? new LockPart(name, ModeOf(mode)) : throw new InvalidArgumentException("take", "'take' needs 'permits'.");
+            return take is null ? new LockPart(name, ModeOf(mode)) : throw new InvalidArgumentException("take", "'take' requires 'permits'.");
         }
 
         if (mode is not (null or LockModes.Semaphore))
         {
-            throw new InvalidArgumentException("mode", $"'mode' must be left out, or {LockModes.Semaphore}, where there are 'permits'.");
+            throw new InvalidArgumentException("mode", $"With 'permits', 'mode' must be omitted or {LockModes.Semaphore}.");
         }
 
         var all = RequirePermits("permits", permits ?? 0, LockPart.MaxPermits);
@@ -113,7 +113,7 @@ internal static class LockRequests
 
     private static long RequireToken(long? token) => token switch
     {
-        null => throw new InvalidArgumentException("fencingToken", "'fencingToken' is required: the one that acquire answered."),
+        null => throw new InvalidArgumentException("fencingToken", "'fencingToken' is required. Use the token that acquire returned."),
         <= 0 => throw new InvalidArgumentException("fencingToken", "'fencingToken' must be positive."),
         { } value => value,
     };

@@ -21,6 +21,6 @@ internal static class BrowseCursor
             && int.TryParse(rank, NumberStyles.None, CultureInfo.InvariantCulture, out var place)
             && long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var position)
                 ? new BrowsePosition(place, position)
-                : throw new InvalidArgumentException(Cursor.Field, "'cursor' must be the nextCursor of a page of this list.");
+                : throw new InvalidArgumentException(Cursor.Field, "'cursor' must be a nextCursor returned by this list.");
     }
 }

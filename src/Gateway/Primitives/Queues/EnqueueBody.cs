@@ -137,11 +137,11 @@ internal sealed record EnqueueBody(IReadOnlyList<NewMessage> Messages) : IBindab
             var name = JsonBody.Text(ref reader, at);
             Names.RequireText(at, name, MaxHeaderNameBytes);
             var value = JsonBody.ReadText(ref reader, $"{at}.{name}")
-                ?? throw new InvalidArgumentException($"{at}.{name}", $"'{at}.{name}' must be a text.");
+                ?? throw new InvalidArgumentException($"{at}.{name}", $"'{at}.{name}' must be a string.");
             Names.RequireText($"{at}.{name}", value, MaxHeaderValueBytes);
             if (name.Length == 0 || headers.Count == MaxHeaders || headers.Exists(header => header.Key == name))
             {
-                throw new InvalidArgumentException(at, $"'{at}' may have at most {MaxHeaders} headers, each with a name of its own.");
+                throw new InvalidArgumentException(at, $"'{at}' must have at most {MaxHeaders} headers, with unique names.");
             }
 
             headers.Add(new(name, value));
@@ -150,5 +150,5 @@ internal sealed record EnqueueBody(IReadOnlyList<NewMessage> Messages) : IBindab
         return headers;
     }
 
-    public static InvalidArgumentException Count(string field) => new(field, $"'{field}' has 1 to {QueueRequests.MaxItems} messages.");
+    public static InvalidArgumentException Count(string field) => new(field, $"'{field}' must have 1 to {QueueRequests.MaxItems} messages.");
 }

@@ -38,7 +38,7 @@ internal static class QueueMessageEndpoints
     private static Query<QueueMessageView> GetMessage(SegmentName name, NumberSegment message, MessageStateQuery state) => Query.Of(
         replicated => replicated.Queues.Get(name.Value)?.Find(state.Value, message.Value),
         (found, calendar) => QueueViews.Of(found, state.Value, preview: false, calendar),
-        new ProblemResult(ApiProblems.NotFound, "There is no such message in this state of this queue. It may have moved on."));
+        new ProblemResult(ApiProblems.NotFound, "The queue has no such message in this state. Its state may have changed."));
 
     /// <summary>
     /// Receives messages from a queue, optionally waiting for the first (long polling). Acknowledge each message with its receipt before the visibility timeout

@@ -14,20 +14,20 @@ internal sealed class QueueMeter(ClusterClient cluster, TimeProvider time) : IIn
         meter.CreateObservableGauge(
             "quorate_queue_messages",
             () => Read(cluster, queue => States.Select(state => Of(queue.CountOf(state.State), queue, state.Label))),
-            description: "Messages in a queue, by state.");
+            description: "Messages in a queue by state: ready, delayed, inflight or dead.");
         meter.CreateObservableGauge(
-            "quorate_queue_waiting_consumers", () => Each(cluster, queue => queue.Waiting), description: "Consumers that wait for a message.");
+            "quorate_queue_waiting_consumers", () => Each(cluster, queue => queue.Waiting), description: "Consumers waiting for a message.");
         meter.CreateObservableGauge(
             "quorate_queue_oldest_age_seconds",
             () => Each(cluster, queue => queue.OldestEnqueuedAt is { } at ? Math.Max(0, (time.GetUtcNow().ToUnixTimeMilliseconds() - at.UnixMs) / 1000.0) : 0),
-            description: "Age of the oldest message that is next to be delivered.");
+            description: "Age of the oldest message that is next for delivery.");
         Counter("quorate_queue_enqueued_total", counters => counters.Enqueued, "Messages enqueued.");
-        Counter("quorate_queue_delivered_total", counters => counters.Delivered, "Deliveries, repeated ones included.");
-        Counter("quorate_queue_acked_total", counters => counters.Acked, "Messages acked.");
-        Counter("quorate_queue_redelivered_total", counters => counters.Redelivered, "Deliveries of messages that had been delivered before.");
-        Counter("quorate_queue_dead_lettered_total", counters => counters.DeadLettered, "Times a message became dead.");
+        Counter("quorate_queue_delivered_total", counters => counters.Delivered, "Deliveries, including redeliveries.");
+        Counter("quorate_queue_acked_total", counters => counters.Acked, "Messages acknowledged.");
+        Counter("quorate_queue_redelivered_total", counters => counters.Redelivered, "Deliveries of a message after its first.");
+        Counter("quorate_queue_dead_lettered_total", counters => counters.DeadLettered, "Times that a message became a dead letter.");
         Counter("quorate_queue_purged_total", counters => counters.Purged, "Messages purged.");
-        Counter("quorate_queue_dropped_total", counters => counters.Dropped, "Messages that gave way to newer ones in a full queue.");
+        Counter("quorate_queue_dropped_total", counters => counters.Dropped, "Messages dropped from a full queue by dropOldest.");
 
         void Counter(string name, Func<QueueCounters, long> value, string description) =>
             meter.CreateObservableCounter(name, () => Each(cluster, queue => value(queue.Counters)), description: description);

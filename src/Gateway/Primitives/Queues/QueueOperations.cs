@@ -34,7 +34,7 @@ internal sealed class QueueOperations : IOperations
         {
             ({ } one, null) => new QueueCondition(name, one.Field, condition.Relation, one.Operand),
             (null, { } exists) => condition.EqualOnly(new QueueExistsCondition(name, exists)),
-            _ => throw condition.Invalid("compares one of length, ready, delayed, inFlight, dead and exists."),
+            _ => throw condition.Invalid("must compare exactly one of length, ready, delayed, inFlight, dead and exists."),
         };
     }
 

@@ -8,15 +8,16 @@ internal static class QueueProblems
 {
     public static readonly ProblemKind QueueNotFound = new(ErrorCodes.QueueNotFound, Status404NotFound, "The queue does not exist");
     public static readonly ProblemKind QueueFull = new(ErrorCodes.QueueFull, Status409Conflict, "The queue is full", ("limits", typeof(QueueLimits)));
-    public static readonly ProblemKind StaleReceipt = new(ErrorCodes.StaleReceipt, Status409Conflict, "The receipts are void", ("stale", typeof(IReadOnlyList<string>)));
+    public static readonly ProblemKind StaleReceipt = new(
+        ErrorCodes.StaleReceipt, Status409Conflict, "The receipts are no longer valid", ("stale", typeof(IReadOnlyList<string>)));
 
     public static ProblemResult? Of(CommandResult result, LeaseCalendar calendar) => result switch
     {
-        QueueResult.NotFound => new(QueueNotFound, "There is no queue with this name. PUT it to create it."),
+        QueueResult.NotFound => new(QueueNotFound, "There is no queue with this name. Create it with PUT."),
         QueueResult.Full full => new ProblemResult(
                 QueueFull, "The messages do not fit, and none was enqueued. Wait until consumers catch up, or raise the queue's limits.")
             .With("limits", new QueueLimits(full.Length, full.MaxLength, full.Bytes, full.MaxBytes)),
-        QueueResult.TooManyWaiters many => ApiProblems.Overload($"{many.Limit} consumers wait at the queue already."),
+        QueueResult.TooManyWaiters many => ApiProblems.Overload($"{many.Limit} consumers are already waiting on the queue."),
         QueueResult.Settled { Count: 0 } settled => Stale(settled.Stale),
         QueueResult.Extended { Count: 0 } extended => Stale(extended.Stale),
         _ => null,
@@ -24,6 +25,6 @@ internal static class QueueProblems
 
     private static ProblemResult Stale(IReadOnlyList<Receipt> receipts) => new ProblemResult(
             StaleReceipt,
-            "No receipt is valid any more: the messages were acked, given back or taken away, or their visibility timeout ended and they are delivered again.")
+            "None of the receipts is valid: the messages were acked, nacked or removed, or their visibility timeout expired.")
         .With("stale", QueueViews.Of(receipts));
 }

@@ -48,7 +48,7 @@ internal static class QueueRequests
     {
         { Uncounted: not true } => new QueueNack(name, ToReceipts(request.Receipts), Durations.Require("delayMs", request.DelayMs, 0, MaxDelayMs) ?? 0),
         { DelayMs: null or 0 } => new QueueGiveBack(name, ToReceipts(request.Receipts)),
-        _ => throw new InvalidArgumentException("delayMs", "'delayMs' does not go with 'uncounted', which gives messages back at once."),
+        _ => throw new InvalidArgumentException("delayMs", "'delayMs' cannot be combined with 'uncounted', which returns messages immediately."),
     };
 
     public static QueueExtend ToCommand(string name, ExtendRequest request) => new(
@@ -64,7 +64,7 @@ internal static class QueueRequests
         {
             MessageState.Delayed => MessageState.Delayed,
             MessageState.InFlight => MessageState.InFlight,
-            _ => throw new InvalidArgumentException("state", "'state' must be delayed or inflight; dead messages are redriven."),
+            _ => throw new InvalidArgumentException("state", "'state' must be delayed or inflight. Use redrive for dead messages."),
         },
         ToIds(request.Ids),
         ToMax(request.Max));
@@ -95,7 +95,7 @@ internal static class QueueRequests
         {
             if (reader.TokenType is not (JsonTokenType.String or JsonTokenType.Null) || receipts.Count > MaxItems)
             {
-                throw new InvalidArgumentException(field, $"'{field}' must have 1 to {MaxItems} texts.");
+                throw new InvalidArgumentException(field, $"'{field}' must have 1 to {MaxItems} strings.");
             }
 
             receipts.Add(reader.TokenType == JsonTokenType.Null ? null : JsonBody.Text(ref reader, field));
@@ -112,17 +112,17 @@ internal static class QueueRequests
         MessageStates.Delayed => MessageState.Delayed,
         MessageStates.InFlight => MessageState.InFlight,
         MessageStates.Dead => MessageState.Dead,
-        _ => throw new InvalidArgumentException(field, $"'{field}' must be {string.Join(", ", MessageStates.All)}."),
+        _ => throw new InvalidArgumentException(field, $"'{field}' must be one of {string.Join(", ", MessageStates.All)}."),
     };
 
     private static Receipt ToReceipt(string? text, string field, int number)
     {
-        var dash = text?.IndexOf('-') ?? throw new InvalidArgumentException($"{field}[{number}]", $"'{field}[{number}]' must be a text.");
+        var dash = text?.IndexOf('-') ?? throw new InvalidArgumentException($"{field}[{number}]", $"'{field}[{number}]' must be a string.");
         return dash > 0
             && long.TryParse(text.AsSpan(0, dash), NumberStyles.None, CultureInfo.InvariantCulture, out var message)
             && long.TryParse(text.AsSpan(dash + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var delivery)
                 ? new Receipt(message, delivery)
-                : throw new InvalidArgumentException($"{field}[{number}]", $"'{field}[{number}]' is no receipt: use those that dequeue answered.");
+                : throw new InvalidArgumentException($"{field}[{number}]", $"'{field}[{number}]' is not a receipt. Use the receipts that dequeue returned.");
     }
 
     private static IReadOnlyList<long>? ToIds(IReadOnlyList<long>? ids)

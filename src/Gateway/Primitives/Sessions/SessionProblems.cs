@@ -8,15 +8,16 @@ internal static class SessionProblems
         CommandResult.SessionUnknown unknown => new(
             ApiProblems.SessionNotFound, $"There is no session '{unknown.Session}': it was never opened, was closed, or expired."),
         CommandResult.SequenceTooOld old => new ProblemResult(
-                ApiProblems.SequenceTooOld, $"The answer to this sequence number is not kept any more; the oldest kept is {old.OldestKept}.")
+                ApiProblems.SequenceTooOld, $"The result for this sequence number is no longer retained. The oldest retained is {old.OldestKept}.")
             .With("oldestKept", old.OldestKept),
         CommandResult.IdempotencyKeyReused => new(
-            ApiProblems.IdempotencyKeyReused, "The Idempotency-Key came with a different request before. Use a new key for a new request.")
+            ApiProblems.IdempotencyKeyReused, "The Idempotency-Key was already used for a different request. Use a new key for each new request.")
         {
             Field = Contracts.Headers.IdempotencyKey,
         },
         CommandResult.SequenceReused => new(
-            ApiProblems.IdempotencyKeyReused, "The sequence number came with a different request before, and this one was not carried out. Each request of a session has a number of its own.")
+            ApiProblems.IdempotencyKeyReused,
+                "The sequence number was already used for a different request, so this one was not applied. Use a new number for each request of a session.")
         {
             Field = Contracts.Headers.Sequence,
         },

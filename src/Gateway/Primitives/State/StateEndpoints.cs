@@ -39,7 +39,7 @@ internal static class StateEndpoints
 
         if (request.IfVersion < 0)
         {
-            throw new InvalidArgumentException("ifVersion", "A version is not negative.");
+            throw new InvalidArgumentException("ifVersion", "The version must not be negative.");
         }
 
         if (request.IfVersion is not null && precondition.Expected is not null)

@@ -44,5 +44,5 @@ internal sealed record BatchBody(IReadOnlyList<Operation> Operations) : IBindabl
         return operations.Count > 0 ? operations : throw Count();
     }
 
-    private static InvalidArgumentException Count() => new("operations", $"A batch has 1 to {Batch.MaxCommands} operations.");
+    private static InvalidArgumentException Count() => new("operations", $"A batch must have 1 to {Batch.MaxCommands} operations.");
 }

@@ -58,7 +58,7 @@ internal sealed class OperationTable(IEnumerable<IOperations> features, ClusterC
     /// <exception cref="InvalidArgumentException">The condition is not about one thing, or a member is not valid.</exception>
     public Condition Read(ConditionBody body) => _features.Where(feature => feature.IsAbout(body.Compare)).ToArray() is [var feature]
         ? feature.ToCondition(body)
-        : throw body.Invalid("must be about one thing, such as a key, a lock or a queue.");
+        : throw body.Invalid("must refer to exactly one object, such as a key, a lock or a queue.");
 }
 
 internal static class OperationsExtensions

@@ -65,19 +65,19 @@ internal sealed record TransactionBody(IReadOnlyList<Condition> Compare, IReadOn
         {
             if (operation.Has("ifRevision"))
             {
-                throw operation.Invalid("ifRevision", "belongs in a batch: a transaction compares revisions in 'compare'.");
+                throw operation.Invalid("ifRevision", "is allowed only in a batch. In a transaction, check revisions in 'compare'.");
             }
 
             if (operation.Op == OperationNames.Dequeue)
             {
-                throw operation.Invalid("op", "dequeue belongs in a batch: a transaction acks and gives back messages that were taken before.");
+                throw operation.Invalid("op", "dequeue is allowed only in a batch. A transaction can ack or nack messages that were dequeued earlier.");
             }
 
             var read = table.Read(operation);
             return claims.Add(read.Command) is { } twice
                 ? throw new InvalidArgumentException(
                     read.Command is KvPut or KvPutInSession or KvDelete ? operation.Field("key") : operation.At,
-                    $"'{operation.At}' changes {twice}, which an operation before it changes: a branch changes a thing once.")
+                    $"'{operation.At}' changes {twice}, which an earlier operation also changes. A branch can change each object only once.")
                 : read;
         });
     }
@@ -119,5 +119,5 @@ internal sealed record TransactionBody(IReadOnlyList<Condition> Compare, IReadOn
     }
 
     private static InvalidArgumentException TooMany(string field) =>
-        new(field, $"A transaction has at most {Transaction.MaxOperations} conditions and operations together.");
+        new(field, $"A transaction can have at most {Transaction.MaxOperations} conditions and operations in total.");
 }

@@ -48,7 +48,7 @@ internal static class BlobEndpoints
                 ApiProblems.InvalidArgument, ApiProblems.NoQuorum, ApiProblems.Overloaded,
                 BlobProblems.UploadNotFound, BlobProblems.UploadMismatch, BlobProblems.Checksum, ApiProblems.PayloadTooLarge, ApiProblems.LimitReached,
                 ApiProblems.OutboxFull, ApiProblems.StaleToken, ApiProblems.DiskFull)
-            .NeedsNodes("Keep what is small in a key or a document, and the rest in an object store.")
+            .NeedsNodes("Store small values in a key or a document, and large ones in an object store.")
             .Accepts<Stream>("*/*")
             .WithMetadata([new DisableRequestSizeLimitAttribute(), .. PutDocs]);
         blob.MapCommand(HttpMethods.Delete, "", DeleteBlob, BlobProblems.BlobNotFound, ApiProblems.OutboxFull);

@@ -70,7 +70,7 @@ internal sealed class BlobFetch(
 
             if (held + count == _chunks.Count && Digest.Read(_whole.GetCurrentHash()) != arrival.Content.Sha256)
             {
-                throw new BlobDamagedException($"its chunks do not have the SHA-256 {arrival.Content.Sha256} together");
+                throw new BlobDamagedException($"the SHA-256 of its combined chunks is not {arrival.Content.Sha256}");
             }
 
             if (!await recording || !mayGoOn())

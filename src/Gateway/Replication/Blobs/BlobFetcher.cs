@@ -144,9 +144,9 @@ internal sealed partial class BlobFetcher(
         }
     }
 
-    [LoggerMessage(3220, LogLevel.Warning, "Region {Region}: blob {Blob} of {Writer} waits: {Problem}")]
+    [LoggerMessage(3220, LogLevel.Warning, "Region {Region}: the transfer of blob {Blob} from {Writer} is delayed: {Problem}")]
     private static partial void Paused(ILogger logger, string region, string blob, string writer, string problem);
 
-    [LoggerMessage(3221, LogLevel.Warning, "Region {Region}: chunk {Chunk} came damaged from {Source} and is fetched again.")]
+    [LoggerMessage(3221, LogLevel.Warning, "Region {Region}: chunk {Chunk} from {Source} arrived corrupt and will be fetched again.")]
     private static partial void Damaged(ILogger logger, string region, Digest chunk, string source);
 }

@@ -10,10 +10,10 @@ internal static class BlobProblems
     public static readonly ProblemKind BlobNotFound = new(ErrorCodes.BlobNotFound, Status404NotFound, "The blob does not exist");
     public static readonly ProblemKind UploadNotFound = new(ErrorCodes.UploadNotFound, Status404NotFound, "The upload does not exist");
     public static readonly ProblemKind UploadMismatch = new(ErrorCodes.UploadMismatch, Status409Conflict, "The request does not continue the upload", ("received", typeof(long)));
-    public static readonly ProblemKind RangeNotSatisfiable = new(ErrorCodes.RangeNotSatisfiable, Status416RangeNotSatisfiable, "The blob does not have that range");
+    public static readonly ProblemKind RangeNotSatisfiable = new(ErrorCodes.RangeNotSatisfiable, Status416RangeNotSatisfiable, "The range is outside the blob");
     public static readonly ProblemKind Checksum = new(ErrorCodes.WrongChecksum, Status422UnprocessableEntity, "The content does not match its checksum", ("actual", typeof(string)));
     public static readonly ProblemKind BlobNotHereYet = new(
-        ErrorCodes.BlobNotHereYet, Status503ServiceUnavailable, "The blob is still on its way from another region",
+        ErrorCodes.BlobNotHereYet, Status503ServiceUnavailable, "The blob is still being transferred from another region",
         ApiProblems.RetryAfter, ("received", typeof(long)), ("size", typeof(long)), ("region", typeof(string)));
 
     private const int ArrivalRetryMs = 1000;
@@ -22,15 +22,16 @@ internal static class BlobProblems
     {
         BlobResult.NotFound => new(BlobNotFound, "There is no blob with this id."),
         BlobResult.UploadUnknown => new(
-            UploadNotFound, "No such upload is in progress: it was never begun, was completed or given up, or another one of the same blob took its place."),
+            UploadNotFound,
+                "This upload is not in progress: it was never started, or it was completed, aborted or replaced by another upload of the same blob."),
         BlobResult.UploadMismatch mismatch => Mismatch((long)mismatch.Chunks * BlobLimits.ChunkBytes),
-        BlobResult.LimitReached limit => new(ApiProblems.LimitReached, $"There are {limit.Limit} {limit.What} already. Delete blobs or give uploads up first."),
+        BlobResult.LimitReached limit => new(ApiProblems.LimitReached, $"There are already {limit.Limit} {limit.What}. Delete blobs or abort uploads first."),
         _ => null,
     };
 
     /// <summary>Another region wrote the blob, and not all of it has come yet.</summary>
     public static ProblemResult NotHereYet(BlobArrival arrival) => new ProblemResult(
-            BlobNotHereYet, $"The blob was written in {arrival.Region}, and its content is still on its way. Read it there, or try again.")
+            BlobNotHereYet, $"The blob was written in {arrival.Region}, and its content is still being transferred. Read it there, or retry later.")
         {
             RetryAfterMs = ArrivalRetryMs,
         }
@@ -40,11 +41,13 @@ internal static class BlobProblems
 
     /// <param name="received">Where the upload goes on.</param>
     public static ProblemResult Mismatch(long received) => new ProblemResult(
-            UploadMismatch, $"{received} bytes of the upload are durable: go on from there, with the same total, or begin anew with a request without Content-Range.")
+            UploadMismatch,
+                $"{received} bytes of the upload are durable. Resume from there with the same total, or restart with a request without Content-Range.")
         .With("received", received);
 
     public static ProblemResult WrongChecksum(string header, string actual) => new ProblemResult(
-            Checksum, $"What arrived has the SHA-256 {actual}, which is not what {header} says. Nothing was changed, and the upload was given up: send it again.")
+            Checksum, $"The SHA-256 of the received content is {actual}, which does not match {header}. Nothing was changed, and the upload was aborted. "
+                + $"Send it again.")
         {
             Field = header,
         }

@@ -22,7 +22,7 @@ internal static class ChunkEndpoints
     {
         if (request.Chunks is not { Count: <= MaxAsked })
         {
-            throw new InvalidArgumentException("chunks", $"'chunks' must name at most {MaxAsked} chunks.");
+            throw new InvalidArgumentException("chunks", $"'chunks' must list at most {MaxAsked} chunks.");
         }
 
         return TypedResults.Ok(new HasChunksResponse(await blobs.Replicas.HasAsync([.. request.Chunks.Select(chunk => Parse("chunks", chunk))], cancel)));
@@ -37,7 +37,7 @@ internal static class ChunkEndpoints
         {
             if (await blobs.Replicas.FetchAsync(digest, buffer.Whole, cancel) is not { } length)
             {
-                return new ProblemResult(ApiProblems.NotFound, "No node that can be reached has this chunk whole.");
+                return new ProblemResult(ApiProblems.NotFound, "No reachable node has an intact copy of this chunk.");
             }
 
             response.ContentType = "application/octet-stream";

@@ -18,7 +18,7 @@ internal static class ContentCoding
         var text = encoding.ToString();
         return text.Length == 0 ? type
             : text.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or ',' or ' ') ? $"{type}{Parameter}{text}\""
-            : throw new InvalidArgumentException(HeaderNames.ContentEncoding, $"Content-Encoding must name encodings as in 'gzip', but is '{text}'.");
+            : throw new InvalidArgumentException(HeaderNames.ContentEncoding, $"Content-Encoding must list encodings such as 'gzip', but is '{text}'.");
     }
 
     /// <returns>The type alone, and the encoding; null when the content is not encoded.</returns>

@@ -42,6 +42,6 @@ internal sealed record ExpectedDigests((string Header, Digest Digest)? Whole, (s
         var bytes = new byte[Digest.Length];
         return field is [':', .. var encoded, ':'] && Convert.TryFromBase64String(encoded, bytes, out var written) && written == Digest.Length
             ? (name, Digest.Read(bytes))
-            : throw new InvalidArgumentException(name, $"{name} must be as in 'sha-256=:base64 of 32 bytes:' (RFC 9530).");
+            : throw new InvalidArgumentException(name, $"{name} must have the form 'sha-256=:base64 of 32 bytes:' (RFC 9530).");
     }
 }

@@ -13,7 +13,7 @@ internal sealed class LocalRegionChunks(RegionBlobs blobs, RegionsOptions option
         if (!options.All.Contains(request.Region))
         {
             throw new RegionLinkException(
-                RefusalCodes.UnknownRegion, $"'{request.Region}' is no region of this system. Known are {string.Join(", ", options.All)}.");
+                RefusalCodes.UnknownRegion, $"'{request.Region}' is not a known region. Known regions: {string.Join(", ", options.All)}.");
         }
 
         if (gate.IsCut(request.Region, blobs.Id))

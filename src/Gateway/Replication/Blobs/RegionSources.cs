@@ -66,7 +66,7 @@ internal sealed class RegionSources(string self, string coordinator, IReadOnlyDi
                     return data;
                 }
 
-                throw new RegionLinkException(RefusalCodes.WrongChecksum, $"chunk {chunk} was damaged on its way from {region}");
+                throw new RegionLinkException(RefusalCodes.WrongChecksum, $"chunk {chunk} was corrupted in transit from {region}");
             }
             catch (RegionLinkException error) when (error.Code == RefusalCodes.WrongChecksum)
             {

@@ -29,7 +29,8 @@ internal sealed record UploadRequest(long Offset, long? Length, long? Total, boo
         var contentType = ContentCoding.Join(request.ContentType ?? DefaultType, request.Headers.ContentEncoding);
         if (contentType.Length > BlobLimits.MaxContentType)
         {
-            throw new InvalidArgumentException(HeaderNames.ContentType, $"Content-Type and Content-Encoding have more than {BlobLimits.MaxContentType} characters together.");
+            throw new InvalidArgumentException(
+                HeaderNames.ContentType, $"Content-Type and Content-Encoding must have at most {BlobLimits.MaxContentType} characters in total.");
         }
 
         var range = request.Headers.ContentRange.ToString();
@@ -45,7 +46,7 @@ internal sealed record UploadRequest(long Offset, long? Length, long? Total, boo
     {
         if (!ContentRangeHeaderValue.TryParse(text, out var range) || !range.Unit.Equals("bytes", StringComparison.OrdinalIgnoreCase))
         {
-            throw Invalid($"Content-Range must be as in 'bytes 1048576-2097151/5000000', but is '{text}'.");
+            throw Invalid($"Content-Range must have the form 'bytes 1048576-2097151/5000000', but is '{text}'.");
         }
 
         // Nothing but a question: is it complete?
@@ -53,18 +54,19 @@ internal sealed record UploadRequest(long Offset, long? Length, long? Total, boo
         {
             return length is 0 && range.Length is { } whole
                 ? new UploadRequest(whole, 0, whole, IsPart: true, "", ExpectedDigests.None)
-                : throw Invalid("Content-Range 'bytes */total' goes with an empty body, and completes an upload of which every byte is durable.");
+                : throw Invalid("Content-Range 'bytes */total' requires an empty body. It completes an upload whose bytes are all durable.");
         }
 
         if (from % BlobLimits.ChunkBytes != 0)
         {
-            throw Invalid(string.Create(CultureInfo.InvariantCulture, $"A part begins where a chunk does: at a multiple of {BlobLimits.ChunkBytes}. Ask for the upload and go on from what was received."));
+            throw Invalid(string.Create(CultureInfo.InvariantCulture,
+                $"A part must start at a multiple of {BlobLimits.ChunkBytes} bytes. Read the upload's status, and resume at 'received'."));
         }
 
         var bytes = range.To!.Value - from + 1;
         return length is null || length == bytes
             ? new UploadRequest(from, bytes, range.Length, IsPart: true, "", ExpectedDigests.None)
-            : throw Invalid($"Content-Range speaks of {bytes} bytes, Content-Length of {length}.");
+            : throw Invalid($"Content-Range specifies {bytes} bytes, but Content-Length is {length}.");
     }
 
     private static InvalidArgumentException Invalid(string message) => new(HeaderNames.ContentRange, message);

@@ -20,7 +20,7 @@ internal sealed class DocumentOperations : IOperations
 
         if (operation.Has("ifRevision"))
         {
-            throw operation.Invalid("ifRevision", "goes with a key or a counter; a document has 'rev'.");
+            throw operation.Invalid("ifRevision", "applies only to a key or a counter. For a document, use 'rev'.");
         }
 
         var (collection, key, rev) = (operation.Name("collection"), operation.DocumentKey(), operation.Text("rev"));
@@ -51,7 +51,7 @@ internal sealed class DocumentOperations : IOperations
         {
             { Rev: { Length: > 0 } rev, Exists: null } => new DocumentCondition(collection, key, rev, equal),
             { Rev: null, Exists: { } exists, Op: null } => new DocumentCondition(collection, key, DocumentTable.Absent, Equal: !exists),
-            _ => throw condition.Invalid("compares one of rev and exists."),
+            _ => throw condition.Invalid("must compare either rev or exists."),
         };
     }
 

@@ -10,11 +10,14 @@ internal static class DocumentProblems
 {
     public static readonly ProblemKind CollectionNotFound = new(ErrorCodes.CollectionNotFound, Status404NotFound, "The collection does not exist");
     public static readonly ProblemKind DocumentNotFound = new(ErrorCodes.DocumentNotFound, Status404NotFound, "The document does not exist");
-    public static readonly ProblemKind CollectionExists = new(ErrorCodes.CollectionExists, Status409Conflict, "The collection exists with another strategy");
+    public static readonly ProblemKind CollectionExists = new(
+        ErrorCodes.CollectionExists, Status409Conflict, "The collection exists with a different conflict strategy");
     public static readonly ProblemKind RevConflict = new(ErrorCodes.RevConflict, Status409Conflict, "The document does not have the expected revision", ("current", typeof(CurrentDocument)));
-    public static readonly ProblemKind ConflictOpen = new(ErrorCodes.ConflictOpen, Status409Conflict, "The document is in a conflict that waits for a decision", ("conflict", typeof(string)));
+    public static readonly ProblemKind ConflictOpen = new(
+        ErrorCodes.ConflictOpen, Status409Conflict, "The document has an unresolved conflict", ("conflict", typeof(string)));
 
-    public static readonly ProblemResult NoCollection = new(CollectionNotFound, "There is no collection with this name. POST /api/v1/collections creates it.");
+    public static readonly ProblemResult NoCollection = new(
+        CollectionNotFound, "There is no collection with this name. Create it with POST /api/v1/collections.");
     public static readonly ProblemResult NoDocument = new(DocumentNotFound, "The collection has no document with this key.");
 
     public static ProblemResult? Of(CommandResult result, LeaseCalendar calendar) => result switch
@@ -23,7 +26,7 @@ internal static class DocumentProblems
         DocumentResult.NotFound => NoDocument,
         DocumentResult.CollectionDiffers differs => new(
             CollectionExists, $"A collection of this name exists with the strategy {ConflictStrategyNames.Of(differs.Strategy)}.") { Field = "conflictStrategy" },
-        DocumentResult.TooManyCollections many => new(ApiProblems.LimitReached, $"There are {many.Limit} collections already. Drop one first."),
+        DocumentResult.TooManyCollections many => new(ApiProblems.LimitReached, $"There are already {many.Limit} collections. Drop one first."),
         DocumentResult.Conflict conflict => Moved(conflict.Current),
         _ => null,
     };
@@ -31,7 +34,7 @@ internal static class DocumentProblems
     /// <summary>The document does not have the revision that the writer read.</summary>
     public static ProblemResult Moved(Document? current) => new ProblemResult(
             RevConflict,
-            current is null ? "The document does not exist." : $"The document has revision {current.Rev}. Read it again and decide anew.")
+            current is null ? "The document does not exist." : $"The document has revision {current.Rev}. Read it again before retrying.")
         .With(
             "current",
             current is null ? null : new CurrentDocument(current.Rev, JsonElement.Parse(current.Value.Span), Times.Of(current.ModifiedAt)));

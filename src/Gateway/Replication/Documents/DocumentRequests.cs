@@ -29,7 +29,7 @@ internal static class DocumentRequests
     }
 
     public static ProblemResult ReadOnly(string collection) => new(
-        ApiProblems.ReadOnly, $"Names that begin with '{SystemPrefix}' are the system's own: '{collection}' can only be read.");
+        ApiProblems.ReadOnly, $"Names that begin with '{SystemPrefix}' are reserved for the system, so '{collection}' is read-only.");
 
     private static ConflictStrategy Strategy(string? name) => ConflictStrategyNames.Parse(name ?? ConflictStrategies.LastWriterWins)
         ?? throw new InvalidArgumentException(

@@ -23,7 +23,7 @@ internal sealed record RevPrecondition(string? Expected, bool MustExist) : IBind
         var given = (headers.IfMatch.Count > 0 ? 1 : 0) + (headers.IfNoneMatch.Count > 0 ? 1 : 0) + (query.ContainsKey(Field) ? 1 : 0);
         if (given > 1)
         {
-            throw new InvalidArgumentException(Field, "Give the revision once: as 'rev', as If-Match, or If-None-Match: * for a document that must not exist.");
+            throw new InvalidArgumentException(Field, "Specify only one of 'rev', If-Match, and If-None-Match: * (the document must not exist).");
         }
 
         var mustExist = headers.IfMatch == Any;
@@ -46,13 +46,13 @@ internal sealed record RevPrecondition(string? Expected, bool MustExist) : IBind
     /// <summary>What both say, when only one says something.</summary>
     /// <exception cref="InvalidArgumentException">Both say something, and not the same.</exception>
     public string? And(string? rev) => Expected is not null && rev is not null && Expected != rev
-        ? throw new InvalidArgumentException(Field, "The body names another revision than the request does.")
+        ? throw new InvalidArgumentException(Field, "The revision in the body differs from the one in the query or headers.")
         : Expected ?? rev;
 
     /// <exception cref="InvalidArgumentException">It cannot be a revision.</exception>
     public static string Require(string field, string rev) => rev.Length is >= 1 and <= Revisions.MaxLength && rev.All(c => c is > ' ' and <= '~')
         ? rev
-        : throw new InvalidArgumentException(field, $"'{field}' must be a revision as a read or write answered it, 1 to {Revisions.MaxLength} characters.");
+        : throw new InvalidArgumentException(field, $"'{field}' must be a revision returned by a read or write, 1 to {Revisions.MaxLength} characters.");
 
     private static string ReadIfMatch(string text) => Require(HeaderNames.IfMatch, Precondition.Unquote(text));
 

@@ -17,30 +17,31 @@ internal sealed class SyncMeter(SyncMonitor sync, RegionSet regions, RegionMonit
             "sync_events_total",
             () => regions.Served.SelectMany(region => Types.Select(operation => new Measurement<long>(
                 region.Changes.Seen(operation), Label(region.Id), new KeyValuePair<string, object?>("type", operation.ToString())))),
-            description: "Changes of documents seen in the committed log of a region since this gateway started.");
+            description: "Document and blob changes committed in a region since this gateway started.");
         meter.CreateObservableGauge(
             "sync_queue_size",
             () => monitor.IsOn
                 ? Regions(monitor, region => region.QueueSize)
                 : [new Measurement<double>(Slowest(sync, follower => follower.LagOperations), Label(sync.Region))],
-            description: "Changes that a region has not handed to the coordinator; without other regions, that the slowest follower lacks.");
+            description: "Changes in a region's outbox. With one region: changes that the slowest read replica lacks.");
         meter.CreateObservableGauge(
             "sync_lag_seconds",
             () => monitor.IsOn
                 ? Regions(monitor, region => monitor.Current.Links.Where(link => link.To == region.Id).Select(link => link.LagSeconds).DefaultIfEmpty().Max())
                 : [new Measurement<double>(Slowest(sync, follower => follower.LagSeconds), Label(sync.Region))],
-            description: "Age of the oldest change that a region lacks of the others; without other regions, that a follower lacks.");
+            description: "Age of the oldest change that a region lacks. With one region: that a read replica lacks.");
         meter.CreateObservableCounter(
             "sync_failures_total",
             () => monitor.IsOn
                 ? Regions(monitor, region => region.Failures + (region.Id == sync.Region ? sync.Failures : 0))
                 : [new Measurement<double>(sync.Failures + regions.First.Refused, Label(sync.Region))],
-            description: "Exchanges and changes that failed or were refused, rounds of followers among them.");
+            description: "Failed or rejected region exchanges, changes, uploads and read-replica pulls.");
         meter.CreateObservableGauge(
-            "quorate_follower_lag_operations", () => Each(sync, follower => follower.LagOperations), description: "Changes that a follower lacks.");
+            "quorate_follower_lag_operations", () => Each(sync, follower => follower.LagOperations), description: "Changes that a read replica lacks.");
         meter.CreateObservableGauge(
-            "quorate_follower_lag_seconds", () => Each(sync, follower => follower.LagSeconds), description: "Age of the oldest change that a follower lacks.");
-        meter.CreateObservableCounter("quorate_sync_sent_total", () => sync.Sent, description: "Changes handed out to followers by this gateway.");
+            "quorate_follower_lag_seconds", () => Each(sync, follower => follower.LagSeconds),
+            description: "Age of the oldest change that a read replica lacks.");
+        meter.CreateObservableCounter("quorate_sync_sent_total", () => sync.Sent, description: "Changes that this gateway sent to read replicas.");
     }
 
     private static KeyValuePair<string, object?> Label(string region) => new("region", region);

@@ -6,22 +6,26 @@ namespace Quorate.Gateway.Replication;
 /// <summary>The problems of followers.</summary>
 internal static class SyncProblems
 {
-    public static readonly ProblemKind FollowerNotFound = new(ErrorCodes.FollowerNotFound, Status404NotFound, "The follower is not registered");
-    public static readonly ProblemKind SnapshotRequired = new(ErrorCodes.SnapshotRequired, Status410Gone, "The log does not reach back that far", ("lastSequence", typeof(long)));
+    public static readonly ProblemKind FollowerNotFound = new(ErrorCodes.FollowerNotFound, Status404NotFound, "The read replica is not registered");
+    public static readonly ProblemKind SnapshotRequired = new(
+        ErrorCodes.SnapshotRequired, Status410Gone, "The change log does not contain this position", ("lastSequence", typeof(long)));
 
-    public static readonly ProblemResult NotRegistered = new(FollowerNotFound, "No follower is registered with this id. It registers when it reports its position.");
+    public static readonly ProblemResult NotRegistered = new(
+        FollowerNotFound, "No read replica is registered with this id. A replica registers when it reports its position.");
 
     public static ProblemResult? Of(CommandResult result, LeaseCalendar calendar) => result switch
     {
         SyncResult.FollowerNotFound => NotRegistered,
-        SyncResult.TooManyFollowers many => new(ApiProblems.LimitReached, $"{many.Limit} followers are registered already. Remove one that is gone."),
-        SyncResult.Ahead ahead => BeginAnew($"The follower has seen changes that were never made here; the last one is {ahead.Last}. It must begin anew with a snapshot.", ahead.Last),
+        SyncResult.TooManyFollowers many =>
+            new(ApiProblems.LimitReached, $"{many.Limit} read replicas are already registered. Remove one that is no longer used."),
+        SyncResult.Ahead ahead =>
+            BeginAnew($"The read replica is ahead of this cluster, whose last change is {ahead.Last}. It must resynchronize from a snapshot.", ahead.Last),
         _ => null,
     };
 
     /// <summary>What the follower lacks is not in the log.</summary>
     public static ProblemResult Behind(SyncTable sync) => BeginAnew(
-        $"The log goes from change {sync.First} to {sync.Last}: what the follower lacks is not in it. It must begin anew with a snapshot.", sync.Last);
+        $"The change log covers changes {sync.First} to {sync.Last}, and the read replica needs older ones. It must resynchronize from a snapshot.", sync.Last);
 
     public static Outcome? OutcomeOf(CommandResult result, LeaseCalendar calendar) => result switch
     {

@@ -19,7 +19,8 @@ internal static class SyncRequests
 
     public static FollowerReport ToCommand(string id, ReportFollowerRequest request) => new(id, request.Sequence switch
     {
-        null => throw new InvalidArgumentException("sequence", "'sequence' is required: the last change that is durable at the follower, 0 before the first."),
+        null => throw new InvalidArgumentException(
+            "sequence", "'sequence' is required: the last change that is durable on the read replica, or 0 if there is none."),
         < 0 => throw new InvalidArgumentException("sequence", "'sequence' must not be negative."),
         { } sequence => sequence,
     });

@@ -63,7 +63,7 @@ internal sealed class AllRegions(RegionSet regions, RegionServices services, Reg
         }
         catch (OperationCanceledException) when (!context.RequestAborted.IsCancellationRequested)
         {
-            return Part.Of(new MissingRegion(region, $"It did not answer within {Patience.TotalSeconds:0} s."));
+            return Part.Of(new MissingRegion(region, $"It did not respond within {Patience.TotalSeconds:0} s."));
         }
         catch (Exception error) when (error is not InvalidArgumentException && ApiProblems.Of(error) is { } problem)
         {
@@ -71,7 +71,7 @@ internal sealed class AllRegions(RegionSet regions, RegionServices services, Reg
         }
     }
 
-    private static InvalidArgumentException NoList() => new(RegionSet.Parameter, $"'{RegionSet.All}' is for lists that each region has: name one region.");
+    private static InvalidArgumentException NoList() => new(RegionSet.Parameter, $"'{RegionSet.All}' is supported only for lists. Specify one region.");
 
     private static bool IsList(Endpoint? endpoint) => endpoint?.Metadata.OfType<IProducesResponseTypeMetadata>()
         .Any(answer => answer.Type is { IsGenericType: true } type && type.GetGenericTypeDefinition() == typeof(Page<>)) == true;

@@ -36,7 +36,7 @@ internal static class BulkResolution
         }
         catch (JsonException)
         {
-            throw new InvalidArgumentException("body", "The body must be JSON in UTF-8 that says which conflicts, and how.");
+            throw new InvalidArgumentException("body", "The body must be UTF-8 JSON that selects the conflicts and the resolution.");
         }
     }
 

@@ -77,7 +77,7 @@ internal sealed record ConflictQuery(string? Collection, string? Prefix, string?
     private static (HlcTimestamp At, string Id) Position(string cursor) =>
         Cursor.Read(cursor).Split(' ') is [var at, var id] && long.TryParse(at, NumberStyles.None, CultureInfo.InvariantCulture, out var value)
             ? (new HlcTimestamp(value), id)
-            : throw new InvalidArgumentException(Cursor.Field, "'cursor' must be the nextCursor of a page of this list.");
+            : throw new InvalidArgumentException(Cursor.Field, "'cursor' must be a nextCursor returned by this list.");
 
     private static string? Read(HttpContext context, string field) => context.Request.Query[field].ToString() is { Length: > 0 } text ? text : null;
 }

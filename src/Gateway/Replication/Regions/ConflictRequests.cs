@@ -22,15 +22,15 @@ internal static class ConflictRequests
 
         return !isChosen
             ? new ConflictResolve(id, ConflictChoice.Value, Value: Encoding.UTF8.GetBytes(value.GetRawText()), Expected: rev)
-            : throw new InvalidArgumentException("value", "Give one of 'strategy', 'region' and 'value'.");
+            : throw new InvalidArgumentException("value", "Specify only one of 'strategy', 'region' and 'value'.");
     }
 
     /// <summary>How each of several conflicts is settled; the command lacks its id.</summary>
     /// <exception cref="InvalidArgumentException">Not exactly one choice is given, or one is not valid.</exception>
     public static ConflictResolve Choice(string? strategy, string? region) => (strategy, region) switch
     {
-        (null, null) => throw new InvalidArgumentException("strategy", "Say how: by 'strategy', 'region', or for a single conflict 'value'."),
-        (not null, not null) => throw new InvalidArgumentException("region", "Give one of 'strategy' and 'region'."),
+        (null, null) => throw new InvalidArgumentException("strategy", "Specify the resolution: 'strategy', 'region' or, for a single conflict, 'value'."),
+        (not null, not null) => throw new InvalidArgumentException("region", "Specify only one of 'strategy' and 'region'."),
         (null, _) => new ConflictResolve("", ConflictChoice.Region, Names.Require("region", region)),
         (ConflictStrategies.LastWriterWins, _) => new ConflictResolve("", ConflictChoice.Latest),
         (ConflictStrategies.Fork, _) => new ConflictResolve("", ConflictChoice.Fork),

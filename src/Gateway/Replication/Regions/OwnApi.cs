@@ -32,13 +32,13 @@ internal sealed class OwnApi(OwnAddress address, OwnToken token, TimeProvider ti
     {
         if (!Uri.TryCreate(address.Url, request.Target, out var url) || url.GetLeftPart(UriPartial.Authority) != address.Url.GetLeftPart(UriPartial.Authority))
         {
-            throw new RegionLinkException(RefusalCodes.Malformed, "What is asked for is no path of this gateway.");
+            throw new RegionLinkException(RefusalCodes.Malformed, "The forwarded request has an invalid path.");
         }
 
         if (request.Headers is not [.., { Name: StampHeader } stamp] || stamp.Value.Split(' ') is not [var sent, var id]
             || !DateTimeOffset.TryParse(sent, CultureInfo.InvariantCulture, out var made) || !_answered.Takes(id, made))
         {
-            throw new RegionLinkException(RefusalCodes.Malformed, "This request was answered before, or the clocks of the two gateways are more than five minutes apart.");
+            throw new RegionLinkException(RefusalCodes.Malformed, "This request is a replay, or the clocks of the two gateways differ by more than 5 minutes.");
         }
 
         using var message = new HttpRequestMessage(new HttpMethod(request.Method), url) { Content = new ReadOnlyMemoryContent(request.Body) };
@@ -62,7 +62,8 @@ internal sealed class OwnApi(OwnAddress address, OwnToken token, TimeProvider ti
             using var response = await _http.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, cancel);
             if (response.Content.Headers.ContentType?.MediaType == MediaTypeNames.Text.EventStream)
             {
-                throw new RegionLinkException(RefusalCodes.Malformed, "An event stream has no end and is not passed on between regions: follow it at the region's own gateway.");
+                throw new RegionLinkException(
+                    RefusalCodes.Malformed, "Event streams are not forwarded between regions. Subscribe at the region's own gateway.");
             }
 
             await response.Content.LoadIntoBufferAsync(cancel);

@@ -141,6 +141,6 @@ public sealed class RegionAgents : BackgroundService, IAsyncDisposable
         PullRequest pull => await _coordinator!.PullAsync(pull, cancel),
         CopyRequest copy => await _coordinator!.CopyAsync(copy, cancel),
         ChunkRequest chunk => await _chunks.ChunkAsync(chunk, cancel),
-        _ => new RefusedAnswer(RefusalCodes.Malformed, $"{question.GetType().Name} does not travel through a topic."),
+        _ => new RefusedAnswer(RefusalCodes.Malformed, $"{question.GetType().Name} cannot be sent through a topic."),
     };
 }

@@ -119,7 +119,7 @@ public sealed partial class RegionLinkListener : IAsyncDisposable
         }
         catch (Exception error) when (error is IOException or TransportException or System.Net.Sockets.SocketException)
         {
-            throw new StartupException($"Regions cannot be listened for at {options.Address}: {error.Message}");
+            throw new StartupException($"Cannot listen for regions on {options.Address}: {error.Message}");
         }
     }
 
@@ -136,11 +136,11 @@ public sealed partial class RegionLinkListener : IAsyncDisposable
             var asked = await ReadAsync(http, sender);
             var question = RegionFrame.Open(asked);
             key = _secret is null ? null : RegionFrame.KeyOf(_secret, http.Request.Path, asked.Span, proof)
-                ?? throw new RegionLinkException(RefusalCodes.WrongSecret, "The shared secret of the regions is another one here.");
+                ?? throw new RegionLinkException(RefusalCodes.WrongSecret, "This region has a different region secret.");
             if (http.Connection.ClientCertificate is { } shown && CertificateName.Of(shown) is { HasRole: true } name
                 && question is RegionQuestion { Region: var claimed } && name.Id != claimed)
             {
-                throw new RegionLinkException(RefusalCodes.UnknownRegion, $"The certificate is that of {name}, the message says '{claimed}'.");
+                throw new RegionLinkException(RefusalCodes.UnknownRegion, $"The certificate identifies {name}, but the message claims to be from '{claimed}'.");
             }
 
             sender.IsKnown = true;
@@ -179,7 +179,7 @@ public sealed partial class RegionLinkListener : IAsyncDisposable
             (RegionRoutes.Copy, CopyRequest copy) => await _coordinator.CopyAsync(copy, cancel),
             (RegionRoutes.Chunk, ChunkRequest chunk) when _chunks is not null => await _chunks.ChunkAsync(chunk, cancel),
             (RegionRoutes.Api, ApiRequest request) when _api is not null => await _api.AnswerAsync(request, TimeSpan.Zero, cancel),
-            _ => throw new RegionLinkException(RefusalCodes.Malformed, $"{question.GetType().Name} is nothing that {path} answers."),
+            _ => throw new RegionLinkException(RefusalCodes.Malformed, $"{question.GetType().Name} is not supported at {path}."),
         };
 
     private static async Task<ReadOnlyMemory<byte>> ReadAsync(HttpContext http, Sender sender)
@@ -196,7 +196,8 @@ public sealed partial class RegionLinkListener : IAsyncDisposable
         }
         catch (Microsoft.AspNetCore.Http.BadHttpRequestException error) when (error.StatusCode == StatusCodes.Status413PayloadTooLarge)
         {
-            throw new RegionLinkException(RefusalCodes.TooLarge, $"A message may have {most} bytes{(sender.IsKnown ? "" : " on a connection that does not begin with a shorter one")}.", error);
+            throw new RegionLinkException(RefusalCodes.TooLarge,
+                $"A message can have at most {most} bytes{(sender.IsKnown ? "" : " until a shorter one has authenticated the connection")}.", error);
         }
     }
 
@@ -232,6 +233,6 @@ public sealed partial class RegionLinkListener : IAsyncDisposable
         }
     }
 
-    [LoggerMessage(3210, LogLevel.Warning, "Refused {Path} from {Address} ({Code}): {Problem}")]
+    [LoggerMessage(3210, LogLevel.Warning, "Rejected {Path} from {Address} ({Code}): {Problem}")]
     private static partial void RefusedMessage(ILogger logger, string path, IPAddress? address, string code, string problem);
 }

@@ -13,18 +13,23 @@ internal sealed class RegionMeter(RegionMonitor regions) : IInstruments
         meter.CreateObservableCounter(
             "conflicts_total",
             () => regions.Found().Select(item => new Measurement<long>(item.Count, Label("region", item.Region), Label("strategy", ConflictStrategyNames.Of(item.Strategy)))),
-            description: "Conflicts found in a region since it began, by the collection's strategy.");
-        meter.CreateObservableGauge("sync_lag_part_seconds", () => regions.Current.Links.SelectMany(Parts), description: "Where the time of recent changes from a region to another went.");
-        Link("sync_link_lag_operations", link => link.LagOperations, "Changes of a region that another lacks.");
-        Link("sync_link_lag_seconds", link => link.LagSeconds, "Age of the oldest change of a region that another lacks.");
-        Link("sync_link_up", link => link.State is RegionLinkStates.Up or RegionLinkStates.Behind ? 1 : 0, "1 while changes pass from a region to another.");
-        Link("sync_link_events_per_second", link => link.EventsPerSecond, "Changes taken in over ten seconds.");
-        Region("sync_catch_up_operations", region => region.CatchUp.Operations, "Changes that a region lacks of the others.");
-        Region("sync_catch_up_bytes", region => region.CatchUp.Bytes, "What they count together.");
-        Region("sync_catch_up_seconds", region => region.CatchUp.Seconds, "When a region will have them, at the rate of the last minute; absent while nothing moves.");
-        Region("sync_conflicts_open", region => region.Local ? region.Conflicts : null, "Conflicts that wait for somebody to decide.");
-        Region("sync_deletions_held", region => region.Local ? region.Held : null, "Deletions from elsewhere that wait for an operator.");
-        Region("sync_clock_offset_seconds", region => region.Local ? region.ClockOffsetMs / 1000.0 : null, "How far a region's hybrid clock is ahead of this process's clock.");
+            description: "Conflicts detected since the region was created, by conflict strategy.");
+        meter.CreateObservableGauge(
+            "sync_lag_part_seconds", () => regions.Current.Links.SelectMany(Parts),
+            description: "Recent replication delay between two regions, by part: queue, network or apply.");
+        Link("sync_link_lag_operations", link => link.LagOperations, "Changes of the sending region that the receiving region lacks.");
+        Link("sync_link_lag_seconds", link => link.LagSeconds, "Age of the oldest change that the receiving region lacks.");
+        Link(
+            "sync_link_up", link => link.State is RegionLinkStates.Up or RegionLinkStates.Behind ? 1 : 0, "1 while changes flow from one region to the other.");
+        Link("sync_link_events_per_second", link => link.EventsPerSecond, "Rate at which the receiving region applied changes over 10 seconds.");
+        Region("sync_catch_up_operations", region => region.CatchUp.Operations, "Changes that a region lacks from all other regions.");
+        Region("sync_catch_up_bytes", region => region.CatchUp.Bytes, "Size of the changes that a region lacks from all other regions.");
+        Region("sync_catch_up_seconds", region => region.CatchUp.Seconds, "Estimated time to catch up at the last minute's rate. Absent without progress.");
+        Region("sync_conflicts_open", region => region.Local ? region.Conflicts : null, "Unresolved conflicts.");
+        Region("sync_deletions_held", region => region.Local ? region.Held : null, "Deletions from other regions that the deletion guard holds.");
+        Region(
+            "sync_clock_offset_seconds", region => region.Local ? region.ClockOffsetMs / 1000.0 : null,
+            "Offset of a region's hybrid clock from this process's clock.");
 
         void Link(string name, Func<RegionLinkView, double> value, string description) => meter.CreateObservableGauge(
             name, () => regions.Current.Links.Select(link => new Measurement<double>(value(link), Label("from", link.From), Label("to", link.To))), description: description);

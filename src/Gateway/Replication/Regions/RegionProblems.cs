@@ -8,27 +8,30 @@ namespace Quorate.Gateway.Regions;
 internal static class RegionProblems
 {
     public static readonly ProblemKind ConflictNotFound = new(ErrorCodes.ConflictNotFound, Status404NotFound, "The conflict does not exist");
-    public static readonly ProblemKind DeletionGuardNotFound = new(ErrorCodes.DeletionGuardNotFound, Status404NotFound, "No deletions wait for an operator");
-    public static readonly ProblemKind NothingToUndo = new(ErrorCodes.NothingToUndo, Status409Conflict, "There is no decision to take back");
+    public static readonly ProblemKind DeletionGuardNotFound = new(
+        ErrorCodes.DeletionGuardNotFound, Status404NotFound, "The deletion guard holds no deletions");
+    public static readonly ProblemKind NothingToUndo = new(ErrorCodes.NothingToUndo, Status409Conflict, "There is no resolution to undo");
 
     private const int OutboxFullRetryMs = 5000;
 
     public static ProblemResult? Of(CommandResult result, LeaseCalendar calendar) => result switch
     {
-        RegionResult.ConflictNotFound => new(ConflictNotFound, "The ledger has no conflict with this id. Settled ones are forgotten, the oldest first, when there are too many."),
+        RegionResult.ConflictNotFound =>
+            new(ConflictNotFound, "The conflict log has no conflict with this id. When the log is full, the oldest resolved conflicts are removed."),
         RegionResult.ConflictOpen open => InConflict(
-            "The document has versions of which none has seen another. Somebody has to decide, by POST to the conflict's /resolve, before it can be written.", open.Id),
-        RegionResult.OtherConflict other => InConflict("The document is in another conflict by now, which has to be settled first.", other.Id),
+            "The document has concurrent versions. Resolve the conflict with a POST to its /resolve path before writing the document.", open.Id),
+        RegionResult.OtherConflict other => InConflict("The document now has another conflict, which must be resolved first.", other.Id),
         RegionResult.NoSuchVersion none => new(
-            ApiProblems.InvalidArgument, $"No version of the conflict is of that region; there are versions of {string.Join(", ", none.Regions)}.") { Field = "region" },
+            ApiProblems.InvalidArgument,
+                $"The conflict has no version from that region. It has versions from {string.Join(", ", none.Regions)}.") { Field = "region" },
         RegionResult.DocumentMoved moved => DocumentProblems.Moved(moved.Current),
-        RegionResult.NothingToUndo => new(NothingToUndo, "Nobody has decided the conflict, or the decision was taken back already."),
+        RegionResult.NothingToUndo => new(NothingToUndo, "The conflict is unresolved, or its resolution was already undone."),
         RegionResult.OutboxFull => new(
-            ApiProblems.OutboxFull, "So many changes wait to be sent to the other regions that no further one is taken. Restore the link to the coordinator.")
+            ApiProblems.OutboxFull, "Too many changes are waiting to be sent to other regions. Restore the link to the coordinator.")
         {
             RetryAfterMs = OutboxFullRetryMs,
         },
-        RegionResult.NoDeletionsHeld => new(DeletionGuardNotFound, "No deletions of this collection wait for an operator."),
+        RegionResult.NoDeletionsHeld => new(DeletionGuardNotFound, "The deletion guard holds no deletions for this collection."),
         _ => null,
     };
 

@@ -45,6 +45,7 @@ internal sealed class RegionSetup(RegionSet regions, ILogger<RegionSetup> logger
 
 internal static partial class RegionLog
 {
-    [LoggerMessage(3200, LogLevel.Critical, "The cluster configured as region {Region} is region {Self} already: nothing is exchanged. Correct Regions:Self, or the order of Regions:Embedded.")]
+    [LoggerMessage(3200, LogLevel.Critical, "The cluster configured as region {Region} is already region {Self}, so no changes are exchanged. "
+        + "Correct Regions:Self, or the order of Regions:Embedded.")]
     public static partial void OtherRegion(ILogger logger, string region, string self);
 }

@@ -43,7 +43,8 @@ internal sealed class RegionsElsewhere(RegionsOptions options, TimeProvider time
         var request = context.Request;
         if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { MaxRequestBodySize: null })
         {
-            throw new InvalidArgumentException(RegionSet.Parameter, $"What has no bound is not passed on between regions: send it to the gateway of {region}.");
+            throw new InvalidArgumentException(
+                RegionSet.Parameter, $"Requests of unbounded size are not forwarded between regions. Send this one to the gateway of {region}.");
         }
 
         // The gateway there takes this one's word for who asks, and what he may do.
@@ -93,7 +94,8 @@ internal sealed class RegionsElsewhere(RegionsOptions options, TimeProvider time
             body.GetBuffer().AsMemory(0, (int)body.Length));
         var way = _ways.GetOrAdd(region, id => options.Peers.ContainsKey(id)
             ? new Way(RegionAgents.CreateLink(options, id))
-            : throw new RefusedRequestException(new ProblemResult(ApiProblems.RegionUnavailable, $"{id} is reached through a topic only. Ask its own gateway.")));
+            : throw new RefusedRequestException(
+                new ProblemResult(ApiProblems.RegionUnavailable, $"{id} is reachable only through a topic. Send the request to its own gateway.")));
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(patience);
         try
@@ -109,8 +111,11 @@ internal sealed class RegionsElsewhere(RegionsOptions options, TimeProvider time
         }
         catch (Exception error) when (error is RegionLinkException or OperationCanceledException && !cancel.IsCancellationRequested)
         {
-            var heard = way.HeardAt is { } at ? string.Create(CultureInfo.InvariantCulture, $" It last did {time.GetElapsedTime(at).TotalSeconds:0} s ago.") : "";
-            throw new RefusedRequestException(new ProblemResult(ApiProblems.RegionUnavailable, $"{region} does not answer{(error is RegionLinkException ? $": {error.Message.TrimEnd('.')}" : "")}.{heard}"));
+            var heard = way.HeardAt is { } at
+                ? string.Create(CultureInfo.InvariantCulture, $" It last responded {time.GetElapsedTime(at).TotalSeconds:0} s ago.")
+                : "";
+            throw new RefusedRequestException(new ProblemResult(
+                ApiProblems.RegionUnavailable, $"{region} does not respond{(error is RegionLinkException ? $": {error.Message.TrimEnd('.')}" : "")}.{heard}"));
         }
     }
 

@@ -131,8 +131,8 @@ internal sealed class AuditLog : IDisposable
                 if (seal is null || seal != expected)
                 {
                     return new AuditVerification(entries, from, start == 0
-                        ? $"{Path.GetFileName(path)} does not go on where the file before it ends: one between them is missing, or either was changed."
-                        : $"{Path.GetFileName(path)} was changed before line {number}.");
+                        ? $"{Path.GetFileName(path)} does not continue the previous file: a file between them is missing, or one of them was modified."
+                        : $"{Path.GetFileName(path)} was modified before line {number}.");
                 }
 
                 (hash, group) = (seal, start + length + 1);
@@ -141,13 +141,13 @@ internal sealed class AuditLog : IDisposable
 
             if (group < bytes.Length && path != files[^1])
             {
-                return new AuditVerification(entries, from, $"{Path.GetFileName(path)} has lines behind its end.");
+                return new AuditVerification(entries, from, $"{Path.GetFileName(path)} has lines after its final checkpoint.");
             }
         }
 
         return new AuditVerification(entries, from,
             !isEndSeen ? $"The newest entries of '{Path.GetFileName(_directory)}' are missing."
-            : files is [var oldest, ..] && FirstOf(oldest) > Volatile.Read(ref _first) ? $"What came before {Path.GetFileName(oldest)} is missing."
+            : files is [var oldest, ..] && FirstOf(oldest) > Volatile.Read(ref _first) ? $"The entries before {Path.GetFileName(oldest)} are missing."
             : null);
     }
 

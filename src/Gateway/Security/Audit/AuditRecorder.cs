@@ -116,7 +116,8 @@ internal sealed partial class AuditRecorder : BackgroundService
 
                     break;
                 default:
-                    Add(seen, new Made(EntryOf(seen, Nobody, Times.Of(seen.At), "missing", $"What the log has from {seen.MissingFrom} to {seen.Index - 1} was not heard here. Other gateways may have it.", 1)));
+                    Add(seen, new Made(EntryOf(seen, Nobody, Times.Of(seen.At),
+                        "missing", $"This gateway did not receive log entries {seen.MissingFrom} to {seen.Index - 1}. Other gateways may have them.", 1)));
                     break;
             }
 
@@ -256,6 +257,7 @@ internal sealed partial class AuditRecorder : BackgroundService
         public IReadOnlyDictionary<string, long> Heard { get; set; } = new Dictionary<string, long>();
     }
 
-    [LoggerMessage(3250, LogLevel.Error, "The audit cannot be written: {Problem} It waits in memory. Make room in the data directory, or check its owner.")]
+    [LoggerMessage(3250,
+        LogLevel.Error, "The audit log cannot be written: {Problem} Entries are buffered in memory. Free space in the data directory, or check its owner.")]
     private static partial void NotWritten(ILogger logger, string problem);
 }

@@ -174,7 +174,7 @@ internal sealed partial class AuditReporter(ClusterClient cluster, ClusterOption
         }
     }
 
-    [LoggerMessage(3251, LogLevel.Warning, "What the audit has not reported yet cannot be kept in {File}: {Problem}")]
+    [LoggerMessage(3251, LogLevel.Warning, "Pending audit events cannot be saved to {File}: {Problem}")]
     private static partial void NotKept(ILogger logger, string file, string problem);
 
     /// <summary>Notes on their way into the log.</summary>

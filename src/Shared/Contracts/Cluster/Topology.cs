@@ -177,7 +177,7 @@ public sealed record LinkView(string From, string To, string State, double? Roun
 
 public sealed record RegionNodes(string Id, IReadOnlyList<string> Nodes);
 
-/// <summary>One Raft group. There is a single one today: partition <c>0</c> holds everything.</summary>
+/// <summary>A Raft group. A cluster has exactly one, partition <c>0</c>.</summary>
 public sealed record PartitionView(int Id, string? Leader);
 
 public static class NodeRoles

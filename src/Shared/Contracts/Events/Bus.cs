@@ -76,8 +76,8 @@ public static class EventRuleActions
 /// <param name="FirstId">The id of the oldest retained event; null if there is none.</param>
 /// <param name="LastId">The id of the newest event; 0 if there has been none.</param>
 /// <param name="LocalPublished">Events of local scope at this gateway since it started.</param>
-/// <param name="Delivered">Events handed to subscribers of this gateway since it started.</param>
-/// <param name="Subscribers">Subscriptions at this gateway now.</param>
+/// <param name="Delivered">Events delivered to this gateway's subscribers since it started.</param>
+/// <param name="Subscribers">The current number of subscriptions at this gateway.</param>
 /// <param name="Topics">The 100 topics with the most events of cluster scope.</param>
 public sealed record EventStatistics(
     long Published,

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Quorate.Contracts;
 
 /// <summary>An operational event in the cluster's timeline.</summary>
-/// <param name="Id">Increasing within one gateway.</param>
+/// <param name="Id">The event's number, which increases within one gateway.</param>
 /// <param name="Topic">Dotted name, such as <c>system.leader.elected</c>, <c>system.node.stopped</c>, <c>system.lock.deadlock</c>.</param>
 /// <param name="Severity">One of <see cref="ProblemSeverities"/>.</param>
 /// <param name="Subject">The node, lock or key concerned.</param>

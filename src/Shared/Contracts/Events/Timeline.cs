@@ -6,7 +6,7 @@ public static partial class Routes
 }
 
 /// <summary>The timeline entries that match a query.</summary>
-/// <param name="Items">Newest first.</param>
+/// <param name="Items">The matching entries, newest first.</param>
 /// <param name="NextCursor">An opaque value to pass as <c>cursor</c> for the next page. Null on the last page.</param>
 /// <param name="Total">Entries that match, on all pages.</param>
 /// <param name="Worries">The number of matching entries with severity warning or higher.</param>

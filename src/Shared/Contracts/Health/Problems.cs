@@ -24,7 +24,7 @@ public sealed record ProblemCount(string Kind, string Severity, long Count);
 /// <param name="Since">When the problem began, as far as this gateway knows.</param>
 /// <param name="Value">The measured value, in a unit that depends on <c>kind</c>; null if there is none.</param>
 /// <param name="Detail">A related client or object, depending on <c>kind</c>; null if there is none.</param>
-/// <param name="Message">The cause in a sentence.</param>
+/// <param name="Message">A one-sentence description of the cause.</param>
 /// <param name="Advice">The recommended action.</param>
 public sealed record HealthProblem(
     string Kind, string Severity, string? Subject, DateTimeOffset Since, double? Value, string? Detail, string Message, string Advice) : RegionalItem;

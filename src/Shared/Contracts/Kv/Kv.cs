@@ -29,7 +29,7 @@ public sealed record DeleteKeyResponse(string Key, long Revision);
 /// <param name="Value">The JSON value; null in lists and live messages when it is larger than 4 KiB (see <paramref name="Truncated"/>).</param>
 /// <param name="Revision">Revision of the last write.</param>
 /// <param name="CreateRevision">Revision of the write that created the key.</param>
-/// <param name="Version">Writes since creation, from 1.</param>
+/// <param name="Version">The number of writes since the key was created, starting at 1.</param>
 /// <param name="Size">Bytes of the value as UTF-8 JSON.</param>
 /// <param name="ExpiresInMs">
 /// The key's remaining lifetime in milliseconds, by the cluster's monotonic clock. Unlike <paramref name="ExpiresAt"/>, it is unaffected by clock skew. Null in
@@ -51,7 +51,7 @@ public sealed record KeyView(
 
 /// <summary>One revision of a key.</summary>
 /// <param name="Change">One of <see cref="KeyChangeKinds"/>.</param>
-/// <param name="At">When it was written.</param>
+/// <param name="At">When the revision was written.</param>
 /// <param name="Value">The JSON value; null for a deletion or expiry, and in lists if it is larger than 64 KiB (see <paramref name="Truncated"/>).</param>
 /// <param name="Version">The number of writes since the key was created, starting at 1; 0 for a deletion or expiry.</param>
 /// <param name="Size">Bytes of the value as UTF-8 JSON.</param>

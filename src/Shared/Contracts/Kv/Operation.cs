@@ -80,23 +80,23 @@ public abstract record Operation
     public sealed record DeleteCached([property: Name] string Cache) : Operation(OperationNames.Delete);
 
     /// <param name="Counter">The counter's name. A counter that does not exist has value 0.</param>
-    /// <param name="Delta">May be negative; 0 only reads.</param>
+    /// <param name="Delta">The amount to add. May be negative; 0 only reads the counter.</param>
     /// <param name="Min">The minimum allowed result.</param>
     /// <param name="Max">The maximum allowed result.</param>
     /// <param name="IfValue">The value that the counter must currently have. Null: no condition.</param>
     /// <param name="IfRevision">The revision that the counter must have; 0: it must not exist. Batches only; transactions use <c>compare</c>.</param>
     public sealed record Add([property: Name] string Counter, long Delta, long? Min = null, long? Max = null, long? IfValue = null, long? IfRevision = null) : Operation(OperationNames.Add);
 
-    /// <param name="Counter">A counter.</param>
-    /// <param name="Value">A 64-bit number.</param>
+    /// <param name="Counter">The counter's name.</param>
+    /// <param name="Value">The new value, a 64-bit integer.</param>
     /// <param name="IfValue">The value that the counter must currently have. Null: no condition.</param>
     /// <param name="IfRevision">The revision that the counter must have; 0: it must not exist. Batches only; transactions use <c>compare</c>.</param>
     public sealed record Set([property: Name] string Counter, long Value, long? IfValue = null, long? IfRevision = null) : Operation(OperationNames.Set);
 
-    /// <param name="Messages">1 to 1000, all of them or none.</param>
+    /// <param name="Messages">1 to 1,000 messages, enqueued atomically.</param>
     public sealed record Enqueue([property: Name] string Queue, IReadOnlyList<NewQueueMessage> Messages) : Operation(OperationNames.Enqueue);
 
-    /// <summary>Only in a batch. It never waits.</summary>
+    /// <summary>Receives messages without waiting. Allowed only in a batch.</summary>
     /// <param name="Max">The maximum number of messages: 1 (default) to 1,000.</param>
     /// <param name="VisibilityMs">The visibility timeout in milliseconds: 1 to 86,400,000. Null: the queue's setting.</param>
     /// <param name="Consumer">The name shown in the queue's list of consumers. Default <c>anonymous</c>.</param>
@@ -109,31 +109,31 @@ public abstract record Operation
     /// <param name="DelayMs">Milliseconds until redelivery: 0 (default) to 2,592,000,000.</param>
     public sealed record Nack([property: Name] string Queue, IReadOnlyList<string> Receipts, long? DelayMs = null) : Operation(OperationNames.Nack);
 
-    /// <param name="Owner">Who holds the lock.</param>
-    /// <param name="FencingToken">Of the grant.</param>
+    /// <param name="Owner">The owner that holds the lock.</param>
+    /// <param name="FencingToken">The fencing token returned when the lock was acquired.</param>
     /// <param name="TtlMs">The new time to live in milliseconds, counted from now. Null: the previous duration.</param>
     public sealed record Renew([property: Name] string Lock, string Owner, long FencingToken, long? TtlMs = null) : Operation(OperationNames.Renew);
 
-    /// <param name="Owner">Who holds the lock.</param>
-    /// <param name="FencingToken">Of the grant.</param>
+    /// <param name="Owner">The owner that holds the lock.</param>
+    /// <param name="FencingToken">The fencing token returned when the lock was acquired.</param>
     public sealed record Release([property: Name] string Lock, string Owner, long FencingToken) : Operation(OperationNames.Release);
 
-    /// <param name="Candidate">Who leads.</param>
-    /// <param name="FencingToken">Of the term.</param>
-    /// <param name="Value">Any JSON value; left out: none.</param>
+    /// <param name="Candidate">The leader's candidate name.</param>
+    /// <param name="FencingToken">The term's fencing token, as returned by campaign.</param>
+    /// <param name="Value">The value to publish: any JSON. If omitted, the leader has no value.</param>
     public sealed record Proclaim(
         [property: Name] string Election,
         string Candidate,
         long FencingToken,
         [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] JsonElement Value = default) : Operation(OperationNames.Proclaim);
 
-    /// <param name="Candidate">Who leads or waits to.</param>
+    /// <param name="Candidate">The name of the leader or of a waiting candidate.</param>
     /// <param name="FencingToken">
     /// Resigns only from the term with this token. Null: resigns unconditionally, whether the candidate is the leader or waiting.
     /// </param>
     public sealed record Resign([property: Name] string Election, string Candidate, long? FencingToken = null) : Operation(OperationNames.Resign);
 
-    /// <summary>An event to the whole cluster.</summary>
+    /// <summary>Publishes a cluster-scoped event.</summary>
     /// <param name="Payload">Any JSON value.</param>
     public sealed record Publish([property: Name] string Topic, JsonElement Payload) : Operation(OperationNames.Publish);
 }

@@ -141,7 +141,7 @@ public sealed record ConflictsPayload(IReadOnlyList<ConflictView> Items, long Op
 public sealed record EventsPayload(IReadOnlyList<EventView> Items);
 
 /// <summary>The payload of <see cref="LiveKinds.Missed"/>, whatever the topic.</summary>
-/// <param name="Count">How many changes were not delivered one by one; 0 when unknown.</param>
+/// <param name="Count">The number of changes that were not delivered individually; 0 if unknown.</param>
 public sealed record Missed(long Count, string Reason)
 {
     /// <summary>Deprecated: the same as <c>count</c>.</summary>

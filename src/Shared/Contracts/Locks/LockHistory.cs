@@ -8,7 +8,7 @@ namespace Quorate.Contracts;
 public sealed record LockHistoryView(
     string Name, long? CurrentToken, long? NewestToken, LockTransitionView? LastRefused, IReadOnlyList<LockTransitionView> Transitions);
 
-/// <param name="Index">Log index of the entry in which it happened.</param>
+/// <param name="Index">The log index of the transition.</param>
 /// <param name="Owner">The acting or affected owner; null for a write rejected by fencing.</param>
 /// <param name="Mode">One of <see cref="LockModes"/>.</param>
 /// <param name="What">One of <see cref="LockTransitions"/>.</param>

@@ -40,7 +40,7 @@ public sealed record LockView(
 
 /// <param name="Mode">One of <see cref="LockModes"/>.</param>
 /// <param name="FencingToken">Log index of the entry that granted the lock; strictly increasing per lock.</param>
-/// <param name="Count">How many times the owner acquired it without releasing (reentrancy).</param>
+/// <param name="Count">The number of times that the owner has acquired the lock without releasing it (reentrancy).</param>
 /// <param name="ExpiresAt">When the lease expires; null if it is bound to a session instead of a TTL.</param>
 /// <param name="Permits">The semaphore permits held; null for a lock.</param>
 public sealed record LockHolder(

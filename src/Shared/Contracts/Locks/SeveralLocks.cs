@@ -31,10 +31,10 @@ public sealed record HeldLockPart([property: Name] string Name, long? FencingTok
 /// <example>{ "owner": "till-3", "locks": [{ "name": "stock", "fencingToken": 40 }] }</example>
 public sealed record HeldLocksRequest(string Owner, IReadOnlyList<HeldLockPart> Locks, long? TtlMs = null);
 
-/// <param name="Locks">In the order of the request.</param>
+/// <param name="Locks">The result for each lock, in request order.</param>
 public sealed record HeldLocksResponse(string Owner, IReadOnlyList<HeldLockResult> Locks);
 
 /// <param name="Ok">False when the lock is no longer held with this token.</param>
-/// <param name="ExpiresAt">After a renewal; null when bound to a session.</param>
+/// <param name="ExpiresAt">After a renewal: when the lease expires. Null if the lock is bound to a session.</param>
 /// <param name="Remaining">After a release: the number of reentrant acquisitions yet to be released.</param>
 public sealed record HeldLockResult(string Name, bool Ok, DateTimeOffset? ExpiresAt = null, int? Remaining = null);

@@ -16,7 +16,7 @@ public sealed record EnqueueRequest(IReadOnlyList<NewQueueMessage> Messages);
 public sealed record NewQueueMessage(
     JsonElement? Body, int? Priority = null, long? DelayMs = null, string? DedupId = null, IReadOnlyDictionary<string, string>? Headers = null);
 
-/// <param name="Messages">In the order of the request.</param>
+/// <param name="Messages">The result for each message, in request order.</param>
 public sealed record EnqueueResponse(IReadOnlyList<EnqueuedMessageView> Messages);
 
 /// <param name="Duplicate">
@@ -97,16 +97,16 @@ public sealed record RedriveRequest(IReadOnlyList<long>? Ids = null, int? Max = 
 /// <example>{ "state": "delayed", "max": 100 }</example>
 public sealed record RequeueRequest(string State, IReadOnlyList<long>? Ids = null, int? Max = null);
 
-/// <param name="Moved">Messages that are ready again.</param>
-/// <param name="Remaining">Messages left in the state they were taken from.</param>
+/// <param name="Moved">The number of messages that are ready again.</param>
+/// <param name="Remaining">The number of messages left in the source state.</param>
 public sealed record MoveResponse(int Moved, long Remaining);
 
 /// <summary>A message as seen without consuming it.</summary>
 /// <param name="State">One of <see cref="MessageStates"/>.</param>
-/// <param name="Body">Null in lists when it is larger than 4 KiB (see <paramref name="Truncated"/>).</param>
+/// <param name="Body">The JSON body; null in lists if it is larger than 4 KiB (see <paramref name="Truncated"/>).</param>
 /// <param name="Size">Bytes of the body as UTF-8 JSON.</param>
 /// <param name="Since">When the message entered this state.</param>
-/// <param name="DueAt">When its delay or its visibility timeout ends; null when it is ready or dead.</param>
+/// <param name="DueAt">When the message's delay or visibility timeout ends; null if it is ready or dead.</param>
 /// <param name="Consumer">The current or last consumer; null before the first delivery.</param>
 public sealed record QueueMessageView(
     long Id,

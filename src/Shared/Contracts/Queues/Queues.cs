@@ -101,7 +101,7 @@ public sealed record QueueView(
     IReadOnlyList<long>? RecentDepths) : RegionalItem;
 
 /// <summary>Cumulative counters since the queue was created.</summary>
-/// <param name="Delivered">Deliveries, repeated ones included.</param>
+/// <param name="Delivered">Deliveries, including redeliveries.</param>
 /// <param name="Redelivered">Deliveries of messages that had been delivered before.</param>
 /// <param name="DeadLettered">The number of times that a message became a dead letter.</param>
 /// <param name="Dropped">Messages dropped to make space for newer ones.</param>
@@ -119,7 +119,7 @@ public sealed record QueueRates(double Enqueued, double Delivered, double Acked)
 public sealed record QueueConsumerView(string Name, long InFlight, long Waiting, long Delivered, long Acked, DateTimeOffset LastSeen);
 
 /// <summary>Per-second samples of a queue.</summary>
-/// <param name="Samples">At most 300, oldest first.</param>
+/// <param name="Samples">At most 300 samples, oldest first.</param>
 public sealed record QueueHistory(string Name, IReadOnlyList<QueueSample> Samples);
 
 public sealed record QueueSample(

@@ -17,8 +17,8 @@ public static partial class Routes
 
 /// <summary>The regions known to this gateway, and the replication links between them.</summary>
 /// <param name="Coordinator">The region that relays changes between regions.</param>
-/// <param name="Regions">In the order of the configuration.</param>
-/// <param name="Links">One for each direction between two regions.</param>
+/// <param name="Regions">The regions, in configuration order.</param>
+/// <param name="Links">One link for each direction between two regions.</param>
 /// <param name="ClockBudgetMs">The allowed clock skew in milliseconds. A change with a timestamp further in the future is rejected.</param>
 public sealed record RegionsView(
     DateTimeOffset At, string Coordinator, IReadOnlyList<RegionView> Regions, IReadOnlyList<RegionLinkView> Links, long ClockBudgetMs = 10_000);
@@ -28,7 +28,7 @@ public sealed record RegionsView(
 /// <param name="Phase">One of <see cref="RegionPhases"/>: the current activity of the region's replication agent.</param>
 /// <param name="Clock">The vector clock: the changes that this region has applied from each region, including itself.</param>
 /// <param name="Hlc">The region's hybrid logical time, as <c>unixMilliseconds.counter</c>.</param>
-/// <param name="ClockOffsetMs">Its hybrid clock minus this process's physical clock, milliseconds.</param>
+/// <param name="ClockOffsetMs">The offset of the region's hybrid clock from this process's clock, in milliseconds.</param>
 /// <param name="QueueSize">The number of changes in the outbox, not yet accepted by the coordinator.</param>
 /// <param name="Deletions">The number of tombstones (records of deleted documents) retained.</param>
 /// <param name="Held">Deletions from other regions that the deletion guard is holding for an operator.</param>

@@ -43,7 +43,7 @@ public sealed record SyncRetentionView(long MaxEntries, long MaxBytes);
 /// <param name="LagSeconds">The age of the oldest unapplied change; 0 if there is none.</param>
 /// <param name="ReportedAt">When the replica last reported its position.</param>
 /// <param name="LastContact">The replica's last request to this gateway; null if there was none since the gateway started.</param>
-/// <param name="Embedded">Whether it runs inside this gateway's process.</param>
+/// <param name="Embedded">Whether the replica runs inside this gateway's process.</param>
 /// <param name="Error">The error that is blocking an embedded replica, if any.</param>
 /// <param name="MissingChunks">The number of blob chunks that the replica has yet to fetch, as last reported; null if never reported.</param>
 public sealed record FollowerView(
@@ -113,8 +113,8 @@ public sealed record SyncBatch(IReadOnlyList<SyncEntryView> Entries, long LastSe
 public sealed record SyncSnapshotHeader(long Sequence, long? Complete = null, string Cluster = "");
 
 /// <summary>A committed change.</summary>
-/// <param name="Sequence">Counted from 1, without gaps.</param>
-/// <param name="Hlc">Hybrid logical time: Unix milliseconds, a dot, a counter.</param>
+/// <param name="Sequence">The sequence number, starting at 1, without gaps.</param>
+/// <param name="Hlc">The hybrid logical time, as <c>unixMilliseconds.counter</c>.</param>
 /// <param name="Operation">One of <see cref="SyncOperations"/>.</param>
 /// <param name="Key">The document's key; null for collection changes.</param>
 /// <param name="Rev">The revision of the change; null for collection changes.</param>
@@ -135,7 +135,7 @@ public sealed record SyncEntryView(
 /// <summary>A blob's manifest: its metadata and chunk hashes.</summary>
 /// <param name="Chunks">The concatenated 32-byte SHA-256 hashes of the chunks, in base64.</param>
 /// <param name="Index">Log index of the commit.</param>
-/// <param name="CreatedAt">Hybrid logical time, as in the entry.</param>
+/// <param name="CreatedAt">The hybrid logical time of the blob's creation, as <c>unixMilliseconds.counter</c>.</param>
 public sealed record BlobManifestView(long Size, string Sha256, string Chunks, string ContentType, long Index, string CreatedAt);
 
 public static class SyncOperations

@@ -17,7 +17,7 @@ public sealed record OpenSessionRequest(long? TtlMs = null, string? Name = null)
 public sealed record SessionView(string Id, string? Name, long TtlMs, DateTimeOffset CreatedAt, DateTimeOffset ExpiresAt) : RegionalItem;
 
 /// <param name="Status">One of <see cref="OutcomeStatuses"/>; not committed: no write with this number has been applied (yet).</param>
-/// <param name="Index">Log index at which it committed.</param>
+/// <param name="Index">The log index at which the write was committed.</param>
 /// <param name="Result">
 /// The write's result, as a kind and its members. A grant that has since ended is reported as an error, such as <c>stale_token</c> for a lock.
 /// </param>

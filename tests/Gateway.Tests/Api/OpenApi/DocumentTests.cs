@@ -30,6 +30,16 @@ public sealed partial class DocumentTests(ClusterFixture cluster) : IAsyncLifeti
     }
 
     [Fact]
+    public void Document_DescribesEveryTag()
+    {
+        using var document = JsonDocument.Parse(_api.Text);
+
+        Assert.All(
+            document.RootElement.GetProperty("tags").EnumerateArray(),
+            tag => Assert.True(tag.TryGetProperty("description", out _), $"Describe {tag.GetProperty("name")} in TagFilter."));
+    }
+
+    [Fact]
     public void Document_DescribesEveryEndpointOfTheApi()
     {
         var mapped = cluster.Endpoints

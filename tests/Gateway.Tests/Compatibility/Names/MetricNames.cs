@@ -13,7 +13,7 @@ internal static class MetricNames
 {
     public static async Task<IEnumerable<string>> ReadAsync(ObservedGateway gateway)
     {
-        var own = Instruments(gateway.Services);
+        var own = Instruments(gateway.Services).Select(instrument => instrument.Name).ToHashSet();
         var listed = NameList.All.Where(line => line.StartsWith("metric ", StringComparison.Ordinal)).Select(line => line["metric ".Length..]).ToHashSet();
         var (names, watch) = (new HashSet<string>(), Stopwatch.StartNew());
         do
@@ -43,13 +43,13 @@ internal static class MetricNames
         .Select(label => $"{family.Name} label {label.Groups[1].Value}")
         .Append($"{family.Name} {family.Type}");
 
-    private static HashSet<string> Instruments(IServiceProvider services)
+    public static List<Instrument> Instruments(IServiceProvider services)
     {
         using var meter = new Meter(nameof(MetricNames));
         services.GetServices<IInstruments>().ToList().ForEach(feature => feature.Register(meter));
         var published = new ConcurrentBag<Instrument>();
         using var listener = new MeterListener { InstrumentPublished = (instrument, _) => published.Add(instrument) };
         listener.Start();
-        return [.. published.Where(instrument => instrument.Meter == meter).Select(instrument => instrument.Name)];
+        return [.. published.Where(instrument => instrument.Meter == meter)];
     }
 }

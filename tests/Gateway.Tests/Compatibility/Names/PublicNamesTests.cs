@@ -34,6 +34,9 @@ public sealed class PublicNamesTests(ObservedGateway gateway) : IClassFixture<Ob
     public async Task MetricsAndLabels() => NameList.AssertMatches("metric", await MetricNames.ReadAsync(gateway));
 
     [Fact]
+    public Task GeneratedMetricsReference_IsCurrent() => Reference.MetricsReference.AssertCurrentAsync(gateway);
+
+    [Fact]
     public void ClientTelemetry() => NameList.AssertMatches("telemetry", MetricNames.OfClient());
 
     [Fact]

@@ -97,12 +97,12 @@ public sealed class HttpRegionLink : IRegionLink, IRegionChunks, IRegionApi, IDi
             {
                 T answer => answer,
                 RefusedAnswer refused => throw new RegionLinkException(refused.Code, refused.Detail),
-                var other => throw new RegionLinkException(RefusalCodes.Malformed, $"{coordinator} answered with {other.GetType().Name}."),
+                var other => throw new RegionLinkException(RefusalCodes.Malformed, $"{coordinator} responded with {other.GetType().Name}."),
             };
         }
         catch (OperationCanceledException error) when (!cancel.IsCancellationRequested)
         {
-            throw new RegionLinkException(RefusalCodes.Unavailable, $"{coordinator} does not answer.", error);
+            throw new RegionLinkException(RefusalCodes.Unavailable, $"{coordinator} does not respond.", error);
         }
         catch (Exception error) when (error is HttpRequestException or IOException)
         {
@@ -127,7 +127,7 @@ public sealed class HttpRegionLink : IRegionLink, IRegionChunks, IRegionApi, IDi
         using var response = await _http.SendAsync(request, cancel).ConfigureAwait(false);
         if (response.Content.Headers.ContentType?.MediaType != RegionFrame.ContentType)
         {
-            throw new RegionLinkException(RefusalCodes.Unavailable, $"{address} answered {(int)response.StatusCode}: that is no listener for regions.");
+            throw new RegionLinkException(RefusalCodes.Unavailable, $"{address} returned status {(int)response.StatusCode}, so it is not a region listener.");
         }
 
         var body = await response.Content.ReadAsByteArrayAsync(cancel).ConfigureAwait(false);
@@ -147,7 +147,7 @@ public sealed class HttpRegionLink : IRegionLink, IRegionChunks, IRegionApi, IDi
         var given = response.Headers.TryGetValues(RegionFrame.ProofHeader, out var values) ? values.FirstOrDefault() : null;
         if (!RegionFrame.IsAnswer(secret, proof!, body, given))
         {
-            throw new RegionLinkException(RefusalCodes.WrongSecret, $"{address} does not know the shared secret of the regions.");
+            throw new RegionLinkException(RefusalCodes.WrongSecret, $"{address} does not have the same region secret.");
         }
     }
 }

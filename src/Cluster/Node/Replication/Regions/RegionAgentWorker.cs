@@ -203,7 +203,7 @@ public sealed partial class RegionAgentWorker(
         _pulse.Beat();
     }
 
-    [LoggerMessage(3201, LogLevel.Warning, "Region {Region} does not reach the coordinator ({Code}): {Problem}")]
+    [LoggerMessage(3201, LogLevel.Warning, "Region {Region} cannot reach the coordinator ({Code}): {Problem}")]
     private static partial void Failed(ILogger logger, string region, string code, string problem);
 
     [LoggerMessage(3202, LogLevel.Debug, "Region {Region} is {Phase}.")]

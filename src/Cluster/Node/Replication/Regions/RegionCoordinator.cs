@@ -96,7 +96,7 @@ public sealed class RegionCoordinator : IRegionLink, IDisposable
     private void Admit(string region)
     {
         var settings = _store.Peek(state => state.Regions.Settings)
-            ?? throw new RegionLinkException(RefusalCodes.NotCoordinator, "This cluster has not been told yet which region it is.");
+            ?? throw new RegionLinkException(RefusalCodes.NotCoordinator, "This cluster has not been assigned a region yet.");
         if (!settings.IsCoordinator)
         {
             throw new RegionLinkException(RefusalCodes.NotCoordinator, $"{settings.Self} is not the coordinator: {settings.Coordinator} is.");
@@ -105,7 +105,7 @@ public sealed class RegionCoordinator : IRegionLink, IDisposable
         if (!settings.Knows(region))
         {
             throw new RegionLinkException(
-                RefusalCodes.UnknownRegion, $"'{region}' is no region of this system. Known are {string.Join(", ", settings.Regions)}.");
+                RefusalCodes.UnknownRegion, $"'{region}' is not a known region. Known regions: {string.Join(", ", settings.Regions)}.");
         }
 
         if (region != settings.Self && _gate.IsCut(region, settings.Self))
@@ -136,7 +136,7 @@ public sealed class RegionCoordinator : IRegionLink, IDisposable
                 ExchangeResult.CoordinatorStanding standing => standing,
                 ExchangeResult.CoordinatorAcknowledged => new ExchangeResult.CoordinatorStanding(0, []),
                 ExchangeResult.CoordinatorRefused refused => throw new RegionLinkException(refused.Code, refused.Detail),
-                var other => throw new RegionLinkException(RefusalCodes.Malformed, $"The cluster answered with {other}."),
+                var other => throw new RegionLinkException(RefusalCodes.Malformed, $"The cluster responded with {other}."),
             };
         }
         catch (ClusterUnavailableException error)

@@ -48,7 +48,7 @@ internal sealed class RegionCopies(IRegionStore store, TimeProvider time)
         && copy.Number.ToString(CultureInfo.InvariantCulture) == number
         && position <= copy.Changes.Count
             ? (copy, position)
-            : throw new RegionLinkException(RefusalCodes.Unavailable, "The copy is not there any more. Begin anew.");
+            : throw new RegionLinkException(RefusalCodes.Unavailable, "The copy is no longer available. Restart the transfer.");
 
     private Copy Take(string region) => store.Peek(state => new Copy(++_last, [.. state.Documents.ExportChanges()], CoordinatorAnswers.CopyPositions(state, region)));
 

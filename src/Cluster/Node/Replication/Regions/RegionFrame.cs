@@ -36,7 +36,7 @@ public static class RegionFrame
     {
         if (frame.Length < Checksum || BinaryPrimitives.ReadUInt32LittleEndian(frame.Span) != Crc32C.Compute(frame.Span[Checksum..]))
         {
-            throw new RegionLinkException(RefusalCodes.WrongChecksum, $"A message of {frame.Length} bytes was damaged on its way.");
+            throw new RegionLinkException(RefusalCodes.WrongChecksum, $"A message of {frame.Length} bytes was corrupted in transit.");
         }
 
         try

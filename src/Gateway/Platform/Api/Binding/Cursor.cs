@@ -30,7 +30,7 @@ internal static class Cursor
         long.TryParse(Read(cursor), NumberStyles.None, CultureInfo.InvariantCulture, out var position) ? position : throw Invalid();
 
     public static InvalidArgumentException Invalid() =>
-        new(Field, "'cursor' must be the nextCursor of a page of this list.");
+        new(Field, "'cursor' must be a nextCursor returned by this list.");
 
     /// <summary>The position in a table whose names are numbers; 0 at its beginning.</summary>
     public static long IdOf(string? after) => after is null ? 0 : long.TryParse(after, NumberStyles.None, CultureInfo.InvariantCulture, out var id) ? id : throw Invalid();

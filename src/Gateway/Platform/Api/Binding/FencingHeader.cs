@@ -28,7 +28,7 @@ internal static class FencingHeader
             || !long.TryParse(text.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var token) || token <= 0)
         {
             throw new InvalidArgumentException(
-                Headers.Fencing, $"{Headers.Fencing} must be one lock and its fencing token, as in orders%2F7:1234, but is '{text}'.");
+                Headers.Fencing, $"{Headers.Fencing} must be one lock name and its fencing token, such as orders%2F7:1234, but is '{text}'.");
         }
 
         var name = SegmentName.Decode(text[..colon], Headers.Fencing);

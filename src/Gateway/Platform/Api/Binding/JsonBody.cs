@@ -109,7 +109,7 @@ internal static class JsonBody
             }
             catch (InvalidOperationException)
             {
-                throw new InvalidArgumentException(field, $"'{field}' has a text with half of a surrogate pair.");
+                throw new InvalidArgumentException(field, $"'{field}' contains a string with an unpaired surrogate.");
             }
         }
     }
@@ -134,7 +134,7 @@ internal static class JsonBody
         {
             JsonTokenType.Null => null,
             JsonTokenType.String => Text(ref reader, field),
-            _ => throw new InvalidArgumentException(field, $"'{field}' must be a text."),
+            _ => throw new InvalidArgumentException(field, $"'{field}' must be a string."),
         };
     }
 
@@ -147,7 +147,7 @@ internal static class JsonBody
         }
         catch (InvalidOperationException)
         {
-            throw new InvalidArgumentException(field, $"'{field}' has half of a surrogate pair.");
+            throw new InvalidArgumentException(field, $"'{field}' contains an unpaired surrogate.");
         }
     }
 }

@@ -39,12 +39,12 @@ internal static class Names
         RequireReference(field, name);
         if (name is "." or "..")
         {
-            throw new InvalidArgumentException(field, $"'{field}' must not be '{name}': URLs have another meaning for it. Choose another name.");
+            throw new InvalidArgumentException(field, $"'{field}' must not be '{name}', which has a special meaning in URLs.");
         }
 
         if (name.Contains('\0'))
         {
-            throw new InvalidArgumentException(field, $"'{field}' has the character NUL, which no URL can carry. Choose another name.");
+            throw new InvalidArgumentException(field, $"'{field}' must not contain the NUL character.");
         }
 
         return name;
@@ -58,7 +58,7 @@ internal static class Names
             // One character is three bytes at most.
             if (text.Length * 3 > maxBytes && Strict.GetByteCount(text) is var bytes && bytes > maxBytes)
             {
-                throw new InvalidArgumentException(field, $"'{field}' may have at most {maxBytes} bytes of UTF-8, but has {bytes}.");
+                throw new InvalidArgumentException(field, $"'{field}' must have at most {maxBytes} bytes of UTF-8, but has {bytes}.");
             }
 
             if (text.AsSpan().ContainsAnyInRange('\uD800', '\uDFFF'))
@@ -68,7 +68,7 @@ internal static class Names
         }
         catch (EncoderFallbackException)
         {
-            throw new InvalidArgumentException(field, $"'{field}' is not text: it has half of a surrogate pair.");
+            throw new InvalidArgumentException(field, $"'{field}' contains an unpaired surrogate.");
         }
     }
 

@@ -11,7 +11,10 @@ internal static class Payloads
     public static ReadOnlyMemory<byte> Require(string field, JsonElement? value)
     {
         var bytes = value is { } json ? JsonBody.Checked(JsonMarshal.GetRawUtf8Value(json), field) : [];
-        return bytes.Length <= MaxBytes ? bytes : throw new InvalidArgumentException(field, $"'{field}' may have at most {MaxBytes} bytes, but has {bytes.Length}. Store it as a blob, and pass its id.");
+        return bytes.Length <= MaxBytes
+            ? bytes
+            : throw new InvalidArgumentException(
+                field, $"'{field}' must have at most {MaxBytes} bytes, but has {bytes.Length}. Store it as a blob, and pass its id.");
     }
 
     public static JsonElement? ViewOf(ReadOnlyMemory<byte>? bytes) => bytes is { IsEmpty: false } json ? JsonElement.Parse(json.Span) : null;

@@ -48,7 +48,8 @@ internal sealed record Precondition(long? Expected) : IBindable<Precondition>
         var (headers, isMatch) = (context.Request.Headers, context.Request.Headers.IfMatch.Count > 0);
         return !isMatch && headers.IfNoneMatch.Count == 0
             ? change(context)
-            : throw new InvalidArgumentException(isMatch ? HeaderNames.IfMatch : HeaderNames.IfNoneMatch, "This request takes no precondition. Nothing was changed.");
+            : throw new InvalidArgumentException(
+                isMatch ? HeaderNames.IfMatch : HeaderNames.IfNoneMatch, "This operation does not support preconditions. Nothing was changed.");
     };
 
     private static long ReadIfMatch(string text)

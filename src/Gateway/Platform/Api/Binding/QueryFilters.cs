@@ -19,7 +19,7 @@ internal static class QueryFilters
     /// <exception cref="InvalidArgumentException">It is no whole number from 0.</exception>
     public static long? Number(HttpContext context, string field) => Text(context, field) is not { } text ? null
         : long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number
-        : throw new InvalidArgumentException(field, $"'{field}' must be a number from 0, but is '{text}'.");
+        : throw new InvalidArgumentException(field, $"'{field}' must be a non-negative integer, but is '{text}'.");
 
     /// <exception cref="InvalidArgumentException">The text is longer than any name.</exception>
     public static string? Text(HttpContext context, string field)

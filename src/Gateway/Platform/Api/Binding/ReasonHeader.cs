@@ -34,7 +34,7 @@ internal sealed record ReasonHeader(string? Value) : IBindable<ReasonHeader>
         Names.RequireText(Headers.Reason, reason, MaxBytes);
         if (reason.Any(char.IsControl))
         {
-            throw new InvalidArgumentException(Headers.Reason, $"{Headers.Reason} must not have control characters.");
+            throw new InvalidArgumentException(Headers.Reason, $"{Headers.Reason} must not contain control characters.");
         }
 
         return reason.Length == 0 ? null : reason;

@@ -85,7 +85,7 @@ internal sealed record WriteHeaders(WriteOptions Options) : IBindable<WriteHeade
         if (id.Count == 0 || sequence.Count == 0)
         {
             var missing = id.Count == 0 ? Headers.SessionId : Headers.Sequence;
-            throw new InvalidArgumentException(missing, $"{Headers.SessionId} and {Headers.Sequence} come together, but {missing} is missing.");
+            throw new InvalidArgumentException(missing, $"{Headers.SessionId} and {Headers.Sequence} must be sent together, but {missing} is missing.");
         }
 
         return new SessionSequence(SessionIds.Parse(id.ToString()), ReadSequence(Headers.Sequence, sequence.ToString()));
@@ -95,7 +95,7 @@ internal sealed record WriteHeaders(WriteOptions Options) : IBindable<WriteHeade
     public static long ReadSequence(string field, string text) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var sequence) && sequence >= 1
             ? sequence
-            : throw new InvalidArgumentException(field, $"'{field}' must be a number from 1, but is '{text}'.");
+            : throw new InvalidArgumentException(field, $"'{field}' must be a positive integer, but is '{text}'.");
 
     private static string? ReadIdempotencyKey(IHeaderDictionary headers)
     {

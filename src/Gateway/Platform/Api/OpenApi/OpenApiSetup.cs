@@ -70,6 +70,7 @@ internal static class OpenApiSetup
         options.SchemaFilter<OperationFilter>();
         options.AddDocumentFilterInstance(contract);
         options.DocumentFilter<SharedPartsFilter>();
+        options.DocumentFilter<TagFilter>();
     }
 
     /// <summary>Whether this is the HEAD that comes with a GET.</summary>

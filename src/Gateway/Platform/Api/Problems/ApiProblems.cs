@@ -9,31 +9,33 @@ internal static class ApiProblems
     /// <summary>The member that says when a retry makes sense; see <see cref="ProblemResult.RetryAfterMs"/>.</summary>
     public static readonly (string Name, Type Type) RetryAfter = ("retryAfterMs", typeof(int));
 
-    public static readonly ProblemKind InvalidArgument = new(ErrorCodes.InvalidArgument, Status400BadRequest, "An argument is not valid");
-    public static readonly ProblemKind MalformedBody = new(ErrorCodes.MalformedBody, Status400BadRequest, "The body could not be read");
-    public static readonly ProblemKind ForeignHost = new(ErrorCodes.ForeignHost, Status400BadRequest, "The Host header names another machine");
-    public static readonly ProblemKind ForeignOrigin = new(ErrorCodes.ForeignOrigin, Status403Forbidden, "Web pages of others may not do this");
-    public static readonly ProblemKind ReadOnly = new(ErrorCodes.ReadOnly, Status403Forbidden, "This can only be read");
-    public static readonly ProblemKind NotFound = new(ErrorCodes.NotFound, Status404NotFound, "There is nothing at this path");
+    public static readonly ProblemKind InvalidArgument = new(ErrorCodes.InvalidArgument, Status400BadRequest, "Invalid argument");
+    public static readonly ProblemKind MalformedBody = new(ErrorCodes.MalformedBody, Status400BadRequest, "The request body is malformed");
+    public static readonly ProblemKind ForeignHost = new(ErrorCodes.ForeignHost, Status400BadRequest, "The Host header is not allowed");
+    public static readonly ProblemKind ForeignOrigin = new(ErrorCodes.ForeignOrigin, Status403Forbidden, "The request's origin is not allowed");
+    public static readonly ProblemKind ReadOnly = new(ErrorCodes.ReadOnly, Status403Forbidden, "The resource is read-only");
+    public static readonly ProblemKind NotFound = new(ErrorCodes.NotFound, Status404NotFound, "The resource does not exist");
     public static readonly ProblemKind SessionNotFound = new(ErrorCodes.SessionNotFound, Status404NotFound, "The session does not exist");
-    public static readonly ProblemKind RegionNotFound = new(ErrorCodes.RegionNotFound, Status404NotFound, "There is no such region");
+    public static readonly ProblemKind RegionNotFound = new(ErrorCodes.RegionNotFound, Status404NotFound, "The region does not exist");
     public static readonly ProblemKind MethodNotAllowed = new(ErrorCodes.MethodNotAllowed, Status405MethodNotAllowed, "The path does not support this method");
-    public static readonly ProblemKind BodyTimeout = new(ErrorCodes.BodyTimeout, Status408RequestTimeout, "The body came too slowly");
+    public static readonly ProblemKind BodyTimeout = new(ErrorCodes.BodyTimeout, Status408RequestTimeout, "The request body timed out");
     public static readonly ProblemKind StaleToken = new(ErrorCodes.StaleToken, Status409Conflict, "The lock is no longer held with this token", ("newestToken", typeof(long?)));
     public static readonly ProblemKind SequenceTooOld = new(ErrorCodes.SequenceTooOld, Status409Conflict, "The sequence number is too old", ("oldestKept", typeof(long)));
-    public static readonly ProblemKind LimitReached = new(ErrorCodes.LimitReached, Status409Conflict, "There are as many as there may be");
+    public static readonly ProblemKind LimitReached = new(ErrorCodes.LimitReached, Status409Conflict, "A limit has been reached");
     public static readonly ProblemKind RevisionMismatch = new(ErrorCodes.RevisionMismatch, Status412PreconditionFailed, "The key does not have the expected revision", ("current", typeof(CurrentRevision)));
     public static readonly ProblemKind PayloadTooLarge = new(ErrorCodes.PayloadTooLarge, Status413PayloadTooLarge, "The body is too large");
-    public static readonly ProblemKind UnsupportedMediaType = new(ErrorCodes.UnsupportedMediaType, Status415UnsupportedMediaType, "The body is of a type or encoding that is not supported");
+    public static readonly ProblemKind UnsupportedMediaType = new(
+        ErrorCodes.UnsupportedMediaType, Status415UnsupportedMediaType, "The media type or encoding is not supported");
     public static readonly ProblemKind IdempotencyKeyReused = new(ErrorCodes.IdempotencyKeyReused, Status422UnprocessableEntity, "The idempotency key or sequence number was used for another request");
-    public static readonly ProblemKind Overloaded = new(ErrorCodes.Overloaded, Status429TooManyRequests, "Too much is under way", RetryAfter);
-    public static readonly ProblemKind OutboxFull = new(ErrorCodes.OutboxFull, Status429TooManyRequests, "Too many changes wait for the other regions", RetryAfter);
+    public static readonly ProblemKind Overloaded = new(ErrorCodes.Overloaded, Status429TooManyRequests, "Too many requests", RetryAfter);
+    public static readonly ProblemKind OutboxFull = new(ErrorCodes.OutboxFull, Status429TooManyRequests, "The outbox to other regions is full", RetryAfter);
     public static readonly ProblemKind Internal = new(ErrorCodes.Internal, Status500InternalServerError, "An unexpected error occurred");
     public static readonly ProblemKind NoQuorum = new(ErrorCodes.NoQuorum, Status503ServiceUnavailable, "No quorum is available", RetryAfter);
-    public static readonly ProblemKind RegionUnavailable = new(ErrorCodes.RegionUnavailable, Status503ServiceUnavailable, "The region does not answer");
+    public static readonly ProblemKind RegionUnavailable = new(ErrorCodes.RegionUnavailable, Status503ServiceUnavailable, "The region is not responding");
     public static readonly ProblemKind ClusterUpgrading = new(ErrorCodes.ClusterUpgrading, Status503ServiceUnavailable, "The cluster is being upgraded", RetryAfter);
     public static readonly ProblemKind DiskFull = new(ErrorCodes.DiskFull, Status507InsufficientStorage, "The disk is full");
-    public static readonly ProblemKind QuotaExceeded = new(ErrorCodes.QuotaExceeded, Status507InsufficientStorage, "The cluster is full", ("quotaBytes", typeof(long)));
+    public static readonly ProblemKind QuotaExceeded = new(
+        ErrorCodes.QuotaExceeded, Status507InsufficientStorage, "The state quota is exceeded", ("quotaBytes", typeof(long)));
 
     /// <summary>The field to blame when it is the body as a whole.</summary>
     private const string Body = "body";
@@ -59,23 +61,23 @@ internal static class ApiProblems
         UnknownSessionException => new(SessionNotFound, error.Message),
         BadHttpRequestException { InnerException: JsonException json } => Of(json),
         BadHttpRequestException { StatusCode: not Status400BadRequest } request when Of(request.StatusCode) is { } problem => problem,
-        BadHttpRequestException => Malformed("The request needs a JSON body."),
+        BadHttpRequestException => Malformed("The request requires a JSON body."),
         _ => null,
     };
 
     /// <summary>A status that the framework answered without a body; null when it needs none.</summary>
     public static ProblemResult? Of(int status) => status switch
     {
-        Status400BadRequest => Malformed("The body could not be read: it is not what Content-Type and Content-Encoding say, or broken off."),
-        Status404NotFound => new(NotFound, "No resource of this API has this path; /openapi/v1.json lists all of them. A slash within a name is written %2F."),
+        Status400BadRequest => Malformed("The body is truncated, or does not match its Content-Type and Content-Encoding."),
+        Status404NotFound => new(NotFound, "No API resource has this path; /openapi/v1.json lists all paths. Encode a slash within a name as %2F."),
         Status405MethodNotAllowed => new(MethodNotAllowed, "The Allow header lists the methods that this path supports."),
-        Status408RequestTimeout => new(BodyTimeout, "The rest of the body did not come, or hardly: nothing was done. Send the request again.") { Field = Body },
+        Status408RequestTimeout => new(BodyTimeout, "The body arrived too slowly, and nothing was changed. Send the request again.") { Field = Body },
         Status413PayloadTooLarge => new(PayloadTooLarge, "The body is larger than this gateway accepts (Gateway:MaxPayloadBytes).") { Field = Body },
         Status415UnsupportedMediaType => new(UnsupportedMediaType, "Send the body as Content-Type: application/json.") { Field = HeaderNames.ContentType },
         _ => null,
     };
 
-    public static ProblemResult Unexpected() => new(Internal, "The gateway's log has the details under the traceId.");
+    public static ProblemResult Unexpected() => new(Internal, "Search the gateway's log for the traceId.");
 
     private static ProblemResult Of(JsonException error)
     {

@@ -22,7 +22,7 @@ internal sealed class ResultViews(IEnumerable<FeatureResults> features)
     public ProblemResult ProblemOf(CommandResult result, LeaseCalendar calendar) => result is CommandResult.TransactionRefused refused
         ? OfPart($"{(refused.Succeeded ? "then" : "else")}[{refused.Operation}]", ProblemOf(refused.Refusal, calendar))
         : _features.Select(feature => feature.Problem(result, calendar)).FirstOrDefault(problem => problem is not null)
-            ?? throw new InvalidOperationException($"The command was answered {result.GetType().Name}, which nothing here expects.");
+            ?? throw new InvalidOperationException($"The command returned the unexpected result {result.GetType().Name}.");
 
     /// <summary>A refusal is of the kind of its code, with the members of its problem.</summary>
     public Outcome OutcomeOf(CommandResult result, LeaseCalendar calendar)
@@ -66,7 +66,7 @@ internal sealed class ResultViews(IEnumerable<FeatureResults> features)
     /// <summary>The problem of a part is the problem of the whole.</summary>
     private static ProblemResult OfPart(string at, ProblemResult part)
     {
-        var whole = new ProblemResult(part.Kind, $"'{at}' could not be carried out, and so nothing was. {part.Detail}") { Field = at };
+        var whole = new ProblemResult(part.Kind, $"'{at}' failed, so nothing was applied. {part.Detail}") { Field = at };
         foreach (var (name, value) in part.Extensions)
         {
             whole.Extensions[name] = value;

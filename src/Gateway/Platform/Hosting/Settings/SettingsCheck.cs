@@ -43,7 +43,7 @@ internal static class SettingsCheck
         errors.AddRange(
             from endpoint in configuration.GetSection(Listeners.EndpointsKey).GetChildren()
             where !IsBindingAddress(endpoint["Url"])
-            select $"{endpoint.Path}:Url must be http:// or https:// with a host and perhaps a port, but is '{endpoint["Url"]}'.");
+            select $"{endpoint.Path}:Url must be http:// or https:// with a host and an optional port, but is '{endpoint["Url"]}'.");
         errors.AddRange(
             from setting in (ListSetting[])[GatewaySettings.Urls, GatewaySettings.Http2Urls]
             from url in setting.Read(configuration, [])

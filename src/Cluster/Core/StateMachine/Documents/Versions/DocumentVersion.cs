@@ -24,7 +24,7 @@ public sealed record DocumentVersion(
 
     /// <param name="sequence">The change's number in the log that followers pull.</param>
     public Document ToDocument(string key, long sequence) =>
-        new(key, Value ?? throw new InvalidOperationException("a deletion is no document"), Rev, Generation, sequence, CreatedAt, At, Clock, Region);
+        new(key, Value ?? throw new InvalidOperationException("a tombstone is not a document"), Rev, Generation, sequence, CreatedAt, At, Clock, Region);
 
     public bool HasSameValue(DocumentVersion other) =>
         Value is { } value && other.Value is { } otherValue ? value.Span.SequenceEqual(otherValue.Span) : IsDeletion && other.IsDeletion;

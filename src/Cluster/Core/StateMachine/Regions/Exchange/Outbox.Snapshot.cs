@@ -48,6 +48,6 @@ public sealed partial class Outbox
         var (retry, error) = (reader.OptionalLease(), reader.OptionalString());
         return (state == OutboxState.Retrying) == (retry is not null)
             ? new OutboxItem(id, ChangeFormat.ReadChange(ref reader), state, attempts, at, retry, error)
-            : throw new FormatException($"item {id} of an outbox in state {state} does not say when it is tried again, or says it");
+            : throw new FormatException($"the retry time of outbox item {id} does not match its state {state}");
     }
 }
