@@ -9,6 +9,7 @@ using Quorate.Gateway.Counters;
 using Quorate.Gateway.Demo;
 using Quorate.Gateway.Documents;
 using Quorate.Gateway.Elections;
+using Quorate.Gateway.Evaluation;
 using Quorate.Gateway.Events;
 using Quorate.Gateway.FaultInjection;
 using Quorate.Gateway.Health;
@@ -45,6 +46,7 @@ public static class GatewayFeatures
             .AddRegionFeatures(faults)
             .AddBlobs()
             .AddRegions()
+            .AddEvaluation()
             .AddSingleton(first => new RegionServices(first.GetRequiredService<RegionSet>(), first, region => CreateServices(region, first, faults)))
             .AddHostedService(provider => provider.GetRequiredService<RegionServices>());
         if (GatewaySettings.DemoEnabled.Read(builder.Configuration))
@@ -78,6 +80,7 @@ public static class GatewayFeatures
         .AddReplication()
         .AddSystems()
         .AddHealth()
+        .AddRegionEvaluation()
         .AddAlerts()
         .AddTimeline()
         .AddHistory()

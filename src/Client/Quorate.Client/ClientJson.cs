@@ -67,7 +67,7 @@ internal static class ClientJson
 [JsonSerializable(typeof(TriggerSyncRequest)), JsonSerializable(typeof(TriggerSyncResponse)), JsonSerializable(typeof(VoteRequest)), JsonSerializable(typeof(WaitGraph))]
 [JsonSerializable(typeof(WorkflowDefinition)), JsonSerializable(typeof(WorkflowView)), JsonSerializable(typeof(string[]))]
 [JsonSerializable(typeof(Page<SystemMember>)), JsonSerializable(typeof(Page<SystemLeader>)), JsonSerializable(typeof(Page<SystemLock>)), JsonSerializable(typeof(Page<SystemQueue>))]
-[JsonSerializable(typeof(Page<SystemLag>)), JsonSerializable(typeof(Page<SystemConflict>))]
+[JsonSerializable(typeof(FacetSummary)), JsonSerializable(typeof(Page<SystemLag>)), JsonSerializable(typeof(Page<SystemConflict>))]
 internal sealed partial class ClientJson : JsonSerializerContext
 {
     private static readonly ClientJson Resolver = new();

@@ -13,6 +13,13 @@ public sealed partial class QuorateClient
             WithQuery(Routes.SystemRows(SystemFacets.Of(typeof(T))), ("system", system), ("id", id), ("search", search), ("sort", sort), ("offset", Text(offset)), ("limit", Text(limit)), ("cursor", cursor)),
             cancellation);
 
+    /// <summary>Returns the overall health of one facet, including the regions and systems whose state is unknown.</summary>
+    /// <param name="facet">One of <see cref="SystemFacets"/>.</param>
+    /// <param name="system">Null for all systems.</param>
+    /// <param name="cancellation">Cancels the request.</param>
+    public Task<FacetSummary> GetFacetSummaryAsync(string facet, string? system = null, CancellationToken cancellation = default) =>
+        GetAsync<FacetSummary>(WithQuery(Routes.FacetSummary, ("facet", facet), ("system", system)), cancellation);
+
     /// <summary>Reads a system once, and keeps nothing.</summary>
     public Task<SystemView> TestSystemAsync(string connectionString, CancellationToken cancellation = default) =>
         PostAsync<SystemView>(Routes.TestSystem, new PutSystemRequest(connectionString), cancellation);

@@ -63,7 +63,7 @@ public sealed class HealthRulesTests
 
         var problem = Assert.Single(Judge(Well with { Queues = [queue] }));
         Assert.Equal((ProblemKinds.QueueAbandoned, "orders", 232_000.0, Now.AddHours(-3)), (problem.Kind, problem.Subject, problem.Value, problem.Since));
-        Assert.Equal("Nobody takes messages from 'orders', where 232,000 messages wait.", problem.Message);
+        Assert.Equal("Queue 'orders' has 232,000 ready messages but no consumer.", problem.Message);
 
         Assert.Equal(ProblemKinds.QueueUnattended, Assert.Single(Judge(Well with { Queues = [queue with { Ready = 99_999 }] })).Kind);
         Assert.Empty(Judge(Well with { Queues = [queue with { OldestAt = Now.AddSeconds(-59) }] }));

@@ -1,42 +1,117 @@
+using Quorate.Core.StateMachine.Regions;
 using Quorate.Gateway.Cluster;
+using Quorate.Gateway.Locks;
+using Quorate.Gateway.Queues;
 using Quorate.Gateway.Regions;
 using Quorate.Gateway.Replication;
 
 namespace Quorate.Gateway.Adapters;
 
-/// <summary>Our own cluster among the others, from what this gateway knows already.</summary>
-internal sealed class OwnCluster(ClusterClient cluster, ITopologySource topology, SyncMonitor sync, RegionMonitor regions) : IFrontedSystem
+/// <summary>Lists a region's own cluster as rows. It reads this gateway's mirror of the state, so it also works without a quorum.</summary>
+internal sealed class OwnCluster(ClusterClient cluster, ITopologySource topology, SyncMonitor sync, RegionMonitor regions, QueueSampler queues)
+    : IFrontedSystem
 {
-    /// <summary>Objects that are read while the state does not change.</summary>
+    /// <summary>The name of the leader row.</summary>
+    public const string Log = "log";
+
+    /// <summary>The source in a read replica's lag row.</summary>
+    public const string Documents = "documents";
+
+    /// <summary>The row type of a link between regions.</summary>
+    public const string Link = "region";
+
+    /// <summary>The number of objects read in one step. Writes are applied between steps.</summary>
     private const int Step = 1000;
+
+    /// <summary>Why the mirror may be out of date; null while it is current.</summary>
+    public UnknownScope? Unknown => topology.Current switch
+    {
+        { HasQuorum: false } now => new(SystemView.Own, null, UnknownReasons.NoQuorum, "The cluster has no quorum.", now.LeaderlessSince),
+        _ when !cluster.HasCaughtUp => new(SystemView.Own, null, UnknownReasons.Connecting, "The gateway is still loading the state.", null),
+        _ => null,
+    };
 
     public Task ReadAsync(Reading reading)
     {
-        var now = topology.Current;
-        var calendar = cluster.Calendar;
-        reading.Rows.AddRange(
-        [
-            .. now.Nodes.Select(node => new SystemMember(node.Id, node.Role, IsUp(node) ? SystemStates.Ok : SystemStates.Unreachable, node.Address, node.Region, Bytes: now.State.Bytes)),
-            SystemLeader.Of("log", "raft", now.Leader, [.. now.Nodes.Where(node => node.Voter && IsUp(node)).Select(node => node.Id)], now.Voters, now.Term),
-            .. Scan((state, after) => state.Locks.Range("", after).Select(item => SystemLock.Of(
-                item.Name, "lock", [.. item.Holds.Select(hold => hold.Owner)], item.Waits.Count, Times.Of(item.Holds.Min(hold => hold.ExpiresAt), calendar)))),
-            .. Scan((state, after) => state.Queues.Range("", after).Select(queue => new SystemQueue(queue.Name, "queue", SystemStates.Ok, queue.Length, Times.Of(queue.OldestEnqueuedAt)))),
-            .. sync.Status().Followers.Select(each => Lag(each.Id, "follower", "documents", each.State != FollowerStates.Disconnected, each.Sequence, each.LagOperations, each.LagSeconds)),
-            .. regions.Current.Links.Select(each => Lag(each.To, "region", each.From, each.State is RegionLinkStates.Up or RegionLinkStates.Behind, each.Position, each.LagOperations, each.LagSeconds)),
-            .. cluster.Peek(state => ConflictQuery.Open.Find(state.Regions.Conflicts, null).Take(Step).Select(conflict => ConflictViews.Of(state, conflict, preview: true)).ToList())
-                .Select(conflict => new SystemConflict($"{conflict.Collection}/{conflict.Key}", "document", SystemStates.Conflict, conflict.Regions)),
-        ]);
-        return Task.CompletedTask;
+        reading.Rows.AddRange(SystemFacets.All.SelectMany(Rows));
+        if (Unknown is { } unknown)
+        {
+            reading.Gaps.Add(new SystemGap("Reading the state", unknown.Detail));
+        }
 
-        SystemLag Lag(string name, string kind, string source, bool isThere, long position, long behind, double seconds) =>
-            new(name, kind, SystemStates.Ok, source, "records", isThere ? 1 : 0, [new(0, position, position + behind, reading.At.AddSeconds(-seconds))]);
+        return Task.CompletedTask;
     }
+
+    /// <summary>Returns every row of a facet, before health problems are applied.</summary>
+    public IEnumerable<SystemRow> Rows(string facet) => facet switch
+    {
+        SystemFacets.Members => Members(topology.Current),
+        SystemFacets.Leaders => [Leader(topology.Current)],
+        SystemFacets.Locks => Scan((state, after) => state.Locks.Range("", after).Select(item => RowOf(LockViews.Of(item, state.Calendar)))),
+        SystemFacets.Queues => Scan((state, after) => state.Queues.Range("", after).Select(queue => RowOf(queues.View(queue, recent: false)))),
+        SystemFacets.Lag => [.. sync.Status().Followers.Select(RowOf), .. regions.Current.Links.Select(RowOf)],
+        _ => Conflicts(),
+    };
 
     public void Dispose()
     {
     }
 
-    private static bool IsUp(NodeView node) => node.Health is NodeHealths.Healthy or NodeHealths.Lagging;
+    private static IEnumerable<SystemRow> Members(Topology now) =>
+        now.Nodes.Select(node => new SystemMember(node.Id, node.Role, StateOf(node, now), node.Address, node.Region, Bytes: now.State.Bytes) { Node = node });
+
+    /// <summary>Without a quorum every running node is isolated from a leader, but only the stopped and unreachable nodes have failed.</summary>
+    private static string StateOf(NodeView node, Topology now) => node.Health switch
+    {
+        NodeHealths.Stopped or NodeHealths.Unreachable => SystemStates.Unreachable,
+        _ when !now.HasQuorum => SystemStates.NoQuorum,
+        NodeHealths.Healthy => SystemStates.Ok,
+        NodeHealths.Lagging => SystemStates.CatchingUp,
+        _ => SystemStates.Unreachable,
+    };
+
+    private static SystemLeader Leader(Topology now) => SystemLeader.Of(
+        Log, "raft", now.Leader, now.HasQuorum ? [.. VoterGroups.Counting(now).Order(StringComparer.Ordinal)] : [], now.Voters, now.Term);
+
+    private static SystemLock RowOf(LockView view) => SystemLock.Of(
+        view.Name, "lock", [.. view.Holders.Select(each => each.Owner)], view.Waiters.Count, view.Holders.Min(each => each.ExpiresAt)) with { Lock = view };
+
+    private static SystemQueue RowOf(QueueView view) =>
+        new(view.Name, "queue", SystemStates.Ok, view.Ready + view.Delayed, view.OldestEnqueuedAt) { Queue = view };
+
+    /// <summary>A disconnected replica without lag may be pulling from another gateway.</summary>
+    private static SystemLag RowOf(FollowerView view)
+    {
+        var isConnected = view.State != FollowerStates.Disconnected;
+        var state = view.State == FollowerStates.InSync ? SystemStates.Ok
+            : isConnected ? SystemStates.CatchingUp
+            : view.LagOperations > 0 ? SystemStates.Stopped
+            : SystemStates.Unknown;
+        var row = Lag(view.Id, "follower", Documents, state, isConnected, view.Sequence, view.LagOperations, view.LagSeconds);
+        return row with { Follower = view, LastReadAt = view.LastContact };
+    }
+
+    private static SystemLag RowOf(RegionLinkView link)
+    {
+        var state = link.State switch { RegionLinkStates.Up => SystemStates.Ok, RegionLinkStates.Behind => SystemStates.CatchingUp, _ => SystemStates.Stopped };
+        return Lag(link.To, Link, link.From, state, state != SystemStates.Stopped, link.Position, link.LagOperations, link.LagSeconds) with { Region = link.To };
+    }
+
+    private static SystemLag Lag(string name, string type, string source, string state, bool isConnected, long position, long behind, double seconds) =>
+        new(name, type, state, source, "records", isConnected ? 1 : 0, [new(0, position, position + behind, DateTimeOffset.UtcNow.AddSeconds(-seconds))])
+        {
+            BehindSeconds = seconds,
+        };
+
+    private IEnumerable<SystemRow> Conflicts() =>
+        from conflict in cluster.Peek(state => state.Regions.Conflicts.Open == 0 ? [] : state.Regions.Conflicts.All().ToList())
+        where conflict.Status == ConflictStatus.Open
+        let writers = conflict.Versions.Versions.Select(version => version.Region).Distinct().ToList()
+        select new SystemConflict($"{conflict.Collection}/{conflict.Key}", "document", SystemStates.Conflict, writers)
+        {
+            ConflictId = conflict.Id,
+            DetectedAt = Times.Of(conflict.At),
+        };
 
     private List<SystemRow> Scan(Func<ClusterState, string?, IEnumerable<SystemRow>> range)
     {

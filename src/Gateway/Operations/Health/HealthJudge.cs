@@ -19,6 +19,9 @@ internal sealed class HealthJudge
         Verdicts = [.. facts.Rules.Where(rule => rule.Enabled).SelectMany(rule =>
             from found in rule.Problems(facts)
             let problem = new HealthProblem(rule.Kind, rule.Severity, found.Subject, found.Since ?? Remember((rule.Name, found.Subject)), found.Value, found.Detail, found.Message, rule.Advice)
+            {
+                Facet = ProblemTargets.Of(rule.Kind, found.Subject)?.Facet,
+            }
             orderby problem.Value descending, problem.Since
             select new Verdict(rule.Name, problem, facts.Now - problem.Since >= rule.After, found.Since is not null))];
         _since = since;

@@ -17,7 +17,7 @@ using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway.Health;
 
-/// <summary>Looks for problems about once a second, and tells the live feed when they changed.</summary>
+/// <summary>Evaluates the health rules about once a second, and publishes the problems when they change.</summary>
 internal sealed class HealthMonitor(
     ClusterClient cluster,
     RegionBlobs own,

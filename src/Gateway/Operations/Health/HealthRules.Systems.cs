@@ -12,17 +12,23 @@ internal static partial class HealthRules
         from system in facts.Systems
         let members = system.View.Troubled.GetValueOrDefault(SystemFacets.Members)
         let leaders = system.View.Troubled.GetValueOrDefault(SystemFacets.Leaders)
-        select new Finding(system.View.Name, $"{system.View.Name} has {Many(members, "member")} away, and {Many(leaders, "partition")} without a leader or all copies.", members + leaders);
+        select new Finding(
+            system.View.Name,
+            $"{system.View.Name} has {Many(members, "unhealthy member")} and {Many(leaders, "leaderless or under-replicated partition")}.",
+            members + leaders);
 
     private static IEnumerable<Finding> SystemConflicts(HealthFacts facts) =>
         from conflict in RowsOf<SystemConflict>(facts)
         let claims = string.Join("; ", conflict.Claims)
-        select new Finding(conflict.Id, $"'{conflict.Name}' in {conflict.System}: {conflict.Type.Replace('_', ' ')} ({claims}).", Detail: claims);
+        select new Finding(conflict.Id, $"Conflict on '{conflict.Name}' in {conflict.System}: {conflict.Type.Replace('_', ' ')} ({claims}).", Detail: claims);
 
     private static IEnumerable<Finding> StuckReaders(HealthFacts facts) =>
         from reader in RowsOf<SystemLag>(facts)
         where reader.State is SystemStates.Stopped or SystemStates.Stalled
-        select new Finding(reader.Id, $"'{reader.Name}' in {reader.System} has {reader.State}, {Many(reader.Behind, reader.Unit[..^1])} behind '{reader.Reads}'.", reader.Behind);
+        select new Finding(
+            reader.Id,
+            $"'{reader.Name}' in {reader.System} has {reader.State} and is {Many(reader.Behind, reader.Unit[..^1])} behind '{reader.Reads}'.",
+            reader.Behind);
 
     private static IEnumerable<Finding> ReadersBehind(HealthFacts facts) =>
         from reader in RowsOf<SystemLag>(facts)
@@ -30,7 +36,7 @@ internal static partial class HealthRules
         select new Finding(reader.Id, $"'{reader.Name}' in {reader.System} is {Many((long)reader.BehindSeconds, "second")} behind '{reader.Reads}'.", Math.Round(reader.BehindSeconds));
 
     private static IEnumerable<Finding> UntrimmedLog(HealthFacts facts) => facts.Topology.Engine is { SnapshotFailure: { } why } engine
-        ? [new(null, $"The log in {engine.Address} cannot be trimmed, and grows. {why}", Detail: why)]
+        ? [new(null, $"The log in {engine.Address} cannot be trimmed and keeps growing. {why}", Detail: why)]
         : [];
 
     private static IEnumerable<TRow> RowsOf<TRow>(HealthFacts facts) => facts.Systems.SelectMany(system => system.Rows[SystemFacets.Of(typeof(TRow))]).Cast<TRow>();

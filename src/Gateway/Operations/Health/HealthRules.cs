@@ -40,104 +40,106 @@ internal static partial class HealthRules
     public static IReadOnlyList<HealthRule> All { get; } =
     [
         new(ProblemKinds.NoQuorum, ProblemSeverities.Critical, Restart, NoQuorum,
-            "not cluster.has_quorum", "Start the voters that are away, or mend the network to them; the cluster goes on by itself."),
-        new(ProblemKinds.QuotaFull, ProblemSeverities.Critical, AtOnce, facts => Quota(facts, RoomLevels.Full, "writes that grow are refused until something is deleted"),
-            "state.level is full", "Delete what is not needed, or give every node more memory."),
-        new(ProblemKinds.DiskFull, ProblemSeverities.Critical, AtOnce, facts => Disks(facts, DiskStates.Full, "full, and takes no new entries"),
-            "node.disk is full", "Free space in its data directory; the node goes on by itself."),
+            "not cluster.has_quorum", "Start the stopped voters or restore the network to them. The cluster then recovers automatically."),
+        new(ProblemKinds.QuotaFull, ProblemSeverities.Critical, AtOnce, facts => Quota(facts, RoomLevels.Full, "Writes that add data are rejected"),
+            "state.level is full", "Delete unneeded data, or give every node more memory."),
+        new(ProblemKinds.DiskFull, ProblemSeverities.Critical, AtOnce, facts => Disks(facts, DiskStates.Full, "full and accepts no new entries"),
+            "node.disk is full", "Free up space in the node's data directory. The node then resumes automatically."),
         new(ProblemKinds.QueueFull, ProblemSeverities.Critical, TenSeconds, FullQueues,
-            "queue.percent_of_limit >= 90", "Start more consumers, raise its limits, or purge it."),
+            "queue.percent_of_limit >= 90", "Start more consumers, raise the queue's limits, or purge the queue."),
         new(ProblemKinds.QueueAbandoned, ProblemSeverities.Critical, AMinute, UnattendedQueues,
-            "queue.unattended_messages >= 100000", "Start a consumer, or purge the queue, before it uses up the quota."),
+            "queue.unattended_messages >= 100000", "Start a consumer or purge the queue before it exhausts the quota."),
         new(ProblemKinds.GlassBroken, ProblemSeverities.Critical, AtOnce, Emergencies,
-            "account.has_broken_glass", "See in the audit what is done. If there is no emergency, take the role away."),
+            "account.has_broken_glass", "Review the account's actions in the audit log. If there is no emergency, revoke the role."),
         new(ProblemKinds.SystemConflict, ProblemSeverities.Critical, TenSeconds, SystemConflicts,
-            "system.has_conflict", "Decide which of them is right, and stop or demote the other."),
+            "system.has_conflict", "Decide which primary or owner is correct, and stop or demote the other."),
         new(ProblemKinds.NoSpareVoter, ProblemSeverities.Warning, Restart, NoSpareVoter,
-            "not cluster.has_spare_voter", "Bring the missing voter back, or add another."),
+            "not cluster.has_spare_voter", "Restore the failed voter, or add another voter."),
         new(ProblemKinds.NodeAway, ProblemSeverities.Warning, Restart, NodesAway,
-            "node.health is unreachable, stopped or isolated", "Start it, check its network, or remove it if it is gone for good."),
+            "node.health is unreachable, stopped or isolated", "Start the node or check its network. If the node is permanently lost, remove it."),
         new(ProblemKinds.LeadersLost, ProblemSeverities.Warning, AtOnce, LeadersLost,
-            "cluster.leaders_lost_in_10_minutes >= 3", "See what the terms have in common: a slow disk, a busy machine, a bad network."),
+            "cluster.leaders_lost_in_10_minutes >= 3", "Check the former leaders for a slow disk, an overloaded machine or an unreliable network."),
         new(ProblemKinds.DiskLow, ProblemSeverities.Warning, AtOnce, facts => Disks(facts, DiskStates.Low, "nearly full"),
-            "node.disk has less than 10 % or four log segments free", "Free space in its data directory."),
-        new(ProblemKinds.QuotaNear, ProblemSeverities.Warning, AtOnce, facts => Quota(facts, RoomLevels.Near, "when it is used up, writes that grow are refused"),
-            "state.level is near", "Delete what is not needed, or give every node more memory."),
+            "node.disk has less than 10 % or four log segments free", "Free up space in the node's data directory."),
+        new(ProblemKinds.QuotaNear, ProblemSeverities.Warning, AtOnce, facts => Quota(facts, RoomLevels.Near, "At 100%, writes that add data are rejected"),
+            "state.level is near", "Delete unneeded data, or give every node more memory."),
         new(ProblemKinds.NodeTooSmall, ProblemSeverities.Warning, AtOnce, SmallNodes,
-            "node.is_too_small", "Give it as much memory as the others have."),
+            "node.is_too_small", "Give the node as much memory as the other nodes."),
         new(ProblemKinds.ClockOff, ProblemSeverities.Warning, Restart, WrongClocks,
-            $"node.clock_off_ms > {NodeView.ClockBudgetMs}", "Set its time service right. Leases do not suffer from it."),
+            $"node.clock_off_ms > {NodeView.ClockBudgetMs}", "Fix time synchronization on the machine. Leases are not affected."),
         new(ProblemKinds.QueueUnattended, ProblemSeverities.Warning, AMinute, UnattendedQueues,
-            "queue.unattended_messages < 100000", "Start a consumer, or purge the queue."),
+            "queue.unattended_messages < 100000", "Start a consumer or purge the queue."),
         new(ProblemKinds.QueueBehind, ProblemSeverities.Warning, FiveMinutes, QueuesBehind,
-            "queue.messages_behind > 0", "Start more consumers, or see what keeps them."),
+            "queue.messages_behind > 0", "Start more consumers, or find out why they are slow."),
         new(ProblemKinds.QueueGrowing, ProblemSeverities.Warning, Recently, GrowingQueues,
-            "queue.messages_while_growing > 0", "Start more consumers, or slow down who fills it."),
+            "queue.messages_while_growing > 0", "Start more consumers, or throttle the producers."),
         new(ProblemKinds.LockAwaited, ProblemSeverities.Warning, TenSeconds, AwaitedLocks,
-            "lock.times_the_usual_hold_or_wait >= 3", "See whether the holder still works; the lock can be taken from it by force."),
+            "lock.times_the_usual_hold_or_wait >= 3", "Check whether the holder is still working. If it is not, force-release the lock."),
         new(ProblemKinds.DeadLetters, ProblemSeverities.Warning, AtOnce, DeadLetters,
-            "queue.dead_letters > 0", "Look at one, mend the cause, then redrive them."),
+            "queue.dead_letters > 0", "Inspect a dead letter, fix the cause, and redrive the messages."),
         new(ProblemKinds.RegionAway, ProblemSeverities.Warning, Restart, RegionsAway,
-            "region.phase is disconnected", "Check the network to the coordinator; what waits is sent by itself."),
+            "region.phase is disconnected", "Check the network to the coordinator. Pending changes are sent automatically after the region reconnects."),
         new(ProblemKinds.FollowerAway, ProblemSeverities.Warning, Restart, FollowersAway,
-            "follower.lag_seconds_while_away > 10", "Start it, or remove it so that the log does not wait for it."),
+            "follower.lag_seconds_while_away > 10", "Start the read replica, or remove it so that the change log can be trimmed."),
         new(ProblemKinds.ChunksDamaged, ProblemSeverities.Warning, HalfAMinute, DamagedChunks,
             "node.damaged_chunks > 0", "Check the node's disk."),
         new(ProblemKinds.RedisAway, ProblemSeverities.Warning, Restart, RedisAway,
-            "redis.state is down", "Check Redis; what it missed is written once it is back."),
+            "redis.state is down", "Check Redis. Missed writes are applied after it recovers."),
         new(ProblemKinds.RegionBehind, ProblemSeverities.Warning, TwoMinutes, RegionsBehind,
-            "region.lag_seconds > 30", "It catches up by itself; see what takes the time."),
+            "region.lag_seconds > 30", "Replication catches up automatically. Check the network and the load if the lag persists."),
         new(ProblemKinds.FollowerBehind, ProblemSeverities.Warning, TwoMinutes, FollowersBehind,
-            "follower.lag_seconds > 30", "It catches up by itself; see what takes the time."),
+            "follower.lag_seconds > 30", "Replication catches up automatically. Check the network and the load if the lag persists."),
         new(ProblemKinds.SystemAway, ProblemSeverities.Warning, TenSeconds, SystemsAway,
             "system.freshness is down or denied", "Check the system, its network and the credentials."),
         new(ProblemKinds.SystemDegraded, ProblemSeverities.Warning, HalfAMinute, DegradedSystems,
-            "system.troubled_members_and_leaders > 0", "Bring the missing broker, server or member back."),
+            "system.troubled_members_and_leaders > 0", "Restore the failed broker, server or member."),
         new(ProblemKinds.ReaderStuck, ProblemSeverities.Warning, HalfAMinute, StuckReaders,
-            "reader.behind_while_stuck > 0", "Start its consumers, or look at the message that it stands at."),
+            "reader.behind_while_stuck > 0", "Start the group's consumers, or inspect the message at its current position."),
         new(ProblemKinds.ReaderBehind, ProblemSeverities.Warning, TwoMinutes, ReadersBehind,
-            "reader.lag_seconds > 300", "Start more consumers, or see what keeps them."),
+            "reader.lag_seconds > 300", "Start more consumers, or find out why they are slow."),
         new(ProblemKinds.LogUntrimmed, ProblemSeverities.Warning, AMinute, UntrimmedLog,
-            "not engine.is_trimmed", "Allow the gateway to write snapshots and delete records there."),
+            "not engine.is_trimmed", "Allow the gateway to write snapshots and delete records in the log backend."),
         new(ProblemKinds.CertificateEnding, ProblemSeverities.Warning, AtOnce, EndingCertificates,
-            "certificate.days_left < 14", "Put a new one into its directory; it is read without a restart."),
+            "certificate.days_left < 14", "Put a renewed certificate in the same directory. It is loaded without a restart."),
         new(ProblemKinds.BackupOld, ProblemSeverities.Warning, AtOnce, OldBackup,
-            "backup.age_hours > 24", "Download one, and have a job do so each day."),
+            "backup.age_hours > 24", "Take a backup now, and schedule a daily backup."),
         new(ProblemKinds.ArchiveBehind, ProblemSeverities.Warning, AMinute, ArchiveBehind,
-            "archive.is_behind", "Check the database. What waits in the buffer is written once it is back."),
+            "archive.is_behind", "Check the database. Buffered history is written after it recovers."),
         new(ProblemKinds.ChannelFailing, ProblemSeverities.Warning, Restart, FailingChannels,
-            "channel.is_failing", "Check its address, then send a test."),
+            "channel.is_failing", "Check the channel's address, then send a test notification."),
         new(ProblemKinds.RunsStuck, ProblemSeverities.Warning, AtOnce, StuckRuns,
-            "cluster.stuck_runs > 0", "Mend what the compensation failed on, then resume the run."),
+            "cluster.stuck_runs > 0", "Fix the cause of the failed compensation, then resume the run."),
         new(ProblemKinds.ApprovalsOpen, ProblemSeverities.Warning, AtOnce, OpenApprovals,
-            "cluster.open_approvals > 0", "Agree or refuse within 15 minutes."),
+            "cluster.open_approvals > 0", "Approve or reject each request within 15 minutes."),
         new(ProblemKinds.DeletionsHeld, ProblemSeverities.Info, AtOnce, HeldDeletions,
-            "region.held_deletions > 0", "Release or refuse them."),
+            "region.held_deletions > 0", "Apply or reject the held deletions."),
         new(ProblemKinds.ConflictsOpen, ProblemSeverities.Info, AtOnce, OpenConflicts,
-            "region.open_conflicts > 0", "Choose a version of each."),
+            "region.open_conflicts > 0", "Resolve each conflict by choosing a version."),
         new(ProblemKinds.DiskSlow, ProblemSeverities.Info, HalfAMinute, SlowDisks,
-            "node.fsync_p99_ms > 100", "See what else uses the disk. Nobody waits for it while a majority is faster."),
+            "node.fsync_p99_ms > 100", "Check what else is using the disk. Writes are not delayed while a majority of voters is faster."),
         new(ProblemKinds.ChunksMissing, ProblemSeverities.Info, AMinute, MissingChunks,
-            "node.missing_chunks > 0", "See whether the nodes that have them are up."),
+            "node.missing_chunks > 0", "Check that the nodes that store these chunks are running."),
     ];
 
     private static IEnumerable<Finding> NoQuorum(HealthFacts facts) => facts.Topology is { HasQuorum: false }
-        ? [new(null, facts.Topology.Engine is { } engine ? $"Writes wait for {engine.Address}. {engine.Failure}".TrimEnd() : "No leader has a majority behind it, so writes are refused.", null)]
+        ? [new(null, facts.Topology.Engine is { } engine
+            ? $"Writes are blocked by the log backend at {engine.Address}. {engine.Failure}".TrimEnd()
+            : "The cluster has no quorum, so writes are rejected.")]
         : [];
 
     private static IEnumerable<Finding> Quota(HealthFacts facts, string level, string consequence) =>
         facts.Topology.State is { QuotaBytes: > 0 and var quota } state && state.Level == level
-            ? [new(null, Invariant($"The replicated state takes {100.0 * state.Bytes / quota:0} % of its quota: {consequence}."), (double)state.Bytes / quota)]
+            ? [new(null, Invariant($"The replicated state uses {100.0 * state.Bytes / quota:0}% of its quota. {consequence}."), (double)state.Bytes / quota)]
             : [];
 
     private static IEnumerable<Finding> Disks(HealthFacts facts, string state, string words) =>
         from node in facts.Topology.Nodes
         where node.Disk?.State == state
-        select new Finding(node.Id, Invariant($"The disk of {node.Id} is {words}: {node.Disk!.FreeBytes >> 20:N0} MiB are free."), node.Disk!.FreeBytes);
+        select new Finding(node.Id, Invariant($"The disk of {node.Id} is {words}: {node.Disk!.FreeBytes >> 20:N0} MiB free."), node.Disk!.FreeBytes);
 
     /// <summary>A cluster of one or two voters never has one to spare; that is how it was set up.</summary>
     private static IEnumerable<Finding> NoSpareVoter(HealthFacts facts) => facts.Topology is { HasQuorum: true, FaultTolerance: 0, Voters: > 2 } cluster
-        ? [new(null, $"One more failure stops writes: {cluster.HealthyVoters} of {cluster.Voters} voters are healthy.", cluster.HealthyVoters)]
+        ? [new(null, $"One more failure will stop writes: {cluster.HealthyVoters} of {cluster.Voters} voters are healthy.", cluster.HealthyVoters)]
         : [];
 
     /// <summary>Without a quorum nobody hears from a leader: that is one problem, and not one for each node.</summary>
@@ -145,9 +147,9 @@ internal static partial class HealthRules
         from node in facts.Topology.Nodes
         let words = node.Health switch
         {
-            NodeHealths.Unreachable => "does not answer",
-            NodeHealths.Stopped => "was stopped",
-            NodeHealths.Isolated when facts.Topology.HasQuorum => "does not hear from the leader",
+            NodeHealths.Unreachable => "is unreachable",
+            NodeHealths.Stopped => "is stopped",
+            NodeHealths.Isolated when facts.Topology.HasQuorum => "is partitioned from the leader",
             _ => null,
         }
         where words is not null
@@ -160,7 +162,7 @@ internal static partial class HealthRules
     private static IEnumerable<Finding> SlowDisks(HealthFacts facts) =>
         from node in facts.Topology.Nodes
         where node.FsyncP99Ms is not null
-        select new Finding(node.Id, Invariant($"The disk of {node.Id} is slow: it takes {node.FsyncP99Ms:0} ms to make an entry durable."), node.FsyncP99Ms);
+        select new Finding(node.Id, Invariant($"The disk of {node.Id} is slow: fsync takes {node.FsyncP99Ms:0} ms (p99)."), node.FsyncP99Ms);
 
     private static IEnumerable<Finding> WrongClocks(HealthFacts facts) =>
         from node in facts.Topology.Engine?.Gateways.Select(each => (Id: each.Name, WallClockAheadMs: (long?)each.WallClockAheadMs)) ?? facts.Topology.Nodes.Select(each => (each.Id, each.WallClockAheadMs))
@@ -170,34 +172,36 @@ internal static partial class HealthRules
 
     private static IEnumerable<Finding> SmallNodes(HealthFacts facts) =>
         from node in facts.Topology.State.TooSmall
-        select new Finding(node, $"{node} has too little memory for the replicated state, and does not become a voter.");
+        select new Finding(node, $"{node} has too little memory for the replicated state and cannot become a voter.");
 
     private static IEnumerable<Finding> FullQueues(HealthFacts facts) =>
         from queue in facts.Queues
         where queue.Fill > 0
         let percent = Math.Round(100 * queue.Fill)
-        select new Finding(queue.Name, Invariant($"'{queue.Name}' is at {percent} % of its limit: messages that do not fit are refused."), percent, Measure: 100 * queue.Fill);
+        select new Finding(
+            queue.Name, Invariant($"Queue '{queue.Name}' is at {percent}% of its limit. Messages beyond the limit are rejected."), percent, Measure: 100 * queue.Fill);
 
     private static IEnumerable<Finding> UnattendedQueues(HealthFacts facts) =>
         from queue in facts.Queues
         where IsUnattended(queue, facts.Now)
         select new Finding(
             queue.Name,
-            $"Nobody takes messages from '{queue.Name}', where {Waits(queue.Ready, "message")}.",
+            $"Queue '{queue.Name}' has {Many(queue.Ready, "ready message")} but no consumer.",
             queue.Ready,
             Since: queue.LastTakenAt > queue.OldestAt ? queue.LastTakenAt : queue.OldestAt);
 
     private static IEnumerable<Finding> QueuesBehind(HealthFacts facts) =>
         from queue in facts.Queues
         where queue.Ready > 0 && !IsUnattended(queue, facts.Now)
-        select new Finding(queue.Name, $"Consumers do not keep up with '{queue.Name}', where {Waits(queue.Ready, "message")}.", queue.Ready, Since: queue.OldestAt);
+        select new Finding(
+            queue.Name, $"The consumers of queue '{queue.Name}' are behind by {Many(queue.Ready, "message")}.", queue.Ready, Since: queue.OldestAt);
 
     private static bool IsUnattended(QueueFacts queue, DateTimeOffset now) => queue.Ready > 0 && (queue.LastTakenAt is not { } at || now - at >= AMinute);
 
     private static IEnumerable<Finding> DeadLetters(HealthFacts facts) =>
         from queue in facts.Queues
         where queue.Dead > 0
-        select new Finding(queue.Name, $"'{queue.Name}' has {Many(queue.Dead, "message")} that could not be processed.", queue.Dead);
+        select new Finding(queue.Name, $"Queue '{queue.Name}' has {Many(queue.Dead, "dead letter")}.", queue.Dead);
 
     /// <summary>For a lock without a past, a wait of ten seconds is usual.</summary>
     private static IEnumerable<Finding> AwaitedLocks(HealthFacts facts) =>
@@ -205,7 +209,7 @@ internal static partial class HealthRules
         let waited = facts.Now - item.Since
         select new Finding(
             item.Name,
-            $"{Waits(item.Waiters, "client")} for the lock '{item.Name}'{(item.Holder is null ? "" : $", which {item.Holder} holds")}.",
+            $"{Waits(item.Waiters, "client")} for lock '{item.Name}'{(item.Holder is null ? "" : $", held by {item.Holder}")}.",
             item.Waiters,
             item.Holder,
             item.Since,
@@ -215,7 +219,7 @@ internal static partial class HealthRules
         from region in facts.Regions
         where region.Phase == RegionPhases.Disconnected
         select new Finding(
-            region.Id, $"Region {region.Id} is cut off from the others; {Waits(region.QueueSize, "change")} to be sent.", region.QueueSize, region.Error);
+            region.Id, $"Region {region.Id} is disconnected and has {Many(region.QueueSize, "unsent change")}.", region.QueueSize, region.Error);
 
     /// <summary>One that is cut off lacks changes for that reason.</summary>
     private static IEnumerable<Finding> RegionsBehind(HealthFacts facts) =>
@@ -224,26 +228,28 @@ internal static partial class HealthRules
         group link by link.To into links
         let worst = links.MaxBy(link => link.LagSeconds)!
         select new Finding(
-            links.Key, $"Region {links.Key} lacks {Many(worst.LagOperations, "change")} of {worst.From}.", worst.LagOperations, worst.From, Measure: worst.LagSeconds);
+            links.Key, $"Region {links.Key} is {Many(worst.LagOperations, "change")} behind {worst.From}.",
+            worst.LagOperations, worst.From, Measure: worst.LagSeconds);
 
     private static IEnumerable<Finding> HeldDeletions(HealthFacts facts) =>
         from region in facts.Regions
         where region.Held > 0
-        select new Finding(region.Id, $"In region {region.Id} {Waits(region.Held, "deletion")} for a decision.", region.Held);
+        select new Finding(region.Id, $"The deletion guard in region {region.Id} is holding {Many(region.Held, "deletion")}.", region.Held);
 
     private static IEnumerable<Finding> Emergencies(HealthFacts facts) =>
         from emergency in facts.Emergencies.DistinctBy(each => each.Account)
-        select new Finding(emergency.Account, $"{emergency.Account} broke the glass, and is an administrator who needs no approvals.", Detail: emergency.Reason);
+        select new Finding(emergency.Account, $"{emergency.Account} has break-glass access and can act without approval.", Detail: emergency.Reason);
 
-    private static IEnumerable<Finding> StuckRuns(HealthFacts facts) => facts.StuckRuns > 0 ? [new(null, $"{Many(facts.StuckRuns, "workflow run")} could not be undone.", facts.StuckRuns)] : [];
+    private static IEnumerable<Finding> StuckRuns(HealthFacts facts) =>
+        facts.StuckRuns > 0 ? [new(null, $"Compensation has failed in {Many(facts.StuckRuns, "workflow run")}.", facts.StuckRuns)] : [];
 
     private static IEnumerable<Finding> OpenApprovals(HealthFacts facts) => facts.Approvals is [var first, ..]
-        ? [new(null, $"{first.Account} asks somebody else to agree{(facts.Approvals.Count > 1 ? $", and {Many(facts.Approvals.Count - 1, "request")} more" : "")}.", facts.Approvals.Count)]
+        ? [new(null, $"{Waits(facts.Approvals.Count, "request")} for approval. The first is from {first.Account}.", facts.Approvals.Count)]
         : [];
 
     /// <summary>All regions come to know the same ones; until then, those of the region that knows most.</summary>
     private static IEnumerable<Finding> OpenConflicts(HealthFacts facts) => facts.Regions.MaxBy(region => region.Conflicts) is { Conflicts: > 0 and var open } region
-        ? [new(region.Id, $"Regions disagree about {Many(open, "document")}, and nobody has decided yet.", open)]
+        ? [new(region.Id, $"{Waits(open, "document conflict")} to be resolved.", open)]
         : [];
 
     /// <summary>One that lacks nothing may well be asking another gateway.</summary>
@@ -252,7 +258,7 @@ internal static partial class HealthRules
         where follower.State == FollowerStates.Disconnected
         select new Finding(
             follower.Id,
-            $"Follower {follower.Id} does not ask for changes any more; it lacks {Many(follower.LagOperations, "change")}.",
+            $"Read replica {follower.Id} is disconnected and {Many(follower.LagOperations, "change")} behind.",
             follower.LagOperations,
             Since: follower.LastContact,
             Measure: follower.LagSeconds);
@@ -261,48 +267,49 @@ internal static partial class HealthRules
         from follower in facts.Followers
         where follower.State != FollowerStates.Disconnected
         select new Finding(
-            follower.Id, $"Follower {follower.Id} lacks {Many(follower.LagOperations, "change")}.", follower.LagOperations, Measure: follower.LagSeconds);
+            follower.Id, $"Read replica {follower.Id} is {Many(follower.LagOperations, "change")} behind.",
+            follower.LagOperations, Measure: follower.LagSeconds);
 
     private static IEnumerable<Finding> MissingChunks(HealthFacts facts) =>
         from node in facts.Chunks
         where node.Reachable && node.Missing > 0
-        select new Finding(node.Node, $"{node.Node} lacks {Many(node.Missing, "chunk")} of blobs, and no node has given them yet.", node.Missing);
+        select new Finding(node.Node, $"{node.Node} is missing {Many(node.Missing, "blob chunk")}.", node.Missing);
 
     private static IEnumerable<Finding> DamagedChunks(HealthFacts facts) =>
         from node in facts.Chunks
         where node.Corrupt > node.Repaired
         let damaged = node.Corrupt - node.Repaired
-        select new Finding(node.Node, $"{node.Node} has {Many(damaged, "damaged chunk")} of blobs that no node could replace.", damaged);
+        select new Finding(node.Node, $"{node.Node} has {Many(damaged, "corrupt blob chunk")} that could not be repaired.", damaged);
 
     private static IEnumerable<Finding> RedisAway(HealthFacts facts) => facts.Redis is { State: RedisStates.Down } redis
-        ? [new(redis.Address, $"Redis at {redis.Address} does not answer; the cache goes on without it.", Detail: redis.Failure, Since: redis.Since)]
+        ? [new(redis.Address, $"Redis at {redis.Address} is unreachable. The cache continues without it.", Detail: redis.Failure, Since: redis.Since)]
         : [];
 
     /// <summary>A gateway that has just started believes what was found before.</summary>
     private static IEnumerable<Finding> GrowingQueues(HealthFacts facts) =>
         from queue in facts.Queues
         where (queue.Grows ?? facts.Known.ContainsKey((ProblemKinds.QueueGrowing, queue.Name))) && !IsUnattended(queue, facts.Now)
-        select new Finding(queue.Name, $"'{queue.Name}' grows from minute to minute; {Waits(queue.Ready, "message")}.", queue.Ready);
+        select new Finding(queue.Name, $"Queue '{queue.Name}' keeps growing: {Waits(queue.Ready, "message")}.", queue.Ready);
 
     private static IEnumerable<Finding> OldBackup(HealthFacts facts) => facts.Now - facts.BackedUpAt is { TotalHours: var hours }
-        ? [new(null, Invariant($"No backup was made for {hours:0} hours."), Math.Round(hours), Measure: hours)]
+        ? [new(null, Invariant($"No backup has been taken for {hours:0} hours."), Math.Round(hours), Measure: hours)]
         : [];
 
     private static IEnumerable<Finding> EndingCertificates(HealthFacts facts) =>
         from certificate in facts.Certificates.Concat(from node in facts.Topology.Nodes where node.CertificateEndsAt is not null select KeyValuePair.Create(node.Id, node.CertificateEndsAt!.Value))
         let day = Invariant($"{certificate.Value:yyyy-MM-dd}")
-        select new Finding(certificate.Key, $"The certificate {certificate.Key} ends on {day}.", Detail: day, Measure: (certificate.Value - facts.Now).TotalDays);
+        select new Finding(certificate.Key, $"Certificate {certificate.Key} expires on {day}.", Detail: day, Measure: (certificate.Value - facts.Now).TotalDays);
 
     private static IEnumerable<Finding> ArchiveBehind(HealthFacts facts) => facts.Archive is { MissingSince: not null } archive && facts.Topology.HasQuorum
-        ? [new(null, $"History does not reach the database. {archive.Failure}".TrimEnd(), Detail: archive.Failure)]
+        ? [new(null, $"History cannot be written to the database. {archive.Failure}".TrimEnd(), Detail: archive.Failure)]
         : [];
 
     private static IEnumerable<Finding> FailingChannels(HealthFacts facts) =>
         from channel in facts.Channels
         where channel.Failure is not null
-        select new Finding(channel.Name, $"Alerts cannot be sent to {channel.Name}. {channel.Failure}", Detail: channel.Failure);
+        select new Finding(channel.Name, $"Notifications cannot be sent to {channel.Name}. {channel.Failure}", Detail: channel.Failure);
 
     private static string Many(long count, string thing) => Invariant($"{count:N0} {thing}{(count == 1 ? "" : "s")}");
 
-    private static string Waits(long count, string thing) => $"{Many(count, thing)} wait{(count == 1 ? "s" : "")}";
+    private static string Waits(long count, string thing) => $"{Many(count, thing)} {(count == 1 ? "is" : "are")} waiting";
 }

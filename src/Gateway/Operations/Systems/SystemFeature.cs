@@ -15,30 +15,7 @@ internal static class SystemFeature
         .AddRoutes(SystemEndpoints.Map)
         .AddRoutes(SystemUseEndpoints.Map)
         .AddTopic(_ => new ValueTopic<Page<SystemView>>(Topics.Systems, new([], null)))
-        .AddTopicFamily<RowTopics>()
         .AddInstruments<SystemMeter>();
-
-    private sealed class RowTopics(SystemSet systems, ChangeFeed feed) : ITopicFamily
-    {
-        public string Prefix => Topics.SystemRows;
-
-        public bool Accepts(string parameter) => SystemFacets.All.Contains(parameter);
-
-        public ITopic Open(string name, string parameter) => new RowTopic(name, parameter, systems, feed.Find(Topics.Systems)!);
-    }
-
-    private sealed record RowTopic(string Name, string Facet, SystemSet Systems, ITopic Readings) : ITopic
-    {
-        public long Version => Readings.Version;
-
-        public TopicRead Snapshot()
-        {
-            Systems.All.Skip(1).ToList().ForEach(watch => _ = watch.LookAsync());
-            return new(Version, new Page<object>([.. Systems.Others.SelectMany(system => system.Worst[Facet])], null), IsDelta: false);
-        }
-
-        public TopicRead? Since(long version) => version == Version ? null : Snapshot() with { IsDelta = true };
-    }
 
     /// <summary>Of a system that does not answer there are no figures: old ones would pass for new.</summary>
     private sealed class SystemMeter(SystemSet systems) : IInstruments

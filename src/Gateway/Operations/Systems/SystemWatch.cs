@@ -30,6 +30,7 @@ internal sealed class SystemWatch : IAsyncDisposable
     private static readonly TimeSpan Watched = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Unwatched = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(20);
 
     private readonly CancellationTokenSource _stop = new();
     private readonly ConcurrencyLimiter _users = new(new() { PermitLimit = 1, QueueLimit = 8 });
@@ -40,6 +41,7 @@ internal sealed class SystemWatch : IAsyncDisposable
     private readonly Lazy<IFrontedSystem> _system;
     private Task _polling = Task.CompletedTask;
     private long _lookedAt = long.MinValue / 2;
+    private TimeSpan _busy;
     private volatile bool _isOutdated;
 
     public SystemWatch(string name, string kind, string address, IReadOnlyList<string> actions, bool isKept, Func<Budget, IFrontedSystem> open)
@@ -53,6 +55,9 @@ internal sealed class SystemWatch : IAsyncDisposable
     public SystemPicture Picture { get; private set; }
 
     public SystemView View => Picture.View;
+
+    /// <summary>Whether a reading is overdue, as when the system accepts requests but does not respond.</summary>
+    public bool IsStale => DateTimeOffset.UtcNow - View.ReadAt > Pause(isWatched: false, _busy, failures: 0) + _busy + Grace;
 
     private bool IsWatched => Environment.TickCount64 - Volatile.Read(ref _lookedAt) < Unwatched.TotalMilliseconds;
 
@@ -151,12 +156,12 @@ internal sealed class SystemWatch : IAsyncDisposable
 
     private async Task PollAsync(Action changed)
     {
-        var (failures, busy, readAt) = (0, TimeSpan.Zero, -Longest);
+        var (failures, readAt) = (0, -Longest);
         while (!_stop.IsCancellationRequested)
         {
             // Our own cluster has metrics and alerts of its own.
             var wake = _wake.Next;
-            var left = View.Kind == SystemView.Own && View.ReadAt is not null && !IsWatched ? Longest : readAt + Pause(IsWatched, busy, failures) - BootClock.Now;
+            var left = View.Kind == SystemView.Own && View.ReadAt is not null && !IsWatched ? Longest : readAt + Pause(IsWatched, _busy, failures) - BootClock.Now;
             if (left > TimeSpan.Zero && !_isOutdated)
             {
                 await wake.WaitAsync(left + TimeSpan.FromMilliseconds(1), _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -165,7 +170,7 @@ internal sealed class SystemWatch : IAsyncDisposable
 
             (var before, _isOutdated) = (_budget.Busy, false);
             failures = await ReadAsync() ? 0 : failures + 1;
-            (busy, readAt) = (_budget.Busy - before, BootClock.Now);
+            (_busy, readAt) = (_budget.Busy - before, BootClock.Now);
             _read.Beat();
             changed();
         }
@@ -173,7 +178,8 @@ internal sealed class SystemWatch : IAsyncDisposable
 
     private SystemPicture PictureOf(Reading reading)
     {
-        var all = reading.Rows.Where(row => row is not SystemLag).Concat(_lag.Judge(reading.Rows.OfType<SystemLag>(), reading.At)).ToLookup(row => SystemFacets.Of(row.GetType()));
+        var readers = View.Kind == SystemView.Own ? reading.Rows.OfType<SystemLag>() : _lag.Judge(reading.Rows.OfType<SystemLag>(), reading.At);
+        var all = reading.Rows.Where(row => row is not SystemLag).Concat(readers).ToLookup(row => SystemFacets.Of(row.GetType()));
         reading.Gaps.UnionWith(all.Where(facet => facet.Count() > MaxRows).Select(facet => new SystemGap(facet.Key, $"Only the worst {MaxRows} of {facet.Count()} are listed.")));
         var rows = all.SelectMany(facet => SystemPicture.WorstFirst(facet).Take(MaxRows).Select(row => row with { System = View.Name }).DistinctBy(row => row.Id).OrderBy(row => row.Id, StringComparer.Ordinal));
         var view = View with

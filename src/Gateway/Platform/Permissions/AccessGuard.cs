@@ -146,7 +146,7 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
             return null;
         }
 
-        if (need.IsInPart && rights.PartsOf(need.Area!, level).Count > 0)
+        if (need.IsInPart && need.Alternatives.Prepend(need.Area!).Any(area => rights.PartsOf(area, level).Count > 0))
         {
             return null;
         }

@@ -60,6 +60,10 @@ internal sealed record CallerElsewhere(string Account, string? Provider, string 
     /// <summary>A gateway that asks for nobody wants to know how this region is.</summary>
     private static readonly CallerElsewhere Nobody = new("", "region", "", [new(AccessAreas.Cluster, AccessLevels.Read)]);
 
+    /// <summary>The header of a gateway that reads a region's rows once for all of its callers, and filters them by each caller's permissions.</summary>
+    public static string Monitor { get; } = Uri.EscapeDataString(
+        JsonSerializer.Serialize(Nobody with { Grants = [.. Nobody.Grants, new(AccessAreas.Data, AccessLevels.Read)] }, ContractJson.Options));
+
     /// <returns>Null where nobody signs in.</returns>
     public static string? Of(HttpContext context) => context.Caller() is { } caller
         ? Uri.EscapeDataString(JsonSerializer.Serialize(

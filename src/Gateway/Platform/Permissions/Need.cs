@@ -12,6 +12,9 @@ internal sealed record Need(string? Area, string? Level = null, string Within = 
     /// <summary>Whether somebody who may do it with some names is let in: then the answer has those alone.</summary>
     public bool IsInPart { get; init; }
 
+    /// <summary>Other areas that also admit a caller who has any part of them.</summary>
+    public IReadOnlyList<string> Alternatives { get; init; } = [];
+
     public string LevelOf(HttpRequest request) => Level ?? (HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method) ? AccessLevels.Read : AccessLevels.Write);
 
     /// <summary>What a request is about; null: all of the area.</summary>
@@ -36,6 +39,10 @@ internal static class NeedExtensions
     /// <param name="level">As in <see cref="Need"/>.</param>
     public static T NeedsPartOf<T>(this T routes, string area, string? level = null)
         where T : IEndpointConventionBuilder => routes.WithMetadata(new Need(area, level, IsByName: false) { IsInPart = true }, Refusals);
+
+    /// <summary>Admits a caller who may read any part of one of the areas. The handler returns only what the caller may read.</summary>
+    public static T NeedsPartOfAny<T>(this T routes, string area, params string[] alternatives)
+        where T : IEndpointConventionBuilder => routes.WithMetadata(new Need(area, IsByName: false) { IsInPart = true, Alternatives = alternatives }, Refusals);
 
     /// <summary>Whoever is signed in may ask this. What it may do is looked at further on.</summary>
     public static T NeedsAccount<T>(this T routes)

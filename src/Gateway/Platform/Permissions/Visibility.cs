@@ -56,7 +56,13 @@ internal static class Visibility
     {
         var items = all.Items.Where(rights.Sees).ToList();
         var counts = all.Counts.Select(count => rights.Reads(AreaOf(count.Kind), null) ? count : count with { Count = items.Count(item => (item.Kind, item.Severity) == (count.Kind, count.Severity)) });
-        return all with { Items = [.. items.GroupBy(item => (item.Kind, item.Severity)).SelectMany(kind => kind.Take(ShownOfAKind))], Counts = [.. counts.Where(count => count.Count > 0)] };
+        var custom = items.Where(item => item is { Kind: ProblemKinds.Custom, Facet: not null }).CountBy(item => item.Facet!).ToDictionary();
+        return all with
+        {
+            Items = [.. items.GroupBy(item => (item.Kind, item.Severity)).SelectMany(kind => kind.Take(ShownOfAKind))],
+            Counts = [.. counts.Where(count => count.Count > 0)],
+            CustomCounts = custom.Count > 0 ? custom : null,
+        };
     }
 
     /// <summary>A prefix does not leave out the system's own.</summary>

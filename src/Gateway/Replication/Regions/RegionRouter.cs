@@ -21,7 +21,7 @@ internal sealed class RegionRouter(RegionSet regions, RegionServices services, R
             return elsewhere.AnswerAsync(context, name);
         }
 
-        if (name == RegionSet.All && !regions.Options.AreOff)
+        if (name == RegionSet.All && !regions.Options.AreOff && context.GetEndpoint()?.Metadata.GetMetadata<MergesRegions>() is null)
         {
             return all.AnswerAsync(context, handler);
         }
@@ -30,6 +30,9 @@ internal sealed class RegionRouter(RegionSet regions, RegionServices services, R
         return handler(context);
     }
 }
+
+/// <summary>Marks an endpoint whose handler serves <c>region=all</c> itself.</summary>
+internal sealed class MergesRegions;
 
 internal static class RegionRouting
 {

@@ -83,14 +83,16 @@ internal sealed class RegionsElsewhere(RegionsOptions options, TimeProvider time
     }
 
     /// <exception cref="RefusedRequestException">The region does not answer.</exception>
-    public async Task<ApiAnswer> AskAsync(string region, HttpRequest request, TimeSpan patience, CancellationToken cancel)
+    public async Task<ApiAnswer> AskAsync(string region, HttpRequest request, TimeSpan patience, CancellationToken cancel, string? caller = null)
     {
+        caller ??= CallerElsewhere.Of(request.HttpContext);
         using var body = new MemoryStream();
         await request.Body.CopyToAsync(body, cancel);
         var asked = new ApiRequest(
             request.Method,
             $"{request.PathBase}{request.Path}{request.QueryString}",
-            [.. Lines(request.Headers), new ApiHeader(HeaderNames.Via, $"{request.Protocol[5..]} {_self}"), .. CallerElsewhere.Of(request.HttpContext) is { } caller ? (ApiHeader[])[new(CallerElsewhere.Header, caller)] : []],
+            [.. Lines(request.Headers), new ApiHeader(HeaderNames.Via, $"{request.Protocol[5..]} {_self}"),
+                .. caller is not null ? (ApiHeader[])[new(CallerElsewhere.Header, caller)] : []],
             body.GetBuffer().AsMemory(0, (int)body.Length));
         var way = _ways.GetOrAdd(region, id => options.Peers.ContainsKey(id)
             ? new Way(RegionAgents.CreateLink(options, id))

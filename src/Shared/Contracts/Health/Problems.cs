@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts;
 
 public static partial class Routes
@@ -11,6 +13,10 @@ public static partial class Routes
 public sealed record ProblemsView(DateTimeOffset At, IReadOnlyList<HealthProblem> Items, IReadOnlyList<ProblemCount> Counts)
 {
     public static readonly ProblemsView None = new(DateTimeOffset.UnixEpoch, [], []);
+
+    /// <summary>The number of problems that custom rules have found, by <c>facet</c>. Absent if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, int>? CustomCounts { get; init; }
 }
 
 /// <param name="Kind">One of <see cref="ProblemKinds"/>.</param>
@@ -27,7 +33,12 @@ public sealed record ProblemCount(string Kind, string Severity, long Count);
 /// <param name="Message">A one-sentence description of the cause.</param>
 /// <param name="Advice">The recommended action.</param>
 public sealed record HealthProblem(
-    string Kind, string Severity, string? Subject, DateTimeOffset Since, double? Value, string? Detail, string Message, string Advice) : RegionalItem;
+    string Kind, string Severity, string? Subject, DateTimeOffset Since, double? Value, string? Detail, string Message, string Advice) : RegionalItem
+{
+    /// <summary>The list of rows that the problem concerns, such as <c>queues</c>; absent if there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Facet { get; init; }
+}
 
 public static class ProblemSeverities
 {

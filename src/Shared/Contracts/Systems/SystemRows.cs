@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts;
 
 /// <summary>The questions that every system answers, each with its kind of row.</summary>
@@ -36,8 +38,21 @@ public static class SystemStates
     public const string Leaderless = "leaderless";
     public const string Conflict = "conflict";
 
+    /// <summary>The object could not be read. The row has its last known values.</summary>
+    public const string Unknown = "unknown";
+
+    /// <summary>The node is running, but its cluster has no quorum.</summary>
+    public const string NoQuorum = "no_quorum";
+
+    /// <summary>An alert is firing for an object that is otherwise working.</summary>
+    public const string Alerting = "alerting";
+
+    /// <summary>An alert's condition holds for the object, but has not lasted long enough to fire.</summary>
+    public const string Pending = "pending";
+
     /// <summary>0 when nothing is to be done, 1 when it needs a look, 2 when something does not work.</summary>
-    public static int Rank(string state) => state is Ok or CatchingUp ? 0 : state is Contended or Slow or UnderReplicated ? 1 : 2;
+    public static int Rank(string state) =>
+        state is Ok or CatchingUp or NoQuorum or Pending ? 0 : state is Contended or Slow or UnderReplicated or Unknown or Alerting ? 1 : 2;
 }
 
 /// <summary>What the rows of all systems have in common.</summary>
@@ -47,8 +62,27 @@ public abstract record SystemRow(string Name, string Type, string State)
 {
     public string System { get; init; } = "";
 
-    /// <summary>An id that is unique within the row's list.</summary>
+    /// <summary>An id that is unique within the row's list and region.</summary>
     public virtual string Id => $"{System}/{Name}";
+
+    /// <summary>The object's region or, for an external system, the region that monitors it. Absent if there is only one region.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Region { get; init; }
+
+    /// <summary>One of <see cref="RowSeverities"/>: the worst of the row's state and its firing alerts.</summary>
+    public string Severity
+    {
+        get => field ?? RowSeverities.Of(State);
+        init;
+    }
+
+    /// <summary>The kinds of the object's health problems: firing ones first, most severe first. Absent if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Problems { get; init; }
+
+    /// <summary>The last known state of a row whose state is <c>unknown</c>; otherwise absent.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? LastState { get; init; }
 }
 
 /// <summary>A broker, a server or a member.</summary>
@@ -56,7 +90,12 @@ public abstract record SystemRow(string Name, string Type, string State)
 /// <param name="State">One of <see cref="SystemStates"/>.</param>
 /// <param name="Group">The member's shard, or what it leads.</param>
 /// <param name="Bytes">The size of the member's data in bytes.</param>
-public sealed record SystemMember(string Name, string Type, string State, string Address, string? Group = null, string? Version = null, long? Bytes = null) : SystemRow(Name, Type, State);
+public sealed record SystemMember(string Name, string Type, string State, string Address, string? Group = null, string? Version = null, long? Bytes = null) : SystemRow(Name, Type, State)
+{
+    /// <summary>The details of a Quorate node; absent for external systems.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public NodeView? Node { get; init; }
+}
 
 /// <summary>The leader of a partition, shard or cluster.</summary>
 /// <param name="State">One of <see cref="SystemStates"/>.</param>
@@ -74,6 +113,10 @@ public sealed record SystemLeader(string Name, string Type, string State, string
 /// <param name="ExpiresAt">When the lock expires; null if it does not.</param>
 public sealed record SystemLock(string Name, string Type, string State, IReadOnlyList<string> Holders, long? Waiters, DateTimeOffset? ExpiresAt) : SystemRow(Name, Type, State)
 {
+    /// <summary>The details of a Quorate lock; absent for external systems.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public LockView? Lock { get; init; }
+
     public static SystemLock Of(string name, string type, IReadOnlyList<string> holders, long? waiters, DateTimeOffset? expiresAt) =>
         new(name, type, waiters > 0 ? SystemStates.Contended : SystemStates.Ok, holders, waiters, expiresAt);
 }
@@ -82,7 +125,12 @@ public sealed record SystemLock(string Name, string Type, string State, IReadOnl
 /// <param name="State">One of <see cref="SystemStates"/>.</param>
 /// <param name="Depth">The number of retained messages; null if unknown.</param>
 /// <param name="OldestAt">The time of the oldest message; null if it is unknown or messages have no timestamps.</param>
-public sealed record SystemQueue(string Name, string Type, string State, long? Depth, DateTimeOffset? OldestAt, int? Partitions = null) : SystemRow(Name, Type, State);
+public sealed record SystemQueue(string Name, string Type, string State, long? Depth, DateTimeOffset? OldestAt, int? Partitions = null) : SystemRow(Name, Type, State)
+{
+    /// <summary>The details of a Quorate queue; absent for external systems.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public QueueView? Queue { get; init; }
+}
 
 /// <summary>The lag of a consumer group or replica.</summary>
 /// <param name="State">One of <see cref="SystemStates"/>.</param>
@@ -105,7 +153,42 @@ public sealed record SystemLag(string Name, string Type, string State, string Re
 
     /// <summary>Estimated seconds to catch up at the rate of the last few minutes; null if the reader is not catching up.</summary>
     public double? CaughtUpInSeconds { get; init; }
+
+    /// <summary>When the group or replica last read from its source; absent if it is unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? LastReadAt { get; init; }
+
+    /// <summary>The number of entries that were delivered but not acknowledged; absent if the system does not track them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Pending { get; init; }
+
+    /// <summary>The number of registered consumers, including idle ones; absent if it is unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? ConsumerCount { get; init; }
+
+    /// <summary>Up to 100 consumers, those with the most pending entries first; absent if they are unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<SystemConsumer>? Consumers { get; init; }
+
+    /// <summary>The oldest pending entries; absent if they are unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<SystemPendingEntry>? PendingEntries { get; init; }
+
+    /// <summary>The details of a Quorate read replica; otherwise absent.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public FollowerView? Follower { get; init; }
 }
+
+/// <summary>A consumer in a group.</summary>
+/// <param name="Pending">The number of entries that the consumer has received but not acknowledged.</param>
+/// <param name="LastSeenAt">When the consumer last contacted the server; null if unknown.</param>
+/// <param name="LastReadAt">When the consumer last received an entry; null if unknown.</param>
+public sealed record SystemConsumer(string Name, long Pending, DateTimeOffset? LastSeenAt, DateTimeOffset? LastReadAt = null);
+
+/// <summary>An entry that was delivered to a consumer but not acknowledged.</summary>
+/// <param name="DeliveredAt">The time of the last delivery.</param>
+/// <param name="Deliveries">The number of deliveries.</param>
+public sealed record SystemPendingEntry(string Id, string Consumer, DateTimeOffset DeliveredAt, long Deliveries);
 
 /// <summary>A reader's position in one partition.</summary>
 /// <param name="NextAt">The timestamp of the next record to read; null if unknown.</param>
@@ -114,4 +197,13 @@ public sealed record SystemPosition(int Partition, long Position, long End, Date
 
 /// <summary>Competing claims to something exclusive, such as a lock or the primary role.</summary>
 /// <param name="State">One of <see cref="SystemStates"/>.</param>
-public sealed record SystemConflict(string Name, string Type, string State, IReadOnlyList<string> Claims) : SystemRow(Name, Type, State);
+public sealed record SystemConflict(string Name, string Type, string State, IReadOnlyList<string> Claims) : SystemRow(Name, Type, State)
+{
+    /// <summary>The id of a document conflict; absent for external systems.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ConflictId { get; init; }
+
+    /// <summary>When a document conflict was detected; absent for external systems.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? DetectedAt { get; init; }
+}

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace Quorate.Contracts;
 
@@ -46,6 +47,10 @@ public sealed record SystemView(
 {
     /// <summary>Name and kind of our own cluster.</summary>
     public const string Own = "quorate";
+
+    /// <summary>The region that monitors the system. Absent if there is only one region.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Region { get; init; }
 }
 
 /// <param name="Request">The command or request.</param>

@@ -1,0 +1,152 @@
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.OpenApi;
+using Quorate.Gateway.Api.OpenApi;
+using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Queues;
+using Quorate.Gateway.Regions;
+using Quorate.Gateway.Systems;
+
+namespace Quorate.Gateway.Evaluation;
+
+/// <summary>The evaluated rows of all systems. These routes work without a quorum.</summary>
+internal static class EvaluationEndpoints
+{
+    private static readonly ParameterDoc SystemDoc = new("system", ParameterLocation.Query,
+        "Returns only rows of this system. Use `quorate` for the cluster itself.");
+
+    private static readonly ParameterDoc IdDoc = new("id", ParameterLocation.Query, "Returns only the row with this id.");
+
+    private static readonly ParameterDoc FacetDoc = new("facet", ParameterLocation.Query,
+        $"{ClosedSet.Describe(SystemFacets.All)}: the list to summarize. Default `{SystemFacets.Members}`.");
+
+    public static void Map(IEndpointRouteBuilder routes)
+    {
+        var systems = routes.MapGroup("").WithTags("Systems").NeedsPartOf(AccessAreas.Systems);
+        systems.MapOperation(HttpMethods.Get, Routes.Systems, ListSystems).WithMetadata(new MergesRegions());
+        systems.MapOperation(HttpMethods.Get, Routes.Systems + "/{name}", GetSystem, ApiProblems.InvalidArgument, SystemProblems.NotFound)
+            .Needs(AccessAreas.Systems);
+        Map(Routes.FacetSummary, GetFacetSummary, FacetDoc, AccessAreas.Cluster, AccessAreas.Locks, AccessAreas.Queues, AccessAreas.Documents);
+        Map(Routes.SystemRows(SystemFacets.Members), ListSystemMembers, IdDoc, AccessAreas.Cluster);
+        Map(Routes.SystemRows(SystemFacets.Leaders), ListSystemLeaders, IdDoc, AccessAreas.Cluster);
+        Map(Routes.SystemRows(SystemFacets.Locks), ListSystemLocks, IdDoc, AccessAreas.Locks);
+        Map(Routes.SystemRows(SystemFacets.Queues), ListSystemQueues, IdDoc, AccessAreas.Queues);
+        Map(Routes.SystemRows(SystemFacets.Lag), ListSystemLag, IdDoc, AccessAreas.Cluster);
+        Map(Routes.SystemRows(SystemFacets.Conflicts), ListSystemConflicts, IdDoc, AccessAreas.Documents);
+
+        // A caller who may read only the cluster's own objects uses the same lists.
+        void Map(string path, Delegate handler, ParameterDoc parameter, params string[] ownAreas) => systems
+            .MapOperation(HttpMethods.Get, path, handler, ApiProblems.InvalidArgument, SystemProblems.NotFound)
+            .WithMetadata(SystemDoc, parameter, new MergesRegions())
+            .NeedsPartOfAny(AccessAreas.Systems, ownAreas);
+    }
+
+    /// <summary>
+    /// Lists the monitored systems: this cluster and the external Redis, Kafka and etcd systems. Includes the age of each system's data and what could not be
+    /// read.
+    /// </summary>
+    private static async Task<Ok<Page<SystemView>>> ListSystems(HttpContext context)
+    {
+        var facets = await ReadAllFacetsAsync(context);
+        var systems = facets[0].Systems.Select(system => WithEvaluation(system, facets));
+        return TypedResults.Ok(context.Rights().Narrow(new Page<SystemView>([.. systems], null) { Missing = MissingOf(context, facets[0]) }));
+    }
+
+    /// <summary>Returns the monitoring status of one system: the age of its data and what could not be read.</summary>
+    private static async Task<Ok<SystemView>> GetSystem(SegmentName name, SystemSet systems, HttpContext context)
+    {
+        var facets = await ReadAllFacetsAsync(context);
+        return TypedResults.Ok(WithEvaluation(facets[0].Systems.FirstOrDefault(each => each.Name == name.Value) ?? systems.Require(name.Value).View, facets));
+    }
+
+    /// <summary>Summarizes the health of one list: its rows by state, its worst problems, and the regions and systems whose state is unknown.</summary>
+    private static async Task<Ok<FacetSummary>> GetFacetSummary(HttpContext context) =>
+        TypedResults.Ok((await ReadAsync(context, QueryFilters.Word(context, FacetDoc.Name, [.. SystemFacets.All]) ?? SystemFacets.Members)).Summary());
+
+    /// <summary>Lists the brokers, servers and members of all monitored systems.</summary>
+    private static Task<PageAnswer<SystemMember>> ListSystemMembers(TableQuery<SystemMember, SystemsTable<SystemMember>> query, HttpContext context) =>
+        ListAsync(query, context);
+
+    /// <summary>Lists the leader and in-sync replicas of each partition, shard or cluster in all monitored systems.</summary>
+    private static Task<PageAnswer<SystemLeader>> ListSystemLeaders(TableQuery<SystemLeader, SystemsTable<SystemLeader>> query, HttpContext context) =>
+        ListAsync(query, context);
+
+    /// <summary>Lists the locks in all monitored systems, with their holders, remaining time and waiters.</summary>
+    private static Task<PageAnswer<SystemLock>> ListSystemLocks(TableQuery<SystemLock, SystemsTable<SystemLock>> query, HttpContext context) =>
+        ListAsync(query, context);
+
+    /// <summary>Lists the topics, streams, lists and queues in all monitored systems, with their depth and oldest message.</summary>
+    private static Task<PageAnswer<SystemQueue>> ListSystemQueues(
+        TableQuery<SystemQueue, SystemsTable<SystemQueue>> query, RegionSet regions, RegionServices services, HttpContext context) => ListAsync(
+        query,
+        context,
+        row => row.Queue is { } queue && regions.Find(row.Region ?? regions.First.Id) is { } region
+            ? row with { Queue = queue with { RecentDepths = services.Of(region).GetRequiredService<QueueSampler>().RecentDepths(row.Name) } }
+            : row);
+
+    /// <summary>Lists the lag and status of consumer groups and replicas in all monitored systems.</summary>
+    private static Task<PageAnswer<SystemLag>> ListSystemLag(TableQuery<SystemLag, SystemsTable<SystemLag>> query, HttpContext context) =>
+        ListAsync(query, context);
+
+    /// <summary>Lists conflicts in all monitored systems: duplicate primaries, locks with two owners, corrupt members and open document conflicts.</summary>
+    private static Task<PageAnswer<SystemConflict>> ListSystemConflicts(TableQuery<SystemConflict, SystemsTable<SystemConflict>> query, HttpContext context) =>
+        ListAsync(query, context);
+
+    /// <param name="complete">Adds what is too expensive to compute for the rows outside the page.</param>
+    private static async Task<PageAnswer<TRow>> ListAsync<TRow>(TableQuery<TRow, SystemsTable<TRow>> query, HttpContext context, Func<TRow, TRow>? complete = null)
+        where TRow : SystemRow
+    {
+        var id = (string?)context.Request.Query[IdDoc.Name];
+        var state = await ReadAsync(context, SystemFacets.Of(typeof(TRow)));
+        var rows = state.Rows.Cast<TRow>().Where(row => id is null || row.Id == id);
+        var (items, total) = query.Order(query.Read((_, after) => rows.Where(row => after is null || string.CompareOrdinal(FacetState.KeyOf(row), after) > 0)));
+        var page = query.Page.Cut(items, complete ?? (row => row), query.CursorOf);
+        return new PageAnswer<TRow>(page with { Total = total, Missing = MissingOf(context, state) }, part: null);
+    }
+
+    private static async Task<FacetState> ReadAsync(HttpContext context, string facet)
+    {
+        var system = QueryFilters.Text(context, SystemDoc.Name);
+        var state = await context.RequestServices.GetRequiredService<StateEvaluator>().ReadAsync(facet, RegionOf(context));
+        return system is null or SystemView.Own || state.Systems.Any(each => each.Name == system)
+            ? state.Narrow(context.Rights(), system)
+            : throw new RefusedRequestException(new ProblemResult(SystemProblems.NotFound, $"There is no system '{system}'."));
+    }
+
+    private static Task<FacetState[]> ReadAllFacetsAsync(HttpContext context) => Task.WhenAll(
+        SystemFacets.All.Select(facet => context.RequestServices.GetRequiredService<StateEvaluator>().ReadAsync(facet, RegionOf(context), isWatched: false)));
+
+    /// <returns>Null for all regions.</returns>
+    private static string? RegionOf(HttpContext context) =>
+        context.Request.Query[RegionSet.Parameter] == RegionSet.All ? null : context.RequestServices.GetRequiredService<Region>().Id;
+
+    /// <summary>The regions whose rows are absent or only the last known ones.</summary>
+    private static List<MissingRegion>? MissingOf(HttpContext context, FacetState state)
+    {
+        var isObserved = state.Facet is SystemFacets.Members or SystemFacets.Leaders;
+        var missing = state.Unknown.Where(scope => scope is { System: SystemView.Own, Region: not null } && !(isObserved && scope.Reason == UnknownReasons.NoQuorum))
+            .Select(scope => new MissingRegion(scope.Region!, scope.Detail)).ToList();
+        return missing.Count > 0 && RegionOf(context) is null ? missing : null;
+    }
+
+    /// <summary>Gives a region's own cluster the counts and the freshness of its evaluated rows.</summary>
+    private static SystemView WithEvaluation(SystemView system, FacetState[] facets)
+    {
+        if (system.Name != SystemView.Own)
+        {
+            return system;
+        }
+
+        var rows = facets.ToDictionary(each => each.Facet, each => each.Rows.Where(row => row.System == system.Name && row.Region == system.Region).ToList());
+        var unknown = facets[0].Unknown.FirstOrDefault(scope => scope.System == system.Name && scope.Region == system.Region);
+        return system with
+        {
+            Freshness = unknown is null ? SystemFreshness.Live : unknown.Reason == UnknownReasons.Unreachable ? SystemFreshness.Down : SystemFreshness.Partial,
+            ReadAt = unknown is null ? DateTimeOffset.UtcNow : unknown.KnownAt,
+            Gaps = unknown is null ? [] : [new SystemGap("Reading the state", unknown.Detail)],
+            Rows = rows.Where(each => each.Value.Count > 0).ToDictionary(each => each.Key, each => each.Value.Count),
+            Troubled = rows.Where(each => each.Value.Count > 0)
+                .ToDictionary(each => each.Key, each => each.Value.Count(row => RowSeverities.IsTroubled(row.Severity))),
+        };
+    }
+}

@@ -1,0 +1,36 @@
+using Quorate.Gateway.Live;
+using Quorate.Gateway.Systems;
+
+namespace Quorate.Gateway.Evaluation;
+
+internal static class EvaluationFeature
+{
+    /// <summary>Registers what the process has once.</summary>
+    public static IServiceCollection AddEvaluation(this IServiceCollection services) =>
+        services.AddSingleton<RemoteRegionReader>().AddSingleton<StateEvaluator>().AddRoutes(EvaluationEndpoints.Map);
+
+    /// <summary>Registers what each region has.</summary>
+    public static IServiceCollection AddRegionEvaluation(this IServiceCollection services) => services.AddSingleton<RegionEvaluator>().AddTopicFamily<RowTopics>();
+
+    private sealed class RowTopics(SystemSet systems, RegionEvaluator evaluator, ChangeFeed feed) : ITopicFamily
+    {
+        public string Prefix => Topics.SystemRows;
+
+        public bool Accepts(string parameter) => SystemFacets.All.Contains(parameter);
+
+        public ITopic Open(string name, string parameter) => new RowTopic(name, parameter, systems, evaluator, feed.Find(Topics.Systems)!);
+    }
+
+    private sealed record RowTopic(string Name, string Facet, SystemSet Systems, RegionEvaluator Evaluator, ITopic Readings) : ITopic
+    {
+        public long Version => Readings.Version;
+
+        public TopicRead Snapshot()
+        {
+            Systems.All.Skip(1).ToList().ForEach(watch => _ = watch.LookAsync());
+            return new(Version, new Page<object>([.. Evaluator.WorstExternalRows(Facet)], null), IsDelta: false);
+        }
+
+        public TopicRead? Since(long version) => version == Version ? null : Snapshot() with { IsDelta = true };
+    }
+}

@@ -1,0 +1,79 @@
+using Quorate.Gateway.Health;
+using Quorate.Gateway.Permissions;
+
+namespace Quorate.Gateway.Evaluation;
+
+/// <summary>The evaluated state of one facet in one or more regions.</summary>
+/// <param name="Rows">In the order of <see cref="KeyOf"/>.</param>
+/// <param name="Problems">The firing problems that concern the facet.</param>
+/// <param name="Systems">Each region's own cluster, then the external systems.</param>
+internal sealed record FacetState(
+    string Facet, IReadOnlyList<SystemRow> Rows, IReadOnlyList<UnknownScope> Unknown, IReadOnlyList<HealthProblem> Problems, IReadOnlyList<SystemView> Systems)
+{
+    private const int SummarizedProblems = 5;
+    private const int SizeBits = 56;
+
+    /// <summary>Identifies a row among those of all regions.</summary>
+    public static string KeyOf(SystemRow row) => row.Region is null ? row.Id : $"{row.Id}\0{row.Region}";
+
+    /// <summary>Orders rows by severity, and rows of equal severity by size.</summary>
+    public static long Weight(SystemRow row)
+    {
+        var size = row switch { SystemQueue queue => queue.Depth, SystemLock held => held.Waiters, SystemLag lag => lag.Behind, _ => 0 };
+        return ((long)RowSeverities.Rank(row.Severity) << SizeBits) + Math.Clamp(size ?? 0, 0, (1L << SizeBits) - 1);
+    }
+
+    /// <summary>Keeps a row's values, and withdraws the claim that they are current.</summary>
+    public static SystemRow AsLastKnown(SystemRow row) =>
+        row with { State = SystemStates.Unknown, Severity = RowSeverities.Unknown, LastState = row.LastState ?? row.State };
+
+    /// <summary>Combines regions. An external system, a link or a document conflict that several regions report is listed once, in its worst state.</summary>
+    public static FacetState Merge(IReadOnlyList<FacetState> regions)
+    {
+        var addresses = regions.SelectMany(region => region.Systems).DistinctBy(system => (system.Region, system.Name))
+            .ToDictionary(system => (system.Region, system.Name), system => system.Address);
+        var rows = regions.SelectMany(region => region.Rows).ToLookup(IsShared);
+        var shared = rows[true].GroupBy(row => (row.Id, Source(row.Region, row.System)), (_, same) => same.MaxBy(row => RowSeverities.Rank(row.Severity))!);
+        return new FacetState(
+            regions[0].Facet,
+            [.. rows[false].Concat(shared).OrderBy(KeyOf, StringComparer.Ordinal)],
+            [.. regions.SelectMany(region => region.Unknown).DistinctBy(scope => (scope.System, Source(scope.Region, scope.System) ?? scope.Region))],
+            MergeProblems(regions.SelectMany(region => region.Problems)),
+            [.. regions.SelectMany(region => region.Systems).DistinctBy(system => (system.Name, system.Address)).OrderBy(system => system.Name != SystemView.Own)]);
+
+        static bool IsShared(SystemRow row) => row is { System: not SystemView.Own } or SystemConflict or SystemLag { Follower: null };
+        string? Source(string? region, string system) => system == SystemView.Own ? null : addresses.GetValueOrDefault((region, system));
+    }
+
+    /// <summary>Orders problems by severity, and lists those that every region detects once.</summary>
+    public static List<HealthProblem> MergeProblems(IEnumerable<HealthProblem> problems) =>
+    [
+        .. problems.Select(problem => ProblemTargets.IsShared(problem.Kind) ? problem with { Region = null } : problem)
+            .DistinctBy(problem => (problem.Region, problem.Kind, problem.Kind == ProblemKinds.ConflictsOpen ? null : problem.Subject))
+            .OrderByDescending(problem => RowSeverities.Rank(problem.Severity)),
+    ];
+
+    /// <summary>Keeps what the caller may read and, unless <paramref name="system"/> is null, what belongs to that system.</summary>
+    public FacetState Narrow(Rights rights, string? system = null) => new(
+        Facet,
+        [.. Rows.Where(row => (system is null || row.System == system) && rights.Sees(row))],
+        [.. Unknown.Where(scope => IsVisible(rights, scope.System) && (system is null || scope.System == system || Hides(scope, system)))],
+        [.. Problems.Where(problem => rights.Sees(problem) && (system is null || ProblemTargets.Of(problem.Kind, problem.Subject)?.System == system))],
+        [.. Systems.Where(each => rights.Reads(AccessAreas.Systems, each.Name))]);
+
+    public FacetSummary Summary() => new(
+        Facet,
+        RowSeverities.Worst(Rows.Select(row => row.Severity).Concat(Problems.Select(each => each.Severity)).Concat(Unknown.Select(_ => RowSeverities.Unknown))),
+        Rows.Count,
+        Rows.Count(row => RowSeverities.IsTroubled(row.Severity)),
+        Rows.CountBy(row => row.State).ToDictionary(),
+        [.. Problems.OrderByDescending(problem => RowSeverities.Rank(problem.Severity)).Take(SummarizedProblems)],
+        Unknown,
+        Systems);
+
+    private static bool IsVisible(Rights rights, string system) => system == SystemView.Own || rights.Reads(AccessAreas.Systems, system);
+
+    /// <summary>An unreachable region also hides the external systems that it monitors.</summary>
+    private bool Hides(UnknownScope scope, string system) =>
+        scope is { System: SystemView.Own, Reason: UnknownReasons.Unreachable } && Systems.Any(each => each.Name == system && each.Region == scope.Region);
+}

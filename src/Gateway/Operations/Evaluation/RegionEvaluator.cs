@@ -1,0 +1,153 @@
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Alerts;
+using Quorate.Gateway.Health;
+using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Regions;
+using Quorate.Gateway.Systems;
+
+namespace Quorate.Gateway.Evaluation;
+
+/// <summary>
+/// Applies the verdicts of the health rules to the rows of a region that this process serves. It works only on request, and callers share each result.
+/// </summary>
+internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnCluster own, SystemSet systems, HealthMonitor health, TimeProvider time)
+{
+    public static readonly TimeSpan MaxAge = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>The rules run every second. Verdicts of this age no longer show that a row is healthy.</summary>
+    private static readonly TimeSpan MaxVerdictAge = TimeSpan.FromSeconds(30);
+
+    private readonly Dictionary<string, Cached> _cache = SystemFacets.All.ToDictionary(facet => facet, _ => new Cached());
+
+    /// <summary>The firing problems, without the limit per kind.</summary>
+    public IEnumerable<HealthProblem> Problems => health.Verdicts.Where(verdict => verdict.Fires).Select(verdict => verdict.Problem with { Region = Id });
+
+    private string? Id => regions.IsOn ? region.Id : null;
+
+    /// <param name="facet">One of <see cref="SystemFacets"/>.</param>
+    /// <param name="isWatched">Whether a user is waiting. External systems are then polled more often.</param>
+    public async Task<FacetState> ReadAsync(string facet, bool isWatched)
+    {
+        if (isWatched)
+        {
+            _ = systems.Find(SystemView.Own)?.LookAsync();
+            await Task.WhenAll(systems.All.Skip(1).Select(watch => watch.LookAsync()));
+        }
+
+        var cached = _cache[facet];
+        lock (cached.Gate)
+        {
+            // A new reading, or a change to the set of systems, is visible immediately.
+            var pictures = systems.Others.ToList();
+            if (cached.State is null || time.GetElapsedTime(cached.At) >= MaxAge || !pictures.SequenceEqual(cached.Pictures, ReferenceEqualityComparer.Instance))
+            {
+                (cached.At, cached.Pictures) = (time.GetTimestamp(), pictures);
+                cached.State = Evaluate(facet);
+            }
+
+            return cached.State;
+        }
+    }
+
+    /// <summary>The worst rows of each external system, for the live feed.</summary>
+    public IEnumerable<SystemRow> WorstExternalRows(string facet)
+    {
+        var verdicts = VerdictsOf(facet);
+        return systems.All.Skip(1).SelectMany(watch => Evaluate(watch.Picture.Worst[facet], UnknownOf(watch, facet), verdicts));
+    }
+
+    private static SystemRow Apply(SystemRow row, List<Verdict> verdicts)
+    {
+        if (verdicts.Count == 0)
+        {
+            return row;
+        }
+
+        var firing = verdicts.Where(verdict => verdict.Fires).Select(verdict => verdict.Problem.Severity).ToList();
+        var state = row.State is not (SystemStates.Ok or SystemStates.CatchingUp) ? row.State : firing.Count > 0 ? SystemStates.Alerting : SystemStates.Pending;
+        return row with
+        {
+            State = state,
+            Severity = RowSeverities.Worst(firing.Append(RowSeverities.Of(state))),
+            Problems = [.. verdicts.OrderByDescending(verdict => verdict.Fires).Select(verdict => verdict.Problem.Kind).Distinct()],
+        };
+    }
+
+    private FacetState Evaluate(string facet)
+    {
+        var (verdicts, watches) = (VerdictsOf(facet), systems.All);
+        var unknown = (own.Unknown ?? Unevaluated()) is { } scope ? scope with { Region = Id } : null;
+
+        // The states of nodes and leaders come from the nodes themselves, and need neither a quorum nor the mirror.
+        var isObserved = facet is SystemFacets.Members or SystemFacets.Leaders && unknown?.Reason != UnknownReasons.Stale;
+        var rows = Evaluate(own.Rows(facet).Select(row => row with { System = SystemView.Own }), isObserved ? null : unknown, verdicts).ToList();
+        var scopes = new List<UnknownScope?> { unknown };
+        foreach (var watch in watches.Skip(1))
+        {
+            scopes.Add(UnknownOf(watch, facet));
+            rows.AddRange(Evaluate(watch.Picture.Rows[facet], scopes[^1], verdicts));
+        }
+
+        return new FacetState(
+            facet,
+            [.. rows.OrderBy(FacetState.KeyOf, StringComparer.Ordinal)],
+            [.. scopes.OfType<UnknownScope>()],
+            [.. Problems.Where(problem => problem.Facet == facet)],
+            [.. watches.Select(watch => watch.View with { Region = Id })]);
+    }
+
+    private IEnumerable<SystemRow> Evaluate(IEnumerable<SystemRow> rows, UnknownScope? unknown, ILookup<string?, Verdict> verdicts)
+    {
+        foreach (var read in rows)
+        {
+            var link = read is SystemLag { System: SystemView.Own, Type: OwnCluster.Link } lag ? lag : null;
+            var ofRegions = link is null ? [] : verdicts[null].Where(verdict => ProblemTargets.Affects(verdict.Problem, link));
+            var row = Apply(read.Region is null && Id is not null ? read with { Region = Id } : read, [.. verdicts[read.Id], .. ofRegions]);
+            var isKnown = link is null
+                ? unknown is null or { Reason: UnknownReasons.Partial }
+                : link.State == SystemStates.Stopped || (HasQuorum(link.Name) && HasQuorum(link.Reads));
+            yield return isKnown ? row : FacetState.AsLastKnown(row);
+        }
+    }
+
+    private bool HasQuorum(string id) => regions.Current.Regions.Any(each => each.Id == id && each.Quorum is { Leader: not null });
+
+    /// <summary>The firing and pending alerts of a facet by row id, most severe first.</summary>
+    private ILookup<string?, Verdict> VerdictsOf(string facet)
+    {
+        var now = time.GetUtcNow();
+        return health.Verdicts.Where(verdict => verdict.Problem.Facet == facet && (verdict.Fires || now - verdict.Problem.Since >= AlertKeeper.Noteworthy))
+            .ToLookup(verdict => ProblemTargets.Of(verdict.Problem.Kind, verdict.Problem.Subject)?.Row);
+    }
+
+    private UnknownScope? Unevaluated() => health.Current.At is var at && time.GetUtcNow() - at > MaxVerdictAge
+        ? new(SystemView.Own, Id, UnknownReasons.Stale, "The health rules have not been evaluated recently.", at == ProblemsView.None.At ? null : at)
+        : null;
+
+    private UnknownScope? UnknownOf(SystemWatch watch, string facet)
+    {
+        var view = watch.View;
+        var gap = view.Gaps.FirstOrDefault(each => each.Request == facet || !SystemFacets.All.Contains(each.Request));
+        var reason = view.Freshness switch
+        {
+            SystemFreshness.Connecting => UnknownReasons.Connecting,
+            SystemFreshness.Denied => UnknownReasons.Denied,
+            SystemFreshness.Down => UnknownReasons.Unreachable,
+            _ when watch.IsStale => UnknownReasons.Stale,
+            _ => gap is null ? null : UnknownReasons.Partial,
+        };
+        var detail = reason == UnknownReasons.Stale ? "A reading is overdue." : gap is null ? "The first reading has not finished." : $"{gap.Request}: {gap.Why}";
+        return reason is null ? null : new UnknownScope(view.Name, Id, reason, detail, view.ReadAt);
+    }
+
+    private sealed class Cached
+    {
+        public Lock Gate { get; } = new();
+
+        public long At { get; set; }
+
+        public List<SystemPicture> Pictures { get; set; } = [];
+
+        public FacetState? State { get; set; }
+    }
+}

@@ -1,0 +1,38 @@
+using System.Collections.Concurrent;
+using Quorate.Gateway.Hosting;
+
+namespace Quorate.Gateway.Evaluation;
+
+/// <summary>The single source of row states: the evaluated rows and problems of every region and system. Results are not filtered by permissions.</summary>
+internal sealed class StateEvaluator(RegionSet regions, RegionServices services, RemoteRegionReader remote)
+{
+    private readonly ConcurrentDictionary<string, (FacetState[] Parts, FacetState Whole)> _merged = new();
+
+    /// <param name="facet">One of <see cref="SystemFacets"/>.</param>
+    /// <param name="region">Null for all regions.</param>
+    /// <param name="isWatched">Whether a user is waiting. External systems and remote regions are then polled more often.</param>
+    public async Task<FacetState> ReadAsync(string facet, string? region = null, bool isWatched = true)
+    {
+        var parts = await Task.WhenAll(Select(region).Select(id => Local(id)?.ReadAsync(facet, isWatched) ?? remote.ReadAsync(id, facet, isWatched)));
+        if (parts is [var only])
+        {
+            return only;
+        }
+
+        var isUnchanged = _merged.TryGetValue(facet, out var last) && parts.SequenceEqual(last.Parts, ReferenceEqualityComparer.Instance);
+        return isUnchanged ? last.Whole : (_merged[facet] = (parts, FacetState.Merge(parts))).Item2;
+    }
+
+    /// <summary>Returns the firing problems, most severe first.</summary>
+    /// <param name="region">Null for all regions.</param>
+    public async Task<IReadOnlyList<HealthProblem>> ProblemsAsync(string? region = null)
+    {
+        var parts = await Task.WhenAll(Select(region).Select(id => Local(id) is { } local ? Task.FromResult(local.Problems) : remote.ProblemsAsync(id)));
+        return FacetState.MergeProblems(parts.SelectMany(part => part));
+    }
+
+    /// <summary>The gateway's own region comes first, so that its copy of a shared row is the one listed.</summary>
+    private IEnumerable<string> Select(string? region) => region is null ? regions.Options.All.OrderBy(id => id != regions.First.Id) : [region];
+
+    private RegionEvaluator? Local(string id) => regions.Find(id) is { } region ? services.Of(region).GetRequiredService<RegionEvaluator>() : null;
+}

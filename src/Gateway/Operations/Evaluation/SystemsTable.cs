@@ -1,0 +1,54 @@
+namespace Quorate.Gateway.Evaluation;
+
+/// <summary>The search and sort columns of one facet.</summary>
+internal sealed class SystemsTable<TRow> : ITable<TRow>
+    where TRow : SystemRow
+{
+    public static bool HasPrefix => false;
+
+    public static IReadOnlyDictionary<string, Func<TRow, long?>> Figures { get; } = new (string Name, Delegate Of)[]
+    {
+        ("state", long? (SystemRow row) => FacetState.Weight(row)),
+        ("bytes", long? (SystemMember row) => row.Bytes),
+        ("term", long? (SystemMember row) => row.Node?.Term),
+        ("commit", long? (SystemMember row) => row.Node?.CommitIndex),
+        ("applied", long? (SystemMember row) => row.Node?.AppliedIndex),
+        ("lag", long? (SystemMember row) => row.Node?.LagEntries),
+        ("contact", long? (SystemMember row) => Thousandths(row.Node?.LastContactMs)),
+        ("fsync", long? (SystemMember row) => Thousandths(row.Node?.FsyncP99Ms)),
+        ("uptime", long? (SystemMember row) => row.Node?.UptimeMs),
+        ("inSync", long? (SystemLeader row) => row.InSync.Count),
+        ("waiters", long? (SystemLock row) => row.Waiters),
+        ("expiresAt", long? (SystemLock row) => row.ExpiresAt?.UtcTicks),
+        ("heldSince", long? (SystemLock row) => row.Lock?.Holders.Min(holder => (long?)holder.AcquiredAt.UtcTicks)),
+        ("fencingToken", long? (SystemLock row) => row.Lock?.FencingToken),
+        ("depth", long? (SystemQueue row) => row.Depth),
+        ("oldestAt", long? (SystemQueue row) => row.OldestAt?.UtcTicks),
+        ("ready", long? (SystemQueue row) => row.Queue?.Ready ?? row.Depth),
+        ("delayed", long? (SystemQueue row) => row.Queue?.Delayed),
+        ("inFlight", long? (SystemQueue row) => row.Queue?.InFlight),
+        ("dead", long? (SystemQueue row) => row.Queue?.Dead),
+        ("enqueued", long? (SystemQueue row) => Thousandths(row.Queue?.Rates.Enqueued)),
+        ("acked", long? (SystemQueue row) => Thousandths(row.Queue?.Rates.Acked)),
+        ("behind", long? (SystemLag row) => row.Behind),
+        ("behindSeconds", long? (SystemLag row) => Thousandths(row.BehindSeconds)),
+        ("pending", long? (SystemLag row) => row.Pending),
+        ("lastReadAt", long? (SystemLag row) => row.LastReadAt?.UtcTicks),
+    }.Where(figure => figure.Of is Func<TRow, long?>).ToDictionary(figure => figure.Name, figure => (Func<TRow, long?>)figure.Of);
+
+    public static string NameOf(TRow item) => FacetState.KeyOf(item);
+
+    public static IEnumerable<string?> TextsOf(TRow item) =>
+    [
+        item.Name, item.System, item.State, .. item.Problems ?? [], .. (SystemRow)item switch
+        {
+            SystemLag lag => [lag.Reads, .. lag.Consumers?.Select(consumer => consumer.Name) ?? []],
+            SystemLeader leader => [leader.Leader],
+            SystemLock held => [.. held.Holders, .. held.Lock?.Waiters.Select(waiter => waiter.Owner) ?? []],
+            SystemQueue { Queue: { } queue } => [.. queue.Consumers.Select(consumer => consumer.Name)],
+            _ => (string?[])[],
+        },
+    ];
+
+    private static long? Thousandths(double? value) => (long?)(value * 1000);
+}

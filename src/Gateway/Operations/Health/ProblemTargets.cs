@@ -1,0 +1,68 @@
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Metrics;
+
+namespace Quorate.Gateway.Health;
+
+/// <summary>The list that a problem concerns.</summary>
+/// <param name="Row">The id of the affected row; null if the problem concerns no single row.</param>
+internal sealed record ProblemTarget(string Facet, string System, string? Row = null);
+
+/// <summary>Maps health problems to rows, so that rows, headlines and badges report the same problems as the alerts.</summary>
+internal static class ProblemTargets
+{
+    /// <summary>Every region of a process detects these problems, because they concern the links between regions or the process itself.</summary>
+    public static bool IsShared(string kind) => kind is ProblemKinds.RegionAway or ProblemKinds.RegionBehind or ProblemKinds.DeletionsHeld
+        or ProblemKinds.ConflictsOpen or ProblemKinds.ArchiveBehind or ProblemKinds.ChannelFailing;
+
+    /// <returns>Null if the problem concerns none of the lists.</returns>
+    public static ProblemTarget? Of(string kind, string? subject) => kind switch
+    {
+        ProblemKinds.NodeAway or ProblemKinds.NodeTooSmall or ProblemKinds.ClockOff or ProblemKinds.DiskFull or ProblemKinds.DiskLow or ProblemKinds.DiskSlow
+            or ProblemKinds.QuotaFull or ProblemKinds.QuotaNear or ProblemKinds.LogUntrimmed => Own(SystemFacets.Members, subject),
+        ProblemKinds.NoQuorum or ProblemKinds.NoSpareVoter or ProblemKinds.LeadersLost => Own(SystemFacets.Leaders, OwnCluster.Log),
+        ProblemKinds.LockAwaited => Own(SystemFacets.Locks, subject),
+        ProblemKinds.QueueFull or ProblemKinds.QueueAbandoned or ProblemKinds.QueueUnattended or ProblemKinds.QueueBehind or ProblemKinds.QueueGrowing
+            or ProblemKinds.DeadLetters => Own(SystemFacets.Queues, subject),
+        ProblemKinds.FollowerAway or ProblemKinds.FollowerBehind => Own(SystemFacets.Lag, $"{subject}/{OwnCluster.Documents}"),
+        ProblemKinds.RegionAway or ProblemKinds.RegionBehind or ProblemKinds.DeletionsHeld => Own(SystemFacets.Lag),
+        ProblemKinds.ConflictsOpen => Own(SystemFacets.Conflicts),
+        ProblemKinds.SystemDegraded => new(SystemFacets.Leaders, subject!),
+        ProblemKinds.SystemConflict => new(SystemFacets.Conflicts, subject!.Split('/')[0], subject),
+        ProblemKinds.ReaderStuck or ProblemKinds.ReaderBehind => new(SystemFacets.Lag, subject!.Split('/')[0], subject),
+        ProblemKinds.Custom when subject?.Split(' ', 2) is [_, var text] && SeriesSelector.Parse(text) is { } series => Of(series),
+        _ => null,
+    };
+
+    /// <summary>Whether a problem of a whole region affects one of the links between regions.</summary>
+    public static bool Affects(HealthProblem problem, SystemLag link) => problem.Kind switch
+    {
+        ProblemKinds.RegionAway => problem.Subject == link.Name || problem.Subject == link.Reads,
+        ProblemKinds.RegionBehind => problem.Subject == link.Name && problem.Detail == link.Reads,
+        _ => false,
+    };
+
+    private static ProblemTarget? Of(SeriesSelector series)
+    {
+        return (Label("system"), Label("reader"), Label("source")) switch
+        {
+            ({ } system, { } reader, { } source) => new(SystemFacets.Lag, system, $"{system}/{reader}/{Uri.EscapeDataString(source)}"),
+            ({ } system, null, { } source) => new(SystemFacets.Queues, system, $"{system}/{source}"),
+            ({ } system, _, _) => new(SystemFacets.Members, system),
+            _ when Label("queue") is not null && Is("quorate_queue") => Own(SystemFacets.Queues, Label("queue")),
+            _ when Is("quorate_messages") => Own(SystemFacets.Queues),
+            _ when Is("quorate_lock") => Own(SystemFacets.Locks, Label("lock")),
+            _ when Label("node") is { } node => Own(SystemFacets.Members, node),
+            _ when Is("quorate_has_quorum") || Is("quorate_fault_tolerance") => Own(SystemFacets.Leaders, OwnCluster.Log),
+            _ when Label("follower") is { } replica => Own(SystemFacets.Lag, $"{replica}/{OwnCluster.Documents}"),
+            _ when Label("to") is { } to && Label("from") is { } origin => Own(SystemFacets.Lag, $"{to}/{Uri.EscapeDataString(origin)}"),
+            _ when Is("sync_conflicts") || Is("conflicts_") => Own(SystemFacets.Conflicts),
+            _ when Is("sync_") => Own(SystemFacets.Lag),
+            _ => null,
+        };
+
+        string? Label(string name) => series.Labels.GetValueOrDefault(name);
+        bool Is(string prefix) => series.Name.StartsWith(prefix, StringComparison.Ordinal);
+    }
+
+    private static ProblemTarget Own(string facet, string? name = null) => new(facet, SystemView.Own, name is null ? null : $"{SystemView.Own}/{name}");
+}
