@@ -30,6 +30,16 @@ public sealed partial class DocumentTests(ClusterFixture cluster) : IAsyncLifeti
     }
 
     [Fact]
+    public void Document_DeclaresTheBearerToken()
+    {
+        using var document = JsonDocument.Parse(_api.Text);
+        var name = Assert.Single(document.RootElement.GetProperty("security")[0].EnumerateObject()).Name;
+        var scheme = document.RootElement.GetProperty("components").GetProperty("securitySchemes").GetProperty(name);
+
+        Assert.Equal("bearer", scheme.GetProperty("scheme").GetString());
+    }
+
+    [Fact]
     public void Document_DescribesEveryTag()
     {
         using var document = JsonDocument.Parse(_api.Text);

@@ -9,6 +9,7 @@ namespace Quorate.Gateway.Api.OpenApi;
 internal static class OpenApiSetup
 {
     private const string Version = "v1";
+    private const string Token = "token";
 
     /// <summary>In OpenAPI 3.0 a schema without a type cannot say so otherwise.</summary>
     private static readonly Dictionary<string, IOpenApiExtension> CanBeNull = new() { ["nullable"] = new JsonNodeExtension(true) };
@@ -42,6 +43,7 @@ internal static class OpenApiSetup
                 Quorate is a coordination service on a replicated log. It provides keys, locks, leader elections, queues, workflows, documents and blobs.
 
                 - **Authentication.** If authentication is enabled, send an access token as `Authorization: Bearer TOKEN`.
+                  The initial token is in the file `admin-token` in the gateway's data directory. On the Swagger page, enter it under *Authorize*.
                 - **Requests.** Send JSON bodies with `Content-Type: application/json`. Percent-encode each name in a path as one segment (`/` is `%2F`).
                 - **Unknown input.** An unknown member or query parameter that resembles a known one is rejected with `invalid_argument`.
                   Any other is ignored and named in the `Warning` header, unless the request has `Prefer: handling=strict`.
@@ -52,6 +54,13 @@ internal static class OpenApiSetup
                 """,
         });
         options.AddServer(new OpenApiServer { Url = "/", Description = "The gateway that serves this document." });
+        options.AddSecurityDefinition(Token, new OpenApiSecurityScheme
+        {
+            Type = SecuritySchemeType.Http,
+            Scheme = "bearer",
+            Description = "An access token. The initial one is in the file `admin-token` in the gateway's data directory.",
+        });
+        options.AddSecurityRequirement(document => new() { [new OpenApiSecuritySchemeReference(Token, document)] = [] });
         options.DocInclusionPredicate((_, operation) => !IsImplied(operation));
         options.SupportNonNullableReferenceTypes();
         options.UseAllOfToExtendReferenceSchemas();
