@@ -23,7 +23,7 @@ await quorate.PutWorkflowAsync("orders", new WorkflowDefinition(
     new("ship", After: ["charge", "pack"]),
 ]));
 
-// Starting an order again starts nothing: after a crash it goes on where it was.
+// Starting the same run again has no effect: after a crash, the run resumes.
 await quorate.StartRunAsync("orders", new StartRunRequest(order, JsonElement.Parse("""{"amount":120}""")));
 
 using var stop = new CancellationTokenSource();

@@ -141,7 +141,7 @@ public sealed partial class FollowerWorker(string id, ReplicaStore store, ISyncS
         store.Execute(new ReplicaLoad(part));
     }
 
-    [LoggerMessage(3101, LogLevel.Warning, "Follower {Id}: {Problem}")]
+    [LoggerMessage(3101, LogLevel.Warning, "Read replica {Id}: {Problem}")]
     private static partial void Failed(ILogger logger, string id, string problem);
 
     [LoggerMessage(3102, LogLevel.Warning, "Read replica {Id} is resynchronizing from a snapshot. {Why}")]
