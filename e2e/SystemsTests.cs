@@ -68,7 +68,7 @@ public sealed class SystemsTests(Chromium browser)
         await Expect(held).ToHaveCountAsync(0);
         Assert.Equal("0", await redis.SayAsync("EXISTS lock:invoice-7"));
 
-        await tab.Row("system-locks-row", "quorate/reports/nightly").GetByRole(AriaRole.Link).ClickAsync();
+        await tab.Row("lock-row", "reports/nightly").GetByRole(AriaRole.Link).ClickAsync();
         await Expect(tab.TestId("lock-holder")).ToContainTextAsync("worker-1");
     }
 

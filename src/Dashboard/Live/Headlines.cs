@@ -33,10 +33,6 @@ internal static class Headlines
         : worst.LagSeconds >= 1 ? text["Regions.Headline", worst.To, Format.Seconds(worst.LagSeconds), worst.From]
         : text["Regions.NoLag"];
 
-    /// <summary>Every region has the whole ledger.</summary>
-    public static string? Conflicts(IReadOnlyList<LiveStore> regions, Text text) =>
-        regions.Max(region => region.OpenConflicts) is > 0 and var open ? text.Count("Conflicts.Headline", open) : text["Conflicts.NoneOpen"];
-
     /// <summary>Every region gets every blob.</summary>
     public static string? Blobs(IReadOnlyList<LiveStore> regions, Text text) =>
         regions.Select(region => region.Blobs).MaxBy(status => status?.Blobs) is { Blobs: > 0 } most ? text.Count("Blobs.Headline", most.Blobs, Format.Bytes(most.Bytes)) : null;

@@ -25,6 +25,9 @@ public static class QueueStory
     /// <summary>Messages that wait for so long with nobody taking them need attention.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
+    /// <summary>An occasional consumer has nothing in flight most of the time.</summary>
+    private static readonly TimeSpan Recently = TimeSpan.FromSeconds(30);
+
     /// <summary>Rates differ all the time; growth is what is more than this part of what comes in.</summary>
     private const double Noise = 0.1;
 
@@ -37,7 +40,7 @@ public static class QueueStory
             return QueueMood.Full;
         }
 
-        if (view.Ready > 0 && rates.Delivered <= 0 && now - view.OldestEnqueuedAt >= Patience && QueueRow.ActiveConsumers(view, now) == 0)
+        if (view.Ready > 0 && rates.Delivered <= 0 && now - view.OldestEnqueuedAt >= Patience && ActiveConsumers(view, now) == 0)
         {
             return QueueMood.Stuck;
         }
@@ -59,12 +62,7 @@ public static class QueueStory
         _ => $"Queue.Story.{mood}",
     };
 
-    public static Severity SeverityOf(QueueMood mood, long dead) => mood switch
-    {
-        QueueMood.Stuck or QueueMood.Full => Severity.Warning,
-        _ when dead > 0 => Severity.Warning,
-        QueueMood.Growing => Severity.Info,
-        QueueMood.Flowing => Severity.Healthy,
-        _ => Severity.Unknown,
-    };
+    /// <summary>Counts the consumers that have messages in flight, are waiting, or requested messages recently.</summary>
+    public static int ActiveConsumers(QueueView view, DateTimeOffset now) =>
+        view.Consumers.Count(consumer => consumer.InFlight > 0 || consumer.Waiting > 0 || now - consumer.LastSeen < Recently);
 }

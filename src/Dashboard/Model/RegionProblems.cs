@@ -24,6 +24,10 @@ public static class RegionProblems
             [
                 .. known.SelectMany(each => each.View.Counts).GroupBy(count => (count.Kind, count.Severity))
                     .Select(same => new ProblemCount(same.Key.Kind, same.Key.Severity, Common.Contains(same.Key.Kind) ? same.Max(count => count.Count) : same.Sum(count => count.Count))),
-            ]);
+            ])
+        {
+            CustomCounts = known.SelectMany(each => each.View.CustomCounts?.AsEnumerable() ?? []).GroupBy(each => each.Key, each => each.Value)
+                .ToDictionary(facet => facet.Key, facet => facet.Sum()),
+        };
     }
 }

@@ -57,6 +57,8 @@ public static class StateLooks
         [$"SystemState.{SystemStates.Unreachable}"] = ("critical", "offline"),
         [$"SystemState.{SystemStates.Leaderless}"] = ("critical", "critical"),
         [$"SystemState.{SystemStates.Conflict}"] = ("critical", "conflict"),
+        [$"SystemState.{SystemStates.NoQuorum}"] = ("info", "isolate"),
+        [$"SystemState.{SystemStates.Pending}"] = ("info", "waiting"),
         [$"Reading.{SystemFreshness.Live}"] = ("healthy", "check"),
         [$"Reading.{SystemFreshness.Partial}"] = ("warning", "warning"),
         [$"Reading.{SystemFreshness.Denied}"] = ("critical", "shield"),

@@ -1,3 +1,5 @@
+using Microsoft.AspNetCore.WebUtilities;
+
 namespace Quorate.Dashboard.Model;
 
 /// <summary>Where the rows of all systems are shown: on the page that answers the same question for our own cluster.</summary>
@@ -16,13 +18,36 @@ public static class SystemPlaces
     /// <param name="open">The id of a row.</param>
     public static string Of(string facet, string system = All, string? open = null) => Addresses.With(Pages[facet], (SystemField, system), (OpenField, open));
 
-    /// <summary>What is our own opens where it always did.</summary>
+    /// <summary>The system that an address filters by; null for all systems.</summary>
+    public static string? Chosen(string address) => Parameter(address, SystemField) is var system and not All ? system : null;
+
+    /// <summary>Whether an address selects only the cluster's own objects, or there are no others.</summary>
+    public static bool ShowsOnlyOwn(string address, FacetSummary summary) =>
+        Chosen(address) is { } system ? system == SystemView.Own : summary.Systems.All(each => each.Name == SystemView.Own);
+
+    /// <summary>The id of the row whose panel is open.</summary>
+    public static string? Opened(string address) => Parameter(address, OpenField);
+
+    /// <summary>The detail view of a row, in the row's region.</summary>
+    public static string AddressOf(SystemRow row)
+    {
+        var address = OfOwn(row) ?? Of(SystemFacets.Of(row.GetType()), open: row.Id);
+        return row.Region is null ? address : QueryHelpers.AddQueryString(address, "region", row.Region);
+    }
+
+    /// <summary>The detail view of one of the cluster's own objects; null for a row that opens in the common panel.</summary>
     public static string? OfOwn(SystemRow row) => row switch
     {
-        { System: not SystemView.Own } => null,
+        { System: not SystemView.Own } or SystemLag => null,
         SystemMember => Addresses.Node(row.Name),
         SystemLock => Addresses.Lock(row.Name),
         SystemQueue => Addresses.Queue(row.Name),
+        SystemConflict { ConflictId: { } id } => Addresses.Conflict(id),
         _ => Of(SystemFacets.Of(row.GetType()), SystemView.Own),
     };
+
+    private static string? Parameter(string address, string name) =>
+        QueryHelpers.ParseQuery(address.Split('#')[0].Split('?', 2).ElementAtOrDefault(1)).GetValueOrDefault(name).ToString() is { Length: > 0 } value
+            ? value
+            : null;
 }

@@ -70,7 +70,7 @@ public class LockHistoryTests : ConsoleContext
 
     private IRenderedComponent<LocksPage> Show(string address, params LockView[] locks)
     {
-        Gateway.List("/api/v1/locks", () => locks);
+        Gateway.Rows(() => locks.Select(RowExamples.Of));
         foreach (var view in locks)
         {
             Gateway.Answer("GET", Routes.Lock(view.Name), view);

@@ -96,7 +96,7 @@ public class LocksPageTests : ConsoleContext
         Sort(page, "Lock");
 
         Eventually(page, () => Assert.Equal("/locks?sort=-name", Address));
-        Assert.Contains("sort=-name", Gateway.Requests[^1].Asked, StringComparison.Ordinal);
+        Assert.Contains(Gateway.Requests, request => request.Asked.Contains("sort=-name", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -163,7 +163,7 @@ public class LocksPageTests : ConsoleContext
     public void Locks_NotAnswered_SayWhy()
     {
         var page = Show("/locks", Examples.Lock("a"));
-        Gateway.Forget("/api/v1/locks");
+        Gateway.Forget(Routes.SystemRows(SystemFacets.Locks));
 
         Feed.Snapshot(Topics.Locks, new LocksPayload([], [], 1));
 
@@ -171,10 +171,22 @@ public class LocksPageTests : ConsoleContext
         Assert.Equal(["a"], Names(page));
     }
 
+    [Fact]
+    public void Bulk_ExternalLockPicked_CannotReleaseTheOwnLockOfTheSameName()
+    {
+        Gateway.Rows(() => (SystemLock[])[RowExamples.Of(Examples.Lock("a")), SystemLock.Of("a", "key", ["w"], null, null) with { System = "shop" }]);
+        var page = Open<LocksPage>("/locks");
+
+        Act(page, "pick", box => box.Change(true), box => box.GetAttribute("data-key") == "shop/a");
+
+        Find(page, "locks-external");
+        Assert.Empty(All(page, "locks-force-release"));
+    }
+
     private IRenderedComponent<LocksPage> Show(string address, params LockView[] locks)
     {
         _locks = locks;
-        Gateway.List("/api/v1/locks", () => _locks);
+        Gateway.Rows(() => _locks.Select(RowExamples.Of));
         foreach (var view in locks)
         {
             Gateway.Answer("GET", Routes.Lock(view.Name), view);

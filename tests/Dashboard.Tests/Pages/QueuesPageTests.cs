@@ -88,7 +88,7 @@ public class QueuesPageTests : ConsoleContext
     private IRenderedComponent<QueuesPage> Show(string address, params QueueView[] queues)
     {
         _queues = queues;
-        Gateway.List("/api/v1/queues", () => _queues);
+        Gateway.Rows(() => _queues.Select(RowExamples.Of));
         var page = Open<QueuesPage>(address);
         Find(page, queues.Length == 0 ? "empty-state" : "queue-row");
         return page;

@@ -11,7 +11,9 @@ public class ReplicationPageTests : ConsoleContext
         var page = Show(Examples.Follower("f1"), Examples.Follower("f2"));
         Assert.Contains("2 of 2", Find(page, "sync-followers").TextContent);
 
-        Feed.Delta(Topics.Lag, Examples.Lag(Examples.Follower("f1"), Examples.Follower("f2", FollowerStates.CatchingUp, lag: 42)));
+        FollowerView[] behind = [Examples.Follower("f1"), Examples.Follower("f2", FollowerStates.CatchingUp, lag: 42)];
+        Gateway.Rows(() => behind.Select(RowExamples.Of));
+        Feed.Delta(Topics.Lag, Examples.Lag(behind));
 
         Eventually(page, () => Assert.Contains("42", Line(All(page, "follower-row")[1]).TextContent));
         Assert.Contains("catching up", Line(All(page, "follower-row")[1]).TextContent);
@@ -22,6 +24,7 @@ public class ReplicationPageTests : ConsoleContext
     [Fact]
     public void Page_NoFollowers_TeachesHowToRunOne()
     {
+        Gateway.Rows<SystemLag>(() => []);
         var page = Open<ReplicationPage>("/replication");
         Feed.Snapshot(Topics.Lag, Examples.Lag());
 
@@ -53,13 +56,15 @@ public class ReplicationPageTests : ConsoleContext
         Submit(page, "confirm-dialog");
 
         Eventually(page, () => Assert.Empty(All(page, "confirm-dialog")));
-        Assert.Equal("gone for good", Gateway.Requests[^1].Headers["X-Reason"]);
+        Assert.Equal("gone for good", Gateway.Requests.Single(request => request.Asked.StartsWith("DELETE", StringComparison.Ordinal)).Headers["X-Reason"]);
     }
 
     private IRenderedComponent<ReplicationPage> Show(params FollowerView[] followers)
     {
+        Gateway.Rows(() => followers.Select(RowExamples.Of));
         var page = Open<ReplicationPage>("/replication");
         Feed.Snapshot(Topics.Lag, Examples.Lag(followers));
+        Find(page, "follower-chart");
         Eventually(page, () => Assert.Equal(followers.Length, All(page, "follower-row").Count));
         return page;
     }

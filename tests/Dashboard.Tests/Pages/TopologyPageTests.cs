@@ -60,6 +60,7 @@ public class TopologyPageTests : ConsoleContext
     {
         ShowRegions();
         var page = Show(In("eu"));
+        Gateway.Rows(() => In("eu").Nodes.Concat(In("us").Nodes).Select(RowExamples.Of));
         FeedOf("us").Snapshot(Topics.Topology, In("us"));
         var us = Services.GetRequiredService<OtherRegions>().All[1];
         Assert.True(SpinWait.SpinUntil(() => us.Live.Store.Topology is not null, Patience));
@@ -75,9 +76,11 @@ public class TopologyPageTests : ConsoleContext
 
     private IRenderedComponent<TopologyPage> Show(Topology cluster)
     {
+        Gateway.Rows(() => cluster.Nodes.Select(RowExamples.Of));
         var page = Open<TopologyPage>("/topology");
         ShowCluster(cluster);
         Find(page, "node-row");
+        Find(page, "node-graph");
         return page;
     }
 }

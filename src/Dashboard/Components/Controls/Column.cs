@@ -86,7 +86,7 @@ public sealed class Column<TRow> : TemplateColumn<Held<TRow>>
         builder.OpenElement(0, address is null ? "span" : "a");
         builder.AddAttribute(1, "class", "row");
         builder.AddAttribute(2, "href", address);
-        builder.AddAttribute(3, "data-testid", Table.RowTestId);
+        builder.AddAttribute(3, "data-testid", Table.TestIdOf?.Invoke(row) ?? Table.RowTestId);
         builder.AddAttribute(4, "data-key", Resources.Format.Key(context.Item.Key));
         AddContent(builder, row);
         builder.CloseElement();

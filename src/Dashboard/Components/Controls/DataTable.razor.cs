@@ -72,6 +72,10 @@ public partial class DataTable<TRow>(Browser browser, NavigationManager navigati
     [Parameter, EditorRequired]
     public required string RowTestId { get; set; }
 
+    /// <summary>The test id of each row in a table with several kinds of rows.</summary>
+    [Parameter]
+    public Func<TRow, string>? TestIdOf { get; set; }
+
     /// <summary>Where a row leads.</summary>
     [Parameter]
     public Func<TRow, string>? Address { get; set; }

@@ -62,6 +62,9 @@ internal sealed record MenuPage(MenuGroup Group, string Path, string? View, stri
     /// <summary>The address of the tab that leads to it.</summary>
     public string Tab => Under ?? Address;
 
+    /// <summary>The list of rows that the page shows; null if it shows none.</summary>
+    public string? Facet => SystemPlaces.FacetOf(Path);
+
     public string TestId => $"nav-{(Path == Addresses.Overview ? "overview" : View ?? Path[1..])}";
 
     /// <summary>The page that an address shows, or that has it as a detail; null when the menu has none.</summary>
@@ -75,8 +78,10 @@ internal sealed record MenuPage(MenuGroup Group, string Path, string? View, stri
     }
 
     /// <summary>Problems that something can be done about here.</summary>
-    public long CountOf(ProblemsView? problems) => View is not null ? 0 : problems?.Counts.Where(count => Has(count.Kind)).Sum(count => count.Count) ?? 0;
+    public long CountOf(ProblemsView? problems) => View is not null || problems is null ? 0
+        : problems.Counts.Where(count => Has(count.Kind)).Sum(count => count.Count) + (problems.CustomCounts?.GetValueOrDefault(Facet ?? "") ?? 0);
 
-    /// <summary>Every problem is an alert too.</summary>
-    public bool Has(string problemKind) => Path == Addresses.Alerts || Path == ProblemPlaces.PageOf(problemKind);
+    /// <summary>Every problem is an alert too. Problems of the quorum count for the leaders, so that the topology counts each failed node once.</summary>
+    public bool Has(string problemKind) => Path == Addresses.Alerts
+        || Path == (problemKind is ProblemKinds.NoQuorum or ProblemKinds.NoSpareVoter ? Addresses.Leaders : ProblemPlaces.PageOf(problemKind));
 }

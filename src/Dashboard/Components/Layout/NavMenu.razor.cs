@@ -12,5 +12,6 @@ public partial class NavMenu(ShownRegion shown, OtherRegions others)
     private MenuGroup? Current => MenuPage.At(Address)?.Group;
 
     private bool IsCritical(IEnumerable<MenuPage> pages) =>
-        others.Problems!.Counts.Any(count => count.Severity == ProblemSeverities.Critical && pages.Any(page => page.Has(count.Kind)));
+        others.Problems!.Counts.Any(count => count.Severity == ProblemSeverities.Critical && pages.Any(page => page.Has(count.Kind)))
+        || others.Problems!.Items.Any(item => item is { Severity: ProblemSeverities.Critical, Facet: { } facet } && pages.Any(page => page.Facet == facet));
 }

@@ -30,8 +30,6 @@ public partial class PageHead(Ticker ticker, TimeProvider time, OtherRegions reg
     [Parameter]
     public RenderFragment? ChildContent { get; set; }
 
-    private string Headline => _asked ?? (Answer is not null && regions.Current(Topic!) is { } stores ? Answer(stores, Text) : null) ?? Title;
-
     public void Dispose()
     {
         ticker.Ticked -= OnTicked;

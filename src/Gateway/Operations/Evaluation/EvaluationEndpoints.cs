@@ -107,11 +107,17 @@ internal static class EvaluationEndpoints
     private static async Task<FacetState> ReadAsync(HttpContext context, string facet)
     {
         var system = QueryFilters.Text(context, SystemDoc.Name);
-        var state = await context.RequestServices.GetRequiredService<StateEvaluator>().ReadAsync(facet, RegionOf(context));
-        return system is null or SystemView.Own || state.Systems.Any(each => each.Name == system)
+        var evaluator = context.RequestServices.GetRequiredService<StateEvaluator>();
+        var state = await evaluator.ReadAsync(facet, RegionOf(context));
+
+        // An external system is not located in a region, so it can be named together with any region.
+        state = Has(state, system) ? state : await evaluator.ReadAsync(facet);
+        return Has(state, system)
             ? state.Narrow(context.Rights(), system)
             : throw new RefusedRequestException(new ProblemResult(SystemProblems.NotFound, $"There is no system '{system}'."));
     }
+
+    private static bool Has(FacetState state, string? system) => system is null or SystemView.Own || state.Systems.Any(each => each.Name == system);
 
     private static Task<FacetState[]> ReadAllFacetsAsync(HttpContext context) => Task.WhenAll(
         SystemFacets.All.Select(facet => context.RequestServices.GetRequiredService<StateEvaluator>().ReadAsync(facet, RegionOf(context), isWatched: false)));

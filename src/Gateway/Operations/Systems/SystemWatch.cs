@@ -188,7 +188,7 @@ internal sealed class SystemWatch : IAsyncDisposable
             ReadAt = reading.At,
             Gaps = [.. reading.Gaps.Take(MaxGaps)],
             Rows = all.ToDictionary(facet => facet.Key, facet => facet.Count()),
-            Troubled = all.ToDictionary(facet => facet.Key, facet => facet.Count(row => SystemStates.Rank(row.State) > 0)),
+            Troubled = all.ToDictionary(facet => facet.Key, facet => facet.Count(row => RowSeverities.IsTroubled(row.Severity))),
             Commands = _budget.Commands,
         };
         return new(view, rows.ToLookup(row => SystemFacets.Of(row.GetType())));

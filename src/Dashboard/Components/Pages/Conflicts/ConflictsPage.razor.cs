@@ -7,6 +7,7 @@ public partial class ConflictsPage
 {
     public const int PageSize = 100;
 
+    private const int MaxPage = 1000;
     private const string ListView = "list";
     private const string BulkView = "bulk";
 
@@ -30,9 +31,23 @@ public partial class ConflictsPage
     [SupplyParameterFromQuery(Name = "view")]
     private string? View { get; set; }
 
-    protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Lag, Topics.Conflicts];
+    [SupplyParameterFromQuery(Name = SystemPlaces.OpenField)]
+    private string? Open { get; set; }
+
+    [SupplyParameterFromQuery(Name = SystemPlaces.SystemField)]
+    private string? SystemName { get; set; }
+
+    private FacetSummary? Summary { get; set; }
+
+    private bool ShowsOwn => SystemName is null or "" or SystemPlaces.All or SystemView.Own;
+
+    protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Lag, Topics.Conflicts, Topics.Systems];
 
     private ConflictFilter Filter => new(Status, Collection, Strategy, Writer, Prefix);
+
+    private bool HasExternal => (Summary?.Systems ?? Store.Systems).Any(system => system.Name != SystemView.Own);
+
+    private object Version => (_changes, Store.Regions?.Stamp(Scope.Id), Summary?.Total, Summary?.Severity, Summary?.Unknown.Count);
 
     private bool ShowsBulk => View == BulkView;
 
@@ -44,12 +59,59 @@ public partial class ConflictsPage
 
     protected override Task OnLiveAsync(LiveBatch batch)
     {
-        _changes += batch.Topics.Contains(Topics.Conflicts) ? 1 : 0;
+        _changes += batch.Topics.Contains(Topics.Conflicts) || batch.Topics.Contains(Topics.Systems) ? 1 : 0;
         return Task.CompletedTask;
     }
 
+    private static string TestIdOf(ConflictRow row) => row.ConflictId is null ? "system-conflicts-row" : "conflict-row";
+
+    private string AddressOf(ConflictRow row) => row.ConflictId is { } id ? Addresses.Conflict(id) : Navigation.With((SystemPlaces.OpenField, row.Key));
+
+    /// <summary>The first page begins with the conflicts that the conflict log cannot supply.</summary>
+    private async Task<Page<ConflictRow>> ReadAsync(string? cursor)
+    {
+        var hasLog = ShowsOwn && Store.Regions is not null && (Shown.IsOpen || Store.Topology is not { HasQuorum: false });
+        var log = hasLog ? await ReadLogAsync(cursor) : new Page<ConflictView>([], null);
+        var found = cursor is null ? await ReadUnloggedAsync() : [];
+        var logged = log.Items.Where(each => each.Status == ConflictStatuses.Open).Select(each => each.Id).ToHashSet();
+        return new Page<ConflictRow>(
+            [
+                .. found.Where(row => row.ConflictId is null || !logged.Contains(row.ConflictId))
+                    .Select(row => new ConflictRow(null, row) { Region = row.ConflictId is null ? null : row.Region }),
+                .. log.Items.Select(conflict => new ConflictRow(conflict, null) { Region = conflict.Region }),
+            ],
+            log.NextCursor) { Missing = log.Missing };
+    }
+
+    /// <summary>Reads the conflicts of external systems, and the last known open conflicts of regions without a quorum.</summary>
+    private async Task<List<SystemConflict>> ReadUnloggedAsync()
+    {
+        var rows = new List<SystemConflict>();
+        if (Summary is not { } summary || !string.IsNullOrEmpty($"{Collection}{Strategy}{Writer}") || Status is not (null or "" or ConflictStatuses.Open))
+        {
+            return rows;
+        }
+
+        var chosen = SystemPlaces.Chosen(Navigation.Uri);
+        var systems = summary.Systems
+            .Where(each => each.Name == SystemView.Own ? summary.States.ContainsKey(SystemStates.Unknown) : each.Rows.ContainsKey(SystemFacets.Conflicts));
+        foreach (var system in systems.Select(each => each.Name).Distinct().Where(name => chosen is null || name == chosen))
+        {
+            string? cursor = null;
+            do
+            {
+                var page = await Client.In(Shown.Listed).ListSystemRowsAsync<SystemConflict>(system, MaxPage, cursor);
+                rows.AddRange(page.Items.Where(row => row.ConflictId is null || row.State == SystemStates.Unknown));
+                cursor = page.NextCursor;
+            }
+            while (cursor is not null);
+        }
+
+        return rows.FindAll(row => (row.ConflictId is null ? row.Name : row.Name.Split('/', 2)[^1]).StartsWith(Prefix ?? "", StringComparison.Ordinal));
+    }
+
     /// <summary>Every region has the ledger: a conflict is named with a region only while they do not agree.</summary>
-    private async Task<Page<ConflictView>> ReadAsync(string? cursor)
+    private async Task<Page<ConflictView>> ReadLogAsync(string? cursor)
     {
         var page = await Filter.ReadAsync(Client.In(Shown.Listed), PageSize, cursor);
         var answered = Store.Regions!.Regions.Count - (page.Missing?.Count ?? 0);
@@ -73,5 +135,6 @@ public partial class ConflictsPage
 
     private string AddressOf(ConflictFilter filter, string? view = null) => Here(Addresses.With(
         Addresses.Conflicts,
+        (SystemPlaces.SystemField, SystemName),
         ("view", view), ("status", filter.Status), ("collection", filter.Collection), ("strategy", filter.Strategy), ("writer", filter.Writer), ("prefix", filter.Prefix)));
 }

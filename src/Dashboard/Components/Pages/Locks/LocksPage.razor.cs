@@ -18,6 +18,13 @@ public partial class LocksPage
     [SupplyParameterFromQuery(Name = "deadlock")]
     private long? Deadlock { get; set; }
 
+    [SupplyParameterFromQuery(Name = SystemPlaces.SystemField)]
+    private string? SystemName { get; set; }
+
+    private FacetSummary? Summary { get; set; }
+
+    private bool ShowsOwn => SystemName is null or "" or SystemPlaces.All or SystemView.Own;
+
     protected override IReadOnlyCollection<string> Follows { get; } = [];
 
     private bool ShowsWaits => View == WaitsView;
@@ -31,22 +38,23 @@ public partial class LocksPage
     private string Example => Curl.Write(
         "POST", $"{Routes.Lock("orders/nightly")}/acquire", """{"owner":"me","ttlMs":60000}""");
 
-    private async Task<Page<LockRow>> ReadAsync(TableRead read, CancellationToken cancellation)
-    {
-        var page = await Client.In(Shown.Listed).ListLocksAsync(null, read.Limit, read.Cursor, read.Search, read.Sort, read.Offset, cancellation);
-        return new Page<LockRow>([.. page.Items.Select(LockRow.Of)], page.NextCursor, page.Total) { Missing = page.Missing };
-    }
+    private static DateTimeOffset? HeldSince(SystemLock row) => row.Lock?.Holders.Min(holder => (DateTimeOffset?)holder.AcquiredAt);
 
-    private string StateWord(LockRow row) =>
-        row.Waiters > 0 ? Text["Lock.State.contended"]
-        : row.Owner is null ? Text["Lock.State.free"]
-        : Text["Lock.State.held"];
-
-    private static string StateIcon(LockRow row) => row.Waiters > 0 ? "waiting" : row.Owner is null ? "unknown" : "lock";
+    private static string Holders(SystemLock row) => string.Join(", ", row.Holders);
 
     private void GoWaits(long? deadlock) => Navigation.Change(("deadlock", deadlock?.ToString(CultureInfo.InvariantCulture)));
 
-    private Task<string?> HeadlineAsync() => Headlines.OfListAsync(
-        Client.In(Shown.Listed).ListLocksAsync(limit: 1, sort: "-waiters"), Text, "Locks.Headline",
-        most => most.Waiters.Count > 0 ? Text.Count("Locks.Awaited", most.Waiters.Count, most.Name) : null);
+    /// <summary>Some kinds of external locks do not expose their waiters.</summary>
+    private async Task<string?> HeadlineAsync(FacetSummary summary)
+    {
+        if (!summary.States.ContainsKey(SystemStates.Contended))
+        {
+            return summary.Total == 0 ? null
+                : SystemPlaces.ShowsOnlyOwn(Navigation.Uri, summary) ? Text.Count("Locks.Headline", summary.Total)
+                : Text["Facet.locks.Well"];
+        }
+
+        var page = await Client.In(Shown.Listed).ListSystemRowsAsync<SystemLock>(SystemPlaces.Chosen(Navigation.Uri), limit: 1, sort: "-waiters");
+        return page.Items is [{ Waiters: long waiters and > 0 } most] ? Text.Count("Locks.Awaited", waiters, most.Name) : null;
+    }
 }

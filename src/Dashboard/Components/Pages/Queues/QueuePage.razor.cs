@@ -11,6 +11,7 @@ public partial class QueuePage(Ticker ticker)
     private readonly QueueCharts _charts = new();
     private QueueTrail? _trail;
     private QueueView? _view;
+    private SystemQueue? _row;
     private bool _known;
     private bool _reading;
     private string? _shown;
@@ -28,6 +29,8 @@ public partial class QueuePage(Ticker ticker)
     private long? Message { get; set; }
 
     protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Queues, Topics.Leaders];
+
+    private bool IsUnknown => _row?.State == SystemStates.Unknown;
 
     private string Current => ViewName is { } view && (MessageStates.All.Contains(view) || view is ConsumersView or ConfigurationView) ? view : MessageStates.Ready;
 
@@ -51,7 +54,7 @@ public partial class QueuePage(Ticker ticker)
     private async Task SeedAsync(string name)
     {
         _charts.Seed([]);
-        (_view, _known) = (null, false);
+        (_view, _row, _known) = (null, null, false);
         await ReadAsync();
         try
         {
@@ -73,7 +76,7 @@ public partial class QueuePage(Ticker ticker)
         }
 
         await ReadAsync();
-        if (_view is { } view)
+        if (_view is { } view && !IsUnknown)
         {
             _trail ??= new QueueTrail(view, ticker.Now);
             _trail.Add(view, ticker.Now);
@@ -90,7 +93,10 @@ public partial class QueuePage(Ticker ticker)
         var name = Name!;
         try
         {
-            var view = await Client.GetQueueAsync(name);
+            // The evaluated row has the queue's alerts and, without a quorum, its last known values.
+            await Failures.OfAsync(
+                async () => _row = (await Client.ListSystemRowsAsync<SystemQueue>(SystemView.Own, id: $"{SystemView.Own}/{name}")).Items.FirstOrDefault(), Text);
+            var view = IsUnknown ? _row!.Queue : await Client.GetQueueAsync(name);
             (_view, _known) = name == Name ? (view, true) : (_view, _known);
         }
         catch (QuorateException gone) when (gone.Code == ErrorCodes.QueueNotFound)
@@ -138,7 +144,7 @@ public partial class QueuePage(Ticker ticker)
             QueueMood.Full => Text[sentence, Format.Number(view.Ready + view.Delayed)],
             QueueMood.Stuck => Text[sentence, Format.Number(view.Ready), Format.Duration(ticker.Now - view.OldestEnqueuedAt)],
             QueueMood.Growing or QueueMood.Flowing => Text[
-                sentence, Format.PerSecond(rates.Enqueued), Format.PerSecond(rates.Delivered), QueueRow.ActiveConsumers(view, ticker.Now), Format.PerSecond(Math.Abs(growth))],
+                sentence, Format.PerSecond(rates.Enqueued), Format.PerSecond(rates.Delivered), QueueStory.ActiveConsumers(view, ticker.Now), Format.PerSecond(Math.Abs(growth))],
             _ when view.Ready > 0 => Text["Queue.Story.Busy", Format.Number(view.Ready), Format.Number(view.InFlight)],
             _ => view.Waiting > 0 ? Text.Count("Queue.Story.Waiting", view.Waiting) : Text[sentence],
         };

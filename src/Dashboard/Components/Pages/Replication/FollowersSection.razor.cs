@@ -5,8 +5,6 @@ namespace Quorate.Dashboard.Components.Pages;
 /// <summary>How far each follower is behind the log of changes, now and over the last minutes.</summary>
 public partial class FollowersSection
 {
-    private const double LongLagSeconds = 5;
-
     private IReadOnlyList<FollowerCharts> _charts = [];
     private double _topOperations;
     private double _topSeconds;
@@ -27,23 +25,6 @@ public partial class FollowersSection
     }
 
     private static string Count(double? value) => Format.Number((long?)value);
-
-    /// <summary>Every change makes a follower catch up for a moment; only one that does not get there is worth a look.</summary>
-    private static string ToneOf(FollowerView follower) => follower.State switch
-    {
-        FollowerStates.InSync => "healthy",
-        FollowerStates.Disconnected => "critical",
-        FollowerStates.CatchingUp when follower.LagSeconds < LongLagSeconds => "info",
-        _ => "warning",
-    };
-
-    private static string IconOf(string state) => state switch
-    {
-        FollowerStates.InSync => "check",
-        FollowerStates.Disconnected => "offline",
-        FollowerStates.NeedsSnapshot => "download",
-        _ => "waiting",
-    };
 
     private sealed record FollowerCharts(string Id, IReadOnlyList<Series> Operations, IReadOnlyList<Series> Seconds);
 }

@@ -24,15 +24,30 @@ public partial class ReplicationPage
     [SupplyParameterFromQuery(Name = "state")]
     private string? State { get; set; }
 
+    [SupplyParameterFromQuery(Name = SystemPlaces.SystemField)]
+    private string? SystemName { get; set; }
+
+    private FacetSummary? Summary { get; set; }
+
+    private bool ShowsOwn => SystemName is null or "" or SystemPlaces.All or SystemView.Own;
+
     protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Lag];
 
     private bool ShowsRegions => View == RegionsView;
 
     private IEnumerable<Choice> Views =>
     [
-        new(FollowersView, Text["Replication.Followers"], Addresses.Replication),
+        new(FollowersView, Text["Facet.lag"], Addresses.Replication),
         new(RegionsView, Text["Regions.Title"], Addresses.Regions()),
     ];
+
+    private string? Headline(FacetSummary summary)
+    {
+        var stores = SystemPlaces.ShowsOnlyOwn(Navigation.Uri, summary) || ShowsRegions ? Others.Current(Topics.Lag) : null;
+        return stores is null ? summary.Total == 0 ? null : Text["Facet.lag.Well"]
+            : ShowsRegions ? Headlines.Regions(stores, Text)
+            : Headlines.Followers(stores, Text) ?? Headlines.Regions(stores, Text);
+    }
 
     private async Task TriggerAsync()
     {

@@ -11,6 +11,13 @@ public partial class TopologyPage(OtherRegions others)
     [SupplyParameterFromQuery(Name = "view")]
     private string? ViewName { get; set; }
 
+    [SupplyParameterFromQuery(Name = SystemPlaces.SystemField)]
+    private string? SystemName { get; set; }
+
+    private FacetSummary? Summary { get; set; }
+
+    private bool ShowsOwn => SystemName is null or "" or SystemPlaces.All or SystemView.Own;
+
     protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Topology, Topics.Lag];
 
     private Topology? View => Store.Topology;
@@ -39,6 +46,12 @@ public partial class TopologyPage(OtherRegions others)
         node.Health is not (NodeHealths.Stopped or NodeHealths.Unreachable) && Clusters.FirstOrDefault(cluster => cluster.Nodes.Any(each => (each.Region, each.Id) == (node.Region, node.Id))) is { } view
             ? QuorumPreflight.Of(view, node, FaultActions.Stop)
             : null;
+
+    private string? Headline(FacetSummary summary) =>
+        SystemPlaces.ShowsOnlyOwn(Navigation.Uri, summary) ? others.Current(Topics.Topology) is { } stores ? Headlines.Nodes(stores, Text) : null
+        : summary.Total == 0 ? null
+        : summary.Severity == RowSeverities.Healthy ? Text.Count("Scope.Healthy", summary.Total)
+        : Text["Facet.members.Well"];
 
     private void Select(string? node, string? region = null)
     {

@@ -1,0 +1,123 @@
+using Microsoft.AspNetCore.Components.Routing;
+using Quorate.Dashboard.Components.Controls;
+
+namespace Quorate.Dashboard.Components.Systems;
+
+public partial class FacetTable<TRow>
+    where TRow : SystemRow
+{
+    private long _version;
+
+    [Parameter, EditorRequired]
+    public required string Label { get; set; }
+
+    /// <summary>The live topic of the cluster's own objects in this table.</summary>
+    [Parameter, EditorRequired]
+    public required string Topic { get; set; }
+
+    [Parameter, EditorRequired]
+    public FacetSummary? Summary { get; set; }
+
+    /// <summary>Names the table, and is the test id of the cluster's own nodes, locks or queues.</summary>
+    [Parameter, EditorRequired]
+    public required string RowTestId { get; set; }
+
+    /// <summary>The test id of the cluster's own objects, if it differs from <see cref="RowTestId"/>.</summary>
+    [Parameter]
+    public string? OwnRowTestId { get; set; }
+
+    /// <summary>The address parameter that opens one of the cluster's own objects beside the table.</summary>
+    [Parameter]
+    public string? OwnField { get; set; }
+
+    [Parameter]
+    public string NameId { get; set; } = "name";
+
+    [Parameter]
+    public string? NameTitle { get; set; }
+
+    [Parameter]
+    public string? FilterHint { get; set; }
+
+    [Parameter]
+    public string FirstSort { get; set; } = "-state";
+
+    [Parameter]
+    public bool Minor { get; set; }
+
+    /// <summary>The columns.</summary>
+    [Parameter]
+    public RenderFragment? ChildContent { get; set; }
+
+    [Parameter]
+    public RenderFragment<PickedRows<TRow>>? Bulk { get; set; }
+
+    /// <summary>Shown when the cluster is known to have no such objects.</summary>
+    [Parameter]
+    public RenderFragment? Empty { get; set; }
+
+    /// <summary>The lag topic is published every second, which also covers rates and other regions.</summary>
+    protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Problems, Topics.Systems, Topics.Lag];
+
+    private static string Facet => SystemFacets.Of(typeof(TRow));
+
+    private static string SharedTestId => $"system-{Facet}-row";
+
+    private string? Filter => SystemPlaces.Chosen(Navigation.Uri);
+
+    private string? Open => SystemPlaces.Opened(Navigation.Uri);
+
+    protected override void OnInitialized()
+    {
+        base.OnInitialized();
+        Navigation.LocationChanged += OnMoved;
+    }
+
+    protected override void Disposing() => Navigation.LocationChanged -= OnMoved;
+
+    protected override void Prepare() => _version++;
+
+    private static bool IsNative(SystemRow row) =>
+        row is SystemMember { Node: not null } or SystemLock { Lock: not null } or SystemQueue { Queue: not null } or SystemLag { Follower: not null };
+
+    private static RowKey KeyOf(SystemRow row) => new(row.Id, IsNative(row) ? row.Name : row.Id);
+
+    /// <summary>Some column ids in released addresses differ from the gateway's sort fields.</summary>
+    private static string? FieldOf(string? sort) => SortOrder.Parse(sort) is not { } order ? null : new SortOrder(
+        order.Column switch
+        {
+            "id" or "role" or "address" or "ifStopped" => "name",
+            "oldestEnqueuedAt" => "oldestAt",
+            "lag" when Facet == SystemFacets.Lag => "behind",
+            "seconds" => "behindSeconds",
+            var same => same,
+        },
+        order.Descending).ToString();
+
+    private void OnMoved(object? sender, LocationChangedEventArgs args) => _ = InvokeAsync(StateHasChanged);
+
+    /// <summary>A link is between regions, and an external system of the gateway's own region is shown without one.</summary>
+    private string? RegionOf(TRow row) =>
+        row is SystemLag { System: SystemView.Own, Follower: null } || (row.System != SystemView.Own && row.Region == Options.Value.Regions.FirstOrDefault())
+            ? null
+            : row.Region;
+
+    private string AddressOf(TRow row) =>
+        IsNative(row) && OwnField is not null ? Navigation.With((OwnField, row.Name), (SystemPlaces.OpenField, null))
+        : SystemPlaces.OfOwn(row) ?? Navigation.With((SystemPlaces.OpenField, row.Id), (OwnField ?? "own", null));
+
+    /// <summary>The rows of a region without a quorum are not missing: they are listed as unknown, and the page's notice names the region.</summary>
+    private async Task<Page<TRow>> ReadAsync(TableRead read, CancellationToken cancellation)
+    {
+        var page = await Client.In(Shown.Listed)
+            .ListSystemRowsAsync<TRow>(Filter, read.Limit, read.Cursor, read.Search, FieldOf(read.Sort), read.Offset, cancellation: cancellation);
+        var missing = page.Missing?.Where(each => Store.Regions?.Regions.Any(region => region.Id == each.Region && region.Quorum is not null) != true).ToList();
+        return page with { Missing = missing is { Count: > 0 } ? missing : null };
+    }
+
+    /// <summary>Identifies a row by its id, and is written as the row's <c>data-key</c>.</summary>
+    private sealed record RowKey(string Id, string Text)
+    {
+        public override string ToString() => Text;
+    }
+}

@@ -1,0 +1,91 @@
+using Microsoft.AspNetCore.Components;
+using Microsoft.Extensions.DependencyInjection;
+using Quorate.Dashboard.Components.Layout;
+using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Live;
+using Quorate.Dashboard.Model;
+using Quorate.Dashboard.Resources;
+using Quorate.Dashboard.Tests.Fakes;
+
+namespace Quorate.Dashboard.Tests.Layout;
+
+/// <summary>No page claims health while its scope has a problem or an unknown.</summary>
+public class HeadlineTests : ConsoleContext
+{
+    private const string Claim = "All is well";
+
+    private static readonly string[] Regions = ["eu", "us", "ap"];
+
+    /// <summary>Pages without rows of their own evaluation, each with a kind of problem that concerns it.</summary>
+    private static readonly (string Path, string? Kind)[] Pages =
+    [
+        ("/cache", ProblemKinds.RedisAway), ("/blobs", ProblemKinds.ChunksDamaged), ("/workflows", ProblemKinds.RunsStuck),
+        ("/elections", null), ("/sessions", null), ("/barriers", null), ("/limits", null), ("/kv", null),
+    ];
+
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 16)];
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public void Pages_UnderSeededFaults_ShowTheirClaimOnlyIfTheirScopeIsClear(int seed)
+    {
+        var random = new Random(seed);
+        var withoutQuorum = Regions.Where(_ => random.Next(5) == 0).ToList();
+        var kinds = Regions.ToDictionary(region => region, _ => Pages.Select(page => page.Kind).OfType<string>().Where(_ => random.Next(5) == 0).ToList());
+        ShowRegions();
+        var others = Services.GetRequiredService<OtherRegions>();
+        foreach (var region in Regions)
+        {
+            var feed = region == Regions[0] ? Feed : FeedOf(region);
+            feed.Snapshot(Topics.Topology, Examples.Cluster(quorum: !withoutQuorum.Contains(region)));
+            feed.Snapshot(Topics.Problems, Examples.Problems([.. kinds[region].Select(kind => (kind, 1L))]));
+        }
+
+        Live.Start();
+        others.Start();
+        Assert.True(SpinWait.SpinUntil(() => others.Current(Topics.Problems) is not null, Patience));
+
+        foreach (var (path, kind) in Pages)
+        {
+            Services.GetRequiredService<NavigationManager>().NavigateTo(path);
+            var head = Render<PageHead>(page => page
+                .Add(each => each.Title, "Title").Add(each => each.Explanation, "").Add(each => each.Ask, () => Task.FromResult<string?>(Claim)));
+            var isClear = withoutQuorum.Count == 0 && !kinds.Values.Any(found => kind is not null && found.Contains(kind));
+
+            Eventually(head, () => Assert.NotEqual("Title", Find(head, "headline").TextContent));
+            var headline = Find(head, "headline");
+            Assert.Equal((path, isClear, isClear), (path, headline.TextContent == Claim, headline.GetAttribute("data-severity") == RowSeverities.Healthy));
+            Assert.All(withoutQuorum, region => Assert.Contains($"{region} (no quorum)", headline.TextContent, StringComparison.Ordinal));
+        }
+    }
+
+    [Fact]
+    public void Topology_TwoNodesStopped_CountsTwoInHeadlineAndBadge()
+    {
+        var summary = Summary(SystemFacets.Members, troubled: 2, new() { [SystemStates.Unreachable] = 2, [SystemStates.NoQuorum] = 1, [SystemStates.Ok] = 6 });
+        var problems = Examples.Problems((ProblemKinds.NoQuorum, 1), (ProblemKinds.NodeAway, 2));
+
+        Assert.Equal(new ScopeHealth(RowSeverities.Critical, "2 of 9 nodes are down · No quorum in us"), ScopeHealth.Of(summary, new Text()));
+        Assert.Equal((2, 1), (MenuPage.At(Addresses.Topology)!.CountOf(problems), MenuPage.At(Addresses.Leaders)!.CountOf(problems)));
+    }
+
+    [Fact]
+    public void Badge_CountsCustomRulesOnThePageOfTheirRows() => Assert.Equal(
+        25, MenuPage.At(Addresses.Queues)!.CountOf(ProblemsView.None with { CustomCounts = new Dictionary<string, int> { [SystemFacets.Queues] = 25 } }));
+
+    [Fact]
+    public void Locks_NoRowsInARegionWithoutQuorum_AreUnknownAndNotAbsent()
+    {
+        Gateway.Rows<SystemLock>(() => []);
+        Gateway.Answer("GET", $"{Routes.FacetSummary}?facet=locks", Summary(SystemFacets.Locks, troubled: 0, []));
+
+        var page = Open<LocksPage>("/locks");
+
+        Eventually(page, () => Assert.Equal("Unknown: us (no quorum)", Find(page, "headline").TextContent));
+        Assert.Equal("us", Find(page, "unknown-scope").GetAttribute("data-key"));
+        Eventually(page, () => Assert.Contains("No known rows", Find(page, "empty-state").TextContent, StringComparison.Ordinal));
+    }
+
+    private static FacetSummary Summary(string facet, int troubled, Dictionary<string, int> states) => new(
+        facet, RowSeverities.Unknown, states.Values.Sum(), troubled, states, [], [new(SystemView.Own, "us", UnknownReasons.NoQuorum, "", null)], []);
+}

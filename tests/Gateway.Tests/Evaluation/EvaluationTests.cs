@@ -1,0 +1,115 @@
+using System.Net;
+using System.Text.Json;
+using Quorate.Client;
+using Quorate.Gateway.Evaluation;
+using Quorate.Gateway.Health;
+
+namespace Quorate.Gateway.Tests.Evaluation;
+
+public sealed class EvaluationTests
+{
+    [Fact]
+    public async Task Queues_BeyondTheTwentyListedProblems_AreAllAlerting_AndPagedAcrossRegions()
+    {
+        await using var gateway = await ClusterFixture.StartAsync("--Regions:Embedded=eu,us");
+        using var http = new HttpClient { BaseAddress = gateway.Address };
+        var (client, all) = (new QuorateClient(http), new QuorateClient(http).In("all"));
+        await client.In("us").PutAlertRuleAsync(ProblemKinds.QueueUnattended, new(ProblemSeverities.Critical, "Start a consumer."));
+        await Task.WhenAll(Enumerable.Range(0, 30).SelectMany(i => (string[])["eu", "us"], async (i, region) =>
+        {
+            await client.In(region).PutQueueAsync($"q{i}", new QueueConfiguration());
+            await client.In(region).EnqueueAsync($"q{i}", [new NewQueueMessage(JsonElement.Parse("1"))]);
+        }));
+
+        await Eventually.HoldsAsync(async () => await all.GetFacetSummaryAsync(SystemFacets.Queues) is { Total: 60, Troubled: 30 });
+
+        foreach (var sort in (string[])["name", "-name", "-state"])
+        {
+            var rows = new List<SystemQueue>();
+            string? cursor = null;
+            do
+            {
+                var page = await all.ListSystemRowsAsync<SystemQueue>(limit: 7, cursor: cursor, sort: sort);
+                rows.AddRange(page.Items);
+                cursor = page.NextCursor;
+            }
+            while (cursor is not null);
+
+            Assert.Equal((60, 60), (rows.Count, rows.DistinctBy(row => (row.Region, row.Id)).Count()));
+            Assert.All(rows, row => Assert.Equal((row.Region == "us", 1L), (row.Severity == RowSeverities.Critical, row.Queue!.Ready)));
+        }
+
+        Assert.Equal(30, (await all.ListSystemRowsAsync<SystemQueue>(search: SystemStates.Alerting)).Total);
+        Assert.Equal([("eu", 0), ("us", 30)], (await all.ListSystemsAsync()).Items.Select(each => (each.Region, each.Troubled[SystemFacets.Queues])));
+        Assert.Equal(2, (await all.ListSystemRowsAsync<SystemLag>()).Total);
+        (await gateway.Api.GetAsync(Routes.FacetSummary + "?facet=queue")).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "facet");
+        await GuardedFixture.RefusedAsync(ErrorCodes.SystemNotFound, all.GetFacetSummaryAsync(SystemFacets.Queues, "none"));
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task RemoteRegion_IsListedWithinTheCallersPermissions_AndAsLastKnownOnceItIsUnreachable()
+    {
+        var (eu, us) = (FreePort.Next(), FreePort.Next());
+        await using var first = await StartAsync("eu", eu, "us", us);
+        using var http = new HttpClient { BaseAddress = first.Address };
+        var admin = new QuorateClient(http, first.Token);
+        await admin.PutRoleAsync("orders", [new AccessGrant(AccessAreas.Locks, AccessLevels.Read, "orders/")]);
+        await admin.PutAccountAsync("clerk", ["orders"]);
+        var clerk = new QuorateClient(http, (await admin.IssueTokenAsync("clerk")).Token).In("all");
+        await using (await StartAsync("us", us, "eu", eu))
+        {
+            await admin.In("us").AcquireLockAsync("orders/1", new AcquireLockRequest("worker", TtlMs: 900_000));
+            await admin.In("us").AcquireLockAsync("payroll", new AcquireLockRequest("worker", TtlMs: 900_000));
+
+            await Eventually.HoldsAsync(async () => await admin.In("all").GetFacetSummaryAsync(SystemFacets.Locks) is { Total: 2, Unknown: [] });
+            var row = Assert.Single((await clerk.ListSystemRowsAsync<SystemLock>()).Items);
+            Assert.Equal(("orders/1", "us", SystemStates.Ok), (row.Name, row.Region, row.State));
+            await GuardedFixture.RefusedAsync(ErrorCodes.Forbidden, clerk.ListSystemRowsAsync<SystemQueue>());
+        }
+
+        await Eventually.HoldsAsync(async () => await clerk.ListSystemRowsAsync<SystemLock>() is
+            { Items: [{ State: SystemStates.Unknown, LastState: SystemStates.Ok, Holders: ["worker"] }], Missing: [{ Region: "us" }] });
+        var summary = await clerk.GetFacetSummaryAsync(SystemFacets.Locks);
+        Assert.Equal((RowSeverities.Unknown, UnknownReasons.Unreachable), (summary.Severity, Assert.Single(summary.Unknown).Reason));
+    }
+
+    [Theory]
+    [InlineData("kafka://a:9092", 1)]
+    [InlineData("kafka://b:9092", 2)]
+    public void ExternalSystem_ThatTwoRegionsMonitor_IsListedOnce_OnlyIfItsAddressIsTheSame(string second, int rows)
+    {
+        var merged = FacetState.Merge([In("eu", "kafka://a:9092", SystemStates.Ok), In("us", second, SystemStates.Leaderless)]);
+
+        Assert.Equal((rows, rows, RowSeverities.Critical), (merged.Rows.Count, merged.Systems.Count, merged.Summary().Severity));
+
+        static FacetState In(string region, string address, string state) => new(
+            SystemFacets.Queues,
+            [new SystemQueue("orders", "topic", state, 1, null) { System = "bus", Region = region }],
+            [],
+            [],
+            [new SystemView("bus", "kafka", address, "live", null, [], [], false, new Dictionary<string, int>(), new Dictionary<string, int>(), 0) { Region = region }]);
+    }
+
+    [Theory]
+    [InlineData("""quorate_queue_messages{queue="a b",state="ready"}""", SystemFacets.Queues, "quorate/a b")]
+    [InlineData("""quorate_system_lag{reader="g",source="a/b",system="bus"}""", SystemFacets.Lag, "bus/g/a%2Fb")]
+    [InlineData("""quorate_node_up{node="n1"}""", SystemFacets.Members, "quorate/n1")]
+    [InlineData("quorate_lock_waiters", SystemFacets.Locks, null)]
+    [InlineData("quorate_keys", null, null)]
+    public void CustomRule_MarksTheRowThatItsSeriesNames(string series, string? facet, string? row)
+    {
+        var target = ProblemTargets.Of(ProblemKinds.Custom, $"rule {series}");
+
+        Assert.Equal((facet, row), (target?.Facet, target?.Row));
+    }
+
+    private static Task<ClusterFixture> StartAsync(string self, int listen, string other, int peer) => ClusterFixture.StartAsync(
+        "--Cluster:Embedded:Nodes=1",
+        "--Auth:Mode=Tokens",
+        $"--Regions:Self={self}",
+        $"--Regions:Listen=127.0.0.1:{listen}",
+        $"--Regions:Peers={other}=http://127.0.0.1:{peer}",
+        "--Regions:Coordinator=eu",
+        "--Regions:Secret=a shared secret");
+}

@@ -1,0 +1,150 @@
+using System.Text.Json;
+using Quorate.Client;
+using Quorate.Gateway.Systems;
+using Xunit.Sdk;
+
+namespace Quorate.Gateway.Tests.Evaluation;
+
+/// <summary>
+/// Injects seeded combinations of faults into three regions and a real Redis. For every list, region and system, the rows and the summary must agree with
+/// the injected faults and with the reported problems.
+/// </summary>
+[Trait("Category", "Slow")]
+public sealed class SeededFaultTests
+{
+    private const string Redis = "shop";
+    private const string Own = SystemView.Own;
+
+    private static readonly string[] Regions = ["eu", "us", "ap"];
+
+    [RedisFact]
+    public async Task Faults_InSeededCombinations_AreNeverReportedAsHealthy()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await using var gateway = await ClusterFixture.StartAsync(
+            "--Regions:Embedded=eu,us,ap", "--Regions:NodesPerRegion=3", $"--Systems:{Redis}=redis://{redis.Address}");
+        using var http = new HttpClient { BaseAddress = gateway.Address };
+        var client = new QuorateClient(http);
+        foreach (var region in Regions.Select(client.In))
+        {
+            await region.AcquireLockAsync("held", new AcquireLockRequest("worker", TtlMs: 900_000));
+            await region.PutQueueAsync("jobs", new QueueConfiguration(MaxDeliveries: 1));
+        }
+
+        var before = new Faults([0, 0, 0], [false, false, false], IsRedisDown: false);
+        await redis.SayAsync("SET lock:a worker", "RPUSH mails 1", "SAVE");
+        await VerifyAsync(before, "no faults");
+        foreach (var seed in Enumerable.Range(1, 6))
+        {
+            var faults = Faults.Of(new Random(seed));
+            await Task.WhenAll(Regions.Select((region, i) => InjectAsync(client.In(region), faults.Stopped[i], faults.HasDeadLetter[i])));
+            if (faults.IsRedisDown && !before.IsRedisDown)
+            {
+                redis.Kill();
+            }
+            else if (before.IsRedisDown && !faults.IsRedisDown)
+            {
+                await redis.StartAgainAsync();
+                await redis.SayAsync("SET lock:a worker", "RPUSH mails 1");
+            }
+
+            await VerifyAsync(before = faults, $"seed {seed}, {JsonSerializer.Serialize(faults)}");
+        }
+
+        // Detecting a fault takes an election timeout or a poll, so the check is repeated until the gateway has converged.
+        async Task VerifyAsync(Faults faults, string name)
+        {
+            for (var end = DateTime.UtcNow + Eventually.Deadline; ; await Task.Delay(200))
+            {
+                gateway.Service<SystemSet>().Require(Redis).Refresh();
+                var error = await Record.ExceptionAsync(() => CheckAsync(client, faults));
+                if (error is null)
+                {
+                    return;
+                }
+
+                Assert.True(error is XunitException && DateTime.UtcNow < end, $"{name}: {error}");
+            }
+        }
+    }
+
+    private static async Task InjectAsync(QuorateClient region, int stopped, bool hasDeadLetter)
+    {
+        var nodes = (await region.GetClusterAsync()).Nodes.Select(node => node.Id).ToList();
+        await Task.WhenAll(nodes.Select(node => region.ActOnNodeAsync(node, FaultActions.Start)));
+        await Eventually.HoldsAsync(async () => (await region.GetClusterAsync()).HealthyVoters == nodes.Count);
+        await region.PurgeQueueAsync("jobs", new PurgeRequest(MessageStates.Dead));
+        if (hasDeadLetter)
+        {
+            await region.EnqueueAsync("jobs", [new NewQueueMessage(JsonElement.Parse("1"))]);
+            var message = (await region.DequeueAsync("jobs", new DequeueRequest())).Messages.Single();
+            await region.NackAsync("jobs", new NackRequest([message.Receipt]));
+        }
+
+        await Task.WhenAll(nodes.Take(stopped).Select(node => region.ActOnNodeAsync(node, FaultActions.Stop)));
+    }
+
+    private static async Task CheckAsync(QuorateClient client, Faults faults)
+    {
+        foreach (var region in Regions.Prepend("all"))
+        {
+            var problems = (await Task.WhenAll(Regions.Where(id => region is "all" || id == region).Select(id => client.In(id).GetProblemsAsync())))
+                .SelectMany(view => view.Items).ToList();
+            foreach (var system in region is "all" or "eu" ? (string?[])[null, Own, Redis] : [null])
+            {
+                await CheckScopeAsync(client.In(region), faults, region, system, system == Redis ? [] : problems);
+            }
+        }
+    }
+
+    private static async Task CheckScopeAsync(QuorateClient client, Faults faults, string region, string? system, List<HealthProblem> problems)
+    {
+        var own = Enumerable.Range(0, Regions.Length).Where(i => system != Redis && (region is "all" || Regions[i] == region)).ToList();
+        var hasRedis = system != Own && (region is "all" or "eu");
+        string[] unknown = [.. own.Where(faults.LacksQuorum).Select(i => Regions[i]), .. hasRedis && faults.IsRedisDown ? (string[])[Redis] : []];
+
+        var members = (await client.ListSystemRowsAsync<SystemMember>(system)).Items;
+        Assert.Equal((own.Count * 3) + (hasRedis ? 1 : 0), members.Count);
+        Assert.Equal(own.Sum(i => faults.Stopped[i]), members.Count(row => RowSeverities.IsTroubled(row.Severity)));
+
+        var leaders = (await client.ListSystemRowsAsync<SystemLeader>(system)).Items.Where(row => row.System == Own);
+        Assert.Equal(
+            own.Select(i => (Regions[i], faults.Stopped[i] switch { 0 => SystemStates.Ok, 1 => SystemStates.UnderReplicated, _ => SystemStates.Leaderless })).Order(),
+            leaders.Select(row => (row.Region!, row is { State: SystemStates.Alerting, Problems: [ProblemKinds.LeadersLost] } ? SystemStates.Ok : row.State)).Order());
+
+        var locks = (await client.ListSystemRowsAsync<SystemLock>(system)).Items;
+        Assert.Equal(own.Count + (hasRedis ? 1 : 0), locks.Count(row => row.Holders is ["worker"]));
+        Assert.Equal(unknown.Order(), locks.Where(row => row.State == SystemStates.Unknown).Select(row => row.System == Own ? row.Region : row.System).Order());
+
+        var queues = (await client.ListSystemRowsAsync<SystemQueue>(system)).Items.Where(row => row.System == Own);
+        Assert.Equal(
+            own.Select(i => (Regions[i], faults.LacksQuorum(i) ? SystemStates.Unknown : faults.HasDeadLetter[i] ? SystemStates.Alerting : SystemStates.Ok)).Order(),
+            queues.Select(row => (row.Region!, row.State)).Order());
+
+        foreach (var facet in SystemFacets.All)
+        {
+            var summary = await client.GetFacetSummaryAsync(facet, system);
+            Assert.Equal(unknown.Order(), summary.Unknown.Select(scope => scope.System == Own ? scope.Region : scope.System).Order());
+            var hasFault = unknown.Length > 0 || facet switch
+            {
+                SystemFacets.Members or SystemFacets.Leaders => own.Exists(i => faults.Stopped[i] > 0),
+                SystemFacets.Queues => own.Exists(i => faults.HasDeadLetter[i]),
+                _ => false,
+            };
+            Assert.False(summary.Severity == RowSeverities.Healthy && (hasFault || problems.Exists(each => each.Facet == facet)), $"{facet} in {region}");
+            if (!hasFault && (facet is SystemFacets.Locks or SystemFacets.Queues or SystemFacets.Conflicts))
+            {
+                Assert.Equal(RowSeverities.Healthy, summary.Severity);
+            }
+        }
+    }
+
+    /// <param name="Stopped">The number of stopped nodes in each region.</param>
+    private sealed record Faults(int[] Stopped, bool[] HasDeadLetter, bool IsRedisDown)
+    {
+        public static Faults Of(Random random) =>
+            new([.. Regions.Select(_ => random.Next(4))], [.. Regions.Select(_ => random.Next(2) == 0)], random.Next(2) == 0);
+
+        public bool LacksQuorum(int region) => Stopped[region] >= 2;
+    }
+}
