@@ -56,7 +56,7 @@ public sealed class LeadershipTests(SharedGateway shared, Chromium browser) : IC
 
         await tab.TestId("member-add").ClickAsync();
         await tab.TestId("member-id").FillAsync("n4");
-        await Expect(tab.TestId("member-effect")).ToContainTextAsync("4 voters survive no more failures than 3 would");
+        await Expect(tab.TestId("member-effect")).ToContainTextAsync("4 voters tolerate no more failures than 3");
         await tab.ConfirmAsync();
         var row = tab.Row("member-row", "n4");
         await Expect(row.GetByTestId("member-state")).ToContainTextAsync("voter", new() { IgnoreCase = true });

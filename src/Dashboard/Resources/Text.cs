@@ -12,7 +12,6 @@ public sealed class Text
 
     private static readonly Dictionary<string, string> EnglishWords = Load(isChinese: false);
     private static readonly Dictionary<string, string> ChineseWords = Load(isChinese: true);
-    private static readonly Sentences ChineseSentences = new(ChineseWords);
 
     private Dictionary<string, string> _words = EnglishWords;
 
@@ -54,7 +53,7 @@ public sealed class Text
 
     /// <summary>Why the gateway refused: the words for its code, where there are any, around the detail that it gave.</summary>
     public string Refusal(string code, string detail) =>
-        $"{string.Format(CultureInfo.InvariantCulture, _words.GetValueOrDefault($"Refusal.{code}") ?? "{0}", Said(detail))} ({code})";
+        $"{string.Format(CultureInfo.InvariantCulture, _words.GetValueOrDefault($"Refusal.{code}") ?? "{0}", Format.Name(detail))} ({code})";
 
     /// <summary>The cause of a problem. In English the gateway says it, also of kinds that this console does not know.</summary>
     public string Of(HealthProblem problem) => _words.GetValueOrDefault($"Problem.{problem.Kind}") is { } words
@@ -65,21 +64,39 @@ public sealed class Text
     public string AdviceOn(HealthProblem problem) =>
         string.Format(CultureInfo.InvariantCulture, _words.GetValueOrDefault($"Advice.{problem.Kind}") ?? "{0}", problem.Advice);
 
-    /// <summary>What kind of thing happened, and to what; null in English, where the gateway says it with all details.</summary>
-    public string? What(EventView item) => _words.GetValueOrDefault($"Event.{item.Topic}") is { } words
+    /// <summary>A translated summary of an event whose message has no translation; null in English.</summary>
+    public string? What(EventView item) => Translate(item) is null && _words.GetValueOrDefault($"Event.{item.Topic}") is { } words
         ? string.Format(CultureInfo.InvariantCulture, words, Format.Name(item.Subject ?? ""))
         : null;
 
-    /// <summary>All that an event tells: in the words of the gateway where there are no others.</summary>
-    public string Details(EventView item) => Said(item.Message);
+    /// <summary>The message of an event. Without a known code, it is the gateway's English text.</summary>
+    public string Details(EventView item) => Format.Name(Translate(item) ?? item.Message);
 
-    /// <summary>A sentence of the gateway, translated where it is known.</summary>
-    public string Said(string sentence) => Format.Name((Language == Chinese ? ChineseSentences.Translate(sentence) : null) ?? sentence);
+    /// <summary>The warnings of a membership change. A warning without a known code is the gateway's English text.</summary>
+    public IEnumerable<string> WarningsOf(MemberChange change) =>
+        change.Warnings.Select((warning, index) => Format.Name(Translate(change.CodedWarnings?.ElementAtOrDefault(index)) ?? warning));
 
     /// <summary>What stands at a chart when this happened; null: it explains nothing there.</summary>
     public string? Mark(EventView item) => _words.GetValueOrDefault($"Mark.{item.Topic}") is { } words
         ? string.Format(CultureInfo.InvariantCulture, words, Format.Name(item.Subject ?? ""))
         : null;
+
+    private string? Translate(EventView item) => item is { Code: { } code, Arguments: { } arguments } ? Translate(new CodedMessage(code, arguments)) : null;
+
+    private string? Translate(CodedMessage? message)
+    {
+        // An alert's message is a health problem, which has its own translation by kind.
+        if (message is { Arguments: var given } && given.TryGetValue("problem", out var english) && given.TryGetValue("kind", out var kind))
+        {
+            double? value = double.TryParse(given.GetValueOrDefault("value"), CultureInfo.InvariantCulture, out var number) ? number : null;
+            var problem = new HealthProblem(kind, "", given.GetValueOrDefault("subject"), default, value, given.GetValueOrDefault("detail"), english, "");
+            message = CodedMessage.Of(message.Code, ("problem", Of(problem)));
+        }
+
+        return message?.Render(
+            code => Language == English ? MessageTemplates.English.GetValueOrDefault(code) : _words.GetValueOrDefault($"Message.{code}"),
+            (number, format) => format switch { "b" => Format.Bytes(number), "ms" => Milliseconds(number), _ => Format.Number(number) });
+    }
 
     /// <summary>Merges the resource files of one language. A key that two files define throws.</summary>
     private static Dictionary<string, string> Load(bool isChinese) => typeof(Text).Assembly.GetManifestResourceNames()

@@ -9,7 +9,7 @@ public partial class TextTests
 {
     internal static readonly string Source = FindSource();
     private static readonly Dictionary<string, string> English = Read(isChinese: false);
-    private static readonly Dictionary<string, string> Chinese = Read(isChinese: true);
+    internal static readonly Dictionary<string, string> Chinese = Read(isChinese: true);
 
     [Fact]
     public void Languages_Keys_AreTheSame() => Assert.Equal(
@@ -40,25 +40,6 @@ public partial class TextTests
         Assert.Equal([], topics.Select(topic => $"Event.{topic}").Except(Chinese.Keys));
         Assert.Equal([], topics.Select(topic => $"Kind.{topic.Split('.')[1]}").Except(English.Keys));
     }
-
-    /// <summary>What the gateway says otherwise now would be shown in English.</summary>
-    [Fact]
-    public void Sentences_ThatAreTranslated_AreThoseOfTheGateway()
-    {
-        var gateway = string.Concat(Directory.EnumerateFiles(Path.Combine(Source, "..", "Gateway"), "*.cs", SearchOption.AllDirectories).Select(File.ReadAllText));
-        var parts = Chinese.Keys.Where(key => key.StartsWith("Said.", StringComparison.Ordinal)).SelectMany(key => Clause().Split(key["Said.".Length..])).Select(part => part.Trim());
-
-        Assert.Equal([], parts.Where(part => !gateway.Contains(part, StringComparison.Ordinal)));
-    }
-
-    [Theory]
-    [InlineData("n2 leads term 7 (the leader was not heard from), 412 ms after the last sign of a leader.", "n2 领导任期 7（没有收到领导者的消息），距离上次收到领导者消息 412 毫秒。")]
-    [InlineData("orders/7 was taken from a, b by an operator: the till is gone.", "操作员从 a, b 收回了 orders/7：the till is gone。")]
-    [InlineData("Deadlock broken: b was refused x; a waits for b at x, b waits for a at y.", "死锁已解除：b 未能获得 x；a 等待 b，位于 x, b 等待 a，位于 y。")]
-    [InlineData("n1 is the last voter: without it there is no cluster.", "n1 是最后一个投票节点：没有它就没有集群。")]
-    [InlineData("Something new happened.", "Something new happened.")]
-    public void Details_InChinese_AreTranslatedWhereTheSentenceIsKnown(string message, string expected) =>
-        Assert.Equal(expected, new Text { Language = Text.Chinese }.Details(new EventView(1, default, "system.x", "info", null, message)));
 
     [Fact]
     public void Languages_Placeholders_AreTheSame() => Assert.All(English, entry =>
@@ -95,7 +76,7 @@ public partial class TextTests
     public void Word_UnknownValue_IsShownAsItIs() => Assert.Equal("warlord", new Text().Word("Role", "warlord"));
 
     /// <summary>In English.</summary>
-    private static bool IsSaidByTheGateway(string key) => key.Split('.')[0] is "Problem" or "Advice" or "Event" or "Said" or "Refusal";
+    private static bool IsSaidByTheGateway(string key) => key.Split('.')[0] is "Problem" or "Advice" or "Event" or "Message" or "Refusal";
 
     /// <summary>Read through <see cref="Text.Word"/>.</summary>
     private static bool IsContractValue(string key) => key.Split('.')[0] is "Role" or "Health" or "Link" or "Mode" or "Cause" or "Member";
@@ -143,9 +124,6 @@ public partial class TextTests
 
     [GeneratedRegex("""[Tt]ext\.Count\("(?<key>[A-Za-z.]+)",""")]
     private static partial Regex Counted();
-
-    [GeneratedRegex("""\{\d\}|[.,;:()]""")]
-    private static partial Regex Clause();
 
     [GeneratedRegex("""\{\d\}""")]
     private static partial Regex Hole();

@@ -4,7 +4,7 @@ using Quorate.Dashboard.Tests.Hosting;
 
 namespace Quorate.Dashboard.Tests.Resources;
 
-/// <summary>The English resource files use the standard terms of the field and the console's number format.</summary>
+/// <summary>The English resource files and message templates use the standard terms of the field and the console's number format.</summary>
 public class WordingTests
 {
     private static readonly (string Key, string Value)[] English =
@@ -12,6 +12,7 @@ public class WordingTests
         .. Directory.EnumerateFiles(Path.Combine(TextTests.Source, "Resources"), "*.resx").Where(path => !path.EndsWith(".zh.resx", StringComparison.Ordinal))
             .SelectMany(path => XDocument.Load(path).Root!.Elements("data"))
             .Select(data => (data.Attribute("name")!.Value, data.Element("value")!.Value)),
+        .. MessageTemplates.English.Select(template => (template.Key, template.Value)),
     ];
 
     [Theory]

@@ -33,7 +33,7 @@ public sealed class HistoryTests(Databases databases)
 
         await cluster.RestartAsync();
 
-        await AwaitAsync(cluster, Routes.Changes, "leads term");
+        await AwaitAsync(cluster, Routes.Changes, "became the leader");
         var changes = (await cluster.Api.GetAsync($"{Routes.Changes}?search=secret"))["items"].EnumerateArray().Select(change => change.GetProperty("topic").GetString());
         Assert.Equal(["system.audit.act", "system.key.changed", "system.lock.forced", "system.queue.changed"], changes.Order());
         Assert.Contains("worker-211", (await cluster.Api.GetAsync(paths[^1])).Text);

@@ -53,15 +53,15 @@ public sealed class HealthTests
     }
 
     [Theory]
-    [InlineData(QuotaLevel.Near, Notice.Warning, "writes that grow are refused")]
-    [InlineData(QuotaLevel.Full, Notice.Warning, "until something is deleted")]
-    [InlineData(QuotaLevel.Room, Notice.Info, "there is room again")]
+    [InlineData(QuotaLevel.Near, Notice.Warning, "writes that add data are rejected")]
+    [InlineData(QuotaLevel.Full, Notice.Warning, "until data is deleted")]
+    [InlineData(QuotaLevel.Room, Notice.Info, "below the warning level again")]
     public void Quota_ThatFills_IsANotice(QuotaLevel level, string severity, string words)
     {
         var notice = ClusterNotices.Of(new StateEvent.QuotaMoved(level, 800, 1000))!;
 
         Assert.Equal(("system.quota", severity), (notice.Topic, notice.Severity));
-        Assert.Contains("800 of 1000 bytes", notice.Message, StringComparison.Ordinal);
+        Assert.Contains("800 bytes of 1,000 bytes", notice.Message, StringComparison.Ordinal);
         Assert.Contains(words, notice.Message, StringComparison.Ordinal);
     }
 }

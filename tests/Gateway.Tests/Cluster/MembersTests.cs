@@ -65,7 +65,8 @@ public sealed class MembersTests
 
         var change = (await cluster.Api.DeleteAsync($"{Routes.Member("n1")}?dryRun=true")).Ok();
 
-        Assert.Equal("n1 is the last voter: without it there is no cluster.", Assert.Single(change["warnings"].EnumerateArray()).GetString());
+        Assert.Equal("n1 is the last voter and cannot be removed.", Assert.Single(change["warnings"].EnumerateArray()).GetString());
+        Assert.Equal("""[{"code":"membership.last_voter","arguments":{"node":"n1"}}]""", change["codedWarnings"].GetRawText());
     }
 
     [Fact]

@@ -158,8 +158,8 @@ public sealed class HealthRulesTests
     }
 
     [Theory]
-    [InlineData(100, false, DiskStates.Full, "The disk of n1 is full (100 MiB are free)", ProblemKinds.DiskFull)]
-    [InlineData(300, true, DiskStates.Low, "The disk of n1 is nearly full: 300 MiB are free", ProblemKinds.DiskLow)]
+    [InlineData(100, false, DiskStates.Full, "The disk of n1 is full (100 MiB free)", ProblemKinds.DiskFull)]
+    [InlineData(300, true, DiskStates.Low, "The disk of n1 is nearly full (300 MiB free)", ProblemKinds.DiskLow)]
     [InlineData(9_000, true, DiskStates.Low, "The disk of n1 is nearly full", ProblemKinds.DiskLow)]
     [InlineData(90_000, true, DiskStates.Ok, null, null)]
     public void Disk_ThatFills_IsToldBeforeItIsFull(long freeMiB, bool hasRoom, string state, string? sentence, string? problem)

@@ -9,28 +9,24 @@ namespace Quorate.Gateway.FaultInjection;
 public sealed class FaultInjector(EmbeddedCluster cluster, RegionLinkGate links, ChangeFeed feed) : IFaultInjector
 {
     public Task<NodeFault?> StopAsync(string id, string? reason, CancellationToken cancel) => Act(
-        id, node => node.IsRunning, node => node.Stop(), "system.node.stopped", "warning", "was stopped by fault injection", reason);
+        id, node => node.IsRunning, node => node.Stop(), "system.node.stopped", "warning", "node.stopped", reason);
 
     public Task<NodeFault?> StartAsync(string id, string? reason, CancellationToken cancel) => Act(
-        id, node => !node.IsRunning, node => node.Start(), "system.node.started", "info", "was started by fault injection", reason);
+        id, node => !node.IsRunning, node => node.Start(), "system.node.started", "info", "node.started", reason);
 
     public Task<NodeFault?> IsolateAsync(string id, string? reason, CancellationToken cancel) => Act(
-        id, node => node is { IsRunning: true, IsIsolated: false }, node => node.SetIsolated(true), "system.node.isolated", "warning", "was isolated by fault injection", reason);
+        id, node => node is { IsRunning: true, IsIsolated: false }, node => node.SetIsolated(true), "system.node.isolated", "warning", "node.isolated", reason);
 
     public Task<NodeFault?> HealAsync(string id, string? reason, CancellationToken cancel) => Act(
-        id, node => node is { IsRunning: true, IsIsolated: true }, node => node.SetIsolated(false), "system.node.healed", "info", "can talk to the others again", reason);
+        id, node => node is { IsRunning: true, IsIsolated: true }, node => node.SetIsolated(false), "system.node.healed", "info", "node.healed", reason);
 
     public LinkFault SetLink(string from, string to, bool cut, string? reason)
     {
         if (links.Set(from, to, cut))
         {
-            var what = cut ? "was cut by fault injection" : "was healed by fault injection";
-            feed.Report(
-                DateTimeOffset.UtcNow,
-                cut ? "system.region.cut" : "system.region.healed",
-                cut ? "warning" : "info",
-                $"{from}-{to}",
-                $"The link between {from} and {to} {what}{(reason is null ? "" : $": {reason}")}.");
+            var message = CodedMessage.Of(cut ? "link.cut" : "link.healed", ("from", from), ("to", to), ("reason", reason));
+            var (topic, severity) = cut ? ("system.region.cut", Notice.Warning) : ("system.region.healed", Notice.Info);
+            feed.Report(DateTimeOffset.UtcNow, new Notice(topic, severity, $"{from}-{to}", message));
         }
 
         return new LinkFault(from, to, cut);
@@ -45,7 +41,7 @@ public sealed class FaultInjector(EmbeddedCluster cluster, RegionLinkGate links,
 
     // Stopping joins threads and starting reads the disk: not on the request's thread.
     private Task<NodeFault?> Act(
-        string id, Func<QuorateNode, bool> needed, Action<QuorateNode> act, string topic, string severity, string what, string? reason) => Task.Run(() =>
+        string id, Func<QuorateNode, bool> needed, Action<QuorateNode> act, string topic, string severity, string code, string? reason) => Task.Run(() =>
     {
         if (cluster.Find(id) is not { } node)
         {
@@ -55,7 +51,7 @@ public sealed class FaultInjector(EmbeddedCluster cluster, RegionLinkGate links,
         if (needed(node))
         {
             act(node);
-            feed.Report(DateTimeOffset.UtcNow, topic, severity, id, $"{id} {what}{(reason is null ? "" : $": {reason}")}.");
+            feed.Report(DateTimeOffset.UtcNow, new Notice(topic, severity, id, CodedMessage.Of(code, ("node", id), ("reason", reason))));
         }
 
         return new NodeFault(id, StateOf(node));

@@ -13,33 +13,36 @@ internal static class ClusterNotices
             "system.leader.elected",
             term.Cause is ElectionCause.Bootstrap or ElectionCause.Transfer ? Notice.Info : Notice.Warning,
             term.Leader.Value,
-            string.Create(CultureInfo.InvariantCulture, $"{term.Leader} leads term {term.Term} ({Cause(term.Cause)}){Leaderless(term.LeaderlessMs)}.")),
+            CodedMessage.Of(
+                term.LeaderlessMs < 0 ? "leader.elected" : "leader.elected_after_gap",
+                ("node", term.Leader),
+                ("term", term.Term),
+                ("cause", Cause(term.Cause)),
+                ("leaderlessMs", term.LeaderlessMs < 0 ? null : term.LeaderlessMs))),
         StateEvent.QuotaMoved moved => new(
             "system.quota",
             moved.Level == QuotaLevel.Room ? Notice.Info : Notice.Warning,
             "cluster",
-            string.Create(CultureInfo.InvariantCulture, $"The replicated state has {moved.Bytes} of {moved.Quota} bytes{Consequence(moved.Level)}.")),
-        StateEvent.MembershipChanged { Membership: var membership } => new("system.membership.changed", Notice.Info, "cluster", $"Members: {membership}."),
+            CodedMessage.Of(CodeOf(moved.Level), ("bytes", moved.Bytes), ("quotaBytes", moved.Quota))),
+        StateEvent.MembershipChanged { Membership: var membership } => new(
+            "system.membership.changed", Notice.Info, "cluster", CodedMessage.Of("membership.changed", ("members", membership))),
         _ => null,
     };
 
-    private static string Consequence(QuotaLevel level) => level switch
+    private static string CodeOf(QuotaLevel level) => level switch
     {
-        QuotaLevel.Near => ": when they are used up, writes that grow are refused",
-        QuotaLevel.Full => ": writes that grow are refused until something is deleted",
-        _ => ": there is room again",
+        QuotaLevel.Near => "quota.near",
+        QuotaLevel.Full => "quota.full",
+        _ => "quota.ok",
     };
 
     private static string Cause(ElectionCause cause) => cause switch
     {
-        ElectionCause.Bootstrap => "first election",
-        ElectionCause.Timeout => "the leader was not heard from",
-        ElectionCause.ConnectionLost => "the connection to the leader was lost",
-        ElectionCause.Transfer => "leadership was handed over",
-        ElectionCause.Operator => "an operator asked for it",
-        _ => "unknown cause",
+        ElectionCause.Bootstrap => "bootstrap",
+        ElectionCause.Timeout => "timeout",
+        ElectionCause.ConnectionLost => "connection_lost",
+        ElectionCause.Transfer => "transfer",
+        ElectionCause.Operator => "operator",
+        _ => "unknown",
     };
-
-    private static string Leaderless(long milliseconds) =>
-        milliseconds < 0 ? "" : string.Create(CultureInfo.InvariantCulture, $", {milliseconds} ms after the last sign of a leader");
 }

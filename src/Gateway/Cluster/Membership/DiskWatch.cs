@@ -19,7 +19,7 @@ internal sealed class DiskWatch(ITopologySource topology, ChangeFeed feed, TimeP
     public static string? Warning(Topology topology)
     {
         var nodes = topology.Nodes.Where(node => node.Disk is { State: not DiskStates.Ok }).ToArray();
-        return nodes.Length == 0 ? null : string.Join(' ', nodes.Select(Sentence));
+        return nodes.Length == 0 ? null : string.Join(' ', nodes.Select(node => MessageOf(node).ToEnglish()));
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -43,17 +43,9 @@ internal sealed class DiskWatch(ITopologySource topology, ChangeFeed feed, TimeP
         }
 
         _states[node.Id] = disk.State;
-        feed.Report(time.GetUtcNow(), $"system.disk.{disk.State}", disk.State == DiskStates.Ok ? "info" : "warning", node.Id, Sentence(node));
+        var severity = disk.State == DiskStates.Ok ? Notice.Info : Notice.Warning;
+        feed.Report(time.GetUtcNow(), new Notice($"system.disk.{disk.State}", severity, node.Id, MessageOf(node)));
     }
 
-    private static string Sentence(NodeView node)
-    {
-        var free = string.Create(CultureInfo.InvariantCulture, $"{node.Disk!.FreeBytes >> 20:N0} MiB are free");
-        return node.Disk.State switch
-        {
-            DiskStates.Full => $"The disk of {node.Id} is full ({free}): it takes no new entries and does not lead while another can. Free space in its data directory.",
-            DiskStates.Low => $"The disk of {node.Id} is nearly full: {free}. Free space in its data directory.",
-            _ => $"The disk of {node.Id} has room again: {free}.",
-        };
-    }
+    private static CodedMessage MessageOf(NodeView node) => CodedMessage.Of($"disk.{node.Disk!.State}", ("node", node.Id), ("freeBytes", node.Disk.FreeBytes));
 }

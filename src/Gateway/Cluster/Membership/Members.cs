@@ -152,7 +152,8 @@ public sealed class Members(ClusterClient cluster, ITopologySource topology, ISe
             .Concat(healthyToo is { } joining ? [joining] : [])
             .ToHashSet();
         var (from, to) = (Quorum(before, healthy), Quorum(after, healthy));
-        return new MemberChange(id, dryRun, from, to, [.. Warnings(id, from, to)]);
+        var warnings = Warnings(id, from, to).ToList();
+        return new MemberChange(id, dryRun, from, to, warnings.ConvertAll(warning => warning.ToEnglish())) { CodedWarnings = warnings };
     }
 
     private static QuorumView Quorum(Membership membership, HashSet<NodeId> healthy)
@@ -165,33 +166,33 @@ public sealed class Members(ClusterClient cluster, ITopologySource topology, ISe
             membership.Voters.Count(healthy.Contains) - majority);
     }
 
-    private IEnumerable<string> Warnings(string id, QuorumView before, QuorumView after)
+    private IEnumerable<CodedMessage> Warnings(string id, QuorumView before, QuorumView after)
     {
         if (after.Voters.Count == 0)
         {
-            yield return $"{id} is the last voter: without it there is no cluster.";
+            yield return CodedMessage.Of("membership.last_voter", ("node", id));
             yield break;
         }
 
         if (after.FaultTolerance < 0)
         {
-            yield return $"A quorum would be lacking: {after.Majority} of {after.Voters.Count} voters must be healthy, and fewer are.";
+            yield return CodedMessage.Of("membership.quorum_lost", ("majority", after.Majority), ("voters", after.Voters.Count));
         }
         else if (after.FaultTolerance < before.FaultTolerance)
         {
             yield return after.FaultTolerance == 0
-                ? "Afterwards the next failure of a voter stops all writes."
-                : $"Afterwards {after.FaultTolerance} failure(s) of voters are survived instead of {before.FaultTolerance}.";
+                ? CodedMessage.Of("membership.no_tolerance")
+                : CodedMessage.Of("membership.less_tolerance", ("before", before.FaultTolerance), ("after", after.FaultTolerance));
         }
 
         if (after.Voters.Count != before.Voters.Count && after.Voters.Count % 2 == 0)
         {
-            yield return $"{after.Voters.Count} voters survive no more failures than {after.Voters.Count - 1} would.";
+            yield return CodedMessage.Of("membership.even_voters", ("voters", after.Voters.Count), ("fewer", after.Voters.Count - 1));
         }
 
         if (topology.Current.Leader == id)
         {
-            yield return $"{id} leads: leadership moves to another voter first, and writes pause for a moment.";
+            yield return CodedMessage.Of("membership.leader_leaves", ("node", id));
         }
     }
 }

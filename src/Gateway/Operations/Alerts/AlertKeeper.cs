@@ -154,8 +154,8 @@ internal sealed class AlertKeeper(
             archive.Add(fires ? [] : [RecordRow.Of(RecordKinds.Alert, region.Id, now, moved.Id, moved)]);
             archive.Add(
                 region.Id,
-                fires ? new(0, problem.Since, "system.alert.fired", problem.Severity, problem.Subject, problem.Message, problem.Kind)
-                    : new EventView(0, now, "system.alert.resolved", ProblemSeverities.Info, problem.Subject, $"Resolved: {problem.Message}", problem.Kind),
+                fires ? CodedMessage.Of("alert.fired", problem).ToEvent(problem.Since, "system.alert.fired", problem.Severity, problem.Subject, problem.Kind)
+                    : CodedMessage.Of("alert.resolved", problem).ToEvent(now, "system.alert.resolved", ProblemSeverities.Info, problem.Subject, problem.Kind),
                 isMark: fires);
         }
     }

@@ -24,11 +24,11 @@ internal sealed class ArchiveIntake(ArchiveOptions options) : IRecordWriter
     /// <summary>An entry in the list of changes, and perhaps a mark across the charts.</summary>
     public static IEnumerable<RecordRow> RowsOf(string region, EventView change, bool isMark) =>
         from kind in isMark ? [RecordKinds.Change, RecordKinds.Mark] : (string[])[RecordKinds.Change]
-        select RecordRow.Of(kind, region, change.At, RecordRow.KeyOf($"{change.Topic} {change.Subject} {change.Message}"), change with { Id = change.At.ToUnixTimeMilliseconds() });
+        select RecordRow.Of(kind, region, change.At, ChangeKeys.Of(change), change with { Id = change.At.ToUnixTimeMilliseconds() });
 
     /// <summary>Says in the archive itself what it lacks.</summary>
-    public static IEnumerable<RecordRow> Gap(string region, DateTimeOffset at, string what) =>
-        RowsOf(region, new EventView(0, at, "system.archive.gap", ProblemSeverities.Warning, null, what), isMark: true);
+    public static IEnumerable<RecordRow> Gap(string region, DateTimeOffset at, CodedMessage what) =>
+        RowsOf(region, what.ToEvent(at, "system.archive.gap", ProblemSeverities.Warning, null), isMark: true);
 
     public void Add(string region, EventView change, bool isMark = false) => Add(RowsOf(region, change, isMark));
 
@@ -64,7 +64,7 @@ internal sealed class ArchiveIntake(ArchiveOptions options) : IRecordWriter
     {
         lock (_gate)
         {
-            _records.AddRange(_dropped == 0 ? [] : Gap(region, now, $"{_dropped} samples and records came faster than the archive's buffer took them."));
+            _records.AddRange(_dropped == 0 ? [] : Gap(region, now, CodedMessage.Of("archive.buffer_overflow", ("count", _dropped))));
             var taken = (_series.Values.ToList(), _records);
             (_series, _records, _bytes, _dropped) = ([], [], 0, 0);
             return taken;

@@ -164,7 +164,9 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
             if (batch.Previous > position)
             {
                 var (from, to) = (DateTimeOffset.FromUnixTimeMilliseconds(position), DateTimeOffset.FromUnixTimeMilliseconds(batch.Previous));
-                batch.Records.AddRange(ArchiveIntake.Gap(region.Id, to, $"The buffer of {gateway.Value} no longer had what it recorded {(position > 0 ? $"from {from:u} " : "")}until {to:u}."));
+                var code = position > 0 ? "archive.buffer_lost" : "archive.buffer_lost_before";
+                var lost = CodedMessage.Of(code, ("gateway", gateway.Value), ("from", position > 0 ? $"{from:u}" : null), ("to", $"{to:u}"));
+                batch.Records.AddRange(ArchiveIntake.Gap(region.Id, to, lost));
             }
 
             position = batch.Number;

@@ -44,13 +44,13 @@ internal sealed class ChangeCollector
             var minute = HlcTimestamp.FromUnixMs(last.UnixMs / 60_000 * 60_000);
             if (now?.Settings != before?.Settings)
             {
-                var (at, what) = now is null ? (last, $"The queue {name} was deleted.") : before is null ? (first, $"The queue {name} was created.") : (minute, $"The queue {name} got other settings in this minute.");
-                Add(at, "system.queue.changed", name, what);
+                var (at, code) = now is null ? (last, "queue.deleted") : before is null ? (first, "queue.created") : (minute, "queue.reconfigured");
+                Add(at, "system.queue.changed", name, CodedMessage.Of(code, ("queue", name)));
             }
 
             if (now?.DeadLettered > (before?.DeadLettered ?? 0))
             {
-                Add(minute, "system.queue.dead", name, $"The queue {name} got dead letters in this minute.");
+                Add(minute, "system.queue.dead", name, CodedMessage.Of("queue.dead_letters", ("queue", name)));
             }
         }
 
@@ -73,16 +73,18 @@ internal sealed class ChangeCollector
         {
             if (_named.Add((key.Key, key.Item is not null)))
             {
-                Add(at, "system.key.changed", key.Key, key.Item is null ? $"The key {key.Key} is gone{Notice.Because(key.Reason)}." : $"The key {key.Key} was written{Notice.Because(key.Reason)}.");
+                var code = key.Item is null ? "key.removed" : "key.written";
+                Add(at, "system.key.changed", key.Key, CodedMessage.Of(code, ("key", key.Key), ("reason", key.Reason)));
             }
         }
         else if (_unnamed++ == 0)
         {
-            Add(at, "system.key.changed", null, "More keys changed in this minute than are listed.");
+            Add(at, "system.key.changed", null, CodedMessage.Of("key.more_changed"));
         }
     }
 
-    private void Add(HlcTimestamp at, string topic, string? subject, string message) => _changes.Add(new EventView(0, Times.Of(at), topic, Notice.Info, subject, message));
+    private void Add(HlcTimestamp at, string topic, string? subject, CodedMessage message) =>
+        _changes.Add(message.ToEvent(Times.Of(at), topic, Notice.Info, subject));
 
     private sealed record QueueMark(QueueSettings Settings, long DeadLettered);
 }

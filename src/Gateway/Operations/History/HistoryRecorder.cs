@@ -99,7 +99,7 @@ internal sealed class HistoryRecorder(
         if (_event > 0 && events is [var first, ..] && first.Sequence > expected)
         {
             archive.Add(ArchiveIntake.Gap(
-                region.Id, now, $"The events {expected} to {first.Sequence - 1} had left the cluster before {gateway.Value} saw them."));
+                region.Id, now, CodedMessage.Of("archive.events_missed", ("first", expected), ("last", first.Sequence - 1), ("gateway", gateway.Value))));
         }
 
         (_term, _event) = (terms.LastOrDefault()?.Index ?? _term, events.LastOrDefault()?.Sequence ?? _event);

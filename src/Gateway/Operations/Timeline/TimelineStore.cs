@@ -24,6 +24,10 @@ public sealed partial class TimelineStore : BackgroundService, ITimeline
     private readonly Lock _gate = new();
     private readonly Queue<EventView> _entries = [];
     private readonly HashSet<EventView> _known = [];
+
+    /// <summary>Entries without a code. An earlier release stored them in other words, and the log replays them after an upgrade.</summary>
+    private readonly HashSet<(DateTimeOffset At, string Topic, string? Subject)> _uncoded = [];
+
     private long _last;
     private long _written;
     private int _lines;
@@ -79,18 +83,28 @@ public sealed partial class TimelineStore : BackgroundService, ITimeline
         }
     }
 
+    /// <summary>The wording of a coded entry is not part of its identity.</summary>
+    private static EventView Identity(EventView entry) => entry with { Id = 0, Message = entry.Code is null ? entry.Message : "" };
+
     private bool Keep(EventView entry)
     {
-        if (!_known.Add(entry with { Id = 0 }))
+        if ((entry.Code is not null && _uncoded.Contains((entry.At, entry.Topic, entry.Subject))) || !_known.Add(Identity(entry)))
         {
             return false;
+        }
+
+        if (entry.Code is null)
+        {
+            _uncoded.Add((entry.At, entry.Topic, entry.Subject));
         }
 
         _last = entry.Id;
         _entries.Enqueue(entry);
         if (_entries.Count > KeptEntries)
         {
-            _known.Remove(_entries.Dequeue() with { Id = 0 });
+            var oldest = _entries.Dequeue();
+            _known.Remove(Identity(oldest));
+            _uncoded.Remove((oldest.At, oldest.Topic, oldest.Subject));
         }
 
         return true;

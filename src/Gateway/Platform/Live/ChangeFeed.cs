@@ -70,7 +70,8 @@ public sealed partial class ChangeFeed : IDisposable
 
     public void Report(DateTimeOffset at, Notice notice)
     {
-        if (_timeline.Add(new EventView(Id: 0, at, notice.Topic, notice.Severity, notice.Subject, notice.Message, notice.Who)) is { } entry)
+        var view = new EventView(Id: 0, at, notice.Topic, notice.Severity, notice.Subject, notice.Message, notice.Who);
+        if (_timeline.Add(view with { Code = notice.Coded?.Code, Arguments = notice.Coded?.Arguments }) is { } entry)
         {
             _events.Add(entry);
             Changed.Beat();

@@ -10,6 +10,12 @@ public sealed record Notice(string Topic, string Severity, string? Subject, stri
     public const string Info = "info";
     public const string Warning = "warning";
 
+    internal Notice(string topic, string severity, string? subject, CodedMessage message, string? who = null)
+        : this(topic, severity, subject, message.ToEnglish(), who) => Coded = message;
+
+    /// <summary>Null if the message is free text.</summary>
+    internal CodedMessage? Coded { get; }
+
     /// <summary>The end of a sentence about what an operator did.</summary>
     public static string Because(string? reason) => reason is null ? "" : $": {reason}";
 }

@@ -42,16 +42,12 @@ internal sealed class CacheWatch(CacheService cache, ChangeFeed feed, TimeProvid
     {
         if (status.State == RedisState.Down)
         {
-            feed.Report(
-                status.Since,
-                "system.redis.down",
-                "warning",
-                status.Address,
-                $"Redis at {status.Address} does not answer ({status.Failure}): the cache goes on without it; values that gave way in the cluster are misses.");
+            var message = CodedMessage.Of("redis.down", ("address", status.Address), ("error", status.Failure ?? "no response"));
+            feed.Report(status.Since, new Notice("system.redis.down", Notice.Warning, status.Address, message));
         }
         else if (status.Failure is not null)
         {
-            feed.Report(status.Since, "system.redis.up", "info", status.Address, $"Redis at {status.Address} answers again; it gets what it missed.");
+            feed.Report(status.Since, new Notice("system.redis.up", Notice.Info, status.Address, CodedMessage.Of("redis.up", ("address", status.Address))));
         }
     }
 }

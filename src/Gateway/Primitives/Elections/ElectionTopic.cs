@@ -24,14 +24,16 @@ internal sealed class ElectionTopic(ClusterClient cluster) : KeyedTopic<Election
         "system.election.decided",
         ended.Cause == TermEnd.Resigned ? Notice.Info : Notice.Warning,
         election.Name,
-        $"{ended.Leader} leads {election.Name} no longer ({Cause(ended.Cause)}{Notice.Because(ended.Reason)}); {(election.Next is null ? "nobody waits" : $"{election.Next} does")}.",
+        CodedMessage.Of(
+            election.Next is null ? "election.vacated" : "election.succeeded",
+            ("leader", ended.Leader), ("election", election.Name), ("cause", Cause(ended.Cause)), ("next", election.Next), ("reason", ended.Reason)),
         election.Next is null ? ended.Leader : $"{ended.Leader}, {election.Next}");
 
     private static string Cause(TermEnd cause) => cause switch
     {
         TermEnd.Resigned => "resigned",
-        TermEnd.Expired => "did not renew in time",
-        TermEnd.SessionEnded => "its session ended",
-        _ => "unknown cause",
+        TermEnd.Expired => "expired",
+        TermEnd.SessionEnded => "session_ended",
+        _ => "unknown",
     };
 }

@@ -23,13 +23,17 @@ internal sealed class LockTopic(ClusterClient cluster) : KeyedTopic<LockState, L
             "system.lock.deadlock",
             Notice.Warning,
             deadlock.Lock,
-            $"Deadlock broken: {deadlock.Victim} was refused {deadlock.Lock}; {string.Join(", ", deadlock.Cycle.Select(step => $"{step.Owner} waits for {step.HeldBy} at {step.Lock}"))}.",
+            CodedMessage.Of(
+                "lock.deadlock",
+                ("victim", deadlock.Victim),
+                ("lock", deadlock.Lock),
+                ("cycle", string.Join(", ", deadlock.Cycle.Select(step => $"{step.Owner} → {step.HeldBy} ({step.Lock})")))),
             deadlock.Victim),
         StateEvent.LockForced forced when string.Join(", ", forced.Holds.Select(hold => hold.Owner)) is var holders => new(
             "system.lock.forced",
             Notice.Warning,
             forced.Name,
-            string.Create(CultureInfo.InvariantCulture, $"{forced.Name} was taken from {holders} by an operator{Notice.Because(forced.Reason)}."),
+            CodedMessage.Of("lock.forced", ("lock", forced.Name), ("holders", holders), ("reason", forced.Reason)),
             holders),
         _ => null,
     };

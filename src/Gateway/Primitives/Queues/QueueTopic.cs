@@ -25,13 +25,14 @@ internal sealed class QueueTopic(ClusterClient cluster, QueueSampler sampler) : 
             "system.queue.dead",
             Notice.Warning,
             dead.Name,
-            string.Create(CultureInfo.InvariantCulture, $"Message {dead.Message} of {dead.Name} is dead after {dead.Deliveries} deliveries without an ack: the queue's first dead letter."),
+            CodedMessage.Of("queue.first_dead_letter", ("queue", dead.Name), ("message", dead.Message), ("deliveries", dead.Deliveries)),
             dead.Consumer),
         StateEvent.QueuePurged purged => new(
             "system.queue.purged",
             Notice.Warning,
             purged.Name,
-            string.Create(CultureInfo.InvariantCulture, $"{purged.Count} {QueueViews.Of(purged.State)} message(s) of {purged.Name} were purged by an operator{Notice.Because(purged.Reason)}.")),
+            CodedMessage.Of(
+                "queue.purged", ("queue", purged.Name), ("count", purged.Count), ("state", QueueViews.Of(purged.State)), ("reason", purged.Reason))),
         _ => null,
     };
 }

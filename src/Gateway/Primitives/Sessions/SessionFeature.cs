@@ -15,6 +15,6 @@ internal static class SessionFeature
         "system.session.expired",
         Notice.Info,
         Api.Binding.SessionIds.Text(session.Session)!,
-        $"Session {session.Session}{(session.Name is null ? "" : $" ({session.Name})")} expired; what it held was released.",
+        CodedMessage.Of("session.expired", ("session", session.Name is null ? $"{session.Session}" : $"{session.Session} ({session.Name})")),
         session.Name);
 }

@@ -43,8 +43,8 @@ internal sealed class ConflictTopic(ClusterClient cluster) : KeyedTopic<Conflict
         foreach (var together in changed.GroupBy(pair => pair.Value, pair => change.State.Regions.Conflicts.Get(pair.Key)))
         {
             var conflicts = together.OfType<Conflict>().ToList();
-            foreach (var notice in Told("system.conflict.found", [.. conflicts.Where(conflict => conflict is { Live: not null, Settlements.Count: 0 })], Found, "conflicts were found")
-                .Concat(Told("system.conflict.settled", [.. conflicts.Where(IsDecided)], Settled, "conflicts were settled")))
+            foreach (var notice in Told("system.conflict.found", [.. conflicts.Where(conflict => conflict is { Live: not null, Settlements.Count: 0 })], Found, "conflict.found.many")
+                .Concat(Told("system.conflict.settled", [.. conflicts.Where(IsDecided)], Settled, "conflict.resolved.many")))
             {
                 report(together.Key, notice);
             }
@@ -53,32 +53,32 @@ internal sealed class ConflictTopic(ClusterClient cluster) : KeyedTopic<Conflict
 
     private static bool IsDecided(Conflict conflict) => conflict is { Live: null } && conflict.Last?.Settlement.Kind is SettlementKind.Resolved or SettlementKind.Undone;
 
-    private static IEnumerable<Notice> Told(string topic, List<Conflict> conflicts, Func<Conflict, string> tell, string many)
+    private static IEnumerable<Notice> Told(string topic, List<Conflict> conflicts, Func<Conflict, CodedMessage> tell, string many)
     {
         var severity = conflicts.Exists(conflict => conflict.Status == ConflictStatus.Open) ? Notice.Warning : Notice.Info;
+        var first = conflicts.FirstOrDefault()?.Collection;
         return conflicts.Count <= ToldEach
             ? conflicts.Select(conflict => new Notice(topic, severity, conflict.Id, tell(conflict)))
-            : [new Notice(topic, severity, conflicts[0].Collection, string.Create(CultureInfo.InvariantCulture, $"{conflicts.Count} {many}, the first in {conflicts[0].Collection}."))];
+            : [new Notice(topic, severity, first, CodedMessage.Of(many, ("count", conflicts.Count), ("collection", first)))];
     }
 
-    private static string Found(Conflict conflict)
+    private static CodedMessage Found(Conflict conflict)
     {
-        var then = conflict.Strategy switch
+        var (code, winner) = conflict.Strategy switch
         {
-            ConflictStrategy.Manual => "it waits for a decision",
-            ConflictStrategy.Fork => "the latest keeps the name, and each other lives on as a copy",
-            _ => $"{conflict.Versions.Latest.Region} was later and is shown",
+            ConflictStrategy.Manual => ("conflict.found.manual", null),
+            ConflictStrategy.Fork => ("conflict.found.fork", null),
+            _ => ("conflict.found.latest", (object?)conflict.Versions.Latest.Region),
         };
-        return $"{Regions(conflict)} changed {conflict.Key} of {conflict.Collection} without having seen each other's change: {then}.";
+        var regions = string.Join(", ", conflict.Versions.Versions.Select(version => version.Region));
+        return CodedMessage.Of(code, ("regions", regions), ("key", conflict.Key), ("collection", conflict.Collection), ("winner", winner));
     }
 
-    private static string Settled(Conflict conflict)
+    private static CodedMessage Settled(Conflict conflict)
     {
         var (settlement, result) = (conflict.Last!.Settlement, conflict.Last.Result);
-        var what = settlement.Kind == SettlementKind.Undone ? "The decision about" : "The conflict about";
-        var how = settlement.Kind == SettlementKind.Undone ? "was taken back" : settlement.Chosen is { } chosen ? $"was settled with the version of {chosen}" : "was settled with another value";
-        return $"{what} {conflict.Key} of {conflict.Collection} {how}, in {result.Region}{Notice.Because(settlement.Reason)}.";
+        return CodedMessage.Of(
+            settlement.Kind == SettlementKind.Undone ? "conflict.undone" : settlement.Chosen is null ? "conflict.resolved.value" : "conflict.resolved.version",
+            ("key", conflict.Key), ("collection", conflict.Collection), ("region", result.Region), ("winner", settlement.Chosen), ("reason", settlement.Reason));
     }
-
-    private static string Regions(Conflict conflict) => string.Join(" and ", conflict.Versions.Versions.Select(version => version.Region));
 }

@@ -46,7 +46,7 @@ internal sealed class RegionWatch(RegionSet regions, RegionAgents agents, Region
         _connected[region.Id] = connected;
         if (connected && known)
         {
-            Report("system.region.connected", "info", region.Id, $"{region.Id} exchanges changes with the other regions again.");
+            Report("system.region.connected", "info", region.Id, CodedMessage.Of("region.connected", ("region", region.Id)));
         }
         else if (!connected && known)
         {
@@ -54,7 +54,7 @@ internal sealed class RegionWatch(RegionSet regions, RegionAgents agents, Region
                 "system.region.disconnected",
                 "warning",
                 region.Id,
-                $"{region.Id} does not reach the coordinator: its changes wait in its queue{(region.Error is null ? "" : $" ({region.Error.TrimEnd('.')})")}.");
+                CodedMessage.Of("region.disconnected", ("region", region.Id), ("reason", region.Error)));
         }
     }
 
@@ -68,7 +68,7 @@ internal sealed class RegionWatch(RegionSet regions, RegionAgents agents, Region
                 "system.clock.refused",
                 "critical",
                 region.Id,
-                string.Create(CultureInfo.InvariantCulture, $"{count} change(s) of {region.Id} were refused: its clock is further ahead than the budget. Check the clocks of its nodes."));
+                CodedMessage.Of("clock.changes_rejected", ("region", region.Id), ("count", count)));
         }
 
         _skewed[region.Id] = refused;
@@ -79,7 +79,7 @@ internal sealed class RegionWatch(RegionSet regions, RegionAgents agents, Region
                 ahead ? "system.clock.ahead" : "system.clock.right",
                 ahead ? "critical" : "info",
                 region.Id,
-                string.Create(CultureInfo.InvariantCulture, $"The hybrid clock of {region.Id} is {region.ClockOffsetMs} ms ahead of this gateway's{(ahead ? "" : ", within the budget again")}."));
+                CodedMessage.Of(ahead ? "clock.ahead" : "clock.recovered", ("region", region.Id), ("offsetMs", region.ClockOffsetMs)));
         }
     }
 
@@ -94,16 +94,18 @@ internal sealed class RegionWatch(RegionSet regions, RegionAgents agents, Region
                     "system.brake.pulled",
                     "critical",
                     collection,
-                    string.Create(CultureInfo.InvariantCulture, $"Other regions want to delete so much of {collection} in {region.Id} that {held} deletion(s) wait for an operator."));
+                    CodedMessage.Of("deletion_guard.blocked", ("collection", collection), ("region", region.Id), ("count", held)));
             }
 
             foreach (var gone in _guarded.Where(item => item.Region == region.Id && !pulled.ContainsKey(item.Collection)).ToList())
             {
                 _guarded.Remove(gone);
-                Report("system.brake.released", "info", gone.Collection, $"No deletions of {gone.Collection} wait in {region.Id} any more.");
+                var cleared = CodedMessage.Of("deletion_guard.cleared", ("collection", gone.Collection), ("region", region.Id));
+                Report("system.brake.released", "info", gone.Collection, cleared);
             }
         }
     }
 
-    private void Report(string topic, string severity, string subject, string message) => feed.Report(time.GetUtcNow(), topic, severity, subject, message);
+    private void Report(string topic, string severity, string subject, CodedMessage message) =>
+        feed.Report(time.GetUtcNow(), new Notice(topic, severity, subject, message));
 }

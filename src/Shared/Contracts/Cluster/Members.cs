@@ -12,7 +12,11 @@ public sealed record AddMemberRequest([property: Name] string Id, string? Addres
 /// <param name="Before">The quorum before the change.</param>
 /// <param name="After">The quorum after the change completes.</param>
 /// <param name="Warnings">Human-readable warnings about the change.</param>
-public sealed record MemberChange(string Id, bool DryRun, QuorumView Before, QuorumView After, IReadOnlyList<string> Warnings);
+public sealed record MemberChange(string Id, bool DryRun, QuorumView Before, QuorumView After, IReadOnlyList<string> Warnings)
+{
+    /// <summary>The same warnings, in the same order, as codes and arguments.</summary>
+    public IReadOnlyList<CodedMessage>? CodedWarnings { get; init; }
+}
 
 /// <param name="Majority">The number of voters that form a quorum.</param>
 /// <param name="FaultTolerance">How many more voters may fail, given those that are unhealthy now. Negative if there would be no quorum.</param>

@@ -14,7 +14,25 @@ public sealed record EventView(long Id, DateTimeOffset At, string Topic, string 
 {
     private const string System = "system.";
 
+    /// <summary>
+    /// Identifies the message independently of its wording, such as <c>lock.forced</c>. Absent for free text and for events that an earlier release stored.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Code { get; init; }
+
+    /// <summary>The values in the message, by name. Numbers are unformatted. Absent if there is no code.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, string>? Arguments { get; init; }
+
     /// <summary>What kind of thing it is about, such as <c>lock</c> or <c>node</c>.</summary>
     [JsonIgnore]
     public string Kind => Topic.StartsWith(System, StringComparison.Ordinal) ? Topic[System.Length..].Split('.')[0] : Topic;
+
+    /// <summary>Compares all members, and the arguments by their contents.</summary>
+    public bool Equals(EventView? other) => other is not null
+        && (Id, At, Topic, Severity, Subject, Message) == (other.Id, other.At, other.Topic, other.Severity, other.Subject, other.Message)
+        && (Who, Region, Code, Arguments?.Count) == (other.Who, other.Region, other.Code, other.Arguments?.Count)
+        && Arguments?.All(each => other.Arguments!.GetValueOrDefault(each.Key) == each.Value) != false;
+
+    public override int GetHashCode() => HashCode.Combine(Id, At, Topic, Subject, Message, Code);
 }

@@ -1,0 +1,66 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace Quorate.Contracts;
+
+/// <summary>A message as a code and arguments, for clients that translate or evaluate it.</summary>
+/// <param name="Code">Identifies the message independently of its wording, such as <c>membership.even_voters</c>.</param>
+/// <param name="Arguments">The values in the message, by name. Numbers are unformatted.</param>
+public sealed partial record CodedMessage(string Code, IReadOnlyDictionary<string, string> Arguments)
+{
+    private const string Reason = "reason";
+
+    /// <summary>Creates a message without the arguments that are null.</summary>
+    internal static CodedMessage Of(string code, params (string Name, object? Value)[] arguments) => new(
+        code, arguments.Where(each => each.Value is not null).ToDictionary(each => each.Name, each => FormattableString.Invariant($"{each.Value}")));
+
+    /// <summary>Creates the message of an alert, with the values from which a client translates the problem.</summary>
+    internal static CodedMessage Of(string code, HealthProblem problem) =>
+        Of(code, ("problem", problem.Message), ("kind", problem.Kind), ("subject", problem.Subject), ("value", problem.Value), ("detail", problem.Detail));
+
+    /// <summary>The text for the API. A message that does not fit its template is reported as its code and arguments.</summary>
+    internal string ToEnglish() => Render(MessageTemplates.English.GetValueOrDefault, FormatPlain) ?? $"{Code} {string.Join(' ', Arguments)}";
+
+    internal EventView ToEvent(DateTimeOffset at, string topic, string severity, string? subject, string? who = null) =>
+        new(0, at, topic, severity, subject, ToEnglish(), who) { Code = Code, Arguments = Arguments };
+
+    /// <summary>
+    /// Fills the template of the code, and appends the argument <c>reason</c> if there is one. <c>{name}</c> inserts an argument, and <c>{name:w}</c> the
+    /// template <c>word.</c> followed by the argument. <c>:n</c>, <c>:b</c> and <c>:ms</c> format a count, bytes and milliseconds.
+    /// </summary>
+    /// <returns>Null if the template or an argument is missing, as with a message from a newer gateway.</returns>
+    internal string? Render(Func<string, string?> templates, Func<long, string, string> formatNumber)
+    {
+        var template = templates(Code);
+        if (template is not null && Arguments.ContainsKey(Reason))
+        {
+            template = $"{template} {templates(Reason)}";
+        }
+
+        return template is null || Placeholder().Matches(template).Any(match => !Arguments.ContainsKey(match.Groups["name"].Value))
+            ? null
+            : Placeholder().Replace(template, match => Fill(Arguments[match.Groups["name"].Value], match.Groups["format"].Value));
+
+        string Fill(string value, string format) => format switch
+        {
+            "" => value,
+            "w" => templates($"word.{value}") ?? value,
+            _ => long.TryParse(value, CultureInfo.InvariantCulture, out var number) ? formatNumber(number, format) : value,
+        };
+    }
+
+    private static string FormatPlain(long number, string format)
+    {
+        var (value, unit) = format switch
+        {
+            "b" when number >= 1 << 20 => (number >> 20, " MiB"),
+            "b" => (number, " bytes"),
+            "ms" => (number, " ms"),
+            _ => (number, ""),
+        };
+        return value.ToString("N0", CultureInfo.InvariantCulture) + unit;
+    }
+
+    [GeneratedRegex(@"\{(?<name>\w+)(:(?<format>\w+))?\}")]
+    private static partial Regex Placeholder();
+}
