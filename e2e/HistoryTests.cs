@@ -18,6 +18,7 @@ public sealed class HistoryTests(ArchivingGateway shared, Chromium browser) : IC
         await client.ForceReleaseLockAsync("orders/settle");
         await Deadlines.EventuallyAsync(async () => (await client.ListChangesAsync(kind: "lock")).Items.Count == 1, "the archive has it");
 
+        await tab.TestId("time-picker-open").ClickAsync();
         await tab.TestId("past-hour").ClickAsync();
         await Expect(tab.TestId("archive-chart").Locator("[data-chart]")).ToHaveCountAsync(2);
         await AccessibilityTests.CheckAsync(tab, "range");
@@ -26,6 +27,7 @@ public sealed class HistoryTests(ArchivingGateway shared, Chromium browser) : IC
         await Expect(tab.Rows("past-row")).ToContainTextAsync("worker-211");
         await Expect(tab.TestId("past").GetByTestId("headline")).ToContainTextAsync("Point-in-time view at");
         await AccessibilityTests.CheckAsync(tab, "moment");
+        await tab.TestId("time-picker-open").ClickAsync();
         await tab.TestId("past-live").ClickAsync();
         await Expect(tab.TestId("empty-state")).ToBeVisibleAsync();
 

@@ -5,6 +5,8 @@ namespace Quorate.Dashboard.Hosting;
 /// <summary>Times of day in the operator's own time zone, which the browser tells; UTC until it has.</summary>
 public sealed class Clock(TimeProvider time)
 {
+    private static readonly string[] FieldFormats = ["yyyy-MM-dd H:mm", "yyyy-MM-dd H:mm:ss", "yyyy-MM-dd", "yyyy-MM-dd'T'HH:mm", "s"];
+
     private TimeZoneInfo _zone = TimeZoneInfo.Utc;
 
     public DateTimeOffset Now => time.GetUtcNow();
@@ -36,11 +38,12 @@ public sealed class Clock(TimeProvider time)
         TimeZoneInfo.ConvertTime(at, _zone).ToString(length.TotalHours > 30 ? "MM-dd" : at.Second == 0 ? "HH:mm" : "HH:mm:ss", CultureInfo.InvariantCulture);
 
     /// <summary>As a field for date and time has it.</summary>
-    public string InField(DateTimeOffset at) => TimeZoneInfo.ConvertTime(at, _zone).ToString("yyyy-MM-dd'T'HH:mm", CultureInfo.InvariantCulture);
+    public string InField(DateTimeOffset at) => TimeZoneInfo.ConvertTime(at, _zone).ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture);
 
     /// <summary>What such a field says; null when it is no time.</summary>
     public DateTimeOffset? FromField(string? text) =>
-        DateTime.TryParseExact(text, ["yyyy-MM-dd'T'HH:mm", "s"], CultureInfo.InvariantCulture, DateTimeStyles.None, out var local) && local.Year is > 2000 and < 3000 ? new DateTimeOffset(local, _zone.GetUtcOffset(local)) : null;
+        DateTime.TryParseExact(text, FieldFormats, CultureInfo.InvariantCulture, DateTimeStyles.None, out var local)
+        && local.Year is > 2000 and < 3000 ? new DateTimeOffset(local, _zone.GetUtcOffset(local)) : null;
 
     /// <summary>The day that it falls into.</summary>
     public DateTime Day(DateTimeOffset at) => TimeZoneInfo.ConvertTime(at, _zone).Date;

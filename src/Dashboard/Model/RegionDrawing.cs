@@ -5,8 +5,7 @@ public sealed record RegionCard(RegionView Region, double X, double Y);
 
 /// <summary>One direction between two regions.</summary>
 /// <param name="Cross">Where the cross of a cut link stands.</param>
-/// <param name="Label">Where its words stand.</param>
-public sealed record RegionArrow(RegionLinkView Link, GraphPoint Start, GraphPoint End, GraphPoint Cross, GraphPoint Label);
+public sealed record RegionArrow(RegionLinkView Link, GraphPoint Start, GraphPoint End, GraphPoint Cross);
 
 /// <summary>Regions in a circle in the order of the configuration, each direction between two of them an arrow of its own.</summary>
 public sealed record RegionDrawing(double Width, double Height, IReadOnlyList<RegionCard> Cards, IReadOnlyList<RegionArrow> Arrows, bool Labelled)
@@ -21,9 +20,6 @@ public sealed record RegionDrawing(double Width, double Height, IReadOnlyList<Re
 
     /// <summary>How far an arrow runs beside the straight line, so that both directions can be told apart.</summary>
     private const double Aside = 11;
-
-    /// <summary>The words stand nearer to where the changes come from.</summary>
-    private const double LabelAt = 0.36;
 
     private const double CrossAt = 0.74;
 
@@ -53,6 +49,20 @@ public sealed record RegionDrawing(double Width, double Height, IReadOnlyList<Re
         return new RegionDrawing(width, height, cards, [.. arrows], count <= MaxLabelled);
     }
 
+    /// <summary>Labels each arrow with the first of its texts that fits. Links that are not up come first.</summary>
+    internal IEnumerable<(RegionArrow Arrow, GraphLabel Label)> Labels(Func<RegionLinkView, string[]> texts)
+    {
+        var crosses = Arrows.Where(arrow => arrow.Link.State == RegionLinkStates.Cut).Select(arrow => new GraphBox(arrow.Cross.X, arrow.Cross.Y, 14, 14));
+        var labels = new GraphLabels(Width, Height, Cards.Select(card => new GraphBox(card.X, card.Y, CardWidth, CardHeight)).Concat(crosses));
+        foreach (var arrow in Arrows.Where(_ => Labelled).OrderBy(arrow => arrow.Link.State == RegionLinkStates.Up))
+        {
+            if (labels.Place(arrow.Start, arrow.End, beside: true, texts(arrow.Link)) is { } label)
+            {
+                yield return (arrow, label);
+            }
+        }
+    }
+
     private static GraphPoint InTurn(int index)
     {
         var fromEdge = (CardWidth / 2) + Margin;
@@ -62,7 +72,7 @@ public sealed record RegionDrawing(double Width, double Height, IReadOnlyList<Re
     private static RegionArrow Arrow(RegionLinkView link, GraphPoint from, GraphPoint to)
     {
         var (start, end) = (Border(from, to, Aside), Border(to, from, -Aside));
-        return new RegionArrow(link, start, end, Between(start, end, CrossAt), Between(start, end, LabelAt));
+        return new RegionArrow(link, start, end, Between(start, end, CrossAt));
     }
 
     private static GraphPoint Between(GraphPoint start, GraphPoint end, double share) =>

@@ -27,9 +27,9 @@ public sealed class Text
     /// <summary>The text of a key; a key that has none is shown itself, where a test and a reader will notice it.</summary>
     public string this[string key] => _words.GetValueOrDefault(key) ?? key;
 
-    /// <summary>Names among the arguments are written as <see cref="Format.Name"/> has them.</summary>
+    /// <summary>Formats string arguments with <see cref="Format.Name"/>, and 32-bit integers as counts.</summary>
     public string this[string key, params object?[] arguments] =>
-        string.Format(CultureInfo.InvariantCulture, this[key], [.. arguments.Select(each => each is string name ? Format.Name(name) : each)]);
+        string.Format(CultureInfo.InvariantCulture, this[key], [.. arguments.Select(Formatted)]);
 
     /// <summary>Picks <c>key.one</c> or <c>key.other</c>; the number is argument 0.</summary>
     public string Count(string key, long number, params object?[] more) =>
@@ -80,6 +80,13 @@ public sealed class Text
     public string? Mark(EventView item) => _words.GetValueOrDefault($"Mark.{item.Topic}") is { } words
         ? string.Format(CultureInfo.InvariantCulture, words, Format.Name(item.Subject ?? ""))
         : null;
+
+    private static object? Formatted(object? argument) => argument switch
+    {
+        string name => Format.Name(name),
+        int count => Format.Number(count),
+        _ => argument,
+    };
 
     private string? Translate(EventView item) => item is { Code: { } code, Arguments: { } arguments } ? Translate(new CodedMessage(code, arguments)) : null;
 

@@ -33,7 +33,15 @@ async function reconnect(how) {
   }
 }
 
+// A dropdown closes on a click outside it or on one of its links.
+function closeDropdowns(clicked) {
+  for (const dropdown of document.querySelectorAll('details.dropdown[open]')) {
+    if (!dropdown.contains(clicked) || clicked.closest('a')) dropdown.open = false;
+  }
+}
+
 function onClick(event) {
+  closeDropdowns(event.target);
   const target = event.target.closest('[data-theme-toggle], [data-language], [data-reconnect]');
   if (target?.hasAttribute('data-theme-toggle')) toggleTheme();
   else if (target?.dataset.language) switchLanguage(target.dataset.language);
@@ -44,6 +52,9 @@ function onKeyDown(event) {
   if ((event.ctrlKey || event.metaKey) && event.key.toLowerCase() === 'k') {
     event.preventDefault();
     if (!document.querySelector('.mud-dialog')) document.querySelector('[data-palette]')?.click();
+  } else if (event.key === 'Escape' && document.querySelector('details.dropdown[open]')) {
+    document.querySelector('details.dropdown[open] > summary').focus();
+    closeDropdowns(document.body);
   } else if (event.key === 'Escape' && !document.querySelector('.mud-dialog, .mud-popover-open')) {
     const buttons = document.querySelectorAll('[data-dismiss]');
     buttons[buttons.length - 1]?.click();

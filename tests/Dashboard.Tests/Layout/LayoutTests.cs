@@ -65,6 +65,48 @@ public class LayoutTests : ConsoleContext
         Assert.StartsWith(address.Split('&')[0], Find(layout, "region-ap").GetAttribute("href"), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("/locks", "past-live", "Live")]
+    [InlineData("/locks?past=day", "past-day", "Last day")]
+    [InlineData("/leaders?range=all", "range-all", "All terms")]
+    [InlineData("/leaders?range=all&past=week", "past-week", "Last week")]
+    public void TimePicker_ShowsOneCurrentChoice(string address, string current, string value)
+    {
+        Services.GetRequiredService<NavigationManager>().NavigateTo(address);
+        var bar = Render<TopBar>(parameters => parameters.Add(each => each.Address, address));
+
+        Assert.Equal([current], bar.FindAll("[data-testid=time-picker] [aria-current]").Select(link => link.GetAttribute("data-testid")));
+        Assert.Contains(value, Find(bar, "time-picker-open").TextContent);
+        Assert.All(All(bar, "range-day"), link => Assert.Equal("/leaders?range=day", link.GetAttribute("href")));
+    }
+
+    [Fact]
+    public void TimePicker_UsesTheConsolesTimeFormat_AndMarksOtherInput()
+    {
+        const string Moment = "/locks?at=2026-03-01T14:03:00Z";
+        Services.GetRequiredService<NavigationManager>().NavigateTo(Moment);
+        var bar = Render<TopBar>(parameters => parameters.Add(each => each.Address, Moment));
+        Assert.Equal("2026-03-01 14:03", Find(bar, "moment").GetAttribute("value"));
+
+        Act(bar, "moment", field => field.Change("3/1/2026"));
+        Eventually(bar, () => Assert.Equal(("true", Moment), (Find(bar, "moment").GetAttribute("aria-invalid"), Address)));
+
+        Act(bar, "moment", field => field.Change("2026-03-01 9:30"));
+        Eventually(bar, () => Assert.Equal("/locks?at=2026-03-01T09:30:00Z", Uri.UnescapeDataString(Address)));
+    }
+
+    [Fact]
+    public void SystemFilter_KeepsTheOtherFilters()
+    {
+        const string Address = "/locks?filter=a&system=shop";
+        Services.GetRequiredService<NavigationManager>().NavigateTo(Address);
+        var bar = Render<TopBar>(parameters => parameters.Add(each => each.Address, Address));
+
+        Assert.Contains("shop", Find(bar, "system-open").TextContent);
+        Assert.Equal("/locks?filter=a", Find(bar, "system-all").GetAttribute("href"));
+        Assert.Equal("/locks?filter=a&system=quorate", Find(bar, "system-quorate").GetAttribute("href"));
+    }
+
     [Fact]
     public void Region_Chosen_IsKeptByLinksThatNameNone()
     {

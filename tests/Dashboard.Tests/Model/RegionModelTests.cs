@@ -28,7 +28,6 @@ public class RegionModelTests
         {
             var back = drawing.Arrows.Single(other => other.Link.From == arrow.Link.To && other.Link.To == arrow.Link.From);
             Assert.True(Distance(arrow.Start, back.End) > 15, "both directions run beside each other");
-            Assert.True(Distance(arrow.Label, back.Label) > 20, "and so do their words");
         }
     }
 

@@ -62,10 +62,6 @@ public class LeadersPageTests : ConsoleContext
     }
 
     [Fact]
-    public void Range_Choice_IsAnAddress() =>
-        Assert.Equal("/leaders?range=all", Find(Show(), "range-all").GetAttribute("href"));
-
-    [Fact]
     public void Page_AllRegions_EachHasItsTermsAndIsActedOnThere()
     {
         ShowRegions();

@@ -34,7 +34,7 @@ public class RegionsSectionTests : ConsoleContext
             RegionExamples.Three().Regions, RegionExamples.Link("eu", "us", RegionLinkStates.Cut, 9), RegionExamples.Link("us", "eu", RegionLinkStates.Behind, 2))));
 
         Eventually(page, () => Assert.Equal("cut", Find(page, "region-link-eu-us").GetAttribute("data-state")));
-        Assert.NotNull(Find(page, "region-link-eu-us").QuerySelector(".cross"));
+        Assert.NotNull(Find(page, "region-link-eu-us").QuerySelector(".cut-mark"));
         Assert.Equal("behind", Find(page, "region-link-us-eu").GetAttribute("data-state"));
         Assert.Contains("From eu to us: cut, 9 changes", Find(page, "region-graph").GetAttribute("aria-label"));
         Assert.Contains("coordinator", Find(page, "region-card-eu").TextContent);

@@ -32,6 +32,19 @@ public sealed class TimelineStoreTests : IDisposable
     }
 
     [Fact]
+    public async Task Entry_ThatIsReplayedInOtherWords_IsKeptOnce_WithOrWithoutAStoredCode()
+    {
+        await RunAsync(store => Assert.All([Entry(1), Coded(2, "n1 was stopped.")], entry => Assert.NotNull(store.Add(entry))));
+
+        await RunAsync(store => Assert.All([1, 2], number => Assert.Null(store.Add(Coded(number, "Reworded.")))));
+
+        Assert.Equal([Coded(2, "n1 was stopped."), Entry(1)], Open().All().Select(entry => entry with { Id = 0 }));
+
+        static EventView Coded(int number, string message) =>
+            Entry(number) with { Message = message, Code = "node.stopped", Arguments = new Dictionary<string, string> { ["node"] = "n1" } };
+    }
+
+    [Fact]
     public async Task Line_ThatACrashTore_IsLostAlone()
     {
         await RunAsync(store => Add(store, 1));

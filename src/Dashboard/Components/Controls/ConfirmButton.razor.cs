@@ -12,6 +12,7 @@ public partial class ConfirmButton : IDisposable
 
     private static readonly DialogOptions Look = new() { NoHeader = true, CloseOnEscapeKey = true, MaxWidth = MaxWidth.Small, FullWidth = true };
 
+    private readonly FormErrors _errors = new();
     private MudDialog? _dialog;
     private bool _open;
     private string _typed = "";
@@ -98,10 +99,26 @@ public partial class ConfirmButton : IDisposable
     private Task OpenAsync()
     {
         (_open, _typed, _reason, _failure) = (true, "", "", null);
+        _errors.Clear();
         return OnOpen.InvokeAsync();
     }
 
     private Task CloseAsync() => _dialog?.CloseAsync() ?? Task.CompletedTask;
+
+    private async Task ConfirmAsync()
+    {
+        try
+        {
+            await OnConfirm(Reason);
+        }
+        catch (QuorateException rejected)
+        {
+            if (!_errors.TryShow(rejected.Problem))
+            {
+                throw;
+            }
+        }
+    }
 
     private async Task SubmitAsync()
     {
@@ -111,9 +128,10 @@ public partial class ConfirmButton : IDisposable
         }
 
         _working = true;
-        _failure = await Failures.OfAsync(() => OnConfirm(Reason), Text);
+        _errors.Clear();
+        _failure = await Failures.OfAsync(ConfirmAsync, Text);
         _working = false;
-        if (_failure is null)
+        if (_failure is null && _errors.Current is null)
         {
             await CloseAsync();
             await OnDone.InvokeAsync();

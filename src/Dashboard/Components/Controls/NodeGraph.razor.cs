@@ -7,6 +7,9 @@ public partial class NodeGraph(Browser browser)
 {
     private const double CardWidth = 196;
     private const double CardHeight = 76;
+    private const double FactWidth = CardWidth - 16;
+    private const double FactLetterWidth = 6;
+    private const double IdLetterWidth = 7.8;
 
     /// <summary>With more nodes than these the lines cross too often for each to carry its round trip; the panel of the leader lists them.</summary>
     private const int MaxLabelled = 5;
@@ -48,9 +51,29 @@ public partial class NodeGraph(Browser browser)
         }
     }
 
+    /// <summary>Links that are not up get their labels first.</summary>
+    private IEnumerable<(GraphEdge Edge, GraphLabel Label)> Labels(IEnumerable<GraphEdge> edges, IReadOnlyDictionary<string, GraphPoint> points)
+    {
+        var labels = new GraphLabels(Width, Height, points.Values.Select(point => new GraphBox(point.X, point.Y, CardWidth, CardHeight)));
+        foreach (var edge in edges.OrderBy(edge => edge.State == LinkStates.Up))
+        {
+            if (labels.Place(points[edge.A], points[edge.B], beside: false, EdgeLabel(edge)) is { } label)
+            {
+                yield return (edge, label);
+            }
+        }
+    }
+
+    private string ShortId(NodeView node) => GraphLabels.Fit(node.Id, CardWidth - 52 - GraphLabels.WidthOf(Text.Word("Role", node.Role)), IdLetterWidth);
+
+    private string Position(NodeView node) =>
+        Topology.Engine is null ? Text["Graph.TermApplied", Format.Number(node.Term), Format.Number(node.AppliedIndex)] : node.Address;
+
+    private string Health(NodeView node) => Text.Word("Health", node.Health) + LagSuffix(node);
+
     private string EdgeLabel(GraphEdge edge) =>
         edge.State != LinkStates.Up ? Text.Word("Link", edge.State)
-        : edge.RoundTripMs is { } trip && Topology.Nodes.Count <= MaxLabelled ? Format.Milliseconds(trip)
+        : edge.RoundTripMs is { } trip && Topology.Nodes.Count <= MaxLabelled ? Text.Milliseconds(trip)
         : "";
 
     private string LagSuffix(NodeView node) =>

@@ -31,11 +31,14 @@ public partial class RegionGraph(Browser browser)
     }
 
     private string Words(RegionLinkView link) => Text[
-        "Link.Words", link.From, link.To, Text.Word("Link", link.State), Format.Number(link.LagOperations), Format.Seconds(link.LagSeconds)];
+        "Link.Words", link.From, link.To, Text.Word("Link", link.State), Format.Number(link.LagOperations), Text.Seconds(link.LagSeconds)];
 
     private string Label(RegionLinkView link) =>
         link is { State: RegionLinkStates.Up, LagOperations: 0 } ? Text.Word("Link", link.State)
-        : Text["Link.Label", Text.Word("Link", link.State), Format.Number(link.LagOperations), Format.Seconds(link.LagSeconds)];
+        : Text["Link.Label", Text.Word("Link", link.State), Format.Number(link.LagOperations), Text.Seconds(link.LagSeconds)];
+
+    private string ShortId(RegionView region) => GraphLabels.Fit(
+        region.Id, RegionDrawing.CardWidth - (region.IsCoordinator ? 52 + GraphLabels.WidthOf(Text["Region.Coordinator"]) : 28), letterWidth: 7.8);
 
     private string Fact(RegionView region) =>
         region.Held > 0 ? Text.Count("Region.Held", region.Held)

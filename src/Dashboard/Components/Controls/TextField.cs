@@ -3,7 +3,48 @@ using MudBlazor;
 namespace Quorate.Dashboard.Components.Controls;
 
 /// <summary>The library's field as the console has it: with its label above, and telling every keystroke.</summary>
+/// <remarks>In a <see cref="ConfirmButton"/>, a field whose <c>name</c> attribute is a request field shows the gateway's error about that field.</remarks>
 public sealed class TextField<T> : MudTextField<T>
 {
+    private Problem? _problem;
+    private string? _rejected;
+
     public TextField() => (Variant, Margin, Immediate) = (Variant.Outlined, Margin.Dense, true);
+
+    [CascadingParameter]
+    private FormErrors? Errors { get; set; }
+
+    [Inject]
+    private Quorate.Dashboard.Resources.Text Texts { get; set; } = default!;
+
+    protected override async Task OnParametersSetAsync()
+    {
+        await base.OnParametersSetAsync();
+        if (Errors is null || UserAttributes.GetValueOrDefault("name") is not string name)
+        {
+            return;
+        }
+
+        Errors.Add(this, name);
+        if (Errors.Of(name) is var problem && !ReferenceEquals(problem, _problem))
+        {
+            (_problem, _rejected, Validation) = (problem, null, new Func<T?, string?>(ErrorOf));
+            await ValidateAsync();
+        }
+    }
+
+    protected override ValueTask DisposeAsyncCore()
+    {
+        Errors?.Remove(this);
+        return base.DisposeAsyncCore();
+    }
+
+    /// <summary>The first value that is validated after an error is the rejected one. The error lasts until the user changes it.</summary>
+    private string? ErrorOf(T? value)
+    {
+        var text = $"{value}";
+        return _problem is null || (_rejected ??= text) != text ? null
+            : string.IsNullOrWhiteSpace(text) ? Texts["Form.Required"]
+            : Texts["Form.Invalid", _problem.Detail];
+    }
 }
