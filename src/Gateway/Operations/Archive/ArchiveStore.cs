@@ -49,7 +49,7 @@ internal sealed class ArchiveStore(ArchiveOptions options) : RecordReader, IDisp
     {
         if (!await _readers.WaitAsync(ReadLimit, cancel))
         {
-            throw new RefusedRequestException(new ProblemResult(Unavailable, "Too many read the archive at once. Try again."));
+            throw new RefusedRequestException(new ProblemResult(Unavailable, "The archive has too many concurrent readers. Try again."));
         }
 
         try

@@ -147,12 +147,12 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
                 case CommandResult.ElectionStanding { Token: { } token }:
                     return new PositionRow($"fence {region.Cluster.Peek(state => state.Nodes.Cluster)}", token);
                 case CommandResult.ElectionStanding standing when time.GetElapsedTime(began) > 2 * Turn:
-                    throw new InvalidOperationException($"{standing.Leader} does not give up the election {Election}.");
+                    throw new InvalidOperationException($"{standing.Leader} has not resigned from the election {Election}.");
                 case CommandResult.ElectionStanding:
                     await Task.Delay(options.Interval / 10, time, stop);
                     break;
                 case var refusal:
-                    throw new InvalidOperationException($"The cluster elects no writer: {refusal.GetType().Name}.");
+                    throw new InvalidOperationException($"The cluster cannot elect an archive writer: {refusal.GetType().Name}.");
             }
         }
     }
@@ -186,6 +186,6 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
         failure = error.Message;
     }
 
-    [LoggerMessage(3270, LogLevel.Warning, "The archive cannot be written, and is tried again: {Problem}")]
+    [LoggerMessage(3270, LogLevel.Warning, "Cannot write to the archive; retrying: {Problem}")]
     private static partial void NotWritten(ILogger logger, string problem);
 }

@@ -11,16 +11,24 @@ internal sealed class PostgresArchive(string connection) : ArchiveDatabase
     /// <summary>"quorate" in ASCII.</summary>
     private const long MigrationLock = 0x71756f72617465;
 
-    private NpgsqlConnection Connection => (NpgsqlConnection)Database.GetDbConnection();
-
+    /// <remarks>
+    /// EF Core's own migrator uses several transactions. Here one transaction holds the lock and runs the script, so the lock ends with it even when a
+    /// pooler such as PgBouncer keeps the server connection open.
+    /// </remarks>
     public override async Task MigrateAsync(CancellationToken cancel)
     {
-        // On a connection of its own, with which the lock ends whatever happens.
-        await using var holder = new NpgsqlConnection(new NpgsqlConnectionStringBuilder(connection) { Pooling = false }.ToString());
-        await holder.OpenAsync(cancel);
-        await using var take = new NpgsqlCommand($"SELECT pg_advisory_lock({MigrationLock})", holder);
-        await take.ExecuteNonQueryAsync(cancel);
-        await Database.MigrateAsync(cancel);
+        if (!(await Database.GetPendingMigrationsAsync(cancel)).Any())
+        {
+            return;
+        }
+
+        var script = Database.GetService<IMigrator>()
+            .GenerateScript(options: MigrationsSqlGenerationOptions.Idempotent | MigrationsSqlGenerationOptions.NoTransactions);
+        await using var transaction = await Database.BeginTransactionAsync(cancel);
+        await BoundTransactionAsync(cancel);
+        await RunAsync($"SELECT pg_advisory_xact_lock({MigrationLock})", cancel);
+        await RunAsync(script, cancel);
+        await transaction.CommitAsync(cancel);
     }
 
     public override async Task PruneAsync(DateTimeOffset now, int days, CancellationToken cancel)
@@ -39,7 +47,9 @@ internal sealed class PostgresArchive(string connection) : ArchiveDatabase
         }
     }
 
-    protected override void OnConfiguring(DbContextOptionsBuilder optionsBuilder) => optionsBuilder.UseNpgsql(connection);
+    /// <summary>Nothing here leaves session state, and the reset command would go to an arbitrary server connection behind a transaction pooler.</summary>
+    protected override void OnConfiguring(DbContextOptionsBuilder optionsBuilder) =>
+        optionsBuilder.UseNpgsql(new NpgsqlConnectionStringBuilder(connection) { NoResetOnClose = true }.ToString());
 
     protected override async Task PartitionAsync(IEnumerable<(int? Step, long At)> rows, CancellationToken cancel)
     {
@@ -50,7 +60,7 @@ internal sealed class PostgresArchive(string connection) : ArchiveDatabase
         }
     }
 
-    /// <summary>COPY knows no conflicts, so rows go through a temporary table.</summary>
+    /// <summary>Sends one array for each column. COPY cannot handle conflicts, and a temporary table would need another privilege.</summary>
     protected override async Task<int> InsertAsync(string table, List<object[]> rows, string onConflict, CancellationToken cancel)
     {
         if (rows.Count == 0)
@@ -58,18 +68,20 @@ internal sealed class PostgresArchive(string connection) : ArchiveDatabase
             return 0;
         }
 
-        await RunAsync($"CREATE TEMPORARY TABLE new_{table} (LIKE {table}) ON COMMIT DROP", cancel);
-        await using (var copy = await Connection.BeginBinaryImportAsync($"COPY new_{table} FROM STDIN (FORMAT BINARY)", cancel))
+        var columns = new NpgsqlParameter[rows[0].Length];
+        for (var column = 0; column < columns.Length; column++)
         {
-            foreach (var row in rows)
+            var values = Array.CreateInstance(rows[0][column].GetType(), rows.Count);
+            for (var row = 0; row < rows.Count; row++)
             {
-                await copy.WriteRowAsync(cancel, row);
+                values.SetValue(rows[row][column], row);
             }
 
-            await copy.CompleteAsync(cancel);
+            columns[column] = new NpgsqlParameter($"c{column}", values);
         }
 
-        return await RunAsync($"INSERT INTO {table} SELECT * FROM new_{table} {onConflict}", cancel);
+        var arrays = string.Join(", ", columns.Select(column => $"@{column.ParameterName}"));
+        return await RunAsync($"INSERT INTO {table} SELECT * FROM unnest({arrays}) {onConflict}", cancel, columns);
     }
 
     /// <summary>A writer that is paused must not keep the row of the fence from the next.</summary>
@@ -80,7 +92,18 @@ internal sealed class PostgresArchive(string connection) : ArchiveDatabase
     private static long SpanOf(int? step) => step == 1 ? 3600 : PointRow.Day;
 
     /// <param name="sql">Made of names and numbers of this class alone.</param>
-    private Task<int> RunAsync(string sql, CancellationToken cancel) => Database.ExecuteSqlRawAsync(sql, cancel);
+    private async Task<int> RunAsync(string sql, CancellationToken cancel, params IEnumerable<object> parameters)
+    {
+        try
+        {
+            return await Database.ExecuteSqlRawAsync(sql, parameters, cancel);
+        }
+        catch (PostgresException denied) when (denied.SqlState == PostgresErrorCodes.InsufficientPrivilege)
+        {
+            throw new InvalidOperationException(
+                $"{denied.MessageText}. The database user needs CREATE on the schema, and must own the archive's tables or be a member of their owner.");
+        }
+    }
 }
 
 [DbContext(typeof(PostgresArchive))]
