@@ -25,7 +25,8 @@ public static class NodeTraces
     public static bool AreWanted => Source.HasListeners();
 
     /// <summary>For a node that is a process of its own.</summary>
-    public static IDisposable Export() => Sdk.CreateTracerProviderBuilder().ConfigureResource(resource => resource.AddService("quorate-node")).AddSource(Name).AddOtlpExporter().Build();
+    public static IDisposable Export() => Sdk.CreateTracerProviderBuilder()
+        .ConfigureResource(resource => resource.AddService("quorate-node").AddEnvironmentVariableDetector()).AddSource(Name).AddOtlpExporter().Build();
 
     internal static void Applied(string node, CommandAudited entry, DateTimeOffset appendedAt)
     {
