@@ -18,6 +18,8 @@ public sealed class QuorateRateLimiter(QuorateClient client, QuorateRateLimit li
     private long _remaining = limit.Permits;
     private long _usedAt = Stopwatch.GetTimestamp();
 
+    internal static RateLimitLease Refusal => Refused;
+
     public override TimeSpan? IdleDuration => Volatile.Read(ref _asking) > 0 ? null : Stopwatch.GetElapsedTime(_usedAt);
 
     /// <summary>

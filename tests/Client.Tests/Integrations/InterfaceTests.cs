@@ -1,7 +1,9 @@
 using System.Text.Json;
 using System.Threading.RateLimiting;
 using Medallion.Threading;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -85,6 +87,28 @@ public sealed class InterfaceTests : Replicas
         Assert.True(!refused.IsAcquired && refused.TryGetMetadata(MetadataName.RetryAfter, out var after) && after > TimeSpan.Zero);
         Assert.True((await keyed.AcquireAsync()).IsAcquired);
         Assert.Throws<ArgumentOutOfRangeException>(() => a.AttemptAcquire(4));
+    }
+
+    [Fact]
+    public async Task RateLimit_BesideAGlobalLimiter_TakesOneGlobalPermitPerRequest()
+    {
+        var limit = new QuorateRateLimit("beside", 100, TimeSpan.FromHours(1)) { Timeout = TimeSpan.FromMinutes(1) };
+        var builder = WebApplication.CreateSlimBuilder(["--urls=http://127.0.0.1:0", "--Logging:LogLevel:Default=Error"]);
+        builder.Services.AddQuorate("http://127.0.0.1:1").AddRateLimiter(options =>
+        {
+            options.GlobalLimiter = PartitionedRateLimiter.Create<HttpContext, int>(
+                _ => RateLimitPartition.GetFixedWindowLimiter(0, _ => new() { PermitLimit = 10, Window = TimeSpan.FromHours(1) }));
+            options.AddPolicy("shared", _ => QuorateRateLimiter.Partition(Client, limit));
+        });
+        await using var app = builder.Build();
+        app.UseRateLimiter();
+        app.MapGet("/", () => "found").RequireRateLimiting("shared");
+        await app.StartAsync();
+        using var http = new HttpClient();
+
+        var responses = await Task.WhenAll(Enumerable.Range(0, 12).Select(_ => http.GetAsync(app.Urls.First())));
+
+        Assert.Equal(10, responses.Count(response => response.IsSuccessStatusCode));
     }
 
     [Theory]

@@ -75,7 +75,19 @@ public static class QuorateServices
         return services.AddOver(provider => open(configuration, provider.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance), token: null);
     }
 
+    /// <summary>Where Quorate.Extensions is referenced, its rate limit policies must not make a global limiter count a request twice.</summary>
+    private static IServiceCollection AddGlobalLimiterSetup(this IServiceCollection services)
+    {
+        if (Type.GetType("Quorate.Extensions.GlobalLimiterSetup`1, Quorate.Extensions") is { } setup)
+        {
+            services.TryAddEnumerable(ServiceDescriptor.Singleton(typeof(IPostConfigureOptions<>), setup));
+        }
+
+        return services;
+    }
+
     private static IServiceCollection AddOver(this IServiceCollection services, Func<IServiceProvider, HttpClient> connect, Func<IServiceProvider, string?>? token) => services
+        .AddGlobalLimiterSetup()
         .AddKeyedSingleton(nameof(Quorate), (provider, _) => connect(provider))
         .AddSingleton(provider => new QuorateClient(provider.GetRequiredKeyedService<HttpClient>(nameof(Quorate)), token?.Invoke(provider)))
         .AddSingleton<IConsensusEngine, ConsensusEngine>()
