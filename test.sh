@@ -8,7 +8,8 @@ usage() {
 Usage: ./test.sh [--quick] [AREA]
 
 Builds with the analyzers, runs ./lint.sh and runs every test once. On Debian and Ubuntu it installs
-missing servers and tools when it runs as root, or through sudo with CI=true.
+missing servers and tools when it runs as root, or through sudo with CI=true. It starts no
+system service. If micromamba is present, it installs helm, rclone and Valkey under artifacts/.
 
   --quick  Leave out e2e/, external servers and tests marked [Trait("Category", "Slow")].
            Installs no system packages.
@@ -28,7 +29,7 @@ TEXT
 export DOTNET_CLI_UI_LANGUAGE=en DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_SKIP_FIRST_TIME_EXPERIENCE=1
 # Most processes here are too short-lived to gain from profiling or early recompilation, and no core is free to spin on.
 export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=800 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
-PATH=$PWD/artifacts/helm/bin:$PWD/artifacts/rclone/bin:$PATH:/usr/sbin
+PATH=$PWD/artifacts/helm/bin:$PWD/artifacts/rclone/bin:$PATH:/usr/sbin:$PWD/artifacts/valkey-server/bin
 configuration=Release
 results=artifacts/test-results
 quick='' area='' filter='' projects=()
@@ -132,14 +133,32 @@ find_missing() {
   need git git
   need haproxy haproxy
   need mypy mypy
+  need nginx nginx
   need npm npm
   need openssl openssl
+  need pgbouncer pgbouncer
   need postgresql initdb /usr/lib/postgresql/*/bin/initdb
   need prometheus promtool
+  need prometheus-alertmanager prometheus-alertmanager
   need python3 python3
+  need python3-aiosmtpd aiosmtpd
   need redis-server redis-server
   need systemd systemd-analyze
 }
+
+# Tests start their own servers. Debian would start each package's service, unless policy-rc.d forbids it, and would enable it for the next boot.
+# shellcheck disable=SC2016 # Expanded by the shell that runs as root.
+install_without_services='
+  policy=/usr/sbin/policy-rc.d
+  if [ ! -e $policy ]; then
+    trap "rm -f $policy" EXIT
+    trap "exit 1" HUP INT TERM
+    printf "#!/bin/sh\nexit 101\n" >$policy && chmod +x $policy
+  fi
+  apt-get install -y -qq --no-install-recommends "$@" || exit
+  for package; do
+    systemctl disable "$package" 2>/dev/null || systemctl disable "${package%-server}" 2>/dev/null || true
+  done'
 
 install_debian_packages() {
   local package available=() as_root=(env DEBIAN_FRONTEND=noninteractive)
@@ -154,7 +173,7 @@ install_debian_packages() {
   for package in "${missing[@]}"; do
     if apt-get install --simulate "$package" >/dev/null 2>&1; then available+=("$package"); fi
   done
-  [ ${#available[@]} -eq 0 ] || "${as_root[@]}" apt-get install -y -qq --no-install-recommends "${available[@]}" >/dev/null
+  [ ${#available[@]} -eq 0 ] || "${as_root[@]}" sh -c "$install_without_services" sh "${available[@]}" >/dev/null
 }
 
 # For optional tools that Debian lacks, or has in too old a version. Their tests are skipped without them.
@@ -167,6 +186,7 @@ install_programs() {
   install_debian_packages || return
   install_from_conda_forge helm kubernetes-helm
   install_from_conda_forge rclone rclone
+  install_from_conda_forge valkey-server valkey-server
   find_missing
   if [ ${#missing[@]} -gt 0 ]; then
     echo "Tests that need these packages were skipped or left out, because they are not installed: ${missing[*]}" >>"$results/notes"
