@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Quorate.EndToEnd;
 
-/// <summary>The clients in <c>clients/</c>: their own tests and the examples of their READMEs, against a gateway that asks for a token.</summary>
+/// <summary>The clients in <c>clients/</c>: their own tests and the examples of their READMEs, against a gateway that asks for a token, under a sub-path.</summary>
 public sealed class OtherLanguagesTests
 {
     private static readonly string Clients = Path.Combine(Paths.Repository, "clients");
@@ -45,8 +45,9 @@ public sealed class OtherLanguagesTests
 
     private static async Task RunAsync(string language, string script, string argument = "")
     {
-        await using var gateway = await Gateway.StartAsDeliveredAsync("--Archive:Enabled", "false", "--Approvals:Operations", "purgeQueue");
-        string[] environment = [$"QUORATE_URL={gateway.Address}", $"QUORATE_TOKEN={gateway.Token}", "QUORATE_TEST_APPROVALS=1"];
+        await using var gateway = await Gateway.StartAsDeliveredAsync(
+            "--Archive:Enabled", "false", "--Approvals:Operations", "purgeQueue", "--Gateway:PathBase", "/quorate");
+        string[] environment = [$"QUORATE_URL={gateway.Address}quorate/", $"QUORATE_TOKEN={gateway.Token}", "QUORATE_TEST_APPROVALS=1"];
         await LocalServer
             .RunAsync("env", [.. environment, "sh", "-c", $"""cd "$0" && {script}""", Path.Combine(Clients, language), argument])
             .WaitAsync(TimeSpan.FromMinutes(5));

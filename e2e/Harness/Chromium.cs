@@ -80,6 +80,7 @@ public sealed class Chromium : IAsyncLifetime
         var context = await _browser!.NewContextAsync(new BrowserNewContextOptions
         {
             BaseURL = address.ToString(),
+            IgnoreHTTPSErrors = address.Scheme == Uri.UriSchemeHttps,
             ColorScheme = look.Scheme,
             ViewportSize = new ViewportSize { Width = look.Width, Height = look.Height },
             ReducedMotion = ReducedMotion.Reduce,

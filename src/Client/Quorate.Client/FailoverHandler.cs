@@ -14,6 +14,8 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
     private static readonly TimeSpan ActLimit = TimeSpan.FromMinutes(2);
 
     private readonly (long At, Task<bool>? Lives)[] _probes = new (long, Task<bool>?)[gateways.Count];
+    private readonly string[] _basePaths = [.. gateways.Select(each => Routes.BasePathOf(each) + "/").Where(path => path != "/")
+        .OrderByDescending(path => path.Length)];
     private int _current;
 
     /// <summary>How long a gateway has for an answer, beyond the time that it is asked to wait.</summary>
@@ -25,8 +27,17 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
     /// <summary>How often a silent gateway is asked whether it lives, and how long it has to say so.</summary>
     public TimeSpan ProbeInterval { get; init; } = TimeSpan.FromSeconds(1);
 
-    protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
-        QuorateTelemetry.ObserveAsync(request, () => SendUntilAnsweredAsync(request, cancellationToken));
+    protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        // Each gateway may have another sub-path, and retries and telemetry classify a request by its route alone.
+        var url = request.RequestUri!;
+        if (_basePaths.FirstOrDefault(path => url.AbsolutePath.StartsWith(path, StringComparison.Ordinal)) is { } basePath)
+        {
+            request.RequestUri = new Uri(url, url.PathAndQuery[(basePath.Length - 1)..]);
+        }
+
+        return QuorateTelemetry.ObserveAsync(request, () => SendUntilAnsweredAsync(request, cancellationToken));
+    }
 
     private async Task<HttpResponseMessage> SendUntilAnsweredAsync(HttpRequestMessage request, CancellationToken cancellation)
     {
@@ -39,7 +50,7 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
         for (var attempt = 1; ; attempt++)
         {
             var (place, asked) = (Volatile.Read(ref _current), Stopwatch.StartNew());
-            request.RequestUri = new Uri(gateways[place], target);
+            request.RequestUri = Routes.At(gateways[place], target);
             try
             {
                 var response = await (repetition.IsSafe ? AttemptAsync(request, place, repetition.Wait, cancellation) : ActAsync(request, place, cancellation));
@@ -100,7 +111,7 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(wait + AnswerLimit);
-        var answer = ReceiveAsync(request, limit);
+        var answer = ReceiveAsync(request, Routes.BasePathOf(gateways[place]) + Routes.Blobs, limit);
         while (gateways.Count > 1 && !answer.IsCompleted)
         {
             await ((Task)answer).WaitAsync(ProbeInterval, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -114,10 +125,11 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
     }
 
     /// <summary>An answer in JSON counts when all of it is there. Streams and the content of blobs are the caller's to read.</summary>
-    private async Task<HttpResponseMessage> ReceiveAsync(HttpRequestMessage request, CancellationTokenSource limit)
+    private async Task<HttpResponseMessage> ReceiveAsync(HttpRequestMessage request, string blobs, CancellationTokenSource limit)
     {
         var response = await base.SendAsync(request, limit.Token);
-        if (response.Content.Headers.ContentType?.MediaType is [.., 'j', 's', 'o', 'n'] && !request.RequestUri!.AbsolutePath.StartsWith(Routes.Blobs, StringComparison.Ordinal))
+        if (response.Content.Headers.ContentType?.MediaType is [.., 'j', 's', 'o', 'n']
+            && !request.RequestUri!.AbsolutePath.StartsWith(blobs, StringComparison.Ordinal))
         {
             // It stays in the content's buffer. One that fails to come closes its connection.
             limit.CancelAfter(AnswerLimit);
@@ -142,7 +154,7 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
     private async Task<bool> ProbeAsync(Uri gateway)
     {
         using var limit = new CancellationTokenSource(ProbeInterval);
-        using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(gateway, Routes.Live));
+        using var request = new HttpRequestMessage(HttpMethod.Get, Routes.At(gateway, Routes.Live));
         try
         {
             using var answer = await base.SendAsync(request, limit.Token);

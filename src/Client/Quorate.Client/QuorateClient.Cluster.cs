@@ -40,9 +40,18 @@ public sealed partial class QuorateClient
 
     /// <summary>Writes a consistent backup of the whole state and all blobs, as a tar archive.</summary>
     /// <exception cref="IOException">It broke off; what was written is of no use.</exception>
-    public async Task BackUpAsync(Stream target, CancellationToken cancellation = default)
+    public Task BackUpAsync(Stream target, CancellationToken cancellation = default) => DownloadBackupAsync(target, record: null, cancellation);
+
+    /// <summary>As <see cref="BackUpAsync"/>, but the backup does not clear the <c>backup_old</c> alert until <see cref="ConfirmBackupAsync"/>.</summary>
+    /// <exception cref="IOException">The download was interrupted, and the target is incomplete.</exception>
+    public Task BackUpUnconfirmedAsync(Stream target, CancellationToken cancellation = default) => DownloadBackupAsync(target, "false", cancellation);
+
+    /// <summary>Reports that a backup has been stored and verified, which clears the <c>backup_old</c> alert.</summary>
+    public Task ConfirmBackupAsync(CancellationToken cancellation = default) => SendAsync(Request(HttpMethod.Post, Routes.BackupConfirmations), cancellation);
+
+    private async Task DownloadBackupAsync(Stream target, string? record, CancellationToken cancellation)
     {
-        using var request = Request(HttpMethod.Get, WithQuery(Routes.Backup, ("blobs", "true")));
+        using var request = Request(HttpMethod.Get, WithQuery(Routes.Backup, ("blobs", "true"), ("record", record)));
         using var response = await AnswerAsync(request, cancellation);
         var (source, buffer) = (await response.Content.ReadAsStreamAsync(cancellation), new byte[1 << 16]);
         try

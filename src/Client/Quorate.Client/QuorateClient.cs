@@ -90,6 +90,11 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
             request.RequestUri = new Uri(WithQuery(request.RequestUri!.OriginalString, ("region", _region)), UriKind.RelativeOrAbsolute);
         }
 
+        if (http.BaseAddress is { AbsolutePath.Length: > 1 } gateway && request.RequestUri is { IsAbsoluteUri: false } route)
+        {
+            request.RequestUri = Routes.At(gateway, route.OriginalString);
+        }
+
         var method = request.Method;
         var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation);
         if (response.RequestMessage is { } last && last.Method != method)

@@ -22,9 +22,11 @@ public sealed class QuorateConnection
 
         return new([.. addresses.Select(Gateway)], rest is [{ Length: > 6 } token] ? token[TokenIs.Length..] : null);
 
-        static Uri Gateway(string address, int place) => Uri.TryCreate(address, UriKind.Absolute, out var url) && url is { Scheme: "http" or "https", PathAndQuery: "/", UserInfo: "" }
+        static Uri Gateway(string address, int place) => Uri.TryCreate(address, UriKind.Absolute, out var url)
+            && url is { Scheme: "http" or "https", Query: "", UserInfo: "" } && Routes.BasePathOf(url) == url.AbsolutePath.TrimEnd('/')
             ? url
-            : throw new FormatException($"Gateway {place + 1} in the Quorate connection string must be http://host:port or https://host:port.");
+            : throw new FormatException(
+                $"Gateway {place + 1} in the Quorate connection string must be http://host:port or https://host:port, optionally with a proxy's sub-path.");
     }
 
     /// <summary>A client that goes from gateway to gateway (<see cref="FailoverHandler"/>). It has no time limit, since a lock may be waited for.</summary>

@@ -20,7 +20,8 @@ public sealed class Curl(NavigationManager navigation, IOptions<DashboardOptions
     public Curl In(string? region) => new(navigation, options) { _region = region };
 
     /// <summary>Where the operator's browser and shell reach the gateway.</summary>
-    public Uri Address(string path) => new(options.Value.PublicUrl() ?? new Uri(navigation.BaseUri), ShownRegion.Keep(path, _region ?? ShownRegion.Of(navigation.Uri)));
+    public Uri Address(string path) =>
+        Routes.At(options.Value.PublicUrl() ?? new Uri(navigation.BaseUri), ShownRegion.Keep(path, _region ?? ShownRegion.Of(navigation.Uri)));
 
     public string Get(string path) => Write("GET", path);
 

@@ -71,7 +71,8 @@ public static class Addresses
             others[name] = string.IsNullOrEmpty(value) ? null : value;
         }
 
-        return "/" + navigation.ToBaseRelativePath(navigation.GetUriWithQueryParameters(others));
+        var root = new Uri(navigation.BaseUri).AbsolutePath == "/" ? "/" : "./";
+        return root + navigation.ToBaseRelativePath(navigation.GetUriWithQueryParameters(others));
     }
 
     /// <summary>Goes to the present address with other parameters; one without a value is taken away.</summary>

@@ -2,6 +2,7 @@
 // and language work before the circuit stands, and imported as a module by the circuit.
 
 import { redraw, watchCharts } from './charts.js';
+import './links.js';
 import './passkeys.js';
 import { checkSizes, onDisconnected, onReconnected, restoreTyped, watchTyping } from './typing.js';
 

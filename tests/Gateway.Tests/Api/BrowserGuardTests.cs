@@ -68,6 +68,7 @@ public sealed class BrowserGuardTests(ClusterFixture cluster)
     [InlineData("evil.example.org")]
     [InlineData("evil.example.org:5080")]
     [InlineData("localhost.example.org")]
+    [InlineData("10.1.2.3.example.org")]
     [InlineData("0.0.0.0")]
     public async Task Host_OfSomebodyElse_IsRefused(string host)
     {
@@ -84,6 +85,17 @@ public sealed class BrowserGuardTests(ClusterFixture cluster)
     [InlineData("127.0.0.1:80")]
     [InlineData("[::1]:5080")]
     public async Task Host_OfThisMachine_IsAnswered(string host) => (await cluster.Api.SendAsync(HttpMethod.Get, Routes.Kv, null, ("Host", host))).Ok();
+
+    [Theory]
+    [InlineData("10.1.2.3:8443")]
+    [InlineData("[fd00::7]:8443")]
+    public async Task Host_ThatIsAPodsAddress_IsAnswered(string host)
+    {
+        foreach (var path in (string[])[Routes.Metrics, Routes.Live])
+        {
+            (await cluster.Api.SendAsync(HttpMethod.Get, path, null, ("Host", host))).Ok();
+        }
+    }
 
     private async Task ConnectAsync(string path, string? origin)
     {

@@ -147,7 +147,7 @@ public sealed class LiveFeed(LiveFeedOptions options, TimeProvider time) : ILive
             ? (Routes.Hub, HttpTransportType.WebSockets)
             : ($"{Routes.Hub}?region={Uri.EscapeDataString(region)}", HttpTransportType.WebSockets | HttpTransportType.LongPolling);
         return new HubConnectionBuilder()
-            .WithUrl(new Uri(options.GatewayUrl(), hub), ways, http =>
+            .WithUrl(Routes.At(options.GatewayUrl(), hub), ways, http =>
             {
                 http.SkipNegotiation = region is null;
                 http.AccessTokenProvider = () => Task.FromResult(options.AccessToken());

@@ -27,7 +27,8 @@ public sealed class HttpChunkSource(HttpClient http, Func<Uri> gateway) : IChunk
                 async limit =>
                 {
                     using var response = await http.PostAsJsonAsync(
-                        new Uri(gateway(), Routes.HasChunks), new HasChunksRequest([.. part.Select(chunk => chunk.ToString())]), ContractJson.Options, limit);
+                        Routes.At(gateway(), Routes.HasChunks),
+                        new HasChunksRequest([.. part.Select(chunk => chunk.ToString())]), ContractJson.Options, limit);
                     response.EnsureSuccessStatusCode();
                     return (await response.Content.ReadFromJsonAsync<HasChunksResponse>(ContractJson.Options, limit))!.Present;
                 },
@@ -40,7 +41,7 @@ public sealed class HttpChunkSource(HttpClient http, Func<Uri> gateway) : IChunk
     public Task<int?> FetchAsync(Digest chunk, Memory<byte> buffer, CancellationToken cancel) => AskAsync(
         async limit =>
         {
-            using var response = await http.GetAsync(new Uri(gateway(), $"{Routes.Chunks}/{chunk}"), HttpCompletionOption.ResponseHeadersRead, limit);
+            using var response = await http.GetAsync(Routes.At(gateway(), $"{Routes.Chunks}/{chunk}"), HttpCompletionOption.ResponseHeadersRead, limit);
             if (response.StatusCode == HttpStatusCode.NotFound)
             {
                 return null;

@@ -82,7 +82,7 @@ public sealed class HttpSyncSource(HttpClient http, Func<Uri> gateway, string fo
 
     private async Task<HttpResponseMessage> SendAsync(HttpMethod method, string path, object? body, CancellationToken cancel)
     {
-        using var request = new HttpRequestMessage(method, new Uri(gateway(), path));
+        using var request = new HttpRequestMessage(method, Routes.At(gateway(), path));
         request.Content = body is null ? null : JsonContent.Create(body, body.GetType(), options: ContractJson.Options);
         var response = await GuardAsync(patience => http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, patience.Token), cancel);
         if (response.IsSuccessStatusCode)

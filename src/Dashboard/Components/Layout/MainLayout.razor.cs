@@ -36,10 +36,10 @@ public partial class MainLayout(
         StateHasChanged();
     }
 
-    /// <summary>Links lead to the same region unless they name another.</summary>
+    /// <summary>Links lead to the same region unless they name another, and stay under the sub-path.</summary>
     private ValueTask KeepRegion(LocationChangingContext moving)
     {
-        var target = region.Keep(moving.TargetLocation);
+        var target = navigation.Rebase(region.Keep(moving.TargetLocation));
         if (!_leaving && (ShownRegion.Of(target) != region.Id || target != moving.TargetLocation))
         {
             // It comes by here again.

@@ -34,6 +34,7 @@ internal sealed class EventStream<T>(IAsyncEnumerable<StreamEvent<T>> events) : 
         var response = context.Response;
         response.ContentType = MediaType;
         response.Headers.CacheControl = "no-cache";
+        ReverseProxy.DisableBuffering(response.Headers);
         if (HttpMethods.IsHead(context.Request.Method))
         {
             return;

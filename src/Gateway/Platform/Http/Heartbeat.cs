@@ -49,6 +49,7 @@ internal sealed class Heartbeat(RequestDelegate next, TimeProvider time)
         context.Features.Set<IHttpResponseFeature>(answer);
         context.Features.Set<IHttpResponseBodyFeature>(held);
         response.Headers[Applied] = Preference;
+        ReverseProxy.DisableBuffering(response.Headers);
         response.Headers.ContentType = MediaTypeNames.Application.Json;
         response.OnStarting(
             _ =>

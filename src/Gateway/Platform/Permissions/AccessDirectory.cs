@@ -50,6 +50,9 @@ internal sealed class AccessDirectory : IDisposable
     /// <summary>Whether this gateway has not caught up with the cluster since it started, and so cannot tell a good token from a bad one.</summary>
     public bool IsEmpty => !_cluster.HasCaughtUp;
 
+    /// <summary>Whether this gateway has accounts to authenticate against, from the cluster or from its cache.</summary>
+    public bool KnowsAccounts => !IsEmpty || _recalled is not null;
+
     /// <summary>
     /// Goes by what was known before the start, for as long as <see cref="IsEmpty"/>. Anything in it may have been revoked since, so it lets callers see how the cluster is and no more.
     /// </summary>

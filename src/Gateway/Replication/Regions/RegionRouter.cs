@@ -49,7 +49,8 @@ internal static class RegionRouting
     {
         endpoints.Finally(endpoint =>
         {
-            if (endpoint is not RouteEndpointBuilder { RoutePattern: var route } || route.RawText is Routes.Live or Routes.Ready || route.RawText!.StartsWith(Routes.Access, StringComparison.Ordinal))
+            if (endpoint is not RouteEndpointBuilder { RoutePattern: var route } || route.RawText is Routes.Live or Routes.Ready or Routes.Serving
+                || route.RawText!.StartsWith(Routes.Access, StringComparison.Ordinal))
             {
                 return;
             }

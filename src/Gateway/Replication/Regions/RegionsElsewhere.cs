@@ -16,6 +16,7 @@ internal sealed class RegionsElsewhere(RegionsOptions options, TimeProvider time
     {
         HeaderNames.Host, HeaderNames.Connection, HeaderNames.KeepAlive, HeaderNames.TransferEncoding, HeaderNames.ContentLength, HeaderNames.AcceptEncoding, HeaderNames.Upgrade,
         HeaderNames.Date, HeaderNames.Server, HeaderNames.Cookie, HeaderNames.Authorization, HeaderNames.Origin, HeaderNames.Referer, "Sec-Fetch-Site", "Sec-Fetch-Dest", "Sec-Fetch-Mode", "Sec-Fetch-User", CallerElsewhere.Header,
+        Http.ReverseProxy.HostHeader, Http.ReverseProxy.PrefixHeader, Http.ReverseProxy.SchemeHeader,
     };
 
     /// <summary>A read is answered at once or not at all.</summary>
@@ -90,7 +91,7 @@ internal sealed class RegionsElsewhere(RegionsOptions options, TimeProvider time
         await request.Body.CopyToAsync(body, cancel);
         var asked = new ApiRequest(
             request.Method,
-            $"{request.PathBase}{request.Path}{request.QueryString}",
+            $"{request.Path}{request.QueryString}",
             [.. Lines(request.Headers), new ApiHeader(HeaderNames.Via, $"{request.Protocol[5..]} {_self}"),
                 .. caller is not null ? (ApiHeader[])[new(CallerElsewhere.Header, caller)] : []],
             body.GetBuffer().AsMemory(0, (int)body.Length));

@@ -29,7 +29,7 @@ internal sealed class AuditWatch(AuditReporter reporter) : IRequestEnd
 
     private void Note(HttpContext context, Endpoint endpoint, Need need, ProblemKind? problem)
     {
-        if (context.Request.Path.StartsWithSegments(Routes.SignIn) && context.Response.Headers[HeaderNames.Location].ToString().StartsWith($"{Routes.SignIn}?", StringComparison.Ordinal))
+        if (context.Request.Path.StartsWithSegments(Routes.SignIn) && ReturnsToSignIn(context))
         {
             reporter.Note(WriteHeaders.AuditOf(context) ?? AuditContexts.OfSignIn(context, null, "signIn"), ErrorCodes.Unauthorized, null);
         }
@@ -45,6 +45,9 @@ internal sealed class AuditWatch(AuditReporter reporter) : IRequestEnd
             reporter.Note(AuditContexts.Of(context, endpoint, need), problem?.Code ?? (context.Response.StatusCode == StatusCodes.Status499ClientClosedRequest ? Aborted : AuditReporter.Done), ReasonOf(context));
         }
     }
+
+    private static bool ReturnsToSignIn(HttpContext context) => context.Response.Headers[HeaderNames.Location].ToString().Split('?') is [var path, _, ..]
+        && (path == Routes.SignIn || path == context.Request.PathBase.Value + Routes.SignIn);
 
     private static bool IsWorthNoting(HttpContext context, Endpoint endpoint, Need need, int status)
     {

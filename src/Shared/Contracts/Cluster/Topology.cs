@@ -12,6 +12,7 @@ public static partial class Routes
     public const string Members = Cluster + "/members";
     public const string Consistency = Cluster + "/consistency";
     public const string Backup = Cluster + "/backup";
+    public const string BackupConfirmations = Backup + "/confirmations";
     public const string Restores = Cluster + "/restores";
     public const string WatchCluster = Api + "/cluster:watch";
 

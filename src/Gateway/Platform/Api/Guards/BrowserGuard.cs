@@ -1,7 +1,7 @@
-using System.Net;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.Options;
 using Microsoft.Net.Http.Headers;
+using Quorate.Gateway.Hosting;
 
 namespace Quorate.Gateway.Api.Guards;
 
@@ -21,32 +21,25 @@ internal sealed class BrowserGuard(RequestDelegate next, IOptions<GatewayOptions
     private const string FetchDestination = "Sec-Fetch-Dest";
 
     private readonly HashSet<string> _origins = new(options.Value.AllowedOrigins, StringComparer.OrdinalIgnoreCase);
-    private readonly HashSet<string> _hosts = new(options.Value.AllowedOrigins.Select(origin => new Uri(origin).Host), StringComparer.OrdinalIgnoreCase);
+    private readonly AllowedHosts _hosts = new(options.Value.AllowedOrigins);
 
     public Task InvokeAsync(HttpContext context)
     {
         var request = context.Request;
-        if (!IsOurs(request.Host))
+        if (!_hosts.Contains(request.Host))
         {
             return new ProblemResult(
                 ApiProblems.ForeignHost,
-                $"The gateway is not '{request.Host}'. Use localhost or 127.0.0.1; a proxy's name belongs into Gateway:AllowedOrigins.").ExecuteAsync(context);
+                $"The host '{request.Host}' is not allowed. Use localhost or an IP address, or add the name to Gateway:AllowedOrigins.").ExecuteAsync(context);
         }
 
         return IsForeign(request) && Acts(context)
             ? new ProblemResult(
                 ApiProblems.ForeignOrigin,
-                $"A web page of {Origin(request) ?? "another site"} may not do this. Pages that may are named in Gateway:AllowedOrigins.").ExecuteAsync(context)
+                $"Web pages from {Origin(request) ?? "another site"} cannot send this request. To allow it, add the origin to Gateway:AllowedOrigins.")
+                .ExecuteAsync(context)
             : next(context);
     }
-
-    /// <summary>Whether the host is this machine by any name, or one that was configured. HTTP/1.0 need not name any.</summary>
-    private bool IsOurs(HostString host) =>
-        !host.HasValue
-        || host.Host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
-        || host.Host.EndsWith(".localhost", StringComparison.OrdinalIgnoreCase)
-        || (IPAddress.TryParse(host.Host, out var address) && IPAddress.IsLoopback(address))
-        || _hosts.Contains(host.Host);
 
     private bool IsForeign(HttpRequest request)
     {

@@ -16,12 +16,17 @@ internal sealed partial class LiteralPath(RequestDelegate next)
     private const string SyncRoot = "/_api/";
 
     private static ProblemResult SlashAtTheEnd => new(
-        ApiProblems.NotFound, "No path of this API ends with a slash. A name may be missing, or was '.' or '..', which clients resolve before they send.");
+        ApiProblems.NotFound, "API paths do not end with a slash. A name may be missing, or may be '.' or '..', which HTTP clients remove from the path.");
 
     public Task InvokeAsync(HttpContext context)
     {
         var decoded = context.Request.Path.Value;
         var written = PathOf(context.Features.Get<IHttpRequestFeature>()?.RawTarget);
+        if (context.Request.PathBase.Value is { Length: > 0 } pathBase && written.StartsWith(pathBase) && written[pathBase.Length..] is ['/', ..] rest)
+        {
+            written = rest;
+        }
+
         if ((IsApi(written) || IsApi(decoded)) && written.StartsWith('/') && !written.SequenceEqual(decoded))
         {
             // Marked, so that a dot segment is not resolved when the request is forwarded to another region.

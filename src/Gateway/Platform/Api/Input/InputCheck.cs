@@ -53,7 +53,7 @@ internal sealed class InputCheck : IJsonBodyCheck
         ((IEndpointConventionBuilder)group).Finally(endpoint =>
         {
             // A probe must not fail because of what a load balancer appends to it.
-            if (endpoint is not RouteEndpointBuilder { RoutePattern.RawText: { } route } || route is Routes.Live or Routes.Ready)
+            if (endpoint is not RouteEndpointBuilder { RoutePattern.RawText: { } route } || route is Routes.Live or Routes.Ready or Routes.Serving)
             {
                 return;
             }

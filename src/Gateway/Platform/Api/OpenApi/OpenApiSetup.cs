@@ -24,14 +24,19 @@ internal static class OpenApiSetup
     {
         // Made once: it goes through every route and type, and anybody may ask for it.
         var document = new Lazy<Task<string>>(() => app.Services.GetRequiredService<ISwaggerProvider>().GetSwagger(Version).SerializeAsJsonAsync(OpenApiSpecVersion.OpenApi3_0));
-        app.MapMethods(Routes.OpenApi, [HttpMethods.Get, HttpMethods.Head], async () => Results.Text(await document.Value, "application/json; charset=utf-8")).ExcludeFromDescription();
+        app.MapMethods(Routes.OpenApi, [HttpMethods.Get, HttpMethods.Head], async (HttpRequest request) =>
+            Results.Text(WithServer(await document.Value, request.PathBase), "application/json; charset=utf-8")).ExcludeFromDescription();
         app.UseWhen(context => context.Request.Path.StartsWithSegments("/swagger"), branch => branch.UseSwaggerUI(page =>
         {
-            page.SwaggerEndpoint(Routes.OpenApi, "Quorate API, version 1");
+            page.SwaggerEndpoint($"..{Routes.OpenApi}", "Quorate API, version 1");
             page.DocumentTitle = "Quorate API";
         }));
         return app;
     }
+
+    /// <summary>The only server in the document is <c>/</c>.</summary>
+    private static string WithServer(string document, PathString pathBase) =>
+        pathBase.HasValue ? document.Replace("\"url\": \"/\"", $"\"url\": \"{pathBase}\"", StringComparison.Ordinal) : document;
 
     private static void Configure(SwaggerGenOptions options)
     {

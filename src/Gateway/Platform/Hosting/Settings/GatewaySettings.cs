@@ -39,9 +39,13 @@ internal static class GatewaySettings
         GatewayConfiguration.BehindProxyKey, false, "A proxy terminates TLS, and only the proxy can reach the gateway.");
 
     public static readonly ListSetting Proxies = new(
-        "Gateway:Proxies", ',', "Addresses and networks whose `X-Forwarded-For` is trusted.",
+        "Gateway:Proxies", ',', "Addresses and networks whose [`X-Forwarded-*` headers](../operations/reverse-proxy.md#forwarded-headers) are trusted.",
         "addresses or networks such as 10.0.0.0/8", text => SettingRules.Network(text) is not null)
     { Preset = "127.0.0.0/8,::1" };
+
+    public static readonly TextSetting PathBase = new(
+        "Gateway:PathBase", null, "A [sub-path](../operations/reverse-proxy.md#serve-under-a-sub-path) under which the API and console are also served.",
+        SettingRules.PathBaseRule, SettingRules.IsPathBase);
 
     public static readonly NumberSetting MaxPayloadBytes = new(
         "Gateway:MaxPayloadBytes", Bytes, MiB, 1024, 64 * MiB,
@@ -105,10 +109,12 @@ internal static class GatewaySettings
     public static readonly ListSetting OidcScopes = new("Auth:Oidc:Scopes", ' ', "Scopes in addition to `openid profile`.");
     public static readonly TextSetting OidcNameClaim = new("Auth:Oidc:NameClaim", "preferred_username", "Claim with the user's display name.");
     public static readonly TextSetting OidcGroupsClaim = new("Auth:Oidc:GroupsClaim", "groups", "Claim with the user's groups.");
+    public static readonly TextSetting OidcSubjectClaim = new("Auth:Oidc:SubjectClaim", "sub", "Claim that identifies the user. Use `oid` with Entra ID.");
     public static readonly TextSetting JwtAuthority = new("Auth:Jwt:Authority", null, "Issuer of accepted JWTs.");
     public static readonly TextSetting JwtAudience = new("Auth:Jwt:Audience", null, "Required audience of a JWT.");
     public static readonly TextSetting JwtNameClaim = new("Auth:Jwt:NameClaim", "sub", "Claim with the service's name.");
     public static readonly TextSetting JwtGroupsClaim = new("Auth:Jwt:GroupsClaim", "groups", "Claim with the service's groups.");
+    public static readonly TextSetting JwtSubjectClaim = new("Auth:Jwt:SubjectClaim", "sub", "Claim that identifies the caller. Use `oid` with Entra ID.");
 
     public static readonly MapSetting Groups = new(
         ProviderConfiguration.Groups, "group", "Roles for members of a provider's group. An array, or a string separated by commas.");

@@ -9,6 +9,10 @@ namespace Quorate.Gateway.Hosting;
 /// <summary>The formats of values that <see cref="GatewaySettings"/> refers to.</summary>
 internal static partial class SettingRules
 {
+    public const string PathBaseRule = "a path such as /quorate that is not one of the API's own, with letters, digits, '.', '_', '~' and '-'";
+
+    public static bool IsPathBase(string text) => PathBase().IsMatch(text);
+
     public static bool IsListenUrl(string text) => Url().IsMatch(text) && BindingAddress.Parse(text).Port <= ushort.MaxValue;
 
     public static bool IsOrigin(string text) =>
@@ -27,6 +31,9 @@ internal static partial class SettingRules
         || (IPAddress.TryParse(text, out var address) && IPNetwork.TryParse($"{address}/{address.GetAddressBytes().Length * 8}", out network))
             ? network
             : null;
+
+    [GeneratedRegex(@"^(?!/api/?\z|/(api/v1|_api|hubs|healthz|metrics)(/|\z))(/(?!\.\.?(/|\z))[A-Za-z0-9._~-]+)*/?\z")]
+    private static partial Regex PathBase();
 
     [GeneratedRegex("^(#[0-9a-fA-F]{6}|[a-zA-Z]{3,30})$")]
     private static partial Regex Color();
