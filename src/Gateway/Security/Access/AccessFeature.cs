@@ -73,6 +73,8 @@ internal static partial class AccessFeature
                 KeysNotShared(app.Logger);
             }
 
+            Providers.WarnOfPairwiseSubjects(app.Configuration, app.Logger);
+
             // Here, or the framework does it before it is known where the request comes from.
             // Who shows a token goes round it: the guard asks for what he needs.
             RequestDelegate guard = null!;
@@ -86,6 +88,7 @@ internal static partial class AccessFeature
         return app;
     }
 
-    [LoggerMessage(3242, LogLevel.Warning, "Whoever signs in here is signed in at no other gateway. Behind a balancer give all of them the same Cluster:SecretFile.")]
+    [LoggerMessage(3242, LogLevel.Warning,
+        "Browser sessions of this gateway are not valid at other gateways. Behind a load balancer, give all gateways the same Cluster:SecretFile.")]
     private static partial void KeysNotShared(ILogger logger);
 }

@@ -1,4 +1,3 @@
-using System.Security.Claims;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.JwtBearer;
 using Microsoft.AspNetCore.Authentication.OpenIdConnect;
@@ -27,7 +26,7 @@ internal static partial class Providers
     {
         if (ProviderConfiguration.AuthorityOf(configuration, ProviderConfiguration.Jwt) is { } issuer)
         {
-            var news = new FaultNews();
+            var (news, claims) = (new FaultNews(), new ProviderClaims(configuration, ProviderConfiguration.Jwt));
             authentication.AddJwtBearer(jwt =>
             {
                 (jwt.Authority, jwt.Audience, jwt.RequireHttpsMetadata) = (issuer.OriginalString, configuration[$"{ProviderConfiguration.Jwt}:Audience"], !issuer.IsLoopback);
@@ -37,7 +36,15 @@ internal static partial class Providers
                     OnTokenValidated = context =>
                     {
                         var until = new DateTimeOffset(context.SecurityToken.ValidTo) + context.Options.TokenValidationParameters.ClockSkew;
-                        context.Principal = Read(context.Principal!, ProviderConfiguration.Jwt, $"jwt:{context.SecurityToken.Issuer}", until, configuration).ToPrincipal();
+                        if (claims.Read(context.Principal!, $"jwt:{context.SecurityToken.Issuer}", until, LoggerOf(context.HttpContext)) is { } caller)
+                        {
+                            context.Principal = caller.ToPrincipal();
+                        }
+                        else
+                        {
+                            context.Fail("The token has no subject claim.");
+                        }
+
                         return Task.CompletedTask;
                     },
                     OnAuthenticationFailed = context =>
@@ -48,6 +55,8 @@ internal static partial class Providers
                             NotVerified(LoggerOf(context.HttpContext), issuer, context.Exception.GetType().Name);
                         }
 
+                        // Without a result, the handler rethrows an exception that did not come from validation.
+                        context.Fail(context.Exception);
                         return Task.CompletedTask;
                     },
                 };
@@ -74,12 +83,9 @@ internal static partial class Providers
                     oidc.Scope.Add(scope);
                 }
 
-                foreach (var claim in (string[])[NameClaim(configuration, ProviderConfiguration.Oidc), GroupsClaim(configuration, ProviderConfiguration.Oidc)])
-                {
-                    oidc.ClaimActions.MapJsonKey(claim, claim);
-                }
-
-                oidc.Events = new OpenIdConnectEvents { OnTicketReceived = context => Enter(context, configuration), OnRemoteFailure = Fail };
+                var claims = new ProviderClaims(configuration, ProviderConfiguration.Oidc);
+                claims.MapUserInfo(oidc.ClaimActions);
+                oidc.Events = new OpenIdConnectEvents { OnTicketReceived = context => Enter(context, claims), OnRemoteFailure = Fail };
             });
         }
     }
@@ -91,20 +97,34 @@ internal static partial class Providers
         {
             await context.ChallengeAsync(OpenIdConnectDefaults.AuthenticationScheme, new AuthenticationProperties { RedirectUri = to, IsPersistent = true });
         }
-        catch (InvalidOperationException error)
+        catch (Exception error) when (!context.RequestAborted.IsCancellationRequested)
         {
-            await RefuseAsync(context, error.InnerException?.Message ?? error.Message);
+            // Discovery and a pushed authorization request fail with many types of exception, timeouts included.
+            var request = context.Request;
+            await RefuseAsync(
+                context, $"{error.InnerException?.Message ?? error.Message} Redirect URI: {request.Scheme}://{request.Host}{request.PathBase}{Callback}");
         }
     }
 
-    private static Task Enter(TicketReceivedContext context, IConfiguration configuration)
+    /// <summary>Entra ID gives a person another <c>sub</c> for each application, so one person could approve their own request.</summary>
+    public static void WarnOfPairwiseSubjects(IConfiguration configuration, ILogger logger)
+    {
+        string[] sections = [ProviderConfiguration.Oidc, ProviderConfiguration.Jwt];
+        if (sections.All(section => ProviderConfiguration.AuthorityOf(configuration, section)?.Host is "login.microsoftonline.com" or "sts.windows.net")
+            && (GatewaySettings.OidcSubjectClaim.Read(configuration), GatewaySettings.JwtSubjectClaim.Read(configuration)) is not ("oid", "oid"))
+        {
+            PairwiseSubjects(logger);
+        }
+    }
+
+    private static Task Enter(TicketReceivedContext context, ProviderClaims claims)
     {
         var until = context.HttpContext.RequestServices.GetRequiredService<TimeProvider>().GetUtcNow() + SignInLasts;
-        var shown = Read(context.Principal!, ProviderConfiguration.Oidc, "oidc", until, configuration);
-        context.Principal = shown.ToPrincipal();
-        if (shown.Roles is [])
+        var shown = claims.Read(context.Principal!, "oidc", until, LoggerOf(context.HttpContext));
+        context.Principal = shown?.ToPrincipal();
+        if (shown is not { Roles: [_, ..] })
         {
-            context.Response.Redirect(SignInProblems.Of(SignInProblems.Roles));
+            context.Response.Redirect(SignInProblems.Of(shown is null ? SignInProblems.Provider : SignInProblems.Roles));
             context.HandleResponse();
         }
 
@@ -131,26 +151,14 @@ internal static partial class Providers
 
     private static ILogger LoggerOf(HttpContext context) => context.RequestServices.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(Providers).FullName!);
 
-    private static SignedIn Read(ClaimsPrincipal principal, string section, string proof, DateTimeOffset until, IConfiguration configuration)
-    {
-        var roles = ProviderConfiguration.RolesOfGroups(configuration);
-        return new SignedIn(
-            principal.FindFirstValue(NameClaim(configuration, section)) ?? principal.FindFirstValue("sub") ?? "",
-            proof,
-            [.. principal.FindAll(GroupsClaim(configuration, section)).SelectMany(group => roles.GetValueOrDefault(group.Value, [])).Distinct(StringComparer.Ordinal)],
-            until,
-            Subject: principal.FindFirstValue("sub"));
-    }
-
-    private static string NameClaim(IConfiguration configuration, string section) =>
-        (section == ProviderConfiguration.Oidc ? GatewaySettings.OidcNameClaim : GatewaySettings.JwtNameClaim).Read(configuration);
-
-    private static string GroupsClaim(IConfiguration configuration, string section) =>
-        (section == ProviderConfiguration.Oidc ? GatewaySettings.OidcGroupsClaim : GatewaySettings.JwtGroupsClaim).Read(configuration);
-
-    [LoggerMessage(3244, LogLevel.Warning, "Somebody could not sign in with the provider of Auth:Oidc: {Problem}")]
+    [LoggerMessage(3244, LogLevel.Warning, "A sign-in through the provider of Auth:Oidc failed: {Problem}")]
     private static partial void NotAnswered(ILogger logger, string problem);
 
-    [LoggerMessage(3245, LogLevel.Warning, "A JWT could not be verified with the keys of {Issuer} ({Kind}). If it should be good, check that this gateway reaches that address and trusts its certificate.")]
+    [LoggerMessage(3245, LogLevel.Warning,
+        "A JWT could not be verified with the keys of {Issuer} ({Kind}). If the token is valid, check that the gateway reaches and trusts that address.")]
     private static partial void NotVerified(ILogger logger, Uri issuer, string kind);
+
+    [LoggerMessage(3262, LogLevel.Warning,
+        "With Entra ID, one person can count as two for approvals. Set Auth:Oidc:SubjectClaim and Auth:Jwt:SubjectClaim to oid.")]
+    private static partial void PairwiseSubjects(ILogger logger);
 }
