@@ -39,6 +39,9 @@ public sealed class Terminal : IAsyncLifetime
             Environment =
             {
                 ["PATH"] = $"{Path.GetDirectoryName(Paths.Built("src/Cli", "quorate"))}:{Paths.Repository}samples/recipes:{Environment.GetEnvironmentVariable("PATH")}",
+                ["AWS_EC2_METADATA_DISABLED"] = "true",
+                ["AWS_CONFIG_FILE"] = Path.Combine(home.Path, "aws-config"),
+                ["AWS_SHARED_CREDENTIALS_FILE"] = Path.Combine(home.Path, "aws-credentials"),
                 ["QUORATE_HOME"] = home.Path,
                 ["QUORATE_URL"] = gateway?.Address.GetLeftPart(UriPartial.Authority),
                 ["QUORATE_TOKEN"] = gateway?.Token,

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Security.Cryptography;
 using Quorate.Node.Commands;
 using static Quorate.Cli.Syntax;
@@ -6,13 +7,14 @@ namespace Quorate.Cli;
 
 internal static class BackupCommands
 {
-    private static readonly Argument<string> Place = Word("place", "A directory, s3://bucket/folder, or a file in either whose name ends with .tar.");
-    private static readonly Option<int?> Keep = Flag<int?>("--keep", "After a backup has succeeded, delete all but the newest so many. Default: delete none.");
-    private static readonly Option<TimeSpan?> Every = Duration("--every", "Go on, with this pause between backups. One that fails is tried again within a minute.");
-    private static readonly Option<string> Data = new("--data") { Description = "The empty data directory of the node that founds the restored cluster.", Required = true };
-    private static readonly Option<bool> Offline = Flag<bool>("--offline", "Do not ask the cluster that runs for its consent. The data directory keeps a note of that.");
+    private static readonly Argument<string> Place = Word("place", "A directory, s3://bucket/folder, or a .tar file in either.");
+    private static readonly Option<int?> Keep = Flag<int?>("--keep", "After a successful backup, keep only the newest N. Default: keep all.");
+    private static readonly Option<TimeSpan?> Every = Duration("--every", "Start a backup at this interval. A failed one is retried within a minute.");
+    private static readonly Option<string> Data = new("--data")
+        { Description = "The empty data directory of the node that bootstraps the restored cluster.", Required = true };
+    private static readonly Option<bool> Offline = Flag<bool>("--offline", "Skip authorization by the running cluster. The data directory records this.");
 
-    public static Command Backup() => new Command("backup", "Saves the whole state, blobs included.") { Place, Keep, Every }.Runs(async call =>
+    public static Command Backup() => new Command("backup", "Saves and verifies the whole state, including blobs.") { Place, Keep, Every }.Runs(async call =>
     {
         if (call.Get(Keep) < 1 || call.Get(Every) is { TotalSeconds: < 1 } or { TotalDays: > 31 })
         {
@@ -20,11 +22,18 @@ internal static class BackupCommands
         }
 
         var (store, name) = Open(call.Get(Place));
+        if (call.Get(Every) is { TotalHours: >= 24 })
+        {
+            Call.Complain("By default, the backup_old alert fires after 24 hours. Use a shorter interval such as 12h, or raise the alert's limit.");
+        }
+
         while (call.Get(Every) is { } pause)
         {
+            var began = Stopwatch.GetTimestamp();
             try
             {
                 await BackUpAsync(call, store, name);
+                pause = TimeSpan.FromTicks(Math.Max(0, (pause - Stopwatch.GetElapsedTime(began)).Ticks));
             }
             catch (Exception error) when (ExitException.CodeOf(error) is Exit.Unavailable or Exit.Failed)
             {
@@ -38,7 +47,8 @@ internal static class BackupCommands
         await BackUpAsync(call, store, name);
     });
 
-    public static Command Restore() => new Command("restore", "Prepares a node's data directory from a backup: of several, the newest. The other nodes start empty, and join.") { Place, Data, Offline }.Runs(async call =>
+    public static Command Restore() => new Command(
+        "restore", "Prepares one node's data directory from the newest backup. The other nodes start empty and join.") { Place, Data, Offline }.Runs(async call =>
     {
         var (store, name) = Open(call.Get(Place));
         name ??= (await store.BackupsAsync(call.Stop)).FirstOrDefault() ?? throw new ExitException(Exit.NotFound, $"There is no backup in {call.Get(Place)}.");
@@ -68,7 +78,7 @@ internal static class BackupCommands
         }
         catch (Exception error) when (ExitException.CodeOf(error) is Exit.Unavailable)
         {
-            Call.Complain("No cluster with a quorum answers, so this is recorded in the data directory only.");
+            Call.Complain("No cluster with a quorum responded, so the restore is recorded only in the data directory.");
             return "no cluster answered";
         }
 
@@ -79,7 +89,8 @@ internal static class BackupCommands
         }
         catch (QuorateException refused) when (refused.Problem.Status is 401 or 403 or 404)
         {
-            throw new ExitException(Exit.Denied, $"The cluster that runs does not agree: {refused.Message} If the backup is not of that one, add --offline.");
+            throw new ExitException(
+                Exit.Denied, $"The running cluster denied the restore: {refused.Message} If the backup is from another cluster, add --offline.");
         }
     }
 
@@ -90,12 +101,29 @@ internal static class BackupCommands
     private static async Task BackUpAsync(Call call, BackupStore store, string? name)
     {
         name ??= BackupStore.NewName();
-        await store.WriteAsync(name, file => call.Client.BackUpAsync(file, call.Stop), call.Stop);
+        await store.WriteAsync(name, file => call.Client.BackUpUnconfirmedAsync(file, call.Stop), call.Stop);
+        await ConfirmAsync(call, name);
         foreach (var old in call.Get(Keep) is { } keep ? (await store.BackupsAsync(call.Stop)).Where(each => each != name).Skip(keep - 1) : [])
         {
             await store.DeleteAsync(old, call.Stop);
         }
 
         call.Print(new { Name = name }, name);
+    }
+
+    private static async Task ConfirmAsync(Call call, string name)
+    {
+        try
+        {
+            await call.Client.ConfirmBackupAsync(call.Stop);
+        }
+        catch (QuorateException error) when (error.Problem.Status == 404)
+        {
+            // A gateway of an earlier release, which has counted the download.
+        }
+        catch (Exception error) when (ExitException.CodeOf(error) is { } code)
+        {
+            throw new ExitException(code, $"{name} is stored and verified, but the cluster has not recorded it: {error.Message}");
+        }
     }
 }

@@ -16,7 +16,8 @@ internal static class PrivateFile
     }
 
     /// <summary>The file has its name only once all of it is on disk.</summary>
-    public static async Task WriteAsync(string path, Func<Stream, Task> write)
+    /// <param name="verify">Gets the path of the written file, and throws to discard it.</param>
+    public static async Task WriteAsync(string path, Func<Stream, Task> write, Action<string>? verify = null)
     {
         var partial = $"{path}.{Environment.ProcessId}.partial";
         var file = Create(partial);
@@ -28,6 +29,7 @@ internal static class PrivateFile
                 file.Flush(flushToDisk: true);
             }
 
+            verify?.Invoke(partial);
             File.Move(partial, path, overwrite: true);
         }
         finally

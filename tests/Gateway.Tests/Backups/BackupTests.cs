@@ -1,6 +1,9 @@
 using System.Formats.Tar;
 using System.Net.Http.Headers;
 using System.Security.Cryptography;
+using Quorate.Cli;
+using Quorate.Client;
+using Quorate.Gateway.Backups;
 using Quorate.Gateway.Tests.Hosting;
 
 namespace Quorate.Gateway.Tests.Backups;
@@ -33,5 +36,58 @@ public sealed class BackupTests
         Assert.Equal(["quorate.snapshot", $"chunks/{digest[..2]}/{digest}"], entries.Select(entry => entry.Name));
         Assert.Equal(content, entries[1].Content);
         Assert.NotEmpty(entries[0].Content);
+    }
+
+    [Fact]
+    public async Task Download_CountsAsABackup_UnlessTheCallerWillConfirmIt()
+    {
+        await using var cluster = await ClusterFixture.StartAsync();
+        using var http = new HttpClient { BaseAddress = cluster.Address };
+        var client = new QuorateClient(http);
+
+        await client.BackUpUnconfirmedAsync(Stream.Null);
+        (await cluster.Api.PutAsync(Routes.Key("later"), """{"value":1}""")).Ok();
+        Assert.Equal(0, Recorded());
+
+        await client.ConfirmBackupAsync();
+        await Eventually.HoldsAsync(() => Recorded() > 0);
+        var confirmed = Recorded();
+
+        await client.BackUpAsync(Stream.Null);
+        await Eventually.HoldsAsync(() => Recorded() > confirmed);
+        (await cluster.Api.GetAsync(Routes.Backup + "?record=later")).Problem(System.Net.HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "record");
+
+        long Recorded() => Backup.Last.Read(cluster.Cluster).Values.FirstOrDefault()?.Revision ?? 0;
+    }
+
+    [Fact]
+    public async Task Backup_ThatIsCorruptOrCutShort_IsNotStored()
+    {
+        await using var cluster = await ClusterFixture.StartAsync();
+        using var http = new HttpClient { BaseAddress = cluster.Address };
+        (await http.PutAsync(Routes.Blob("one"), new StringContent("the content of a blob"))).EnsureSuccessStatusCode();
+        var intact = await http.GetByteArrayAsync(Routes.Backup + "?blobs=true");
+        var snapshot = await http.GetByteArrayAsync(Routes.Backup);
+        var (inSnapshot, inChunk) = (intact.AsSpan().IndexOf(snapshot.AsSpan(0, 8)) + 100, intact.AsSpan().LastIndexOf("the content"u8));
+        var folder = Directory.CreateTempSubdirectory("quorate-backups-");
+        try
+        {
+            foreach (var corrupt in (byte[][])[Flip(inSnapshot), Flip(inChunk), intact[..inSnapshot], intact[..inChunk], [], "<html>"u8.ToArray()])
+            {
+                await Assert.ThrowsAsync<ExitException>(() => StoreAsync(corrupt));
+                Assert.Empty(folder.GetFiles());
+            }
+
+            await StoreAsync(intact);
+            Assert.Single(folder.GetFiles());
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+
+        byte[] Flip(int at) => [.. intact[..at], (byte)~intact[at], .. intact[(at + 1)..]];
+
+        Task StoreAsync(byte[] content) => BackupStore.At(folder.FullName).WriteAsync("a.tar", file => file.WriteAsync(content).AsTask(), default);
     }
 }

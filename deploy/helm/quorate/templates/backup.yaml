@@ -20,6 +20,9 @@ spec:
           labels: {{ $labels }}
         spec:
           {{- include "quorate.pod" (list . .Values.gateways) | nindent 10 }}
+          {{- with $backup.serviceAccount }}
+          serviceAccountName: {{ quote . }}
+          {{- end }}
           restartPolicy: Never
           containers:
             - name: backup

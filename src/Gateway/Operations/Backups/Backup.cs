@@ -1,4 +1,5 @@
 using System.Formats.Tar;
+using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.Extensions.Logging.Abstractions;
 using Quorate.Core.Raft;
 using Quorate.Core.StateMachine.Blobs.Manifests;
@@ -21,17 +22,19 @@ internal static class Backup
 
     /// <summary>
     /// Downloads a backup: a consistent snapshot of the entire replicated state, taken after the request arrives. With <c>blobs=true</c>, returns an archive
-    /// file that also includes blob content.
+    /// file that also includes blob content. A completed download clears the <c>backup_old</c> alert, unless <c>record</c> is false.
     /// </summary>
-    public static async Task<IResult> GetBackup(BlobsQuery blobs, ClusterClient cluster, RegionBlobs region, ChunkBuffers buffers, TimeProvider time, HttpResponse answer, CancellationToken cancel)
+    public static async Task<IResult> GetBackup(
+        BackupQuery query, ClusterClient cluster, RegionBlobs region, ChunkBuffers buffers, TimeProvider time, HttpResponse answer, CancellationToken cancel)
     {
         var (frozen, membership, chunks) = await cluster.ReadAsync(
-            state => (state.Freeze(), MembershipOf(cluster), blobs.Value ? state.Blobs.Range("").SelectMany(blob => blob.Chunks.All()).ToHashSet() : []), cancel);
+            state => (state.Freeze(), MembershipOf(cluster), query.Blobs ? state.Blobs.Range("").SelectMany(blob => blob.Chunks.All()).ToHashSet() : []),
+            cancel);
         var snapshot = await Task.Run(() => Write(frozen, membership), cancel);
         var name = $"quorate-{frozen.AppliedIndex}";
         answer.RegisterForDispose(snapshot);
-        answer.ContentLength = blobs.Value ? null : snapshot.Length;
-        return blobs.Value
+        answer.ContentLength = query.Blobs ? null : snapshot.Length;
+        return query.Blobs
             ? TypedResults.Stream(response => NoteAsync(WriteArchiveAsync(response, snapshot, chunks, region.Replicas, buffers, cancel)), "application/x-tar", $"{name}.tar")
             : TypedResults.Stream(response => NoteAsync(snapshot.CopyToAsync(response, cancel)), "application/octet-stream", $"{name}.snapshot");
 
@@ -39,8 +42,21 @@ internal static class Backup
         async Task NoteAsync(Task sending)
         {
             await sending;
-            await (HttpMethods.IsHead(answer.HttpContext.Request.Method) ? Task.CompletedTask : Last.TryPutAsync(cluster, "", new Stamp(time.GetUtcNow()), expected: -1, CancellationToken.None));
+            if (query.Record && !HttpMethods.IsHead(answer.HttpContext.Request.Method))
+            {
+                await Last.TryPutAsync(cluster, "", new Stamp(time.GetUtcNow()), expected: -1, CancellationToken.None);
+            }
         }
+    }
+
+    /// <summary>Reports that a backup downloaded with <c>record=false</c> has been stored and verified. This clears the <c>backup_old</c> alert.</summary>
+    public static async Task<NoContent> ConfirmBackup(ClusterClient cluster, TimeProvider time, CancellationToken cancel)
+    {
+        // Waits out an election.
+        await cluster.ReadAsync(state => state.AppliedIndex, cancel);
+        return await Last.TryPutAsync(cluster, "", new Stamp(time.GetUtcNow()), expected: -1, cancel) is true
+            ? TypedResults.NoContent()
+            : throw new RefusedRequestException(new ProblemResult(ApiProblems.NoQuorum, "The cluster cannot record the backup: it has no quorum, or is full."));
     }
 
     private static FileStream Write(FrozenState frozen, Membership membership)
