@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using System.Text.RegularExpressions;
 using k8s.Models;
 
 namespace Quorate.EndToEnd.Deployment;
@@ -54,6 +55,30 @@ public sealed class ChartTests
     }
 
     [HelmFact]
+    public async Task BackupJob_hasItsServiceAccount_andKeysThatAreNoVariableNamesBecomeArguments()
+    {
+        var chart = await Chart.RenderAsync(
+            "backup.enabled=true,backup.secret=token,backup.s3=s3://bucket,backup.serviceAccount=role",
+            "gateways.settings.Auth:Groups:/platform/on call=admin,gateways.settings.Environment:Name=production");
+        var gateway = chart.One<V1Deployment>().Spec.Template.Spec.Containers.Single();
+
+        Assert.Equal("role", chart.One<V1CronJob>().Spec.JobTemplate.Spec.Template.Spec.ServiceAccountName);
+        Assert.Contains("--Auth:Groups:/platform/on call=admin", gateway.Args);
+        Assert.Equal(["HOME", "Environment__Name"], gateway.Env.Select(variable => variable.Name));
+    }
+
+    [HelmFact]
+    public async Task PodMonitor_scrapesTheGatewaysWithATokenAndTheChartsAuthority()
+    {
+        var monitor = await LocalServer.RunAsync(
+            "helm", "template", "quorate", Chart.Folder, "--kube-version=1.30.0", "--show-only=templates/pod-monitor.yaml",
+            "--set=podMonitor.enabled=true,podMonitor.tokenSecret=scrape,podMonitor.labels.release=monitoring");
+
+        Assert.Matches("(?s)kind: PodMonitor.*\"release\":\"monitoring\".*component: gateway.*\"scrape\".*serverName: quorate.default.svc", monitor);
+        Assert.Contains("tokenSecret", (await Assert.ThrowsAsync<InvalidOperationException>(() => Chart.RenderAsync("podMonitor.enabled=true"))).Message);
+    }
+
+    [HelmFact]
     public async Task Pods_asProcesses_areReadyWithAQuorumOnly_andTheHookMovesTheLeaderToTheFirst()
     {
         var (chart, ports) = (await Chart.RenderAsync(), new ConcurrentDictionary<(string, int), int>());
@@ -61,9 +86,10 @@ public sealed class ChartTests
         await using LocalPod first = Pod("quorate-0", node), second = Pod("quorate-1", node), third = Pod("quorate-2", node),
             gateway = Pod("gateway", chart.One<V1Deployment>().Spec.Template), hook = Pod("hook", chart.One<V1Job>().Spec.Template);
 
-        await first.StartAsync();
+        await Task.WhenAll(first.StartAsync(), gateway.StartAsync());
         await LivesUnreadyAsync("waiting for peers");
-        await Task.WhenAll(second.StartAsync(), third.StartAsync(), gateway.StartAsync());
+        await gateway.AnswersAsync(gateway.Main.ReadinessProbe, HttpStatusCode.ServiceUnavailable);
+        await Task.WhenAll(second.StartAsync(), third.StartAsync());
         await Task.WhenAll(first.ReadyAsync(), second.ReadyAsync(), third.ReadyAsync(), gateway.ReadyAsync());
 
         // By the name of the service, with the chart's authority.
@@ -83,6 +109,16 @@ public sealed class ChartTests
         second.Kill();
         third.Kill();
         await LivesUnreadyAsync("no known leader");
+
+        // The gateway stays in the service, and Prometheus can scrape it by its pod's address.
+        await gateway.ReadyAsync(HealthStatuses.NotReady);
+        await Deadlines.EventuallyAsync(
+            async () => Regex.IsMatch(
+                await LocalServer.RunAsync(
+                    "curl", "-fsS", "--noproxy", "*", "--cacert", gateway.PathOf("/https/ca.crt"), "-K", gateway.PathOf("/data/gateway/curlrc"),
+                    "-H", "Host: 10.1.2.3:8443", $"https://127.0.0.1:{ports[("gateway", 8443)]}{Routes.Metrics}"),
+                "(?m)^quorate_has_quorum.* 0"),
+            "the metrics report the outage");
 
         LocalPod Pod(string name, V1PodTemplateSpec template) => new(name, template.Spec, chart.One<V1Secret>(), (pod, port) => ports.GetOrAdd((pod, port), _ => FreePort.Next()));
 

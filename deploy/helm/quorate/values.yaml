@@ -45,14 +45,26 @@ gateways:
 
 backup:
   enabled: false
-  schedule: "17 3 * * *"
-  keep: 14
+  # The backup_old alert fires after 24 hours, so a daily schedule would have no margin.
+  schedule: "17 3,15 * * *"
+  keep: 28
   # One of the two: s3://bucket/prefix, or the name of a PersistentVolumeClaim.
   s3: ""
   claim: ""
   # A secret with the environment of `quorate backup`: QUORATE_TOKEN, and what the storage asks for.
   secret: ""
+  # An existing service account for the job, such as one that is bound to an IAM role.
+  serviceAccount: ""
   resources: {}
 
-# Finishes an upgrade: the format of the log that nodes may go on to. With 0 the way back stays open. See docs/operations/upgrade.md.
+# Scrapes each gateway pod. It needs the Prometheus Operator.
+podMonitor:
+  enabled: false
+  # A secret whose key `token` is a token with the role `metrics`.
+  tokenSecret: ""
+  interval: 30s
+  # The labels by which your Prometheus selects monitors.
+  labels: {}
+
+# Finishes an upgrade: the format of the log that nodes may go on to. With 0, a downgrade remains possible. See docs/operations/upgrade.md.
 format: 0

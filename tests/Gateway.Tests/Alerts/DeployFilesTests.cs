@@ -25,8 +25,9 @@ public sealed class DeployFilesTests(ClusterFixture cluster)
                 annotations:
                   condition: "{{rule.Expression}}"
                   description: "{{rule.Advice}}"
+                  runbook: "docs/operations/runbook.md#{{rule.Name}}"
 
-        """)));
+        """)) + AvailabilityRulesTests.Group);
 
     [Fact]
     public void Dashboard_HasTheSeriesOfEveryRule()
@@ -60,7 +61,13 @@ public sealed class DeployFilesTests(ClusterFixture cluster)
         {
             eval_time = $"{minute}m",
             alertname = $"quorate_{rule.Name}",
-            exp_alerts = Enumerable.Repeat(new { exp_labels = new { kind = rule.Kind, severity = rule.Severity }, exp_annotations = new { condition = rule.Expression, description = rule.Advice } }, minute),
+            exp_alerts = Enumerable.Repeat(
+                new
+                {
+                    exp_labels = new { kind = rule.Kind, severity = rule.Severity },
+                    exp_annotations = new { condition = rule.Expression, description = rule.Advice, runbook = $"docs/operations/runbook.md#{rule.Name}" },
+                },
+                minute),
         });
         var file = Path.Combine(AppContext.BaseDirectory, "rules.test.json");
         await File.WriteAllTextAsync(file, JsonSerializer.Serialize(new

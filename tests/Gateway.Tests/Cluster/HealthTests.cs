@@ -29,6 +29,7 @@ public sealed class HealthTests
         var not = (await cluster.Api.GetAsync(Routes.Ready)).Ok(HttpStatusCode.ServiceUnavailable);
         Assert.Equal("not_ready", not["status"].GetString());
         Assert.False(string.IsNullOrEmpty(not["detail"].GetString()));
+        await Eventually.HoldsAsync(async () => (await cluster.Api.GetAsync(Routes.Serving)).Status == HttpStatusCode.OK);
         Assert.Equal("live", (await cluster.Api.GetAsync(Routes.Live)).Ok()["status"].GetString());
 
         stopped[0].Start();

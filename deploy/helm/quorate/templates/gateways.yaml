@@ -29,19 +29,28 @@ spec:
             - --Cluster:SecretFile=/secret/secret
             - --Gateway:Tls=/https
             - --Gateway:AllowedOrigins={{ include "quorate.origins" . }}
+            {{- /* Older Kubernetes versions restrict the names of variables. Other keys, such as a group /platform/ops, become arguments. */}}
+            {{- $variable := "^[A-Za-z_][A-Za-z0-9_.:-]*$" }}
+            {{- range $key, $value := .Values.gateways.settings }}
+            {{- if contains "=" $key }}{{ fail (printf "gateways.settings: the key %q cannot contain '='" $key) }}{{ end }}
+            {{- if not (regexMatch $variable $key) }}
+            - {{ printf "--%s=%s" (replace "__" ":" $key) (kindIs "string" $value | ternary $value (toJson $value)) | quote }}
+            {{- end }}
+            {{- end }}
           env:
             - { name: HOME, value: /tmp }
             {{- range $key, $value := .Values.gateways.settings }}
+            {{- if regexMatch $variable $key }}
             - { name: {{ replace ":" "__" $key | quote }}, value: {{ kindIs "string" $value | ternary $value (toJson $value) | quote }} }
+            {{- end }}
             {{- end }}
           {{- with .Values.gateways.settingsSecret }}
           envFrom: [{ secretRef: { name: {{ quote . }} } }]
           {{- end }}
           ports: [{ name: https, containerPort: 8443 }]
-          # A gateway does not answer to its pod's address.
-          {{- $asked := "port: https, scheme: HTTPS, httpHeaders: [{ name: Host, value: localhost }]" }}
-          livenessProbe: { httpGet: { path: /healthz/live, {{ $asked }} }, timeoutSeconds: 5, failureThreshold: 9 }
-          readinessProbe: { httpGet: { path: /healthz/ready, {{ $asked }} }, timeoutSeconds: 5, periodSeconds: 3 }
+          livenessProbe: { httpGet: { path: /healthz/live, port: https, scheme: HTTPS }, timeoutSeconds: 5, failureThreshold: 9 }
+          # Unlike /healthz/ready, this keeps the pod in the service without a quorum, when the console is needed most.
+          readinessProbe: { httpGet: { path: /healthz/serving, port: https, scheme: HTTPS }, timeoutSeconds: 5, periodSeconds: 3 }
           # It goes on serving until the service has stopped sending callers here.
           lifecycle: { preStop: { exec: { command: [sleep, "5"] } } }
           resources: {{ toJson .Values.gateways.resources }}

@@ -14,6 +14,21 @@ internal static class HealthEndpoints
         var health = routes.MapGroup("").WithTags("Health").NeedsNothing();
         health.MapOperation(HttpMethods.Get, Routes.Live, GetLive);
         health.MapOperation(HttpMethods.Get, Routes.Ready, GetReady).Produces<HealthReport>(StatusCodes.Status503ServiceUnavailable);
+        health.MapOperation(HttpMethods.Get, Routes.Serving, GetServing).Produces<HealthReport>(StatusCodes.Status503ServiceUnavailable);
+    }
+
+    /// <summary>
+    /// Load balancer probe: succeeds when the gateway is ready. It also succeeds while no leader is known, if the gateway can authenticate callers, so that
+    /// the console and the metrics stay reachable during an outage.
+    /// </summary>
+    private static async Task<Results<Ok<HealthReport>, JsonHttpResult<HealthReport>>> GetServing(
+        ClusterClient cluster, ITopologySource topology, MemoryExhaustion memory, HttpContext context)
+    {
+        var ready = await GetReady(cluster, topology, memory, context.RequestAborted);
+        return ready.Result is JsonHttpResult<HealthReport> { Value: { } report } && cluster.Leader is null && !memory.IsExhausted()
+            && context.RequestServices.GetService<AccessDirectory>() is { KnowsAccounts: true }
+                ? TypedResults.Ok(report)
+                : ready;
     }
 
     /// <summary>Liveness probe: reports that the gateway process is running.</summary>
