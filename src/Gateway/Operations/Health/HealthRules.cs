@@ -102,7 +102,7 @@ internal static partial class HealthRules
         new(ProblemKinds.CertificateEnding, ProblemSeverities.Warning, AtOnce, EndingCertificates,
             "certificate.days_left < 14", "Put a renewed certificate in the same directory. It is loaded without a restart."),
         new(ProblemKinds.BackupOld, ProblemSeverities.Warning, AtOnce, OldBackup,
-            "backup.age_hours > 24", "Take a backup now, and schedule a daily backup."),
+            "backup.age_hours > 24", "Take a backup now, and schedule one every 12 hours."),
         new(ProblemKinds.ArchiveBehind, ProblemSeverities.Warning, AMinute, ArchiveBehind,
             "archive.is_behind", "Check the database. Buffered history is written after it recovers."),
         new(ProblemKinds.ChannelFailing, ProblemSeverities.Warning, Restart, FailingChannels,
