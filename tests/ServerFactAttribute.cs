@@ -8,6 +8,12 @@ internal class ServerFactAttribute : FactAttribute
 
 internal sealed class RedisFactAttribute() : ServerFactAttribute("redis-server");
 
+internal sealed class ValkeyFactAttribute : FactAttribute
+{
+    public ValkeyFactAttribute() =>
+        Skip = LocalServer.WhyMissing("redis-server") ?? (LocalServer.IsOnPath("valkey-server") ? null : "valkey-server is not installed");
+}
+
 internal sealed class EtcdFactAttribute() : ServerFactAttribute("etcd", "etcdctl");
 
 /// <summary>A test that needs a program which Debian cannot provide. Without it the test is skipped everywhere.</summary>

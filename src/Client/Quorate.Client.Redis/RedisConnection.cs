@@ -39,7 +39,8 @@ internal sealed class RedisConnection(RedisSyncOptions options, TimeProvider tim
     {
         if (!_slots.Wait(0, cancellation))
         {
-            throw new SyncBackendException(StateBackends.Redis, string.Create(CultureInfo.InvariantCulture, $"{options.MaxInFlight} requests wait for it already"));
+            throw new SyncBackendException(
+                StateBackends.Redis, string.Create(CultureInfo.InvariantCulture, $"{options.MaxInFlight} requests are already in flight"));
         }
 
         using var patience = new CancellationTokenSource(options.Timeout, time);
@@ -54,9 +55,10 @@ internal sealed class RedisConnection(RedisSyncOptions options, TimeProvider tim
         }
         catch (TimeoutException error)
         {
-            throw new SyncBackendException(StateBackends.Redis, string.Create(CultureInfo.InvariantCulture, $"no answer within {options.Timeout.TotalMilliseconds} ms"), error);
+            throw new SyncBackendException(
+                StateBackends.Redis, string.Create(CultureInfo.InvariantCulture, $"no response within {options.Timeout.TotalMilliseconds} ms"), error);
         }
-        catch (Exception error) when (error is RedisException or ObjectDisposedException or System.Net.Sockets.SocketException
+        catch (Exception error) when (error is RedisException or RedisCommandException or ObjectDisposedException or System.Net.Sockets.SocketException
             || (error is OperationCanceledException && !cancellation.IsCancellationRequested))
         {
             throw new SyncBackendException(StateBackends.Redis, error.Message.Split('\n', ';')[0], error);

@@ -23,7 +23,8 @@ public sealed class RedisFence(IDatabase redis)
     private async Task RunAsync(LockFence fence, RedisKey key, string action, RedisValue value, string timeToLive)
     {
         var token = fence.Token.ToString(CultureInfo.InvariantCulture);
-        var newest = (string?)await redis.ScriptEvaluateAsync(RedisScripts.Fence, [$"quorate:fence:{fence.Lock}", key], [token, action, value, timeToLive]);
+        var newest = (string?)await redis.ScriptEvaluateAsync(
+            redis.Selecting(RedisScripts.Fence), [$"quorate:fence:{fence.Lock}", key], [token, action, value, timeToLive]);
         if (newest != token)
         {
             throw new StaleTokenException(fence, long.Parse(newest!, CultureInfo.InvariantCulture));

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text.Json;
 using Quorate.Contracts;
@@ -12,6 +13,10 @@ namespace Quorate.Client.Redis;
 /// </remarks>
 public sealed class RedisSyncBackend : ISyncBackend
 {
+    /// <summary>The numbers below this one cover all 16,384 hash slots.</summary>
+    private const int MaxTag = 110_000;
+
+    private readonly ConcurrentDictionary<int, string> _tags = new();
     private readonly RedisSyncOptions _options;
     private readonly RedisConnection _redis;
 
@@ -28,7 +33,7 @@ public sealed class RedisSyncBackend : ISyncBackend
 
     public async Task<SyncValue?> GetAsync(string key, CancellationToken cancellation = default)
     {
-        var found = await _redis.AskAsync(redis => redis.HashGetAsync(Key("value", key), ["value", "version"]), cancellation);
+        var found = await _redis.AskAsync(redis => redis.VerifiedAsync(() => redis.HashGetAsync(Key("value", key), ["value", "version"])), cancellation);
         return found[0].IsNull ? null : new SyncValue(JsonElement.Parse((byte[])found[0]!), (long)found[1]);
     }
 
@@ -72,8 +77,9 @@ public sealed class RedisSyncBackend : ISyncBackend
 
     public async Task<SyncLock?> TryAcquireLockAsync(string name, string owner, TimeSpan ttl, CancellationToken cancellation = default)
     {
-        var token = (long)await ScriptAsync(
-            RedisScripts.AcquireLock, [Key("lock", name), Key("token", name)], [owner, Milliseconds(ttl)], cancellation);
+        var token = (long)await _redis.AskAsync(
+            redis => EvaluateAsync(redis, RedisScripts.AcquireLock, [Key("lock", name), TokenKey(redis.Multiplexer, name)], [owner, Milliseconds(ttl)]),
+            cancellation);
         return token > 0 ? new SyncLock(name, owner, token) : null;
     }
 
@@ -89,7 +95,23 @@ public sealed class RedisSyncBackend : ISyncBackend
         (long)await ScriptAsync(RedisScripts.PutValue, [Key("value", key)], [value.GetRawText(), expected], cancellation);
 
     private Task<RedisResult> ScriptAsync(string script, RedisKey[] keys, RedisValue[] arguments, CancellationToken cancellation) =>
-        _redis.AskAsync(redis => redis.ScriptEvaluateAsync(script, keys, arguments, CommandFlags.NoScriptCache), cancellation);
+        _redis.AskAsync(redis => EvaluateAsync(redis, script, keys, arguments), cancellation);
+
+    private static Task<RedisResult> EvaluateAsync(IDatabase redis, string script, RedisKey[] keys, RedisValue[] arguments) =>
+        redis.ScriptEvaluateAsync(redis.Selecting(script), keys, arguments, CommandFlags.NoScriptCache);
+
+    /// <summary>
+    /// The key of a lock's last token. In a cluster it must be in the lock's hash slot. Unless the names already ensure that, it gets the smallest
+    /// number that hashes to this slot as its hash tag. Wrapping the name in braces would fail for names that contain braces.
+    /// </summary>
+    private RedisKey TokenKey(IConnectionMultiplexer redis, string name)
+    {
+        var slot = redis.HashSlot(Key("lock", name));
+        return redis.HashSlot(Key("token", name)) == slot ? Key("token", name) : Key("token", $"{{{_tags.GetOrAdd(slot, TagOf)}}}{name}");
+
+        string TagOf(int wanted) =>
+            Enumerable.Range(0, MaxTag).Select(tag => tag.ToString(CultureInfo.InvariantCulture)).First(tag => redis.HashSlot(tag) == wanted);
+    }
 
     private RedisKey Key(string kind, string name) => $"{_options.KeyPrefix}{kind}:{name}";
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using StackExchange.Redis;
 
 namespace Quorate.Client.Redis;
@@ -18,8 +19,10 @@ public sealed record RedisSyncOptions
     public int MaxInFlight { get; init; } = 1024;
 
     /// <param name="url">As <c>redis[s]://[user:password@]host[:port][/database]</c>.</param>
+    /// <exception cref="FormatException">The path is not a database number.</exception>
     public static RedisSyncOptions Of(Uri url)
     {
+        var path = url.AbsolutePath.Trim('/');
         var credentials = Array.ConvertAll(url.UserInfo.Split(':', 2), Uri.UnescapeDataString);
         var options = new ConfigurationOptions
         {
@@ -27,7 +30,9 @@ public sealed record RedisSyncOptions
             Ssl = url.Scheme == "rediss",
             User = credentials[0],
             Password = credentials.ElementAtOrDefault(1),
-            DefaultDatabase = int.TryParse(url.AbsolutePath.Trim('/'), out var database) ? database : null,
+            DefaultDatabase = path == "" ? null
+                : int.TryParse(path, NumberStyles.None, null, out var database) ? database
+                : throw new FormatException($"The path of a Redis URL must be a database number, but is '{path}'."),
         };
         return new() { ConnectionString = options.ToString(includePassword: true) };
     }

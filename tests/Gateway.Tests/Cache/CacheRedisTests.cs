@@ -26,6 +26,25 @@ public sealed class CacheRedisTests
     }
 
     [RedisFact]
+    public async Task Store_WhoseDatabaseCannotBeSelected_IsDownInsteadOfUsingDatabaseZero()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.GrantAsync("guides/cache.md", "Cache");
+        var options =
+            new RedisStoreOptions { ConnectionString = $"{redis.Address},user=quorate,password=secret,defaultDatabase=2", Timeout = Eventually.Deadline };
+        await using var store = new RedisStore(options, TimeProvider.System);
+        store.Start();
+        await Eventually.HoldsAsync(() => store.Status.State == RedisState.Up);
+        Assert.True(await store.SetAsync("k", 1, "a"u8.ToArray(), null) && await store.GetAsync("k") is not null && await store.DeleteAsync("k", 2));
+
+        await redis.SayAsync("ACL SETUSER quorate -select", "CLIENT KILL USER quorate");
+
+        Assert.False(await store.SetAsync("k", 3, "b"u8.ToArray(), null));
+        await Eventually.HoldsAsync(() => store.Status is { State: RedisState.Down, Failure: { } why } && why.Contains("select"));
+        Assert.Equal("0", await redis.SayAsync("DBSIZE"));
+    }
+
+    [RedisFact]
     public async Task Get_RedisHasAnOlderValue_IsAMissAndCounted()
     {
         await using var redis = await RedisServer.StartAsync();

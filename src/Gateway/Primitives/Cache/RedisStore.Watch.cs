@@ -53,10 +53,12 @@ public sealed partial class RedisStore
         try
         {
             _connection ??= await ConnectAsync();
-            await WithinTimeout(_connection.GetDatabase().PingAsync());
+            var redis = _connection.GetDatabase();
+            await WithinTimeout(VerifiedAsync(redis, () => redis.PingAsync()));
             return null;
         }
-        catch (Exception error) when (error is RedisException or TimeoutException or OperationCanceledException or ObjectDisposedException or System.Net.Sockets.SocketException)
+        catch (Exception error) when (error is RedisException or RedisCommandException or TimeoutException or OperationCanceledException
+            or ObjectDisposedException or System.Net.Sockets.SocketException)
         {
             return Describe(error);
         }

@@ -54,7 +54,7 @@ public sealed partial class RedisStore : IAsyncDisposable
     /// <summary>Reads a value. Null when there is none, or Redis does not tell.</summary>
     public async Task<StampedValue?> GetAsync(string key)
     {
-        var (answered, value) = await AskAsync(redis => redis.StringGetAsync(KeyOf(key)));
+        var (answered, value) = await AskAsync(redis => VerifiedAsync(redis, () => redis.StringGetAsync(KeyOf(key))));
         return answered && !value.IsNull && (byte[]?)value is { } bytes && StampedValue.TryRead(bytes, StampLength, out var read) ? read : null;
     }
 
@@ -69,7 +69,7 @@ public sealed partial class RedisStore : IAsyncDisposable
 
         var ttl = timeToLive is { } live ? Math.Max(1, (long)live.TotalMilliseconds).ToString(CultureInfo.InvariantCulture) : "";
         var (answered, _) = await AskAsync(redis => redis.ScriptEvaluateAsync(
-            RedisScripts.Set, [KeyOf(key)], [StampedValue.Text(stamp), value.ToArray(), ttl], CommandFlags.NoScriptCache));
+            Selecting(redis, RedisScripts.Set), [KeyOf(key)], [StampedValue.Text(stamp), value.ToArray(), ttl], CommandFlags.NoScriptCache));
         return answered;
     }
 
@@ -77,8 +77,22 @@ public sealed partial class RedisStore : IAsyncDisposable
     public async Task<bool> DeleteAsync(string key, long stamp)
     {
         var (answered, _) = await AskAsync(redis => redis.ScriptEvaluateAsync(
-            RedisScripts.Delete, [KeyOf(key)], [StampedValue.Text(stamp)], CommandFlags.NoScriptCache));
+            Selecting(redis, RedisScripts.Delete), [KeyOf(key)], [StampedValue.Text(stamp)], CommandFlags.NoScriptCache));
         return answered;
+    }
+
+    /// <summary>
+    /// StackExchange.Redis ignores the reply to its own SELECT, and would fall back to database 0. A script therefore selects the database itself.
+    /// </summary>
+    private static string Selecting(IDatabase redis, string script) => redis.Database <= 0 ? script : $"redis.call('SELECT', {redis.Database})\n{script}";
+
+    /// <summary>Pipelines a read behind a SELECT, and returns its result only if the SELECT succeeded.</summary>
+    private static async Task<T> VerifiedAsync<T>(IDatabase redis, Func<Task<T>> read)
+    {
+        var selected = redis.Database <= 0 ? Task.CompletedTask : redis.ExecuteAsync("SELECT", redis.Database);
+        var result = read();
+        await Task.WhenAll(selected, result);
+        return await result;
     }
 
     private RedisKey KeyOf(string key) => _options.KeyPrefix + key;
@@ -102,7 +116,8 @@ public sealed partial class RedisStore : IAsyncDisposable
             _breaker.Succeeded();
             return (true, value);
         }
-        catch (Exception error) when (error is RedisException or TimeoutException or OperationCanceledException or ObjectDisposedException)
+        catch (Exception error) when (error is RedisException or RedisCommandException or TimeoutException or OperationCanceledException
+            or ObjectDisposedException)
         {
             Interlocked.Increment(ref _failures);
             if (_breaker.Failed())
