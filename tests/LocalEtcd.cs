@@ -3,6 +3,9 @@ namespace Quorate.Testing;
 /// <summary>A real etcd of one or several members.</summary>
 internal sealed class LocalEtcd(LocalServer[] members) : IAsyncDisposable
 {
+    /// <summary>Of the user that <see cref="EnableAuthAsync"/> creates, for a URL.</summary>
+    public const string Credentials = "quorate:p%40ss@";
+
     public LocalServer[] Members => members;
 
     public string Hosts => string.Join(',', members.Select(member => member.Address));
@@ -22,6 +25,17 @@ internal sealed class LocalEtcd(LocalServer[] members) : IAsyncDisposable
 
     /// <summary>Runs etcdctl.</summary>
     public Task<string> SayAsync(string command) => LocalServer.RunAsync("etcdctl", [$"--endpoints={Hosts}", "--dial-timeout=30s", "--command-timeout=30s", .. command.Split(' ')]);
+
+    /// <summary>Creates a user with exactly the permissions that a page of the manual lists for a purpose, and turns authentication on.</summary>
+    public async Task EnableAuthAsync(string page, string purpose)
+    {
+        var grants = DocumentedPermissions.Of(page, purpose).Select(grant => $"role grant-permission quorate --prefix {grant}");
+        string[] commands = ["user add root:r", "user add quorate:p@ss", "role add quorate", .. grants, "user grant-role quorate quorate", "auth enable"];
+        foreach (var command in commands)
+        {
+            await SayAsync(command);
+        }
+    }
 
     /// <summary>Holds a lock or waits for it, as etcd's own clients do.</summary>
     /// <returns>The lease.</returns>

@@ -17,13 +17,10 @@ public sealed class EtcdLogTests : EngineContract
     public async Task Gateway_WithRightsOnItsPrefixAlone_Runs_AlsoOnACompactedHistory()
     {
         await (await GatewayAsync()).PutAsync("a", "1");
-        string[] setup = ["user add root:r", "user add shop:p@ss", "role add log", "role grant-permission log --prefix readwrite quorate/", "user grant-role shop log", "auth enable"];
-        foreach (var command in setup.Prepend($"compact {await Lines[0].LastAsync(default)}"))
-        {
-            await _etcd.SayAsync(command);
-        }
+        await _etcd.SayAsync($"compact {await Lines[0].LastAsync(default)}");
+        await _etcd.EnableAuthAsync(DocumentedPermissions.LogBackends, "Run on the default prefix");
 
-        _credentials = "shop:p%40ss@";
+        _credentials = LocalEtcd.Credentials;
         Assert.Equal("1", await (await GatewayAsync()).GetAsync("a"));
     }
 

@@ -59,6 +59,7 @@ public static class StateLooks
         [$"SystemState.{SystemStates.Conflict}"] = ("critical", "conflict"),
         [$"SystemState.{SystemStates.NoQuorum}"] = ("info", "isolate"),
         [$"SystemState.{SystemStates.Pending}"] = ("info", "waiting"),
+        [$"SystemState.{SystemStates.Full}"] = ("critical", "critical"),
         [$"Reading.{SystemFreshness.Live}"] = ("healthy", "check"),
         [$"Reading.{SystemFreshness.Partial}"] = ("warning", "warning"),
         [$"Reading.{SystemFreshness.Denied}"] = ("critical", "shield"),

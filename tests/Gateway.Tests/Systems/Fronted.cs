@@ -39,6 +39,15 @@ internal sealed class Fronted(GuardedFixture gateways) : IAsyncDisposable
     public Task<SystemEntries> LookAsync(string what, string target, string? position = null, DateTimeOffset? from = null, string? text = null, int? limit = null) =>
         Client.InspectSystemAsync(Name, what, target, position, from, text, limit);
 
+    /// <summary>Expects the preview to fail.</summary>
+    /// <returns>The error message.</returns>
+    public async Task<string> PreviewFailsAsync(string code, string action, string target, SystemActionRequest? request = null)
+    {
+        var error = await Assert.ThrowsAsync<QuorateException>(() => Client.PreviewSystemActionAsync(Name, action, target, request ?? new()));
+        Assert.True(error.Code == code, $"{error.Code}: {error.Message}");
+        return error.Message;
+    }
+
     /// <param name="between">Happens between preview and action.</param>
     public async Task<IReadOnlyList<SystemChange>> ActAsync(string action, string target, SystemActionRequest? request = null, Func<Task>? between = null)
     {

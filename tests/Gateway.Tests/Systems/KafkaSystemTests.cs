@@ -59,6 +59,18 @@ public sealed class KafkaSystemTests(GuardedFixture gateways)
     }
 
     [Fact]
+    public async Task Replay_OnABrokerThatReportsNeitherPermissionsNorSettings_Works()
+    {
+        using var kafka = new MockKafka("orders", "dead");
+        await kafka.Producer.ProduceAsync("dead", new() { Key = "k", Value = [1] });
+        await using var system = await Fronted.AddAsync(gateways, $"kafka://{kafka.Hosts}?allow=replay");
+
+        await system.ActAsync(SystemActions.Replay, "dead", new(To: "orders"));
+
+        Assert.Equal("k", (await system.LookAsync("messages", "orders")).Items.Single().Key);
+    }
+
+    [Fact]
     public async Task Topics_MoreThanOneReadingTakes_AreListedSearchedAndMeasured_WithFewRequests()
     {
         using var kafka = new MockKafka([.. Enumerable.Range(0, 3000).Select(i => $"topic-{i}")]);

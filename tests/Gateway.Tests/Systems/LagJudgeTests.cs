@@ -38,6 +38,17 @@ public sealed class LagJudgeTests
         Assert.Equal(judge.Judge([row], DateTimeOffset.UnixEpoch), judge.Judge([row], DateTimeOffset.UnixEpoch.AddMinutes(5)));
     }
 
+    [Fact]
+    public void Judge_ARowThatCouldNotBeReadAgain_IsUnknownInsteadOfStalled()
+    {
+        var (judge, row) = (new LagJudge(), new SystemLag("g", "group", SystemStates.Ok, "t", "records", 1, [new(0, 1, 2)]));
+        var before = judge.Judge([row], DateTimeOffset.UnixEpoch)[0];
+
+        var after = judge.Judge([row with { State = SystemStates.Unknown }], DateTimeOffset.UnixEpoch.AddMinutes(5))[0];
+
+        Assert.Equal((SystemStates.Unknown, before.State), (after.State, after.LastState));
+    }
+
     [Theory]
     [InlineData(true, 0.1, 0, 5)]
     [InlineData(false, 0.1, 0, 30)]

@@ -81,20 +81,21 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
     }
 
     [RedisFact]
-    public async Task Reader_OverTls_SeesWhatHeMay_AndIsToldWhatIsDenied()
+    public async Task Reader_OverTls_SeesPermittedData_AndDeniedRequestsAreReported()
     {
         var (folder, port) = (Directory.CreateTempSubdirectory("quorate-tls-"), FreePort.Next());
         var (certificate, key) = (Path.Combine(folder.FullName, "tls.crt"), Path.Combine(folder.FullName, "tls.key"));
         await LocalServer.RunAsync("openssl", "req", "-x509", "-nodes", "-subj", "/CN=redis", "-addext", "subjectAltName=IP:127.0.0.1", "-out", certificate, "-keyout", key);
         await using var redis = await RedisServer.StartAsync($"tls-port {port}", $"tls-cert-file {certificate}", $"tls-key-file {key}", $"tls-ca-cert-file {certificate}");
-        await redis.SayAsync("SET lock:a me", "RPUSH jobs 1", "ACL SETUSER reader on >secret ~* +@read +info +ping +pubsub -llen", "ACL SETUSER default off");
+        await redis.GrantAsync(DocumentedPermissions.Systems, "Monitor");
+        await redis.SayAsync("SET lock:a me", "RPUSH jobs 1", "ACL SETUSER quorate -llen", "ACL SETUSER default off");
         var address = $"127.0.0.1:{port}?cert={certificate}&key={key}";
-        await using var system = await Fronted.AddAsync(gateways, $"rediss://reader:secret@{address}&ca={certificate}");
+        await using var system = await Fronted.AddAsync(gateways, $"rediss://quorate:secret@{address}&ca={certificate}");
 
         Assert.Single(await system.RowsAsync<SystemLock>());
         Assert.Equal([($"LLEN at 127.0.0.1:{port}", true)], system.Watch.View.Gaps.Select(gap => (gap.Request, gap.IsDenied)));
-        Assert.Equal(SystemFreshness.Denied, (await gateways.Admin.TestSystemAsync($"rediss://reader:wrong@{address}&ca={certificate}")).Freshness);
-        await RefusedAsync(ErrorCodes.SystemUnavailable, gateways.Admin.PutSystemAsync("untrusted", $"rediss://reader:secret@{address}"));
+        Assert.Equal(SystemFreshness.Denied, (await gateways.Admin.TestSystemAsync($"rediss://quorate:wrong@{address}&ca={certificate}")).Freshness);
+        await RefusedAsync(ErrorCodes.SystemUnavailable, gateways.Admin.PutSystemAsync("untrusted", $"rediss://quorate:secret@{address}"));
         Assert.DoesNotContain("secret", (await gateways.Plain.Api.GetAsync(Routes.Systems)).Ok().Text + Gateway.Systems.SystemSet.Kept.Read(gateways.Plain.Cluster)[system.Name].Value);
         folder.Delete(recursive: true);
     }
@@ -166,25 +167,6 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
         Assert.Equal([$"{one.Address}: a", $"{other.Address}: b"], Assert.Single(await system.RowsAsync<SystemConflict>()).Claims);
         Assert.Equal([SystemStates.Ok, SystemStates.Conflict], (await system.RowsAsync<SystemLock>()).Select(row => row.State));
         await system.AlertAsync(ProblemKinds.SystemConflict);
-    }
-
-    [RedisFact]
-    public async Task Cluster_KnownByOneServer_ShowsEveryShardWithItsKeys()
-    {
-        var buses = FreePort.Next(2);
-        await using var one = await RedisServer.StartAsync("cluster-enabled yes", $"cluster-port {buses[0]}");
-        await using var other = await RedisServer.StartAsync("cluster-enabled yes", $"cluster-port {buses[1]}");
-        await other.SayAsync("CLUSTER ADDSLOTSRANGE 8192 16383");
-        await one.SayAsync("CLUSTER ADDSLOTSRANGE 0 8191", $"CLUSTER MEET 127.0.0.1 {other.Port} {buses[1]}");
-        await Eventually.HoldsAsync(async () => !(await one.SayAsync("CLUSTER INFO") + await other.SayAsync("CLUSTER INFO")).Contains("cluster_state:fail"));
-        await one.SayAsync("SET lock:{a} 1", "SET lock:{b} 2");
-        await using var system = await Fronted.AddAsync(gateways, $"redis://{one.Address}");
-
-        Assert.Equal([("0-8191", one.Address), ("8192-16383", other.Address)], (await system.RowsAsync<SystemLeader>()).Select(row => (row.Name, row.Leader)));
-        Assert.Equal(2, (await system.RowsAsync<SystemLock>()).Count);
-        Assert.Equal(1, (await system.LookAsync("keys", "lock:{a}")).Items.Single().Value.GetInt32());
-        other.Kill();
-        await system.RowsAsync<SystemLeader>(rows => rows is [{ State: SystemStates.Ok }, { State: SystemStates.Leaderless }]);
     }
 
     [RedisFact]

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -60,7 +61,8 @@ public sealed partial class ConnectionString
     {
         var parsed = Form().Match(text.Trim()) is { Success: true } match
             ? new ConnectionString(match.Groups)
-            : throw new FormatException("must be redis://, kafka:// or etcd:// and then [user:password@]host:port[,host:port][/path][?option=value], each part percent-encoded");
+            : throw new FormatException(
+                "must be redis://, kafka:// or etcd:// followed by [user:password@]host:port[,host:port][/path][?option=value], each part percent-encoded");
         return parsed.Problems().FirstOrDefault() is { } problem ? throw new FormatException(problem) : parsed;
     }
 
@@ -90,15 +92,16 @@ public sealed partial class ConnectionString
 
     private IEnumerable<string> Problems() =>
     [
-        .. Hosts.Where(host => !Uri.TryCreate($"tcp://{host}", UriKind.Absolute, out var uri) || uri.Port < 1).Select(_ => "needs hosts with ports from 1 to 65535"),
-        .. _options.Select(option => option.Key).Except(Kinds[Kind].Options).Select(option => $"has the option '{option}', but {Kind} knows {string.Join(", ", Kinds[Kind].Options)}"),
-        .. Flags.Where(flag => this[flag] is not (null or "true" or "false")).Select(flag => $"needs true or false for '{flag}'"),
+        .. Hosts.Where(host => !Uri.TryCreate($"tcp://{host}", UriKind.Absolute, out var uri) || uri.Port < 1).Select(_ => "must have ports from 1 to 65535"),
+        .. _options.Select(option => option.Key).Except(Kinds[Kind].Options)
+            .Select(option => $"has the unknown option '{option}'. The options for {Kind} are {string.Join(", ", Kinds[Kind].Options)}"),
+        .. Flags.Where(flag => this[flag] is not (null or "true" or "false")).Select(flag => $"must set '{flag}' to true or false"),
         .. new[]
         {
-            this["sasl"] is null or "plain" or "scram-sha-256" or "scram-sha-512" ? null : "needs plain, scram-sha-256 or scram-sha-512 for 'sasl'",
-            this["version"] is null || Version.TryParse(this["version"], out _) ? null : "needs a version of Kafka such as 0.9.0.1 for 'version'",
-            Kind == Redis || User is null == Password is null ? null : "needs both a user and a password, or neither",
-            Kind != Redis || Path is null || ushort.TryParse(Path, out _) ? null : "needs the number of a database as its path",
+            this["sasl"] is null or "plain" or "scram-sha-256" or "scram-sha-512" ? null : "must set 'sasl' to plain, scram-sha-256 or scram-sha-512",
+            this["version"] is null || Version.TryParse(this["version"], out _) ? null : "must set 'version' to a Kafka version such as 0.9.0.1",
+            Kind == Redis || User is null == Password is null ? null : "must have both a user and a password, or neither",
+            Kind != Redis || Path is null || ushort.TryParse(Path, NumberStyles.None, null, out _) ? null : "must have a database number as its path",
             TlsProblem(),
         }.OfType<string>(),
     ];
@@ -107,11 +110,11 @@ public sealed partial class ConnectionString
     {
         try
         {
-            return Tls().CertificateChainPolicy is { CustomTrustStore: [] } ? "names a file as 'ca' that has no certificate" : null;
+            return Tls().CertificateChainPolicy is { CustomTrustStore: [] } ? "has a 'ca' file that contains no certificate" : null;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
         {
-            return $"names a file as 'ca', 'cert' or 'key' that cannot be used: {error.Message.TrimEnd('.')}";
+            return $"has a 'ca', 'cert' or 'key' file that cannot be used: {error.Message.TrimEnd('.')}";
         }
     }
 

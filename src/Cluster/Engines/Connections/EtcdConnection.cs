@@ -10,6 +10,8 @@ namespace Quorate.Engines.Connections;
 public sealed class EtcdConnection(ConnectionString address) : IDisposable
 {
     private readonly ConcurrentDictionary<string, GrpcChannel> _channels = new();
+
+    // Empty while etcd has authentication turned off.
     private volatile string? _token;
     private int _current;
 
@@ -44,8 +46,8 @@ public sealed class EtcdConnection(ConnectionString address) : IDisposable
             return new CallOptions(cancellationToken: cancel);
         }
 
-        var token = _token ??= (await new Auth.AuthClient(Channel(Host)).AuthenticateAsync(new() { Name = address.User, Password = address.Password }, cancellationToken: cancel)).Token;
-        return new CallOptions([new("token", token)], cancellationToken: cancel);
+        var token = _token ??= await AuthenticateAsync(cancel);
+        return token == "" ? new CallOptions(cancellationToken: cancel) : new CallOptions([new("token", token)], cancellationToken: cancel);
     }
 
     /// <summary>Makes a call that does no harm when it is made twice.</summary>
@@ -65,7 +67,7 @@ public sealed class EtcdConnection(ConnectionString address) : IDisposable
             {
                 _token = null;
             }
-            catch (Exception error) when (member is null && error is OperationCanceledException or RpcException { StatusCode: StatusCode.Unavailable or StatusCode.Internal })
+            catch (Exception error) when (member is null && CanTryAnotherMember(error))
             {
                 Interlocked.CompareExchange(ref _current, (asked + 1) % address.Hosts.Count, asked);
                 if (attempt >= address.Hosts.Count || cancel.IsCancellationRequested)
@@ -81,23 +83,18 @@ public sealed class EtcdConnection(ConnectionString address) : IDisposable
 
     /// <summary>The members, each with what it says of itself within a second; null where it says nothing.</summary>
     /// <exception cref="RpcException">etcd does not answer, or refuses.</exception>
-    public async Task<(Member Member, string Host, StatusResponse? Status)[]> MembersAsync(CancellationToken cancel)
+    public async Task<EtcdMember[]> MembersAsync(CancellationToken cancel)
     {
         var members = (await AskAsync((etcd, call) => new Cluster.ClusterClient(etcd).MemberListAsync(new(), call), cancel)).Members;
 
         // What members advertise may not be reachable from here, while the configured addresses are.
-        var statuses = await Task.WhenAll(members.Select(HostOf).Union(address.Hosts).Where(host => host.Length > 0).Select(async host =>
-        {
-            try
-            {
-                return await AskAsync((etcd, call) => new Maintenance.MaintenanceClient(etcd).StatusAsync(new(), call.WithDeadline(DateTime.UtcNow.AddSeconds(1))), cancel, host);
-            }
-            catch (Exception error) when (error is RpcException { StatusCode: not StatusCode.PermissionDenied } or OperationCanceledException)
-            {
-                return null;
-            }
-        }));
-        return [.. members.OrderBy(member => member.Name, StringComparer.Ordinal).Select(member => (member, HostOf(member), Array.Find(statuses, status => status?.Header.MemberId == member.ID)))];
+        var statuses = await Task.WhenAll(members.Select(HostOf).Union(address.Hosts).Where(host => host.Length > 0).Select(host => StatusAsync(host, cancel)));
+        return
+        [
+            .. from member in members.OrderBy(member => member.Name, StringComparer.Ordinal)
+               let found = Array.Find(statuses, each => each.Id == member.ID)
+               select new EtcdMember(member, HostOf(member), found.Status, IsStatusDenied: found is { Id: not null, Status: null }),
+        ];
 
         static string HostOf(Member member) => member.ClientURLs.Select(url => new Uri(url).Authority).FirstOrDefault("");
     }
@@ -108,5 +105,48 @@ public sealed class EtcdConnection(ConnectionString address) : IDisposable
         {
             channel.Dispose();
         }
+    }
+
+    /// <summary>A learner rejects requests with Unavailable before etcd 3.6, and with FailedPrecondition since.</summary>
+    private static bool CanTryAnotherMember(Exception error) =>
+        error is OperationCanceledException or RpcException { StatusCode: StatusCode.Unavailable or StatusCode.Internal }
+        || (error is RpcException { StatusCode: StatusCode.FailedPrecondition } rejection && rejection.Status.Detail.Contains("not supported for learner"));
+
+    /// <returns>The token, or an empty string if authentication is not enabled. Once it is, the next request fails and authenticates again.</returns>
+    private async Task<string> AuthenticateAsync(CancellationToken cancel)
+    {
+        try
+        {
+            var credentials = new AuthenticateRequest { Name = address.User, Password = address.Password };
+            return (await new Auth.AuthClient(Channel(Host)).AuthenticateAsync(credentials, cancellationToken: cancel)).Token;
+        }
+        catch (RpcException error) when (error.Status.Detail.Contains("authentication is not enabled"))
+        {
+            return "";
+        }
+    }
+
+    /// <returns>The id of the member at this address, or null if it does not respond; and its status, unless it denies the request.</returns>
+    private async Task<(ulong? Id, StatusResponse? Status)> StatusAsync(string host, CancellationToken cancel)
+    {
+        try
+        {
+            try
+            {
+                var status = await AskAsync((etcd, call) => new Maintenance.MaintenanceClient(etcd).StatusAsync(new(), Brief(call)), cancel, host);
+                return (status.Header.MemberId, status);
+            }
+            catch (RpcException error) when (error.StatusCode == StatusCode.PermissionDenied || error.Status.Detail.Contains("user name is empty"))
+            {
+                return ((await AskAsync((etcd, call) => new Cluster.ClusterClient(etcd).MemberListAsync(new(), Brief(call)), cancel, host))
+                    .Header.MemberId, null);
+            }
+        }
+        catch (Exception error) when (error is RpcException or OperationCanceledException)
+        {
+            return default;
+        }
+
+        static CallOptions Brief(CallOptions call) => call.WithDeadline(DateTime.UtcNow.AddSeconds(1));
     }
 }

@@ -1,10 +1,14 @@
 using Confluent.Kafka;
+using Confluent.Kafka.Admin;
 
 namespace Quorate.Engines.Connections;
 
 /// <summary>The clients of one Kafka. They log nothing by themselves.</summary>
 public sealed class KafkaConnection : IDisposable
 {
+    /// <summary>The largest request that a broker accepts by default. Below it, the topic's <c>max.message.bytes</c> decides.</summary>
+    private const int MaxMessageBytes = 100 << 20;
+
     private readonly ConnectionString _address;
     private readonly Lazy<IAdminClient> _admin;
     private volatile Error? _lastError;
@@ -14,7 +18,17 @@ public sealed class KafkaConnection : IDisposable
     public KafkaConnection(ConnectionString address, bool createsTopics = false)
     {
         _address = address;
-        var settings = new ProducerConfig(Settings()) { Acks = Acks.All, LingerMs = 0, MessageTimeoutMs = 10_000, AllowAutoCreateTopics = createsTopics };
+        var settings = new ProducerConfig(Settings())
+        {
+            Acks = Acks.All,
+            LingerMs = 0,
+            MessageTimeoutMs = 10_000,
+            MessageMaxBytes = MaxMessageBytes,
+            AllowAutoCreateTopics = createsTopics,
+
+            // Maps keys to partitions as the Java client does. The library's default is CRC32.
+            Partitioner = Partitioner.Murmur2Random,
+        };
         Producer = new ProducerBuilder<byte[]?, byte[]?>(settings).SetLogHandler((_, _) => { }).SetErrorHandler((_, error) => Note(error)).Build();
         _admin = new(() => new DependentAdminClientBuilder(Producer.Handle).Build());
     }
@@ -40,6 +54,46 @@ public sealed class KafkaConnection : IDisposable
         catch (KafkaException error) when (_lastError is { } cause)
         {
             throw new KafkaException(cause, error);
+        }
+    }
+
+    /// <exception cref="KafkaException">The broker does not respond, or denies DescribeConfigs.</exception>
+    public async Task<Dictionary<string, string>> TopicSettingsAsync(string topic, TimeSpan patience) =>
+        (await Admin.DescribeConfigsAsync([new() { Type = ResourceType.Topic, Name = topic }], new() { RequestTimeout = patience }))[0]
+            .Entries.ToDictionary(entry => entry.Key, entry => entry.Value.Value);
+
+    /// <summary>The broker's error. The exception of a request with several items says only that one of them failed.</summary>
+    public static Error CauseOf(KafkaException failure)
+    {
+        var errors = failure switch
+        {
+            CreateTopicsException each => each.Results.Select(result => result.Error),
+            DeleteRecordsException each => each.Results.Select(result => result.Error),
+            DescribeConfigsException each => each.Results.Select(result => result.Error),
+            DescribeConsumerGroupsException each => each.Results.ConsumerGroupDescriptions.Select(group => group.Error),
+            ListOffsetsException each => each.Result.ResultInfos.Select(info => info.TopicPartitionOffsetError.Error),
+            ListConsumerGroupOffsetsException each => each.Results.SelectMany(result => ErrorsOf(result.Error, result.Partitions)),
+            AlterConsumerGroupOffsetsException each => each.Results.SelectMany(result => ErrorsOf(result.Error, result.Partitions)),
+            _ => [],
+        };
+        return errors.FirstOrDefault(error => error is { IsError: true }) ?? failure.Error;
+
+        static IEnumerable<Error> ErrorsOf(Error own, List<TopicPartitionOffsetError>? partitions) =>
+            (partitions ?? []).Select(each => each.Error).Prepend(own);
+    }
+
+    /// <summary>Polls a consumer from <see cref="CreateReader"/>.</summary>
+    /// <remarks>The library looks up the group's coordinator although the consumer never joins. A denied lookup does not affect fetching.</remarks>
+    /// <returns>Null if nothing arrived in time.</returns>
+    public static ConsumeResult<byte[]?, byte[]?>? Read(IConsumer<byte[]?, byte[]?> reader, int waitMs)
+    {
+        try
+        {
+            return reader.Consume(waitMs);
+        }
+        catch (ConsumeException error) when (error.Error.Code == ErrorCode.GroupAuthorizationFailed)
+        {
+            return null;
         }
     }
 

@@ -70,7 +70,7 @@ public sealed partial class LogLink
         if (snapshot?.State is { } state && Math.Min(state.Bytes, state.Quota.Bytes) > _options.QuotaBytes)
         {
             // By joining it would lower everybody's quota below what is there.
-            throw new NotSupportedException($"The state has {state.Bytes} bytes, and the quota of this process is {_options.QuotaBytes}. Raise it.");
+            throw new NotSupportedException($"The state uses {state.Bytes} bytes, but this process has a quota of {_options.QuotaBytes}. Raise the quota.");
         }
 
         if (snapshot is not null && snapshot.Log.Index > _peer.Log.Index)

@@ -124,7 +124,8 @@ public sealed partial class LogLink : INodeLink
 
     private static string Describe(Exception error) => error switch
     {
-        OperationCanceledException or TimeoutException => "It does not answer.",
+        OperationCanceledException or TimeoutException => "The request timed out.",
+        Confluent.Kafka.KafkaException kafka => KafkaConnection.CauseOf(kafka).Reason,
         Grpc.Core.RpcException { Status: var status } => status.DebugException?.Message ?? status.Detail,
         _ => error.Message,
     };

@@ -8,31 +8,41 @@ public sealed class EtcdEngine : ILogEngine
 {
     private readonly ConnectionString _address;
     private readonly EtcdConnection _etcd;
+    private readonly EtcdLog _commands;
 
     public EtcdEngine(ConnectionString address)
     {
         (_address, _etcd) = (address, new EtcdConnection(address));
         var prefix = (address.Path ?? "quorate").TrimEnd('/');
-        Commands = new EtcdLog(_etcd, $"{prefix}/log/", address["compact"] is null ? null : address.Has("compact"));
+        _commands = new EtcdLog(_etcd, $"{prefix}/log/", address["compact"] is null ? null : address.Has("compact"));
         Snapshots = new EtcdLog(_etcd, $"{prefix}/snapshots/", compacts: false);
     }
 
     public string Address => _address.ToString();
 
-    public ICommandLog Commands { get; }
+    public ICommandLog Commands => _commands;
 
     public ICommandLog Snapshots { get; }
 
     public async Task<IReadOnlyList<string>> PrepareAsync(CancellationToken cancel) => _address.Has("unsafe") ? [] :
     [
-        .. await ServesKubernetesAsync(cancel) ? ["Kubernetes keeps its state in this etcd (/registry/), and would stop when --quota-backend-bytes is used up. Use another etcd."] : (string[])[],
+        .. await ServesKubernetesAsync(cancel)
+            ? ["Kubernetes stores its state in this etcd (/registry/), and would stop working if --quota-backend-bytes were reached. Use a separate etcd."]
+            : (string[])[],
         .. (await Task.WhenAll(_address.Hosts.Select(host => FsyncProblemAsync(host, cancel)))).OfType<string>(),
     ];
 
     public async Task<LogHealth> CheckAsync(CancellationToken cancel)
     {
         var voters = Array.FindAll(await _etcd.MembersAsync(cancel), each => !each.Member.IsLearner);
-        return new([.. voters.Select(each => new LogCopy(each.Member.Name, each.Host, each.Status?.Leader == each.Member.ID, each.Status?.Leader > 0))], (voters.Length / 2) + 1);
+        var copies = Array.ConvertAll(voters, each =>
+            new LogCopy(each.Member.Name, each.Host, each.Status?.Leader == each.Member.ID, each.Status?.Leader > 0 || each.IsStatusDenied));
+        string?[] limitations =
+        [
+            Array.Exists(voters, each => each.IsStatusDenied) ? EtcdMember.StatusDenied : null,
+            _commands.IsCompactionDenied ? EtcdLog.CompactionDenied : null,
+        ];
+        return new(copies, (voters.Length / 2) + 1) { Limitations = [.. limitations.OfType<string>()] };
     }
 
     public void Dispose() => _etcd.Dispose();
@@ -56,7 +66,9 @@ public sealed class EtcdEngine : ILogEngine
         try
         {
             var variables = await http.GetStringAsync(new Uri(_etcd.UrlOf(host), "/debug/vars"), cancel);
-            return variables.Contains("-unsafe-no-fsync\"") || variables.Contains("-unsafe-no-fsync=true") ? $"{host} runs with --unsafe-no-fsync, and loses writes in a crash." : null;
+            return variables.Contains("-unsafe-no-fsync\"") || variables.Contains("-unsafe-no-fsync=true")
+                ? $"{host} runs with --unsafe-no-fsync and can lose writes in a crash."
+                : null;
         }
         catch (Exception error) when (error is HttpRequestException or TaskCanceledException)
         {

@@ -11,11 +11,17 @@ namespace Quorate.Engines.Logs;
 /// <param name="compacts">Whether trimming also compacts the history, which is that of all keys of this etcd; null: once nobody else has done so for too long.</param>
 internal sealed class EtcdLog(EtcdConnection etcd, string prefix, bool? compacts) : ICommandLog
 {
+    public const string CompactionDenied =
+        "etcd denies the Compact request, which needs the root role in some versions. Run etcd with --auto-compaction-retention, or its history grows.";
+
     /// <summary>Half of etcd's default for <c>--max-txn-ops</c>.</summary>
     private const int PerTransaction = 64;
 
     /// <summary>Half of the default for <c>--quota-backend-bytes</c>, at which every user of the etcd has to stop writing.</summary>
     private const long CrowdedBytes = 1L << 30;
+
+    /// <summary>Whether etcd denied the last attempt to compact its history.</summary>
+    public bool IsCompactionDenied { get; private set; }
 
     public async Task<long> AppendAsync(byte[] record, CancellationToken cancel) => (await etcd.AskAsync(
         (channel, call) => new KV.KVClient(channel).PutAsync(new() { Key = ByteString.CopyFromUtf8($"{prefix}{Guid.CreateVersion7():N}"), Value = UnsafeByteOperations.UnsafeWrap(record) }, call),
@@ -45,7 +51,7 @@ internal sealed class EtcdLog(EtcdConnection etcd, string prefix, bool? compacts
             yield return [.. heard.Events.Where(each => each.Kv.Version == 1).Select(each => RecordOf(each.Kv))];
         }
 
-        throw new IOException("etcd has ended the watch.");
+        throw new IOException("etcd closed the watch stream.");
     }
 
     public async Task<long?> LastAsync(CancellationToken cancel) => (await ListAsync(cancel)).Keys.LastOrDefault()?.CreateRevision;
@@ -59,18 +65,31 @@ internal sealed class EtcdLog(EtcdConnection etcd, string prefix, bool? compacts
 
         try
         {
-            if (compacts ?? (await etcd.MembersAsync(cancel)).Any(member => member.Status?.DbSizeInUse > CrowdedBytes))
+            if (compacts ?? await IsCrowdedAsync(cancel))
             {
                 await etcd.AskAsync((channel, call) => new KV.KVClient(channel).CompactAsync(new() { Revision = before }, call), cancel);
+                IsCompactionDenied = false;
             }
         }
         catch (RpcException error) when (error.StatusCode == StatusCode.OutOfRange)
         {
-            // Somebody has compacted further.
+            // Another client has compacted further.
+        }
+        catch (RpcException error) when (error.StatusCode == StatusCode.PermissionDenied)
+        {
+            // The records were deleted. Their history is a reason to alert only when it threatens etcd's quota.
+            IsCompactionDenied = true;
+            if (await IsCrowdedAsync(cancel))
+            {
+                throw new IOException(CompactionDenied, error);
+            }
         }
     }
 
     private static LogRecord RecordOf(KeyValue key) => new(key.CreateRevision, key.Value.Memory);
+
+    private async Task<bool> IsCrowdedAsync(CancellationToken cancel) =>
+        (await etcd.MembersAsync(cancel)).Any(member => member.Status?.DbSizeInUse > CrowdedBytes);
 
     private async Task<(List<KeyValue> Keys, long Revision)> ListAsync(CancellationToken cancel)
     {

@@ -41,11 +41,16 @@ public interface ILogEngine : IDisposable
 public readonly record struct LogRecord(long Position, ReadOnlyMemory<byte> Data);
 
 /// <param name="Needed">Copies that must be in sync for a write.</param>
-public sealed record LogHealth(IReadOnlyList<LogCopy> Copies, int Needed);
+public sealed record LogHealth(IReadOnlyList<LogCopy> Copies, int Needed)
+{
+    /// <summary>One sentence for each feature that is unavailable because the backend denies a request.</summary>
+    public IReadOnlyList<string> Limitations { get; init; } = [];
+}
 
 /// <summary>A broker or member that keeps the log.</summary>
 public sealed record LogCopy(string Id, string Address, bool Leads, bool IsInSync);
 
 /// <summary>The log does not have the record that was read last: it was trimmed, or the engine has lost it.</summary>
 public sealed class PositionLostException() : IOException(
-    "The log does not go on from the record that was read last, and no later snapshot is there. If the engine was restored or has lost records, restart every gateway.");
+    "The log does not continue from the last record read, and there is no later snapshot. " +
+    "If the log backend was restored or has lost records, restart every gateway.");

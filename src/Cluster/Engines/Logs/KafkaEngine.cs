@@ -10,19 +10,25 @@ public sealed class KafkaEngine : ILogEngine
 {
     private const int Copies = 3;
     private const string InSync = "min.insync.replicas";
+    private const string UncleanElection = "unclean.leader.election.enable";
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
     /// <summary>Numbers above zero are the least that will do.</summary>
     private static readonly (string Name, string Value, string Otherwise)[] Safe =
     [
-        (InSync, "2", "one broker's crash loses acknowledged writes"),
-        ("unclean.leader.election.enable", "false", "a broker that lacks acknowledged writes may come to lead"),
+        (InSync, "2", "the crash of one broker can lose acknowledged writes"),
+        (UncleanElection, "false", "a broker that lacks acknowledged writes can become the leader"),
         ("cleanup.policy", "delete", "compaction drops commands"),
-        ("retention.ms", "-1", "the broker deletes what is still needed"),
-        ("retention.bytes", "-1", "the broker deletes what is still needed"),
-        ("max.message.bytes", "1000000", "large records are refused"),
+        ("retention.ms", "-1", "the broker deletes records that are still needed"),
+        ("retention.bytes", "-1", "the broker deletes records that are still needed"),
+        ("max.message.bytes", "1000000", "large records are rejected"),
     ];
+
+    /// <summary>
+    /// The settings to leave out in each attempt to create a topic. A broker's policy may forbid them, and Kafka's defaults for them are safe.
+    /// </summary>
+    private static readonly string[][] Omissions = [[], [UncleanElection], [UncleanElection, "cleanup.policy", "retention.bytes", "max.message.bytes"]];
 
     private readonly ConnectionString _address;
     private readonly KafkaConnection _kafka;
@@ -47,10 +53,10 @@ public sealed class KafkaEngine : ILogEngine
 
     /// <summary>A sentence for each setting of a topic that would lose data. One that the broker does not have does no harm.</summary>
     public static IEnumerable<string> Judge(string topic, int copies, IReadOnlyDictionary<string, string> settings) =>
-        from rule in Safe.Prepend((Name: "replication.factor", Value: $"{Copies}", Otherwise: "writes are lost or refused when one broker fails"))
+        from rule in Safe.Prepend((Name: "replication.factor", Value: $"{Copies}", Otherwise: "writes are lost or rejected when one broker fails"))
         let value = rule.Name == "replication.factor" ? $"{copies}" : settings.GetValueOrDefault(rule.Name, rule.Value)
         where value != rule.Value && !(long.TryParse(rule.Value, out var least) && least > 0 && long.TryParse(value, out var number) && number > least)
-        select $"The topic '{topic}' has {rule.Name}={value}, so that {rule.Otherwise}. Set it to {rule.Value}.";
+        select $"The topic '{topic}' has {rule.Name}={value}, so {rule.Otherwise}. Set it to {rule.Value}.";
 
     public async Task<IReadOnlyList<string>> PrepareAsync(CancellationToken cancel)
     {
@@ -76,12 +82,14 @@ public sealed class KafkaEngine : ILogEngine
     {
         var isUnsafe = _address.Has("unsafe");
         var copies = cluster.Topics.Find(each => each.Topic == topic)?.Partitions.FirstOrDefault()?.Replicas.Length;
-        if (copies is null && await CreateAsync(topic, isUnsafe ? Math.Min(Copies, cluster.Brokers.Count) : Copies) is { } refusal && !isUnsafe)
+        var (refusal, usesDefaults) = copies is null ? await CreateAsync(topic, isUnsafe ? Math.Min(Copies, cluster.Brokers.Count) : Copies) : default;
+        if (refusal is not null && !isUnsafe)
         {
-            return [$"The topic '{topic}' cannot be created ({refusal}). Create it with replication.factor={Copies}, {string.Join(", ", Safe.Select(rule => $"{rule.Name}={rule.Value}"))}."];
+            var required = string.Join(", ", Safe.Select(rule => $"{rule.Name}={rule.Value}"));
+            return [$"The topic '{topic}' cannot be created ({refusal}). Create it with replication.factor={Copies}, {required}."];
         }
 
-        if (isUnsafe || copies is null)
+        if (isUnsafe || (copies is null && !usesDefaults))
         {
             _needed = isUnsafe ? 1 : Copies - 1;
             await _kafka.MetadataAsync(topic, Patience);
@@ -90,30 +98,40 @@ public sealed class KafkaEngine : ILogEngine
 
         try
         {
-            var described = await _kafka.Admin.DescribeConfigsAsync([new() { Type = ResourceType.Topic, Name = topic }], new() { RequestTimeout = Patience });
-            var settings = described[0].Entries.ToDictionary(entry => entry.Key, entry => entry.Value.Value);
+            var settings = await _kafka.TopicSettingsAsync(topic, Patience);
             _needed = int.Parse(settings.GetValueOrDefault(InSync, "2"), CultureInfo.InvariantCulture);
-            return Judge(topic, copies.Value, settings);
+            return Judge(topic, copies ?? Copies, settings);
         }
-        catch (KafkaException error)
+        catch (KafkaException error) when (KafkaConnection.CauseOf(error) is { Code: not ErrorCode.UnknownTopicOrPart } cause)
         {
-            return Judge(topic, copies.Value, new Dictionary<string, string>())
-                .Append($"{string.Join(", ", Safe.Select(rule => rule.Name))} of the topic '{topic}' cannot be checked ({error.Message}). Allow DescribeConfigs.");
+            // A new topic can be unknown for a moment. That error propagates, and the next attempt checks the topic.
+            var names = string.Join(", ", Safe.Select(rule => rule.Name));
+            return Judge(topic, copies ?? Copies, new Dictionary<string, string>())
+                .Append($"The settings {names} of the topic '{topic}' cannot be checked ({cause.Reason}). Grant DescribeConfigs on the topic.");
         }
     }
 
-    /// <returns>Why not; null when it was created. If somebody else was faster this throws, and the next attempt checks the topic.</returns>
-    private async Task<string?> CreateAsync(string topic, int copies)
+    /// <returns>The reason why the topic was not created, or null; and whether some settings were left to the broker's defaults.</returns>
+    /// <exception cref="CreateTopicsException">Another process created the topic first. The next attempt checks it.</exception>
+    private async Task<(string? Refusal, bool UsesDefaults)> CreateAsync(string topic, int copies)
     {
-        var settings = Safe.Where(rule => rule.Name != InSync || copies == Copies).ToDictionary(rule => rule.Name, rule => rule.Value);
-        try
+        for (var attempt = 0; ; attempt++)
         {
-            await _kafka.Admin.CreateTopicsAsync([new() { Name = topic, NumPartitions = 1, ReplicationFactor = (short)copies, Configs = settings }], new() { RequestTimeout = Patience });
-            return null;
-        }
-        catch (KafkaException error) when (error is not CreateTopicsException { Results: [{ Error.Code: ErrorCode.TopicAlreadyExists }] })
-        {
-            return error.Message;
+            var settings = Safe.Where(rule => rule.Name != InSync || copies == Copies).ExceptBy(Omissions[attempt], rule => rule.Name)
+                .ToDictionary(rule => rule.Name, rule => rule.Value);
+            try
+            {
+                await _kafka.Admin.CreateTopicsAsync(
+                    [new() { Name = topic, NumPartitions = 1, ReplicationFactor = (short)copies, Configs = settings }], new() { RequestTimeout = Patience });
+                return (null, attempt > 0);
+            }
+            catch (KafkaException error) when (KafkaConnection.CauseOf(error) is { Code: not ErrorCode.TopicAlreadyExists } cause)
+            {
+                if (cause.Code is not (ErrorCode.PolicyViolation or ErrorCode.InvalidConfig) || attempt == Omissions.Length - 1)
+                {
+                    return (cause.Reason, false);
+                }
+            }
         }
     }
 }

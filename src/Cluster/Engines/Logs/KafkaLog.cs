@@ -12,6 +12,7 @@ public sealed class KafkaLog(KafkaConnection kafka, string topic, int waitMs = 1
 {
     private const int AheadKiB = 4096;
     private const int AheadRecords = 32;
+    private const int PollMs = 100;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
@@ -56,7 +57,8 @@ public sealed class KafkaLog(KafkaConnection kafka, string topic, int waitMs = 1
             reader.Assign(new TopicPartitionOffset(_partition, next));
             while (true)
             {
-                if (reader.Consume(cancel) is not { IsPartitionEOF: false } read)
+                cancel.ThrowIfCancellationRequested();
+                if (KafkaConnection.Read(reader, PollMs) is not { IsPartitionEOF: false } read)
                 {
                     continue;
                 }

@@ -145,8 +145,8 @@ public sealed class RegionTopic(ICommandLog topic, string self, ClusterSecret se
         catch (Exception error) when (error is not RegionLinkException && !cancel.IsCancellationRequested)
         {
             _gateways[region] = null;
-            var why = _failure ?? (error is OperationCanceledException ? "it is down, or has another secret" : error.Message);
-            throw new RegionLinkException(RefusalCodes.Unavailable, $"Region {region} does not answer through the topic: {why}.", error);
+            var why = _failure ?? (error is OperationCanceledException ? "it is down or uses a different secret" : error.Message);
+            throw new RegionLinkException(RefusalCodes.Unavailable, $"Region {region} does not respond through the topic: {why}.", error);
         }
         finally
         {

@@ -38,7 +38,10 @@ internal static class EngineTopology
                    let last = writer.Last
                    orderby last.Writer.Name
                    select new EngineGateway(last.Writer.Name, last.Seen.Value, last.Seen.Value == 0 ? 0 : Math.Max(writer.Lease.Ms - last.SeenLease.Ms - last.ElapsedMs, 0), writer.ClockAheadMs),
-            ]),
+            ])
+            {
+                Limitations = health.Limitations is [] ? null : health.Limitations,
+            },
         };
     }
 }

@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using System.Threading.RateLimiting;
 using Confluent.Kafka;
 using Grpc.Core;
+using Quorate.Engines.Connections;
 using StackExchange.Redis;
 
 namespace Quorate.Gateway.Adapters;
@@ -11,6 +12,8 @@ namespace Quorate.Gateway.Adapters;
 /// <summary>What this gateway may ask of one system, for polling and all viewers together: 20 requests a second, each for 3 s.</summary>
 internal sealed partial class Budget(CancellationToken stop) : IDisposable
 {
+    public const string TimedOut = "The request timed out.";
+
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
     private readonly TokenBucketRateLimiter _requests = new(new() { TokenLimit = 60, TokensPerPeriod = 5, ReplenishmentPeriod = TimeSpan.FromMilliseconds(250), QueueLimit = int.MaxValue });
@@ -50,7 +53,8 @@ internal sealed partial class Budget(CancellationToken stop) : IDisposable
         {
             var why = error switch
             {
-                TimeoutException or OperationCanceledException => "It does not answer.",
+                TimeoutException or OperationCanceledException => TimedOut,
+                KafkaException kafka => KafkaConnection.CauseOf(kafka).Reason,
                 RpcException { Status: var status } => status.DebugException?.GetBaseException().Message ?? status.Detail,
                 _ => error.Message,
             };

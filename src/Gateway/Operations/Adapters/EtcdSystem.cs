@@ -18,24 +18,33 @@ internal sealed class EtcdSystem(ConnectionString address, Budget budget) : IFro
     public async Task ReadAsync(Reading reading)
     {
         var members = await budget.AskAsync("MemberList, Status", _etcd.MembersAsync, commands: 1 + address.Hosts.Count);
-        var leader = members.Where(each => each.Status?.Leader == each.Member.ID).OrderByDescending(each => each.Status!.RaftTerm).FirstOrDefault();
-        foreach (var (member, host, status) in members)
+        var leader = members.Where(each => each.Status?.Leader == each.Member.ID).MaxBy(each => each.Status!.RaftTerm);
+        var alarms = members.SelectMany(each => each.Status?.Errors ?? []).Select(alarm => alarm.Trim()).Distinct().ToList();
+
+        // One member without space makes the whole cluster reject writes.
+        var isFull = alarms.Exists(alarm => alarm.Contains("NOSPACE"));
+        foreach (var each in members)
         {
-            var role = member.IsLearner ? NodeRoles.Learner : member == leader.Member ? NodeRoles.Leader : NodeRoles.Follower;
-            reading.Rows.Add(new SystemMember(NameOf(member), role, status is null ? SystemStates.Unreachable : SystemStates.Ok, host, null, status?.Version, status?.DbSize));
-            reading.Rows.AddRange(
-                from alarm in status?.Errors ?? []
-                where alarm.Contains($"memberID:{member.ID} ") && alarm.Contains("CORRUPT")
-                select new SystemConflict(NameOf(member), "corrupt_member", SystemStates.Conflict, [alarm.Trim()]));
-            if (status is not null && leader.Status is { } ahead && member != leader.Member)
+            var (name, status) = (NameOf(each.Member), each.Status);
+            var own = alarms.FindAll(alarm => alarm.Contains($"memberID:{each.Member.ID} "));
+            var role = each.Member.IsLearner ? NodeRoles.Learner : each == leader ? NodeRoles.Leader : each.IsStatusDenied ? "unknown" : NodeRoles.Follower;
+            var state = !each.IsReachable ? SystemStates.Unreachable : own.Exists(alarm => alarm.Contains("NOSPACE")) ? SystemStates.Full : SystemStates.Ok;
+            reading.Rows.Add(new SystemMember(name, role, state, each.Host, null, status?.Version, status?.DbSize));
+            reading.Rows.AddRange(own.Where(alarm => alarm.Contains("CORRUPT"))
+                .Select(alarm => new SystemConflict(name, "corrupt_member", SystemStates.Conflict, [alarm])));
+            if (status is not null && leader?.Status is { } ahead && each != leader)
             {
-                reading.Rows.Add(new SystemLag(NameOf(member), role, SystemStates.Ok, "log", "records", 1, [new(0, (long)status.RaftAppliedIndex, (long)ahead.RaftIndex)]));
+                reading.Rows.Add(
+                    new SystemLag(name, role, SystemStates.Ok, "log", "records", 1, [new(0, (long)status.RaftAppliedIndex, (long)ahead.RaftIndex)]));
             }
         }
 
         var voters = Array.FindAll(members, each => !each.Member.IsLearner);
         string[] inSync = [.. voters.Where(each => each.Status?.Leader > 0).Select(each => NameOf(each.Member))];
-        reading.Rows.Add(SystemLeader.Of("log", "raft", leader.Member?.Name, inSync, voters.Length, (long?)leader.Status?.RaftTerm));
+        var log = SystemLeader.Of("log", "raft", leader?.Member.Name, inSync, voters.Length, (long?)leader?.Status?.RaftTerm);
+        var isDenied = Array.Exists(members, each => each.IsStatusDenied);
+        reading.Rows.Add(isDenied ? log with { State = SystemStates.Unknown } : isFull && leader is not null ? log with { State = SystemStates.Full } : log);
+        reading.Gaps.UnionWith(isDenied ? [new("Status", EtcdMember.StatusDenied, IsDenied: true)] : []);
         await ReadLocksAsync(reading);
     }
 
@@ -45,11 +54,13 @@ internal sealed class EtcdSystem(ConnectionString address, Budget budget) : IFro
 
     private async Task ReadLocksAsync(Reading reading)
     {
+        var unreadable = new List<string>();
         foreach (var prefix in address.List("locks", "lock", "/lock"))
         {
             var range = new RangeRequest(EtcdConnection.Prefix(prefix)) { Limit = MaxKeys, Serializable = true };
             var found = await reading.OrGapAsync(budget.AskAsync($"Range {prefix}", cancel => _etcd.RangeAsync(range, cancel)));
             _keys[prefix] = found?.Kvs.Where(key => key.Lease != 0).ToList() ?? _keys.GetValueOrDefault(prefix, []);
+            unreadable.AddRange(found is null ? [prefix] : []);
             reading.Gaps.UnionWith(found is { More: true } ? [new($"Range {prefix}", $"Only the first {MaxKeys} keys are read.")] : []);
         }
 
@@ -68,7 +79,8 @@ internal sealed class EtcdSystem(ConnectionString address, Budget budget) : IFro
             }
         }
 
-        reading.Rows.AddRange(locks.Select(each => SystemLock.Of(each.Key, "lease", [HolderOf(each.First())], each.Count() - 1, _ends[each.Key])));
+        reading.Rows.AddRange(locks.Select(each => SystemLock.Of(each.Key, "lease", [HolderOf(each.First())], each.Count() - 1, _ends[each.Key]))
+            .Select(row => unreadable.Exists(prefix => $"{row.Name}/".StartsWith(prefix, StringComparison.Ordinal)) ? Reading.AsUnknown(row) : row));
 
         static string HolderOf(KeyValue key) => key.Value.Length is > 0 and <= Names.MaxBytes ? key.Value.ToStringUtf8() : $"lease {key.Lease:x}";
     }

@@ -12,7 +12,7 @@ internal interface IFrontedSystem : IDisposable
 
     /// <summary>Finds out what an action would change.</summary>
     /// <param name="action">One of <see cref="SystemActions"/> that the system's kind has.</param>
-    Task<Plan> PlanAsync(string action, string target, SystemActionRequest request) => throw new NotSupportedException();
+    Task<Plan> PlanAsync(string action, string target, SystemActionRequest request, ReplayCheckpoints checkpoints) => throw new NotSupportedException();
 }
 
 internal sealed class Reading(DateTimeOffset at)
@@ -22,6 +22,13 @@ internal sealed class Reading(DateTimeOffset at)
     public List<SystemRow> Rows { get; } = [];
 
     public HashSet<SystemGap> Gaps { get; } = [];
+
+    /// <summary>Marks a row that could not be read again. It keeps its last known values.</summary>
+    public static TRow AsUnknown<TRow>(TRow row)
+        where TRow : SystemRow => row.State == SystemStates.Unknown ? row : (TRow)((SystemRow)row with { State = SystemStates.Unknown, LastState = row.State });
+
+    /// <param name="request">The request, or the name of the only facet that is incomplete.</param>
+    public void GapIf(bool isIncomplete, string request, string why) => Gaps.UnionWith(isIncomplete ? [new(request, why)] : []);
 
     /// <returns>Nothing when it fails, which is noted as a gap.</returns>
     public async Task<T?> OrGapAsync<T>(Task<T> asked)
@@ -49,7 +56,8 @@ internal sealed record Plan(IReadOnlyList<SystemChange> Changes, Func<Task> Appl
     public const int DefaultCount = 100;
     public const int MaxCount = 1000;
 
-    public static readonly ProblemKind Refused = new(ErrorCodes.ActionRefused, StatusCodes.Status409Conflict, "The action cannot be carried out now");
+    public static readonly ProblemKind Refused =
+        new(ErrorCodes.ActionRefused, StatusCodes.Status409Conflict, "The action cannot be applied in the current state");
 
     /// <summary>What must be as it was in the preview; by default all changes.</summary>
     public object Seen { get; init; } = Changes;

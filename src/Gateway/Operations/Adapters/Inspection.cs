@@ -46,7 +46,7 @@ internal sealed record Inspection(string What, string Target, string? Position, 
 
     public SystemEntries Result(string kind, string? next = null, long? length = null) => new(kind, _found, _scanned, next, length);
 
-    public RefusedRequestException NotHere() => new(new ProblemResult(ApiProblems.NotFound, $"The system has no {What} under '{Target}'."));
+    public RefusedRequestException NotHere() => new(new ProblemResult(ApiProblems.NotFound, $"No {What} were found for '{Target}' in this system."));
 
     public InvalidArgumentException WrongPosition(string form) => new("position", $"'position' must be {form}, but is '{Position}'.");
 

@@ -1,21 +1,33 @@
 using System.Text;
 using Confluent.Kafka;
+using Confluent.Kafka.Admin;
 
 namespace Quorate.Gateway.Adapters;
 
 internal sealed partial class KafkaSystem
 {
-    /// <summary>Its offsets say how far a topic of dead letters has been replayed.</summary>
-    private const string ReplayGroup = "quorate-replay";
-
     public static readonly string[] Actions = [SystemActions.ResetOffsets, SystemActions.Replay, SystemActions.Publish];
 
-    public Task<Plan> PlanAsync(string action, string target, SystemActionRequest request) => action switch
+    public Task<Plan> PlanAsync(string action, string target, SystemActionRequest request, ReplayCheckpoints checkpoints) => action switch
     {
         SystemActions.ResetOffsets => PlanResetAsync(target, Names.Require("topic", request.Topic), Names.Require("to", request.To), request.Partition),
-        SystemActions.Replay => PlanReplayAsync(target, request.To!, request.Count ?? Plan.DefaultCount),
+        SystemActions.Replay => PlanReplayAsync(target, request.To!, request.Count ?? Plan.DefaultCount, checkpoints),
         _ => PlanPublishAsync(target, request),
     };
+
+    private static RefusedRequestException Missing(string topic, int? partition) =>
+        Plan.Refuse($"{(partition is null ? "The topic" : $"Partition {partition} of the topic")} '{topic}' does not exist or has no leader.");
+
+    /// <param name="granted">Null or empty if the broker does not report permissions, as before Kafka 2.3.</param>
+    /// <returns>Whether the broker reports permissions.</returns>
+    private static bool RequireOperation(List<AclOperation>? granted, AclOperation needed, string resource) =>
+        granted is [_, ..] && (granted.Contains(needed) || granted.Contains(AclOperation.All)
+            ? true
+            : throw new SystemFailure(new($"{needed} on {resource}", "The Kafka principal lacks this permission.", IsDenied: true)));
+
+    /// <summary>Makes a request that only improves a preview. Its failure does not prevent the action.</summary>
+    private async Task<T?> AskOptionalAsync<T>(string what, Func<CancellationToken, Task<T>> ask)
+        where T : class => IsOld ? null : await new Reading(default).OrGapAsync(budget.AskAsync(what, ask));
 
     private async Task<Plan> PlanResetAsync(string group, string topic, string to, int? partition)
     {
@@ -24,75 +36,77 @@ internal sealed partial class KafkaSystem
             : long.TryParse(to, NumberStyles.None, CultureInfo.InvariantCulture, out var offset) ? ranges.ToDictionary(range => range.Key, _ => offset)
             : to.Contains('T') && DateTimeOffset.TryParse(to, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) ? await OffsetsAtAsync(ranges, time, "to")
             : throw new InvalidArgumentException("to", $"'to' must be earliest, latest, an offset or a time such as 2026-05-01T12:30:00Z, but is '{to}'.");
-        if ((await GroupsAsync()).GetValueOrDefault(group) is > 0 and var members)
+        var groups = await GroupsAsync();
+        await CountMembersAsync(groups, [group]);
+        if (groups.GetValueOrDefault(group, 0) is not 0 and var members)
         {
-            throw Plan.Refuse($"The group '{group}' is not empty: stop its consumers first ({members}).");
+            throw Plan.Refuse(members is null
+                ? $"The broker does not report the members of the group '{group}', so the gateway cannot verify that it is empty."
+                : $"The group '{group}' has active members ({members}). Stop its consumers first.");
         }
 
-        // A mistyped group would be created.
+        // A commit would create a mistyped group.
         var before = await CommitsAsync(group, [.. ranges.Keys]) is [_, ..] commits ? commits : throw Plan.Refuse($"The group '{group}' has no offsets in '{topic}'.");
+        await RequireCommitAsync(group, topic);
         var after = wanted.Select(each => new TopicPartitionOffset(each.Key, Math.Clamp(each.Value, ranges[each.Key].Low, ranges[each.Key].High))).OrderBy(each => each.Partition.Value).ToList();
         var changes = after.ConvertAll(at => new SystemChange($"{topic}:{at.Partition.Value}", before.Find(each => each.Partition == at.Partition)?.Offset.ToString(), at.Offset.ToString()));
 
-        // The ends of a topic move all the time; where the group stands must not have.
+        // The end offsets can change between the preview and the action. The group's offsets must not.
         return new Plan(changes, () => CommitAsync(group, after)) { Seen = changes.ConvertAll(change => change.Before) };
-    }
-
-    /// <summary>Copies first and notes how far afterwards: a replay that breaks off repeats messages, and loses none.</summary>
-    private async Task<Plan> PlanReplayAsync(string topic, string to, long count)
-    {
-        await RequireAsync(to, null);
-        var ranges = await RequireAsync(topic, null);
-        var (replayed, stretches) = (await CommitsAsync(ReplayGroup, [.. ranges.Keys]), new List<(TopicPartitionOffset From, long End)>());
-        foreach (var (partition, range) in ranges)
-        {
-            var from = Math.Max(range.Low, replayed.Find(each => each.TopicPartition == partition)?.Offset.Value ?? 0);
-            if (Math.Min(count, range.High.Value - from) is > 0 and var taken)
-            {
-                stretches.Add((new(partition, from), from + taken));
-                count -= taken;
-            }
-        }
-
-        var changes = stretches.ConvertAll(each => new SystemChange($"{each.From.Partition.Value}:{each.From.Offset.Value}–{each.End - 1}", topic, to));
-        return stretches is [] ? throw Plan.Refuse($"'{topic}' has nothing that was not replayed yet.") : new Plan(changes, async () =>
-        {
-            while (stretches.Count > 0)
-            {
-                var (copies, bytes) = (new List<Message<byte[]?, byte[]?>>(), 0L);
-                var ends = stretches.ToDictionary(each => each.From.TopicPartition, each => each.End);
-                var rest = await FetchAsync(stretches, aheadKiB: 256, record =>
-                {
-                    if (record.Offset.Value < ends[record.TopicPartition])
-                    {
-                        copies.Add(new() { Key = record.Message.Key, Value = record.Message.Value, Headers = IsOld ? null : record.Message.Headers });
-                    }
-
-                    return (bytes += record.Message.Value?.Length ?? 0) < Inspection.MaxBytes;
-                });
-                await ProduceAsync(new(to, Partition.Any), copies.Count > 0 || rest is [] ? copies : throw new SystemFailure(new("Fetch", "It does not answer.")));
-                await CommitAsync(ReplayGroup, [.. rest.UnionBy(ends.Select(end => new TopicPartitionOffset(end.Key, end.Value)), each => each.TopicPartition)]);
-                stretches = rest.ConvertAll(from => (from, ends[from.TopicPartition]));
-            }
-        });
     }
 
     private async Task<Plan> PlanPublishAsync(string topic, SystemActionRequest request)
     {
-        await RequireAsync(topic, request.Partition);
-        var message = new Message<byte[]?, byte[]?> { Key = request.Key is null ? null : Encoding.UTF8.GetBytes(request.Key), Value = Encoding.UTF8.GetBytes(request.Value!) };
-        return new Plan([new(topic, null, request.Value)], () => ProduceAsync(new(topic, request.Partition ?? Partition.Any), [message]));
+        var key = request.Key is null ? null : Encoding.UTF8.GetBytes(request.Key);
+        var message = new Message<byte[]?, byte[]?> { Key = key, Value = Encoding.UTF8.GetBytes(request.Value!) };
+        (await RequireDestinationAsync(topic, request.Partition)).Require(message, "The message");
+        var to = new TopicPartition(topic, request.Partition ?? Partition.Any);
+        return new Plan(
+            [new(topic, null, request.Value)], () => budget.AskAsync("Produce", _ => _kafka.Producer.ProduceAsync(to, message, CancellationToken.None)));
     }
 
-    private async Task<Dictionary<TopicPartition, WatermarkOffsets>> RequireAsync(string topic, int? partition) =>
-        (await RangesOfAsync(topic)).Where(range => range.Key.Partition.Value == (partition ?? range.Key.Partition.Value)).ToDictionary() is { Count: > 0 } ranges
+    private async Task<Dictionary<TopicPartition, OffsetRange>> RequireAsync(string topic, int? partition) =>
+        (await RangesOfAsync(topic)).Where(range => range.Key.Partition.Value == (partition ?? range.Key.Partition.Value)).ToDictionary()
+            is { Count: > 0 } ranges
             ? ranges
-            : throw Plan.Refuse($"There is no topic '{topic}'{(partition is null ? "" : $" with the partition {partition}")}, or it has no leader.");
+            : throw Missing(topic, partition);
 
-    private async Task ProduceAsync(TopicPartition to, List<Message<byte[]?, byte[]?>> messages) =>
-        await budget.AskAsync("Produce", _ => Task.WhenAll(messages.Select(message => _kafka.Producer.ProduceAsync(to, message, CancellationToken.None))));
+    /// <summary>Verifies that a topic accepts writes now, and reads its rules for messages.</summary>
+    /// <param name="partition">Null: all partitions, because a key can map to any of them.</param>
+    private async Task<KafkaDestination> RequireDestinationAsync(string topic, int? partition)
+    {
+        var partitions = (await TopicAsync(topic))?.Partitions.FindAll(each => each.PartitionId == (partition ?? each.PartitionId));
+        if (partitions is null or [] || partitions.Exists(each => each.Leader < 0))
+        {
+            throw Missing(topic, partition ?? partitions?.Find(each => each.Leader < 0)?.PartitionId);
+        }
 
-    /// <summary>The broker itself refuses while the group has members.</summary>
+        await RequireOnTopicAsync(topic, AclOperation.Write);
+        var destination = new KafkaDestination(topic, await AskOptionalAsync("DescribeConfigs", _ => _kafka.TopicSettingsAsync(topic, Budget.Patience)) ?? []);
+        return partitions.Find(each => each.InSyncReplicas.Length < destination.MinInSync) is { } behind
+            ? throw Plan.Refuse($"Partition {behind.PartitionId} of '{topic}' rejects writes: it has fewer than {destination.MinInSync} in-sync replicas.")
+            : destination;
+    }
+
+    /// <inheritdoc cref="RequireOperation" path="/returns"/>
+    private async Task<bool> RequireOnTopicAsync(string topic, AclOperation needed)
+    {
+        var described = await AskOptionalAsync("DescribeTopics", _ => _kafka.Admin.DescribeTopicsAsync(
+            TopicCollection.OfTopicNames([topic]), new() { RequestTimeout = Budget.Patience, IncludeAuthorizedOperations = true }));
+        return RequireOperation(described?.TopicDescriptions[0].AuthorizedOperations, needed, $"the topic '{topic}'");
+    }
+
+    /// <summary>A commit needs Read on both the topic and the group.</summary>
+    private async Task RequireCommitAsync(string group, string topic)
+    {
+        if (await RequireOnTopicAsync(topic, AclOperation.Read))
+        {
+            var described = await AskOptionalAsync("DescribeGroups", _ => DescribeGroupsAsync([group]));
+            RequireOperation(described?[0].AuthorizedOperations, AclOperation.Read, $"the group '{group}'");
+        }
+    }
+
+    /// <summary>The broker rejects the commit while the group has members.</summary>
     private async Task CommitAsync(string group, List<TopicPartitionOffset> offsets) =>
         await budget.AskAsync($"OffsetCommit {group}", _ => _kafka.Admin.AlterConsumerGroupOffsetsAsync([new(group, offsets)], new() { RequestTimeout = Budget.Patience }));
 }

@@ -14,7 +14,7 @@ internal sealed partial class KafkaSystem
             : inspection.From is { } time ? await OffsetsAtAsync(ranges, time, "from")
             : inspection.WantsNewest ? Newest(ranges, inspection.Limit)
             : ranges.ToDictionary(range => range.Key, _ => 0L);
-        var parts = starts.Select(start => (new TopicPartitionOffset(start.Key, Math.Max(start.Value, ranges[start.Key].Low)), ranges[start.Key].High.Value));
+        var parts = starts.Select(start => (new TopicPartitionOffset(start.Key, Math.Max(start.Value, ranges[start.Key].Low)), ranges[start.Key].Stable));
         var rest = await FetchAsync(parts, aheadKiB: 64, record =>
         {
             var headers = record.Message.Headers?.DistinctBy(header => header.Key).ToDictionary(header => header.Key, header => TextOf(header.GetValueBytes()) ?? "");
@@ -22,7 +22,7 @@ internal sealed partial class KafkaSystem
             return !inspection.IsDone;
         });
         var next = string.Join(',', rest.Select(each => $"{each.Partition.Value}:{each.Offset.Value}"));
-        return inspection.Result("topic", next.Length > 0 ? next : null, ranges.Values.Sum(range => range.High.Value - range.Low.Value));
+        return inspection.Result("topic", next.Length > 0 ? next : null, ranges.Values.Sum(range => range.High - range.Low));
     }
 
     private static string? TextOf(byte[]? bytes) => bytes is null ? null : Encoding.UTF8.GetString(bytes.AsSpan(0, Math.Min(bytes.Length, Names.MaxBytes)));
@@ -32,13 +32,13 @@ internal sealed partial class KafkaSystem
         record.Message.Timestamp.UnixTimestampMs is > 0 and var ms && ms < DateTimeOffset.MaxValue.ToUnixTimeMilliseconds() ? DateTimeOffset.FromUnixTimeMilliseconds(ms) : null;
 
     /// <summary>An equal share of each partition; what a short one lacks, the longer ones make up.</summary>
-    private static Dictionary<TopicPartition, long> Newest(Dictionary<TopicPartition, WatermarkOffsets> ranges, long wanted)
+    private static Dictionary<TopicPartition, long> Newest(Dictionary<TopicPartition, OffsetRange> ranges, long wanted)
     {
         var starts = new Dictionary<TopicPartition, long>();
-        foreach (var (partition, range) in ranges.OrderBy(each => each.Value.High.Value - each.Value.Low.Value))
+        foreach (var (partition, range) in ranges.OrderBy(each => each.Value.Stable - each.Value.Low))
         {
-            starts[partition] = Math.Max(range.Low, range.High.Value - (wanted / (ranges.Count - starts.Count)));
-            wanted -= range.High.Value - starts[partition];
+            starts[partition] = Math.Max(range.Low, range.Stable - (wanted / (ranges.Count - starts.Count)));
+            wanted -= range.Stable - starts[partition];
         }
 
         return starts;
@@ -49,18 +49,25 @@ internal sealed partial class KafkaSystem
         : inspection.Position!.Split(',').Select(part =>
             part.Split(':') is [var left, var right] && int.TryParse(left, out var id) && long.TryParse(right, out var offset) && partitions.Contains(new(inspection.Target, id))
                 ? (Partition: new TopicPartition(inspection.Target, id), offset)
-                : throw inspection.WrongPosition("an offset, or partitions of the topic with theirs as in 0:17,2:40")).DistinctBy(each => each.Partition).ToDictionary();
+                : throw inspection.WrongPosition("an offset, or partition:offset pairs such as 0:17,2:40")).DistinctBy(each => each.Partition).ToDictionary();
 
     /// <summary>Looked up among all topics: an old broker creates one that is asked for by name.</summary>
+    private async Task<TopicMetadata?> TopicAsync(string topic) => (await MetadataAsync(IsOld ? null : topic)).Topics.Find(each => each.Topic == topic) switch
+    {
+        { Error.Code: ErrorCode.TopicAuthorizationFailed } denied => throw new SystemFailure(Budget.GapOf($"Metadata {topic}", denied.Error.Reason)),
+        var found => found,
+    };
+
     /// <returns>None when there is no such topic.</returns>
-    private async Task<Dictionary<TopicPartition, WatermarkOffsets>> RangesOfAsync(string topic) =>
-        (await MetadataAsync(IsOld ? null : topic)).Topics.Where(each => each.Topic == topic).SelectMany(Led).ToList() is [_, ..] partitions ? await RangesAsync(partitions) : [];
+    private async Task<Dictionary<TopicPartition, OffsetRange>> RangesOfAsync(string topic) =>
+        await TopicAsync(topic) is { } found && Led(found).ToList() is [_, ..] partitions ? await RangesAsync(partitions) : [];
 
     /// <summary>The first records at a time or later; the end where there is none.</summary>
-    private async Task<Dictionary<TopicPartition, long>> OffsetsAtAsync(Dictionary<TopicPartition, WatermarkOffsets> ranges, DateTimeOffset time, string field) => IsOld
-        ? throw new InvalidArgumentException(field, $"'{field}' is a time, but the records of this broker have none.")
+    private async Task<Dictionary<TopicPartition, long>> OffsetsAtAsync(
+        Dictionary<TopicPartition, OffsetRange> ranges, DateTimeOffset time, string field) => IsOld
+        ? throw new InvalidArgumentException(field, $"'{field}' is a time, but this broker does not store record timestamps.")
         : (await OffsetsAsync([.. ranges.Keys], OffsetSpec.ForTimestamp(Math.Max(time.ToUnixTimeMilliseconds(), 0))))
-            .ToDictionary(each => each.Key, each => each.Value < 0 ? ranges[each.Key].High.Value : each.Value);
+            .ToDictionary(each => each.Key, each => each.Value < 0 ? ranges[each.Key].High : each.Value);
 
     /// <summary>Reads stretches of partitions without joining a group or committing, for as long as one request may take.</summary>
     /// <param name="take">Says whether more are wanted. Where a stretch ends in a gap, it gets the record behind it.</param>
@@ -74,7 +81,7 @@ internal sealed partial class KafkaSystem
             reader.Assign(open.Values.Select(each => each.From));
             for (var wantsMore = true; wantsMore && open.Count > 0 && !limit.IsCancellationRequested;)
             {
-                if (reader.Consume(50) is { } record && open.Remove(record.TopicPartition, out var stretch))
+                if (KafkaConnection.Read(reader, 50) is { } record && open.Remove(record.TopicPartition, out var stretch))
                 {
                     wantsMore = record.IsPartitionEOF || take(record);
                     if (record.IsPartitionEOF || record.Offset.Value + 1 >= stretch.End)

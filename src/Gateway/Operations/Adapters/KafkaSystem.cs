@@ -7,19 +7,19 @@ namespace Quorate.Gateway.Adapters;
 /// <summary>A Kafka. Commits are read before the ends of their partitions, so that no lag is negative; groups, topics and the times of records take turns.</summary>
 internal sealed partial class KafkaSystem(ConnectionString address, Budget budget) : IFrontedSystem
 {
-    private const int GroupsPerReading = 50;
     private const int TopicsPerReading = 2500;
     private const int PartitionsPerRequest = 2000;
     private const int TimesPerReading = 32;
 
     private readonly KafkaConnection _kafka = new(address);
-    private readonly Dictionary<string, SystemLag[]> _groups = [];
+
+    // Partitions whose offsets could not be read at the last attempt.
+    private readonly HashSet<TopicPartition> _unreadable = [];
 
     // Positions behind which nothing but the markers of transactions stood, when the partition had this end.
     private Dictionary<TopicPartitionOffset, Offset> _drained = [];
-    private Dictionary<TopicPartition, WatermarkOffsets> _ranges = [];
+    private Dictionary<TopicPartition, OffsetRange> _ranges = [];
     private Dictionary<TopicPartitionOffset, DateTimeOffset?> _times = [];
-    private string _lastGroup = "";
     private string _lastTopic = "";
     private string _lastTime = "";
 
@@ -34,23 +34,23 @@ internal sealed partial class KafkaSystem(ConnectionString address, Budget budge
 
         var members = await reading.OrGapAsync(GroupsAsync());
         var commits = await ReadCommitsAsync(reading, members, topics);
+        await reading.OrGapAsync(CountMembersAsync(members ?? [], commits.Keys));
         var shown = topics.Keys.Where(topic => !topic.StartsWith("__", StringComparison.Ordinal)).Order(StringComparer.Ordinal).ToList();
-        _ranges = _ranges.Where(range => topics.ContainsKey(range.Key.Topic)).ToDictionary();
-        var due = Budget.InTurn(shown, TopicsPerReading, ref _lastTopic).Union(commits.Values.SelectMany(each => each).Select(commit => commit.Topic).Where(topics.ContainsKey));
-        foreach (var some in due.SelectMany(topic => Led(topics[topic])).Chunk(PartitionsPerRequest))
-        {
-            foreach (var (partition, range) in await reading.OrGapAsync(RangesAsync(some)) ?? [])
-            {
-                _ranges[partition] = range;
-            }
-        }
-
-        await reading.OrGapAsync(ReadTimesAsync(commits.Values.SelectMany(each => each).Where(IsKnown).Select(NextOf)));
-        reading.Rows.AddRange(shown.Select(topic => QueueOf(topics[topic])));
+        var committed = commits.Values.SelectMany(each => each).Where(commit => topics.ContainsKey(commit.Topic)).ToList();
+        await ReadRangesAsync(reading, topics, Budget.InTurn(shown, TopicsPerReading, ref _lastTopic).Union(committed.Select(commit => commit.Topic)));
+        await reading.OrGapAsync(ReadTimesAsync(committed.Where(IsKnown).Select(NextOf)));
+        var queues = shown.ConvertAll(topic => QueueOf(topics[topic]));
+        var unknown = queues.Count(queue => queue.State == SystemStates.Unknown);
+        reading.GapIf(unknown > 0, SystemFacets.Queues, $"The offsets of {unknown} of {queues.Count} topics have not been read.");
+        reading.Rows.AddRange(queues);
         foreach (var (group, offsets) in commits)
         {
-            _groups[group] = [.. offsets.Where(IsKnown).OrderBy(at => at.Partition.Value).GroupBy(at => at.Topic).Select(topic =>
-                new SystemLag(group, "group", SystemStates.Ok, topic.Key, "records", members?.GetValueOrDefault(group), [.. topic.Select(PositionOf)]))];
+            _groups[group] = [.. offsets.Where(at => topics.ContainsKey(at.Topic)).OrderBy(at => at.Partition.Value).GroupBy(at => at.Topic).Select(topic =>
+                LagOf(group, members?.GetValueOrDefault(group, 0), topic))];
+            if (offsets is [])
+            {
+                _groups.Remove(group);
+            }
         }
 
         reading.Rows.AddRange(_groups.Values.SelectMany(rows => rows));
@@ -75,16 +75,45 @@ internal sealed partial class KafkaSystem(ConnectionString address, Budget budge
     private static IEnumerable<TopicPartition> Led(TopicMetadata topic) =>
         topic.Partitions.Where(partition => partition.Leader >= 0).OrderBy(partition => partition.PartitionId).Select(partition => new TopicPartition(topic.Topic, partition.PartitionId));
 
+    private static IEnumerable<TopicPartition> PartitionsOf(TopicMetadata topic) =>
+        topic.Partitions.Select(each => new TopicPartition(topic.Topic, each.PartitionId));
+
+    private async Task ReadRangesAsync(Reading reading, Dictionary<string, TopicMetadata> topics, IEnumerable<string> names)
+    {
+        var due = names.Select(name => topics[name]).ToList();
+        _ranges = _ranges.Where(range => topics.ContainsKey(range.Key.Topic)).ToDictionary();
+        _unreadable.RemoveWhere(partition => !topics.ContainsKey(partition.Topic));
+        _unreadable.UnionWith(due.SelectMany(PartitionsOf));
+        foreach (var some in due.SelectMany(Led).Chunk(PartitionsPerRequest))
+        {
+            foreach (var (partition, range) in await reading.OrGapAsync(RangesAsync(some)) ?? [])
+            {
+                _ranges[partition] = range;
+                _unreadable.Remove(partition);
+            }
+        }
+    }
+
+    private bool IsCurrent(TopicPartition partition) => _ranges.ContainsKey(partition) && !_unreadable.Contains(partition);
+
     private SystemQueue QueueOf(TopicMetadata topic)
     {
-        var known = topic.Partitions.Select(partition => new TopicPartition(topic.Topic, partition.PartitionId)).Where(_ranges.ContainsKey).ToList();
+        var known = PartitionsOf(topic).Where(_ranges.ContainsKey).ToList();
         return new(
             topic.Topic,
             "topic",
-            topic.Partitions.Exists(partition => partition.Leader < 0) ? SystemStates.Leaderless : SystemStates.Ok,
-            known.Count == 0 ? null : known.Sum(partition => _ranges[partition].High.Value - _ranges[partition].Low.Value),
+            topic.Partitions.Exists(partition => partition.Leader < 0) ? SystemStates.Leaderless
+                : known.Count > 0 && PartitionsOf(topic).All(IsCurrent) ? SystemStates.Ok
+                : SystemStates.Unknown,
+            known.Count == 0 ? null : known.Sum(partition => _ranges[partition].High - _ranges[partition].Low),
             known.Min(partition => _times.GetValueOrDefault(new(partition, _ranges[partition].Low))),
             topic.Partitions.Count);
+    }
+
+    private SystemLag LagOf(string group, int? members, IGrouping<string, TopicPartitionOffset> topic)
+    {
+        var state = topic.All(commit => IsCurrent(commit.TopicPartition)) ? SystemStates.Ok : SystemStates.Unknown;
+        return new(group, "group", state, topic.Key, "records", members, [.. topic.Where(IsKnown).Select(PositionOf)]);
     }
 
     /// <summary>What was deleted before it was read is no lag.</summary>
@@ -92,42 +121,21 @@ internal sealed partial class KafkaSystem(ConnectionString address, Budget budge
 
     private bool IsKnown(TopicPartitionOffset commit) => _ranges.ContainsKey(commit.TopicPartition);
 
-    /// <summary>A group that is no longer listed is asked for as long as it has commits.</summary>
-    private async Task<Dictionary<string, List<TopicPartitionOffset>>> ReadCommitsAsync(Reading reading, Dictionary<string, int>? listed, Dictionary<string, TopicMetadata> topics)
-    {
-        var read = new Dictionary<string, List<TopicPartitionOffset>>();
-        var groups = _groups.Keys.Union(address.List("groups")).Union(listed?.Keys.AsEnumerable() ?? []).Except([ReplayGroup]).Order(StringComparer.Ordinal);
-
-        // Brokers that cannot list groups cannot say "all partitions" either.
-        var all = topics.Values.SelectMany(Led).ToList();
-        var named = IsOld || (listed is null && all.Count <= PartitionsPerRequest) ? all : null;
-        foreach (var group in all is [] ? [] : Budget.InTurn(groups, GroupsPerReading, ref _lastGroup))
-        {
-            switch (await reading.OrGapAsync(CommitsAsync(group, named)))
-            {
-                case []:
-                    _groups.Remove(group);
-                    break;
-                case { } commits:
-                    read[group] = commits;
-                    break;
-                case null when !reading.Gaps.Last().IsDenied:
-                    // Each further group might take as long to fail.
-                    _lastGroup = group;
-                    return read;
-            }
-        }
-
-        return read;
-    }
-
+    /// <summary>Records behind an open transaction count as lag, although a <c>read_committed</c> consumer cannot read them yet.</summary>
     private SystemPosition PositionOf(TopicPartitionOffset commit)
     {
-        var next = NextOf(commit);
-        return new(next.Partition, next.Offset, IsDrained(next) ? next.Offset : _ranges[next.TopicPartition].High, _times.GetValueOrDefault(next), commit.Offset.ToString());
+        var (next, range) = (NextOf(commit), _ranges[commit.TopicPartition]);
+        var isBlocked = IsDrained(next) && range.Stable < range.High && next.Offset.Value < range.High;
+        var end = IsDrained(next) && !isBlocked ? next.Offset.Value : range.High;
+        return new(next.Partition, next.Offset, end, _times.GetValueOrDefault(next), commit.Offset.ToString())
+        {
+            OpenTransactionAt = isBlocked && next.Offset.Value <= range.Stable ? range.Stable : null,
+        };
     }
 
-    private bool IsDrained(TopicPartitionOffset at) => _ranges.TryGetValue(at.TopicPartition, out var range) && _drained.GetValueOrDefault(at, at.Offset) >= range.High;
+    /// <summary>Whether no committed record can be read from this position.</summary>
+    private bool IsDrained(TopicPartitionOffset at) =>
+        _ranges.TryGetValue(at.TopicPartition, out var range) && _drained.GetValueOrDefault(at, at.Offset).Value >= range.Stable;
 
     /// <summary>The times of the records that groups read next, and of the oldest ones.</summary>
     private async Task ReadTimesAsync(IEnumerable<TopicPartitionOffset> positions)
@@ -141,37 +149,31 @@ internal sealed partial class KafkaSystem(ConnectionString address, Budget budge
         var unanswered = await FetchAsync(turn.Values.Select(at => (at, at.Offset.Value + 1)), aheadKiB: 1, record => _times.TryAdd(turn[record.TopicPartition], TimeOf(record)));
         foreach (var at in turn.Values.Except(unanswered).Except(_times.Keys))
         {
-            _drained[at] = _ranges[at.TopicPartition].High;
+            _drained[at] = _ranges[at.TopicPartition].Stable;
         }
     }
 
     private Task<Metadata> MetadataAsync(string? topic) => budget.AskAsync("Metadata", _ => _kafka.MetadataAsync(topic, Budget.Patience));
 
-    /// <returns>How many members each has.</returns>
-    private Task<Dictionary<string, int>> GroupsAsync() => budget.AskAsync("ListGroups, DescribeGroups", _ => KafkaConnection.Blocking(() =>
-        _kafka.Admin.ListGroups(Budget.Patience).Where(group => !group.Error.IsError).DistinctBy(group => group.Group).ToDictionary(group => group.Group, group => group.Members.Count)));
-
-    /// <param name="partitions">Null: all.</param>
-    private async Task<List<TopicPartitionOffset>> CommitsAsync(string group, List<TopicPartition>? partitions)
-    {
-        var found = await budget.AskAsync($"OffsetFetch {group}", _ => _kafka.Admin.ListConsumerGroupOffsetsAsync([new(group, partitions)], new() { RequestTimeout = Budget.Patience }));
-        return [.. found[0].Partitions.Where(each => each.Offset >= 0).Select(each => new TopicPartitionOffset(each.TopicPartition, each.Offset))];
-    }
-
-    private async Task<Dictionary<TopicPartition, WatermarkOffsets>> RangesAsync(IReadOnlyList<TopicPartition> partitions)
+    /// <summary>The last stable offset is read after the end, so that it is lower only while a transaction is open.</summary>
+    private async Task<Dictionary<TopicPartition, OffsetRange>> RangesAsync(IReadOnlyList<TopicPartition> partitions)
     {
         var (starts, ends) = (await OffsetsAsync(partitions, OffsetSpec.Earliest()), await OffsetsAsync(partitions, OffsetSpec.Latest()));
-        return partitions.Where(each => starts.ContainsKey(each) && ends.ContainsKey(each)).ToDictionary(each => each, each => new WatermarkOffsets(starts[each], ends[each]));
+        var stable = IsOld ? ends : await OffsetsAsync(partitions, OffsetSpec.Latest(), IsolationLevel.ReadCommitted);
+        return partitions.Where(each => starts.ContainsKey(each) && ends.ContainsKey(each) && stable.ContainsKey(each))
+            .ToDictionary(each => each, each => new OffsetRange(starts[each], stable[each], Math.Max(ends[each], stable[each])));
     }
 
-    private Task<Dictionary<TopicPartition, long>> OffsetsAsync(IReadOnlyList<TopicPartition> partitions, OffsetSpec which) => budget.AskAsync("ListOffsets", async _ =>
+    private Task<Dictionary<TopicPartition, long>> OffsetsAsync(
+        IReadOnlyList<TopicPartition> partitions, OffsetSpec which, IsolationLevel isolation = IsolationLevel.ReadUncommitted) =>
+            budget.AskAsync("ListOffsets", async _ =>
     {
         List<ListOffsetsResultInfo> found;
         try
         {
             found = (await _kafka.Admin.ListOffsetsAsync(
                 partitions.Select(each => new TopicPartitionOffsetSpec { TopicPartition = each, OffsetSpec = which }),
-                new() { RequestTimeout = Budget.Patience, IsolationLevel = IsOld ? IsolationLevel.ReadUncommitted : IsolationLevel.ReadCommitted })).ResultInfos;
+                new() { RequestTimeout = Budget.Patience, IsolationLevel = isolation })).ResultInfos;
         }
         catch (ListOffsetsException partly) when (partly.Result.ResultInfos.Exists(each => !each.TopicPartitionOffsetError.Error.IsError))
         {
@@ -180,4 +182,7 @@ internal sealed partial class KafkaSystem(ConnectionString address, Budget budge
 
         return found.Select(each => each.TopicPartitionOffsetError).Where(each => !each.Error.IsError).ToDictionary(each => each.TopicPartition, each => each.Offset.Value);
     });
+
+    /// <param name="Stable">The first offset of the oldest open transaction, or else <paramref name="High"/>.</param>
+    private readonly record struct OffsetRange(long Low, long Stable, long High);
 }

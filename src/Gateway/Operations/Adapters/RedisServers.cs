@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net;
 using Quorate.Engines.Connections;
 using StackExchange.Redis;
 
@@ -8,6 +9,9 @@ namespace Quorate.Gateway.Adapters;
 internal sealed class RedisServers(ConnectionString address, Budget budget) : IDisposable
 {
     private const int PerRequest = 250;
+
+    /// <summary>Commands that do not depend on the selected database.</summary>
+    private static readonly string[] ServerCommands = ["INFO", "CLUSTER", "SENTINEL", "PUBSUB", "SLOWLOG", "CLIENT"];
 
     private readonly ConcurrentDictionary<string, ConnectionMultiplexer> _connections = new();
     private readonly int _database = int.Parse(address.Path ?? "0", CultureInfo.InvariantCulture);
@@ -28,12 +32,28 @@ internal sealed class RedisServers(ConnectionString address, Budget budget) : ID
         {
             answers.AddRange(await budget.AskAsync(
                 $"{command} at {server}",
-                async limit => await ConnectAsync(server) is var connected ? await Task.WhenAll(some.Select(each => SendAsync(connected, words[0], [.. words[1..], .. each]))).WaitAsync(limit) : [],
+                async limit =>
+                {
+                    var connected = await ConnectAsync(server);
+                    await (ServerCommands.Contains(words[0]) ? Task.CompletedTask : SelectAsync(connected)).WaitAsync(limit);
+                    return await Task.WhenAll(some.Select(each => SendAsync(connected, words[0], [.. words[1..], .. each]))).WaitAsync(limit);
+                },
                 some.Length));
         }
 
         return answers;
     }
+
+    /// <summary>Runs a script. The script selects the database itself, so that it cannot write to another one even after a reconnect.</summary>
+    public Task<RedisResult> EvaluateAsync(string server, string script, string[] keys, IEnumerable<object> arguments) =>
+        AskAsync(server, "EVAL", [_database == 0 ? script : $"redis.call('SELECT', {_database})\n{script}", keys.Length, .. keys, .. arguments]);
+
+    /// <exception cref="SystemFailure">The server does not have the configured database, or denies access to it.</exception>
+    public Task RequireDatabaseAsync(string server) => _database == 0 ? Task.CompletedTask : budget.AskAsync($"SELECT at {server}", async limit =>
+    {
+        await SelectAsync(await ConnectAsync(server)).WaitAsync(limit);
+        return true;
+    });
 
     public void Forget(string server)
     {
@@ -43,6 +63,30 @@ internal sealed class RedisServers(ConnectionString address, Budget budget) : ID
 
     public void Dispose() => _connections.Keys.ToList().ForEach(Forget);
 
+    private static bool IsGone(string error) =>
+        error.StartsWith("WRONGTYPE", StringComparison.Ordinal) || error.StartsWith("NOGROUP", StringComparison.Ordinal)
+        || error.Contains("no such key") || error.Contains("MOVED");
+
+    /// <summary>The client library ignores the reply to its own SELECT, and would run the following commands in database 0.</summary>
+    private async Task SelectAsync(IServer server)
+    {
+        if (_database == 0)
+        {
+            return;
+        }
+
+        try
+        {
+            await (server.ServerType == ServerType.Standalone
+                ? server.ExecuteAsync(_database, "SELECT", [_database], CommandFlags.NoRedirect)
+                : throw new IOException($"Database {_database} cannot be selected: only database 0 is supported in a cluster."));
+        }
+        catch (RedisServerException error)
+        {
+            throw new IOException($"Database {_database} cannot be selected: {error.Message}", error);
+        }
+    }
+
     private async Task<RedisResult> SendAsync(IServer server, string command, object[] arguments)
     {
         try
@@ -51,7 +95,7 @@ internal sealed class RedisServers(ConnectionString address, Budget budget) : ID
                 ? server.ExecuteAsync(_database, command, arguments, CommandFlags.NoRedirect)
                 : server.ExecuteAsync(server.ServerType == ServerType.Cluster ? 0 : -1, command, arguments, CommandFlags.NoRedirect));
         }
-        catch (RedisServerException gone) when (command != "EVAL" && (gone.Message.StartsWith("WRONGTYPE", StringComparison.Ordinal) || gone.Message.Contains("no such key") || gone.Message.Contains("MOVED")))
+        catch (RedisServerException gone) when (command != "EVAL" && IsGone(gone.Message))
         {
             return RedisResult.Create(RedisValue.Null);
         }
@@ -60,22 +104,34 @@ internal sealed class RedisServers(ConnectionString address, Budget budget) : ID
     /// <summary>A connection to one server of a cluster has all of them.</summary>
     private async Task<IServer> ConnectAsync(string server)
     {
-        var endpoint = EndPointCollection.TryParse(server) ?? throw new IOException("That is no address.");
+        var endpoint = EndPointCollection.TryParse(server) ?? throw new IOException("The server address is not valid.");
         if (_connections.Values.SelectMany(connection => connection.GetServers()).FirstOrDefault(each => each.IsConnected && each.EndPoint.Equals(endpoint)) is { } known)
         {
             return known;
         }
 
-        // With a password of their own, the hosts that are named are the sentinels.
-        var sentinel = address.Hosts.Contains(server) ? address["sentinelPassword"] : null;
         Forget(server);
-        var connection = await ConnectionMultiplexer.ConnectAsync(new ConfigurationOptions
+        var connection = await OpenAsync(server, endpoint);
+        if (_connections.GetOrAdd(server, connection) is var kept && kept != connection)
+        {
+            await connection.DisposeAsync();
+        }
+
+        return kept.GetServer(endpoint);
+    }
+
+    private async Task<ConnectionMultiplexer> OpenAsync(string server, EndPoint endpoint)
+    {
+        // If the sentinels have their own password, the configured hosts are the sentinels.
+        var sentinel = address.Hosts.Contains(server) ? address["sentinelPassword"] : null;
+        string? rejection = null;
+        var options = new ConfigurationOptions
         {
             EndPoints = { endpoint },
             User = sentinel is null ? address.User : null,
             Password = sentinel ?? address.Password,
             Ssl = address.UsesTls,
-            SslClientAuthenticationOptions = address.Tls,
+            SslClientAuthenticationOptions = RedisCertificates.Options(address, server, why => rejection = why),
             Protocol = RedisProtocol.Resp2,
             ClientName = "quorate",
             AllowAdmin = true,
@@ -87,12 +143,15 @@ internal sealed class RedisServers(ConnectionString address, Budget budget) : ID
             TieBreaker = "",
             ConfigurationChannel = "",
             CommandMap = CommandMap.Create(["CONFIG", "ECHO", "SUBSCRIBE"], available: false),
-        });
-        if (_connections.GetOrAdd(server, connection) is var kept && kept != connection)
+        };
+        try
         {
-            await connection.DisposeAsync();
+            return await ConnectionMultiplexer.ConnectAsync(options);
         }
-
-        return kept.GetServer(endpoint);
+        catch (RedisConnectionException error) when (rejection is not null)
+        {
+            // The library reports a rejected certificate as a wrong password.
+            throw new IOException(rejection, error);
+        }
     }
 }

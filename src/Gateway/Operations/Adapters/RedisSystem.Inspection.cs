@@ -26,7 +26,7 @@ internal sealed partial class RedisSystem
         var next = inspection.Position ?? (type == "stream" && inspection.From is { } time ? $"{Math.Max(time.ToUnixTimeMilliseconds(), 0)}" : "0");
         if (!Position().IsMatch(next) || (type != "stream" && next.Contains('-')))
         {
-            throw inspection.WrongPosition("a number, or in a stream an id");
+            throw inspection.WrongPosition("a number or a stream entry id");
         }
 
         while (next is not null && !inspection.IsDone)
@@ -41,7 +41,7 @@ internal sealed partial class RedisSystem
     private async Task<List<(Server Server, string Type)>> FindAsync(string key)
     {
         var found = new List<(Server, string)>();
-        foreach (var primary in Stores.Any() ? Stores : throw new SystemFailure(new("TYPE", "No primary is known.")))
+        foreach (var primary in Stores.Any() ? Stores : throw new SystemFailure(new("TYPE", "No primary is reachable.")))
         {
             if ((string?)await _redis.AskAsync(primary.Address, "TYPE", key) is not (null or "none") and var type)
             {

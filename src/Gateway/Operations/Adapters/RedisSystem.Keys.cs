@@ -1,4 +1,6 @@
+using System.Text;
 using System.Text.RegularExpressions;
+using System.Text.Unicode;
 using StackExchange.Redis;
 
 namespace Quorate.Gateway.Adapters;
@@ -11,16 +13,6 @@ internal sealed partial class RedisSystem
     private const int KeysPerReading = 1000;
     private const int MaxKeys = 10_000;
 
-    /// <summary>Entries that are fetched in one reading to count the lag of groups for which Redis does not know it.</summary>
-    private const int MaxCounted = 1000;
-
-    /// <summary>Redis keeps a consumer for ever: one that has not asked for so long is taken for gone.</summary>
-    private const int ConsumerIdleMs = 60_000;
-
-    private const string Channels = "redisson_lock__channel:";
-
-    private readonly string[] _lockPrefixes = address.List("locks", "lock:", "locks:", "redlock:");
-
     // By group of servers, so that they outlast a failover.
     private Dictionary<string, Keyspace> _keys = [];
     private HashSet<string> _disputed = [];
@@ -31,25 +23,26 @@ internal sealed partial class RedisSystem
         .. address["queues"] is null ? [["TYPE", "stream"], ["TYPE", "list"]] : (string[][])[],
     ];
 
-    /// <summary>What Redisson puts behind its prefixes, so that all keys of a lock share a slot.</summary>
-    private static string Tagged(string name) => name.Contains('{') ? name : $"{{{name}}}";
-
-    private static DateTimeOffset? TimeOf(string? id) =>
-        long.TryParse(id?.Split('-')[0], out var ms) && ms > int.MaxValue && ms < DateTimeOffset.MaxValue.ToUnixTimeMilliseconds() ? DateTimeOffset.FromUnixTimeMilliseconds(ms) : null;
-
     private static DateTimeOffset? EndOf(RedisResult ttlMs) => (long?)ttlMs is >= 0 and var ms ? DateTimeOffset.UtcNow.AddMilliseconds(Math.Min(ms, 1L << 46)) : null;
-
-    private static string? FirstId(RedisResult entries) => RedisServers.Items(entries).FirstOrDefault()?[0].ToString();
 
     private async Task ReadKeysAsync(Reading reading)
     {
         var live = Stores.OrderByDescending(primary => primary.Number("connected_slaves")).DistinctBy(GroupOf).ToDictionary(primary => GroupOf(primary)!);
         _keys = _servers.Values.Select(GroupOf).OfType<string>().Distinct().ToDictionary(group => group, group => _keys.GetValueOrDefault(group) ?? new());
-        foreach (var (group, primary) in live)
+        var queried = new Dictionary<Server, Task<List<Subscription>>>();
+        foreach (var (group, keys) in _keys)
         {
-            await reading.OrGapAsync(ScanAsync(primary, _keys[group], reading));
-            await reading.OrGapAsync(FindContendedAsync(primary, _keys[group]));
-            await reading.OrGapAsync(RefreshAsync(primary, _keys[group], reading));
+            if (!live.TryGetValue(group, out var primary))
+            {
+                keys.MarkUnknown(keys.Rows.Keys);
+                continue;
+            }
+
+            // Waiters reveal a Redisson lock whatever its name, and without a scan.
+            var subscriptions = await reading.OrGapAsync(SubscriptionsAsync(primary, queried));
+            keys.Add(subscriptions?.SelectMany(LockNamesOf) ?? []);
+            await reading.OrGapAsync(ScanAsync(primary, keys, reading));
+            await RefreshAsync(primary, keys, subscriptions, reading);
         }
 
         var rows = _keys.OrderByDescending(keys => live.ContainsKey(keys.Key)).SelectMany(keys => keys.Value.Rows.Values.SelectMany(each => each), (keys, row) => (Group: keys.Key, Row: row)).ToList();
@@ -77,96 +70,54 @@ internal sealed partial class RedisSystem
             foreach (var (search, page) in open.Zip(pages))
             {
                 keys.Cursors[search.Index] = $"{page[0]}";
-                keys.Add(RedisServers.Items(page[1]).Select(key => $"{key}").Where(key => !key.StartsWith("redisson_lock_", StringComparison.Ordinal)));
+                var found = RedisServers.Items(page[1]).Select(key => (byte[])key!).ToLookup(key => key.Length <= Names.MaxBytes && Utf8.IsValid(key));
+                keys.Add(found[true].Select(key => Encoding.UTF8.GetString(key)).Where(key => !IsRedissonBookkeeping(key)));
+                keys.Unlisted ??= found[false].FirstOrDefault();
             }
 
+            keys.Completed.UnionWith(open.Select(search => search.Index).Where(index => keys.Cursors[index] == "0"));
             open.RemoveAll(search => keys.Cursors[search.Index] == "0");
         }
 
-        reading.Gaps.UnionWith(keys.Rows.Count < MaxKeys ? [] : [new($"SCAN at {scanned.Address}", $"Only {MaxKeys} keys are followed. Narrow the options 'locks' and 'queues'.")]);
+        if (keys.Unlisted is { } unlisted && (string?)await _redis.AskAsync(primary.Address, "TYPE", unlisted) is null or "none")
+        {
+            keys.Unlisted = null;
+        }
+
+        var request = $"SCAN at {scanned.Address}";
+        reading.GapIf(
+            keys.Completed.Count < Searches.Count(), request, "The first scan of the keyspace is still in progress. Locks and queues may be missing.");
+        reading.GapIf(keys.Rows.Count >= MaxKeys, request, $"Only {MaxKeys} keys are tracked. Narrow the options 'locks' and 'queues'.");
+        reading.GapIf(keys.Unlisted is not null, request, $"Keys with binary names or names longer than {Names.MaxBytes} bytes are not listed.");
     }
 
-    /// <summary>Whoever waits for a lock of Redisson listens to its channel, whatever it is called.</summary>
-    private async Task FindContendedAsync(Server primary, Keyspace keys)
-    {
-        var channels = RedisServers.Items(await _redis.AskAsync(primary.Address, "PUBSUB CHANNELS", Channels + "*"));
-        keys.Add(channels.Select(channel => $"{channel}"[Channels.Length..]).Select(name => name is ['{', .. var plain, '}'] ? plain : name));
-    }
-
-    /// <summary>Keys that cannot be read keep their rows.</summary>
-    private async Task RefreshAsync(Server primary, Keyspace keys, Reading reading)
+    /// <summary>Keys that cannot be read keep their rows, with the state <c>unknown</c>.</summary>
+    private async Task RefreshAsync(Server primary, Keyspace keys, List<Subscription>? subscriptions, Reading reading)
     {
         var turn = Budget.InTurn(keys.Rows.Keys, KeysPerReading, ref keys.Last);
-        foreach (var alike in turn.Zip(await EachAsync(primary, "TYPE", turn)).GroupBy(each => $"{each.Second}", each => each.First))
+        keys.MarkUnknown(turn);
+        foreach (var alike in turn.Zip(await reading.OrGapAsync(EachAsync(primary, "TYPE", turn)) ?? []).GroupBy(each => $"{each.Second}", each => each.First))
         {
-            if (await reading.OrGapAsync(RowsAsync(primary, alike.Key, [.. alike], reading)) is { } found)
+            if (await reading.OrGapAsync(RowsAsync(primary, alike.Key, [.. alike], subscriptions, reading)) is { } found)
             {
                 alike.ToList().ForEach(key => keys.Rows.Remove(key));
                 found.GroupBy(row => row is SystemLag lag ? lag.Reads : row.Name).ToList().ForEach(rows => keys.Rows[rows.Key] = [.. rows]);
             }
         }
+
+        var unread = keys.Rows.Where(each => each.Value is []).Select(each => each.Key).Except(turn).Count();
+        reading.GapIf(unread > 0, $"TYPE at {primary.Address}", $"{unread} keys were found but have not been read yet.");
     }
 
-    private async Task<IEnumerable<SystemRow>> RowsAsync(Server server, string type, List<string> keys, Reading reading) => type switch
-    {
-        "string" => await LocksAsync(server, keys.FindAll(IsNamedAsLock), [], reading),
-        "hash" => await LocksAsync(server, [], keys, reading),
-        "stream" => await StreamsAsync(server, keys, reading),
-        "list" => keys.Zip(await EachAsync(server, "LLEN", keys), (key, length) => new SystemQueue(key, type, SystemStates.Ok, (long?)length, null)),
-        _ => Enumerable.Empty<SystemRow>(),
-    };
-
-    private bool IsNamedAsLock(string key) => Array.Exists(_lockPrefixes, prefix => key.StartsWith(prefix, StringComparison.Ordinal));
-
-    /// <summary>A string holds its owner, as with SET NX and RedLock. Redisson's is a hash with a field <c>client:thread</c> for each owner.</summary>
-    private async Task<List<SystemLock>> LocksAsync(Server server, List<string> strings, List<string> hashes, Reading reading)
-    {
-        var values = await EachAsync(server, "GETRANGE", strings, 0, Names.MaxBytes - 1);
-        var fields = await EachAsync(server, "HSCAN", hashes, 0, "COUNT", 100);
-        var queued = await reading.OrGapAsync(EachAsync(server, "LLEN", hashes.Select(key => $"redisson_lock_queue:{Tagged(key)}")));
-        var listening = await reading.OrGapAsync(EachAsync(server, "PUBSUB NUMSUB", hashes.Select(key => Channels + Tagged(key))));
-        IEnumerable<SystemLock> locks =
-        [
-            .. strings.Select((key, i) => SystemLock.Of(key, key.StartsWith("redlock:", StringComparison.Ordinal) ? "redlock" : "key", [$"{values[i]}"], null, null)),
-            .. hashes.Select((key, i) => SystemLock.Of(
-                key,
-                "redisson",
-                fields[i].IsNull ? [] : [.. RedisServers.Fields(fields[i][1]).Keys.Where(field => field.Contains(':')).Order(StringComparer.Ordinal)],
-                new[] { (long?)queued?[i], (long?)listening?[i][1] }.Max(),
-                null)),
-        ];
-        return [.. from each in locks.Zip(await EachAsync(server, "PTTL", [.. strings, .. hashes]))
-                   where each.First.Holders.Count > 0 && (long?)each.Second >= -1
-                   select each.First with { ExpiresAt = EndOf(each.Second) }];
-    }
-
-    /// <summary>A group is behind by what it was not given yet, and by what it has not acknowledged.</summary>
-    private async Task<List<SystemRow>> StreamsAsync(Server server, List<string> keys, Reading reading)
-    {
-        var streams = keys.Zip(await EachAsync(server, "XINFO STREAM", keys)).Where(each => !each.Second.IsNull).ToDictionary(each => each.First, each => each.Second.ToDictionary());
-        var groups = streams.Keys.Zip(await EachAsync(server, "XINFO GROUPS", streams.Keys))
-            .SelectMany(each => RedisServers.Items(each.Second), (each, group) => (Key: each.First, Info: RedisServers.Fields(group))).Take(KeysPerReading).ToList();
-        var counted = MaxCounted / Math.Max(groups.Count(each => LagOf(each.Info) is null), 1);
-        var unread = await _redis.AskEachAsync(server.Address, "XRANGE", groups.Select(each => (object[])[each.Key, $"({each.Info["last-delivered-id"]}", "+", "COUNT", LagOf(each.Info) is null ? counted : 1]));
-        var pending = await _redis.AskEachAsync(server.Address, "XPENDING", groups.Select(each => (object[])[each.Key, each.Info["name"]]));
-        var consumers = await reading.OrGapAsync(_redis.AskEachAsync(server.Address, "XINFO CONSUMERS", groups.Select(each => (object[])[each.Key, each.Info["name"]])));
-        reading.Gaps.UnionWith(groups.Where((each, i) => LagOf(each.Info) is null && unread[i].Length >= counted)
-            .Select(each => new SystemGap($"The lag of {each.Info["name"]}", $"Redis does not know it; it is {counted} or more.")));
-        return
-        [
-            .. streams.Select(each => new SystemQueue(each.Key, "stream", SystemStates.Ok, (long)each.Value["length"], TimeOf(RedisServers.Items(each.Value["first-entry"]).FirstOrDefault()?.ToString()))),
-            .. groups.Select((group, i) =>
-            {
-                var end = (long)(streams[group.Key].GetValueOrDefault("entries-added") ?? streams[group.Key]["length"]);
-                var behind = Math.Min(LagOf(group.Info) ?? unread[i].Length, (long)streams[group.Key]["length"]) + (long)pending[i][0];
-                int? present = consumers is null ? null : RedisServers.Items(consumers[i]).Count(consumer => (long)consumer.ToDictionary()["idle"] < ConsumerIdleMs);
-                var position = new SystemPosition(0, end - behind, end, TimeOf((string?)pending[i][1] ?? FirstId(unread[i])), $"{group.Info["last-delivered-id"]}, {pending[i][0]} pending");
-                return new SystemLag(group.Info["name"], "group", SystemStates.Ok, group.Key, "records", present, [position]);
-            }),
-        ];
-
-        static long? LagOf(Dictionary<string, string> group) => long.TryParse(group.GetValueOrDefault("lag"), out var lag) ? lag : null;
-    }
+    private async Task<IEnumerable<SystemRow>> RowsAsync(Server server, string type, List<string> keys, List<Subscription>? subscriptions, Reading reading) =>
+        type switch
+        {
+            "string" => await LocksAsync(server, keys.FindAll(IsNamedAsLock), [], null, reading),
+            "hash" => await LocksAsync(server, [], keys, subscriptions, reading),
+            "stream" => await StreamsAsync(server, keys, reading),
+            "list" => keys.Zip(await EachAsync(server, "LLEN", keys), (key, length) => new SystemQueue(key, type, SystemStates.Ok, (long?)length, null)),
+            _ => Enumerable.Empty<SystemRow>(),
+        };
 
     private Task<List<RedisResult>> EachAsync(Server server, string command, IEnumerable<string> keys, params object[] more) =>
         _redis.AskEachAsync(server.Address, command, keys.Select(key => (object[])[key, .. more]));
@@ -181,7 +132,16 @@ internal sealed partial class RedisSystem
 
         public Dictionary<int, string> Cursors { get; } = [];
 
+        /// <summary>The searches that have covered the whole keyspace at least once.</summary>
+        public HashSet<int> Completed { get; } = [];
+
+        /// <summary>A key that cannot be listed because its name is binary or too long.</summary>
+        public byte[]? Unlisted { get; set; }
+
+        /// <summary>A key that was found but not read yet has no rows.</summary>
         public SortedDictionary<string, SystemRow[]> Rows { get; } = new(StringComparer.Ordinal);
+
+        public void MarkUnknown(IEnumerable<string> keys) => keys.ToList().ForEach(key => Rows[key] = Array.ConvertAll(Rows[key], Reading.AsUnknown));
 
         public void Add(IEnumerable<string> keys)
         {

@@ -23,7 +23,7 @@ internal sealed partial class RedisSystem(ConnectionString address, Budget budge
 
     /// <summary>The primaries whose keys belong together. What Sentinel watches under several names does not.</summary>
     private IEnumerable<Server> Stores => _up.Select(server => server.Watched).OfType<string>().Distinct().ToList() is { Count: > 1 } names
-        ? throw new SystemFailure(new("Reading keys", $"Sentinel watches {string.Join(", ", names)}. Add a system for each, with the option 'master'."))
+        ? throw new SystemFailure(new("Reading keys", $"Sentinel monitors {string.Join(", ", names)}. Add one system for each, with the option 'master'."))
         : Primaries;
 
     public async Task ReadAsync(Reading reading)
@@ -43,8 +43,9 @@ internal sealed partial class RedisSystem(ConnectionString address, Budget budge
         // One server may be known by a name and by its number; others call it by the later.
         var servers = _servers.Values.Reverse().DistinctBy(server => server["run_id"] ?? server.Address).Reverse().ToList();
         _up = servers.Exists(server => server.IsUp) ? [.. servers.Where(server => server.IsUp)] : throw new SystemFailure(reading.Gaps.First());
-        reading.Rows.AddRange(servers.Select(server => new SystemMember(
-            server.Address, server.Role, server.IsUp ? SystemStates.Ok : SystemStates.Unreachable, server.Address, GroupOf(server), server["redis_version"], server.Number("used_memory"))));
+        await (Primaries.FirstOrDefault() is { } first ? _redis.RequireDatabaseAsync(first.Address) : Task.CompletedTask);
+        reading.Rows.AddRange(servers.Select(server =>
+            new SystemMember(server.Address, server.Role, server.State, server.Address, GroupOf(server), server.Version, server.Number("used_memory"))));
         reading.Rows.AddRange(servers.Where(server => server.Role is "primary" or "replica").GroupBy(GroupOf).SelectMany(RowsOf));
         reading.Rows.AddRange(
             from one in Primaries
@@ -61,7 +62,7 @@ internal sealed partial class RedisSystem(ConnectionString address, Budget budge
     private static IEnumerable<SystemRow> RowsOf(IGrouping<string?, Server> group)
     {
         var primary = group.Where(server => server is { IsUp: true, Role: "primary" }).MaxBy(server => server.Number("connected_slaves"));
-        var kind = group.Any(server => server.Watched is not null) ? "sentinel" : group.First()["redis_mode"] == "cluster" ? "shard" : "replication";
+        var kind = group.Any(server => server.Watched is not null) ? "sentinel" : group.Any(server => server.IsCluster) ? "shard" : "replication";
         string[] inSync = [.. group.Where(server => server == primary || server.IsLinked).Select(server => server.Address)];
         yield return SystemLeader.Of(group.Key!, kind, primary?.Address, inSync, group.Count(), primary?.Epoch);
         foreach (var replica in group.Where(server => server.Role == "replica"))
@@ -92,6 +93,7 @@ internal sealed partial class RedisSystem(ConnectionString address, Budget budge
             _servers.TryAdd(host, server);
         }
 
+        reading.GapIf(!_servers.ContainsKey(host), "Server discovery", $"Only the first {MaxServers} servers are monitored.");
         return server;
     }
 
@@ -104,7 +106,7 @@ internal sealed partial class RedisSystem(ConnectionString address, Budget budge
         {
             await AskSentinelAsync(server, reading);
         }
-        else if (server["redis_mode"] == "cluster")
+        else if (server.IsCluster)
         {
             // id ip:port@bus flags primary ping pong epoch link slot…
             foreach (var node in $"{await _redis.AskAsync(server.Address, "CLUSTER NODES")}".Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split(' ')))
@@ -162,18 +164,35 @@ internal sealed partial class RedisSystem(ConnectionString address, Budget budge
         /// <summary>The primary that others say it has; its own address when they say that it is one.</summary>
         public string? SaidPrimary { get; set; }
 
-        public string Role => this["redis_mode"] == "sentinel" ? "sentinel" : Primary is not null ? "replica" : Info.Count > 0 || SaidPrimary == address ? "primary" : "unknown";
+        public string Role =>
+            Mode == "sentinel" ? "sentinel" : Primary is not null ? "replica" : Info.Count > 0 || SaidPrimary == address ? "primary" : "unknown";
 
         public string? Primary => this["master_host"] is { } host ? AddressOf(host, this["master_port"]!) : Info.Count == 0 && SaidPrimary != address ? SaidPrimary : null;
 
         public bool IsLinked => IsUp && this["master_link_status"] == "up";
+
+        public bool IsCluster => Mode == "cluster";
+
+        /// <summary>Valkey also reports a <c>redis_version</c>, which is always 7.2.4.</summary>
+        public string? Version => this["valkey_version"] ?? this["redis_version"];
+
+        public bool HasShardedPubSub => int.TryParse(Version?.Split('.')[0], out var major) && major >= 7;
+
+        /// <summary>Whether the primary rejects writes because it has reached <c>maxmemory</c> and may not evict keys.</summary>
+        public bool IsFull => Role == "primary" && this["maxmemory_policy"] == "noeviction" && Number("maxmemory") is > 0 and var limit
+            && Number("used_memory") - (Number("mem_not_counted_for_evict") ?? 0) > limit;
+
+        public string State => !IsUp ? SystemStates.Unreachable : IsFull ? SystemStates.Full : SystemStates.Ok;
+
+        /// <summary>Valkey 8 renamed the field.</summary>
+        private string? Mode => this["server_mode"] ?? this["redis_mode"];
 
         public string? this[string field] => Info.GetValueOrDefault(field);
 
         public long? Number(string field) => long.TryParse(this[field], out var number) ? number : null;
 
         /// <summary>Both lead the same slots, the same name at Sentinel, or what was once the same stream of replication.</summary>
-        public bool Rivals(Server other) => this["redis_mode"] == "cluster"
+        public bool Rivals(Server other) => IsCluster
             ? Slots.Any(own => other.Slots.Any(its => own.First <= its.Last && its.First <= own.Last))
             : (Watched is not null && Watched == other.Watched) || Streams().Intersect(other.Streams()).Any();
 

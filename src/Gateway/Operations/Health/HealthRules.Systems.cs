@@ -12,9 +12,12 @@ internal static partial class HealthRules
         from system in facts.Systems
         let members = system.View.Troubled.GetValueOrDefault(SystemFacets.Members)
         let leaders = system.View.Troubled.GetValueOrDefault(SystemFacets.Leaders)
+        let full = string.Join(", ", system.Rows[SystemFacets.Members].Where(row => row.State == SystemStates.Full).Select(row => row.Name))
         select new Finding(
             system.View.Name,
-            $"{system.View.Name} has {Many(members, "unhealthy member")} and {Many(leaders, "leaderless or under-replicated partition")}.",
+            full != ""
+                ? $"{system.View.Name} rejects writes because it is out of space on {full}."
+                : $"{system.View.Name} has {Many(members, "unhealthy member")} and {Many(leaders, "leaderless or under-replicated partition")}.",
             members + leaders);
 
     private static IEnumerable<Finding> SystemConflicts(HealthFacts facts) =>

@@ -35,6 +35,13 @@ internal sealed class LagJudge
 
         private SystemLag JudgeAnew(SystemLag reader, DateTimeOffset now)
         {
+            if (reader.State == SystemStates.Unknown)
+            {
+                // A position that could not be read again is no evidence of a stall.
+                var last = _last.Judged;
+                return reader with { LastState = last?.LastState ?? last?.State, BehindSeconds = last?.BehindSeconds ?? 0, IsAtLeast = true };
+            }
+
             var waits = new List<(DateTimeOffset Since, bool IsAtLeast, TimeSpan Still)>();
             foreach (var position in reader.Parts)
             {

@@ -99,7 +99,8 @@ internal static class SystemUseEndpoints
         return watch.UseAsync(
             async system =>
             {
-                var plan = await system.PlanAsync(action, target, request);
+                var checkpoints = new ReplayCheckpoints(context.RequestServices.GetRequiredService<Region>().Cluster, watch.View.Name);
+                var plan = await system.PlanAsync(action, target, request, checkpoints);
                 var id = Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes<object[]>([watch.View.Address, action, target, request with { Preview = null }, plan.Seen])), 0, 12);
                 if (request.Preview is { } previewed)
                 {

@@ -70,7 +70,13 @@ public sealed record Topology(
 /// <param name="Failure">The last error; null while appended records are being read back.</param>
 /// <param name="SnapshotFailure">The error that prevented trimming the log; null if there was none.</param>
 /// <param name="Gateways">The gateways that currently write to the log.</param>
-public sealed record EngineView(string Address, int Needed, double? RoundTripP99Ms, string? Failure, string? SnapshotFailure, IReadOnlyList<EngineGateway> Gateways);
+public sealed record EngineView(
+    string Address, int Needed, double? RoundTripP99Ms, string? Failure, string? SnapshotFailure, IReadOnlyList<EngineGateway> Gateways)
+{
+    /// <summary>The features that are unavailable because the log backend denies a request, one sentence each. Omitted if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Limitations { get; init; }
+}
 
 /// <param name="Position">The last log entry that the gateway had read at its last write.</param>
 /// <param name="LagMs">How much older that entry was than the newest entry, in milliseconds.</param>

@@ -38,6 +38,9 @@ public static class SystemStates
     public const string Leaderless = "leaderless";
     public const string Conflict = "conflict";
 
+    /// <summary>The server has reached its storage or memory limit and rejects writes.</summary>
+    public const string Full = "full";
+
     /// <summary>The object could not be read. The row has its last known values.</summary>
     public const string Unknown = "unknown";
 
@@ -193,7 +196,12 @@ public sealed record SystemPendingEntry(string Id, string Consumer, DateTimeOffs
 /// <summary>A reader's position in one partition.</summary>
 /// <param name="NextAt">The timestamp of the next record to read; null if unknown.</param>
 /// <param name="Cursor">The position that the reader itself recorded. Unlike it, <c>position</c> also advances when unread records are deleted.</param>
-public sealed record SystemPosition(int Partition, long Position, long End, DateTimeOffset? NextAt = null, string? Cursor = null);
+public sealed record SystemPosition(int Partition, long Position, long End, DateTimeOffset? NextAt = null, string? Cursor = null)
+{
+    /// <summary>The first offset of an open Kafka transaction that blocks a <c>read_committed</c> consumer at this position; otherwise absent.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? OpenTransactionAt { get; init; }
+}
 
 /// <summary>Competing claims to something exclusive, such as a lock or the primary role.</summary>
 /// <param name="State">One of <see cref="SystemStates"/>.</param>

@@ -1,0 +1,44 @@
+using System.Numerics;
+using System.Text;
+using Confluent.Kafka;
+
+namespace Quorate.Gateway.Adapters;
+
+/// <summary>The rules that a topic applies to the messages it receives.</summary>
+/// <param name="settings">The topic's configuration; empty if it could not be read.</param>
+internal sealed class KafkaDestination(string topic, Dictionary<string, string> settings)
+{
+    private const int BatchHeaderBytes = 61;
+
+    public long MinInSync => Number("min.insync.replicas") ?? 0;
+
+    /// <param name="name">Names the message at the start of a sentence.</param>
+    /// <exception cref="RefusedRequestException">The topic would reject the message.</exception>
+    public void Require(Message<byte[]?, byte[]?> message, string name)
+    {
+        if (Number("max.message.bytes") is { } limit && SizeOf(message) > limit)
+        {
+            throw Plan.Refuse($"{name} needs {SizeOf(message)} bytes, but the topic '{topic}' has max.message.bytes={limit}.");
+        }
+
+        if (message.Key is null && settings.GetValueOrDefault("cleanup.policy")?.Contains("compact") == true)
+        {
+            throw Plan.Refuse($"{name} has no key, but the topic '{topic}' is compacted and requires one.");
+        }
+    }
+
+    /// <summary>The size of an uncompressed record batch that contains only this message.</summary>
+    private static long SizeOf(Message<byte[]?, byte[]?> message)
+    {
+        // The attributes, the timestamp delta and the offset delta take one byte each.
+        var record = 3 + Field(message.Key?.Length) + Field(message.Value?.Length) + VarInt(message.Headers?.Count ?? 0)
+            + (message.Headers?.Sum(header => Field(Encoding.UTF8.GetByteCount(header.Key)) + Field(header.GetValueBytes()?.Length)) ?? 0);
+        return BatchHeaderBytes + Field(record);
+
+        static long Field(long? length) => VarInt(length ?? 0) + (length ?? 0);
+
+        static long VarInt(long value) => (BitOperations.Log2((ulong)value << 1) / 7) + 1;
+    }
+
+    private long? Number(string setting) => long.TryParse(settings.GetValueOrDefault(setting), out var number) ? number : null;
+}

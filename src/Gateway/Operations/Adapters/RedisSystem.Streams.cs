@@ -1,0 +1,93 @@
+using StackExchange.Redis;
+
+namespace Quorate.Gateway.Adapters;
+
+/// <summary>The lag of a consumer group is the entries that were not delivered to it yet, plus those that it has not acknowledged.</summary>
+internal sealed partial class RedisSystem
+{
+    private const int MaxGroups = 1000;
+    private const int MaxConsumers = 100;
+    private const int MaxPendingEntries = 20;
+
+    /// <summary>The entries that one poll fetches to count the lag of groups for which Redis does not report it.</summary>
+    private const int MaxCounted = 1000;
+
+    /// <summary>Redis never removes a consumer. One that has been idle for this long counts as disconnected.</summary>
+    private const int ConsumerIdleMs = 60_000;
+
+    private static DateTimeOffset? TimeOf(string? id) =>
+        long.TryParse(id?.Split('-')[0], out var ms) && ms > int.MaxValue && ms < DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
+            ? DateTimeOffset.FromUnixTimeMilliseconds(ms)
+            : null;
+
+    /// <summary>The smallest id after the given one. Exclusive ranges would need Redis 6.2.</summary>
+    private static string NextId(string id)
+    {
+        var parts = Array.ConvertAll(id.Split('-'), part => ulong.Parse(part, CultureInfo.InvariantCulture));
+        return parts[1] < ulong.MaxValue ? $"{parts[0]}-{parts[1] + 1}" : parts[0] < ulong.MaxValue ? $"{parts[0] + 1}-0" : id;
+    }
+
+    private static DateTimeOffset Ago(RedisResult ms) => DateTimeOffset.UtcNow.AddMilliseconds(-Math.Clamp((long)ms, 0, 1L << 42));
+
+    /// <summary>Since Redis 7.2, <c>idle</c> counts from the last attempt to read and <c>inactive</c> from the last success, or is -1.</summary>
+    private static SystemConsumer ConsumerOf(Dictionary<string, RedisResult> info) => new(
+        $"{info["name"]}", (long)info["pending"], Ago(info["idle"]),
+        info.GetValueOrDefault("inactive", info["idle"]) is var ms && (long)ms >= 0 ? Ago(ms) : null);
+
+    private static SystemLag LagOf(StreamGroup group, Dictionary<string, RedisResult> stream, RedisResult unread, RedisResult pending, RedisResult? consumers)
+    {
+        var entries = RedisServers.Items(pending).Select(entry => new SystemPendingEntry($"{entry[0]}", $"{entry[1]}", Ago(entry[2]), (long)entry[3])).ToList();
+        var infos = consumers is null ? null : RedisServers.Items(consumers).Select(consumer => consumer.ToDictionary()).ToList();
+        var all = infos?.ConvertAll(ConsumerOf);
+        var end = (long)(stream.GetValueOrDefault("entries-added") ?? stream["length"]);
+        var behind = Math.Min(group.Lag ?? RedisServers.Items(unread).Length, (long)stream["length"]) + group.Pending;
+        var nextId = entries.FirstOrDefault()?.Id ?? RedisServers.Items(unread).FirstOrDefault()?[0].ToString();
+        var position = new SystemPosition(0, end - behind, end, TimeOf(nextId), $"{group.LastId}, {group.Pending} pending");
+        return new SystemLag(group.Name, "group", SystemStates.Ok, group.Key, "records", infos?.Count(info => (long)info["idle"] < ConsumerIdleMs), [position])
+        {
+            LastReadAt = all?.Max(consumer => consumer.LastReadAt),
+            Pending = group.Pending,
+            PendingEntries = entries,
+            ConsumerCount = all?.Count,
+            Consumers = all?.OrderByDescending(consumer => consumer.Pending).Take(MaxConsumers).ToList(),
+        };
+    }
+
+    private async Task<List<SystemRow>> StreamsAsync(Server server, List<string> keys, Reading reading)
+    {
+        var streams = keys.Zip(await EachAsync(server, "XINFO STREAM", keys)).Where(each => !each.Second.IsNull)
+            .ToDictionary(each => each.First, each => each.Second.ToDictionary());
+        var all = streams.Keys.Zip(await EachAsync(server, "XINFO GROUPS", streams.Keys))
+            .SelectMany(each => RedisServers.Items(each.Second), (each, group) => new StreamGroup(each.First, RedisServers.Fields(group))).ToList();
+        var groups = all.Take(MaxGroups).ToList();
+        var counted = MaxCounted / Math.Max(groups.Count(each => each.Lag is null), 1);
+        var unread = await AskAsync("XRANGE", group => [group.Key, NextId(group.LastId), "+", "COUNT", group.Lag is null ? counted : 1]);
+        var pending = await AskAsync("XPENDING", group => [group.Key, group.Name, "-", "+", MaxPendingEntries]);
+        var consumers = await reading.OrGapAsync(AskAsync("XINFO CONSUMERS", group => [group.Key, group.Name]));
+        reading.GapIf(all.Count > MaxGroups, SystemFacets.Lag, $"Only {MaxGroups} of the {all.Count} consumer groups at {server.Address} are listed.");
+        reading.Gaps.UnionWith(groups.Where((each, i) => each.Lag is null && unread[i].Length >= counted)
+            .Select(each => new SystemGap(SystemFacets.Lag, $"Redis does not report the lag of '{each.Name}' in '{each.Key}'. It is at least {counted}.")));
+        return
+        [
+            .. streams.Select(each => new SystemQueue(
+                each.Key, "stream", SystemStates.Ok, (long)each.Value["length"],
+                TimeOf(RedisServers.Items(each.Value["first-entry"]).FirstOrDefault()?.ToString()))),
+            .. groups.Select((group, i) => LagOf(group, streams[group.Key], unread[i], pending[i], consumers?[i])),
+        ];
+
+        Task<List<RedisResult>> AskAsync(string command, Func<StreamGroup, object[]> arguments) =>
+            _redis.AskEachAsync(server.Address, command, groups.Select(arguments));
+    }
+
+    /// <param name="Info">The group's fields in XINFO GROUPS.</param>
+    private sealed record StreamGroup(string Key, Dictionary<string, string> Info)
+    {
+        public string Name => Info["name"];
+
+        public string LastId => Info["last-delivered-id"];
+
+        public long Pending => long.Parse(Info["pending"], CultureInfo.InvariantCulture);
+
+        public long? Lag => long.TryParse(Info.GetValueOrDefault("lag"), out var lag) ? lag : null;
+    }
+}
