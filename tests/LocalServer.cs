@@ -7,7 +7,7 @@ namespace Quorate.Testing;
 /// <summary>A real server on loopback, in a directory of its own, that can be killed, paused and started again.</summary>
 internal class LocalServer(string program, int port, string[] arguments) : IAsyncDisposable
 {
-    private static readonly string[] Servers = ["etcd", "haproxy", "java", "nginx", "pgbouncer", "redis-server"];
+    private static readonly string[] Servers = ["etcd", "haproxy", "java", "nginx", "pgbouncer", "prometheus-alertmanager", "redis-server"];
 
     private Process? _process;
 

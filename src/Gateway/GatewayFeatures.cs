@@ -42,7 +42,7 @@ public static class GatewayFeatures
         var faults = GatewayConfiguration.FaultInjectionEnabled(builder.Configuration);
         builder.Services
             .AddArchive(ArchiveOptions.Read(builder.Configuration))
-            .AddSingleton(AlertChannels.Read(builder.Configuration))
+            .AddNotifications(AlertChannels.Read(builder.Configuration))
             .AddRegionFeatures(faults)
             .AddBlobs()
             .AddRegions()

@@ -15,6 +15,8 @@ internal static class ClientJson
 [JsonSerializable(typeof(AccountView)), JsonSerializable(typeof(AckRequest)), JsonSerializable(typeof(AcquireLockRequest)), JsonSerializable(typeof(AcquireLockResponse))]
 [JsonSerializable(typeof(AcquireLocksRequest)), JsonSerializable(typeof(AcquireLocksResponse)), JsonSerializable(typeof(AcquirePermitsRequest))]
 [JsonSerializable(typeof(AcquirePermitsResponse)), JsonSerializable(typeof(AddMemberRequest)), JsonSerializable(typeof(AddToCounterRequest))]
+[JsonSerializable(typeof(AlertPreview)), JsonSerializable(typeof(Page<AlertMetricView>)), JsonSerializable(typeof(PutAlertChannelRequest))]
+[JsonSerializable(typeof(UpdateAlertRuleRequest))]
 [JsonSerializable(typeof(AlertChannelView)), JsonSerializable(typeof(AlertRuleView)), JsonSerializable(typeof(AlertView)), JsonSerializable(typeof(AnnotateRequest))]
 [JsonSerializable(typeof(ApproveResponse)), JsonSerializable(typeof(ArchiveStatus)), JsonSerializable(typeof(AuditVerification)), JsonSerializable(typeof(BarrierView))]
 [JsonSerializable(typeof(BatchRequest)), JsonSerializable(typeof(BatchResponse)), JsonSerializable(typeof(BlobStatus)), JsonSerializable(typeof(BlobUploadView))]

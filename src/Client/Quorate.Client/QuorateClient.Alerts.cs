@@ -15,9 +15,22 @@ public sealed partial class QuorateClient
 
     public Task<Page<AlertRuleView>> ListAlertRulesAsync(CancellationToken cancellation = default) => GetAsync<Page<AlertRuleView>>(Routes.AlertRules, cancellation);
 
-    /// <summary>Writes a rule, or tunes one that is built in.</summary>
+    /// <summary>Sets every member of a custom or built-in rule. <see cref="UpdateAlertRuleAsync"/> changes only some.</summary>
     public Task<AlertRuleView> PutAlertRuleAsync(string name, PutAlertRuleRequest rule, string? reason = null, CancellationToken cancellation = default) =>
         SendAsync<AlertRuleView>(Request(HttpMethod.Put, Routes.AlertRule(name), rule, reason), cancellation);
+
+    /// <summary>Changes the members of a rule that are not null, and keeps the others.</summary>
+    public Task<AlertRuleView> UpdateAlertRuleAsync(
+        string name, UpdateAlertRuleRequest change, string? reason = null, CancellationToken cancellation = default) =>
+        SendAsync<AlertRuleView>(Request(HttpMethod.Put, Routes.AlertRule(name), change, reason), cancellation);
+
+    /// <summary>Lists the metrics and labels that custom rules can use.</summary>
+    public Task<Page<AlertMetricView>> ListAlertMetricsAsync(CancellationToken cancellation = default) =>
+        GetAsync<Page<AlertMetricView>>(Routes.AlertMetrics, cancellation);
+
+    /// <summary>Evaluates a custom rule against the current values and the last hour, without saving it.</summary>
+    public Task<AlertPreview> PreviewAlertRuleAsync(string expression, long forMs = 0, CancellationToken cancellation = default) =>
+        GetAsync<AlertPreview>(WithQuery(Routes.AlertPreview, ("expression", expression), ("forMs", Text(forMs))), cancellation);
 
     /// <summary>Deletes a rule; one that is built in becomes what it was at first.</summary>
     public Task<DeletedResponse> DeleteAlertRuleAsync(string name, string? reason = null, CancellationToken cancellation = default) =>
@@ -33,6 +46,19 @@ public sealed partial class QuorateClient
         SendAsync<DeletedResponse>(Request(HttpMethod.Delete, Routes.Silence(id), reason: reason), cancellation);
 
     public Task<Page<AlertChannelView>> ListAlertChannelsAsync(CancellationToken cancellation = default) => GetAsync<Page<AlertChannelView>>(Routes.AlertChannels, cancellation);
+
+    /// <summary>Adds or replaces a notification channel. Requires an administrator.</summary>
+    public Task<AlertChannelView> PutAlertChannelAsync(
+        string name, PutAlertChannelRequest channel, string? reason = null, CancellationToken cancellation = default) =>
+        SendAsync<AlertChannelView>(Request(HttpMethod.Put, Routes.AlertChannel(name), channel, reason), cancellation);
+
+    /// <summary>Removes a notification channel that was added through the API. Requires an administrator.</summary>
+    public Task<DeletedResponse> DeleteAlertChannelAsync(string name, string? reason = null, CancellationToken cancellation = default) =>
+        SendAsync<DeletedResponse>(Request(HttpMethod.Delete, Routes.AlertChannel(name), reason: reason), cancellation);
+
+    /// <summary>Sends a test notification to an address without saving it. The result contains the error, if any. Requires an administrator.</summary>
+    public Task<AlertChannelView> TestNewAlertChannelAsync(PutAlertChannelRequest channel, CancellationToken cancellation = default) =>
+        PostAsync<AlertChannelView>(Routes.TestNewChannel, channel, cancellation);
 
     /// <summary>Sends a message that says it is a test; the answer has the failure, if there was one.</summary>
     public Task<AlertChannelView> TestAlertChannelAsync(string name, CancellationToken cancellation = default) => PostAsync<AlertChannelView>(Routes.TestChannel(name), null, cancellation);

@@ -96,6 +96,7 @@ public sealed class AlertTests(Databases databases) : IDisposable
 
         Assert.Contains("Subject: [critical] local: loud", await mail.WaitAsync(TimeSpan.FromMinutes(1)));
         smtp.Stop();
+        await Eventually.HoldsAsync(() => Told().Count > 0 && _receiver.Bodies("/chat").Count > 0 && _receiver.Bodies("/api/v2/alerts").Count > 0);
         Assert.Equal("loud", Assert.Single(Told()).Rule);
         Assert.EndsWith("Delete it.", JsonElement.Parse(Assert.Single(_receiver.Bodies("/chat"))).GetProperty("text").GetString());
         Assert.Equal("loud", JsonElement.Parse(Assert.Single(_receiver.Bodies("/api/v2/alerts")))[0].GetProperty("labels").GetProperty("alertname").GetString());

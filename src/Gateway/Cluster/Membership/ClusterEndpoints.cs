@@ -32,21 +32,22 @@ internal static class ClusterEndpoints
     /// range.
     /// </summary>
     private static async Task<PageAnswer<LeaderTerm>> ListLeaders(
-        PageQuery page, RangeQuery range, Region region, RecordReader archive, CancellationToken cancel)
+        PageQuery page, RangeQuery range, Region region, RecordReader archive, LeaderObservations observations, CancellationToken cancel)
     {
         var kept = region.Cluster.Peek(state => state.Terms.All().ToList()).ConvertAll(term => LeadersTopic.Of(term, null));
         var older = range.IsGiven && !(kept.FirstOrDefault()?.From <= range.From)
             ? archive.ScanAsync(new(RecordKinds.Term, region.Id, null, kept.FirstOrDefault()?.From), null, cancel).Select(row => row.Read<LeaderTerm>())
             : AsyncEnumerable.Empty<LeaderTerm>();
         var (before, terms, end) = (page.AfterNumber ?? long.MaxValue, new List<LeaderTerm>(), (DateTimeOffset?)null);
+        LeaderTerm? next = null;
         await foreach (var term in Enumerable.Reverse(kept).ToAsyncEnumerable().Concat(older).TakeWhile(_ => terms.Count <= page.Limit && !(end <= range.From)))
         {
             if (term.Term < before && !(term.From >= range.To))
             {
-                terms.Add(term with { To = end });
+                terms.Add(observations.WithGaps(term with { To = end }, next));
             }
 
-            end = term.From;
+            (end, next) = (term.From, term);
         }
 
         return page.Answer(terms, term => term, term => Cursor.Of(term.Term), isOfRegions: true, isDown: true);

@@ -16,6 +16,8 @@ internal static class ClusterFeature
         .AddSingleton<Members>()
         .AddSingleton<Leadership>()
         .AddSingleton<ConsistencyCheck>()
+        .AddSingleton<LeaderObservations>()
+        .AddHostedService(provider => provider.GetRequiredService<LeaderObservations>())
         .AddHostedService<MetricsSampler>()
         .AddHostedService<DiskWatch>()
         .AddHostedService<ClusterGrowth>()
@@ -24,7 +26,10 @@ internal static class ClusterFeature
         .AddRoutes(HealthEndpoints.Map)
         .AddResults(ClusterProblems.Of)
         .AddTopic(provider => new ValueTopic<Topology>(Topics.Topology, provider.GetRequiredService<ITopologySource>().Current))
-        .AddTopic<LeadersTopic>()
+        .AddTopic(provider => new LeadersTopic(provider.GetRequiredService<ClusterClient>())
+        {
+            Observations = provider.GetRequiredService<LeaderObservations>(),
+        })
         .AddTopic(_ => new RingTopic<MetricsSample>(Topics.Metrics, KeptSamples, samples => new MetricsPayload(samples), MetricsSample.Thin))
         .AddNotices(ClusterNotices.Of)
         .AddInstruments<ClusterMeter>();

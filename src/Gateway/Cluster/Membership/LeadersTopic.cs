@@ -10,6 +10,8 @@ public sealed class LeadersTopic(ClusterClient cluster) : ITopic, IReplicatedTop
 {
     private const int Shown = 100;
 
+    internal LeaderObservations? Observations { get; init; }
+
     public string Name => Topics.Leaders;
 
     public long Version => cluster.Peek(Newest);
@@ -46,7 +48,7 @@ public sealed class LeadersTopic(ClusterClient cluster) : ITopic, IReplicatedTop
     private static long Newest(ClusterState state) => state.Terms.All().LastOrDefault()?.Index ?? 0;
 
     // The term with which the subscriber's history ended is sent again: its end is news.
-    private static LeadersPayload Payload(ClusterState state, Func<TermRecord, bool> wanted)
+    private LeadersPayload Payload(ClusterState state, Func<TermRecord, bool> wanted)
     {
         var terms = state.Terms.All().ToArray();
         var items = new List<LeaderTerm>();
@@ -54,7 +56,9 @@ public sealed class LeadersTopic(ClusterClient cluster) : ITopic, IReplicatedTop
         {
             if (wanted(terms[i]))
             {
-                items.Add(Of(terms[i], i + 1 < terms.Length ? terms[i + 1] : null));
+                var next = i + 1 < terms.Length ? terms[i + 1] : null;
+                var term = Of(terms[i], next);
+                items.Add(Observations?.WithGaps(term, next is null ? null : Of(next, null)) ?? term);
             }
         }
 

@@ -53,8 +53,14 @@ internal sealed class AlertKeeper(
             RecordRow.KeyOf($"{region.Id} {KeyOf(verdict)} {epoch}"), verdict.Rule, verdict.Fires ? AlertStates.Firing : AlertStates.Pending, verdict.Problem with { Region = region.Id }, RuleBook.SeriesOf(verdict.Problem));
     }
 
+    public static bool IsOfProcess(string rule) => OfProcess.Contains(rule);
+
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.WhenAny(
-        RepeatAsync(JudgeAsync, Interval, stoppingToken), RepeatAsync(sender.SendAsync, Interval, stoppingToken), RepeatAsync(BeatAsync, Interval * HeartbeatRounds, stoppingToken)).Unwrap();
+    [
+        RepeatAsync(JudgeAsync, Interval, stoppingToken),
+        RepeatAsync(BeatAsync, Interval * HeartbeatRounds, stoppingToken),
+        .. region.Id == regions.First.Id ? [RepeatAsync(sender.SendAsync, Interval, stoppingToken)] : Array.Empty<Task>(),
+    ]).Unwrap();
 
     private async Task RepeatAsync(Func<CancellationToken, Task> round, TimeSpan pause, CancellationToken stop)
     {

@@ -1,135 +1,228 @@
-using Microsoft.EntityFrameworkCore;
-using Quorate.Gateway.Archive;
+using Quorate.Gateway.Health;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Notifications;
-using Quorate.Gateway.Records;
 using Quorate.Gateway.Timeline;
 
 namespace Quorate.Gateway.Alerts;
 
-/// <summary>Tells each channel once that an alert of this gateway fires, and once that it is resolved; what fails is tried again. Who was told stands with the alert.</summary>
-internal sealed class AlertSender(Region region, AlertLedger ledger, AlertChannels channels, ArchiveStore archive, GatewayId gateway, TimeProvider time)
+/// <summary>
+/// Notifies each channel once when an alert of this gateway fires, and once when it is resolved. Failed deliveries are retried. One sender serves all
+/// regions of the process, because a group can span regions. The alert's record holds what each channel has received.
+/// </summary>
+internal sealed class AlertSender(
+    RegionSet regions, IServiceProvider services, ChannelStore store, AlertClaims claims, AlertOrigin origin, GatewayId gateway, TimeProvider time)
 {
-    /// <summary>An Alertmanager forgets what it does not hear again.</summary>
-    private static readonly TimeSpan Refresh = TimeSpan.FromMinutes(1);
+    /// <summary>Alertmanager resolves an alert that is not repeated, so this continues during a silence.</summary>
+    private static readonly TimeSpan RepeatInterval = TimeSpan.FromMinutes(1);
 
-    /// <summary>For the gateway that claimed a message to send it.</summary>
-    private static readonly TimeSpan ClaimLasts = TimeSpan.FromSeconds(30);
+    /// <summary>A group is sent when no alert has joined it for this long, so that a cause and its consequences arrive together.</summary>
+    private static readonly TimeSpan GroupWait = TimeSpan.FromSeconds(2);
 
-    private static readonly TimeSpan ArchiveLimit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxGroupWait = TimeSpan.FromSeconds(10);
 
-    private readonly Dictionary<(string Id, string Channel), Delivery> _deliveries = [];
+    /// <summary>The minimum time between two summaries of the same group.</summary>
+    private static readonly TimeSpan GroupInterval = TimeSpan.FromSeconds(30);
+
+    /// <summary>The time that another gateway has to send what it claimed.</summary>
+    private static readonly TimeSpan ClaimTimeout = TimeSpan.FromSeconds(30);
+
+    private Dictionary<(string Id, string State, string Channel), Delivery> _deliveries = [];
+    private Dictionary<(string Channel, string Group, string State), DateTimeOffset> _summarizedAt = [];
 
     public async Task SendAsync(CancellationToken cancel)
     {
-        var own = ledger.Read().Where(alert => alert.Value.Value.Gateway == gateway.Value).ToDictionary(alert => alert.Key, alert => alert.Value.Value);
-        var (silenced, ids) = (ledger.Silenced(time.GetUtcNow()), own.Values.Select(alert => alert.View.Id).ToHashSet());
-        foreach (var gone in _deliveries.Keys.Where(key => !ids.Contains(key.Id)))
+        var now = time.GetUtcNow();
+        var sources = regions.Served.Select(region => new Source(region, services.GetRequiredService<RegionServices>().Of(region))).ToList();
+        var due = FindDue(sources, now);
+        var firing = new Lazy<List<HealthProblem>>(() => [.. sources.SelectMany(source => Firing(source, now))]);
+        _summarizedAt = _summarizedAt.Where(each => now - each.Value < GroupInterval).ToDictionary();
+
+        // The least recently tried batch comes first, so that a message that is always rejected does not block the others.
+        var batches = from each in due
+                      where each.Channel.RetryAt <= now
+                      group each by (each.Channel, each.View.State, each.IsRepeat) into alike
+                      from batch in GroupedNotification.Group(alike, each => each.View, alike.Key.State == AlertStates.Firing ? firing.Value : [])
+                      where alike.Key.IsRepeat || IsReady(batch.Group, batch.Alerts, now)
+                      orderby batch.Alerts.Min(each => each.Delivery.TriedAt)
+                      select batch;
+        foreach (var (group, alerts) in batches.ToList())
         {
-            _deliveries.Remove(gone);
+            await DeliverAsync(group, alerts, firing, cancel);
         }
 
-        // What was tried longest ago comes first: a message that is always refused must not hold up the others.
-        var due = from channel in channels.All
-                  from alert in own
-                  let delivery = DeliveryOf(alert.Value.View, channel)
-                  where IsDue(alert.Value, channel, delivery, silenced(alert.Value.View) is not null)
-                  orderby delivery.TriedAt
-                  select (Name: alert.Key, alert.Value.View, Channel: channel, Delivery: delivery);
-        foreach (var (name, view, channel, delivery) in due.Where(each => each.Channel.RetryAt <= time.GetUtcNow()))
+        // If the alert ends before the channel recovers, the channel still receives the resolution.
+        foreach (var each in due.Where(each => each.Channel.IsDown))
         {
-            if (Find(name, view)?.Value is not { } alert || alert.View.State != view.State || alert.Gateway != gateway.Value)
+            if (each.Find() is var (alert, revision) && !alert.Told.ContainsKey(each.ChannelName))
             {
-                continue;
-            }
-
-            // Noting it may take several attempts, and sending must not.
-            delivery.TriedAt = time.GetUtcNow();
-            var isRefresh = alert.Told.GetValueOrDefault(channel.View.Name) == view.State;
-            delivery.IsSent = (delivery.IsSent && !isRefresh) || await (ledger.IsUnsaved(name) && !isRefresh ? SendUndecidedAsync(channel, view, delivery, cancel) : channel.SendAsync(view, delivery.TriedAt, cancel));
-            while (delivery.IsSent && !isRefresh && Find(name, view) is var (now, revision)
-                && !await ledger.SaveAsync(name, now with { Told = now.Told.SetItem(channel.View.Name, view.State) }, revision, cancel))
-            {
-                // Somebody changed it meanwhile, and the mirror has that by now.
-            }
-        }
-
-        // Should it end before such a channel is back, that one still hears of it.
-        foreach (var (name, view, channel, _) in due.Where(each => each.Channel.View.Failure is not null))
-        {
-            if (Find(name, view) is var (alert, revision) && !alert.Told.ContainsKey(channel.View.Name))
-            {
-                await ledger.SaveAsync(name, alert with { Told = alert.Told.Add(channel.View.Name, AlertStates.Pending) }, revision, cancel);
+                await each.Source.Ledger.SaveAsync(each.Name, alert with { Told = alert.Told.Add(each.ChannelName, AlertStates.Pending) }, revision, cancel);
             }
         }
     }
 
-    private Shared<AlertRecord>? Find(string name, AlertView alert) => ledger.Read().GetValueOrDefault(name) is { } found && found.Value.View.Id == alert.Id ? found : null;
-
-    private Delivery DeliveryOf(AlertView alert, AlertChannel channel) => _deliveries.GetValueOrDefault((alert.Id, channel.View.Name)) is { } known && known.State == alert.State
-        ? known
-        : _deliveries[(alert.Id, channel.View.Name)] = new Delivery(alert.State, time.GetUtcNow());
-
-    private bool IsDue(AlertRecord alert, AlertChannel channel, Delivery delivery, bool isSilenced) => (alert.View.State, alert.Told.GetValueOrDefault(channel.View.Name)) switch
+    private static bool IsDue(Due each, DateTimeOffset now) => (each.View.State, each.Told) switch
     {
-        (AlertStates.Firing, AlertStates.Firing) => !isSilenced && channel.View.Kind == AlertChannel.Alertmanager && time.GetUtcNow() - delivery.TriedAt >= Refresh,
-        (AlertStates.Firing, _) => !isSilenced && TimelineQuery.Rank(alert.View.Problem.Severity) >= TimelineQuery.Rank(channel.View.Severity),
+        (AlertStates.Firing, AlertStates.Firing) => each.Channel.View.Kind == AlertChannelKinds.Alertmanager && now - each.Delivery.TriedAt >= RepeatInterval,
+        (AlertStates.Firing, _) =>
+            each.View.SilencedUntil is null && TimelineQuery.Rank(each.View.Problem.Severity) >= TimelineQuery.Rank(each.Channel.View.Severity),
         (AlertStates.Resolved, AlertStates.Firing or AlertStates.Pending) => true,
         _ => false,
     };
 
-    /// <summary>Where the cluster cannot say whose alert it is, the database does. Where neither can, twice is better than never.</summary>
-    /// <returns>Whether some gateway has sent it.</returns>
-    private async Task<bool> SendUndecidedAsync(AlertChannel channel, AlertView alert, Delivery delivery, CancellationToken cancel)
+    /// <summary>Keeps "resolved" from being read as "all is well".</summary>
+    private static IEnumerable<string> ResolutionNotes(ProblemGroup group, List<Due> alerts, List<HealthProblem> firing)
     {
-        var claim = RecordRow.Of(RecordKinds.Claim, region.Id, new DateTimeOffset(alert.Problem.Since.UtcDateTime.Date), $"{alert.Id} {alert.State} {channel.View.Name}", gateway.Value);
-        var sent = claim with { Key = $"{claim.Key} sent" };
-        var known = await NoteAsync(claim, cancel);
-        if (known.ContainsKey(sent.Key))
+        foreach (var each in alerts.DistinctBy(each => each.View.Rule))
         {
-            return true;
+            if (!RuleBook.Read(each.Source.Region.Cluster).Exists(rule => rule.Name == each.View.Rule && rule.Enabled))
+            {
+                yield return $"The rule {each.View.Rule} was disabled or deleted. Its condition may still hold.";
+            }
         }
 
-        var mayTry = known.GetValueOrDefault(claim.Key, claim.Body) == claim.Body || time.GetUtcNow() - delivery.DueAt > ClaimLasts;
-        if (!mayTry || !await channel.SendAsync(alert, time.GetUtcNow(), cancel))
+        if (ProblemGrouping.Group(firing).FirstOrDefault(other => other.Key == group.Key) is { } rest)
         {
-            return false;
+            yield return $"Still firing: {rest.Message}";
         }
-
-        await NoteAsync(sent, cancel);
-        return true;
     }
 
-    /// <returns>Who came first with this note and those that go on from it; nothing while the database is away.</returns>
-    private async Task<Dictionary<string, string>> NoteAsync(RecordRow note, CancellationToken cancel)
+    private List<Due> FindDue(List<Source> sources, DateTimeOffset now)
     {
-        try
+        var channels = store.Refresh().All;
+        var all = (
+            from source in channels.Count == 0 ? [] : sources
+            let silenced = source.Ledger.Silenced(now)
+            from record in source.Ledger.Read()
+            where record.Value.Value.Gateway == gateway.Value
+            let view = record.Value.Value.View with { SilencedUntil = silenced(record.Value.Value.View) }
+            from channel in channels
+            let delivery = _deliveries.GetValueOrDefault((view.Id, view.State, channel.View.Name)) ?? new Delivery(now)
+            select new Due(source, record.Key, view, record.Value.Value.Told.GetValueOrDefault(channel.View.Name), channel, delivery)).ToList();
+        _deliveries = all.DistinctBy(each => (each.View.Id, each.View.State, each.ChannelName))
+            .ToDictionary(each => (each.View.Id, each.View.State, each.ChannelName), each => each.Delivery);
+        return all.FindAll(each => IsDue(each, now));
+    }
+
+    /// <summary>The problems of a region that fire and are not silenced, including those without an alert of their own.</summary>
+    private IEnumerable<HealthProblem> Firing(Source source, DateTimeOffset now)
+    {
+        var silenced = source.Ledger.Silenced(now);
+        return from verdict in source.Services.GetRequiredService<HealthMonitor>().Verdicts
+               where verdict.Fires && (source.Region.Id == regions.First.Id || !AlertKeeper.IsOfProcess(verdict.Rule))
+               where silenced(new AlertView("", verdict.Rule, AlertStates.Firing, verdict.Problem, null)) is null
+               select verdict.Problem with { Region = source.Region.Id };
+    }
+
+    private bool IsReady(ProblemGroup group, List<Due> alerts, DateTimeOffset now) =>
+        ((now - alerts.Max(each => each.Delivery.DueAt)).Duration() >= GroupWait || now - alerts.Min(each => each.Delivery.DueAt) >= MaxGroupWait)
+        && !_summarizedAt.ContainsKey((alerts[0].ChannelName, group.Key, alerts[0].View.State));
+
+    private async Task DeliverAsync(ProblemGroup group, List<Due> batch, Lazy<List<HealthProblem>> firing, CancellationToken cancel)
+    {
+        var channel = batch[0].Channel;
+        if (channel.RetryAt > time.GetUtcNow())
         {
-            return await archive.UseAsync(InsertAsync, ArchiveLimit, cancel);
-        }
-        catch (ArchiveException)
-        {
-            return [];
+            return;
         }
 
-        async Task<Dictionary<string, string>> InsertAsync(ArchiveDatabase database, CancellationToken limit)
+        // Earlier batches took time, in which an alert can have changed its state or its owner.
+        batch.RemoveAll(each => each.Find()?.Value is not { } alert || alert.View.State != each.View.State || alert.Gateway != gateway.Value);
+        batch.ForEach(each => each.Delivery.TriedAt = time.GetUtcNow());
+        if (await ClaimAsync(batch.FindAll(each => each.IsRepeat || !each.Delivery.IsSent), cancel) is [var first, ..] own)
         {
-            await using (var transaction = await database.Database.BeginTransactionAsync(limit))
+            var notes = first.View.State == AlertStates.Resolved ? ResolutionNotes(group, own, firing.Value) : [];
+            var notification = GroupedNotification.Compose(group, own.ConvertAll(each => each.View), origin, notes);
+            foreach (var part in own.Zip(notification.Alerts).Chunk(channel.View.Kind == AlertChannelKinds.Webhook ? 1 : own.Count))
             {
-                await database.InsertAsync([note], limit);
-                await transaction.CommitAsync(limit);
+                if (!await channel.SendAsync(notification with { Alerts = [.. part.Select(each => each.Second)] }, time.GetUtcNow(), cancel))
+                {
+                    break;
+                }
+
+                Array.ForEach(part, each => each.First.Delivery.IsSent = true);
             }
 
-            return await database.Records.Where(row => row.Kind == note.Kind && row.Region == note.Region && row.At == note.At && row.Key.StartsWith(note.Key))
-                .ToDictionaryAsync(row => row.Key, row => row.Body, limit);
+            if (channel.Summarizes && first.Delivery.IsSent)
+            {
+                _summarizedAt[(first.ChannelName, group.Key, first.View.State)] = time.GetUtcNow();
+            }
+        }
+
+        foreach (var each in batch.Where(each => each.Delivery.IsSent && !each.IsRepeat))
+        {
+            await RecordAsync(each, cancel);
         }
     }
 
-    /// <summary>Of one state of an alert to one channel, by this process.</summary>
-    private sealed record Delivery(string State, DateTimeOffset DueAt)
+    /// <summary>Returns the alerts that this gateway sends. If neither the cluster nor the archive can decide, a duplicate is better than a loss.</summary>
+    private async Task<List<Due>> ClaimAsync(List<Due> unsent, CancellationToken cancel)
     {
+        var (own, hasArchive) = (new List<Due>(), true);
+        foreach (var each in unsent)
+        {
+            var claim = hasArchive && !each.IsRepeat && each.Source.Ledger.IsUnsaved(each.Name)
+                ? await claims.ClaimAsync(each.View, each.ChannelName, cancel)
+                : (Claim?)null;
+            hasArchive &= claim != Claim.Unknown;
+            each.Delivery.HasClaim = claim is Claim.Own or Claim.Foreign;
+            if (claim == Claim.Sent)
+            {
+                each.Delivery.IsSent = true;
+            }
+            else if (claim != Claim.Foreign || time.GetUtcNow() - each.Delivery.DueAt > ClaimTimeout)
+            {
+                own.Add(each);
+            }
+            else if (own.Count == 0)
+            {
+                // The gateway that claimed the cause also sends its consequences.
+                break;
+            }
+        }
+
+        return own;
+    }
+
+    private async Task RecordAsync(Due each, CancellationToken cancel)
+    {
+        if (each.Delivery.HasClaim)
+        {
+            await claims.MarkSentAsync(each.View, each.ChannelName, cancel);
+        }
+
+        while (each.Find() is var (alert, revision)
+            && !await each.Source.Ledger.SaveAsync(each.Name, alert with { Told = alert.Told.SetItem(each.ChannelName, each.View.State) }, revision, cancel))
+        {
+            // The record has changed, and the mirror has that change by now.
+        }
+    }
+
+    private sealed record Source(Region Region, IServiceProvider Services)
+    {
+        public AlertLedger Ledger { get; } = Services.GetRequiredService<AlertLedger>();
+    }
+
+    /// <summary>An alert and a channel.</summary>
+    /// <param name="Told">The state that the channel last received.</param>
+    private sealed record Due(Source Source, string Name, AlertView View, string? Told, AlertChannel Channel, Delivery Delivery)
+    {
+        public string ChannelName => Channel.View.Name;
+
+        public bool IsRepeat => Told == View.State;
+
+        public Shared<AlertRecord>? Find() => Source.Ledger.Read().GetValueOrDefault(Name) is { } found && found.Value.View.Id == View.Id ? found : null;
+    }
+
+    /// <summary>This process's attempts to send one state of an alert to one channel.</summary>
+    private sealed class Delivery(DateTimeOffset dueAt)
+    {
+        public DateTimeOffset DueAt => dueAt;
+
         public DateTimeOffset TriedAt { get; set; }
 
+        /// <summary>Recording a delivery can take several attempts, which must not send it again.</summary>
         public bool IsSent { get; set; }
+
+        public bool HasClaim { get; set; }
     }
 }

@@ -46,7 +46,7 @@ internal static class ProblemTargets
         return (Label("system"), Label("reader"), Label("source")) switch
         {
             ({ } system, { } reader, { } source) => new(SystemFacets.Lag, system, $"{system}/{reader}/{Uri.EscapeDataString(source)}"),
-            ({ } system, null, { } source) => new(SystemFacets.Queues, system, $"{system}/{source}"),
+            ({ } system, null, { } source) => new(Is("quorate_system_lock") ? SystemFacets.Locks : SystemFacets.Queues, system, $"{system}/{source}"),
             ({ } system, _, _) => new(SystemFacets.Members, system),
             _ when Label("queue") is not null && Is("quorate_queue") => Own(SystemFacets.Queues, Label("queue")),
             _ when Is("quorate_messages") => Own(SystemFacets.Queues),

@@ -65,7 +65,7 @@ internal sealed partial record Threshold(string Measure, string Comparison, doub
 
     public IEnumerable<Finding> Find(string rule, SeriesSelector series, HealthFacts facts) =>
         from sample in facts.Samples
-        where series.Matches(sample.Series)
+        where Holds(sample.Value) && series.Matches(sample.Series)
         let detail = FormattableString.Invariant($"{sample.Value:0.###} {Comparison} {Limit}")
         select new Finding($"{rule} {sample.Series.Text}", $"{rule}: {sample.Series.Text} is {detail}.", sample.Value, detail);
 

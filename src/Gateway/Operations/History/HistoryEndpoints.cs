@@ -39,6 +39,7 @@ internal static class HistoryEndpoints
         .AddSingleton<ArchiveWriter>().AddHostedService(provider => provider.GetRequiredService<ArchiveWriter>());
 
     public static IServiceCollection AddHistory(this IServiceCollection services) => services
+        .AddSingleton<PinnedObjects>()
         .AddSingleton<SeriesSampler>().AddHostedService(provider => provider.GetRequiredService<SeriesSampler>())
         .AddHostedService<HistoryRecorder>()
         .AddRoutes(Map);
@@ -63,15 +64,14 @@ internal static class HistoryEndpoints
 
     /// <summary>
     /// Returns a metric's time series for a time range, by default the last hour. The resolution depends on <c>width</c> and on the data retained for that
-    /// range.
+    /// range. The response lists the periods that were not recorded, and gives the reason if there is no data.
     /// </summary>
-    private static async Task<Ok<SeriesView>> GetSeries(SeriesQuery query, ArchiveStore archive, Region region, TimeProvider time, HttpContext context) =>
-        TypedResults.Ok(await archive.ReadAsync((database, cancel) => query.ReadAsync(database, region.Id, context.Rights(), time.GetUtcNow(), cancel), context.RequestAborted));
+    private static async Task<Ok<SeriesView>> GetSeries(SeriesQuery query, HttpContext context) => TypedResults.Ok(await query.ReadAsync(context));
 
     /// <summary>Exports a metric's time series as a file with one data point per row.</summary>
-    private static async Task<IResult> ExportSeries(SeriesQuery query, ArchiveStore archive, Region region, TimeProvider time, HttpContext context)
+    private static async Task<IResult> ExportSeries(SeriesQuery query, HttpContext context)
     {
-        var rows = from line in (await GetSeries(query, archive, region, time, context)).Value!.Lines
+        var rows = from line in (await query.ReadAsync(context)).Lines
                    from point in line.Points
                    select new { Series = line.Name, point.At, point.Min, point.Max, point.Mean, point.Last };
         return Export.Of(context, "series", rows.ToAsyncEnumerable());

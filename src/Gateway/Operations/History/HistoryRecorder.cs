@@ -16,7 +16,7 @@ internal sealed class HistoryRecorder(
     /// <summary>Intervals of the archive from one picture to the next: a minute by default, and never more.</summary>
     private const int IntervalsPerPicture = 12;
 
-    /// <summary>Series of queues and problems are many, and most are zero. They are left out once they have been so for this long.</summary>
+    /// <summary>Series of queues, locks and problems are many, and most are zero. They are left out once they have been so for this long.</summary>
     private static readonly TimeSpan Quiet = TimeSpan.FromMinutes(2);
 
     private readonly Dictionary<string, DateTimeOffset> _movedAt = [];
@@ -28,6 +28,10 @@ internal sealed class HistoryRecorder(
     private long _notice;
     private long _term;
     private long _event;
+
+    /// <summary>Whether a series is left out while it stays zero.</summary>
+    public static bool OmitsZeros(SeriesSelector series) =>
+        series.Labels.ContainsKey("queue") || series.Labels.ContainsKey("lock") || series.Labels.ContainsKey("kind");
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -70,7 +74,7 @@ internal sealed class HistoryRecorder(
             _movedAt[sample.Series.Text] = now;
         }
 
-        archive.Add(region.Id, now, samples.Where(sample => _movedAt.ContainsKey(sample.Series.Text) || !(sample.Series.Labels.ContainsKey("queue") || sample.Series.Labels.ContainsKey("kind"))));
+        archive.Add(region.Id, now, samples.Where(sample => _movedAt.ContainsKey(sample.Series.Text) || !OmitsZeros(sample.Series)));
     }
 
     private void RecordNotices()

@@ -3,6 +3,7 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.OpenApi;
 using Quorate.Gateway.Api.OpenApi;
 using Quorate.Gateway.Archive;
+using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Permissions;
 
@@ -16,6 +17,15 @@ internal sealed record SeriesQuery(SeriesSelector Selector, DateTimeOffset From,
 
     /// <summary>Rows that are read for one point at most, before the next coarser tier is taken.</summary>
     private const int RowsPerPoint = 6;
+
+    /// <summary>A gateway records this metric every second, so a period without it was not recorded at all.</summary>
+    private const string Heartbeat = "quorate_has_quorum";
+
+    /// <summary>A busy gateway can skip a few samples.</summary>
+    private const int MaxSkippedSeconds = 5;
+
+    /// <summary>The newest samples are still on their way to the archive.</summary>
+    private const int InFlightSeconds = 15;
 
     /// <exception cref="InvalidArgumentException">A parameter is not as <see cref="Describe"/> says.</exception>
     public static ValueTask<SeriesQuery?> BindAsync(HttpContext context, ParameterInfo parameter)
@@ -42,6 +52,16 @@ internal sealed record SeriesQuery(SeriesSelector Selector, DateTimeOffset From,
             "Approximate maximum number of points per series. Default 300.") { Type = JsonSchemaType.Integer, Minimum = 1, Maximum = MaxWidth },
     ];
 
+    /// <summary>Reads the series of the request's region that the caller may see, and explains missing data.</summary>
+    public async Task<SeriesView> ReadAsync(HttpContext context)
+    {
+        var (services, rights) = (context.RequestServices, context.Rights());
+        var (region, now) = (services.GetRequiredService<Region>().Id, services.GetRequiredService<TimeProvider>().GetUtcNow());
+        var view = await services.GetRequiredService<ArchiveStore>()
+            .ReadAsync((database, cancel) => ReadAsync(database, region, rights, now, cancel), context.RequestAborted);
+        return SeriesAbsence.Explain(view, Selector, services.GetRequiredService<SeriesSampler>(), rights);
+    }
+
     public async Task<SeriesView> ReadAsync(ArchiveDatabase database, string region, Rights rights, DateTimeOffset now, CancellationToken cancel)
     {
         var (name, seconds) = (Selector.Name, (To - From).TotalSeconds);
@@ -51,15 +71,48 @@ internal sealed record SeriesQuery(SeriesSelector Selector, DateTimeOffset From,
 
         // Only series that were measured then: those of gateways and queues that are long gone must not take the places.
         var (hour, since) = (PointRow.Tiers[^1].Step, from - PointRow.Tiers[^1].Step);
-        var known = await database.Series
-            .Where(row => row.Name == name && row.Region == region && database.Points.Any(point => point.Step == hour && point.Series == row.Id && point.At > since && point.At <= to))
-            .ToListAsync(cancel);
-        var found = known.Select(row => (row.Id, Series: SeriesSelector.Parse(row.Text)!))
-            .Where(each => Selector.Matches(each.Series) && each.Series.Labels.All(label => rights.SeesSeriesOf(label.Key, label.Value)))
-            .OrderBy(each => each.Series.Text, StringComparer.Ordinal).ToList();
-        var ids = found.Take(MaxLines).Select(each => each.Id).ToList();
-        var points = (await database.Points.Where(row => row.Step == tier && ids.Contains(row.Series) && row.At >= from && row.At < to).ToListAsync(cancel)).ToLookup(row => row.Series);
-        return new SeriesView(From, To, step, [.. found.Take(MaxLines).Select(each => new SeriesLine(each.Series.Text, each.Series.Labels, [.. Thin(points[each.Id], step)]))], found.Count);
+        var known = await database.Series.Where(row => row.Name == name && row.Region == region)
+            .Select(row => new
+            {
+                row.Id,
+                row.Text,
+                Peak = database.Points.Where(point => point.Step == hour && point.Series == row.Id && point.At > since && point.At <= to)
+                    .Max(point => (double?)point.Max),
+            })
+            .Where(row => row.Peak != null).ToListAsync(cancel);
+        var found = known.Select(row => (row.Id, row.Peak, Series: SeriesSelector.Parse(row.Text)!))
+            .Where(each => Selector.Matches(each.Series) && rights.Sees(each.Series)).OrderBy(each => each.Series.Text, StringComparer.Ordinal).ToList();
+        var ids = found.OrderByDescending(each => each.Peak).Take(MaxLines).Select(each => each.Id).ToList();
+        var inRange = database.Points.Where(row => row.Step == tier && row.At >= from && row.At < to);
+        var points = (await inRange.Where(row => ids.Contains(row.Series)).ToListAsync(cancel)).ToLookup(row => row.Series);
+        var beatIds = await database.Series.Where(row => row.Name == Heartbeat && row.Region == region).Select(row => row.Id).ToListAsync(cancel);
+        var beats = await inRange.Where(row => beatIds.Contains(row.Series)).Select(row => row.At).ToListAsync(cancel);
+        var lines = found.Where(each => ids.Contains(each.Id))
+            .Select(each => new SeriesLine(each.Series.Text, each.Series.Labels, [.. Thin(points[each.Id], step)]));
+        return new SeriesView(From, To, step, [.. lines], found.Count) { Gaps = Gaps(beats, tier, now) };
+    }
+
+    /// <param name="beats">The starts of the recorded intervals, in Unix seconds.</param>
+    /// <param name="tier">The length of an interval in seconds.</param>
+    private List<TimeGap> Gaps(List<long> beats, int tier, DateTimeOffset now)
+    {
+        if (beats.Count == 0)
+        {
+            return [new TimeGap(From, To)];
+        }
+
+        var (gaps, recordedUntil) = (new List<TimeGap>(), From.ToUnixTimeSeconds());
+        foreach (var at in beats.Order().Append(Math.Min(To.ToUnixTimeSeconds(), now.ToUnixTimeSeconds() - InFlightSeconds)))
+        {
+            if (at - recordedUntil > MaxSkippedSeconds)
+            {
+                gaps.Add(new TimeGap(DateTimeOffset.FromUnixTimeSeconds(recordedUntil), DateTimeOffset.FromUnixTimeSeconds(at)));
+            }
+
+            recordedUntil = at + tier;
+        }
+
+        return gaps;
     }
 
     private static IEnumerable<SeriesPoint> Thin(IEnumerable<PointRow> rows, long step) =>

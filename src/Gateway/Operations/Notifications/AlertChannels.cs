@@ -2,34 +2,62 @@ using Quorate.Gateway.Hosting;
 
 namespace Quorate.Gateway.Notifications;
 
-/// <summary>The channels of the configuration, one in each line: <c>name kind address [least severity]</c>. Addresses hold tokens and passwords, so the setting is a secret.</summary>
-internal sealed record AlertChannels(IReadOnlyList<AlertChannel> All)
+/// <summary>All notification channels of the process: those of the configuration, then those that were added through the API.</summary>
+internal sealed class AlertChannels(IReadOnlyList<AlertChannel> configured)
 {
-    /// <exception cref="StartupException">A line is wrong; it is named by its number.</exception>
+    public IReadOnlyList<AlertChannel> All { get; private set; } = configured;
+
+    /// <summary>Reads one channel per line: <c>name kind address [minimum severity]</c>.</summary>
+    /// <exception cref="StartupException">Names each invalid line by its number, because addresses contain secrets.</exception>
     public static AlertChannels Read(IConfiguration configuration)
     {
         var (channels, errors) = (new List<AlertChannel>(), new List<string>());
         foreach (var (index, line) in (GatewaySettings.Channels.Text(configuration) ?? "").Split('\n', StringSplitOptions.TrimEntries)
             .Index().Where(line => line.Item is [not '#', ..]))
         {
-            if (Parse(line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries)) is { } channel && !channels.Exists(other => other.View.Name == channel.View.Name))
+            if (Add(line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries), channels) is { } error)
             {
-                channels.Add(channel);
-            }
-            else
-            {
-                errors.Add($"{Secrets.AlertChannels}, line {index + 1}: write a name of its own; then webhook, chat or alertmanager with an http(s) address, "
-                    + "or mail with smtp(s)://host?from=…&to=…; then perhaps info, warning or critical.");
+                errors.Add($"{Secrets.AlertChannels}, line {index + 1}: {error}");
             }
         }
 
         return errors.Count == 0 ? new(channels) : throw new StartupException(errors);
     }
 
-    private static AlertChannel? Parse(string[] words) =>
-        words is [var name, var kind, var text, .. ([] or [ProblemSeverities.Info or ProblemSeverities.Warning or ProblemSeverities.Critical]) and var least]
-        && Uri.TryCreate(text, UriKind.Absolute, out var address)
-        && (kind == AlertChannel.Mail ? AlertChannel.IsMail(address) : kind is AlertChannel.Webhook or AlertChannel.Chat or AlertChannel.Alertmanager && address.Scheme is "http" or "https")
-            ? new AlertChannel(new AlertChannelView(name, kind, address.Host, least.FirstOrDefault(ProblemSeverities.Warning)), address)
+    public static bool IsSeverity(string? text) => text is ProblemSeverities.Info or ProblemSeverities.Warning or ProblemSeverities.Critical;
+
+    public AlertChannel? Find(string name) => All.FirstOrDefault(channel => channel.View.Name == name);
+
+    /// <summary>A configured channel takes precedence over a stored one of the same name.</summary>
+    public void SetStored(IEnumerable<AlertChannel> stored) =>
+        All = [.. All.Where(channel => !channel.View.IsStored).UnionBy(stored, channel => channel.View.Name)];
+
+    /// <returns>The error; null if the channel was added.</returns>
+    private static string? Add(string[] words, List<AlertChannel> channels)
+    {
+        if (words is not [var name, var kind, var text, .. { Length: <= 1 } rest])
+        {
+            return "Expected a name, a kind, an address without spaces and, optionally, a minimum severity.";
+        }
+
+        var severity = rest.FirstOrDefault(ProblemSeverities.Warning);
+        var error = channels.Exists(other => other.View.Name == name) ? "An earlier line has the same name."
+            : !ChannelAddress.IsKind(kind) ? $"The kind {ChannelAddress.KindRule}."
+            : !IsSeverity(severity) ? "The severity must be info, warning or critical."
             : null;
+        try
+        {
+            if (error is null)
+            {
+                var address = ChannelAddress.Parse(kind, text);
+                channels.Add(new AlertChannel(new AlertChannelView(name, kind, address.Url.Host, severity), () => address));
+            }
+
+            return error;
+        }
+        catch (FormatException invalid)
+        {
+            return AlertChannel.Describe(invalid);
+        }
+    }
 }

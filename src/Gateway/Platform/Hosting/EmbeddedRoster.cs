@@ -17,7 +17,10 @@ internal sealed class EmbeddedRoster
 
     /// <summary>Names that the gateway uses here itself; beside them all that begin with <see cref="LeftPrefix"/>.</summary>
     private static readonly string[] Taken =
-        ["keys", "followers", "audit", "archive", "timeline.jsonl", "timeline.1.jsonl", "admin-token", "curlrc", "access.json", "gateway-id", "last-settings.json", FoundersFile];
+    [
+        "keys", "followers", "audit", "archive", "timeline.jsonl", "timeline.1.jsonl", "admin-token", "curlrc", "access.json", "gateway-id",
+        "last-settings.json", "channels.json", "leaders-seen.json", FoundersFile,
+    ];
 
     private readonly string _directory;
 

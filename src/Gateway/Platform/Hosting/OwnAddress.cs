@@ -9,6 +9,9 @@ internal sealed class OwnAddress
 
     public Uri Url => _url ?? throw new InvalidOperationException("The gateway is not listening yet.");
 
+    /// <summary>Null until the gateway listens.</summary>
+    public Uri? Known => _url;
+
     /// <summary>Whether a listener is reached on loopback without TLS. To the server every name but localhost means all addresses.</summary>
     /// <param name="url">Not checked yet.</param>
     public static bool Suits(string url) => url.StartsWith("http://", StringComparison.OrdinalIgnoreCase)

@@ -44,6 +44,7 @@ internal static class Prometheus
         // Counted up and down for every request, which costs a write two parts in a hundred; nothing here waits that they would show.
         { Name: "http.server.active_requests" or "kestrel.queued_requests" } => MetricStreamConfiguration.Drop,
         { Name: "http.server.request.duration" } => new ExplicitBucketHistogramConfiguration { Boundaries = Bounds },
+        _ when SeriesOverflow.LimitOf(instrument) is var limit and not SeriesOverflow.MaxSeries => new MetricStreamConfiguration { CardinalityLimit = limit },
         _ => null,
     };
 }

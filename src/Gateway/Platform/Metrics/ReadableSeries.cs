@@ -5,12 +5,24 @@ using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Metrics;
 
-/// <summary>Leaves out of a scrape the series of queues and systems that the caller may not know of. The exporter collects once for all who ask at the same time, so its text is filtered.</summary>
+/// <summary>
+/// Removes from a scrape the series of queues, locks and systems that the caller may not read. The exporter collects once for concurrent scrapes, so its
+/// text is filtered.
+/// </summary>
 /// <remarks>The same pass adds the <see cref="DeprecatedSeries"/>.</remarks>
 internal static partial class ReadableSeries
 {
+    private static readonly Dictionary<string, string> Areas = new()
+    {
+        ["queue"] = AccessAreas.Queues,
+        ["lock"] = AccessAreas.Locks,
+        ["system"] = AccessAreas.Systems,
+    };
+
     public static bool SeesSeriesOf(this Rights rights, string label, string? name) =>
-        label is not ("queue" or "system") || rights.Reads(label == "queue" ? AccessAreas.Queues : AccessAreas.Systems, name) || rights.Reads(AccessAreas.Metrics, name);
+        !Areas.TryGetValue(label, out var area) || rights.Reads(area, name) || rights.Reads(AccessAreas.Metrics, name);
+
+    public static bool Sees(this Rights rights, SeriesSelector series) => series.Labels.All(label => rights.SeesSeriesOf(label.Key, label.Value));
 
     public static void Narrow(EndpointBuilder endpoint)
     {
@@ -35,10 +47,10 @@ internal static partial class ReadableSeries
 
         context.Response.ContentLength = null;
         var text = DeprecatedSeries.AddTo(Encoding.UTF8.GetString(whole.GetBuffer(), 0, (int)whole.Length));
-        await context.Response.WriteAsync(rights.SeesSeriesOf("queue", null) && rights.SeesSeriesOf("system", null) ? text : OfNamed().Replace(
+        await context.Response.WriteAsync(Areas.Keys.All(label => rights.SeesSeriesOf(label, null)) ? text : OfNamed().Replace(
             text, series => rights.SeesSeriesOf(series.Groups["label"].Value, Regex.Unescape(series.Groups["name"].Value)) ? series.Value : ""));
     }
 
-    [GeneratedRegex("""^.*?[{,](?<label>queue|system)="(?<name>(?:[^"\\\n]|\\.)*)".*\n""", RegexOptions.Multiline)]
+    [GeneratedRegex("""^.*?[{,](?<label>queue|lock|system)="(?<name>(?:[^"\\\n]|\\.)*)".*\n""", RegexOptions.Multiline)]
     private static partial Regex OfNamed();
 }

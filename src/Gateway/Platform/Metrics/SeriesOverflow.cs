@@ -34,6 +34,9 @@ internal sealed class SeriesOverflow : IDisposable
         meter.CreateObservableCounter(Name, Collect, description: "Measurements that exceeded the limit on series per metric.");
     }
 
+    /// <summary>A queue has four series of messages, one for each state.</summary>
+    public static int LimitOf(Instrument instrument) => instrument.Name == "quorate_queue_messages" ? 4 * MaxSeries : MaxSeries;
+
     public void Dispose() => _listener.Dispose();
 
     private long Collect()
@@ -50,7 +53,7 @@ internal sealed class SeriesOverflow : IDisposable
                 // An instrument that fails has no series in this collection. The others have been read.
             }
 
-            return _dropped += _series.Values.Sum(count => Math.Max(0, count - MaxSeries));
+            return _dropped += _series.Sum(each => Math.Max(0, each.Value - LimitOf(each.Key)));
         }
     }
 

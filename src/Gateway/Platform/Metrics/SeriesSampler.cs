@@ -5,64 +5,115 @@ namespace Quorate.Gateway.Metrics;
 
 internal readonly record struct SeriesSample(SeriesSelector Series, double Value);
 
-/// <summary>Reads a region's instruments once a second, counters as rates: the archive and the rules of alerts have the names of <c>/metrics</c>.</summary>
-/// <param name="services">Has the instruments, some of which depend on who uses the samples.</param>
-internal sealed class SeriesSampler(IServiceProvider services, GatewayId gateway, TimeProvider time) : BackgroundService
+/// <summary>Reads a region's instruments once a second, counters as rates, for the archive and the alert rules.</summary>
+internal sealed class SeriesSampler : BackgroundService
 {
-    /// <summary>What each gateway measures of itself; everything else all of them see alike.</summary>
-    private static readonly string[] OfGateway = ["quorate_reads_", "quorate_pending_", "quorate_write_", "quorate_cache_", "quorate_redis_", "quorate_sync_sent_", "quorate_system_commands_"];
+    public const string MeterName = "Sampled";
 
+    private readonly Meter _meter = new(MeterName);
+    private readonly MeterListener _listener = new();
+    private readonly IServiceProvider _services;
+    private readonly GatewayId _gateway;
+    private readonly TimeProvider _time;
+    private readonly Lazy<(MetricCatalog Catalog, Dictionary<string, ObjectMetric> PerObject)> _instruments;
     private Dictionary<string, SeriesSample> _read = [];
     private Dictionary<string, SeriesSample> _before = [];
     private List<SeriesSample> _taken = [];
     private double _seconds;
 
+    /// <param name="services">Provides the instruments on first use, because some of them depend on users of the samples.</param>
+    public SeriesSampler(IServiceProvider services, GatewayId gateway, TimeProvider time) =>
+        (_services, _gateway, _time, _instruments) = (services, gateway, time, new(RegisterInstruments));
+
+    /// <summary>Raised with <see cref="Tracked"/>.</summary>
     public event Action<IReadOnlyList<SeriesSample>>? Sampled;
 
-    /// <summary>Empty until the first second has passed.</summary>
+    /// <summary>The series whose history is kept. Empty until the first second has passed.</summary>
+    public IReadOnlyList<SeriesSample> Tracked { get; private set; } = [];
+
+    /// <summary>The tracked series, and every other series that a rule selects.</summary>
     public IReadOnlyList<SeriesSample> Latest { get; private set; } = [];
 
-    /// <summary>Of the metrics that are sampled.</summary>
-    public IReadOnlyList<string> Names { get; private set; } = [];
+    public MetricCatalog Catalog => _instruments.Value.Catalog;
+
+    public IEnumerable<string> Names => Catalog.All.Select(metric => metric.Name);
+
+    public bool IsPerObject(string metric) => _instruments.Value.PerObject.ContainsKey(metric);
+
+    /// <summary>All current series of a selector, tracked or not. A counter that is not sampled has no rate, so its value is NaN.</summary>
+    public IEnumerable<SeriesSample> Current(SeriesSelector selector)
+    {
+        var sampled = Latest.Where(sample => selector.Matches(sample.Series));
+        if (!_instruments.Value.PerObject.TryGetValue(selector.Name, out var metric))
+        {
+            return sampled;
+        }
+
+        var measured = metric.Select(selector).Where(each => selector.Matches(each.Tags))
+            .Select(each => new SeriesSample(SeriesOf(metric.Name, [.. each.Tags]), each.Value));
+        return ObjectMetric.IsCounter(metric.Name)
+            ? sampled.UnionBy(measured.Select(sample => sample with { Value = double.NaN }), sample => sample.Series.Text)
+            : measured;
+    }
+
+    public override void Dispose()
+    {
+        base.Dispose();
+        _listener.Dispose();
+        _meter.Dispose();
+    }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var meter = new Meter("Sampled");
-        using var listener = new MeterListener();
-        var names = new List<string>();
-        listener.InstrumentPublished = (instrument, _) =>
+        var perObject = _instruments.Value.PerObject;
+        var (demand, pinned) = (_services.GetRequiredService<ISeriesDemand>(), _services.GetRequiredService<PinnedObjects>());
+        await foreach (var seconds in _time.EachSecondAsync(stoppingToken))
         {
-            if (instrument.Meter == meter && instrument.IsObservable)
-            {
-                names.Add(instrument.Name);
-                listener.EnableMeasurementEvents(instrument);
-            }
-        };
-        listener.SetMeasurementEventCallback<int>((instrument, value, tags, _) => Take(instrument.Name, value, tags));
-        listener.SetMeasurementEventCallback<long>((instrument, value, tags, _) => Take(instrument.Name, value, tags));
-        listener.SetMeasurementEventCallback<double>((instrument, value, tags, _) => Take(instrument.Name, value, tags));
-        listener.Start();
-        foreach (var feature in services.GetServices<IInstruments>())
-        {
-            feature.Register(meter);
-        }
-
-        Names = names;
-        await foreach (var seconds in time.EachSecondAsync(stoppingToken))
-        {
+            var rules = demand.OfRules();
+            pinned.Set(rules.Concat(demand.OfProblems()));
             (_seconds, _before, _read, _taken) = (seconds, _read, new(_read.Count), new(_taken.Count));
             try
             {
-                listener.RecordObservableInstruments();
+                _listener.RecordObservableInstruments();
             }
             catch (AggregateException)
             {
                 // As in a scrape: an instrument that fails leaves a gap, and the others have been read.
             }
 
-            Latest = _taken;
-            Sampled?.Invoke(_taken);
+            List<SeriesSample> tracked = [.. _taken];
+            foreach (var selector in rules.Where(selector => perObject.ContainsKey(selector.Name)).DistinctBy(selector => selector.Text))
+            {
+                foreach (var measurement in perObject[selector.Name].Select(selector).Where(each => selector.Matches(each.Tags)))
+                {
+                    Take(selector.Name, measurement.Value, measurement.Tags);
+                }
+            }
+
+            (Tracked, Latest) = (tracked, _taken);
+            Sampled?.Invoke(tracked);
         }
+    }
+
+    private (MetricCatalog, Dictionary<string, ObjectMetric>) RegisterInstruments()
+    {
+        var instruments = new List<Instrument>();
+        _listener.InstrumentPublished = (instrument, listener) =>
+        {
+            if (instrument.Meter == _meter && instrument.IsObservable)
+            {
+                instruments.Add(instrument);
+                listener.EnableMeasurementEvents(instrument);
+            }
+        };
+        _listener.SetMeasurementEventCallback<int>((instrument, value, tags, _) => Take(instrument.Name, value, tags));
+        _listener.SetMeasurementEventCallback<long>((instrument, value, tags, _) => Take(instrument.Name, value, tags));
+        _listener.SetMeasurementEventCallback<double>((instrument, value, tags, _) => Take(instrument.Name, value, tags));
+        _listener.Start();
+        var features = _services.GetServices<IInstruments>().ToList();
+        features.ForEach(feature => feature.Register(_meter));
+        var perObject = features.OfType<IObjectInstruments>().SelectMany(feature => feature.Metrics).ToDictionary(metric => metric.Name);
+        return (new MetricCatalog(instruments, perObject), perObject);
     }
 
     private void Take(string name, double value, ReadOnlySpan<KeyValuePair<string, object?>> tags)
@@ -75,9 +126,8 @@ internal sealed class SeriesSampler(IServiceProvider services, GatewayId gateway
 
         var isKnown = _before.TryGetValue(key, out var before);
         var series = isKnown ? before.Series : SeriesOf(name, [.. tags]);
-        _read[key] = new SeriesSample(series, value);
-        var sample = !name.EndsWith("_total", StringComparison.Ordinal) ? value : isKnown ? Math.Max(0, value - before.Value) / _seconds : double.NaN;
-        if (double.IsFinite(sample))
+        var sample = !ObjectMetric.IsCounter(name) ? value : isKnown ? Math.Max(0, value - before.Value) / _seconds : double.NaN;
+        if (_read.TryAdd(key, new SeriesSample(series, value)) && double.IsFinite(sample))
         {
             _taken.Add(new SeriesSample(series, sample));
         }
@@ -85,9 +135,9 @@ internal sealed class SeriesSampler(IServiceProvider services, GatewayId gateway
 
     private SeriesSelector SeriesOf(string name, List<KeyValuePair<string, object?>> tags)
     {
-        if (Array.Exists(OfGateway, start => name.StartsWith(start, StringComparison.Ordinal)))
+        if (MetricCatalog.IsPerGateway(name))
         {
-            tags.Add(new("gateway", gateway.Value));
+            tags.Add(new(MetricCatalog.GatewayLabel, _gateway.Value));
         }
 
         return new SeriesSelector(name, tags.Select(tag => KeyValuePair.Create(tag.Key, $"{tag.Value}")));

@@ -24,6 +24,22 @@ internal sealed partial class SeriesSelector
 
     public bool Matches(SeriesSelector series) => Name == series.Name && Labels.All(label => series.Labels.GetValueOrDefault(label.Key) == label.Value);
 
+    /// <summary>Whether a measurement of this selector's metric has all the selector's labels.</summary>
+    public bool Matches(ReadOnlySpan<KeyValuePair<string, object?>> tags)
+    {
+        var matching = 0;
+        foreach (var (label, value) in tags)
+        {
+            matching += Labels.TryGetValue(label, out var wanted) && wanted.Equals(value) ? 1 : 0;
+        }
+
+        return matching == Labels.Count;
+    }
+
+    /// <summary>A label that the text gives more than once, of which <see cref="Parse"/> keeps the first; null if there is none.</summary>
+    public static string? RepeatedLabel(string text) =>
+        Form().Match(text).Groups["label"].Captures.CountBy(label => label.Value).FirstOrDefault(label => label.Value > 1).Key;
+
     private static string Quote(string value) => $"\"{Special().Replace(value, found => found.Value switch { "\n" => @"\n", "\0" => @"\u0000", var other => @"\" + other })}\"";
 
     [GeneratedRegex("""^\s*(?<name>[a-z_][a-z0-9_]*)(?:\{(?:\s*(?<label>[a-z_]+)="(?<value>(?:[^"\\]|\\["\\n]|\\u[0-9a-fA-F]{4})*)",?)*\})?\s*$""")]

@@ -31,9 +31,9 @@ internal static class Visibility
 
     public static bool Sees(this Rights rights, HealthProblem problem) => rights.SeesProblem(problem.Kind, problem.Subject);
 
-    /// <summary>A rule that somebody wrote can be about any queue or system.</summary>
+    /// <summary>A custom rule can be about any queue, lock or system. Its subject is the rule's name, a space and the series.</summary>
     public static bool SeesProblem(this Rights rights, string kind, string? subject) => kind == ProblemKinds.Custom
-        ? rights.Reads(subject?.Contains(" quorate_system_") == true ? AccessAreas.Systems : AccessAreas.Queues, null)
+        ? rights.Reads(AreaOfSeries(subject?.Split(' ', 2)[^1] ?? ""), null)
         : rights.Reads(AreaOf(kind), AreaOf(kind) == AccessAreas.Systems ? subject?.Split('/')[0] : subject);
 
     /// <summary>What is our own cluster's is seen by whoever sees it on its own pages.</summary>
@@ -86,6 +86,11 @@ internal static class Visibility
         ConflictsPayload conflicts => conflicts with { Items = [.. conflicts.Items.Where(conflict => rights.AllowsDocument(AccessLevels.Read, conflict.Collection, conflict.Key))] },
         _ => payload,
     };
+
+    private static string AreaOfSeries(string series) => series.StartsWith("quorate_system_", StringComparison.Ordinal) ? AccessAreas.Systems
+        : series.StartsWith("quorate_lock_", StringComparison.Ordinal) && !series.StartsWith("quorate_lock_waiters", StringComparison.Ordinal)
+            ? AccessAreas.Locks
+        : AccessAreas.Queues;
 
     /// <summary>What the subject of a problem is a name in.</summary>
     private static string AreaOf(string kind) => kind switch

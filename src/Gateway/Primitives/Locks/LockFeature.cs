@@ -1,4 +1,5 @@
 using Quorate.Gateway.Live;
+using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Transactions;
 
 namespace Quorate.Gateway.Locks;
@@ -10,6 +11,7 @@ internal static class LockFeature
         .AddResults(LockProblems.Of, LockViews.OutcomeOf)
         .AddOperations<LockOperations>()
         .AddTopic<LockTopic>()
+        .AddInstruments<LockMeter>()
         .AddNotices(LockTopic.Tell)
         .AddClients(state => state.Locks.Range("").SelectMany(item =>
             item.Holds.Select(hold => new ClientView(hold.Owner, Holds: 1)).Concat(item.Waits.Select(wait => new ClientView(wait.Owner, Waits: 1)))));

@@ -4,44 +4,74 @@ using Quorate.Gateway.Metrics;
 
 namespace Quorate.Gateway.Queues;
 
-/// <summary>The instruments of queues, one series per queue for the first <see cref="MaxQueues"/> by name.</summary>
-internal sealed class QueueMeter(ClusterClient cluster, TimeProvider time) : IInstruments
+/// <summary>The per-queue metrics. Tracked are the first <see cref="FirstByName"/> queues by name, the largest queues and the pinned queues.</summary>
+internal sealed class QueueMeter(ClusterClient cluster, PinnedObjects pinned, TimeProvider time) : IObjectInstruments
 {
-    private const int MaxQueues = 200;
+    private const int FirstByName = 200;
+    private const string Label = "queue";
+
+    private readonly TopObjects _largest = new(
+        () => All(cluster).Where(queue => queue.Messages > 0).OrderByDescending(queue => queue.Messages).Select(queue => queue.Name), evicts: true, time);
+
+    public IEnumerable<ObjectMetric> Metrics =>
+    [
+        Metric("quorate_queue_messages", "Messages in a queue by state: ready, delayed, inflight or dead.", [Label, "state"], queue =>
+        [
+            InState(queue, "ready", queue.Ready), InState(queue, "delayed", queue.Delayed),
+            InState(queue, "inflight", queue.InFlight), InState(queue, "dead", queue.Dead),
+        ]),
+        Each("quorate_queue_waiting_consumers", "Consumers waiting for a message.", queue => queue.Waiting),
+        Each("quorate_queue_oldest_age_seconds", "Age of the oldest message that is next for delivery.",
+            queue => queue.OldestMs is { } at ? Math.Max(0, (time.GetUtcNow().ToUnixTimeMilliseconds() - at) / 1000.0) : 0),
+        Each("quorate_queue_enqueued_total", "Messages enqueued.", queue => queue.Counters.Enqueued),
+        Each("quorate_queue_delivered_total", "Deliveries, including redeliveries.", queue => queue.Counters.Delivered),
+        Each("quorate_queue_acked_total", "Messages acknowledged.", queue => queue.Counters.Acked),
+        Each("quorate_queue_redelivered_total", "Deliveries of a message after its first.", queue => queue.Counters.Redelivered),
+        Each("quorate_queue_dead_lettered_total", "Times that a message became a dead letter.", queue => queue.Counters.DeadLettered),
+        Each("quorate_queue_purged_total", "Messages purged.", queue => queue.Counters.Purged),
+        Each("quorate_queue_dropped_total", "Messages dropped from a full queue by dropOldest.", queue => queue.Counters.Dropped),
+    ];
 
     public void Register(Meter meter)
     {
-        meter.CreateObservableGauge(
-            "quorate_queue_messages",
-            () => Read(cluster, queue => States.Select(state => Of(queue.CountOf(state.State), queue, state.Label))),
-            description: "Messages in a queue by state: ready, delayed, inflight or dead.");
-        meter.CreateObservableGauge(
-            "quorate_queue_waiting_consumers", () => Each(cluster, queue => queue.Waiting), description: "Consumers waiting for a message.");
-        meter.CreateObservableGauge(
-            "quorate_queue_oldest_age_seconds",
-            () => Each(cluster, queue => queue.OldestEnqueuedAt is { } at ? Math.Max(0, (time.GetUtcNow().ToUnixTimeMilliseconds() - at.UnixMs) / 1000.0) : 0),
-            description: "Age of the oldest message that is next for delivery.");
-        Counter("quorate_queue_enqueued_total", counters => counters.Enqueued, "Messages enqueued.");
-        Counter("quorate_queue_delivered_total", counters => counters.Delivered, "Deliveries, including redeliveries.");
-        Counter("quorate_queue_acked_total", counters => counters.Acked, "Messages acknowledged.");
-        Counter("quorate_queue_redelivered_total", counters => counters.Redelivered, "Deliveries of a message after its first.");
-        Counter("quorate_queue_dead_lettered_total", counters => counters.DeadLettered, "Times that a message became a dead letter.");
-        Counter("quorate_queue_purged_total", counters => counters.Purged, "Messages purged.");
-        Counter("quorate_queue_dropped_total", counters => counters.Dropped, "Messages dropped from a full queue by dropOldest.");
+        foreach (var metric in Metrics)
+        {
+            metric.Register(meter);
+        }
 
-        void Counter(string name, Func<QueueCounters, long> value, string description) =>
-            meter.CreateObservableCounter(name, () => Each(cluster, queue => value(queue.Counters)), description: description);
+        meter.CreateObservableGauge(
+            "quorate_queues_untracked",
+            () => Math.Max(0, cluster.Peek(state => state.Queues.Count) - Tracked().Count),
+            description: "Queues that have no series in /metrics and no history. Alert rules still cover them.");
     }
 
-    private static readonly (MessageState State, string Label)[] States =
-        [(MessageState.Ready, "ready"), (MessageState.Delayed, "delayed"), (MessageState.InFlight, "inflight"), (MessageState.Dead, "dead")];
+    private static IEnumerable<Reading> All(ClusterClient cluster) =>
+        ObjectMetric.Scan(cluster, (state, after) => state.Queues.Range("", after).Select(Reading.Of), queue => queue.Name);
 
-    private static List<Measurement<double>> Each(ClusterClient cluster, Func<MessageQueue, double> value) =>
-        Read(cluster, queue => [new Measurement<double>(value(queue), new KeyValuePair<string, object?>("queue", queue.Name))]);
+    private static Measurement<double> InState(Reading queue, string state, long count) => new(count, new(Label, queue.Name), new("state", state));
 
-    private static List<Measurement<double>> Read(ClusterClient cluster, Func<MessageQueue, IEnumerable<Measurement<double>>> measure) =>
-        cluster.Peek(state => state.Queues.Range("").Take(MaxQueues).SelectMany(measure).ToList());
+    private ObjectMetric Each(string name, string description, Func<Reading, double> value) =>
+        Metric(name, description, [Label], queue => [new Measurement<double>(value(queue), new KeyValuePair<string, object?>(Label, queue.Name))]);
 
-    private static Measurement<double> Of(long value, MessageQueue queue, string state) =>
-        new(value, new KeyValuePair<string, object?>("queue", queue.Name), new KeyValuePair<string, object?>("state", state));
+    private ObjectMetric Metric(string name, string description, string[] labels, Func<Reading, IEnumerable<Measurement<double>>> measure) =>
+        new(name, description, labels, () => Tracked().SelectMany(measure), selector => Select(selector).SelectMany(measure));
+
+    private List<Reading> Tracked()
+    {
+        var others = _largest.Current().Concat(pinned[Label]);
+        return cluster.Peek(state => state.Queues.Range("").Take(FirstByName)
+            .UnionBy(others.Select(state.Queues.Get).OfType<MessageQueue>(), queue => queue.Name).Select(Reading.Of).ToList());
+    }
+
+    private IEnumerable<Reading> Select(SeriesSelector selector) => selector.Labels.TryGetValue(Label, out var name)
+        ? cluster.Peek<Reading[]>(state => state.Queues.Get(name) is { } queue ? [Reading.Of(queue)] : [])
+        : All(cluster);
+
+    private sealed record Reading(string Name, long Ready, long Delayed, long InFlight, long Dead, long Waiting, long? OldestMs, QueueCounters Counters)
+    {
+        public long Messages => Ready + Delayed + InFlight + Dead;
+
+        public static Reading Of(MessageQueue queue) =>
+            new(queue.Name, queue.Ready, queue.Delayed, queue.InFlight, queue.Dead, queue.Waiting, queue.OldestEnqueuedAt?.UnixMs, queue.Counters);
+    }
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts;
 
 public static partial class Routes
@@ -7,12 +9,20 @@ public static partial class Routes
     public const string AlertRules = Alerts + "/rules";
     public const string Silences = Alerts + "/silences";
     public const string AlertChannels = Alerts + "/channels";
+    public const string TestNewChannel = AlertChannels + ":test";
+    public const string AlertMetrics = Alerts + "/metrics";
+    public const string AlertPreview = Alerts + "/preview";
+
+    /// <summary>The console page with an entry for each built-in rule. The anchor of an entry is the rule's name.</summary>
+    public const string Runbook = "/runbook";
 
     public static string Acknowledge(string id) => $"{Alerts}/{Segment(id)}/acknowledge";
 
     public static string AlertRule(string name) => $"{AlertRules}/{Segment(name)}";
 
     public static string Silence(string id) => $"{Silences}/{Segment(id)}";
+
+    public static string AlertChannel(string name) => $"{AlertChannels}/{Segment(name)}";
 
     public static string TestChannel(string name) => $"{AlertChannels}/{Segment(name)}/test";
 }
@@ -32,7 +42,32 @@ public static class AlertStates
 /// <param name="AcknowledgedBy">The account that acknowledged the alert.</param>
 /// <param name="SilencedUntil">Notifications are suppressed until this time.</param>
 public sealed record AlertView(
-    string Id, string Rule, string State, HealthProblem Problem, string? Series, DateTimeOffset? ResolvedAt = null, string? AcknowledgedBy = null, DateTimeOffset? SilencedUntil = null);
+    string Id, string Rule, string State, HealthProblem Problem, string? Series,
+    DateTimeOffset? ResolvedAt = null, string? AcknowledgedBy = null, DateTimeOffset? SilencedUntil = null)
+{
+    /// <summary>The URL of the rule's runbook entry in the console. Absent for a custom rule.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Runbook { get; init; }
+
+    /// <summary>The name of the deployment, <c>Environment:Name</c>. Present in notifications only.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Environment { get; init; }
+
+    /// <summary>The group that the alert belongs to. Present in notifications only.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public AlertGroup? Group { get; init; }
+}
+
+/// <summary>Problems that are handled together: one cause with its consequences, or many objects with the same problem.</summary>
+/// <param name="Key">Identifies the group while its members change.</param>
+/// <param name="Summary">The group in one or two sentences.</param>
+/// <param name="Cause">The root cause, or the worst problem of the group.</param>
+/// <param name="Size">The number of problems in the group, including those without an alert of their own.</param>
+/// <param name="Alerts">The alerts that this notification reports, cause first.</param>
+public sealed record AlertGroup(string Key, string Summary, HealthProblem Cause, int Size, IReadOnlyList<GroupedAlert> Alerts);
+
+/// <summary>An alert within a grouped notification.</summary>
+public sealed record GroupedAlert(string Id, string Rule, HealthProblem Problem);
 
 /// <param name="Expression">
 /// The condition. Built-in rules test the cluster state, such as <c>follower.lag_seconds &gt; 30</c>; custom rules test a metric from <c>/metrics</c>.
@@ -43,7 +78,29 @@ public sealed record AlertView(
 /// <param name="BuiltIn">
 /// Whether the rule is predefined. A built-in rule evaluates the cluster state, and only the comparison in its expression can be changed.
 /// </param>
-public sealed record AlertRuleView(string Name, string Expression, long ForMs, string Severity, string Advice, bool Enabled, bool BuiltIn);
+public sealed record AlertRuleView(string Name, string Expression, long ForMs, string Severity, string Advice, bool Enabled, bool BuiltIn)
+{
+    /// <summary>One of <see cref="AlertRuleStatuses"/>: whether the rule can fire.</summary>
+    public string Status { get; init; } = AlertRuleStatuses.Active;
+
+    /// <summary>Why the rule is invalid; otherwise null.</summary>
+    public string? StatusDetail { get; init; }
+
+    /// <summary>The URL of the rule's runbook entry in the console; null for a custom rule.</summary>
+    public string? Runbook { get; init; }
+}
+
+public static class AlertRuleStatuses
+{
+    public const string Active = "active";
+    public const string Disabled = "disabled";
+
+    /// <summary>The rule is valid, but no object matches it now.</summary>
+    public const string NoSeries = "no_series";
+
+    /// <summary>The rule can never fire, because its metric, a label or a label value does not exist.</summary>
+    public const string Invalid = "invalid";
+}
 
 /// <param name="Severity">One of <see cref="ProblemSeverities"/>.</param>
 /// <param name="Advice">The recommended action when the alert fires. 1 to 512 bytes.</param>
@@ -56,6 +113,36 @@ public sealed record AlertRuleView(string Name, string Expression, long ForMs, s
 /// <example>{ "severity": "warning", "advice": "Look for a leak.", "forMs": 60000, "expression": "quorate_sessions == 50000" }</example>
 public sealed record PutAlertRuleRequest(string Severity, string Advice, long ForMs = 0, string? Expression = null, bool Enabled = true);
 
+/// <summary>Changes only the given members of a rule. A new rule needs <c>expression</c>, <c>severity</c> and <c>advice</c>.</summary>
+/// <param name="Severity">One of <see cref="ProblemSeverities"/>.</param>
+/// <param name="Advice">The recommended action when the alert fires. 1 to 512 bytes.</param>
+/// <param name="ForMs">Milliseconds for which the condition must hold before the alert fires: 0 to 86,400,000. Default for a new rule: 0.</param>
+/// <param name="Expression">
+/// A metric, a comparison operator and a threshold. Counters are evaluated as rates per second. For a built-in rule: its own expression with a different
+/// comparison.
+/// </param>
+/// <param name="Enabled">Whether the rule is evaluated. Default for a new rule: true.</param>
+/// <example>{ "severity": "warning", "advice": "Look for a leak.", "forMs": 60000, "expression": "quorate_sessions == 50000" }</example>
+public sealed record UpdateAlertRuleRequest(
+    string? Severity = null, string? Advice = null, long? ForMs = null, string? Expression = null, bool? Enabled = null);
+
+/// <summary>A metric that a custom rule can use.</summary>
+/// <param name="Name">The name, as in <c>/metrics</c>. A name that ends in <c>_total</c> is evaluated as a rate per second.</param>
+public sealed record AlertMetricView(string Name, string Description, IReadOnlyList<AlertMetricLabel> Labels);
+
+/// <param name="Values">All values if the label is closed. Otherwise up to 100 current values, as suggestions.</param>
+/// <param name="Closed">Whether the label can have only the listed values.</param>
+public sealed record AlertMetricLabel(string Name, IReadOnlyList<string> Values, bool Closed);
+
+/// <summary>How a custom rule would behave now, and how it would have behaved in the last hour.</summary>
+/// <param name="Series">The number of series that the rule selects now.</param>
+/// <param name="Matching">The number of those series that meet the condition now.</param>
+/// <param name="Value">The highest current value, or the lowest if the rule has a lower limit; null if there is none.</param>
+/// <param name="Firings">How often the rule would have fired, estimated from <c>history</c>.</param>
+/// <param name="LastFiredAt">When it would last have fired; null if never.</param>
+/// <param name="History">The last hour of the selected series; null if the archive is disabled or unavailable.</param>
+public sealed record AlertPreview(int Series, int Matching, double? Value, int Firings, DateTimeOffset? LastFiredAt, SeriesView? History);
+
 /// <param name="Subject">The silenced subject; null for all subjects of the rule.</param>
 public sealed record SilenceView(string Id, string Rule, string? Subject, DateTimeOffset Until, string By, string? Reason);
 
@@ -66,8 +153,37 @@ public sealed record SilenceView(string Id, string Rule, string? Subject, DateTi
 public sealed record SilenceRequest(string Rule, long ForMs, string? Subject = null);
 
 /// <summary>A notification channel and its delivery status at this gateway.</summary>
-/// <param name="Kind">One of <c>webhook</c>, <c>chat</c>, <c>alertmanager</c>, <c>mail</c>.</param>
+/// <param name="Kind">One of <see cref="AlertChannelKinds"/>.</param>
 /// <param name="Host">The destination host. The rest of the address is omitted because it may contain secrets.</param>
 /// <param name="Severity">One of <see cref="ProblemSeverities"/>: the minimum severity sent to this channel.</param>
 /// <param name="Failure">The error of the last delivery attempt; null if it did not fail.</param>
-public sealed record AlertChannelView(string Name, string Kind, string Host, string Severity, DateTimeOffset? SentAt = null, string? Failure = null);
+public sealed record AlertChannelView(string Name, string Kind, string Host, string Severity, DateTimeOffset? SentAt = null, string? Failure = null)
+{
+    /// <summary>Whether the channel was added through the API. Other channels come from the gateway's configuration.</summary>
+    public bool IsStored { get; init; }
+}
+
+public static class AlertChannelKinds
+{
+    /// <summary>One JSON request per alert.</summary>
+    public const string Webhook = "webhook";
+
+    /// <summary>A text for Slack, Mattermost or a compatible chat.</summary>
+    public const string Chat = "chat";
+    public const string Alertmanager = "alertmanager";
+    public const string Mail = "mail";
+
+    /// <summary>An Adaptive Card for a Microsoft Teams workflow.</summary>
+    public const string Teams = "teams";
+
+    /// <summary>One JSON request per group of alerts.</summary>
+    public const string GroupedWebhook = "grouped-webhook";
+}
+
+/// <param name="Kind">One of <see cref="AlertChannelKinds"/>.</param>
+/// <param name="Address">
+/// An HTTP or HTTPS URL. For mail: <c>smtp://user:password@host:587?from=…&amp;to=…</c>. The address is stored encrypted and is never returned.
+/// </param>
+/// <param name="Severity">One of <see cref="ProblemSeverities"/>: the minimum severity to send. Default: <c>warning</c>, or the channel's current one.</param>
+/// <example>{ "kind": "webhook", "address": "http://127.0.0.1:9/hooks/quorate", "severity": "critical" }</example>
+public sealed record PutAlertChannelRequest(string Kind, string Address, string? Severity = null);

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts;
 
 /// <summary>One term that had a leader.</summary>
@@ -14,7 +16,12 @@ public sealed record LeaderTerm(
     string Cause,
     IReadOnlyList<string> Votes,
     long? LeaderlessMs,
-    long Index) : RegionalItem;
+    long Index) : RegionalItem
+{
+    /// <summary>The parts of the term in which the leader is not known to have led, such as downtime of all nodes. Absent if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<TimeGap>? Unrecorded { get; init; }
+}
 
 public static class ElectionCauses
 {

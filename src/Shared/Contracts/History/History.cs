@@ -19,9 +19,43 @@ public static partial class Routes
 public sealed record ArchiveStatus(string Database, DateTimeOffset? MissingSince, string? Failure, long BufferedBytes, long MaxBufferedBytes);
 
 /// <param name="StepSeconds">The interval that each point covers, in seconds.</param>
-/// <param name="Lines">The matching series, ordered by name. At most 50.</param>
+/// <param name="Lines">The matching series, ordered by name. If more than 50 match, the 50 with the highest peaks.</param>
 /// <param name="Total">The total number of matching series.</param>
-public sealed record SeriesView(DateTimeOffset From, DateTimeOffset To, long StepSeconds, IReadOnlyList<SeriesLine> Lines, int Total);
+public sealed record SeriesView(DateTimeOffset From, DateTimeOffset To, long StepSeconds, IReadOnlyList<SeriesLine> Lines, int Total)
+{
+    /// <summary>The parts of the range in which no gateway recorded anything, oldest first.</summary>
+    public IReadOnlyList<TimeGap> Gaps { get; init; } = [];
+
+    /// <summary>One of <see cref="SeriesAbsences"/>: why there are no data points, or too few. Null if the data is complete apart from the gaps.</summary>
+    public string? Absence { get; init; }
+}
+
+/// <summary>A period that was not recorded.</summary>
+public sealed record TimeGap(DateTimeOffset From, DateTimeOffset To);
+
+public static class SeriesAbsences
+{
+    /// <summary>The metric, a label or a label value does not exist.</summary>
+    public const string UnknownSeries = "unknown_series";
+
+    /// <summary>No gateway recorded anything in the range.</summary>
+    public const string NotRecorded = "not_recorded";
+
+    /// <summary>The series is being recorded now, but was not in the range.</summary>
+    public const string NotYetRecorded = "not_yet_recorded";
+
+    /// <summary>The object exists, but is not among those whose history is kept.</summary>
+    public const string NotTracked = "not_tracked";
+
+    /// <summary>The series is zero, and long periods of zeros are not stored.</summary>
+    public const string Idle = "idle";
+
+    /// <summary>No object matches the query.</summary>
+    public const string NoSeries = "no_series";
+
+    /// <summary>The objects were idle, untracked or absent in a part of the range.</summary>
+    public const string Partial = "partial";
+}
 
 /// <param name="Name">
 /// The metric name with its labels, as in <c>/metrics</c>. For counters (names ending in <c>_total</c>), the values are rates per second.

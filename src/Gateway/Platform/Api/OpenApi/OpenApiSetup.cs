@@ -94,5 +94,8 @@ internal static class OpenApiSetup
     /// <summary>Names as a client would choose them: <c>PageOfKeyView</c>.</summary>
     private static string SchemaId(Type type) => type.IsGenericType
         ? $"{type.Name[..type.Name.IndexOf('`')]}Of{string.Join("And", type.GetGenericArguments().Select(SchemaId))}"
+
+        // The operation's body keeps its released name, which generated clients use.
+        : type == typeof(UpdateAlertRuleRequest) ? nameof(PutAlertRuleRequest)
         : type.Name;
 }

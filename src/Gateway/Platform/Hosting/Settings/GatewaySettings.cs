@@ -223,6 +223,11 @@ internal static class GatewaySettings
         Secrets.AlertChannels, '\n', "[Notification channels](../operations/monitoring.md#notification-channels).")
     { IsSecret = true };
 
+    public static readonly TextSetting AlertsConsoleUrl = new(
+        "Alerts:ConsoleUrl", null, "Address of the console in the links of notifications.", "an http:// or https:// URL without a query",
+        text => Uri.TryCreate(text, UriKind.Absolute, out var url) && url is { Scheme: "http" or "https", Query: "", Fragment: "", UserInfo: "" })
+    { DefaultNote = "The first allowed origin, or the gateway's own address" };
+
     public static readonly MapSetting ExternalSystems = new(
         Secrets.Systems, "name",
         "An [external system](../operations/external-systems.md#add-a-system) to monitor: `redis://`, `kafka://` or `etcd://host:port`.");

@@ -1,0 +1,101 @@
+using Microsoft.AspNetCore.Http.HttpResults;
+using Quorate.Core.StateMachine.GatewayRecords;
+using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Notifications;
+using Quorate.Gateway.Permissions;
+using Quorate.Node;
+using static Quorate.Gateway.Alerts.AlertRequests;
+
+namespace Quorate.Gateway.Alerts;
+
+internal static class ChannelEndpoints
+{
+    private const int MaxChannels = 64;
+    private const int MaxAddressBytes = 4096;
+
+    public static void Map(IEndpointRouteBuilder routes)
+    {
+        var channels = routes.MapGroup("").WithTags("Alerts").Needs(AccessAreas.Cluster, byName: false);
+        channels.MapOperation(HttpMethods.Get, Routes.AlertChannels, ListAlertChannels);
+        channels.MapOperation(HttpMethods.Post, Routes.AlertChannels + "/{name}/test", TestAlertChannel, ApiProblems.InvalidArgument, AlertNotFound)
+            .Needs(AccessAreas.Cluster, AccessLevels.Manage, byName: false);
+
+        // An address makes the gateway connect to any host, and send it the names of all alerting objects.
+        var stored = channels.MapGroup("").Needs(AccessAreas.Everything, AccessLevels.Manage, byName: false);
+        stored.MapOperation(HttpMethods.Post, Routes.TestNewChannel, TestNewAlertChannel, ApiProblems.InvalidArgument).WithMetadata(new HasSecrets());
+        stored.MapCommand(HttpMethods.Put, Routes.AlertChannels + "/{name}", PutAlertChannel, ApiProblems.LimitReached).WithMetadata(new HasSecrets());
+        stored.MapCommand(HttpMethods.Delete, Routes.AlertChannels + "/{name}", DeleteAlertChannel);
+    }
+
+    /// <summary>Lists the alert notification channels, with the result of this gateway's last delivery to each.</summary>
+    private static Ok<Page<AlertChannelView>> ListAlertChannels(ChannelStore store) =>
+        TypedResults.Ok(new Page<AlertChannelView>([.. store.Refresh().All.Select(channel => channel.View)], null));
+
+    /// <summary>Sends a test notification to an alert channel. If delivery fails, the response contains the error.</summary>
+    private static async Task<Results<Ok<AlertChannelView>, ProblemResult>> TestAlertChannel(SegmentName name, ChannelStore store, HttpContext context) =>
+        store.Refresh().Find(name.Value) is { } channel
+            ? TypedResults.Ok(await TestAsync(channel, context))
+            : new ProblemResult(AlertNotFound, "There is no notification channel with this name.");
+
+    /// <summary>Sends a test notification to an address without saving it as a channel. If delivery fails, the response contains the error.</summary>
+    private static async Task<Ok<AlertChannelView>> TestNewAlertChannel(PutAlertChannelRequest request, HttpContext context) =>
+        TypedResults.Ok(await TestAsync(Parse("test", request), context));
+
+    /// <summary>
+    /// Adds or replaces a notification channel. The address is stored encrypted, for all gateways of the cluster. The channel receives the alerts of every
+    /// region that the gateway serves.
+    /// </summary>
+    private static async Task<Execute<AlertChannelView>> PutAlertChannel(
+        SegmentName name, PutAlertChannelRequest request, ChannelStore store, CancellationToken cancel)
+    {
+        Require("name", NodeOptions.IsName(name.Value, 64), "must be 1 to 64 letters, digits, '.', '_' or '-'");
+        var existing = await FindStoredAsync(name.Value, store, cancel);
+        var view = Parse(name.Value, request with { Severity = request.Severity ?? existing?.View.Severity }).View;
+        return existing is null && store.Refresh().All.Count(channel => channel.View.IsStored) >= MaxChannels
+            ? throw new RefusedRequestException(new ProblemResult(ApiProblems.LimitReached, $"There are already {MaxChannels} channels. Remove one first."))
+            : Store(store.Put(view, request.Address), store, view with { IsStored = true });
+    }
+
+    /// <summary>Removes a notification channel that was added through the API.</summary>
+    private static async Task<Execute<DeletedResponse>> DeleteAlertChannel(SegmentName name, ChannelStore store, CancellationToken cancel) =>
+        Store(ChannelStore.Delete(name.Value), store, new DeletedResponse(name.Value, await FindStoredAsync(name.Value, store, cancel) is not null));
+
+    private static async Task<AlertChannel?> FindStoredAsync(string name, ChannelStore store, CancellationToken cancel)
+    {
+        await store.Cluster.ReadAsync(_ => true, cancel);
+        var channel = store.Refresh().Find(name);
+        Require("name", channel is not { View.IsStored: false }, $"belongs to a channel in {Secrets.AlertChannels}. Change it in the gateway's configuration");
+        return channel;
+    }
+
+    private static Execute<T> Store<T>(GatewayRecordPut command, ChannelStore store, T response)
+        where T : class => Execute.By(
+            (_, headers, context) => store.Cluster.ExecuteAsync(command, headers, context), (CommandResult.Done _, LeaseCalendar _) => response);
+
+    private static AlertChannel Parse(string name, PutAlertChannelRequest request)
+    {
+        var severity = request.Severity ?? ProblemSeverities.Warning;
+        Require("kind", ChannelAddress.IsKind(request.Kind), ChannelAddress.KindRule);
+        Require("severity", AlertChannels.IsSeverity(severity), SeverityRule);
+        Names.RequireText("address", request.Address ?? "", MaxAddressBytes);
+        try
+        {
+            var address = ChannelAddress.Parse(request.Kind, request.Address ?? "");
+            address.RejectUnknownOptions();
+            return new AlertChannel(new AlertChannelView(name, request.Kind, address.Url.Host, severity), () => address);
+        }
+        catch (FormatException error)
+        {
+            throw new InvalidArgumentException("address", $"'address' {error.Message}.");
+        }
+    }
+
+    private static async Task<AlertChannelView> TestAsync(AlertChannel channel, HttpContext context)
+    {
+        var services = context.RequestServices;
+        var (now, region) = (services.GetRequiredService<TimeProvider>().GetUtcNow(), services.GetRequiredService<Region>().Id);
+        var notification = GroupedNotification.Test(NameOf(context), region, services.GetRequiredService<AlertOrigin>(), now);
+        await channel.SendAsync(notification, now, context.RequestAborted);
+        return channel.View;
+    }
+}

@@ -1,0 +1,144 @@
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.OpenApi;
+using Quorate.Gateway.Api.OpenApi;
+using Quorate.Gateway.Health;
+using Quorate.Gateway.History;
+using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Notifications;
+using Quorate.Gateway.Permissions;
+using static Quorate.Gateway.Alerts.AlertRequests;
+
+namespace Quorate.Gateway.Alerts;
+
+internal static class RuleEndpoints
+{
+    private const int MaxSuggestions = 100;
+    private const int MaxExpressionBytes = 2 * Names.MaxBytes;
+    private const string Example = """quorate_queue_messages{state="ready"} > 1000""";
+
+    private static readonly ParameterDoc ExpressionDoc = new("expression", ParameterLocation.Query, $"Required: a rule's condition, such as `{Example}`.");
+    private static readonly ParameterDoc ForDoc = new("forMs", ParameterLocation.Query, "Milliseconds for which the condition must hold. Default 0.")
+    { Type = JsonSchemaType.Integer, Minimum = 0, Maximum = (int)DayMs };
+
+    public static void Map(IEndpointRouteBuilder routes)
+    {
+        var rules = routes.MapGroup("").WithTags("Alerts").Needs(AccessAreas.Cluster, byName: false);
+        rules.MapOperation(HttpMethods.Get, Routes.AlertRules, ListAlertRules);
+        rules.MapOperation(HttpMethods.Get, Routes.AlertMetrics, ListAlertMetrics);
+        rules.MapOperation(HttpMethods.Get, Routes.AlertPreview, PreviewAlertRule, ApiProblems.InvalidArgument).WithMetadata(ExpressionDoc, ForDoc);
+
+        var managed = rules.MapGroup("").Needs(AccessAreas.Cluster, AccessLevels.Manage, byName: false).CatchesUp();
+        managed.MapCommand(HttpMethods.Put, Routes.AlertRules + "/{name}", PutAlertRule, ApiProblems.LimitReached);
+        managed.MapCommand(HttpMethods.Delete, Routes.AlertRules + "/{name}", DeleteAlertRule);
+    }
+
+    /// <summary>Lists the alert rules, most severe first. Each has a status that shows whether it can fire.</summary>
+    private static Ok<Page<AlertRuleView>> ListAlertRules(ClusterClient cluster, SeriesSampler sampler, AlertOrigin origin, HttpContext context)
+    {
+        var rules = from rule in RuleBook.Read(cluster)
+                    where rule.Kind != ProblemKinds.Custom || context.Rights().SeesProblem(rule.Kind, $"{rule.Name} {rule.Expression.TrimStart()}")
+                    select ViewOf(rule, sampler, origin, context);
+        return TypedResults.Ok(new Page<AlertRuleView>([.. rules], null));
+    }
+
+    /// <summary>Lists the metrics that custom alert rules can use, with their labels and label values.</summary>
+    private static Ok<Page<AlertMetricView>> ListAlertMetrics(SeriesSampler sampler, HttpContext context)
+    {
+        var samples = sampler.Tracked.Where(sample => context.Rights().Sees(sample.Series)).ToLookup(sample => sample.Series.Name);
+        var metrics = sampler.Catalog.All.Select(metric => new AlertMetricView(metric.Name, metric.Description,
+        [
+            .. from label in metric.Labels
+               let closed = MetricCatalog.ValuesOf(metric.Name, label, samples[metric.Name])
+               let seen = MetricCatalog.SeenValues(metric.Name, label, samples[metric.Name]).Order(StringComparer.Ordinal).Take(MaxSuggestions)
+               select new AlertMetricLabel(label, closed ?? seen.ToList(), Closed: closed is not null),
+        ]));
+        return TypedResults.Ok(new Page<AlertMetricView>([.. metrics], null));
+    }
+
+    /// <summary>Evaluates a custom alert rule against the current values and the last hour of history, without saving it.</summary>
+    private static async Task<Ok<AlertPreview>> PreviewAlertRule(SeriesSampler sampler, TimeProvider time, HttpContext context)
+    {
+        var (threshold, selector) = Validate(context.Request.Query[ExpressionDoc.Name].ToString(), sampler);
+        var delay = TimeSpan.FromMilliseconds(Durations.Require(ForDoc.Name, QueryFilters.Number(context, ForDoc.Name), 0, DayMs) ?? 0);
+        var values = sampler.Current(selector).Where(sample => context.Rights().Sees(sample.Series)).Select(sample => sample.Value).ToList();
+        var now = time.GetUtcNow();
+        SeriesView? history;
+        try
+        {
+            history = await new SeriesQuery(selector, now - RulePreview.Range, now, RulePreview.Points).ReadAsync(context);
+        }
+        catch (RefusedRequestException)
+        {
+            // The current values are still useful without the archive.
+            history = null;
+        }
+
+        return TypedResults.Ok(RulePreview.Of(threshold, delay, values, history));
+    }
+
+    /// <summary>
+    /// Creates an alert rule on a metric, or changes a custom or built-in rule. Members that the request omits keep their values. A rule with a metric or
+    /// label that does not exist is rejected.
+    /// </summary>
+    private static Execute<AlertRuleView> PutAlertRule(
+        SegmentName name, UpdateAlertRuleRequest request, ClusterClient cluster, SeriesSampler sampler, AlertOrigin origin, HttpContext context)
+    {
+        Require("name", name.Value.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '_' or '-'), "must be letters, digits, '_' and '-'");
+        var current = RuleBook.Read(cluster).Find(rule => rule.Name == name.Value);
+        var builtIn = HealthRules.All.FirstOrDefault(rule => rule.Name == name.Value);
+        var written = new PutAlertRuleRequest(
+            request.Severity ?? current?.Severity ?? "",
+            request.Advice ?? current?.Advice ?? "",
+            request.ForMs ?? (long?)current?.After.TotalMilliseconds ?? 0,
+            request.Expression ?? (current?.Expression == builtIn?.Expression ? null : current?.Expression),
+            request.Enabled ?? current?.Enabled ?? true);
+        Names.RequireText("advice", written.Advice, Names.MaxBytes);
+        Names.RequireText("expression", written.Expression ?? "", MaxExpressionBytes);
+        Durations.Require("forMs", written.ForMs, 0, DayMs);
+        Require("advice", !string.IsNullOrWhiteSpace(written.Advice), "is required: the action to take when the alert fires");
+        Require("severity", AlertChannels.IsSeverity(written.Severity), SeverityRule);
+
+        // An invalid rule that an earlier release accepted can still be disabled.
+        if (builtIn is null && (current is null || written.Enabled || written.Expression != current.Expression))
+        {
+            Validate(written.Expression ?? "", sampler);
+        }
+
+        var rule = RuleBook.Of(name.Value, written) ?? throw new InvalidArgumentException(
+            "expression", $"'expression' of this built-in rule is: {builtIn?.Expression}. Only a comparison at its end can be changed.");
+        return Execute.Command(RuleBook.Written.Put(name.Value, written), (CommandResult.Done _) => ViewOf(rule, sampler, origin, context));
+    }
+
+    /// <summary>Deletes a custom alert rule, or resets a built-in rule to its defaults.</summary>
+    private static Execute<DeletedResponse> DeleteAlertRule(SegmentName name, ClusterClient cluster) => Delete(RuleBook.Written, name.Value, cluster);
+
+    /// <exception cref="InvalidArgumentException">The expression is malformed or can never match a series.</exception>
+    private static (Threshold Threshold, SeriesSelector Selector) Validate(string expression, SeriesSampler sampler)
+    {
+        Names.RequireText("expression", expression, MaxExpressionBytes);
+        if (Threshold.Parse(expression) is not { Series: { } selector } threshold || !double.IsFinite(threshold.Limit))
+        {
+            throw new InvalidArgumentException("expression", $"'expression' must be a metric with optional labels, a comparison and a number: {Example}.");
+        }
+
+        var obstacle = SeriesSelector.RepeatedLabel(threshold.Measure) is { } label
+            ? $"The label '{label}' is given twice."
+            : sampler.Catalog.WhyImpossible(selector, sampler.Tracked);
+        return obstacle is null ? (threshold, selector) : throw new InvalidArgumentException("expression", $"'expression' can never match. {obstacle}");
+    }
+
+    private static AlertRuleView ViewOf(HealthRule rule, SeriesSampler sampler, AlertOrigin origin, HttpContext context)
+    {
+        var selector = rule.Kind == ProblemKinds.Custom ? Threshold.Parse(rule.Expression)!.Series : null;
+        var obstacle = selector is null ? null : sampler.Catalog.WhyImpossible(selector, sampler.Tracked);
+        return new(rule.Name, rule.Expression, (long)rule.After.TotalMilliseconds, rule.Severity, rule.Advice, rule.Enabled, BuiltIn: selector is null)
+        {
+            Status = obstacle is not null ? AlertRuleStatuses.Invalid
+                : !rule.Enabled ? AlertRuleStatuses.Disabled
+                : selector is not null && !sampler.Current(selector).Any(sample => context.Rights().Sees(sample.Series)) ? AlertRuleStatuses.NoSeries
+                : AlertRuleStatuses.Active,
+            StatusDetail = obstacle,
+            Runbook = origin.RunbookOf(rule.Kind, context.Request),
+        };
+    }
+}

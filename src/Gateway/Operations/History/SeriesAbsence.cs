@@ -1,0 +1,33 @@
+using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Permissions;
+
+namespace Quorate.Gateway.History;
+
+/// <summary>Explains why a chart has no data, or has data for only part of the recorded time.</summary>
+internal static class SeriesAbsence
+{
+    /// <summary>The ends of a range, and the time until the archive has a batch, do not count as missing data.</summary>
+    private const int SlackSeconds = 30;
+
+    public static SeriesView Explain(SeriesView view, SeriesSelector selector, SeriesSampler sampler, Rights rights)
+    {
+        var recorded = (view.To - view.From).TotalSeconds - view.Gaps.Sum(gap => (gap.To - gap.From).TotalSeconds);
+        var covered = view.Lines.SelectMany(line => line.Points).DistinctBy(point => point.At).Count() * view.StepSeconds;
+        if (covered > 0)
+        {
+            var isPartial = sampler.IsPerObject(selector.Name) && covered + SlackSeconds + (2 * view.StepSeconds) < recorded;
+            return view with { Absence = isPartial ? SeriesAbsences.Partial : null };
+        }
+
+        var tracked = sampler.Tracked.Where(sample => selector.Matches(sample.Series) && rights.Sees(sample.Series)).ToList();
+        return view with
+        {
+            Absence = sampler.Catalog.WhyImpossible(selector, sampler.Latest) is not null ? SeriesAbsences.UnknownSeries
+                : recorded <= 0 ? SeriesAbsences.NotRecorded
+                : tracked.Count > 0 && tracked.TrueForAll(sample => sample.Value == 0 && HistoryRecorder.OmitsZeros(sample.Series)) ? SeriesAbsences.Idle
+                : tracked.Count > 0 ? SeriesAbsences.NotYetRecorded
+                : sampler.Current(selector).Any(sample => rights.Sees(sample.Series)) ? SeriesAbsences.NotTracked
+                : SeriesAbsences.NoSeries,
+        };
+    }
+}

@@ -1,0 +1,23 @@
+using Microsoft.Extensions.Options;
+using Quorate.Gateway.Hosting;
+
+namespace Quorate.Gateway.Notifications;
+
+/// <summary>Identifies the deployment that raises alerts, and links to the runbook in its console.</summary>
+internal sealed class AlertOrigin(IOptions<GatewayOptions> options, IConfiguration configuration, IServiceProvider services)
+{
+    private readonly string _configuredUrl = GatewaySettings.AlertsConsoleUrl.Read(configuration);
+
+    public string Environment => options.Value.EnvironmentName;
+
+    /// <param name="request">Supplies the console's address if none is configured. Null for a notification.</param>
+    /// <returns>Null for a custom rule.</returns>
+    public string? RunbookOf(string kind, HttpRequest? request = null)
+    {
+        var console = _configuredUrl.Length > 0 ? _configuredUrl
+            : request is not null ? $"{request.Scheme}://{request.Host}{request.PathBase}"
+            : options.Value.AllowedOrigins is [var first, ..] ? first
+            : services.GetService<OwnAddress>()?.Known?.AbsoluteUri;
+        return kind == ProblemKinds.Custom || console is null ? null : $"{console.TrimEnd('/')}{Routes.Runbook}#{kind}";
+    }
+}

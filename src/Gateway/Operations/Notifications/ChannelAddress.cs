@@ -1,0 +1,129 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.RegularExpressions;
+using MimeKit;
+
+namespace Quorate.Gateway.Notifications;
+
+/// <summary>Where a channel delivers, with its options. Options follow <c>?</c> for mail. For HTTP they follow <c>#</c>, which is never sent.</summary>
+internal sealed partial class ChannelAddress
+{
+    public const string TlsRequired = "required";
+    public const string TlsUnverified = "unverified";
+    public const string TlsNone = "none";
+
+    private static readonly string[] HttpKinds =
+        [AlertChannelKinds.Chat, AlertChannelKinds.Teams, AlertChannelKinds.Webhook, AlertChannelKinds.GroupedWebhook, AlertChannelKinds.Alertmanager];
+
+    private readonly ILookup<string, string> _options;
+
+    private ChannelAddress(Uri url, bool isMail)
+    {
+        (Url, IsMail) = (url, isMail);
+        _options = (isMail ? url.Query : url.Fragment).TrimStart('?', '#').Split('&', StringSplitOptions.RemoveEmptyEntries)
+            .Select(option => option.Split('=', 2))
+            .ToLookup(option => option[0], option => option.ElementAtOrDefault(1) ?? "", StringComparer.OrdinalIgnoreCase);
+    }
+
+    public Uri Url { get; }
+
+    public bool IsMail { get; }
+
+    public string? Tls => Option("tls");
+
+    public InternetAddressList From => Mailboxes("from");
+
+    public InternetAddressList To => Mailboxes("to");
+
+    public static bool IsKind(string? kind) => kind == AlertChannelKinds.Mail || HttpKinds.Contains(kind);
+
+    public static string KindRule => $"must be {string.Join(", ", HttpKinds)} or {AlertChannelKinds.Mail}";
+
+    /// <exception cref="FormatException">The message continues "The address", and does not repeat the address, which can contain secrets.</exception>
+    public static ChannelAddress Parse(string kind, string text)
+    {
+        var isMail = kind == AlertChannelKinds.Mail;
+        if (!Uri.TryCreate(text, UriKind.Absolute, out var url) || url.Host.Length == 0
+            || !(isMail ? url.Scheme is "smtp" or "smtps" : url.Scheme is "http" or "https"))
+        {
+            throw new FormatException(isMail
+                ? "must have the form smtp://host?from=…&to=… or smtps://…, with special characters of a password percent-encoded"
+                : "must be an http:// or https:// URL");
+        }
+
+        var address = new ChannelAddress(url, isMail);
+        _ = address.Trust();
+        if (isMail)
+        {
+            address.CheckMail();
+        }
+
+        return address;
+    }
+
+    /// <summary>Released channel files can have options without a meaning, so only the API rejects these.</summary>
+    /// <exception cref="FormatException">As for <see cref="Parse"/>.</exception>
+    public void RejectUnknownOptions()
+    {
+        string[] known = IsMail ? ["from", "to", "ca", "tls"] : ["ca"];
+        if (_options.Any(option => !known.Contains(option.Key, StringComparer.OrdinalIgnoreCase)) || (IsMail && Url.Fragment.Length > 0))
+        {
+            throw new FormatException($"has an unknown option. The options after '{(IsMail ? '?' : '#')}' are: {string.Join(", ", known)}");
+        }
+    }
+
+    /// <summary>Trusts only the CA in the file of the option <c>ca</c>; null without it. The file is read each time, so that the CA can be rotated.</summary>
+    /// <exception cref="FormatException">As for <see cref="Parse"/>.</exception>
+    public X509ChainPolicy? Trust()
+    {
+        if (Option("ca") is not { } file)
+        {
+            return null;
+        }
+
+        var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        try
+        {
+            // A device has no length, and might never end.
+            if (new FileInfo(file) is { Exists: true, Length: > 0 and <= 1 << 20 })
+            {
+                policy.CustomTrustStore.ImportFromPemFile(file);
+            }
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
+        {
+            // Reported below.
+        }
+
+        return policy.CustomTrustStore.Count > 0 ? policy : throw new FormatException("has a 'ca' that is not a readable PEM file with a certificate");
+    }
+
+    private void CheckMail()
+    {
+        _ = (From.Count, To.Count);
+        var mistake = Tls switch
+        {
+            not (null or TlsRequired or TlsUnverified or TlsNone) => $"has a 'tls' other than {TlsRequired}, {TlsUnverified} or {TlsNone}",
+            TlsUnverified or TlsNone when Url.UserInfo.Length > 0 => "has a password, which is sent only over verified TLS. Use 'ca' for a private CA",
+            TlsUnverified or TlsNone when Option("ca") is not null => $"has both 'ca' and 'tls={Tls}'",
+            TlsNone when Url.Scheme == "smtps" => "has both smtps:// and 'tls=none'",
+            _ => null,
+        };
+        if (mistake is not null)
+        {
+            throw new FormatException(mistake);
+        }
+    }
+
+    private string? Option(string name) => _options[name].LastOrDefault() is { } value ? Uri.UnescapeDataString(value) : null;
+
+    private InternetAddressList Mailboxes(string name) =>
+        InternetAddressList.TryParse(Uri.UnescapeDataString(EncodedSpace().Replace(string.Join(',', _options[name]), " ")), out var list)
+        && list.Mailboxes.Any()
+            ? list
+            : throw new FormatException($"needs '{name}' with valid mail addresses, separated by commas");
+
+    /// <summary>A plus sign is literal within a mail address. After a comma and in a display name it is a form-encoded space.</summary>
+    [GeneratedRegex(@"(?<=,|%2C)\++|\+(?=[^,@]*(?:<|%3C))", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex EncodedSpace();
+}

@@ -1,0 +1,99 @@
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+
+namespace Quorate.Gateway.Notifications;
+
+/// <summary>Posts a notification in the format of its channel's kind.</summary>
+internal static partial class HttpDelivery
+{
+    private const string ZeroWidthSpace = "\u200B";
+
+    /// <summary>Alertmanager resolves an alert that is not repeated within this time.</summary>
+    private static readonly TimeSpan AlertLifetime = TimeSpan.FromMinutes(5);
+
+    private static readonly HttpClient Shared = CreateClient(trust: null);
+
+    public static async Task SendAsync(string kind, ChannelAddress address, Notification notification, DateTimeOffset now, CancellationToken cancel)
+    {
+        var url = kind == AlertChannelKinds.Alertmanager
+            ? new UriBuilder(address.Url) { Path = address.Url.AbsolutePath.TrimEnd('/') + "/api/v2/alerts" }.Uri
+            : address.Url;
+        using var request = new HttpRequestMessage(HttpMethod.Post, url)
+        {
+            Content = new StringContent(JsonSerializer.Serialize(BodyOf(kind, notification, now), ContractJson.Options), null, "application/json"),
+            Headers = { { Headers.IdempotencyKey, notification.Id } },
+        };
+        var credentials = Uri.UnescapeDataString(address.Url.UserInfo);
+        request.Headers.Authorization = credentials.Length == 0 ? null : new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(credentials)));
+        using var own = address.Trust() is { } trust ? CreateClient(trust) : null;
+        using var response = await (own ?? Shared).SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancel);
+        response.EnsureSuccessStatusCode();
+    }
+
+    private static HttpClient CreateClient(X509ChainPolicy? trust) => new(new SocketsHttpHandler
+    {
+        PooledConnectionLifetime = TimeSpan.FromMinutes(5),
+        AllowAutoRedirect = false,
+        SslOptions = { CertificateChainPolicy = trust, CertificateRevocationCheckMode = X509RevocationMode.NoCheck },
+    });
+
+    private static object BodyOf(string kind, Notification notification, DateTimeOffset now) => kind switch
+    {
+        AlertChannelKinds.Chat => new
+        {
+            Text = Inert(notification.Text).Replace("&", "&amp;", StringComparison.Ordinal).Replace("<", "&lt;", StringComparison.Ordinal)
+                + notification.RunbookLine,
+        },
+        AlertChannelKinds.Teams => TeamsMessage(notification),
+        AlertChannelKinds.Alertmanager => notification.Alerts.Select(alert => AlertmanagerAlert(alert, now)).ToList(),
+        _ => notification.Alerts[0],
+    };
+
+    /// <summary>The labels are the alert's identity in Alertmanager. Its receivers pass annotations on to chats.</summary>
+    private static object AlertmanagerAlert(AlertView alert, DateTimeOffset now) => new
+    {
+        Labels = new { Alertname = alert.Rule, alert.Environment, alert.Problem.Severity, alert.Problem.Region, Subject = alert.Problem.Subject ?? "" },
+        Annotations = new Dictionary<string, string?>
+        {
+            ["summary"] = Inert(alert.Problem.Message),
+            ["description"] = Inert(alert.Problem.Advice),
+            ["group"] = alert.Group is { Size: > 1 } group ? Inert(group.Summary) : null,
+            ["runbook_url"] = alert.Runbook,
+            ["silenced_until"] = alert.SilencedUntil?.ToString("O", CultureInfo.InvariantCulture),
+        }.Where(annotation => annotation.Value is not null).ToDictionary(),
+        StartsAt = alert.Problem.Since,
+        EndsAt = alert.ResolvedAt ?? now + AlertLifetime,
+    };
+
+    /// <summary>An Adaptive Card in the envelope of Teams webhooks. Unlike a <c>TextBlock</c>, a <c>TextRun</c> is not read as Markdown.</summary>
+    private static object TeamsMessage(Notification notification)
+    {
+        var card = new JsonObject
+        {
+            ["$schema"] = "http://adaptivecards.io/schemas/adaptive-card.json",
+            ["type"] = "AdaptiveCard",
+            ["version"] = "1.2",
+            ["body"] = new JsonArray([Paragraph(notification.Title, "Bolder"), .. notification.Body.Select(line => Paragraph(line, "Default"))]),
+        };
+        if (notification.Runbook is { } url)
+        {
+            card["actions"] = new JsonArray(new JsonObject { ["type"] = "Action.OpenUrl", ["title"] = "Runbook", ["url"] = url });
+        }
+
+        return new { Type = "message", Attachments = new[] { new { ContentType = "application/vnd.microsoft.card.adaptive", Content = card } } };
+
+        static JsonObject Paragraph(string text, string weight) => new()
+        {
+            ["type"] = "RichTextBlock",
+            ["inlines"] = new JsonArray(new JsonObject { ["type"] = "TextRun", ["text"] = Inert(text), ["weight"] = weight }),
+        };
+    }
+
+    /// <summary>Breaks up mentions and links in users' text: <c>@channel</c>, <c>&lt;!here&gt;</c>, <c>&lt;at&gt;</c> and <c>[text](url)</c>.</summary>
+    private static string Inert(string text) => Markup().Replace(text, "$0" + ZeroWidthSpace);
+
+    [GeneratedRegex(@"@(?=\S)|<(?=[!@#\p{L}])|\](?=\()")]
+    private static partial Regex Markup();
+}

@@ -1,0 +1,29 @@
+using Quorate.Gateway.Records;
+
+namespace Quorate.Gateway.Notifications;
+
+/// <summary>One message about alerts that have the same state and belong to the same group.</summary>
+/// <param name="Alerts">Cause first. Never empty.</param>
+/// <param name="Details">One line for each further problem.</param>
+/// <param name="Advice">Null when the alerts are resolved.</param>
+internal sealed record Notification(IReadOnlyList<AlertView> Alerts, string Headline, IReadOnlyList<string> Details, string? Advice, string? Runbook)
+{
+    /// <summary>The same for a repeated delivery, so that a receiver can discard duplicates.</summary>
+    public string Id => Alerts is [var only]
+        ? $"{only.Id}-{only.State}"
+        : $"{RecordRow.KeyOf(string.Join(' ', Alerts.Select(alert => alert.Id).Order(StringComparer.Ordinal)))}-{Alerts[0].State}";
+
+    /// <summary>The lines after the headline. Names can contain line breaks, which must not start a line of their own.</summary>
+    public IEnumerable<string> Body => Details.Select(line => $"• {line}").Append(Advice).OfType<string>().Select(line => line.ReplaceLineEndings(" "));
+
+    public string Title => Headline.ReplaceLineEndings(" ");
+
+    public string RunbookLine => Runbook is null ? "" : $"\nRunbook: {Runbook}";
+
+    public string Text => string.Join('\n', Body.Prepend(Title));
+
+    /// <summary>Starts a headline: <c>[critical] production/eu: </c>.</summary>
+    /// <param name="region">Null if the notification is about several regions.</param>
+    public static string Prefix(string label, string environment, string? region) =>
+        $"[{label}] {environment}{(region is null || region == environment ? "" : $"/{region}")}: ";
+}

@@ -1,0 +1,69 @@
+using System.Diagnostics.Metrics;
+using Quorate.Gateway.Metrics;
+
+namespace Quorate.Gateway.Systems;
+
+/// <summary>
+/// The metrics of external systems. A system that does not respond has no tracked series, because old values would look current. Rules continue to see
+/// its last reading, so that an outage does not resolve their alerts.
+/// </summary>
+internal sealed class SystemMeter(SystemSet systems, PinnedObjects pinned) : IObjectInstruments
+{
+    public IEnumerable<ObjectMetric> Metrics =>
+    [
+        Metric<SystemQueue>("quorate_system_depth", row => row.Depth, "Messages in a topic, stream or list."),
+        Metric<SystemLock>("quorate_system_lock_waiters", row => row.Waiters, "Clients waiting for a lock in a system.") with { IsExported = false },
+        Metric<SystemLag>("quorate_system_lag", row => row.Behind, "Lag of a consumer group in records, or of a replica in bytes."),
+        Metric<SystemLag>("quorate_system_lag_seconds", row => row.BehindSeconds, "Age of the oldest record that a group or replica has not read."),
+        Metric<SystemLag>("quorate_system_offset", row => row.Parts.Sum(part => part.Position), "Position of a group or replica, summed over partitions."),
+        Metric<SystemLag>("quorate_system_end_offset", row => row.Parts.Sum(part => part.End), "End of its source, summed over partitions."),
+    ];
+
+    public void Register(Meter meter)
+    {
+        meter.CreateObservableGauge("quorate_system_up", () => Each(view => Responds(view) ? 1 : 0), description: "1 while a system responds.");
+        meter.CreateObservableCounter(
+            "quorate_system_commands_total", () => Each(view => view.Commands), description: "Requests that this gateway sent to a system.");
+        foreach (var metric in Metrics)
+        {
+            metric.Register(meter);
+        }
+    }
+
+    private static bool Responds(SystemView view) => view.Freshness is SystemFreshness.Live or SystemFreshness.Partial;
+
+    private static KeyValuePair<string, object?>[] LabelsOf(SystemRow row) => row is SystemLag lag
+        ? [new("system", row.System), new("reader", row.Name), new("source", lag.Reads)]
+        : [new("system", row.System), new("source", row.Name)];
+
+    private ObjectMetric Metric<TRow>(string name, Func<TRow, double?> read, string description)
+        where TRow : SystemRow
+    {
+        var facet = SystemFacets.Of(typeof(TRow));
+        return new(
+            name,
+            description,
+            typeof(TRow) == typeof(SystemLag) ? ["system", "reader", "source"] : ["system", "source"],
+            () => Measure(systems.Others.Where(system => Responds(system.View)).SelectMany(system => Tracked(system, facet))),
+            selector => Measure(systems.Others.SelectMany(system => system.Rows[facet]).Where(row => selector.Matches(LabelsOf(row)))));
+
+        IEnumerable<Measurement<double>> Measure(IEnumerable<SystemRow> rows) =>
+            from TRow row in rows
+            let value = read(row)
+            where value.HasValue
+            select new Measurement<double>(value.GetValueOrDefault(), LabelsOf(row));
+    }
+
+    /// <summary>Lock names are often unique, and each name would add a series. So a lock is tracked only if it is pinned.</summary>
+    private IEnumerable<SystemRow> Tracked(SystemPicture system, string facet)
+    {
+        var (readers, sources) = (pinned["reader"], pinned["source"]);
+        var worst = facet == SystemFacets.Locks ? [] : system.Worst[facet];
+        return readers.Count + sources.Count == 0 ? worst : worst.UnionBy(system.Rows[facet].Where(IsPinned), row => row.Id);
+
+        bool IsPinned(SystemRow row) => row is SystemLag lag ? readers.Contains(row.Name) || sources.Contains(lag.Reads) : sources.Contains(row.Name);
+    }
+
+    private IEnumerable<Measurement<double>> Each(Func<SystemView, double> read) =>
+        systems.Others.Select(system => new Measurement<double>(read(system.View), new KeyValuePair<string, object?>("system", system.View.Name)));
+}

@@ -1,0 +1,66 @@
+using System.Diagnostics.Metrics;
+using Quorate.Core.StateMachine.Locks;
+using Quorate.Gateway.Metrics;
+
+namespace Quorate.Gateway.Locks;
+
+/// <summary>
+/// The per-lock metrics. Lock names are often unique, and each name adds series. So <c>/metrics</c> has only the pinned locks, and the archive also has a
+/// bounded number of contended or long-held locks.
+/// </summary>
+internal sealed class LockMeter(ClusterClient cluster, PinnedObjects pinned, TimeProvider time) : IObjectInstruments
+{
+    private const string Label = "lock";
+    private const double LongHoldSeconds = 5;
+
+    private readonly TopObjects _busiest = new(
+        () => from item in All(cluster)
+              where item.Waits.Count > 0 || HeldSeconds(item, time) >= LongHoldSeconds
+              orderby item.Waits.Count descending, HeldSeconds(item, time) descending
+              select item.Name,
+        evicts: false,
+        time);
+
+    public IEnumerable<ObjectMetric> Metrics =>
+    [
+        Metric("quorate_lock_waiting_requests", "Requests that wait for a lock.", item => item.Waits.Count),
+        Metric("quorate_lock_wait_seconds", "How long the oldest request has waited for a lock.",
+            item => item.Waits.Count == 0 ? 0 : SecondsSince(item.Waits.Min(wait => wait.Since.UnixMs), time)),
+        Metric("quorate_lock_held_seconds", "How long the oldest holder has held a lock; 0 if the lock is free.", item => HeldSeconds(item, time)),
+    ];
+
+    public void Register(Meter meter)
+    {
+        foreach (var metric in Metrics)
+        {
+            metric.Register(meter);
+        }
+    }
+
+    private static IEnumerable<LockState> All(ClusterClient cluster) =>
+        ObjectMetric.Scan(cluster, (state, after) => state.Locks.Range("", after), item => item.Name);
+
+    private static double HeldSeconds(LockState item, TimeProvider time) =>
+        item.Holds.Count == 0 ? 0 : SecondsSince(item.Holds.Min(hold => hold.AcquiredAt.UnixMs), time);
+
+    private static double SecondsSince(long unixMs, TimeProvider time) => Math.Max(1, time.GetUtcNow().ToUnixTimeMilliseconds() - unixMs) / 1000.0;
+
+    private ObjectMetric Metric(string name, string description, Func<LockState, double> value)
+    {
+        return new(
+            name,
+            description,
+            [Label],
+            () => Named(_busiest.Current().Union(pinned[Label])).Select(Measure),
+            selector => (selector.Labels.TryGetValue(Label, out var only) ? Named([only]) : All(cluster)).Select(Measure))
+        {
+            Exported = () => Named(pinned[Label]).Select(Measure),
+        };
+
+        Measurement<double> Measure(LockState item) => new(value(item), new KeyValuePair<string, object?>(Label, item.Name));
+    }
+
+    /// <summary>A free lock is not stored. It has the value 0, so that a rule can detect that a lock has no holder.</summary>
+    private List<LockState> Named(IEnumerable<string> names) =>
+        cluster.Peek(state => names.Select(name => state.Locks.Get(name) ?? LockState.Free(name)).ToList());
+}
