@@ -52,7 +52,7 @@ public sealed record ChartScale(DateTimeOffset From, DateTimeOffset To, double T
     {
         var path = new System.Text.StringBuilder();
         var pen = 'M';
-        foreach (var sample in samples)
+        foreach (var sample in SampleGaps.Interrupted(samples))
         {
             if (!IsDrawn(sample))
             {
@@ -73,7 +73,7 @@ public sealed record ChartScale(DateTimeOffset From, DateTimeOffset To, double T
         var area = new System.Text.StringBuilder();
         var (first, last) = (0.0, 0.0);
         var isOpen = false;
-        foreach (var sample in samples)
+        foreach (var sample in SampleGaps.Interrupted(samples))
         {
             if (IsDrawn(sample))
             {

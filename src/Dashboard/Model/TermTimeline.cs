@@ -11,6 +11,9 @@ public sealed record TermBar(LeaderTerm Term, Stretch Place, bool Open);
 /// <param name="Label">Where there is room to write its duration beside it.</param>
 public sealed record LeaderGap(LeaderTerm? EndedBy, TimeSpan Duration, Stretch Place, LabelSide Label);
 
+/// <summary>A time for which it is unknown whether any node led.</summary>
+public sealed record UnrecordedSpan(TimeGap Gap, Stretch Place);
+
 public enum LabelSide
 {
     None,
@@ -36,6 +39,12 @@ public sealed record TermTimeline(DateTimeOffset From, DateTimeOffset To, IReadO
     /// <summary>Per cent of the width that a label of a gap takes.</summary>
     private const double LabelWidth = 8;
 
+    public IReadOnlyList<UnrecordedSpan> Unrecorded { get; init; } = [];
+
+    /// <summary>The duration of a term without its unrecorded parts.</summary>
+    public static TimeSpan Led(LeaderTerm term, DateTimeOffset now) =>
+        (term.Unrecorded ?? []).Aggregate((term.To ?? now) - term.From, (led, gap) => led - (gap.To - gap.From));
+
     /// <param name="terms">Newest first.</param>
     /// <param name="nodes">The members; nodes that led once and are gone get a lane too.</param>
     /// <param name="leaderlessSince">Since when nobody leads; null while somebody does.</param>
@@ -46,6 +55,7 @@ public sealed record TermTimeline(DateTimeOffset From, DateTimeOffset To, IReadO
         var (from, to) = Span(terms, now, range);
         var gaps = new List<LeaderGap>();
         var bars = new List<TermBar>();
+        var unrecorded = new List<UnrecordedSpan>();
         for (var i = terms.Count - 1; i >= 0; i--)
         {
             var term = terms[i];
@@ -57,9 +67,20 @@ public sealed record TermTimeline(DateTimeOffset From, DateTimeOffset To, IReadO
 
             var end = next is not null ? next.From.AddMilliseconds(-next.LeaderlessMs ?? 0)
                 : leaderlessSince ?? term.To ?? to;
-            if (end > from && Place(term.From, end) is { } place)
+            var start = term.From;
+            foreach (var unknown in term.Unrecorded ?? [])
             {
-                bars.Add(new TermBar(term, place, next is null && leaderlessSince is null && term.To is null));
+                AddBar(term, start, unknown.From, isOpen: false);
+                start = unknown.To;
+                if (unknown.To > from && Place(unknown.From, unknown.To) is { } place)
+                {
+                    unrecorded.Add(new UnrecordedSpan(unknown, place));
+                }
+            }
+
+            if (term.Unrecorded is null || end > start)
+            {
+                AddBar(term, start, end, next is null && leaderlessSince is null && term.To is null);
             }
         }
 
@@ -70,7 +91,15 @@ public sealed record TermTimeline(DateTimeOffset From, DateTimeOffset To, IReadO
 
         var lanes = nodes.Union(bars.Select(bar => bar.Term.Leader)).Order(StringComparer.Ordinal)
             .Select(node => new TermLane(node, [.. bars.Where(bar => bar.Term.Leader == node)]));
-        return new TermTimeline(from, to, [.. lanes], Labelled(gaps));
+        return new TermTimeline(from, to, [.. lanes], Labelled(gaps)) { Unrecorded = unrecorded };
+
+        void AddBar(LeaderTerm term, DateTimeOffset start, DateTimeOffset end, bool isOpen)
+        {
+            if (end > from && Place(start, end) is { } place)
+            {
+                bars.Add(new TermBar(term, place, isOpen));
+            }
+        }
 
         void AddGap(LeaderTerm? endedBy, DateTimeOffset start, DateTimeOffset end)
         {

@@ -17,6 +17,14 @@ public class NodeChartsTests : ConsoleContext
     }
 
     [Fact]
+    public void Charts_RemovedNode_IsDropped()
+    {
+        var page = Show(Sample(20, Node("n1", 100, 2), Node("n9", 100, 4)), Sample(10, Node("n1", 200, 2)));
+
+        Eventually(page, () => Assert.Equal(["n1"], All(page, "node-chart").Select(node => node.GetAttribute("data-key"))));
+    }
+
+    [Fact]
     public void Charts_SameFigure_ShareTheScaleOfTheGreatest()
     {
         var page = Show(Sample(20, Node("n1", 100, 2), Node("n2", 100, 4)), Sample(10, Node("n1", 200, 2), Node("n2", 200, 40)));

@@ -20,6 +20,10 @@ public partial class TimeChart(NavigationManager navigation) : IDisposable
     [Parameter]
     public IReadOnlyList<ChartMark> Marks { get; set; } = [];
 
+    /// <summary>The periods that were not recorded. Null: those in which the lines have no samples.</summary>
+    [Parameter]
+    public IReadOnlyList<TimeGap>? Gaps { get; set; }
+
     /// <summary>The least that the axis reaches, so that charts beside each other can share it.</summary>
     [Parameter]
     public double Least { get; set; }
@@ -48,6 +52,11 @@ public partial class TimeChart(NavigationManager navigation) : IDisposable
         var window = Window;
         return window.IsOpen ? Series : [.. Series.Select(line => line with { Samples = [.. line.Samples.Where(sample => window.Has(sample.At))] })];
     }
+
+    private IEnumerable<TimeGap> GapsIn(ChartScale scale, Series line) =>
+        from gap in Gaps ?? SampleGaps.Of(line.Samples)
+        where gap.To > scale.From && gap.From < scale.To
+        select new TimeGap(gap.From < scale.From ? scale.From : gap.From, gap.To > scale.To ? scale.To : gap.To);
 
     private IEnumerable<ChartMark> MarksIn(ChartScale scale) =>
         Marks.Where(mark => mark.At >= scale.From && mark.At <= scale.To).OrderBy(mark => mark.At);

@@ -24,7 +24,7 @@ public partial class CacheSection
             Line("Cache.Layer.redis", "second", sample => sample.Redis),
             Line("Cache.Misses", "p6", sample => sample.Misses),
         ];
-        _marks = ChartMarks.Of(Store, Text);
+        _marks = ChartMarks.Of(Store, Text, Addresses.Cache);
 
         Series Line(string name, string tone, Func<CacheSample, double> value) =>
             new(Text[name], "quorate_cache_reads_total", tone, Format.PerSecond, CacheCharts.Line(samples, value));

@@ -31,7 +31,7 @@ public partial class LeadersSection
         }
     }
 
-    private long DurationMs(LeaderTerm term) => (long)((term.To ?? Clock.Now) - term.From).TotalMilliseconds;
+    private long DurationMs(LeaderTerm term) => (long)TermTimeline.Led(term, Clock.Now).TotalMilliseconds;
 
     private void Select(long term) => Navigation.NavigateTo(ShownRegion.Keep(Navigation.With(("term", term == Term ? null : Format.Id(term))), Scope.Id));
 }

@@ -126,7 +126,7 @@ public partial class QueuePage(Ticker ticker)
             new Series(Text["Queue.DeliveredRate"], "delivered", "third", Format.PerSecond, _charts.Line(sample => sample.Rates.Delivered)),
             new Series(Text["Queue.Acked"], "acked", "second", Format.PerSecond, _charts.Line(sample => sample.Rates.Acked)),
         ];
-        _marks = ChartMarks.Of(Store, Text);
+        _marks = ChartMarks.Of(Store, Text, Addresses.Queues, Name);
     }
 
     private QueueRates Rates(QueueView view) => _trail?.Rates ?? view.Rates;

@@ -23,9 +23,10 @@ public partial class NodeCharts
 
     protected override void Prepare()
     {
-        _marks = ChartMarks.Of(Store, Text);
+        _marks = ChartMarks.Of(Store, Text, Addresses.Topology);
         var samples = Window.Of(Store.Samples);
-        _nodes = [.. NodeFigures.Of(samples, Resampling.StepOf(samples)).Select(figures => new NodeColumn(figures.Node, [.. Charts(figures)]))];
+        var members = NodeFigures.Of(samples, Resampling.StepOf(samples)).Where(figures => Store.Topology is null || RoleOf(figures.Node) is not null);
+        _nodes = [.. members.Select(figures => new NodeColumn(figures.Node, [.. Charts(figures)]))];
         _tops = _nodes.SelectMany(node => node.Charts).GroupBy(chart => chart.Id)
             .ToDictionary(charts => charts.Key, charts => charts.Max(chart => chart.Top));
     }
