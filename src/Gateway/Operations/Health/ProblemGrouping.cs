@@ -21,7 +21,7 @@ internal sealed record ProblemGroup(string Key, IReadOnlyList<HealthProblem> Mem
 
     /// <summary>The failed nodes behind a lost or endangered quorum.</summary>
     public IReadOnlyList<string> Nodes =>
-        [.. Consequences.Where(problem => problem.Kind == ProblemKinds.NodeAway).Select(problem => problem.Subject).OfType<string>().Order(StringComparer.Ordinal)];
+        [.. Consequences.Where(each => each.Kind == ProblemKinds.NodeAway).Select(each => each.Subject).OfType<string>().Order(StringComparer.Ordinal)];
 
     /// <summary>Summarizes the group in English.</summary>
     public string Message => (Cause.Kind, Members.Count, Nodes.Count) switch
@@ -98,7 +98,8 @@ internal static class ProblemGrouping
         ? problem.Subject?.Split('/')[0]
         : null;
 
-    private static string KeyOf(HealthProblem problem) => problem.Kind switch
+    /// <summary>The key of the problem's group, unless another problem explains it.</summary>
+    public static string KeyOf(HealthProblem problem) => problem.Kind switch
     {
         ProblemKinds.NoQuorum or ProblemKinds.NoSpareVoter => $"{problem.Kind}/{problem.Region}",
         ProblemKinds.SystemAway or ProblemKinds.RegionAway => $"{problem.Kind}/{problem.Subject}",
