@@ -16,6 +16,11 @@ public sealed class OwnToken
         set => _value = value;
     }
 
+    /// <summary>Whether this process must authenticate to itself, and has no token yet.</summary>
+    internal bool IsAwaited => IsRequired && _value is null;
+
+    internal bool IsRequired { get; set; }
+
     /// <summary>What the data directory has, which may be valid no more.</summary>
     public string? Written { get; set; }
 }

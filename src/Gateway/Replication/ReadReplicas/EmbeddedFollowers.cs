@@ -8,6 +8,12 @@ namespace Quorate.Gateway.Replication;
 /// <summary>Followers inside the gateway's process, as real as anywhere else: each has its own copy on disk, and pulls over HTTP.</summary>
 public sealed class EmbeddedFollowers : BackgroundService
 {
+    /// <summary>If the gateway has no token after this time, the replicas start without one, so that they log the failure.</summary>
+    private static readonly TimeSpan TokenWait = TimeSpan.FromSeconds(30);
+
+    private static readonly TimeSpan TokenPoll = TimeSpan.FromMilliseconds(50);
+
+    private readonly OwnToken _token;
     private readonly List<FollowerWorker> _workers = [];
     private readonly HttpClient _http;
     private readonly OwnAddress _gateway = new();
@@ -17,7 +23,7 @@ public sealed class EmbeddedFollowers : BackgroundService
     /// <exception cref="StartupException">A data directory cannot be used.</exception>
     public EmbeddedFollowers(ClusterOptions options, IServer server, IHostApplicationLifetime lifetime, ILoggerFactory loggers, OwnToken token)
     {
-        (_server, _lifetime) = (server, lifetime);
+        (_server, _lifetime, _token) = (server, lifetime, token);
         _http = Followers.Client(() => token.Value);
         foreach (var id in options.Followers)
         {
@@ -43,6 +49,11 @@ public sealed class EmbeddedFollowers : BackgroundService
         var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var listening = _lifetime.ApplicationStarted.Register(() => started.TrySetResult());
         await started.Task.WaitAsync(stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        for (var waited = TimeSpan.Zero; _workers.Count > 0 && _token.IsAwaited && waited < TokenWait; waited += TokenPoll)
+        {
+            await Task.Delay(TokenPoll, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
         if (stoppingToken.IsCancellationRequested || _workers.Count == 0)
         {
             return;

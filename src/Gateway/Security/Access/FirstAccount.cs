@@ -35,6 +35,7 @@ internal sealed partial class FirstAccount(AccessDirectory directory, ClusterCli
 
     public override Task StartAsync(CancellationToken cancellationToken)
     {
+        own.IsRequired = true;
         directory.Changed += _changed.Beat;
         return base.StartAsync(cancellationToken);
     }
