@@ -10,7 +10,7 @@ public sealed class CacheRedisTests(Chromium browser)
     public async Task Redis_diesAndComesBack_isAStripWithTheConsequence()
     {
         await using var redis = await RedisServer.StartAsync();
-        await using var gateway = await Gateway.StartAsync("--demo", $"--ConnectionStrings:Redis={redis.Address}");
+        await using var gateway = await Gateway.StartAsync("--demo", "--nodes", "3", $"--ConnectionStrings:Redis={redis.Address}");
         await using var tab = await browser.OpenAsync(gateway, "/cache");
         await Expect(tab.TestId("cache-redis")).ToHaveAttributeAsync("data-state", "up");
         await gateway.Client.PutCachedAsync("e2e:anvil", JsonSerializer.SerializeToElement(new { price = 42 }));

@@ -15,6 +15,28 @@ public sealed class RegionsConfigurationTests
         Assert.Equal(["local"], options.Served);
     }
 
+    [Theory]
+    [InlineData(null, "Demo:Enabled=true", "eu,us")]
+    [InlineData(null, "Demo:Enabled=true Cluster:Embedded:Nodes=3", "local")]
+    [InlineData("n1/log", "Demo:Enabled=true", "local")]
+    [InlineData("ap/n1/log", "Demo:Enabled=true", "local")]
+    [InlineData(DemoLayout.FileName, "Demo:Enabled=false", "eu,us")]
+    public void Read_Demo_RunsTwoRegions_UnlessSettingsOrDataDetermineTheLayout(string? existing, string settings, string regions)
+    {
+        var directory = Directory.CreateTempSubdirectory("quorate-demo-");
+        if (existing is not null)
+        {
+            var file = new FileInfo(Path.Combine(directory.FullName, existing));
+            file.Directory!.Create();
+            File.WriteAllText(file.FullName, "");
+        }
+
+        var options = Read([$"Cluster:DataDirectory={directory.FullName}", .. settings.Split(' ')]).Valid();
+        directory.Delete(recursive: true);
+
+        Assert.Equal(regions, string.Join(',', options.All));
+    }
+
     [Fact]
     public void Read_Embedded_ServesAllAndTheFirstCoordinates()
     {

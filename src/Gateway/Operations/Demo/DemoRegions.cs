@@ -1,49 +1,75 @@
 using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Documents.Versions;
+using Quorate.Core.StateMachine.Locks;
+using Quorate.Core.StateMachine.Queues;
 using Quorate.Gateway.Hosting;
 
 namespace Quorate.Gateway.Demo;
 
-/// <summary>What the demo does when there are several regions: each has customers of its own that change, and now and then two clerks note the same delivery at once.</summary>
+/// <summary>The demo's work in the regions other than the first, and the concurrent writes that cause conflicts between regions.</summary>
 internal sealed class DemoRegions(RegionSet regions)
 {
     private const string Deliveries = "demo/deliveries";
+    private const string Carts = "demo/carts";
+    private const string Invoices = "demo/invoices";
     private const int Known = 30;
 
-    /// <summary>Conflicts left for whoever looks at the demo; no more are made while so many wait.</summary>
-    private const int MaxOpen = 5;
+    /// <summary>The number of open conflicts that the demo leaves for the user to resolve.</summary>
+    private const int MaxOpen = 2;
+
+    /// <summary>Invoices are sent in batches of at least this size, so the queue's depth rises and falls.</summary>
+    private const int InvoiceBatch = 90;
 
     private static readonly string[] Places = ["at the door", "with a neighbour", "in the depot", "returned"];
 
-    /// <summary>A customer changes in one of the regions that the rest of the demo does not touch.</summary>
     public Task Serve(CancellationToken cancel)
     {
         var region = regions.Served[Random.Shared.Next(1, regions.Served.Count)];
         return new DemoDocuments((command, token) => Execute(region, command, token), region.Id).Serve(cancel);
     }
 
-    /// <summary>Two regions write the same document; when neither sees the other's change in time, somebody has to decide.</summary>
-    public async Task Collide(CancellationToken cancel)
+    /// <summary>Causes a conflict that stays open until a user resolves it.</summary>
+    public Task NoteDelivery(CancellationToken cancel) => regions.First.Cluster.Peek(state => state.Regions.Conflicts.Open) >= MaxOpen
+        ? Task.CompletedTask
+        : Collide(Deliveries, ConflictStrategy.Manual, "delivery", region => new { place = Places[Random.Shared.Next(Places.Length)], clerk = region }, cancel);
+
+    /// <summary>Causes a conflict that the last write wins.</summary>
+    public Task FillCart(CancellationToken cancel) =>
+        Collide(Carts, ConflictStrategy.LastWriterWins, "cart", region => new { items = Random.Shared.Next(1, 9), shop = region }, cancel);
+
+    public async Task Invoice(CancellationToken cancel)
     {
-        if (regions.First.Cluster.Peek(state => state.Regions.Conflicts.Open) >= MaxOpen)
+        var region = regions.Served[1];
+        var invoice = new NewMessage(JsonSerializer.SerializeToUtf8Bytes(new { amount = Random.Shared.Next(5, 200) }), 0, DelayMs: 0, DedupId: null, []);
+        if (await Execute(region, new QueueEnqueue(Invoices, [.. Enumerable.Repeat(invoice, Random.Shared.Next(2, 7))]), cancel) is QueueResult.NotFound)
         {
-            return;
+            await Execute(region, new QueueConfigure(Invoices, QueueSettings.Default), cancel);
         }
 
-        var key = $"delivery-{Random.Shared.Next(Known):00}";
-        var two = regions.Served.OrderBy(_ => Random.Shared.Next()).Take(2).ToList();
-        await Task.WhenAll(two.Select(region => Note(region, key, cancel)));
+        if (region.Cluster.Peek(state => state.Queues.Get(Invoices)?.Ready) >= InvoiceBatch
+            && await Execute(region, new QueueDequeue(Invoices, "demo/accountant", 70, VisibilityMs: 20_000, WaitMs: 0), cancel) is QueueResult.Delivered batch)
+        {
+            await Execute(region, new QueueAck(Invoices, [.. batch.Messages.Select(message => message.Receipt)]), cancel);
+        }
     }
 
-    private static async Task Note(Region region, string key, CancellationToken cancel)
+    /// <summary>Acquires the lock again whenever its lease has expired.</summary>
+    public Task HoldLock(CancellationToken cancel) =>
+        Execute(regions.Served[^1], new LockAcquire("demo/stocktaking", "demo/auditor", LockMode.Exclusive, TtlMs: 600_000, WaitMs: 0, Session: null), cancel);
+
+    /// <summary>Writes one document in two regions concurrently.</summary>
+    private Task Collide(string collection, ConflictStrategy strategy, string kind, Func<string, object> value, CancellationToken cancel)
     {
-        var value = JsonSerializer.SerializeToUtf8Bytes(new { place = Places[Random.Shared.Next(Places.Length)], clerk = $"{region.Id}-{Random.Shared.Next(1, 9)}" });
-        var note = new DocumentPut(Deliveries, key, Expected: null, region.Id, value);
-        if (await Execute(region, note, cancel) is DocumentResult.CollectionNotFound)
+        var key = $"{kind}-{Random.Shared.Next(Known):00}";
+        return Task.WhenAll(regions.Served.OrderBy(_ => Random.Shared.Next()).Take(2).Select(async region =>
         {
-            await Execute(region, new CollectionCreate(Deliveries, ConflictStrategy.Manual), cancel);
-            await Execute(region, note, cancel);
-        }
+            var write = new DocumentPut(collection, key, Expected: null, region.Id, JsonSerializer.SerializeToUtf8Bytes(value(region.Id)));
+            if (await Execute(region, write, cancel) is DocumentResult.CollectionNotFound)
+            {
+                await Execute(region, new CollectionCreate(collection, strategy), cancel);
+                await Execute(region, write, cancel);
+            }
+        }));
     }
 
     private static Task<CommandResult> Execute(Region region, Command command, CancellationToken cancel) =>

@@ -10,12 +10,20 @@ namespace Quorate.Gateway.Demo;
 /// A sample workload for newcomers, started with <c>--demo</c>: a small shop whose workers write stock levels, share locks, work off queues, and
 /// now and then run into a deadlock. Everything it touches is named <c>demo/…</c>, or <c>demo-…</c> in the cache.
 /// </summary>
-internal sealed class DemoWorkload(ClusterClient cluster, CacheService cache, BlobRegions blobs, RegionSet regions, ILogger<DemoWorkload> logger) : BackgroundService
+internal sealed class DemoWorkload(
+    ClusterClient cluster, CacheService cache, BlobRegions blobs, RegionSet regions, IConfiguration configuration, ILogger<DemoWorkload> logger)
+    : BackgroundService
 {
     private const string Prefix = "demo/";
 
     private static readonly string[] Products = ["anvil", "bellows", "chisel", "drill", "easel", "file", "gimlet", "hammer"];
     private static readonly string[] Workers = ["ada", "bo", "cleo", "dan", "eve"];
+
+    public override Task StartAsync(CancellationToken cancellationToken)
+    {
+        DemoLayout.Record(configuration);
+        return base.StartAsync(cancellationToken);
+    }
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -25,6 +33,7 @@ internal sealed class DemoWorkload(ClusterClient cluster, CacheService cache, Bl
         var documents = new DemoDocuments(Execute, regions.First.Id);
         var elsewhere = new DemoRegions(regions);
         var files = new DemoBlobs(blobs.First.Receiver);
+        var workflows = new DemoWorkflows(Execute);
         return Task.WhenAll(
         [
             Forever(WriteStock, TimeSpan.FromMilliseconds(200), stoppingToken),
@@ -43,10 +52,19 @@ internal sealed class DemoWorkload(ClusterClient cluster, CacheService cache, Bl
             Forever(shop.Reprice, TimeSpan.FromSeconds(5), stoppingToken),
             Forever(documents.Serve, TimeSpan.FromMilliseconds(300), stoppingToken),
             .. regions.Options.AreEmbedded
-                ? [Forever(elsewhere.Serve, TimeSpan.FromSeconds(2), stoppingToken), Forever(elsewhere.Collide, TimeSpan.FromSeconds(20), stoppingToken)]
+                ?
+                [
+                    Forever(elsewhere.Serve, TimeSpan.FromSeconds(2), stoppingToken),
+                    Forever(elsewhere.NoteDelivery, TimeSpan.FromSeconds(4), stoppingToken),
+                    Forever(elsewhere.FillCart, TimeSpan.FromSeconds(5), stoppingToken),
+                    Forever(elsewhere.Invoice, TimeSpan.FromSeconds(1), stoppingToken),
+                    Forever(elsewhere.HoldLock, TimeSpan.FromSeconds(3), stoppingToken),
+                ]
                 : (Task[])[],
             .. Products.Select((product, number) => Forever(cancel => files.TakePicture(product, cancel), TimeSpan.FromSeconds(3 + (12 * number)), stoppingToken)),
             Forever(files.SendFilm, TimeSpan.FromSeconds(4), stoppingToken),
+            Forever(workflows.Start, TimeSpan.FromSeconds(4), stoppingToken),
+            .. DemoWorkflows.Queues.Select(queue => Forever(cancel => workflows.Work(queue, cancel), TimeSpan.FromMilliseconds(200), stoppingToken)),
             Forever(crew.Tell, TimeSpan.FromSeconds(1), stoppingToken),
             Forever(crew.Adjust, TimeSpan.FromSeconds(4), stoppingToken),
         ]);

@@ -32,7 +32,10 @@ internal sealed class RegionsConfiguration
     public static RegionsOptions Read(IConfiguration configuration, List<string> errors)
     {
         var reader = new RegionsConfiguration(configuration, errors);
-        return reader.Has(Embedded) ? reader.ReadEmbedded() : reader.Has(Self) ? reader.ReadSelf() : reader.ReadNothing();
+        return reader.Has(Embedded) ? reader.ReadEmbedded(Split(reader.Text(Embedded)))
+            : reader.Has(Self) ? reader.ReadSelf()
+            : DemoLayout.Applies(configuration) ? reader.ReadDemo()
+            : reader.ReadNothing();
     }
 
     private RegionsOptions ReadNothing()
@@ -45,7 +48,7 @@ internal sealed class RegionsConfiguration
         return new([ClusterOptions.LocalRegion], [ClusterOptions.LocalRegion], ClusterOptions.LocalRegion, 0, null, NoPeers, null, null, new RegionLimits());
     }
 
-    private RegionsOptions ReadEmbedded()
+    private RegionsOptions ReadEmbedded(string[] regions)
     {
         foreach (var key in (string[])[Self, Listen, Peers, Topic])
         {
@@ -57,7 +60,6 @@ internal sealed class RegionsConfiguration
             Require(!Has(key), $"{key} cannot be combined with {Embedded}, which runs a cluster for each region. Set {NodesPerRegion} instead.");
         }
 
-        var regions = Split(Text(Embedded));
         CheckNames(Embedded, regions);
         foreach (var name in regions.Intersect(Reserved))
         {
@@ -74,6 +76,12 @@ internal sealed class RegionsConfiguration
             null,
             null,
             ReadLimits());
+    }
+
+    private RegionsOptions ReadDemo()
+    {
+        var options = ReadEmbedded(DemoLayout.Regions);
+        return Has(NodesPerRegion) ? options : options with { NodesPerRegion = DemoLayout.NodesPerRegion };
     }
 
     private RegionsOptions ReadSelf()
