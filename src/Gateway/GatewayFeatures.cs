@@ -20,6 +20,7 @@ using Quorate.Gateway.Limits;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Locks;
 using Quorate.Gateway.Notifications;
+using Quorate.Gateway.Overview;
 using Quorate.Gateway.Queues;
 using Quorate.Gateway.Regions;
 using Quorate.Gateway.Replication;
@@ -48,7 +49,8 @@ public static class GatewayFeatures
             .AddRegions()
             .AddEvaluation()
             .AddSingleton(first => new RegionServices(first.GetRequiredService<RegionSet>(), first, region => CreateServices(region, first, faults)))
-            .AddHostedService(provider => provider.GetRequiredService<RegionServices>());
+            .AddHostedService(provider => provider.GetRequiredService<RegionServices>())
+            .AddOverview();
         if (GatewaySettings.DemoEnabled.Read(builder.Configuration))
         {
             builder.Services.AddHostedService<DemoWorkload>();
@@ -84,6 +86,7 @@ public static class GatewayFeatures
         .AddAlerts()
         .AddTimeline()
         .AddHistory()
+        .AddOverviewTopic()
         .AddSettings()
         .AddFaultInjection(faults);
 

@@ -46,6 +46,7 @@ internal static class ClientJson
 [JsonSerializable(typeof(Page<LockView>)), JsonSerializable(typeof(Page<MemberView>)), JsonSerializable(typeof(Page<ProposalView>)), JsonSerializable(typeof(Page<QueueMessageView>))]
 [JsonSerializable(typeof(Page<QueueView>)), JsonSerializable(typeof(Page<RoleView>)), JsonSerializable(typeof(Page<RunSummary>)), JsonSerializable(typeof(Page<SessionView>))]
 [JsonSerializable(typeof(Page<SilenceView>)), JsonSerializable(typeof(Page<SystemView>)), JsonSerializable(typeof(Page<WorkflowView>)), JsonSerializable(typeof(PastView))]
+[JsonSerializable(typeof(OverviewView))]
 [JsonSerializable(typeof(Problem)), JsonSerializable(typeof(ProblemsView)), JsonSerializable(typeof(ProclaimRequest)), JsonSerializable(typeof(ProposalResponse))]
 [JsonSerializable(typeof(ProposalView)), JsonSerializable(typeof(ProposeRequest)), JsonSerializable(typeof(PublishEventRequest)), JsonSerializable(typeof(PublishEventResponse))]
 [JsonSerializable(typeof(PurgeRequest)), JsonSerializable(typeof(PurgeResponse)), JsonSerializable(typeof(PutAccountRequest)), JsonSerializable(typeof(PutAlertRuleRequest))]

@@ -45,7 +45,9 @@ public sealed class MatrixTests(PermissionCluster cluster)
                 token => MayAsync(token, MethodOf(route), PathOf(route)));
         }
 
-        foreach (var topic in Topics.All.Concat(cluster.Gateway.Service<IEnumerable<ITopicFamily>>().Select(family => family.Prefix + SystemFacets.All.Prepend("1").First(family.Accepts))))
+        string[] parameters = ["1", .. SystemFacets.All, ""];
+        var families = cluster.Gateway.Service<IEnumerable<ITopicFamily>>();
+        foreach (var topic in Topics.All.Concat(families.Select(family => family.Prefix + parameters.First(family.Accepts))))
         {
             await RowAsync($"topic `{topic}`", "", async token => await cluster.SnapshotAsync(token, topic) is not null);
         }

@@ -44,6 +44,9 @@ public sealed class VisibilityTests(PermissionCluster cluster)
             await AssertNarrowedAsync(topic, cluster.SnapshotAsync);
         }
 
+        await AssertNarrowedAsync(Routes.Overview, GetAsync);
+        await AssertNarrowedAsync(Topics.Overview, cluster.SnapshotAsync);
+
         using var developer = await cluster.AsAsync("developer:mine");
         var foreign = $"{Routes.Conflicts}/{(await Admin.GetAsync($"{Routes.Conflicts}?collection=secret"))["items"][0].GetProperty("id")}";
         Assert.Equal(HttpStatusCode.NotFound, (await developer.GetAsync(foreign)).Status);

@@ -17,7 +17,7 @@ internal static class HistoryEndpoints
     /// <summary>More would push everything else out of the timeline.</summary>
     private const int AnnotationsPerHour = 200;
 
-    private static readonly ProblemKind NotArchived = new(ErrorCodes.NotArchived, StatusCodes.Status404NotFound, "The archive has no picture of that minute");
+    public static readonly ProblemKind NotArchived = new(ErrorCodes.NotArchived, StatusCodes.Status404NotFound, "The archive has no picture of that minute");
     private static readonly ProblemKind[] Reading = [ApiProblems.InvalidArgument, RecordReader.Unavailable];
     private static readonly OrderedDictionary<string, Type> RowTypes = new()
     {

@@ -14,6 +14,12 @@ public interface ITopicFamily
     ITopic Open(string name, string parameter);
 }
 
+/// <summary>A family whose topics depend on the subscriber's permissions.</summary>
+internal interface IRestrictedTopicFamily : ITopicFamily
+{
+    ITopic Open(string name, string parameter, Rights rights);
+}
+
 /// <summary>Every topic that can be subscribed to: those of the feed, and those with a parameter.</summary>
 public sealed class LiveTopics(ChangeFeed feed, IEnumerable<ITopicFamily> families, ClusterClient cluster)
 {
@@ -24,6 +30,7 @@ public sealed class LiveTopics(ChangeFeed feed, IEnumerable<ITopicFamily> famili
     {
         _ when name.StartsWith(Topics.KvWatch, StringComparison.Ordinal) => rights.Reads(AccessAreas.Keys, name[Topics.KvWatch.Length..]),
         _ when name.StartsWith(Topics.Bus, StringComparison.Ordinal) => rights.PartsOf(AccessAreas.Events, AccessLevels.Read, name[Topics.Bus.Length..].Split('*', '#')[0]).Count > 0,
+        _ when name.StartsWith(Topics.Overview, StringComparison.Ordinal) => rights.Reads(AccessAreas.Cluster, null),
         Topics.Topology or Topics.Leaders or Topics.Metrics or Topics.Lag or Topics.Problems or Topics.Events => rights.Reads(AccessAreas.Cluster, null),
         _ => PartsOf(rights, name).Count > 0,
     };
@@ -34,6 +41,7 @@ public sealed class LiveTopics(ChangeFeed feed, IEnumerable<ITopicFamily> famili
     /// <exception cref="ArgumentException">There is none of that name.</exception>
     internal ITopic Open(string name, Rights rights) =>
         !Exists(name) ? throw new ArgumentException($"There is no topic '{name}'.", nameof(name))
+        : FamilyOf(name) is IRestrictedTopicFamily restricted ? restricted.Open(name, name[restricted.Prefix.Length..], rights)
         : FamilyOf(name) is { } family ? family.Open(name, name[family.Prefix.Length..])
         : feed.Find(name) is INamedTopic named && PartsOf(rights, name) is [not "", ..] parts ? named.Within(parts)
         : feed.Find(name)!;

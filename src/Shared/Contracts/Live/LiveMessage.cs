@@ -70,6 +70,12 @@ public static class Topics
     public const string SystemRows = "systems:";
 
     /// <summary>
+    /// <see cref="OverviewView"/>, whole in snapshot and delta, 1 to 4 times per second. <c>overview:REGION/SYSTEM</c> filters it; either part can be
+    /// <c>all</c>.
+    /// </summary>
+    public const string Overview = "overview";
+
+    /// <summary>
     /// <c>kv:</c> and a prefix, <see cref="KvWatchPayload"/>: every single change of the keys with that prefix, in order, by revision.
     /// </summary>
     public const string KvWatch = "kv:";

@@ -36,7 +36,8 @@ internal sealed class LiveFeedNames(IServiceProvider services)
         var payloads = names.Select(feed.Find).OfType<ITopic>().Select(topic => (topic.Name, Type: topic.Snapshot().Payload.GetType())).ToList();
         foreach (var family in services.GetServices<ITopicFamily>())
         {
-            payloads.AddRange(family.Prefix == Topics.SystemRows ? SystemRows(family) : [(family.Prefix + "*", PayloadOf(family, "orders"))]);
+            var parameter = family.Prefix == Topics.Overview ? "" : "orders";
+            payloads.AddRange(family.Prefix == Topics.SystemRows ? SystemRows(family) : [(family.Prefix + "*", PayloadOf(family, parameter))]);
         }
 
         return payloads.SelectMany(payload => Members($"{payload.Name} payload", payload.Type, []));

@@ -1,0 +1,42 @@
+using Quorate.Core.StateMachine.Documents.Versions;
+using Quorate.Core.StateMachine.Regions;
+using Quorate.Gateway.Regions;
+
+namespace Quorate.Gateway.Overview;
+
+/// <summary>What a region's conflict log adds to the evaluated rows, which list only open conflicts.</summary>
+/// <param name="Resolved">The newest conflicts that need no decision.</param>
+internal sealed record ConflictLog(string? Region, ConflictCounts Counts, int Open, IReadOnlyList<OverviewRow> Resolved)
+{
+    /// <param name="before">The previous result, which is reused while no conflict was detected, resolved or reopened.</param>
+    public static ConflictLog Read(ClusterClient cluster, string? region, ConflictLog? before)
+    {
+        var (counts, open) = cluster.Peek(state => (CountsOf(state.Regions.Conflicts), state.Regions.Conflicts.Open));
+        if (before is not null && before.Counts == counts && before.Open == open)
+        {
+            return before;
+        }
+
+        var resolved = cluster.Peek(state => state.Regions.Conflicts.All().ToList()).Where(conflict => conflict.Status != ConflictStatus.Open);
+        return new(region, counts, open, [.. resolved.OrderByDescending(each => each.At).Take(FacetSummarizer.ListedRows).Select(each => RowOf(each, region))]);
+    }
+
+    private static ConflictCounts CountsOf(ConflictTable table)
+    {
+        var automatic = table.Found(ConflictStrategy.LastWriterWins) + table.Found(ConflictStrategy.Fork);
+        return new(automatic + table.Found(ConflictStrategy.Manual), automatic);
+    }
+
+    private static OverviewRow RowOf(Conflict conflict, string? region) => new(
+        conflict.Id,
+        $"{conflict.Collection}/{conflict.Key}",
+        "document",
+        SystemView.Own,
+        region,
+        ConflictViews.Of(conflict.Status),
+        RowSeverities.Healthy,
+        Problem: null,
+        Value: null,
+        string.Join(", ", conflict.Versions.Versions.Select(version => version.Region).Distinct()),
+        Times.Of(conflict.At));
+}

@@ -1,0 +1,81 @@
+namespace Quorate.Gateway.Overview;
+
+/// <summary>Reduces evaluated rows to totals and the worst few. States and severities are taken from the rows as they are.</summary>
+internal static class FacetSummarizer
+{
+    public const int ListedRows = 4;
+
+    private const int ListedNodes = 12;
+
+    public static FacetTotals Summarize(string facet, IEnumerable<SystemRow> all, UnknownScope? unknown)
+    {
+        var rows = all.ToList();
+        var known = rows.FindAll(row => row.State != SystemStates.Unknown);
+        var worst = rows.OrderByDescending(row => (Rank(facet, row.Severity), ValueOf(row), (row as SystemConflict)?.DetectedAt))
+            .Take(facet == SystemFacets.Members ? ListedNodes : ListedRows);
+        return new FacetTotals(
+            unknown,
+            RowSeverities.Worst(rows.Select(row => row.Severity).Append(unknown is null ? RowSeverities.Healthy : RowSeverities.Unknown)),
+            known.Count,
+            rows.Count - known.Count,
+            rows.Count(row => RowSeverities.IsTroubled(row.Severity)),
+            facet switch
+            {
+                SystemFacets.Members => known.Count(row => row.State == SystemStates.Unreachable),
+                SystemFacets.Leaders => known.Count(row => row is SystemLeader { Leader: null }),
+                SystemFacets.Conflicts => known.Count,
+                SystemFacets.Lag => known.Max(ValueOf) ?? 0,
+                _ => known.Sum(ValueOf) ?? 0,
+            },
+            [.. worst.Select(RowOf)])
+        {
+            DeadLetters = known.OfType<SystemQueue>().Sum(row => row.Queue?.Dead ?? 0),
+            Leadership = known.OfType<SystemLeader>().Aggregate(0, (hash, row) => Hash(hash, row.Leader ?? "")),
+        };
+    }
+
+    /// <summary>Merges the worst rows of several sources.</summary>
+    public static IReadOnlyList<OverviewRow> Worst(string facet, IEnumerable<OverviewRow> rows) =>
+        [.. rows.OrderByDescending(row => (Rank(facet, row.Severity), facet == SystemFacets.Leaders ? 0 : row.Value, row.Since)).Take(ListedRows)];
+
+    /// <summary>The panel names an unknown source, whose thousands of last known locks or queues must not displace the current ones.</summary>
+    private static int Rank(string facet, string severity) =>
+        severity == RowSeverities.Unknown && facet is SystemFacets.Locks or SystemFacets.Queues or SystemFacets.Conflicts ? -1 : RowSeverities.Rank(severity);
+
+    private static double? ValueOf(SystemRow row) => row switch
+    {
+        SystemLock held => held.Waiters,
+        SystemQueue queue => queue.Depth,
+        SystemLag lag => Math.Round(lag.BehindSeconds, 3),
+        _ => null,
+    };
+
+    private static OverviewRow RowOf(SystemRow row) => new(
+        (row as SystemConflict)?.ConflictId ?? row.Id,
+        row.Name,
+        row.Type,
+        row.System,
+        row.Region,
+        row.State,
+        row.Severity,
+        row.Problems is [var problem, ..] ? problem : null,
+        row is SystemLeader partition ? partition.InSync.Count : ValueOf(row),
+        row switch
+        {
+            SystemMember member => member.Address,
+            SystemLeader leader => leader.Leader,
+            SystemLock { Holders: [var holder, ..] } => holder,
+            SystemConflict conflict => string.Join(", ", conflict.Claims),
+            SystemLag lag => lag.Reads,
+            _ => null,
+        },
+        row switch
+        {
+            SystemLock { Lock.Holders: [var first, ..] } => first.AcquiredAt,
+            SystemConflict conflict => conflict.DetectedAt,
+            _ => null,
+        });
+
+    /// <summary>Unlike <see cref="string.GetHashCode()"/>, the result is the same after a restart.</summary>
+    private static int Hash(int seed, string text) => text.Aggregate(unchecked(seed * 31), (hash, letter) => unchecked((hash * 31) + letter));
+}

@@ -1,0 +1,122 @@
+using Quorate.Gateway.Health;
+using Quorate.Gateway.Permissions;
+
+namespace Quorate.Gateway.Overview;
+
+/// <summary>Selects sources. A null member selects all.</summary>
+internal sealed record OverviewFilter(string? Region, string? System)
+{
+    /// <summary>What has no region concerns every region.</summary>
+    public bool Includes(string system, string? region) => (System is null || System == system) && (Region is null || region is null || Region == region);
+}
+
+/// <summary>Builds the overview from a snapshot and the samples before it. The present and the past both use this pure function.</summary>
+internal static class OverviewComposer
+{
+    public const int ListedProblems = 10;
+
+    /// <param name="snapshot">Contains only what the caller may read.</param>
+    public static OverviewView Compose(OverviewSnapshot snapshot, IEnumerable<OverviewSample> history, OverviewFilter filter, Rights rights)
+    {
+        var sources = snapshot.Sources.Where(source => filter.Includes(source.System, source.Region)).ToList();
+        var trends = new OverviewTrends(
+            history,
+            snapshot.At,
+            (system, region) => filter.Includes(system, region) && (system == SystemView.Own || rights.Reads(AccessAreas.Systems, system)));
+        var leadership = sources.ConvertAll(source => trends.Leadership(source.System, source.Region));
+        var problems = GroupProblems(snapshot.Problems.Where(each => filter.Includes(ProblemScope.SystemOf(each.Problem), each.Problem.Region)));
+        var (nodes, leaders, locks) = (Facet(SystemFacets.Members), Facet(SystemFacets.Leaders), Facet(SystemFacets.Locks));
+        var (queues, conflicts, lag) = (Facet(SystemFacets.Queues), Facet(SystemFacets.Conflicts), Facet(SystemFacets.Lag));
+        var (down, leaderless) = ((int)(nodes.Sum(each => each.Amount) ?? 0), (int)(leaders.Sum(each => each.Amount) ?? 0));
+        var severities = problems.Select(group => group.Severity).Concat(sources.SelectMany(source => source.Facets.Values, (_, totals) => totals.Severity));
+        return new OverviewView(
+            snapshot.At,
+            trends.From,
+            sources.Count == 0 ? RowSeverities.Unknown : RowSeverities.Worst(severities),
+            snapshot.IsEmpty,
+            problems,
+            [.. sources.Zip(leadership, (source, led) => SourceOf(source, led.Terms))],
+            nodes.Fill(new OverviewTopology(nodes.Total, nodes.Known - down, down)),
+            leaders.Fill(new OverviewLeaders(leaders.Total, leaders.Known - leaderless, leaderless, leadership.Sum(each => each.Changes))),
+            locks.Fill(new OverviewLocks(locks.Sum(each => each.Known), locks.Sum(each => each.Amount)), trends.Line(each => each.Waiting, Enumerable.Sum)),
+            queues.Fill(
+                new OverviewQueues(
+                    queues.Sum(each => each.Known),
+                    queues.Sum(each => each.Amount),
+                    queues.Sum(each => each.DeadLetters),
+                    queues.IsRestricted ? null : trends.GrowthPerSecond()),
+                trends.Line(each => each.Depth, Enumerable.Sum)),
+            conflicts.Fill(
+                new OverviewConflicts(conflicts.Sum(each => each.Amount), conflicts.IsRestricted ? null : trends.AutomaticConflicts()), trends.ConflictBars()),
+            lag.Fill(new OverviewLag(lag.Sum(each => each.Known), lag.Max()), trends.Line(each => each.Lag, Enumerable.Max)));
+
+        FacetOfSources Facet(string facet) => new(facet, sources, rights);
+    }
+
+    private static List<ProblemGroupView> GroupProblems(IEnumerable<CountedProblem> problems) =>
+    [
+        .. from each in ProblemGrouping.Group(problems.SelectMany(counted => Enumerable.Repeat(counted.Problem, counted.Count)))
+           select new ProblemGroupView(
+               each.Key,
+               each.Severity,
+               each.Since,
+               each.Message,
+               each.Members.Count,
+               [.. each.Members.Take(ListedProblems)],
+               each.Consequences.Count,
+               [.. each.Consequences.OrderBy(problem => problem.Kind != ProblemKinds.NodeAway).ThenBy(problem => problem.Subject is null).Take(ListedProblems)],
+               each.Nodes),
+    ];
+
+    private static OverviewSource SourceOf(SourceSummary source, List<OverviewTerm> terms)
+    {
+        var nodes = source.Facets[SystemFacets.Members];
+        return new OverviewSource(
+            source.System,
+            source.Region,
+            source.Kind,
+            RowSeverities.Worst([nodes.Severity, source.Facets[SystemFacets.Leaders].Severity]),
+            nodes.Unknown ?? source.Facets.Values.Select(totals => totals.Unknown).OfType<UnknownScope>().FirstOrDefault(),
+            nodes.Known + nodes.UnknownRows,
+            [.. nodes.Rows.OrderBy(node => node.Name, StringComparer.Ordinal)],
+            terms);
+    }
+
+    private sealed class FacetOfSources(string facet, List<SourceSummary> sources, Rights rights)
+    {
+        private readonly List<FacetTotals> _counted = [.. Counted(facet, sources).Select(source => source.Facets[facet])];
+
+        public bool IsRestricted => !sources.TrueForAll(source => source.IsWhollyVisibleTo(rights, facet));
+
+        public int Known => _counted.Sum(each => each.Known);
+
+        public int Total => Known + _counted.Sum(each => each.UnknownRows);
+
+        public long? Sum(Func<FacetTotals, double> read) => _counted.Exists(each => each.HasFigures()) ? (long)_counted.Sum(read) : null;
+
+        public double? Max() => _counted.Where(each => each.HasFigures()).Max(each => (double?)each.Amount);
+
+        public T Fill<T>(T panel, OverviewTrend? trend = null)
+            where T : OverviewPanel => (T)((OverviewPanel)panel with
+            {
+                Severity = sources.Count == 0 ? RowSeverities.Unknown : RowSeverities.Worst(sources.Select(source => source.Facets[facet].Severity)),
+                Unhealthy = _counted.Sum(each => each.Unhealthy),
+                UnknownRows = Total - Known,
+                Unknown =
+                [
+                    .. sources.Select(source => source.Facets[facet].Unknown).OfType<UnknownScope>()
+                        .Where(scope => scope.Reason != UnknownReasons.NoQuorum || facet is not (SystemFacets.Members or SystemFacets.Leaders)),
+                ],
+                IsRestricted = IsRestricted,
+                Rows = FacetSummarizer.Worst(facet, _counted.SelectMany(each => each.Rows)),
+                Trend = IsRestricted ? null : trend,
+            });
+
+        /// <summary>Every region has a copy of each document conflict, so only the known region with the most conflicts counts.</summary>
+        private static IEnumerable<SourceSummary> Counted(string facet, List<SourceSummary> sources) => facet != SystemFacets.Conflicts
+            ? sources
+            : sources.Where(source => source.System == SystemView.Own)
+                .OrderByDescending(source => (source.Facets[facet].HasFigures(), source.Facets[facet].Known)).Take(1)
+                .Concat(sources.Where(source => source.System != SystemView.Own));
+    }
+}

@@ -1,0 +1,143 @@
+using Quorate.Gateway.Evaluation;
+using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Live;
+using Quorate.Gateway.Permissions;
+using Quorate.Node.Hosting;
+
+namespace Quorate.Gateway.Overview;
+
+/// <summary>
+/// Reads the evaluated state of all regions and systems once for all viewers. With viewers it reads up to 4 times per second while the state changes.
+/// Without viewers it reads every 10 seconds, for the charts.
+/// </summary>
+internal sealed partial class OverviewMonitor(
+    StateEvaluator evaluator, RegionSet regions, RegionServices services, OverviewHistory history, TimeProvider time, ILogger<OverviewMonitor> logger)
+    : BackgroundService
+{
+    /// <summary>Longer than <see cref="RegionEvaluator.MaxAge"/>, so that the second reading after a change cannot come from the evaluator's cache.</summary>
+    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
+
+    private static readonly TimeSpan WatchedInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(10);
+    private static readonly string[] Followed = [Topics.Locks, Topics.Queues, Topics.Conflicts, Topics.Leaders, Topics.Problems];
+
+    private readonly Lock _gate = new();
+    private readonly Pulse _viewerArrived = new();
+    private Task _reading = Task.CompletedTask;
+    private ConflictLog[] _conflictLogs = [];
+    private long? _readAt;
+    private volatile VersionedReading _current = new(0, OverviewReading.Pending(IdsOf(regions), time.GetUtcNow()));
+
+    /// <summary>Raised after each reading. A handler counts as a viewer.</summary>
+    private event Action? Read;
+
+    public VersionedReading Current => _current;
+
+    public void AddViewer(Action notify)
+    {
+        Read += notify;
+        _viewerArrived.Beat();
+    }
+
+    public void RemoveViewer(Action notify) => Read -= notify;
+
+    /// <summary>Returns a current reading. Concurrent callers share it.</summary>
+    public async Task<OverviewReading> ReadAsync()
+    {
+        await RefreshAsync(Tick, isWatched: true);
+        return _current.Reading;
+    }
+
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.WhenAll(RestoreAsync(stoppingToken), FollowAsync(stoppingToken));
+
+    private static string?[] IdsOf(RegionSet regions) => regions.Options.AreOff ? [null] : [.. regions.Options.All];
+
+    private async Task RestoreAsync(CancellationToken stop)
+    {
+        try
+        {
+            await history.RestoreAsync(_current.Reading.At, stop);
+        }
+        catch (Exception error) when (error is RefusedRequestException or JsonException)
+        {
+            // The charts show the time before this start as not recorded. The archive reports its own failure.
+        }
+    }
+
+    private async Task FollowAsync(CancellationToken stop)
+    {
+        var (version, hadChanged) = (0L, false);
+        await Task.Delay(WatchedInterval, time, stop);
+        while (!stop.IsCancellationRequested)
+        {
+            var arrival = _viewerArrived.Next;
+            var isWatched = Read is not null;
+            try
+            {
+                var latest = regions.Served.Select(region => services.Of(region).GetRequiredService<ChangeFeed>())
+                    .Sum(feed => Followed.Sum(topic => feed.Find(topic)!.Version));
+                var hasChanged = latest != version;
+                await RefreshAsync(isWatched && (hasChanged || hadChanged) ? TimeSpan.Zero : WatchedInterval, isWatched);
+                (version, hadChanged) = (latest, hasChanged);
+            }
+            catch (Exception error) when (!stop.IsCancellationRequested)
+            {
+                // Viewers receive no further readings, so the console marks the overview as stale. The rest of the gateway continues.
+                ReadingFailed(logger, error);
+                await Task.Delay(IdleInterval, time, stop);
+            }
+
+            await (isWatched ? Task.Delay(Tick, time, stop) : arrival.WaitAsync(IdleInterval, time, stop))
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private Task RefreshAsync(TimeSpan maxAge, bool isWatched)
+    {
+        lock (_gate)
+        {
+            if (_reading.IsCompleted && (_reading.IsFaulted || _readAt is not { } at || time.GetElapsedTime(at) >= maxAge))
+            {
+                (_readAt, _reading) = (time.GetTimestamp(), Task.Run(() => EvaluateAsync(isWatched)));
+            }
+
+            return _reading;
+        }
+    }
+
+    private async Task EvaluateAsync(bool isWatched)
+    {
+        var problems = evaluator.ProblemsAsync();
+        var facets = await Task.WhenAll(SystemFacets.All.Select(facet => ReadFacetAsync(facet, isWatched)));
+        _conflictLogs =
+        [
+            .. regions.Served.Select((region, index) =>
+                ConflictLog.Read(region.Cluster, regions.Options.AreOff ? null : region.Id, _conflictLogs.ElementAtOrDefault(index))),
+        ];
+        var hasData = regions.Served.Any(region => region.Cluster.Peek(state => state.Kv.Count > 0 || state.Documents.Count > 0));
+        var reading = new OverviewReading(time.GetUtcNow(), IdsOf(regions), facets, await problems, _conflictLogs, hasData);
+        reading.History = history.Add(reading.SnapshotFor(Rights.All));
+        _current = new(Math.Max(_current.Version + 1, reading.At.ToUnixTimeMilliseconds()), reading);
+        Read?.Invoke();
+    }
+
+    /// <summary>The merged state lists a document conflict under one region only, but the region filter needs each region's copy.</summary>
+    private async Task<FacetState> ReadFacetAsync(string facet, bool isWatched)
+    {
+        var merged = await evaluator.ReadAsync(facet, region: null, isWatched);
+        if (facet != SystemFacets.Conflicts || regions.Options.AreOff)
+        {
+            return merged;
+        }
+
+        var copies = await Task.WhenAll(regions.Options.All.Select(region => evaluator.ReadAsync(facet, region, isWatched)));
+        var own = copies.SelectMany(copy => copy.Rows).Where(row => row.System == SystemView.Own);
+        return merged with { Rows = [.. own, .. merged.Rows.Where(row => row.System != SystemView.Own)] };
+    }
+
+    [LoggerMessage(3380, LogLevel.Error, "The overview could not be computed. The gateway retries in 10 seconds.")]
+    private static partial void ReadingFailed(ILogger logger, Exception error);
+}
+
+/// <param name="Version">The version of the live topic.</param>
+internal sealed record VersionedReading(long Version, OverviewReading Reading);

@@ -1,0 +1,83 @@
+using System.Collections.Concurrent;
+using Quorate.Gateway.Evaluation;
+using Quorate.Gateway.Permissions;
+
+namespace Quorate.Gateway.Overview;
+
+/// <summary>One evaluation of everything. Each view of it is computed once, for all callers with the same permissions and filter.</summary>
+/// <param name="regions">The ids of all regions; one null if there are no regions.</param>
+/// <param name="conflictLogs">The logs of the regions that this process serves.</param>
+internal sealed class OverviewReading(
+    DateTimeOffset at,
+    IReadOnlyList<string?> regions,
+    IReadOnlyList<FacetState> facets,
+    IReadOnlyList<HealthProblem> problems,
+    IReadOnlyList<ConflictLog> conflictLogs,
+    bool hasData)
+{
+    private readonly ConcurrentDictionary<string, Lazy<OverviewSnapshot>> _snapshots = new();
+    private readonly ConcurrentDictionary<(string Rights, OverviewFilter Filter), Lazy<OverviewView>> _views = new();
+
+    public DateTimeOffset At => at;
+
+    /// <summary>The samples up to and including this reading, oldest first. Set before the reading is published.</summary>
+    public IReadOnlyList<OverviewSample> History { get; set; } = [];
+
+    /// <summary>The reading before the first evaluation, in which every region is unknown.</summary>
+    public static OverviewReading Pending(IReadOnlyList<string?> regions, DateTimeOffset at)
+    {
+        var unknown = regions.Select(region => new UnknownScope(SystemView.Own, region, UnknownReasons.Connecting, "The gateway is starting.", null)).ToList();
+        return new(at, regions, [.. SystemFacets.All.Select(facet => new FacetState(facet, [], unknown, [], []))], [], [], hasData: true);
+    }
+
+    public OverviewSnapshot SnapshotFor(Rights rights) => _snapshots.GetOrAdd(KeyOf(rights), _ => new(() => Summarize(rights))).Value;
+
+    public OverviewView ViewFor(Rights rights, OverviewFilter filter) =>
+        _views.GetOrAdd((KeyOf(rights), filter), _ => new(() => OverviewComposer.Compose(SnapshotFor(rights), History, filter, rights))).Value;
+
+    private static string KeyOf(Rights rights) => JsonSerializer.Serialize(rights.View.Grants.Select(Rights.Text).Order(StringComparer.Ordinal));
+
+    /// <summary>An unreachable region also hides the external systems that it monitors.</summary>
+    private static UnknownScope? UnknownOf(FacetState facet, SourceSummary source) =>
+        facet.Unknown.FirstOrDefault(scope => scope.System == source.System && scope.Region == source.Region)
+        ?? facet.Unknown.Where(scope => scope is { System: SystemView.Own, Reason: UnknownReasons.Unreachable } && scope.Region == source.Region)
+            .Select(scope => scope with { System = source.System }).FirstOrDefault();
+
+    private OverviewSnapshot Summarize(Rights rights)
+    {
+        var none = new Dictionary<string, FacetTotals>();
+        var external = facets[0].Systems.Where(system => system.Name != SystemView.Own).ToList();
+        var sources = regions.Select(region => new SourceSummary(SystemView.Own, region, SystemView.Own, none))
+            .Concat(external.Select(system => new SourceSummary(system.Name, system.Region, system.Kind, none)));
+        var rows = facets.ToDictionary(facet => facet.Facet, facet => facet.Rows.Where(row => rights.Sees(row)).ToLookup(row => (row.System, row.Region)));
+        var isEmpty = !hasData && external.Count == 0 && facets.All(facet => facet.Unknown.Count == 0)
+            && facets.All(facet => facet.Facet is not (SystemFacets.Locks or SystemFacets.Queues) || facet.Rows.Count == 0);
+        return new OverviewSnapshot(
+            at,
+            isEmpty,
+            [
+                .. from source in sources
+                   where source.IsVisibleTo(rights)
+                   select source with
+                   {
+                       Facets = facets.ToDictionary(each => each.Facet, each => Total(each, source, rows[each.Facet][(source.System, source.Region)], rights)),
+                   },
+            ],
+            [.. problems.Where(problem => rights.Sees(problem)).Select(problem => new CountedProblem(problem))]);
+    }
+
+    private FacetTotals Total(FacetState facet, SourceSummary source, IEnumerable<SystemRow> rows, Rights rights)
+    {
+        if (!source.IsWhollyVisibleTo(rights, facet.Facet)
+            && (SourceSummary.AreaOf(facet.Facet) is not { } area || rights.PartsOf(area, AccessLevels.Read).Count == 0))
+        {
+            return FacetTotals.Hidden;
+        }
+
+        var totals = FacetSummarizer.Summarize(facet.Facet, rows, UnknownOf(facet, source));
+        return (facet.Facet, source.System, totals.Unknown) is (SystemFacets.Conflicts, SystemView.Own, null)
+            && conflictLogs.FirstOrDefault(each => each.Region == source.Region) is { } log
+            ? totals with { Conflicts = log.Counts, Rows = FacetSummarizer.Worst(facet.Facet, totals.Rows.Concat(log.Resolved)) }
+            : totals;
+    }
+}

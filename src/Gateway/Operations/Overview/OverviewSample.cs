@@ -1,0 +1,37 @@
+namespace Quorate.Gateway.Overview;
+
+/// <summary>The figures of every source at one time. The archive stores it as JSON, so members can be added but not renamed.</summary>
+/// <param name="IsContinuous">Whether the gateway observed the time since the previous sample. If not, that time is a gap.</param>
+internal sealed record OverviewSample(DateTimeOffset At, bool IsContinuous, IReadOnlyList<SourceSample> Sources)
+{
+    public static OverviewSample Of(OverviewSnapshot snapshot, bool isContinuous) =>
+        new(snapshot.At, isContinuous, [.. snapshot.Sources.Select(SourceSample.Of)]);
+
+    /// <summary>Whether this sample begins a new term or a new recording, so that it must not be thinned out.</summary>
+    public bool IsChangeFrom(OverviewSample? previous) =>
+        previous is null || !IsContinuous || !Sources.Select(source => source.Leaders).SequenceEqual(previous.Sources.Select(source => source.Leaders));
+}
+
+/// <summary>A null member was unknown.</summary>
+internal sealed record SourceSample(
+    string System, string? Region, LeaderSample? Leaders, double? Waiting, double? Depth, double? Lag, ConflictCounts? Conflicts)
+{
+    public static SourceSample Of(SourceSummary source)
+    {
+        var leaders = source.Facets[SystemFacets.Leaders];
+        var leader = leaders is { Known: 1, UnknownRows: 0, Rows: [var only] } ? only.Detail : null;
+        return new(
+            source.System,
+            source.Region,
+            leaders.HasFigures() ? new(leader, leaders.Known, (int)leaders.Amount, leaders.Leadership) : null,
+            Amount(SystemFacets.Locks),
+            Amount(SystemFacets.Queues),
+            Amount(SystemFacets.Lag),
+            source.Facets[SystemFacets.Conflicts].Conflicts);
+
+        double? Amount(string facet) => source.Facets[facet].HasFigures() ? source.Facets[facet].Amount : null;
+    }
+}
+
+/// <param name="Hash">See <see cref="FacetTotals.Leadership"/>.</param>
+internal sealed record LeaderSample(string? Leader, int Partitions, int Leaderless, int Hash);

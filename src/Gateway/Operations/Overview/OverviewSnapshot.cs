@@ -1,0 +1,103 @@
+using Quorate.Gateway.Health;
+using Quorate.Gateway.Permissions;
+
+namespace Quorate.Gateway.Overview;
+
+/// <summary>The totals and worst rows of every source at one time. The archive stores it as JSON, so members can be added but not renamed.</summary>
+internal sealed record OverviewSnapshot(DateTimeOffset At, bool IsEmpty, IReadOnlyList<SourceSummary> Sources, IReadOnlyList<CountedProblem> Problems)
+{
+    /// <summary>Returns a snapshot of bounded size: problems beyond the worst of their kind are only counted.</summary>
+    public OverviewSnapshot Compact() => this with
+    {
+        Problems =
+        [
+            .. Problems.Select(each => each.Problem)
+                .GroupBy(problem => (problem.Region, ProblemScope.SystemOf(problem), ProblemGrouping.KeyOf(problem)))
+                .SelectMany(same => Compact([.. same.OrderByDescending(problem => problem.Value)])),
+        ],
+    };
+
+    /// <summary>Removes what the caller may not read from an archived snapshot. Totals cannot be narrowed afterwards, so they become unknown.</summary>
+    public OverviewSnapshot Redact(Rights rights) => this with
+    {
+        Sources =
+        [
+            .. from source in Sources
+               where source.IsVisibleTo(rights)
+               select source with { Facets = source.Facets.ToDictionary(facet => facet.Key, facet => Redact(source, facet.Key, rights)) },
+        ],
+        Problems = [.. Problems.Where(each => rights.Sees(each.Problem))],
+    };
+
+    private static FacetTotals Redact(SourceSummary source, string facet, Rights rights) => source.IsWhollyVisibleTo(rights, facet)
+        ? source.Facets[facet]
+        : FacetTotals.Hidden with
+        {
+            Rows = [.. source.Facets[facet].Rows.Where(row => SourceSummary.AreaOf(facet) is { } area && rights.Reads(area, row.Name))],
+        };
+
+    private static IEnumerable<CountedProblem> Compact(List<HealthProblem> same)
+    {
+        var listed = same.Take(OverviewComposer.ListedProblems).Select(problem => new CountedProblem(problem)).ToList();
+        if (same.Count > listed.Count)
+        {
+            // Without a subject, only callers who may read the whole area see the count. Other subjects determine the system or the rule.
+            var rest = same[^1];
+            var subject = rest.Kind == ProblemKinds.Custom || ProblemGrouping.SystemOf(rest) is not null ? rest.Subject : null;
+            listed.Add(new(rest with { Subject = subject, Value = null, Since = same.Min(problem => problem.Since) }, same.Count - listed.Count));
+        }
+
+        return listed;
+    }
+}
+
+/// <param name="Count">The number of problems that this one represents.</param>
+internal sealed record CountedProblem(HealthProblem Problem, int Count = 1);
+
+/// <summary>A region's cluster or an external system.</summary>
+/// <param name="Facets">Has an entry for each of <see cref="SystemFacets"/>.</param>
+internal sealed record SourceSummary(string System, string? Region, string Kind, IReadOnlyDictionary<string, FacetTotals> Facets)
+{
+    /// <summary>The area in which the cluster's rows of a facet can be granted by prefix; null if there is none.</summary>
+    public static string? AreaOf(string facet) =>
+        facet switch { SystemFacets.Locks => AccessAreas.Locks, SystemFacets.Queues => AccessAreas.Queues, _ => null };
+
+    public bool IsVisibleTo(Rights rights) => System == SystemView.Own || rights.Reads(AccessAreas.Systems, System);
+
+    public bool IsWhollyVisibleTo(Rights rights, string facet) => System != SystemView.Own || (facet == SystemFacets.Conflicts
+        ? rights.Reads(AccessAreas.Documents, null) && rights.Reads(AccessAreas.Blobs, null)
+        : rights.Reads(AreaOf(facet) ?? AccessAreas.Cluster, null));
+}
+
+/// <summary>One facet of one source. The totals omit rows whose state is unknown.</summary>
+/// <param name="Known">The number of rows whose state is known.</param>
+/// <param name="Amount">Nodes that are down, leaderless partitions, lock waiters, queue depth, open conflicts, or the worst lag in seconds.</param>
+/// <param name="Rows">The worst rows, worst first.</param>
+internal sealed record FacetTotals(
+    UnknownScope? Unknown, string Severity, int Known, int UnknownRows, int Unhealthy, double Amount, IReadOnlyList<OverviewRow> Rows)
+{
+    /// <summary>Replaces the totals that a caller may not read.</summary>
+    public static readonly FacetTotals Hidden = new(null, RowSeverities.Healthy, 0, 0, 0, 0, []) { IsHidden = true };
+
+    public bool IsHidden { get; init; }
+
+    public long DeadLetters { get; init; }
+
+    /// <summary>A hash that changes when any partition gets another leader.</summary>
+    public int Leadership { get; init; }
+
+    /// <summary>The conflicts detected since the region began; null if this process does not serve the region.</summary>
+    public ConflictCounts? Conflicts { get; init; }
+
+    /// <summary>Whether the totals describe at least a part of the source.</summary>
+    public bool HasFigures() => !IsHidden && (Known > 0 || Unknown is null or { Reason: UnknownReasons.Partial });
+}
+
+/// <param name="Automatic">Those that a strategy resolved.</param>
+internal sealed record ConflictCounts(long Detected, long Automatic);
+
+internal static class ProblemScope
+{
+    public static string SystemOf(HealthProblem problem) =>
+        ProblemGrouping.SystemOf(problem) ?? ProblemTargets.Of(problem.Kind, problem.Subject)?.System ?? SystemView.Own;
+}

@@ -1,0 +1,49 @@
+namespace Quorate.Contracts;
+
+/// <summary>What the six panels of the overview have in common. Their figures omit unknown rows, and are null if no source is known.</summary>
+public abstract record OverviewPanel
+{
+    /// <summary>One of <see cref="RowSeverities"/>: the worst of the panel's rows and unknown sources.</summary>
+    public string Severity { get; init; } = RowSeverities.Unknown;
+
+    /// <summary>The number of rows whose severity is <c>warning</c> or <c>critical</c>.</summary>
+    public int Unhealthy { get; init; }
+
+    /// <summary>The number of rows whose state is unknown.</summary>
+    public int UnknownRows { get; init; }
+
+    /// <summary>The sources whose rows are missing, incomplete or out of date.</summary>
+    public IReadOnlyList<UnknownScope> Unknown { get; init; } = [];
+
+    /// <summary>Whether the caller's permissions exclude some of the cluster's rows. The panel then has no trend.</summary>
+    public bool IsRestricted { get; init; }
+
+    /// <summary>The worst 4 rows.</summary>
+    public IReadOnlyList<OverviewRow> Rows { get; init; } = [];
+
+    /// <summary>Lock waiters, queue depth, detected conflicts or the worst lag in seconds, over time; null for topology and leaders.</summary>
+    public OverviewTrend? Trend { get; init; }
+}
+
+/// <param name="Nodes">The number of nodes, brokers and servers, including unknown ones.</param>
+public sealed record OverviewTopology(int Nodes, int Up, int Down) : OverviewPanel;
+
+/// <param name="Partitions">The number of logs, shards and partitions, including unknown ones.</param>
+/// <param name="Changes">The number of leader changes observed since <c>from</c>. Simultaneous changes in one system count once.</param>
+public sealed record OverviewLeaders(int Partitions, int Led, int Leaderless, int Changes) : OverviewPanel;
+
+/// <param name="Held">The number of held locks.</param>
+/// <param name="Waiting">The number of waiters.</param>
+public sealed record OverviewLocks(long? Held, long? Waiting) : OverviewPanel;
+
+/// <param name="Depth">The number of messages in all queues, topics, streams and lists.</param>
+/// <param name="GrowthPerSecond">The change in depth per second over about 30 seconds; null if it was not recorded.</param>
+public sealed record OverviewQueues(long? Queues, long? Depth, long? DeadLetters, double? GrowthPerSecond) : OverviewPanel;
+
+/// <param name="Open">The number of conflicts that need a decision.</param>
+/// <param name="Automatic">The number of conflicts that a strategy has resolved since <c>from</c>; null if it was not recorded.</param>
+public sealed record OverviewConflicts(long? Open, long? Automatic) : OverviewPanel;
+
+/// <param name="Readers">The number of consumer groups, replicas and links between regions.</param>
+/// <param name="WorstSeconds">The largest lag in seconds.</param>
+public sealed record OverviewLag(long? Readers, double? WorstSeconds) : OverviewPanel;

@@ -1,0 +1,128 @@
+using System.Text.Json;
+using Quorate.Gateway.Evaluation;
+using Quorate.Gateway.Overview;
+using Quorate.Gateway.Permissions;
+
+namespace Quorate.Gateway.Tests.Overview;
+
+/// <summary>The overview as a function of evaluated rows and samples.</summary>
+public sealed class OverviewReadingTests
+{
+    private static readonly DateTimeOffset Now = new(2026, 5, 1, 12, 0, 0, TimeSpan.Zero);
+    private static readonly OverviewFilter Everything = new(null, null);
+    private static readonly UnknownScope UsIsUnknown = new(SystemView.Own, "us", UnknownReasons.NoQuorum, "No quorum.", null);
+
+    [Fact]
+    public void UnknownRegion_IsNamed_AndItsLastKnownRowsAreNotCounted()
+    {
+        var reading = Reading([Queue("orders", "eu", 5), FacetState.AsLastKnown(Queue("mails", "us", 900))], [UsIsUnknown]);
+
+        var all = reading.ViewFor(Rights.All, Everything);
+        Assert.Equal((5L, RowSeverities.Unknown), (all.Queues.Depth!.Value, all.Severity));
+        Assert.Equal(UsIsUnknown, Assert.Single(all.Queues.Unknown));
+        Assert.Equal(["orders", "mails"], all.Queues.Rows.Select(row => row.Name));
+        Assert.Null(reading.ViewFor(Rights.All, new("us", null)).Queues.Depth);
+        Assert.Equal(RowSeverities.Healthy, reading.ViewFor(Rights.All, new("eu", null)).Severity);
+    }
+
+    [Fact]
+    public void ConflictThatBothRegionsHave_CountsOnce()
+    {
+        var conflict = new SystemConflict("carts/1", "document", SystemStates.Conflict, ["eu", "us"]) { System = SystemView.Own };
+        var reading = Reading([conflict with { Region = "eu" }, conflict with { Region = "us" }]);
+
+        Assert.Equal(1, reading.ViewFor(Rights.All, Everything).Conflicts.Open);
+        Assert.Equal(1, reading.ViewFor(Rights.All, new("us", null)).Conflicts.Open);
+    }
+
+    [Fact]
+    public void View_IsComputedOnce_ForAllCallersWithTheSameGrants()
+    {
+        var reading = Reading([Queue("mine/a", "eu", 1)]);
+
+        Assert.Same(reading.ViewFor(Limited("ann"), Everything), reading.ViewFor(Limited("ben"), Everything));
+        Assert.NotSame(reading.ViewFor(Limited("ann"), Everything), reading.ViewFor(Rights.All, Everything));
+    }
+
+    [Fact]
+    public void LimitedCaller_SeesItsOwnWorstRows_AndNoOtherNameOrTotal_NowOrInThePast()
+    {
+        SystemRow[] rows = [Queue("mine/a", "eu", 1), .. Enumerable.Range(0, 20).Select(number => Queue($"secret/{number}", "eu", 1000))];
+        var reading = Reading(rows, problems: rows.Select(Unattended));
+
+        var now = reading.ViewFor(Limited("ann"), Everything);
+        var past = OverviewComposer.Compose(Archived(reading).Redact(Limited("ann")), [], Everything, Limited("ann"));
+
+        Assert.Equal(("mine/a", 1L, 1), (Assert.Single(now.Queues.Rows).Name, now.Queues.Depth!.Value, Assert.Single(now.Problems).Count));
+        Assert.Null(now.Queues.Trend);
+        Assert.Null(now.Locks.Held);
+        Assert.Null(past.Queues.Depth);
+        Assert.DoesNotContain("secret", JsonSerializer.Serialize(new[] { now, past }), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void ArchivedSnapshot_IsSmall_AndKeepsTheTrueCount()
+    {
+        var rows = Enumerable.Range(1, 2000).Select(number => Queue($"q{number}", "eu", number)).ToList();
+        var archived = Archived(Reading(rows, problems: rows.Select(Unattended)));
+
+        var group = Assert.Single(OverviewComposer.Compose(archived.Redact(Rights.All), [], Everything, Rights.All).Problems);
+
+        Assert.Equal((2000, "q2000"), (group.Count, group.Items[0].Subject));
+        Assert.Equal(OverviewComposer.ListedProblems + 1, archived.Problems.Count);
+    }
+
+    [Fact]
+    public void TimeThatWasNotObserved_IsAGap_InChartsAndLeadership()
+    {
+        var trends = new OverviewTrends(
+            [Sample(100, "n1", 10, false), Sample(80, "n1", 50), Sample(20, "n2", 7, false), Sample(0, "n2", 7)], Now, (_, _) => true);
+
+        var values = trends.Line(source => source.Depth, Enumerable.Sum).Values;
+        var (terms, changes) = trends.Leadership(SystemView.Own, "eu");
+
+        Assert.Equal([null, null, null, 10, 20, 30, 40, 50, .. new double?[11], 7, 7, 7, 7, 7], values);
+        Assert.Equal([("n1", 100, 80), ("n2", 20, 0)],
+            terms.Select(term => (term.Leader!, (int)(Now - term.From).TotalSeconds, (int)(Now - term.To).TotalSeconds)));
+        Assert.Equal(1, changes);
+        Assert.Equal(0, trends.GrowthPerSecond());
+    }
+
+    [Fact]
+    public void SourceThatBecomesUnknown_MarksTheChart_AndIsNotADrainingQueue()
+    {
+        var us = new SourceSample(SystemView.Own, "us", null, 0, Depth: 900, 0, null);
+        var (before, after) = (Sample(5, "n1", 10, false), Sample(0, "n1", 10));
+        var trends = new OverviewTrends(
+            [before with { Sources = [before.Sources[0], us] }, after with { Sources = [after.Sources[0], us with { Depth = null }] }], Now, (_, _) => true);
+
+        var line = trends.Line(source => source.Depth, Enumerable.Sum);
+
+        Assert.Equal([910, 10], line.Values.TakeLast(2));
+        Assert.Equal(line.Values.Count - 1, Assert.Single(line.Incomplete));
+        Assert.Equal(0, trends.GrowthPerSecond());
+    }
+
+    private static OverviewSnapshot Archived(OverviewReading reading) => JsonSerializer.Deserialize<OverviewSnapshot>(
+        JsonSerializer.Serialize(reading.SnapshotFor(Rights.All).Compact(), ContractJson.Options), ContractJson.Options)!;
+
+    private static OverviewSample Sample(int secondsAgo, string leader, double depth, bool isContinuous = true) =>
+        new(Now.AddSeconds(-secondsAgo), isContinuous, [new(SystemView.Own, "eu", new(leader, 1, 0, leader[^1]), 0, depth, 0, null)]);
+
+    private static Rights Limited(string account) =>
+        new(account, [], [new(AccessAreas.Cluster, AccessLevels.Read), new(AccessAreas.Queues, AccessLevels.Read, "mine/")]);
+
+    private static SystemQueue Queue(string name, string region, long depth) =>
+        new(name, "queue", SystemStates.Ok, depth, null) { System = SystemView.Own, Region = region };
+
+    private static HealthProblem Unattended(SystemRow row) =>
+        new(ProblemKinds.QueueUnattended, ProblemSeverities.Warning, row.Name, Now, ((SystemQueue)row).Depth, null, row.Name, "") { Region = row.Region };
+
+    private static OverviewReading Reading(IReadOnlyList<SystemRow> rows, UnknownScope[]? unknown = null, IEnumerable<HealthProblem>? problems = null) => new(
+        Now,
+        ["eu", "us"],
+        [.. SystemFacets.All.Select(facet => new FacetState(facet, [.. rows.Where(row => SystemFacets.Of(row.GetType()) == facet)], unknown ?? [], [], []))],
+        [.. problems ?? []],
+        [],
+        hasData: true);
+}
