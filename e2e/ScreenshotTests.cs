@@ -45,7 +45,7 @@ public sealed class ScreenshotTests(Chromium browser)
     [BrowserFact]
     public async Task Pages_inEveryLook_fitTheirWindow()
     {
-        await using var gateway = await Gateway.StartAsDeliveredAsync("--demo");
+        await using var gateway = await Gateway.StartAsDeliveredAsync("--demo", "--nodes", "3");
         var tooWide = new List<string>();
         foreach (var look in Look.All)
         {
@@ -77,6 +77,7 @@ public sealed class ScreenshotTests(Chromium browser)
         if (Look.WantsPictures)
         {
             await ReadmeImagesAsync(gateway);
+            await OverviewImageAsync();
         }
 
         Assert.Empty(tooWide);
@@ -102,7 +103,6 @@ public sealed class ScreenshotTests(Chromium browser)
         await using var tab = await browser.OpenAsync(gateway, "/");
         await Deadlines.EventuallyAsync(
             async () => (await gateway.Client.GetClusterAsync()).Nodes.Max(node => node.UptimeMs) > SecondsOfLife * 1000, "the demo has run for a while");
-        await KeepAsync(tab, "overview");
         await tab.GoAsync("/queues/detail?queue=demo/orders");
         await Expect(tab.TestId("queue-message").First).ToBeVisibleAsync();
         await KeepAsync(tab, "queue");
@@ -110,6 +110,22 @@ public sealed class ScreenshotTests(Chromium browser)
         await tab.TestId($"node-stop-{await gateway.LeaderAsync()}").ClickAsync();
         await Expect(tab.TestId("confirm-reason")).ToBeFocusedAsync();
         await KeepAsync(tab, "consequences");
+    }
+
+    private async Task OverviewImageAsync()
+    {
+        await using var gateway = await Gateway.StartAsDeliveredAsync("--demo", "--regions", "eu,us,ap", "--Regions:NodesPerRegion", "3");
+        await using var tab = await browser.OpenAsync(gateway, "/");
+        foreach (var gaps in (int[])[16, 8, 2])
+        {
+            await Deadlines.EventuallyAsync(
+                async () => (await gateway.Client.GetOverviewAsync()).Queues.Trend!.Values.Count(value => value is null) <= gaps, "the demo fills the charts");
+        }
+
+        await gateway.Client.In("us").ActOnNodeAsync("n1", "stop");
+        await gateway.Client.In("us").ActOnNodeAsync("n2", "stop");
+        await Expect(tab.TestId("problem-row").First).ToContainTextAsync("n1 and n2");
+        await KeepAsync(tab, "overview");
     }
 
     private static async Task KeepAsync(Tab tab, string name)

@@ -21,7 +21,7 @@ public sealed record PastQuery(string Path, string? Range, TimeWindow Window, Da
     };
 
     /// <summary>The pages that can be shown as they were.</summary>
-    public static readonly IReadOnlyList<string> Pictured = [Addresses.Topology, Addresses.Locks, Addresses.Queues, Addresses.Conflicts];
+    public static readonly IReadOnlyList<string> Pictured = [Addresses.Overview, Addresses.Topology, Addresses.Locks, Addresses.Queues, Addresses.Conflicts];
 
     /// <summary>The series that the page has charts of.</summary>
     public IReadOnlyList<string> Charts => Path switch

@@ -10,7 +10,7 @@ public class OverviewPageTests : ConsoleContext
     {
         var page = Open<OverviewPage>("/");
 
-        Assert.Equal(3, All(page, "skeleton").Count);
+        Assert.Equal(9, All(page, "skeleton").Count);
         Assert.DoesNotContain("NaN", page.Markup);
     }
 
@@ -33,7 +33,7 @@ public class OverviewPageTests : ConsoleContext
         Assert.Equal("2", Value(page, "waiters-chart"));
         Assert.Equal("1,100\u202f/s", Value(page, "writes-chart"));
         Assert.Contains("critical", All(page, "event-row")[0].TextContent);
-        Assert.Empty(All(page, "skeleton"));
+        Assert.Empty(page.FindAll(".tile [data-testid=skeleton]"));
     }
 
     [Fact]
@@ -53,22 +53,6 @@ public class OverviewPageTests : ConsoleContext
         Assert.Contains("0 of 3, writes unavailable", rows[1].TextContent);
         Assert.Contains("4.5\u202fs", rows[1].TextContent);
         Assert.Contains("unreachable from this gateway", rows[2].TextContent);
-    }
-
-    [Fact]
-    public void Problems_AreNamedWithTheWayToThem_AndQuietWhenThereAreNone()
-    {
-        var page = Open<OverviewPage>("/");
-
-        Feed.Snapshot(Topics.Problems, Examples.Problems((ProblemKinds.NodeAway, 1), (ProblemKinds.DeadLetters, 30), ("from_a_newer_gateway", 1)));
-
-        Eventually(page, () => Assert.Equal("32 warnings", Find(page, "problems-title").TextContent));
-        Assert.Equal(["/topology?node=x", "/queues/detail?queue=x&view=dead", null], All(page, "problem-row").Select(row => row.QuerySelector("a")?.GetAttribute("href")));
-        Assert.StartsWith("The cause of node_away.", All(page, "problem-row")[0].QuerySelector("p")!.TextContent);
-        Assert.Equal("and 29 similar problems", Find(page, "problems-more").TextContent);
-
-        Feed.Delta(Topics.Problems, Examples.Problems());
-        Eventually(page, () => Assert.Equal("No problems", Find(page, "problems-title").TextContent));
     }
 
     [Fact]

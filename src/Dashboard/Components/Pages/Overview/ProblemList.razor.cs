@@ -1,26 +1,38 @@
 namespace Quorate.Dashboard.Components.Pages;
 
-/// <summary>Whether an operator has to do something: what, since when, and where.</summary>
-public partial class ProblemList(ShownRegion shown, OtherRegions others)
+public partial class ProblemList
 {
-    protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Problems, Topics.Lag];
+    private const int MaxRows = 4;
 
-    private ProblemsView Problems => others.Problems ?? ProblemsView.None;
+    private readonly HashSet<string> _open = [];
+    private bool _showsAll;
 
-    private bool IsStale => Live.Freshness(Topics.Problems).Kind == FreshnessKind.Stale;
+    /// <summary>Null while it is loading.</summary>
+    [Parameter, EditorRequired]
+    public OverviewView? View { get; set; }
 
-    private long Total => Problems.Counts.Sum(count => count.Count);
+    [Parameter, EditorRequired]
+    public required OverviewQuery Query { get; set; }
 
-    private long Urgent => Problems.Counts.Where(count => count.Severity == ProblemSeverities.Critical).Sum(count => count.Count);
+    [Parameter]
+    public bool IsStale { get; set; }
 
-    /// <summary>The answer in one sentence.</summary>
-    private string Headline => (others.Problems, Urgent, Total - Urgent) switch
+    /// <summary>Shown at the end of the headline's line.</summary>
+    [Parameter]
+    public RenderFragment? ChildContent { get; set; }
+
+    private IReadOnlyList<ProblemGroupView> Groups => View?.Problems ?? [];
+
+    private string Headline => View is null ? Text["Problems.Unknown"] : IsStale ? Text["Problems.Stale"] : Text.Headline(View);
+
+    private string Age(DateTimeOffset since) => Text.Duration(View!.At > since ? View.At - since : TimeSpan.Zero);
+
+    private string ActionOf(ProblemGroupView group) => (ProblemPlaces.PageOf(group.Items[0].Kind), group.Count > 1 || Query.At is not null) switch
     {
-        (null, _, _) => Text["Problems.Unknown"],
-        _ when IsStale => Text["Problems.Stale"],
-        (_, 0, 0) => Text["Problems.None"],
-        (_, 0, var later) => Text.Count("Problems.Later", later),
-        (_, var now, 0) => Text.Count("Problems.Now", now),
-        var (_, now, later) => Text["Problems.Both", Text.Count("Problems.Now", now), Format.Number(later)],
+        (Addresses.Queues, true) => Text["Board.ViewQueues"],
+        (Addresses.Locks, true) => Text["Board.ViewLocks"],
+        var (page, _) => Text[$"Problems.Act.{page[1..]}"],
     };
+
+    private void Toggle(string key) => _ = _open.Remove(key) || _open.Add(key);
 }

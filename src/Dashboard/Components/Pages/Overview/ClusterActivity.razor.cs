@@ -2,8 +2,8 @@ using Quorate.Dashboard.Components.Controls;
 
 namespace Quorate.Dashboard.Components.Pages;
 
-/// <summary>Whether somebody has to do something, how the clusters are, and what happened lately.</summary>
-public partial class OverviewPage(OtherRegions others)
+/// <summary>The quorum and throughput of each region, and the latest events.</summary>
+public partial class ClusterActivity(OtherRegions others)
 {
     private const int MaxEvents = 7;
 
@@ -12,7 +12,8 @@ public partial class OverviewPage(OtherRegions others)
 
     protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Topology, Topics.Lag, Topics.Leaders, Topics.Metrics, Topics.Events];
 
-    private TimeWindow Window => TimeWindow.Of(Navigation.Uri);
+    [Parameter]
+    public TimeWindow Window { get; set; }
 
     /// <summary>Also when the address has another time to show.</summary>
     protected override void OnParametersSet() => ReadCharts();

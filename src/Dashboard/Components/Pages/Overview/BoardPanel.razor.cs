@@ -1,0 +1,69 @@
+namespace Quorate.Dashboard.Components.Pages;
+
+public partial class BoardPanel
+{
+    /// <summary>With more sources, the pictures of topology and leaders need the whole panel.</summary>
+    private const int MaxSourcesWithRows = 3;
+
+    /// <summary>One of <see cref="SystemFacets"/>.</summary>
+    [Parameter, EditorRequired]
+    public required string Facet { get; set; }
+
+    /// <summary>Null while it is loading.</summary>
+    [Parameter, EditorRequired]
+    public OverviewView? View { get; set; }
+
+    [Parameter, EditorRequired]
+    public required OverviewQuery Query { get; set; }
+
+    private string Title => Text[$"Board.Title.{Facet}"];
+
+    private OverviewPanel? Panel => Facet switch
+    {
+        SystemFacets.Members => View?.Topology,
+        SystemFacets.Leaders => View?.Leaders,
+        SystemFacets.Locks => View?.Locks,
+        SystemFacets.Queues => View?.Queues,
+        SystemFacets.Conflicts => View?.Conflicts,
+        _ => View?.Lag,
+    };
+
+    private string? UnknownOf(OverviewPanel panel) =>
+        Text.Unknown(panel.Unknown) ?? (panel.UnknownRows > 0 ? Text["Board.Unknown", Format.Number(panel.UnknownRows)] : null);
+
+    private string Explain(UnknownScope scope) => $"{Text["Board.Place", Text.Source(scope.System, scope.Region)]} {scope.Detail}";
+
+    private (string Figure, string? Tone, string Notes) Summarize(OverviewView view)
+    {
+        var period = Text.Duration(view.At - view.From);
+        return Panel switch
+        {
+            OverviewTopology { Nodes: > 0 } nodes => Summary(
+                Text["Overview.HealthyOf", Format.Number(nodes.Up), Format.Number(nodes.Nodes)],
+                null,
+                nodes.Down > 0 ? Text["Board.NodesUpAndDown", Format.Number(nodes.Down)] : Text["Board.NodesUp"]),
+            OverviewLeaders { Leaderless: > 0 } leaders => Summary(
+                Text["Board.Leaderless", Format.Number(leaders.Leaderless)], "critical", Text.Count("Board.Changes", leaders.Changes, period)),
+            OverviewLeaders { Led: > 0 } leaders => Summary(
+                Text["Board.Led", Format.Number(leaders.Led), Format.Number(leaders.Partitions)], null, Text.Count("Board.Changes", leaders.Changes, period)),
+            OverviewLocks { Held: { } held } locks =>
+                Summary(Text["Board.Held", Format.Number(held)], null, Text["Board.Waiting", Format.Number(locks.Waiting)]),
+            OverviewQueues { Depth: { } depth } queues => Summary(
+                Format.Number(depth),
+                null,
+                Text.Count("Board.InQueues", queues.Queues ?? 0),
+                queues.GrowthPerSecond is { } growth and not 0 ? (growth > 0 ? "+" : "") + Format.PerSecond(growth) : null,
+                queues.DeadLetters is > 0 and long dead ? Text.Count("Board.Dead", dead) : null),
+            OverviewConflicts { Open: { } open } conflicts => Summary(
+                Text["Board.Open", Format.Number(open)],
+                null,
+                conflicts.Automatic is > 0 and long automatic ? Text["Board.Automatic", Format.Number(automatic)] : null),
+            OverviewLag { Readers: 0 } => Summary(Format.Unknown, "none"),
+            OverviewLag { WorstSeconds: { } worst } lag => Summary(Text.Seconds(worst), null, Text.Count("Board.WorstOf", lag.Readers ?? 0)),
+            _ => Summary(Format.Unknown, "none"),
+        };
+    }
+
+    private (string Figure, string? Tone, string Notes) Summary(string figure, string? tone, params string?[] notes) =>
+        (figure, tone, string.Join(" · ", notes.Append(Panel!.IsRestricted ? Text["Board.Restricted"] : null).OfType<string>()));
+}

@@ -1,0 +1,71 @@
+using Microsoft.AspNetCore.WebUtilities;
+
+namespace Quorate.Dashboard.Model;
+
+/// <summary>What the address requests of the overview, and where the overview's marks lead.</summary>
+/// <param name="Region">Null for all regions.</param>
+/// <param name="System">Null for all systems.</param>
+public sealed record OverviewQuery(string? Region, string? System, bool IsWallboard)
+{
+    public const string WallboardField = "wallboard";
+
+    /// <summary>The time of a point-in-time view. Its links lead to the same time, because detail views show only the present.</summary>
+    public DateTimeOffset? At { get; init; }
+
+    public string Topic => Region is null && System is null ? Topics.Overview : $"{Topics.Overview}:{Region ?? SystemPlaces.All}/{System ?? SystemPlaces.All}";
+
+    public static OverviewQuery Of(string address)
+    {
+        var query = QueryHelpers.ParseQuery(address.Split('#')[0].Split('?', 2).ElementAtOrDefault(1));
+        var system = query.GetValueOrDefault(SystemPlaces.SystemField).ToString();
+        var isWallboard = query.TryGetValue(WallboardField, out var wallboard) && wallboard.ToString() is not ("false" or "0");
+        return new(query.GetValueOrDefault("region").ToString() is { Length: > 0 } region and not SystemPlaces.All ? region : null,
+            system is "" or SystemPlaces.All ? null : system, isWallboard);
+    }
+
+    /// <summary>The page that lists a facet, with the overview's filters.</summary>
+    public string List(string facet) => At is null ? Filtered(PageOf(facet), Region, System) : Past(facet, Region);
+
+    /// <summary>The archived charts of a facet.</summary>
+    public string Chart(string facet) => Addresses.With(
+        PageOf(facet), (PastQuery.RangeField, "hour"), (TimeWindow.ToField, At is { } at ? PastQuery.Write(at) : null), ("region", Region));
+
+    public string Source(string facet, string system, string? region) =>
+        At is null ? Filtered(PageOf(facet), system == SystemView.Own ? region : Region, system) : Past(facet, region);
+
+    public string Row(string facet, OverviewRow row) => (facet, row.System) switch
+    {
+        _ when At is not null => Past(facet, row.Region),
+        (SystemFacets.Members, SystemView.Own) => Filtered(Addresses.Node(row.Name), row.Region),
+        (SystemFacets.Locks, SystemView.Own) => Filtered(Addresses.Lock(row.Name), row.Region),
+        (SystemFacets.Queues, SystemView.Own) => Filtered(Addresses.Queue(row.Name), row.Region),
+        (SystemFacets.Conflicts, SystemView.Own) => Filtered(Addresses.Conflict(row.Id), Region),
+        (SystemFacets.Leaders, SystemView.Own) => Source(facet, row.System, row.Region),
+        _ => Filtered(SystemPlaces.Of(facet, row.System, row.Id), row.Type == "follower" && row.System == SystemView.Own ? row.Region : Region),
+    };
+
+    /// <returns>Null for a kind of problem that this console does not know.</returns>
+    public string? Problem(HealthProblem problem) => ProblemPlaces.PageOf(problem.Kind) == Addresses.Overview ? null
+        : At is null ? Filtered(ProblemPlaces.AddressOf(problem), problem.Region ?? Region)
+        : SystemPlaces.FacetOf(ProblemPlaces.PageOf(problem.Kind)) is { } facet ? Past(facet, problem.Region ?? Region)
+        : null;
+
+    /// <summary>A group of several objects leads to their list.</summary>
+    public string? Group(ProblemGroupView group) => group.Count == 1 || At is not null
+        ? Problem(group.Items[0])
+        : ProblemPlaces.PageOf(group.Items[0].Kind) is var page and not Addresses.Overview ? Filtered(page, Region, System) : null;
+
+    private static string PageOf(string facet) => SystemPlaces.Of(facet).Split('?')[0];
+
+    private static string Filtered(string address, string? region, string? system = null)
+    {
+        var located = region is null || address.Contains("region=", StringComparison.Ordinal)
+            ? address
+            : QueryHelpers.AddQueryString(address, "region", region);
+        return system is null ? located : QueryHelpers.AddQueryString(located, SystemPlaces.SystemField, system);
+    }
+
+    private string Past(string facet, string? region) => PastQuery.Pictured.Contains(PageOf(facet))
+        ? Addresses.With(PageOf(facet), (PastQuery.AtField, PastQuery.Write(At!.Value.AddSeconds(1))), ("region", region))
+        : Chart(facet);
+}

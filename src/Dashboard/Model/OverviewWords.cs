@@ -1,0 +1,77 @@
+namespace Quorate.Dashboard.Model;
+
+/// <summary>The overview's sentences and labels in the user's language.</summary>
+internal static class OverviewWords
+{
+    private const int NamedSources = 2;
+
+    /// <summary>Claims health only if the gateway found no problem, no unhealthy row and no unknown source.</summary>
+    public static string Headline(this Text text, OverviewView view)
+    {
+        var (critical, warnings, notices) = (Of(ProblemSeverities.Critical), Of(ProblemSeverities.Warning), Of(ProblemSeverities.Info));
+        var unknown = view.Sources.Select(source => source.Unknown).OfType<UnknownScope>().ToList();
+        var unhealthy = new OverviewPanel[] { view.Topology, view.Leaders, view.Locks, view.Queues, view.Conflicts, view.Lag }.Sum(panel => panel.Unhealthy);
+        string?[] parts =
+        [
+            critical.Count > 0 ? text.Count("Problems.Now", critical.Count) : null,
+            warnings.Count == 0 ? null : text.Count(warnings.Exists(group => group.Count > 1) ? "Board.WarningGroups" : "Problems.Later", warnings.Count),
+            notices.Count > 0 && critical.Count + warnings.Count == 0 ? text.Count("Board.Notices", notices.Count) : null,
+            view.Problems.Count == 0 && unhealthy > 0 ? text.Count("Board.Unhealthy", unhealthy) : null,
+        ];
+        string?[] clauses = [string.Join(text["Board.Comma"], parts.OfType<string>()), text.Unknown(unknown)];
+        return string.Join(" · ", clauses.Where(clause => !string.IsNullOrEmpty(clause))) is { Length: > 0 } found ? found
+            : view.Sources.Count == 0 ? text["Board.NoSource"]
+            : view.Severity == RowSeverities.Unknown ? text["Board.PartlyUnknown"]
+            : text["Problems.None"];
+
+        List<ProblemGroupView> Of(string severity) => [.. view.Problems.Where(group => group.Severity == severity)];
+    }
+
+    /// <returns>Null if no source is unknown.</returns>
+    public static string? Unknown(this Text text, IReadOnlyList<UnknownScope> scopes) => scopes.Count switch
+    {
+        0 => null,
+        <= NamedSources => text[
+            scopes.All(scope => scope.Reason == UnknownReasons.Partial) ? "Board.Incomplete" : "Board.Unknown",
+            text.Join([.. scopes.Select(scope => text.Source(scope.System, scope.Region))])],
+        _ => text["Board.UnknownSources", Format.Number(scopes.Count)],
+    };
+
+    public static string Source(this Text text, string system, string? region) => system == SystemView.Own ? region ?? text["Board.Cluster"] : system;
+
+    /// <summary>The group's cause in a few bold words, and the rest of the sentence.</summary>
+    public static (string? Lead, string Sentence) Describe(this Text text, ProblemGroupView group)
+    {
+        var cause = group.Items[0];
+        var nodes = group.Nodes.Count == 0 ? null : text[group.Nodes.Count == 1 ? "Board.NodesDown.one" : "Board.NodesDown.other", text.Join(group.Nodes)];
+        var place = text.Place(cause);
+        return cause.Kind switch
+        {
+            ProblemKinds.NoQuorum when nodes is not null =>
+                (cause.Region is null ? text["Board.ClusterQuorumLost"] : text["Board.QuorumLost", cause.Region], nodes),
+            ProblemKinds.NoSpareVoter when nodes is not null => (place, $"{nodes} {text.Of(cause)}"),
+            _ when group.Count == 1 => (place, text.Of(cause)),
+            var kind when text.Word("Board.Group", kind) != kind =>
+                (null, text[$"Board.Group.{kind}", Format.Number(group.Count), cause.Subject, Format.Number((long?)cause.Value)]),
+            _ => (place, text.Of(cause)),
+        };
+    }
+
+    /// <summary>The problem's region as a prefix. An external system's problem has none, because its region only monitors it.</summary>
+    public static string? Place(this Text text, HealthProblem problem) => problem.Region is null || problem.Kind is ProblemKinds.SystemAway
+        or ProblemKinds.SystemDegraded or ProblemKinds.SystemConflict or ProblemKinds.ReaderStuck or ProblemKinds.ReaderBehind
+        ? null
+        : text["Board.Place", problem.Region];
+
+    /// <summary>A row's worst problem or, if it has none, its state.</summary>
+    public static string State(this Text text, OverviewRow row) => (row.State, row.Problem) switch
+    {
+        (SystemStates.Alerting or SystemStates.Pending, { } kind) when text.Word("Board.Kind", kind) != kind => text.Word("Board.Kind", kind),
+        (SystemStates.Conflict, _) when row.System == SystemView.Own => text.Word("Conflict.Status", ConflictStatuses.Open),
+        var (state, _) when ConflictStatuses.All.Contains(state) => text.Word("Conflict.Status", state),
+        var (state, _) => text.Word("SystemState", state),
+    };
+
+    private static string Join(this Text text, IReadOnlyList<string> names) =>
+        names is [var only] ? only : text["Board.And", string.Join(text["Board.Comma"], names.SkipLast(1)), names[^1]];
+}

@@ -1,0 +1,121 @@
+using Quorate.Dashboard.Components.Pages;
+
+namespace Quorate.Dashboard.Tests.Pages;
+
+public class OverviewBoardTests : ConsoleContext
+{
+    private static readonly UnknownScope UsIsUnknown = new(SystemView.Own, "us", UnknownReasons.NoQuorum, "No quorum.", null);
+
+    private OverviewView Healthy => new(
+        Time.Now,
+        Time.Now.AddHours(-1),
+        RowSeverities.Healthy,
+        IsEmpty: false,
+        [],
+        [new(SystemView.Own, "eu", SystemView.Own, RowSeverities.Healthy, null, 1, [Row("n1")], [])],
+        new(1, 1, 0),
+        new(1, 1, 0, 0),
+        new(1, 0) { Rows = [Row("shop/checkout")], Trend = new(Time.Now.AddHours(-1), 900, [1, null, null, 2], [3]) },
+        new(0, 0, 0, null),
+        new(0, null),
+        new(0, 0));
+
+    [Fact]
+    public void Problems_AreAtMostFourRows_WithTheRestOneClickAway()
+    {
+        var quorum = Group(ProblemKinds.NoQuorum) with { Severity = ProblemSeverities.Critical, Nodes = ["n4", "n5"], RelatedCount = 1 };
+        string[] others = [ProblemKinds.DeadLetters, ProblemKinds.BackupOld, "from_a_newer_gateway"];
+        var page = Show(Healthy with
+        {
+            Problems =
+            [
+                quorum with { Related = Group(ProblemKinds.NodeAway).Items },
+                Group(ProblemKinds.QueueUnattended) with { Count = 2000 },
+                .. others.Select(Group),
+            ],
+        });
+
+        Assert.Equal("1 critical problem, 4 groups of warnings", Find(page, "problems-title").TextContent);
+        var rows = All(page, "problem-row");
+        Assert.Equal(4, rows.Count);
+        Assert.Contains("us has lost its quorum: n4 and n5 are down.", rows[0].TextContent);
+        Assert.Contains("2,000 queues have messages but no consumer. Largest: x, 7.", rows[1].TextContent);
+        Assert.Equal("/queues", rows[1].QuerySelector("a")!.GetAttribute("href"));
+
+        Press(page, "problems-more");
+        Press(page, "problem-expand");
+        Eventually(page, () => Assert.Equal(5, All(page, "problem-row").Count));
+        Assert.Equal("/topology?node=x&region=us", Find(page, "problem-member").QuerySelector("a")!.GetAttribute("href"));
+    }
+
+    [Fact]
+    public void UnknownSource_IsNamed_AndNeverReadsAsNoProblems()
+    {
+        var view = Healthy;
+        var page = Show(view with
+        {
+            Severity = RowSeverities.Unknown,
+            Sources = [.. view.Sources, new(SystemView.Own, "us", SystemView.Own, RowSeverities.Unknown, UsIsUnknown, 0, [], [])],
+            Queues = new(null, null, null, null) { Unknown = [UsIsUnknown] },
+        });
+
+        Assert.Equal("us unknown", Find(page, "problems-title").TextContent);
+        Assert.Equal("us unknown", Find(page, "overview-unknown").TextContent.Trim());
+        Assert.Equal("–", All(page, "overview-figure")[3].TextContent);
+        Assert.Equal("2", Find(page, "overview-chart").GetAttribute("data-gaps"));
+    }
+
+    [Fact]
+    public void Marks_LinkToTheirDetailViews()
+    {
+        var page = Show(Healthy);
+
+        Assert.Equal("No problems", Find(page, "problems-title").TextContent);
+        Assert.Equal("/topology?node=n1&region=eu", Find(page, "overview-node").GetAttribute("href"));
+        Assert.Equal("/leaders?region=eu&system=quorate", Find(page, "overview-lane").GetAttribute("href"));
+        Assert.Equal("/locks?lock=shop%2Fcheckout&region=eu", Find(page, "overview-row").GetAttribute("href"));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Board_WithoutUpdates_IsStale_UntilTheNextOne(bool isDisconnected)
+    {
+        var page = Show(Healthy);
+
+        Time.Now += TimeSpan.FromSeconds(isDisconnected ? 0 : 11);
+        if (isDisconnected)
+        {
+            Bus.Lose(TimeSpan.FromSeconds(3));
+        }
+
+        Eventually(page, () => Assert.Equal("stale", Find(page, "overview-board").GetAttribute("data-state")));
+        Assert.NotEqual("No problems", Find(page, "problems-title").TextContent);
+        Bus.Reconnect();
+        Bus.Delta(Topics.Overview, Healthy);
+        Eventually(page, () => Assert.Equal("live", Find(page, "overview-board").GetAttribute("data-state")));
+    }
+
+    [Fact]
+    public void EmptyCluster_ShowsFirstSteps()
+    {
+        var page = Show(Healthy with { IsEmpty = true });
+
+        Assert.Equal(
+            ["/locks", "/systems", "/alerts?view=channels", "/swagger"], All(page, "first-step").Select(step => step.QuerySelector("a")!.GetAttribute("href")));
+    }
+
+    private static OverviewRow Row(string name) => new(name, name, "leader", SystemView.Own, "eu", SystemStates.Ok, RowSeverities.Healthy, null, 0, null, null);
+
+    private ProblemGroupView Group(string kind) => new(
+        kind, ProblemSeverities.Warning, Time.Now, "", 1,
+        [new(kind, ProblemSeverities.Warning, "x", Time.Now, 7, null, kind, "") { Region = "us" }], 0, [], []);
+
+    private IRenderedComponent<OverviewPage> Show(OverviewView view)
+    {
+        var page = Open<OverviewPage>("/");
+        Bus.Snapshot(Topics.Overview, view);
+        Eventually(page, () => Assert.Equal("live", Find(page, "overview-board").GetAttribute("data-state")));
+        return page;
+    }
+}
