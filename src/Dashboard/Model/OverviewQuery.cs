@@ -17,10 +17,9 @@ public sealed record OverviewQuery(string? Region, string? System, bool IsWallbo
     public static OverviewQuery Of(string address)
     {
         var query = QueryHelpers.ParseQuery(address.Split('#')[0].Split('?', 2).ElementAtOrDefault(1));
-        var system = query.GetValueOrDefault(SystemPlaces.SystemField).ToString();
         var isWallboard = query.TryGetValue(WallboardField, out var wallboard) && wallboard.ToString() is not ("false" or "0");
-        return new(query.GetValueOrDefault("region").ToString() is { Length: > 0 } region and not SystemPlaces.All ? region : null,
-            system is "" or SystemPlaces.All ? null : system, isWallboard);
+        var region = query.GetValueOrDefault("region").ToString();
+        return new(region is "" or SystemPlaces.All ? null : region, SystemPlaces.Chosen(address), isWallboard);
     }
 
     /// <summary>The page that lists a facet, with the overview's filters.</summary>
@@ -41,7 +40,7 @@ public sealed record OverviewQuery(string? Region, string? System, bool IsWallbo
         (SystemFacets.Queues, SystemView.Own) => Filtered(Addresses.Queue(row.Name), row.Region),
         (SystemFacets.Conflicts, SystemView.Own) => Filtered(Addresses.Conflict(row.Id), Region),
         (SystemFacets.Leaders, SystemView.Own) => Source(facet, row.System, row.Region),
-        _ => Filtered(SystemPlaces.Of(facet, row.System, row.Id), row.Type == "follower" && row.System == SystemView.Own ? row.Region : Region),
+        _ => Filtered(SystemPlaces.Of(facet, row.System, row.Id), row.System == SystemView.Own ? row.Region : Region),
     };
 
     /// <returns>Null for a kind of problem that this console does not know.</returns>

@@ -66,7 +66,8 @@ internal static class OverviewWords
     /// <summary>A row's worst problem or, if it has none, its state.</summary>
     public static string State(this Text text, OverviewRow row) => (row.State, row.Problem) switch
     {
-        (SystemStates.Alerting or SystemStates.Pending, { } kind) when text.Word("Board.Kind", kind) != kind => text.Word("Board.Kind", kind),
+        (SystemStates.Alerting or SystemStates.Pending, { } kind) => text.Word("RowProblem", kind),
+        (SystemStates.Stopped, _) when row.System == SystemView.Own => text["Follower.disconnected"],
         (SystemStates.Conflict, _) when row.System == SystemView.Own => text.Word("Conflict.Status", ConflictStatuses.Open),
         var (state, _) when ConflictStatuses.All.Contains(state) => text.Word("Conflict.Status", state),
         var (state, _) => text.Word("SystemState", state),
