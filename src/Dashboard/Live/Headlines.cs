@@ -30,7 +30,7 @@ internal static class Headlines
 
     public static string? Regions(IReadOnlyList<LiveStore> regions, Text text) =>
         regions[0].Regions?.Links.MaxBy(link => link.LagSeconds) is not { } worst ? null
-        : worst.LagSeconds >= 1 ? text["Regions.Headline", worst.To, Format.Seconds(worst.LagSeconds), worst.From]
+        : worst.LagSeconds >= 1 ? text["Regions.Headline", worst.To, text.Seconds(worst.LagSeconds), worst.From]
         : text["Regions.NoLag"];
 
     /// <summary>Every region gets every blob.</summary>

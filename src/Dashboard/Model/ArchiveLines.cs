@@ -18,7 +18,7 @@ public static class ArchiveLines
             : ("Past.Mean", (Func<SeriesPoint, double>)(point => point.Mean));
         Func<double?, string> format = name.Split('_')[^1] switch
         {
-            "seconds" => value => Format.Milliseconds(value * 1000),
+            "seconds" => value => text.Milliseconds(value * 1000),
             "bytes" => value => Format.Bytes((long?)value),
             "total" => Format.PerSecond,
             _ => value => Format.Number(value),

@@ -53,7 +53,7 @@ public partial class FreshnessMark
 
         if (stale || age >= Current)
         {
-            details.Add(Text["Time.Ago", Format.Duration(age)]);
+            details.Add(Text["Time.Ago", Text.Duration(age)]);
         }
 
         var state = Text[stale ? "Freshness.Stale" : "Freshness.Live"];

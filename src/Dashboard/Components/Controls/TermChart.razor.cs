@@ -27,8 +27,8 @@ public partial class TermChart
     private static int Top(int lane) => GapHeight + (LaneHeight * lane);
 
     private string GapWords(LeaderGap gap) => gap.EndedBy is { } term
-        ? Text["Leaders.GapEnded", Format.Milliseconds(gap.Duration.TotalMilliseconds), term.Leader, Format.Number(term.Term)]
-        : Text["Leaders.GapLasts", Format.Milliseconds(gap.Duration.TotalMilliseconds)];
+        ? Text["Leaders.GapEnded", Text.Milliseconds(gap.Duration.TotalMilliseconds), term.Leader, Format.Number(term.Term)]
+        : Text["Leaders.GapLasts", Text.Milliseconds(gap.Duration.TotalMilliseconds)];
 
     private string Words(LeaderTerm term) => Text["Leaders.BarWords", Format.Number(term.Term), term.Leader, Clock.Second(term.From), Text.Word("Cause", term.Cause)];
 

@@ -20,7 +20,7 @@ public partial class ConnectionBanner
 
     protected override string Say(DateTimeOffset now) =>
         Live.Feed.NextRetryAt is { } next && next > now
-            ? Text["Connection.RetryIn", Format.Duration(LiveIndicator.RoundUp(next - now))]
+            ? Text["Connection.RetryIn", Text.Duration(LiveIndicator.RoundUp(next - now))]
             : Text["Connection.Trying"];
 
     private void OnLiveChanged(LiveBatch batch)

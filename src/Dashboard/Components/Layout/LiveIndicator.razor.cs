@@ -26,7 +26,7 @@ public partial class LiveIndicator
     protected override string Say(DateTimeOffset now) => Live.Feed switch
     {
         { State: FeedState.Connected } when Live.IsLive => Text["Live.Connected"],
-        { State: FeedState.Reconnecting, NextRetryAt: { } next } when next > now => Text["Live.ReconnectingIn", Format.Duration(RoundUp(next - now))],
+        { State: FeedState.Reconnecting, NextRetryAt: { } next } when next > now => Text["Live.ReconnectingIn", Text.Duration(RoundUp(next - now))],
         { State: FeedState.Reconnecting } => Text["Live.Reconnecting"],
         _ => Text["Live.Connecting"],
     };

@@ -3,7 +3,9 @@ using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Archive;
 
-/// <summary>The key under which the archive stores a change. A change that is replayed or reported by several gateways has one key and is stored once.</summary>
+/// <summary>
+/// The key under which the archive stores a change. A change that is replayed or reported by several gateways has one key and is stored once.
+/// </summary>
 internal static class ChangeKeys
 {
     public static string Of(EventView change) => RecordRow.KeyOf($"{change.Topic} {change.Subject} {Identity(change)}");

@@ -21,7 +21,7 @@ public partial class FollowersSection
         _charts = [.. figures.Select(each => new FollowerCharts(
             each.Id,
             [new Series(Text["Follower.Lag"], "lagOperations", "", Count, each.LagOperations)],
-            [new Series(Text["Follower.LagTime"], "lagSeconds", "", Format.Seconds, each.LagSeconds)]))];
+            [new Series(Text["Follower.LagTime"], "lagSeconds", "", Text.Seconds, each.LagSeconds)]))];
     }
 
     private static string Count(double? value) => Format.Number((long?)value);

@@ -39,7 +39,7 @@ public partial class TopologyPage(OtherRegions others)
 
     private static TimeSpan? Uptime(NodeView node) => node.UptimeMs is { } milliseconds ? TimeSpan.FromMilliseconds(milliseconds) : null;
 
-    private static string Ahead(NodeView node) => (node.WallClockAheadMs > 0 ? "+" : "") + Format.Milliseconds(node.WallClockAheadMs);
+    private string Ahead(NodeView node) => (node.WallClockAheadMs > 0 ? "+" : "") + Text.Milliseconds(node.WallClockAheadMs);
 
     /// <summary>Whether it is safe to stop it, for whoever does so on its machine; null for a node that does not run.</summary>
     private QuorumPreflight? IfStopped(NodeView node) =>
