@@ -43,8 +43,8 @@ internal sealed class ConflictTopic(ClusterClient cluster) : KeyedTopic<Conflict
         foreach (var together in changed.GroupBy(pair => pair.Value, pair => change.State.Regions.Conflicts.Get(pair.Key)))
         {
             var conflicts = together.OfType<Conflict>().ToList();
-            foreach (var notice in Told("system.conflict.found", [.. conflicts.Where(conflict => conflict is { Live: not null, Settlements.Count: 0 })], Found,
-                "conflict.found.many")
+            var found = conflicts.FindAll(conflict => conflict is { Live: not null, Settlements.Count: 0 });
+            foreach (var notice in Told("system.conflict.found", found, Found, "conflict.found.many")
                 .Concat(Told("system.conflict.settled", [.. conflicts.Where(IsDecided)], Settled, "conflict.resolved.many")))
             {
                 report(together.Key, notice);
@@ -80,7 +80,7 @@ internal sealed class ConflictTopic(ClusterClient cluster) : KeyedTopic<Conflict
         var (settlement, result) = (conflict.Last!.Settlement, conflict.Last.Result);
         return CodedMessage.Of(
             settlement.Kind == SettlementKind.Undone ? "conflict.undone" : settlement.Chosen is null ? "conflict.resolved.value" : "conflict.resolved.version",
-            ("key", conflict.Key), ("collection", conflict.Collection), ("region", result.Region), ("winner", settlement.Chosen), ("reason",
-                settlement.Reason));
+            ("key", conflict.Key), ("collection", conflict.Collection), ("region", result.Region),
+            ("winner", settlement.Chosen), ("reason", settlement.Reason));
     }
 }

@@ -18,8 +18,8 @@ internal static class EmergencyEndpoints
     public static Notice? Tell(StateEvent item) => item switch
     {
         CommandAudited { Command: AccessPut { Kind: AccessKind.Emergency }, Result: AccessResult.Written, Context.Account: var who } broken =>
-            new("system.glass.broken", ProblemSeverities.Critical, who, CodedMessage.Of("break_glass.started", ("account", who), ("reason", broken.Reason)),
-                who),
+            new("system.glass.broken", ProblemSeverities.Critical, who,
+                CodedMessage.Of("break_glass.started", ("account", who), ("reason", broken.Reason)), who),
         CommandAudited { Command: AccessDelete { Kind: AccessKind.Emergency }, Result: AccessResult.Deleted { Existed: true }, Context.Account: var who } =>
             new("system.glass.ended", Notice.Info, who, CodedMessage.Of("break_glass.ended", ("account", who)), who),
         _ => null,
