@@ -27,7 +27,7 @@ public partial class LeadersSection
 
             var last = Store.Terms[0];
             var words = Text["Leaders.LastChange", Clock.Second(last.From), last.Leader, Text.Word("Cause", last.Cause)];
-            return last.LeaderlessMs is { } gap ? Text["Leaders.LastGap", words, Format.Milliseconds(gap)] : words;
+            return last.LeaderlessMs is { } gap ? Text["Leaders.LastGap", words, Text.Milliseconds(gap)] : words;
         }
     }
 

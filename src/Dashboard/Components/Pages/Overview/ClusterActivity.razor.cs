@@ -36,7 +36,8 @@ public partial class ClusterActivity(OtherRegions others)
         _charts =
         [
             Chart("writes-chart", "Overview.Writes", "writesPerSecond", Format.PerSecond, sample => sample.WritesPerSecond, samples => Resampling.Mean(samples, step)),
-            Chart("latency-chart", "Overview.Commit", "writeP99Ms", Format.Milliseconds, sample => sample.WriteP99Ms, samples => Resampling.Highest(samples, step)),
+            Chart("latency-chart", "Overview.Commit", "writeP99Ms", Text.Milliseconds, sample => sample.WriteP99Ms, samples => Resampling.Highest(samples,
+                step)),
             Chart("messages-chart", "Overview.Messages", "queuedMessages", Count, sample => sample.QueuedMessages, samples => Resampling.Highest(samples, step)),
             Chart("waiters-chart", "Overview.Waiters", "lockWaiters", Count, sample => sample.LockWaiters, samples => Resampling.Highest(samples, step)),
         ];

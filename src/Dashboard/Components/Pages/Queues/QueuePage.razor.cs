@@ -142,7 +142,7 @@ public partial class QueuePage(Ticker ticker)
         return mood switch
         {
             QueueMood.Full => Text[sentence, Format.Number(view.Ready + view.Delayed)],
-            QueueMood.Stuck => Text[sentence, Format.Number(view.Ready), Format.Duration(ticker.Now - view.OldestEnqueuedAt)],
+            QueueMood.Stuck => Text[sentence, Format.Number(view.Ready), Text.Duration(ticker.Now - view.OldestEnqueuedAt)],
             QueueMood.Growing or QueueMood.Flowing => Text[
                 sentence, Format.PerSecond(rates.Enqueued), Format.PerSecond(rates.Delivered), QueueStory.ActiveConsumers(view, ticker.Now), Format.PerSecond(Math.Abs(growth))],
             _ when view.Ready > 0 => Text["Queue.Story.Busy", Format.Number(view.Ready), Format.Number(view.InFlight)],

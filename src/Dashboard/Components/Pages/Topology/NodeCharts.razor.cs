@@ -40,12 +40,12 @@ public partial class NodeCharts
         ]);
         yield return new NodeChart("fsync",
         [
-            new Series(Text["Charts.P99"], "fsyncP99Ms", "", Format.Milliseconds, figures.FsyncP99),
-            new Series(Text["Charts.P50"], "fsyncP50Ms", "second", Format.Milliseconds, figures.FsyncP50),
+            new Series(Text["Charts.P99"], "fsyncP99Ms", "", Text.Milliseconds, figures.FsyncP99),
+            new Series(Text["Charts.P50"], "fsyncP50Ms", "second", Text.Milliseconds, figures.FsyncP50),
         ]);
         yield return new NodeChart("append",
         [
-            new Series(Text["Charts.RoundTrip"], "appendRoundTripMs", "", Format.Milliseconds, figures.RoundTrip),
+            new Series(Text["Charts.RoundTrip"], "appendRoundTripMs", "", Text.Milliseconds, figures.RoundTrip),
         ]);
         yield return new NodeChart("queues",
         [
