@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Quorate.EndToEnd;
 
-/// <summary>The clients in <c>clients/</c>: their own tests and the examples of their READMEs, against a gateway that asks for a token, under a sub-path.</summary>
+/// <summary>The clients in <c>clients/</c>: their own tests and the examples of their READMEs, against a gateway with tokens and a sub-path.</summary>
 public sealed class OtherLanguagesTests
 {
     private static readonly string Clients = Path.Combine(Paths.Repository, "clients");

@@ -77,7 +77,7 @@ public sealed class NginxTests(Chromium browser, NginxTests.Proxied proxied) : I
     [Fact]
     public void ConsoleSources_resolveNoAddressAgainstTheHostAlone() => Assert.DoesNotContain(
         Directory.EnumerateFiles(Path.Combine(Paths.Repository, "src/Dashboard/Components"), "*.razor*", SearchOption.AllDirectories),
-        file => Regex.IsMatch(File.ReadAllText(file), @"ToAbsoluteUri\((?![Nn]avigation\.(Uri|Rebase))|\.AbsolutePath"));
+        file => Regex.IsMatch(File.ReadAllText(file), @"ToAbsoluteUri\((?![Nn]avigation\.Uri)|\.AbsolutePath"));
 
     public sealed class Proxied : IAsyncLifetime
     {

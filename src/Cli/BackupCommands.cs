@@ -48,7 +48,7 @@ internal static class BackupCommands
     });
 
     public static Command Restore() => new Command(
-        "restore", "Prepares one node's data directory from the newest backup. The other nodes start empty and join.") { Place, Data, Offline }.Runs(async call =>
+        "restore", "Prepares one node's data directory from the newest backup. Other nodes start empty and join.") { Place, Data, Offline }.Runs(async call =>
     {
         var (store, name) = Open(call.Get(Place));
         name ??= (await store.BackupsAsync(call.Stop)).FirstOrDefault() ?? throw new ExitException(Exit.NotFound, $"There is no backup in {call.Get(Place)}.");

@@ -30,7 +30,7 @@ internal static class Calls
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            throw new TimeoutException($"No gateway of Quorate with a quorum answered within {(patience ?? Patience).TotalSeconds:0.#} s.");
+            throw new TimeoutException($"No Quorate gateway with a quorum responded within {(patience ?? Patience).TotalSeconds:0.#} s.");
         }
     }
 

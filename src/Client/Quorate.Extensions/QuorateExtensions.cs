@@ -70,5 +70,6 @@ public static class QuorateExtensions
         builder.Add(new HealthCheckRegistration(name, provider => new QuorateHealthCheck(ClientOf(provider), timeout ?? TimeSpan.FromSeconds(5)), failureStatus, tags));
 
     private static QuorateClient ClientOf(IServiceProvider provider) =>
-        provider.GetService<QuorateClient>() ?? throw new InvalidOperationException("Nothing says where Quorate is: call services.AddQuorate(\"http://localhost:5080\") as well.");
+        provider.GetService<QuorateClient>()
+        ?? throw new InvalidOperationException("No Quorate connection is configured. Call services.AddQuorate(\"http://localhost:5080\").");
 }

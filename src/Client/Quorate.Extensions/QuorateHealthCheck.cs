@@ -19,6 +19,6 @@ internal sealed class QuorateHealthCheck(QuorateClient client, TimeSpan timeout)
     private async Task<HealthCheckResult> AskAsync(CancellationToken cancellation)
     {
         await client.RequireReadyAsync(cancellation);
-        return HealthCheckResult.Healthy("A gateway answers, and a quorum confirms the leader.");
+        return HealthCheckResult.Healthy("A gateway responds, and a quorum confirms the leader.");
     }
 }

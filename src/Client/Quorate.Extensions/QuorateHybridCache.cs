@@ -34,7 +34,9 @@ internal sealed class QuorateHybridCache : HybridCache, IDisposable
     {
         (_inner, _shared, _defaultFlags, _client, _prefix) = (inner, shared, options.DefaultEntryOptions?.Flags ?? default, client, prefix);
         _ = Task.Delay(StartPatience, _stop.Token).ContinueWith(_ => _open.TrySetResult(), TaskScheduler.Default);
-        _ = Task.Run(() => client.FollowAsync($"{Routes.WatchEvents}?pattern={Topic}", HearAsync, error => logger.LogWarning("Cannot hear what other replicas invalidate: {Reason}", error.Message), _stop.Token));
+        _ = Task.Run(() => client.FollowAsync(
+            $"{Routes.WatchEvents}?pattern={Topic}", HearAsync,
+            error => logger.LogWarning("Cannot receive invalidations from other replicas: {Reason}", error.Message), _stop.Token));
     }
 
     public override async ValueTask<T> GetOrCreateAsync<TState, T>(

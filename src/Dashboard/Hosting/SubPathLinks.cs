@@ -25,6 +25,9 @@ internal static partial class SubPathLinks
     public static string Rebase(this NavigationManager navigation, string address) =>
         address is ['/', ..] and not [_, '/', ..] && new Uri(navigation.BaseUri).AbsolutePath != "/" ? "." + address : address;
 
+    /// <summary>The full URL of an address, to show or copy.</summary>
+    public static string UrlOf(this NavigationManager navigation, string address) => navigation.ToAbsoluteUri(navigation.Rebase(address)).AbsoluteUri;
+
     private static async Task RewriteAsync(HttpContext context, RequestDelegate next)
     {
         var body = context.Response.Body;

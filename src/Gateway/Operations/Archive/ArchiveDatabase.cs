@@ -42,7 +42,7 @@ internal abstract class ArchiveDatabase : DbContext
         await BoundTransactionAsync(cancel);
         if (fence is not null && !await AdvanceAsync(fence, cancel))
         {
-            throw new InvalidOperationException("Another gateway was elected to write meanwhile.");
+            throw new InvalidOperationException("Another gateway has become the archive writer.");
         }
 
         var position = await Set<PositionRow>().Where(row => row.Name == gateway).MaxAsync(row => (long?)row.Value, cancel) ?? 0;

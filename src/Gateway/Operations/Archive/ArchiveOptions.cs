@@ -23,7 +23,7 @@ internal sealed record ArchiveOptions(bool Enabled, string Directory, Func<strin
         }
         catch (ArgumentException)
         {
-            errors.Add($"{Secrets.Archive} must be a connection string of PostgreSQL, such as Host=db;Database=quorate;Username=quorate;Password=….");
+            errors.Add($"{Secrets.Archive} must be a PostgreSQL connection string, such as Host=db;Database=quorate;Username=quorate;Password=….");
         }
 
         var options = new ArchiveOptions(

@@ -39,7 +39,8 @@ internal sealed class ArchiveStore(ArchiveOptions options) : RecordReader, IDisp
         catch (Exception error) when (!cancel.IsCancellationRequested)
         {
             _isMigrated = false;
-            throw new ArchiveException(deadline.IsCancellationRequested ? $"The database did not answer within {limit.TotalSeconds:0} s." : error.GetBaseException().Message, error);
+            throw new ArchiveException(
+                deadline.IsCancellationRequested ? $"The database did not respond within {limit.TotalSeconds:0} s." : error.GetBaseException().Message, error);
         }
     }
 

@@ -37,7 +37,8 @@ internal static class BodyEncodings
         if (request.Headers.ContentEncoding.Count > 0)
         {
             context.Response.Headers.AcceptEncoding = Known;
-            return new ProblemResult(ApiProblems.UnsupportedMediaType, $"A body may be encoded with one of {Known}, but this one is with '{request.Headers.ContentEncoding}'.")
+            return new ProblemResult(
+                ApiProblems.UnsupportedMediaType, $"Content-Encoding must be one of {Known}, but is '{request.Headers.ContentEncoding}'.")
             {
                 Field = HeaderNames.ContentEncoding,
             }.ExecuteAsync(context);

@@ -124,7 +124,7 @@ internal sealed class JsonBodies(RequestDelegate next, bool rejectsRepeats)
         }
         catch (Exception error) when (error is InvalidDataException or InvalidOperationException)
         {
-            throw new MalformedBodyException("The body cannot be unpacked: it is not what its Content-Encoding says.");
+            throw new MalformedBodyException("The body cannot be decompressed: it does not match its Content-Encoding.");
         }
     }
 

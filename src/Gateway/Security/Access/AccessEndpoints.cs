@@ -26,7 +26,7 @@ internal static class AccessEndpoints
 
     private static readonly RevisionOf RoleRevision = new((state, name, _) => Rights.RoleOf(name, state.Access));
 
-    private static ProblemResult NoAccount => new(AccountNotFound, "There is no account of this name.");
+    private static ProblemResult NoAccount => new(AccountNotFound, "No account has this name.");
 
     public static void Map(IEndpointRouteBuilder routes)
     {
@@ -217,7 +217,7 @@ internal static class AccessEndpoints
         RequireOwn(context, cluster.Peek(state => Rights.RoleOf(name.Value, state.Access)?.Grants) ?? []);
         if (Rights.IsBuiltIn(name.Value))
         {
-            throw new InvalidArgumentException("name", $"The role '{name.Value}' is built in. Make one of another name.");
+            throw new InvalidArgumentException("name", $"The role '{name.Value}' is built in. Choose another name.");
         }
     }
 
@@ -225,7 +225,7 @@ internal static class AccessEndpoints
     {
         if (grant is not { Area: not null, Level: not null, Prefix: not null })
         {
-            throw new InvalidArgumentException(field, $"'{field}' must have an area, a level, and perhaps a prefix.");
+            throw new InvalidArgumentException(field, $"'{field}' must have an area, a level and, optionally, a prefix.");
         }
 
         if (!AccessAreas.All.Contains(grant.Area))

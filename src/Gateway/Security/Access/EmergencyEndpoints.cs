@@ -31,7 +31,8 @@ internal static class EmergencyEndpoints
     /// </summary>
     private static Execute<BreakGlassResponse> BreakGlass(HttpContext context, TimeProvider time)
     {
-        var reason = ReasonHeader.Read(context.Request.Headers) ?? throw new InvalidArgumentException(Headers.Reason, "Give a reason: what is the emergency?");
+        var reason = ReasonHeader.Read(context.Request.Headers)
+            ?? throw new InvalidArgumentException(Headers.Reason, "A reason that describes the emergency is required.");
         if (context.Caller() is not { } caller || !caller.Rights.View.Roles.Contains(AccessRoles.BreakGlass))
         {
             throw new RefusedRequestException(new ProblemResult(AccessProblems.NotAllowed, $"This needs the role '{AccessRoles.BreakGlass}'."));

@@ -184,6 +184,6 @@ internal sealed partial class FirstAccount(AccessDirectory directory, ClusterCli
         + "The token in {File} works at this gateway only, until you finalize the upgrade with --format {Newest}.")]
     private static partial void LocalOnly(ILogger logger, int format, string file, int newest);
 
-    [LoggerMessage(3243, LogLevel.Error, "The administrator's token cannot be written to {File}: {Problem} Nobody can sign in with it before that is mended and the gateway is started again.")]
+    [LoggerMessage(3243, LogLevel.Error, "The administrator's token cannot be written to {File}: {Problem} Fix the cause and restart the gateway.")]
     private static partial void NotWritten(ILogger logger, string file, string problem);
 }

@@ -81,7 +81,7 @@ internal sealed partial class KeptAccess(AccessDirectory directory, UserStore us
         }
     }
 
-    [LoggerMessage(3246, LogLevel.Warning, "Accounts cannot be kept in {File}: {Problem} After a start without a quorum nobody can sign in here.")]
+    [LoggerMessage(3246, LogLevel.Warning, "Cannot cache accounts in {File}: {Problem} If this gateway starts without a quorum, sign-in will fail.")]
     private static partial void NotKept(ILogger logger, string file, string problem);
 
     /// <param name="Lockouts">Accounts, each with the end by the wall clock.</param>

@@ -131,7 +131,7 @@ public partial class ConflictsPage
 
     private string? Any(string? value) => string.IsNullOrEmpty(value) ? Text["Conflicts.Any"] : null;
 
-    private void Go(ConflictFilter filter) => Navigation.NavigateTo(AddressOf(filter, View), replace: true);
+    private void Go(ConflictFilter filter) => Navigation.NavigateTo(Navigation.Rebase(AddressOf(filter, View)), replace: true);
 
     private string AddressOf(ConflictFilter filter, string? view = null) => Here(Addresses.With(
         Addresses.Conflicts,

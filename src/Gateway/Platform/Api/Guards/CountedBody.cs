@@ -21,7 +21,7 @@ internal sealed class CountedBody(PipeReader body, Action<long, long> count, Tim
 
     public PipeReader Reader => this;
 
-    /// <exception cref="BadHttpRequestException">The body comes too slowly.</exception>
+    /// <exception cref="BadHttpRequestException">The request body arrived too slowly.</exception>
     public override async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
     {
         var reading = body.ReadAsync(cancellationToken);
@@ -70,7 +70,7 @@ internal sealed class CountedBody(PipeReader body, Action<long, long> count, Tim
             body.CancelPendingRead();
             _buffer = (await reading).Buffer;
             body.AdvanceTo(_buffer.End);
-            throw new BadHttpRequestException("The body comes too slowly.", StatusCodes.Status408RequestTimeout);
+            throw new BadHttpRequestException("The request body arrived too slowly.", StatusCodes.Status408RequestTimeout);
         }
     }
 
