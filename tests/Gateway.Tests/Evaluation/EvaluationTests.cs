@@ -40,6 +40,8 @@ public sealed class EvaluationTests
         }
 
         Assert.Equal(30, (await all.ListSystemRowsAsync<SystemQueue>(search: SystemStates.Alerting)).Total);
+        Assert.Equal(0, (await all.ListSystemRowsAsync<SystemQueue>(search: "rate")).Total);
+        Assert.Equal(60, (await all.ListSystemRowsAsync<SystemQueue>(search: SystemView.Own)).Total);
         Assert.Equal([("eu", 0), ("us", 30)], (await all.ListSystemsAsync()).Items.Select(each => (each.Region, each.Troubled[SystemFacets.Queues])));
         Assert.Equal(2, (await all.ListSystemRowsAsync<SystemLag>()).Total);
         (await gateway.Api.GetAsync(Routes.FacetSummary + "?facet=queue")).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "facet");

@@ -99,6 +99,12 @@ internal static class EvaluationEndpoints
         var id = (string?)context.Request.Query[IdDoc.Name];
         var state = await ReadAsync(context, SystemFacets.Of(typeof(TRow)));
         var rows = state.Rows.Cast<TRow>().Where(row => id is null || row.Id == id);
+        if (query.Search.Equals(SystemView.Own, StringComparison.OrdinalIgnoreCase))
+        {
+            rows = rows.Where(row => row.Id.Contains(SystemView.Own, StringComparison.OrdinalIgnoreCase));
+            query = query with { Search = "" };
+        }
+
         var (items, total) = query.Order(query.Read((_, after) => rows.Where(row => after is null || string.CompareOrdinal(FacetState.KeyOf(row), after) > 0)));
         var page = query.Page.Cut(items, complete ?? (row => row), query.CursorOf);
         return new PageAnswer<TRow>(page with { Total = total, Missing = MissingOf(context, state) }, part: null);

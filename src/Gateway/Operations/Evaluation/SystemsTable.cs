@@ -38,9 +38,10 @@ internal sealed class SystemsTable<TRow> : ITable<TRow>
 
     public static string NameOf(TRow item) => FacetState.KeyOf(item);
 
+    /// <summary>The own cluster's name is left out. Otherwise a search for "rate" would match all of its rows.</summary>
     public static IEnumerable<string?> TextsOf(TRow item) =>
     [
-        item.Name, item.System, item.State, .. item.Problems ?? [], .. (SystemRow)item switch
+        item.Name, item.System == SystemView.Own ? null : item.System, item.State, .. item.Problems ?? [], .. (SystemRow)item switch
         {
             SystemLag lag => [lag.Reads, .. lag.Consumers?.Select(consumer => consumer.Name) ?? []],
             SystemLeader leader => [leader.Leader],
