@@ -19,14 +19,16 @@ public sealed class ScopeHealthTests(Chromium browser)
         await kafka.Producer.ProduceAsync("orders", new Message<string, byte[]> { Value = [1] });
         await etcd.LockAsync("/locks/deploy", "pipeline-18");
         await redis.SayAsync(
-            "SET lock:invoice worker-3 EX 900", "-r 5 XADD mails * to you", "XGROUP CREATE mails senders 0", "XREADGROUP GROUP senders mailer-1 COUNT 2 STREAMS mails >");
+            "SET lock:invoice worker-3 EX 900", "-r 5 XADD mails * to you", "XGROUP CREATE mails senders 0",
+            "XREADGROUP GROUP senders mailer-1 COUNT 2 STREAMS mails >");
         await using var gateway = await Gateway.StartAsync(
         [
             "--regions", "eu,us,ap", "--Regions:NodesPerRegion", "3", .. Gateway.StableLeader, "--Systems:shop-redis", $"redis://{redis.Address}",
             "--Systems:infra-etcd", $"etcd://{etcd.Hosts}", "--Systems:bus-kafka", $"kafka://{kafka.Hosts}?groups=billing",
         ]);
         var (eu, us) = (gateway.Client, gateway.Client.In("us"));
-        await Deadlines.EventuallyAsync(async () => (await eu.GetRegionsAsync()).Regions.All(each => each.Quorum?.Leader is not null), "all regions have leaders");
+        await Deadlines.EventuallyAsync(
+            async () => (await eu.GetRegionsAsync()).Regions.All(each => each.Quorum?.Leader is not null), "all regions have leaders");
         await us.AcquireLockAsync("held-in-us", new AcquireLockRequest("bob", TtlMs: 900_000));
         await us.PutQueueAsync("jobs", new QueueConfiguration());
         await eu.PutQueueAsync("poison", new QueueConfiguration(MaxDeliveries: 1));
@@ -65,7 +67,8 @@ public sealed class ScopeHealthTests(Chromium browser)
             "the last poll is later than the last read");
         Assert.Empty(await Axe.ViolationsAsync(tab));
 
-        static async Task<DateTimeOffset> TimeAsync(ILocator time) => JsonSerializer.Deserialize<DateTimeOffset>($"\"{await time.GetAttributeAsync("datetime")}\"");
+        static async Task<DateTimeOffset> TimeAsync(ILocator time) =>
+            JsonSerializer.Deserialize<DateTimeOffset>($"\"{await time.GetAttributeAsync("datetime")}\"");
     }
 
     private static async Task CheckLostQuorumAsync(Tab tab)
@@ -87,7 +90,8 @@ public sealed class ScopeHealthTests(Chromium browser)
     /// <summary>Each page is opened for everything, and with a seeded filter that includes a fault.</summary>
     private static async Task CheckScopesAsync(Tab tab)
     {
-        (string Query, string Named)[] filters = [("?region=us", "us"), ("?system=quorate", "us"), ("?region=eu", "shop-redis"), ("?region=ap&system=shop-redis", "shop-redis")];
+        (string Query, string Named)[] filters =
+            [("?region=us", "us"), ("?system=quorate", "us"), ("?region=eu", "shop-redis"), ("?region=ap&system=shop-redis", "shop-redis")];
         var random = new Random(1);
         foreach (var path in Concepts)
         {

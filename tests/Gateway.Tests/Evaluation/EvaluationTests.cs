@@ -90,7 +90,8 @@ public sealed class EvaluationTests
             [new SystemQueue("orders", "topic", state, 1, null) { System = "bus", Region = region }],
             [],
             [],
-            [new SystemView("bus", "kafka", address, "live", null, [], [], false, new Dictionary<string, int>(), new Dictionary<string, int>(), 0) { Region = region }]);
+            [new SystemView("bus", "kafka", address, "live", null, [], [], false, new Dictionary<string, int>(), new Dictionary<string, int>(), 0)
+                { Region = region }]);
     }
 
     [Theory]

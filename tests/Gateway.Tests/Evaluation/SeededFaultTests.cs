@@ -109,8 +109,10 @@ public sealed class SeededFaultTests
 
         var leaders = (await client.ListSystemRowsAsync<SystemLeader>(system)).Items.Where(row => row.System == Own);
         Assert.Equal(
-            own.Select(i => (Regions[i], faults.Stopped[i] switch { 0 => SystemStates.Ok, 1 => SystemStates.UnderReplicated, _ => SystemStates.Leaderless })).Order(),
-            leaders.Select(row => (row.Region!, row is { State: SystemStates.Alerting, Problems: [ProblemKinds.LeadersLost] } ? SystemStates.Ok : row.State)).Order());
+            own.Select(i => (Regions[i],
+                faults.Stopped[i] switch { 0 => SystemStates.Ok, 1 => SystemStates.UnderReplicated, _ => SystemStates.Leaderless })).Order(),
+            leaders.Select(row => (row.Region!,
+                row is { State: SystemStates.Alerting, Problems: [ProblemKinds.LeadersLost] } ? SystemStates.Ok : row.State)).Order());
 
         var locks = (await client.ListSystemRowsAsync<SystemLock>(system)).Items;
         Assert.Equal(own.Count + (hasRedis ? 1 : 0), locks.Count(row => row.Holders is ["worker"]));
@@ -118,7 +120,8 @@ public sealed class SeededFaultTests
 
         var queues = (await client.ListSystemRowsAsync<SystemQueue>(system)).Items.Where(row => row.System == Own);
         Assert.Equal(
-            own.Select(i => (Regions[i], faults.LacksQuorum(i) ? SystemStates.Unknown : faults.HasDeadLetter[i] ? SystemStates.Alerting : SystemStates.Ok)).Order(),
+            own.Select(i => (Regions[i],
+                faults.LacksQuorum(i) ? SystemStates.Unknown : faults.HasDeadLetter[i] ? SystemStates.Alerting : SystemStates.Ok)).Order(),
             queues.Select(row => (row.Region!, row.State)).Order());
 
         foreach (var facet in SystemFacets.All)

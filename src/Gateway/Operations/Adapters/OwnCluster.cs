@@ -94,7 +94,8 @@ internal sealed class OwnCluster(ClusterClient cluster, ITopologySource topology
     private static SystemLag RowOf(RegionLinkView link)
     {
         var state = link.State switch { RegionLinkStates.Up => SystemStates.Ok, RegionLinkStates.Behind => SystemStates.CatchingUp, _ => SystemStates.Stopped };
-        return Lag(link.To, Link, link.From, state, state != SystemStates.Stopped, link.Position, link.LagOperations, link.LagSeconds) with { Region = link.To };
+        return Lag(link.To, Link, link.From, state, state != SystemStates.Stopped, link.Position, link.LagOperations, link.LagSeconds)
+            with { Region = link.To };
     }
 
     private static SystemLag Lag(string name, string type, string source, string state, bool isConnected, long position, long behind, double seconds) =>

@@ -93,7 +93,8 @@ internal static class EvaluationEndpoints
         ListAsync(query, context);
 
     /// <param name="complete">Adds what is too expensive to compute for the rows outside the page.</param>
-    private static async Task<PageAnswer<TRow>> ListAsync<TRow>(TableQuery<TRow, SystemsTable<TRow>> query, HttpContext context, Func<TRow, TRow>? complete = null)
+    private static async Task<PageAnswer<TRow>> ListAsync<TRow>(
+        TableQuery<TRow, SystemsTable<TRow>> query, HttpContext context, Func<TRow, TRow>? complete = null)
         where TRow : SystemRow
     {
         var id = (string?)context.Request.Query[IdDoc.Name];
@@ -136,7 +137,8 @@ internal static class EvaluationEndpoints
     private static List<MissingRegion>? MissingOf(HttpContext context, FacetState state)
     {
         var isObserved = state.Facet is SystemFacets.Members or SystemFacets.Leaders;
-        var missing = state.Unknown.Where(scope => scope is { System: SystemView.Own, Region: not null } && !(isObserved && scope.Reason == UnknownReasons.NoQuorum))
+        var missing = state.Unknown
+            .Where(scope => scope is { System: SystemView.Own, Region: not null } && !(isObserved && scope.Reason == UnknownReasons.NoQuorum))
             .Select(scope => new MissingRegion(scope.Region!, scope.Detail)).ToList();
         return missing.Count > 0 && RegionOf(context) is null ? missing : null;
     }

@@ -10,7 +10,8 @@ internal static class EvaluationFeature
         services.AddSingleton<RemoteRegionReader>().AddSingleton<StateEvaluator>().AddRoutes(EvaluationEndpoints.Map);
 
     /// <summary>Registers what each region has.</summary>
-    public static IServiceCollection AddRegionEvaluation(this IServiceCollection services) => services.AddSingleton<RegionEvaluator>().AddTopicFamily<RowTopics>();
+    public static IServiceCollection AddRegionEvaluation(this IServiceCollection services) =>
+        services.AddSingleton<RegionEvaluator>().AddTopicFamily<RowTopics>();
 
     private sealed class RowTopics(SystemSet systems, RegionEvaluator evaluator, ChangeFeed feed) : ITopicFamily
     {

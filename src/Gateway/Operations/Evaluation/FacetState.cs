@@ -39,7 +39,8 @@ internal sealed record FacetState(
             [.. rows[false].Concat(shared).OrderBy(KeyOf, StringComparer.Ordinal)],
             [.. regions.SelectMany(region => region.Unknown).DistinctBy(scope => (scope.System, Source(scope.Region, scope.System) ?? scope.Region))],
             MergeProblems(regions.SelectMany(region => region.Problems)),
-            [.. regions.SelectMany(region => region.Systems).DistinctBy(system => (system.Name, system.Address)).OrderBy(system => system.Name != SystemView.Own)]);
+            [.. regions.SelectMany(region => region.Systems).DistinctBy(system => (system.Name, system.Address))
+                .OrderBy(system => system.Name != SystemView.Own)]);
 
         static bool IsShared(SystemRow row) => row is { System: not SystemView.Own } or SystemConflict or SystemLag { Follower: null };
         string? Source(string? region, string system) => system == SystemView.Own ? null : addresses.GetValueOrDefault((region, system));

@@ -39,7 +39,8 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
         {
             // A new reading, or a change to the set of systems, is visible immediately.
             var pictures = systems.Others.ToList();
-            if (cached.State is null || time.GetElapsedTime(cached.At) >= MaxAge || !pictures.SequenceEqual(cached.Pictures, ReferenceEqualityComparer.Instance))
+            if (cached.State is null || time.GetElapsedTime(cached.At) >= MaxAge
+                || !pictures.SequenceEqual(cached.Pictures, ReferenceEqualityComparer.Instance))
             {
                 (cached.At, cached.Pictures) = (time.GetTimestamp(), pictures);
                 cached.State = Evaluate(facet);
@@ -116,7 +117,11 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
     private ILookup<string?, Verdict> VerdictsOf(string facet)
     {
         var now = time.GetUtcNow();
-        return health.Verdicts.Where(verdict => verdict.Problem.Facet == facet && (verdict.Fires || now - verdict.Problem.Since >= AlertKeeper.Noteworthy))
+
+        // A lock with two owners has the same id as its conflict.
+        return health.Verdicts
+            .Where(verdict => verdict.Problem.Facet == facet || (facet, verdict.Problem.Kind) is (SystemFacets.Locks, ProblemKinds.SystemConflict))
+            .Where(verdict => verdict.Fires || now - verdict.Problem.Since >= AlertKeeper.Noteworthy)
             .ToLookup(verdict => ProblemTargets.Of(verdict.Problem.Kind, verdict.Problem.Subject)?.Row);
     }
 
@@ -136,7 +141,8 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
             _ when watch.IsStale => UnknownReasons.Stale,
             _ => gap is null ? null : UnknownReasons.Partial,
         };
-        var detail = reason == UnknownReasons.Stale ? "A reading is overdue." : gap is null ? "The first reading has not finished." : $"{gap.Request}: {gap.Why}";
+        var detail = reason == UnknownReasons.Stale ? "A reading is overdue."
+            : gap is null ? "The first reading has not finished." : $"{gap.Request}: {gap.Why}";
         return reason is null ? null : new UnknownScope(view.Name, Id, reason, detail, view.ReadAt);
     }
 

@@ -4,7 +4,7 @@ using Quorate.Gateway.Regions;
 
 namespace Quorate.Gateway.Evaluation;
 
-/// <summary>Reads evaluated rows from the gateways of regions that other processes serve, and keeps the last known rows while a region is unreachable.</summary>
+/// <summary>Reads evaluated rows from the gateways of remote regions, and keeps the last known rows while a region is unreachable.</summary>
 internal sealed class RemoteRegionReader(RegionsElsewhere elsewhere, TimeProvider time)
 {
     /// <summary>The worst rows of a facet that are copied from one region. A response between regions has a size limit.</summary>

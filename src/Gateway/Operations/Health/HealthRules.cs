@@ -179,7 +179,8 @@ internal static partial class HealthRules
         where queue.Fill > 0
         let percent = Math.Round(100 * queue.Fill)
         select new Finding(
-            queue.Name, Invariant($"Queue '{queue.Name}' is at {percent}% of its limit. Messages beyond the limit are rejected."), percent, Measure: 100 * queue.Fill);
+            queue.Name, Invariant($"Queue '{queue.Name}' is at {percent}% of its limit. Messages beyond the limit are rejected."),
+            percent, Measure: 100 * queue.Fill);
 
     private static IEnumerable<Finding> UnattendedQueues(HealthFacts facts) =>
         from queue in facts.Queues
@@ -298,7 +299,8 @@ internal static partial class HealthRules
     private static IEnumerable<Finding> EndingCertificates(HealthFacts facts) =>
         from certificate in facts.Certificates.Concat(from node in facts.Topology.Nodes where node.CertificateEndsAt is not null select KeyValuePair.Create(node.Id, node.CertificateEndsAt!.Value))
         let day = Invariant($"{certificate.Value:yyyy-MM-dd}")
-        select new Finding(certificate.Key, $"Certificate {certificate.Key} expires on {day}.", Detail: day, Measure: (certificate.Value - facts.Now).TotalDays);
+        select new Finding(certificate.Key, $"Certificate {certificate.Key} expires on {day}.", Detail: day,
+            Measure: (certificate.Value - facts.Now).TotalDays);
 
     private static IEnumerable<Finding> ArchiveBehind(HealthFacts facts) => facts.Archive is { MissingSince: not null } archive && facts.Topology.HasQuorum
         ? [new(null, $"History cannot be written to the database. {archive.Failure}".TrimEnd(), Detail: archive.Failure)]

@@ -161,7 +161,8 @@ internal sealed class SystemWatch : IAsyncDisposable
         {
             // Our own cluster has metrics and alerts of its own.
             var wake = _wake.Next;
-            var left = View.Kind == SystemView.Own && View.ReadAt is not null && !IsWatched ? Longest : readAt + Pause(IsWatched, _busy, failures) - BootClock.Now;
+            var left = View.Kind == SystemView.Own && View.ReadAt is not null && !IsWatched ? Longest
+                : readAt + Pause(IsWatched, _busy, failures) - BootClock.Now;
             if (left > TimeSpan.Zero && !_isOutdated)
             {
                 await wake.WaitAsync(left + TimeSpan.FromMilliseconds(1), _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

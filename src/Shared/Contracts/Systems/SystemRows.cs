@@ -93,7 +93,8 @@ public abstract record SystemRow(string Name, string Type, string State)
 /// <param name="State">One of <see cref="SystemStates"/>.</param>
 /// <param name="Group">The member's shard, or what it leads.</param>
 /// <param name="Bytes">The size of the member's data in bytes.</param>
-public sealed record SystemMember(string Name, string Type, string State, string Address, string? Group = null, string? Version = null, long? Bytes = null) : SystemRow(Name, Type, State)
+public sealed record SystemMember(string Name, string Type, string State, string Address, string? Group = null, string? Version = null, long? Bytes = null)
+    : SystemRow(Name, Type, State)
 {
     /// <summary>The details of a Quorate node; absent for external systems.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -128,7 +129,8 @@ public sealed record SystemLock(string Name, string Type, string State, IReadOnl
 /// <param name="State">One of <see cref="SystemStates"/>.</param>
 /// <param name="Depth">The number of retained messages; null if unknown.</param>
 /// <param name="OldestAt">The time of the oldest message; null if it is unknown or messages have no timestamps.</param>
-public sealed record SystemQueue(string Name, string Type, string State, long? Depth, DateTimeOffset? OldestAt, int? Partitions = null) : SystemRow(Name, Type, State)
+public sealed record SystemQueue(string Name, string Type, string State, long? Depth, DateTimeOffset? OldestAt, int? Partitions = null)
+    : SystemRow(Name, Type, State)
 {
     /// <summary>The details of a Quorate queue; absent for external systems.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -95,7 +95,8 @@ public partial class QueuePage(Ticker ticker)
         {
             // The evaluated row has the queue's alerts and, without a quorum, its last known values.
             await Failures.OfAsync(
-                async () => _row = (await Client.ListSystemRowsAsync<SystemQueue>(SystemView.Own, id: $"{SystemView.Own}/{name}")).Items.FirstOrDefault(), Text);
+                async () => _row = (await Client.ListSystemRowsAsync<SystemQueue>(SystemView.Own, id: $"{SystemView.Own}/{name}")).Items.FirstOrDefault(),
+                Text);
             var view = IsUnknown ? _row!.Queue : await Client.GetQueueAsync(name);
             (_view, _known) = name == Name ? (view, true) : (_view, _known);
         }
@@ -144,7 +145,8 @@ public partial class QueuePage(Ticker ticker)
             QueueMood.Full => Text[sentence, Format.Number(view.Ready + view.Delayed)],
             QueueMood.Stuck => Text[sentence, Format.Number(view.Ready), Text.Duration(ticker.Now - view.OldestEnqueuedAt)],
             QueueMood.Growing or QueueMood.Flowing => Text[
-                sentence, Format.PerSecond(rates.Enqueued), Format.PerSecond(rates.Delivered), QueueStory.ActiveConsumers(view, ticker.Now), Format.PerSecond(Math.Abs(growth))],
+                sentence, Format.PerSecond(rates.Enqueued), Format.PerSecond(rates.Delivered), QueueStory.ActiveConsumers(view, ticker.Now),
+                Format.PerSecond(Math.Abs(growth))],
             _ when view.Ready > 0 => Text["Queue.Story.Busy", Format.Number(view.Ready), Format.Number(view.InFlight)],
             _ => view.Waiting > 0 ? Text.Count("Queue.Story.Waiting", view.Waiting) : Text[sentence],
         };
