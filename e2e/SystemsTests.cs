@@ -81,7 +81,7 @@ public sealed class SystemsTests(Chromium browser)
         await Expect(tab.TestId("headline")).ToContainTextAsync("Quorate nodes");
 
         await tab.GoAsync("/topology");
-        await Expect(tab.TestId("engine")).ToContainTextAsync("3 in sync, 2 needed");
+        await Expect(tab.TestId("engine")).ToContainTextAsync("3 in sync, 2 required");
         await Expect(tab.Rows("gateway-row")).ToHaveCountAsync(1);
         await tab.ShootAsync("systems-engine-light");
         Array.ForEach(etcd.Members[1..], member => member.Kill());

@@ -35,7 +35,7 @@ public sealed record ProblemCount(string Kind, string Severity, long Count);
 public sealed record HealthProblem(
     string Kind, string Severity, string? Subject, DateTimeOffset Since, double? Value, string? Detail, string Message, string Advice) : RegionalItem
 {
-    /// <summary>The list of rows that the problem concerns, such as <c>queues</c>; absent if there is none.</summary>
+    /// <summary>One of <see cref="SystemFacets"/>: the list of rows that the problem concerns; absent if there is none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Facet { get; init; }
 }

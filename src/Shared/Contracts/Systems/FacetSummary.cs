@@ -27,7 +27,7 @@ public sealed record FacetSummary(
 /// <summary>A region's cluster or an external system whose current state is not known.</summary>
 /// <param name="System">The system's name; <c>quorate</c> for a region's cluster.</param>
 /// <param name="Region">The region; null if there is only one.</param>
-/// <param name="Reason">One of <see cref="UnknownReasons"/>.</param>
+/// <param name="Reason">Why the state is unknown. The current reasons are <see cref="UnknownReasons"/>.</param>
 /// <param name="Detail">The cause in a sentence.</param>
 /// <param name="KnownAt">When the state was last known; null if it never was.</param>
 public sealed record UnknownScope(string System, string? Region, string Reason, string Detail, DateTimeOffset? KnownAt);
