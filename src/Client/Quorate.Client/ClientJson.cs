@@ -37,6 +37,7 @@ internal static class ClientJson
 [JsonSerializable(typeof(LiveMessage)), JsonSerializable(typeof(LockHistoryView)), JsonSerializable(typeof(LockView)), JsonSerializable(typeof(MemberChange))]
 [JsonSerializable(typeof(MoveResponse)), JsonSerializable(typeof(NackRequest)), JsonSerializable(typeof(NodeFault)), JsonSerializable(typeof(OpenSessionRequest))]
 [JsonSerializable(typeof(RestoreRequest))]
+[JsonSerializable(typeof(TaskQueueView)), JsonSerializable(typeof(Page<TaskQueueView>)), JsonSerializable(typeof(JsonElement))]
 [JsonSerializable(typeof(Page<AccountView>)), JsonSerializable(typeof(Page<AlertChannelView>)), JsonSerializable(typeof(Page<AlertRuleView>))]
 [JsonSerializable(typeof(Page<AlertView>)), JsonSerializable(typeof(Page<ApprovalView>)), JsonSerializable(typeof(Page<AuditEntry>)), JsonSerializable(typeof(Page<BarrierView>))]
 [JsonSerializable(typeof(Page<BlobView>)), JsonSerializable(typeof(Page<BusEventView>)), JsonSerializable(typeof(Page<ClientView>)), JsonSerializable(typeof(Page<CollectionView>))]

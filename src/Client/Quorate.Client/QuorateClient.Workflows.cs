@@ -16,6 +16,16 @@ public sealed partial class QuorateClient
     public Task<WorkflowView> PutWorkflowAsync(string name, WorkflowDefinition definition, string? reason = null, CancellationToken cancellation = default) =>
         SendAsync<WorkflowView>(Request(HttpMethod.Put, Routes.Workflow(name), definition, reason), cancellation);
 
+    /// <summary>Sends a definition as a user wrote it, so that the gateway rejects misspelled members.</summary>
+    /// <param name="dryRun">Only validates. The result has the currently stored version, or 0 if there is none.</param>
+    internal Task<WorkflowView> PutWrittenWorkflowAsync(
+        string name, JsonElement definition, bool dryRun, string? reason = null, CancellationToken cancellation = default)
+    {
+        var request = Request(HttpMethod.Put, WithQuery(Routes.Workflow(name), ("dryRun", dryRun ? "true" : null)), definition, reason);
+        request.Headers.TryAddWithoutValidation("Prefer", "handling=strict");
+        return SendAsync<WorkflowView>(request, cancellation);
+    }
+
     /// <summary>Forgets a definition. Its runs go on.</summary>
     public Task DeleteWorkflowAsync(string name, string? reason = null, CancellationToken cancellation = default) => SendAsync(Request(HttpMethod.Delete, Routes.Workflow(name), reason: reason), cancellation);
 
@@ -63,6 +73,16 @@ public sealed partial class QuorateClient
     /// <summary>Forgets a run that has ended.</summary>
     public Task DeleteRunAsync(string workflow, string id, string? reason = null, CancellationToken cancellation = default) =>
         SendAsync(Request(HttpMethod.Delete, Routes.Run(workflow, id), reason: reason), cancellation);
+
+    /// <summary>Lists task queues with their workers, backlog and oldest task.</summary>
+    public Task<Page<TaskQueueView>> ListTaskQueuesAsync(
+        string? prefix = null, int? limit = null, string? cursor = null, string? search = null, string? sort = null, int? offset = null,
+        CancellationToken cancellation = default) =>
+        ListAsync<TaskQueueView>(Routes.TaskQueues, prefix, limit, cursor, cancellation, search, sort, offset);
+
+    /// <summary>Reads a task queue. A queue that has never been used is empty.</summary>
+    public Task<TaskQueueView> GetTaskQueueAsync(string name, CancellationToken cancellation = default) =>
+        GetAsync<TaskQueueView>(Routes.TaskQueue(name), cancellation);
 
     /// <summary>Leases the oldest task of a queue; null when none came in time. <see cref="TaskWorker"/> does this and all that follows.</summary>
     public async Task<WorkflowTask?> TakeTaskAsync(string queue, TakeTaskRequest request, CancellationToken cancellation = default) =>

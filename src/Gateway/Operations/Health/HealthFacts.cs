@@ -44,6 +44,8 @@ internal sealed record HealthFacts(
 
     public int StuckRuns { get; init; }
 
+    public IReadOnlyList<TaskQueueView> TaskQueues { get; init; } = [];
+
     public IReadOnlyList<Emergency> Emergencies { get; init; } = [];
 
     public IReadOnlyList<SystemPicture> Systems { get; init; } = [];

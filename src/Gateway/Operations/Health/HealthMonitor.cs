@@ -14,6 +14,7 @@ using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Regions;
 using Quorate.Gateway.Replication;
 using Quorate.Gateway.Systems;
+using Quorate.Gateway.Workflows;
 
 namespace Quorate.Gateway.Health;
 
@@ -32,6 +33,7 @@ internal sealed class HealthMonitor(
     AlertChannels channels,
     OwnCertificates certificates,
     SystemSet systems,
+    TaskQueueMonitor taskQueues,
     TimeProvider time) : BackgroundService
 {
     /// <summary>Objects that are looked at while the state does not change.</summary>
@@ -120,6 +122,7 @@ internal sealed class HealthMonitor(
             Certificates = certificates.Ends(),
             Archive = archive.Status,
             Channels = [.. channels.All.Where(channel => now - channel.RetryAt < HealthRules.Recently).Select(channel => channel.View)],
+            TaskQueues = cluster.Peek(state => taskQueues.Range(state)),
             StuckRuns = cluster.Peek(state => state.Workflows.Count(RunStatus.Stuck)),
             Approvals = cluster.Peek(state => state.Approvals.All().Where(approval => !approval.IsGiven).Select(approval => new ApprovalFacts(approval.Account, approval.Subject)).ToList()),
         };

@@ -109,6 +109,8 @@ internal static partial class HealthRules
             "channel.is_failing", "Check the channel's address, then send a test notification."),
         new(ProblemKinds.RunsStuck, ProblemSeverities.Warning, AtOnce, StuckRuns,
             "cluster.stuck_runs > 0", "Fix the cause of the failed compensation, then resume the run."),
+        new(ProblemKinds.TasksUnattended, ProblemSeverities.Warning, AMinute, UnattendedTasks,
+            "task_queue.unattended_tasks > 0", "Start a worker for the task queue, or cancel the runs."),
         new(ProblemKinds.ApprovalsOpen, ProblemSeverities.Warning, AtOnce, OpenApprovals,
             "cluster.open_approvals > 0", "Approve or reject each request within 15 minutes."),
         new(ProblemKinds.DeletionsHeld, ProblemSeverities.Info, AtOnce, HeldDeletions,

@@ -32,6 +32,7 @@ public sealed class LiveTopics(ChangeFeed feed, IEnumerable<ITopicFamily> famili
         _ when name.StartsWith(Topics.Bus, StringComparison.Ordinal) => rights.PartsOf(AccessAreas.Events, AccessLevels.Read, name[Topics.Bus.Length..].Split('*', '#')[0]).Count > 0,
         _ when name.StartsWith(Topics.Overview, StringComparison.Ordinal) => rights.Reads(AccessAreas.Cluster, null),
         Topics.Topology or Topics.Leaders or Topics.Metrics or Topics.Lag or Topics.Problems or Topics.Events => rights.Reads(AccessAreas.Cluster, null),
+        Topics.Proposals => rights.Reads(AccessAreas.Cluster, null) || rights.PartsOf(AccessAreas.Proposals, AccessLevels.Read).Count > 0,
         _ => PartsOf(rights, name).Count > 0,
     };
 
@@ -96,6 +97,7 @@ public sealed class LiveTopics(ChangeFeed feed, IEnumerable<ITopicFamily> famili
         Topics.Queues => AccessAreas.Queues,
         Topics.Kv => AccessAreas.Keys,
         Topics.Elections => AccessAreas.Elections,
+        Topics.Workflows => AccessAreas.Workflows,
         Topics.Cache => AccessAreas.Cache,
         Topics.Blobs => AccessAreas.Blobs,
         Topics.Conflicts => AccessAreas.Documents,

@@ -98,6 +98,7 @@ internal static class Visibility
         ProblemKinds.QueueFull or ProblemKinds.QueueAbandoned or ProblemKinds.QueueUnattended or ProblemKinds.QueueBehind or ProblemKinds.DeadLetters
             or ProblemKinds.QueueGrowing or ProblemKinds.Custom => AccessAreas.Queues,
         ProblemKinds.SystemAway or ProblemKinds.SystemDegraded or ProblemKinds.SystemConflict or ProblemKinds.ReaderStuck or ProblemKinds.ReaderBehind => AccessAreas.Systems,
+        ProblemKinds.TasksUnattended => AccessAreas.Workflows,
         ProblemKinds.LockAwaited => AccessAreas.Locks,
         ProblemKinds.DeletionsHeld or ProblemKinds.ConflictsOpen => AccessAreas.Documents,
         _ => AccessAreas.Cluster,

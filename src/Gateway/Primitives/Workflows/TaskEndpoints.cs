@@ -11,12 +11,21 @@ internal static class TaskEndpoints
     public static void Map(IEndpointRouteBuilder routes)
     {
         var queue = routes.MapGroup(Routes.TaskQueues + "/{name}").WithTags("Workflows").Needs(AccessAreas.Workflows);
+        routes.MapQuery(Routes.TaskQueues, ListTaskQueues).WithTags("Workflows").Needs(AccessAreas.Workflows);
+        queue.MapQuery("", GetTaskQueue);
         queue.MapCommand(HttpMethods.Post, "/take", TakeTask);
         queue.MapCommand(HttpMethods.Post, "/renew", RenewTask, WorkflowFeature.LeaseLost);
         queue.MapCommand(HttpMethods.Post, "/complete", CompleteTask, WorkflowFeature.LeaseLost);
         queue.MapCommand(HttpMethods.Post, "/fail", FailTask, WorkflowFeature.LeaseLost);
         queue.MapCommand(HttpMethods.Post, "/release", ReleaseTask, WorkflowFeature.LeaseLost);
     }
+
+    /// <summary>Lists task queues with their workers, backlog and oldest task, ordered by name.</summary>
+    private static Query<Page<TaskQueueView>> ListTaskQueues(TableQuery<TaskQueueView, TaskQueuesTable> query, TaskQueueMonitor queues) =>
+        query.Answer(queues.Range, (view, _) => view);
+
+    /// <summary>Returns a task queue's workers, backlog and oldest task. A queue that has never been used is empty.</summary>
+    private static Query<TaskQueueView> GetTaskQueue(SegmentName name, TaskQueueMonitor queues) => Query.Of(state => queues.Get(state, name.Value));
 
     /// <summary>Leases the oldest workflow task in a task queue to a worker. Closing the connection cancels a waiting request.</summary>
     private static Execute<TakeTaskResponse> TakeTask(SegmentName name, TakeTaskRequest request, ClusterClient cluster) => Execute.Command(
@@ -48,5 +57,6 @@ internal static class TaskEndpoints
     /// <summary>Releases a workflow task to another worker, for example during shutdown. The attempt does not count toward the step's limit.</summary>
     private static Execute<RunResponse> ReleaseTask(SegmentName name, ReleaseTaskRequest request) => WorkflowEndpoints.Run(new TaskGiveBack(name.Value, TokenOf(request.FencingToken), HadEffect: true));
 
-    private static long TokenOf(long token) => token > 0 ? token : throw new InvalidArgumentException("fencingToken", "'fencingToken' is required: the one that came with the task.");
+    private static long TokenOf(long token) =>
+        token > 0 ? token : throw new InvalidArgumentException("fencingToken", "'fencingToken' is required. Send the token of the leased task.");
 }

@@ -51,9 +51,9 @@ internal static class WorkflowEndpoints
 
     /// <summary>
     /// Creates or updates a workflow definition, which applies to new runs only. An identical definition has no effect. The caller needs write access to the
-    /// workflow's task queues.
+    /// workflow's task queues. A dry run only validates the definition, and returns the currently stored version, or 0 if there is none.
     /// </summary>
-    private static Execute<WorkflowView> PutWorkflow(SegmentName name, WorkflowDefinition definition, HttpContext context)
+    private static Execute<WorkflowView> PutWorkflow(SegmentName name, WorkflowDefinition definition, DryRunQuery dryRun, HttpContext context)
     {
         var workflow = WorkflowRequests.ToWorkflow(name.Value, definition);
         foreach (var queue in workflow.Steps.SelectMany(step => new[] { step.Queue, step.Compensation }).Where(queue => !string.IsNullOrEmpty(queue)))
@@ -61,7 +61,14 @@ internal static class WorkflowEndpoints
             context.Rights().Require(AccessAreas.Workflows, AccessLevels.Write, queue);
         }
 
-        return Execute.Command(new WorkflowDefine(workflow), (WorkflowResult.Defined defined) => WorkflowViews.Of(workflow with { Version = defined.Version }));
+        return dryRun.Value
+            ? Execute.By(StoredVersionAsync, (WorkflowResult.Defined defined, LeaseCalendar _) => ViewOf(defined))
+            : Execute.Command(new WorkflowDefine(workflow), (WorkflowResult.Defined defined) => ViewOf(defined));
+
+        WorkflowView ViewOf(WorkflowResult.Defined defined) => WorkflowViews.Of(workflow with { Version = defined.Version });
+
+        async Task<CommandResult> StoredVersionAsync(ClusterClient cluster, WriteHeaders headers, HttpContext request) =>
+            new WorkflowResult.Defined(await cluster.ReadAsync(state => state.Workflows.Get(name.Value)?.Version ?? 0, request.RequestAborted));
     }
 
     /// <summary>Deletes a workflow definition. Existing runs continue.</summary>
@@ -79,13 +86,13 @@ internal static class WorkflowEndpoints
     {
         if (request.Id is not null && Names.Require("id", request.Id).StartsWith('~'))
         {
-            throw new InvalidArgumentException("id", "'id' must not begin with '~', as the ids do that the cluster gives.");
+            throw new InvalidArgumentException("id", "'id' must not begin with '~', which is reserved for generated ids.");
         }
 
         AwaitedProposal[] awaited = [.. request.Proposals?.Select(each => new AwaitedProposal(Names.Require("proposals", each.Key), each.Value)) ?? []];
         if (awaited.Length > 0 && !await cluster.ReadAsync(state => awaited.All(each => state.Approvals.GetProposal(each.Id) is { } found && ProposalEndpoints.Sees(context, found, state)), context.RequestAborted))
         {
-            throw new InvalidArgumentException("proposals", "'proposals' names one that does not exist, or that you may not see.");
+            throw new InvalidArgumentException("proposals", "'proposals' names a proposal that does not exist or that you may not read.");
         }
 
         return RepeatedRunRequests.Start(new RunStart(name.Value, request.Id, Payloads.Require("input", request.Input), awaited));

@@ -1,6 +1,8 @@
 using System.Diagnostics.Metrics;
 using Quorate.Core.StateMachine.Workflows;
+using Quorate.Gateway.Live;
 using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Proposals;
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
 namespace Quorate.Gateway.Workflows;
@@ -8,19 +10,24 @@ namespace Quorate.Gateway.Workflows;
 internal static class WorkflowFeature
 {
     public static readonly ProblemKind NotFound = new(ErrorCodes.WorkflowNotFound, Status404NotFound, "There is no such workflow or run");
-    public static readonly ProblemKind Conflict = new(ErrorCodes.RunConflict, Status409Conflict, "The run is in no state for it");
-    public static readonly ProblemKind LeaseLost = new(ErrorCodes.LeaseLost, Status409Conflict, "The task is not the worker's any more");
+    public static readonly ProblemKind Conflict = new(ErrorCodes.RunConflict, Status409Conflict, "The run's status does not allow this operation");
+    public static readonly ProblemKind LeaseLost = new(ErrorCodes.LeaseLost, Status409Conflict, "The worker no longer holds the task");
 
     public static IServiceCollection AddWorkflows(this IServiceCollection services) => services
-        .AddRoutes(WorkflowEndpoints.Map).AddRoutes(TaskEndpoints.Map).AddResults(ProblemOf, OutcomeOf).AddInstruments<WorkflowMeter>();
+        .AddRoutes(WorkflowEndpoints.Map).AddRoutes(TaskEndpoints.Map).AddResults(ProblemOf, OutcomeOf).AddInstruments<WorkflowMeter>()
+        .AddSingleton<TaskQueueMonitor>()
+        .AddSingleton<IStateFollower>(provider => provider.GetRequiredService<TaskQueueMonitor>())
+        .AddInstruments<TaskQueueMeter>()
+        .AddTopic<WorkflowTopic>()
+        .AddTopic<ProposalTopic>();
 
     private static ProblemResult? ProblemOf(CommandResult result, LeaseCalendar calendar) => result switch
     {
-        WorkflowResult.NotFound => new(NotFound, "The workflow is not defined, or has no run of this id. A run is forgotten 'keepMs' after its end."),
+        WorkflowResult.NotFound => new(NotFound, "The workflow is not defined, or has no run with this id. A run is deleted 'keepMs' after it ends."),
         WorkflowResult.Invalid invalid => new(ApiProblems.InvalidArgument, invalid.Reason) { Field = invalid.Field },
         WorkflowResult.Conflict conflict => new(Conflict, conflict.Reason),
-        WorkflowResult.LeaseLost => new(LeaseLost, "Its lease has ended, it was reported already, or its run has stopped. Stop working on it."),
-        WorkflowResult.TooManyWaiters many => ApiProblems.Overload($"{many.Limit} workers wait for tasks already."),
+        WorkflowResult.LeaseLost => new(LeaseLost, "The lease expired, the result was already reported, or the run has stopped. Stop the task."),
+        WorkflowResult.TooManyWaiters many => ApiProblems.Overload($"{many.Limit} workers are already waiting for tasks."),
         _ => null,
     };
 

@@ -37,7 +37,7 @@ internal static class WorkflowRequests
         {
             if (!places.TryAdd(Names.Require($"steps[{place}].name", step?.Name), place))
             {
-                throw Invalid($"steps[{place}].name", $"is '{step.Name}', as is another step's");
+                throw Invalid($"steps[{place}].name", $"repeats the step name '{step.Name}'");
             }
         }
 
@@ -56,10 +56,10 @@ internal static class WorkflowRequests
             {
                 if (path.Contains(before))
                 {
-                    throw Invalid(field, $"closes a cycle: {string.Join(" after ", path.SkipWhile(each => each != before).Append(before))}");
+                    throw Invalid(field, $"creates a cycle: {string.Join(" after ", path.SkipWhile(each => each != before).Append(before))}");
                 }
 
-                Visit(before, places.TryGetValue(before, out var found) ? found : throw Invalid(field, $"names '{before}', which is no step"));
+                Visit(before, places.TryGetValue(before, out var found) ? found : throw Invalid(field, $"names the unknown step '{before}'"));
             }
 
             path.Remove(name);

@@ -77,3 +77,8 @@ public sealed record ProposalView(
     DateTimeOffset? ExpiresAt,
     string? Error,
     IReadOnlyList<string> MayVoteAs) : RegionalItem;
+
+/// <summary>Ids of change proposals and of requests that require approval. Read their content through the API, which checks who may see it.</summary>
+/// <param name="Ids">The items that changed (delta), or up to 1,000 open items (snapshot).</param>
+/// <param name="Removed">The items that no longer exist.</param>
+public sealed record ProposalsPayload(IReadOnlyList<long> Ids, IReadOnlyList<long> Removed);

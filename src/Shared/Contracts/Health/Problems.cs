@@ -135,6 +135,9 @@ public static class ProblemKinds
     /// <summary>Runs of workflows could not undo what they did.</summary>
     public const string RunsStuck = "runs_stuck";
 
+    /// <summary>No worker takes the tasks of a task queue. Subject: the task queue. Value: its backlog.</summary>
+    public const string TasksUnattended = "tasks_unattended";
+
     /// <summary>Somebody has made himself an administrator for an emergency. Subject: who; detail: his reason.</summary>
     public const string GlassBroken = "glass_broken";
 

@@ -51,6 +51,12 @@ public static class Topics
     /// <summary><see cref="ElectionsPayload"/>.</summary>
     public const string Elections = "elections";
 
+    /// <summary><see cref="WorkflowsPayload"/>: definitions and runs.</summary>
+    public const string Workflows = "workflows";
+
+    /// <summary><see cref="ProposalsPayload"/>: change proposals, and requests that require approval.</summary>
+    public const string Proposals = "proposals";
+
     /// <summary><see cref="LagPayload"/>: how far followers are, the last five minutes, then one sample a second.</summary>
     public const string Lag = "lag";
 
@@ -86,7 +92,8 @@ public static class Topics
     /// </summary>
     public const string Bus = "events:";
 
-    public static readonly IReadOnlyList<string> All = [Topology, Leaders, Locks, Queues, Kv, Cache, Elections, Conflicts, Lag, Blobs, Problems, Systems, Metrics, Events];
+    public static readonly IReadOnlyList<string> All =
+        [Topology, Leaders, Locks, Queues, Kv, Cache, Elections, Workflows, Proposals, Conflicts, Lag, Blobs, Problems, Systems, Metrics, Events];
 }
 
 public sealed record LeadersPayload(IReadOnlyList<LeaderTerm> Items);

@@ -74,3 +74,11 @@ public sealed record WorkflowDefinition(IReadOnlyList<StepDefinition> Steps, lon
 /// <param name="Version">The version of the definition, starting at 1.</param>
 /// <param name="Steps">The steps with defaults applied, in dependency order.</param>
 public sealed record WorkflowView(string Name, long Version, IReadOnlyList<StepDefinition> Steps, long? TimeoutMs, long KeepMs) : RegionalItem;
+
+/// <param name="Definitions">The definitions that changed (delta), or all definitions (snapshot).</param>
+/// <param name="Runs">The runs that changed (delta), or the first runs (snapshot). A snapshot has at most 100 definitions and runs together.</param>
+/// <param name="Removed">The definitions and runs that were deleted or expired.</param>
+public sealed record WorkflowsPayload(IReadOnlyList<WorkflowView> Definitions, IReadOnlyList<RunSummary> Runs, IReadOnlyList<RemovedWorkflowItem> Removed);
+
+/// <param name="Run">The run id; null if the definition was deleted.</param>
+public sealed record RemovedWorkflowItem(string Workflow, string? Run);

@@ -4,7 +4,7 @@ namespace Quorate.Core.StateMachine.Workflows;
 /// <param name="Workflow">Its version is not read.</param>
 public sealed record WorkflowDefine(Workflow Workflow) : Command
 {
-    internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Workflows.Apply(this);
+    internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Workflows.Apply(this, context);
 
     internal override long Growth(ClusterState state, in ApplyContext context) => Workflow.Size - (state.Workflows.Get(Workflow.Name)?.Size ?? 0);
 }
@@ -12,7 +12,7 @@ public sealed record WorkflowDefine(Workflow Workflow) : Command
 /// <summary>Forgets a definition. Its runs go on.</summary>
 public sealed record WorkflowDelete(string Name) : Command
 {
-    internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Workflows.Apply(this);
+    internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Workflows.Apply(this, context);
 }
 
 /// <summary>Starts a run, unless there is one of that id.</summary>

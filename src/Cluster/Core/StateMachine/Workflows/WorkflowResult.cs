@@ -38,6 +38,9 @@ public abstract record WorkflowResult : CommandResult
 
 public sealed record StepOutput(string Step, ReadOnlyMemory<byte> Output);
 
+/// <summary>A definition was created, replaced or deleted.</summary>
+public sealed record WorkflowChanged(string Name) : StateEvent;
+
 /// <summary>A run has started, changed, or is gone.</summary>
 public sealed record RunChanged(string Workflow, string Id) : StateEvent;
 

@@ -67,6 +67,10 @@ public sealed partial class WorkflowTable
             {
                 TasksThatAre(state.Status)?.Remove(new(before.QueueOf(step), state.Number));
                 _awaited.Remove((state.Proposal ?? 0, before.Number, step));
+                if (state.Status == StepStatus.Ready)
+                {
+                    AddToBacklog(before.QueueOf(step), -1);
+                }
             }
         }
 
@@ -80,6 +84,7 @@ public sealed partial class WorkflowTable
                 TasksThatAre(state.Status)?.Set(new(after.QueueOf(step), state.Number), (after.Key, step));
                 if (state.Status == StepStatus.Ready)
                 {
+                    AddToBacklog(after.QueueOf(step), 1);
                     _filledQueues.Enqueue(after.QueueOf(step));
                 }
                 else if (state is { Proposal: { } proposal, Status: StepStatus.Pending or StepStatus.Waiting })

@@ -77,6 +77,7 @@ public sealed partial class WorkflowTable
             case TaskRenew renew when change.IsWanted(task.Step):
                 var until = change.Renew(task.Step, renew.LeaseMs);
                 Replace(run, change.Run);
+                context.Events.Add(new RunChanged(run.Workflow.Name, run.Id));
                 return new WorkflowResult.Renewed(until);
             default:
                 return new WorkflowResult.LeaseLost();

@@ -74,7 +74,7 @@ public sealed partial class WorkflowTable : StateTable
         }
     }
 
-    internal CommandResult Apply(WorkflowDefine define)
+    internal CommandResult Apply(WorkflowDefine define, in ApplyContext context)
     {
         if (!define.Workflow.IsValid)
         {
@@ -86,12 +86,22 @@ public sealed partial class WorkflowTable : StateTable
         {
             known = define.Workflow with { Version = (known?.Version ?? 0) + 1 };
             _workflows.Set(known.Name, known);
+            context.Events.Add(new WorkflowChanged(known.Name));
         }
 
         return new WorkflowResult.Defined(known.Version);
     }
 
-    internal CommandResult Apply(WorkflowDelete delete) => _workflows.Remove(delete.Name) ? new CommandResult.Done() : new WorkflowResult.NotFound();
+    internal CommandResult Apply(WorkflowDelete delete, in ApplyContext context)
+    {
+        if (!_workflows.Remove(delete.Name))
+        {
+            return new WorkflowResult.NotFound();
+        }
+
+        context.Events.Add(new WorkflowChanged(delete.Name));
+        return new CommandResult.Done();
+    }
 
     internal CommandResult Apply(RunStart start, in ApplyContext context)
     {
