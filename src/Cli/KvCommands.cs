@@ -30,6 +30,8 @@ internal static class KvCommands
         new Command("watch", "Prints the current keys, then each change.") { Prefix }.Runs(WatchAsync),
         new Command("history", "Lists the retained revisions of a key, newest first.") { Key }.Runs(HistoryAsync),
         new Command("rollback", "Restores an earlier value. Fails if the key is changed concurrently.") { Key, Revision, IfRevision }.Runs(RollBackAsync),
+        KeyTransferCommands.Export(),
+        KeyTransferCommands.Import(),
     };
 
     private static async Task GetAsync(Call call)

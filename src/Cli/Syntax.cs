@@ -75,6 +75,10 @@ internal static class Syntax
     public static async Task<string> OrInputAsync(string? argument, CancellationToken stop) =>
         argument is null or "-" ? await StandardStreams.ReadAllAsync(stop) : argument;
 
+    /// <summary>The text of a file, or all of the standard input if the path is omitted or <c>-</c>.</summary>
+    public static async Task<string> FileOrInputAsync(string? path, CancellationToken stop) =>
+        path is null or "-" ? await StandardStreams.ReadAllAsync(stop) : Node.Storage.SavedText.Read(path);
+
     /// <summary>The parser takes a mistyped option for a name or a value, and the runtime replaces bytes that are no UTF-8.</summary>
     private static void RefuseSlips(ParseResult parsed)
     {

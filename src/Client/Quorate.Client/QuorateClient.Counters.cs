@@ -29,6 +29,9 @@ public sealed partial class QuorateClient
         return SendAsync<CounterResponse>(request, cancellation);
     }
 
+    internal Task<CounterResponse> AddToCounterWithReasonAsync(string name, long delta, string? reason) =>
+        SendAsync<CounterResponse>(Request(HttpMethod.Post, $"{Routes.Counter(name)}/add", new AddToCounterRequest(delta), reason), CancellationToken.None);
+
     /// <exception cref="QuorateException"><c>revision_mismatch</c>; the problem's <c>current</c> holds the value that it has.</exception>
     public Task<CounterResponse> SetCounterAsync(
         string name, long value, long? ifValue = null, long? ifRevision = null, string? reason = null, CancellationToken cancellation = default)

@@ -1,0 +1,121 @@
+using static Quorate.Cli.Syntax;
+
+namespace Quorate.Cli;
+
+/// <summary><c>quorate kv export</c> and <c>quorate kv import</c>.</summary>
+internal static class KeyTransferCommands
+{
+    private static readonly Argument<string> Prefix = Word("prefix", "Default: all keys.", isOptional: true);
+    private static readonly Argument<string> Source = Word("file", "A JSON file. Default: the standard input.", isOptional: true);
+    private static readonly Option<string> Target = Flag<string>("--file", "Replace this file once the export is complete. Default: the standard output.");
+    private static readonly Option<bool> DryRun = Flag<bool>("--dry-run", "Show the changes without applying them.");
+    private static readonly Option<string> StripPrefix = Flag<string>("--strip-prefix", "Remove this prefix from every key. All keys must have it.");
+    private static readonly Option<string> AddPrefix = Flag<string>("--add-prefix", "Prepend this prefix to every key.");
+
+    public static Command Export() =>
+        new Command("export", "Writes keys and their remaining TTLs as JSON. Skips keys that belong to a session.") { Prefix, Target }.Runs(ExportAsync);
+
+    public static Command Import() =>
+        new Command("import", "Creates and updates keys from a JSON file. Deletes no keys.") { Source, DryRun, StripPrefix, AddPrefix }.Runs(ImportAsync);
+
+    private static async Task ExportAsync(Call call)
+    {
+        var file = call.Get(Target) is { } path and not "-" ? path : null;
+        var partial = file is null ? null : $"{file}.{Environment.ProcessId}.tmp";
+        try
+        {
+            KeyExport done;
+            await using (var output = partial is null ? Console.OpenStandardOutput() : File.Create(partial))
+            {
+                done = await KeyExport.WriteAsync(call.Client, call.Get(Prefix) ?? "", output, Progress("Read"), call.Stop);
+            }
+
+            if (partial is not null)
+            {
+                if (!OperatingSystem.IsWindows() && File.Exists(file))
+                {
+                    File.SetUnixFileMode(partial, File.GetUnixFileMode(file));
+                }
+
+                File.Move(partial, file!, overwrite: true);
+            }
+
+            Call.Complain($"Keys exported: {done.Exported}.{(done.SessionKeys > 0 ? $" Skipped because they belong to a session: {done.SessionKeys}." : "")}");
+        }
+        finally
+        {
+            if (File.Exists(partial))
+            {
+                File.Delete(partial);
+            }
+        }
+    }
+
+    private static async Task ImportAsync(Call call)
+    {
+        var entries = KeyFile.Place(KeyFile.Parse(await FileOrInputAsync(call.Get(Source), call.Stop)), call.Get(StripPrefix) ?? "", call.Get(AddPrefix) ?? "");
+        var import = await KeyImport.PreviewAsync(call.Client, entries, Progress("Compared"), call.Stop);
+        if (!call.Get(DryRun))
+        {
+            try
+            {
+                await import.ApplyAsync(call.Reason, Progress("Processed"), call.Stop);
+            }
+            catch (Exception error) when (error is OperationCanceledException || ExitException.CodeOf(error) is not null)
+            {
+                Call.Complain($"The import stopped. Keys confirmed as written: {import.Written}. Repeat the command to write the rest.");
+                throw;
+            }
+        }
+
+        Report(call, import);
+        if (import.Rejected.Count > 0)
+        {
+            var (first, count) = (import.Rejected[0], import.Rejected.Count);
+            throw new ExitException(
+                import.Rejected.TrueForAll(failure => failure.Code == ErrorCodes.RevisionMismatch) ? Exit.Conflict : Exit.Failed,
+                $"Keys not written: {count}. The first is '{first.Key}' ({first.Code}).");
+        }
+    }
+
+    private static void Report(Call call, KeyImport import)
+    {
+        var errors = import.Rejected.ToDictionary(failure => failure.Key, failure => failure.Code);
+        var changes = import.Changes.Select(item => new Change(
+            item.Entry.Key, item.Current is null ? "create" : "update", item.Current is null ? null : KeyExport.ValueOf(item.Current), item.Entry.Value,
+            item.Entry.TtlMs, errors.GetValueOrDefault(item.Entry.Key))).ToList();
+        var (created, updated) = (Count("create"), Count("update"));
+        var (unchanged, dryRun) = (import.Count(KeyImportAction.Unchanged), call.Get(DryRun));
+        call.PrintTable(
+            new { dryRun, created, updated, unchanged, failed = errors.Count, changes },
+            ["KEY", "CHANGE", "BEFORE", "AFTER", "TTL_MS"],
+            changes.Select(each => new object?[] { each.Key, each.Error ?? each.Action, Excerpt(each.Before), Excerpt(each.After), each.TtlMs }),
+            dryRun ? $"Dry run: {created} to create, {updated} to update, {unchanged} unchanged."
+                : $"{created} created, {updated} updated, {unchanged} unchanged.");
+
+        int Count(string action) => changes.Count(each => each.Action == action && each.Error is null);
+    }
+
+    private static string? Excerpt(JsonElement? value)
+    {
+        const int MaxRunes = 60;
+        var runes = value is null ? null : JsonText.Of(value).EnumerateRunes().Take(MaxRunes + 1).ToList();
+        return runes is null ? null : string.Concat(runes.Take(MaxRunes)) + (runes.Count > MaxRunes ? "…" : "");
+    }
+
+    /// <summary>Reports on standard error at every tenth of the work. Work that ends with its first step reports nothing.</summary>
+    private static Action<long, long> Progress(string verb)
+    {
+        var reported = -1L;
+        return (done, total) =>
+        {
+            if ((done < total || reported >= 0) && done * 10 / Math.Max(total, 1) is var tenth && tenth > reported)
+            {
+                reported = tenth;
+                Call.Complain($"{verb} {done} of {total} keys.");
+            }
+        };
+    }
+
+    private sealed record Change(string Key, string Action, JsonElement? Before, JsonElement After, long? TtlMs, string? Error);
+}
