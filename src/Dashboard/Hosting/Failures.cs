@@ -37,6 +37,7 @@ internal static class Failures
     public static string Describe(Exception exception, Text text) => exception switch
     {
         QuorateException refused => text.Refusal(refused.Code, refused.Message),
+        ExplainedException explained => explained.Message,
         TaskCanceledException => text["Failure.Timeout"],
         HttpRequestException unreachable => text["Failure.Unreachable", unreachable.Message],
         _ => text["Failure.Other", exception.Message],
@@ -46,3 +47,6 @@ internal static class Failures
     public static string? Missing<T>(Page<T> page, Text text) =>
         page.Missing is null ? null : text["Region.Missing", string.Join(' ', page.Missing.Select(each => $"{each.Region}: {each.Detail}"))];
 }
+
+/// <summary>A failure whose message is already written for the user, in the user's language.</summary>
+internal sealed class ExplainedException(string message) : InvalidOperationException(message);

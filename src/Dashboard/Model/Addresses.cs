@@ -18,6 +18,8 @@ public static class Addresses
     public const string Approvals = "/approvals";
     public const string Proposals = "/proposals";
     public const string Workflows = "/workflows";
+    public const string Definitions = "/definitions";
+    public const string TaskQueues = "/task-queues";
     public const string Conflicts = "/conflicts";
     public const string Elections = "/elections";
     public const string Events = "/events";
@@ -55,6 +57,13 @@ public static class Addresses
         With(Replication, ("view", "regions"), ("region", queue), ("state", state));
 
     public static string Run(string workflow, string id) => With(Workflows + "/detail", ("workflow", workflow), ("run", id));
+
+    public static string Definition(string workflow) => With(Definitions, ("workflow", workflow));
+
+    /// <param name="workflow">Null: a new workflow.</param>
+    public static string DefinitionEditor(string? workflow = null) => With(Definitions + "/edit", ("workflow", workflow));
+
+    public static string TaskQueue(string name) => With(TaskQueues, ("queue", name));
 
     public static string Proposal(long id) => With(Proposals, ("proposal", Format.Id(id)));
 

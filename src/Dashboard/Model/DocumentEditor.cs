@@ -22,7 +22,7 @@ public sealed class DocumentEditor : ValueEditor<DocumentView>
 
         if (current is not null && !Dirty)
         {
-            Restart(current);
+            Follow(current);
         }
         else
         {

@@ -15,6 +15,8 @@ public static class JsonDiff
     /// <summary>Differences shown; of values that have nothing in common there would be no end.</summary>
     public const int MaxChanges = 100;
 
+    private static readonly JsonSerializerOptions Unescaped = new() { Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
     public static IReadOnlyList<JsonChange> Of(JsonElement? before, JsonElement? after)
     {
         var changes = new List<JsonChange>();
@@ -22,9 +24,12 @@ public static class JsonDiff
         return changes;
     }
 
+    /// <summary>JSON text on one line, without the escapes that the gateway's responses add.</summary>
+    internal static string Readable(string json) => JsonSerializer.Serialize(JsonElement.Parse(json), Unescaped);
+
     private static void Compare(string path, JsonElement? before, JsonElement? after, List<JsonChange> changes)
     {
-        if (changes.Count >= MaxChanges || (before is { } a && after is { } b && JsonElement.DeepEquals(a, b)))
+        if (changes.Count >= MaxChanges || (before is { } a && after is { } b && AreEqual(a, b)))
         {
             return;
         }
@@ -53,6 +58,19 @@ public static class JsonDiff
                 }
 
                 break;
+        }
+    }
+
+    private static bool AreEqual(JsonElement before, JsonElement after)
+    {
+        try
+        {
+            return JsonElement.DeepEquals(before, after);
+        }
+        catch (ArgumentOutOfRangeException)
+        {
+            // The exponent of a number does not fit into 32 bits.
+            return before.GetRawText() == after.GetRawText();
         }
     }
 

@@ -20,6 +20,12 @@ public sealed class JsonText
 
     public string Text { get; }
 
+    /// <summary>Identifies this text without keeping it in memory.</summary>
+    internal object Id { get; } = new();
+
+    /// <summary>The <see cref="Id"/> of the text that the browser displayed when this one was typed; null if it was not typed.</summary>
+    internal object? TypedOver { get; init; }
+
     /// <summary>For commands that are shown it is an ellipsis while there is an <see cref="Error"/>.</summary>
     public JsonElement Value { get; }
 

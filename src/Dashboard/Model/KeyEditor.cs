@@ -42,7 +42,7 @@ public sealed class KeyEditor : ValueEditor<KeyView>
         }
         else
         {
-            Restart(current);
+            Follow(current);
         }
     }
 

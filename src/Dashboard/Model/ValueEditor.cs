@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Quorate.Dashboard.Model;
 
 /// <summary>One value being edited. What others write meanwhile is shown beside it and never replaces what was typed.</summary>
@@ -5,6 +7,9 @@ public abstract class ValueEditor<TView>
     where TView : class
 {
     private readonly Func<TView, JsonElement?> _valueOf;
+
+    /// <summary>The states that <see cref="Follow"/> replaced, by the id of their text.</summary>
+    private readonly ConditionalWeakTable<object, TView> _replaced = new();
     private string _original = "";
 
     private protected ValueEditor(string key, TView? start, Func<TView, JsonElement?> valueOf)
@@ -31,7 +36,18 @@ public abstract class ValueEditor<TView>
 
     public bool Dirty => Text.Text != _original;
 
-    public void Edit(JsonText text) => Text = text;
+    /// <summary>A first keystroke can cross a concurrent write on its way from the browser. The edit then starts from the state that the user saw.</summary>
+    public void Edit(JsonText text)
+    {
+        if (!Dirty && text.TypedOver is { } displayed && _replaced.TryGetValue(displayed, out var seen))
+        {
+            var theirs = Removed ? null : Base;
+            Restart(seen);
+            Set(theirs);
+        }
+
+        Text = text;
+    }
 
     /// <summary>Gives up the own text.</summary>
     public void TakeTheirs() => Restart(Theirs);
@@ -45,6 +61,17 @@ public abstract class ValueEditor<TView>
 
     /// <summary>Something else stands there now; null: nothing.</summary>
     private protected void Set(TView? theirs) => (Theirs, Removed) = (theirs, theirs is null);
+
+    /// <summary>Shows a concurrent write in an editor that has no changes.</summary>
+    private protected void Follow(TView current)
+    {
+        if (Base is not null)
+        {
+            _replaced.AddOrUpdate(Text.Id, Base);
+        }
+
+        Restart(current);
+    }
 
     private protected void Restart(TView? from)
     {

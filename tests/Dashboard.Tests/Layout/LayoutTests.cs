@@ -283,6 +283,23 @@ public class LayoutTests : ConsoleContext
     }
 
     [Fact]
+    public void Palette_FindsRunsAndObjectsOfAttachedSystems_EvenIfOtherListsFail()
+    {
+        Gateway.List<RunSummary>(Routes.Runs, () => [new("orders", "mail-7", RunStatuses.Running, [], 0, 1, default, default, null)]);
+        var stream = new { name = "mail", type = "stream", state = "ok", system = "redis" };
+        Gateway.List(Routes.SystemRows(SystemFacets.Queues), () => new[] { stream });
+        var layout = Frame();
+        Feed.Snapshot(Topics.Systems, new { items = new[] { new { name = "redis", kind = "redis", freshness = "live", gaps = Array.Empty<string>() } } });
+        Eventually(layout, () => Assert.NotEmpty(Live.Store.Systems));
+
+        Press(layout, "command-palette-open");
+        Type(layout, "palette-input", "mail");
+
+        Find(layout, "palette-incomplete");
+        Assert.Equal(["orders / mail-7", "redis / mail"], All(layout, "palette-item").Select(item => item.QuerySelector(".label")!.TextContent));
+    }
+
+    [Fact]
     public void Palette_SeveralRegions_FindsDocumentsInConflict()
     {
         Answer([], []);

@@ -26,6 +26,21 @@ public class KeyEditorTests
         Assert.Equal(6, editor.Theirs!.Revision);
     }
 
+    [Theory]
+    [InlineData(true, 5L, 7L)]
+    [InlineData(false, 7L, null)]
+    public void Edit_AfterConcurrentWrites_ConflictsOnlyIfTheBrowserHadNotDisplayedThem(bool crossed, long expected, long? theirs)
+    {
+        var editor = KeyEditor.Open(Examples.Key("k", "1", 5));
+        var first = editor.Text;
+        editor.Receive(Examples.Key("k", "2", 6));
+        editor.Receive(Examples.Key("k", "3", 7));
+
+        editor.Edit(new JsonText("11") { TypedOver = (crossed ? first : editor.Text).Id });
+
+        Assert.Equal(("11", expected, theirs), (editor.Text.Text, editor.ExpectedRevision, editor.Theirs?.Revision));
+    }
+
     [Fact]
     public void Receive_OlderRevision_IsIgnored()
     {

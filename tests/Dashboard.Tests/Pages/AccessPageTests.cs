@@ -59,6 +59,35 @@ public class AccessPageTests : ConsoleContext
     }
 
     [Fact]
+    public void NewAccount_HasNoRolePreselected()
+    {
+        Gateway.Answer("GET", Routes.Roles, new Page<RoleView>([new("viewer", [], BuiltIn: true)], null));
+        var page = Open<AccessPage>("/access");
+
+        Press(page, "account-add");
+
+        Assert.False(Find(page, "account-role").HasAttribute("checked"));
+    }
+
+    [Fact]
+    public void LimitedToken_NeedsAPrefix_AndNeverChangesAnExistingAccount()
+    {
+        Gateway.Answer("GET", Routes.Roles, new Page<RoleView>([], null));
+        var page = Open<AccessPage>("/access");
+        Press(page, "scoped-token");
+        Type(page, "scoped-name", "deployment");
+        Choose(page, "scoped-area", AccessAreas.Locks);
+        Assert.True(Find(page, "confirm-submit").HasAttribute("disabled"));
+
+        Type(page, "scoped-prefix", "orders/");
+        Find(page, "scoped-summary");
+        Submit(page, "confirm-dialog");
+
+        Assert.Contains("already exists", Find(page, "confirm-error").TextContent);
+        Assert.All(Gateway.Requests, request => Assert.StartsWith("GET", request.Asked));
+    }
+
+    [Fact]
     public void Role_ThatIsEdited_IsPreviewedAndSaved()
     {
         var role = new RoleView("orders", Deployment.Grants, BuiltIn: false);

@@ -16,6 +16,14 @@ public class CountersPageTests : ConsoleContext
         Assert.Contains(Gateway.Requests, request => request.Asked.Contains("search=tick&sort=-value", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("9223372036854775807", long.MaxValue)]
+    [InlineData(" −1,234 ", -1234L)]
+    [InlineData("9223372036854775808", null)]
+    [InlineData("1,5", null)]
+    [InlineData("1.000", null)]
+    public void TypedValue_IsExactOrRejected(string typed, long? expected) => Assert.Equal(expected, Dashboard.Model.WholeNumber.Parse(typed));
+
     [Fact]
     public void List_WithoutCounters_ShowsHowOneBegins()
     {

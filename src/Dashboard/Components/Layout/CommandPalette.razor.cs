@@ -3,12 +3,9 @@ using MudBlazor;
 
 namespace Quorate.Dashboard.Components.Layout;
 
-/// <summary>Ctrl+K: jump to a page, a node, a lock, a queue, an election, a key, or a document that regions disagreed about.</summary>
+/// <summary>Ctrl+K: jump to a page, a node, an attached system, or anything that <see cref="GatewaySearch"/> finds.</summary>
 public partial class CommandPalette(LiveState live, QuorateClient own, ShownRegion shown, NavigationManager navigation) : IDisposable
 {
-    /// <summary>Of each kind that the gateway finds.</summary>
-    private const int MaxOfEach = 3;
-
     /// <summary>The gateway is asked once the operator has paused typing for this long.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(150);
 
@@ -16,6 +13,7 @@ public partial class CommandPalette(LiveState live, QuorateClient own, ShownRegi
 
     private bool _open;
     private bool _answered;
+    private bool _isIncomplete;
     private string _query = "";
     private int _active;
     private IReadOnlyList<PaletteEntry> _results = [];
@@ -45,30 +43,14 @@ public partial class CommandPalette(LiveState live, QuorateClient own, ShownRegi
         try
         {
             await Task.Delay(Pause, cancellation);
-            var client = own.In(shown.Listed);
-            var keys = client.ListKeysAsync(query, MaxOfEach, cancellation: cancellation);
-            var locks = client.ListLocksAsync(limit: MaxOfEach, search: query, cancellation: cancellation);
-            var queues = client.ListQueuesAsync(limit: MaxOfEach, search: query, cancellation: cancellation);
-            var elections = client.ListElectionsAsync(limit: MaxOfEach, search: query, cancellation: cancellation);
-            var conflicts = query.Length == 0 || live.Store.Regions is null
-                ? Task.FromResult(new Page<ConflictView>([], null))
-                : client.ListConflictsAsync(prefix: query, limit: MaxOfEach, cancellation: cancellation);
-            await Task.WhenAll(keys, locks, queues, elections, conflicts);
+            var (found, isComplete) = await GatewaySearch.FindAsync(own, shown.Listed, live.Store, query, cancellation);
             cancellation.ThrowIfCancellationRequested();
-            PaletteEntry[] found =
-            [
-                .. (await locks).Items.Select(each => new PaletteEntry("Palette.Lock", "lock", each.Name, Addresses.Lock(each.Name), each.Region)),
-                .. (await queues).Items.Select(each => new PaletteEntry("Palette.Queue", "queue", each.Name, Addresses.Queue(each.Name), each.Region)),
-                .. (await elections).Items.Select(each => new PaletteEntry("Palette.Election", "election", each.Name, Addresses.Election(each.Name), each.Region)),
-                .. (await conflicts).Items.DistinctBy(each => each.Id).Select(each => new PaletteEntry("Palette.Conflict", "conflict", $"{each.Collection} / {each.Key}", Addresses.Conflict(each.Id), each.Region)),
-                .. (await keys).Items.Select(each => new PaletteEntry("Palette.Key", "key", each.Key, Addresses.Key(each.Key), each.Region)),
-            ];
-            _answered = true;
-            _results = [.. _results.Take(Math.Max(PaletteSearch.MaxResults - found.Length, PaletteSearch.MaxResults / 3)), .. found];
+            (_answered, _isIncomplete) = (true, !isComplete);
+            _results = [.. _results.Take(Math.Max(PaletteSearch.MaxResults - found.Count, PaletteSearch.MaxResults / 3)), .. found];
         }
-        catch (Exception exception) when (Failures.IsExpected(exception))
+        catch (OperationCanceledException)
         {
-            // The other results stand; the banner says what is wrong with the gateway.
+            // A newer query has replaced this one.
         }
     }
 
@@ -101,5 +83,7 @@ public partial class CommandPalette(LiveState live, QuorateClient own, ShownRegi
         new("Palette.Page", "replication", Text["Regions.Title"], Addresses.Regions()),
         new("Palette.Page", "events", Text["Events.Routing"], Addresses.EventsView(EventViews.Routing)),
         .. (live.Store.Topology?.Nodes ?? []).Select(node => new PaletteEntry("Palette.Node", node.Role, node.Id, Addresses.Node(node.Id))),
+        .. live.Store.Systems.Where(system => system.Name != SystemView.Own).Select(system => new PaletteEntry(
+            "Search.System", "data", system.Name, Addresses.With(Addresses.Systems, (SystemPlaces.OpenField, system.Name)))),
     ];
 }

@@ -72,6 +72,7 @@ internal sealed record MenuPage(MenuGroup Group, string Path, string? View, stri
     public static MenuPage? At(string address)
     {
         var path = address.Split('?')[0];
+        path = path == Addresses.Proposals ? Addresses.Approvals : path;
         return All.Where(page => (path == page.Path || path.StartsWith(page.Path + "/", StringComparison.Ordinal))
                 && (page.View is null || address.Contains($"view={page.View}", StringComparison.Ordinal)))
             .MaxBy(page => page.View is not null);
@@ -82,6 +83,8 @@ internal sealed record MenuPage(MenuGroup Group, string Path, string? View, stri
         : problems.Counts.Where(count => Has(count.Kind)).Sum(count => count.Count) + (problems.CustomCounts?.GetValueOrDefault(Facet ?? "") ?? 0);
 
     /// <summary>Every problem is an alert too. Problems of the quorum count for the leaders, so that the topology counts each failed node once.</summary>
+    /// <remarks>The inbox has its own badge.</remarks>
     public bool Has(string problemKind) => Path == Addresses.Alerts
-        || Path == (problemKind is ProblemKinds.NoQuorum or ProblemKinds.NoSpareVoter ? Addresses.Leaders : ProblemPlaces.PageOf(problemKind));
+        || (Path != Addresses.Approvals
+            && Path == (problemKind is ProblemKinds.NoQuorum or ProblemKinds.NoSpareVoter ? Addresses.Leaders : ProblemPlaces.PageOf(problemKind)));
 }

@@ -128,6 +128,12 @@ public partial class KeyPanel(TimeProvider time, KeyDeletion deletion)
         _editor = KeyEditor.Create(key);
     }
 
+    private void Recreate(JsonElement value)
+    {
+        StartNewKey(KeyName!);
+        Edit(new JsonText(KeyEditor.Write(value)));
+    }
+
     private void Edit(JsonText text)
     {
         _saved = false;

@@ -1,0 +1,147 @@
+using System.Text;
+using Microsoft.AspNetCore.Components.Forms;
+using Microsoft.Extensions.Options;
+using MudBlazor;
+
+namespace Quorate.Dashboard.Components.Pages;
+
+/// <summary>Imports a file of keys: shows what would change, then writes exactly that.</summary>
+public partial class KeyImportDialog(IOptions<DashboardOptions> options, ISnackbar snackbar, TimeProvider time) : IDisposable
+{
+    /// <summary>The file is held in the gateway's memory. The command-line tool takes larger ones.</summary>
+    private const long MaxBytes = 32_000_000;
+    private const int PageSize = 50;
+    private const int MaxNamedFailures = 5;
+
+    private static readonly TimeSpan PreviewInterval = TimeSpan.FromMilliseconds(300);
+
+    private Throttle? _previewing;
+    private IBrowserFile? _file;
+    private List<KeyFileEntry>? _entries;
+    private KeyImport? _import;
+    private (long Done, long Total)? _progress;
+    private string? _stripPrefix;
+    private string? _addPrefix;
+    private string? _error;
+    private bool _isApplying;
+    private int _shown;
+
+    private bool IsReady => !_isApplying && _import?.Changes.Any() == true;
+
+    public void Dispose() => _previewing?.Dispose();
+
+    protected override void OnInitialized() => _previewing = new Throttle(time, PreviewInterval, PreviewAsync);
+
+    private static string Quote(string text) => $"'{text.Replace("'", "'\\''", StringComparison.Ordinal)}'";
+
+    private string Command(string? reason)
+    {
+        (string Name, string? Value)[] flags = [("--strip-prefix", _stripPrefix), ("--add-prefix", _addPrefix), ("--reason", reason)];
+        var given = string.Concat(flags.Where(flag => !string.IsNullOrEmpty(flag.Value)).Select(flag => $" {flag.Name} {Quote(flag.Value!)}"));
+        return $"quorate kv import {Quote(_file?.Name ?? "keys.json")}{given}{(Scope.Id is { } region ? $" # {Text["KeyImport.InRegion", region]}" : "")}";
+    }
+
+    private string Summary(KeyImport import) => Text[
+        "KeyImport.Summary", Format.Number(import.Count(KeyImportAction.Create)), Format.Number(import.Count(KeyImportAction.Update)),
+        Format.Number(import.Count(KeyImportAction.Unchanged))];
+
+    private string Note(KeyImportItem item) => Text[item.Current is null ? "KeyImport.Create" : "KeyImport.Update"]
+        + (item.Entry.TtlMs is { } ttl ? $" · TTL {Format.Duration(TimeSpan.FromMilliseconds(ttl))}" : "");
+
+    private void Begin()
+    {
+        if (!_isApplying)
+        {
+            (_file, _entries, _import, _error, _progress, _stripPrefix, _addPrefix) = (null, null, null, null, null, null, null);
+        }
+    }
+
+    private async Task ReadAsync(IBrowserFile? file)
+    {
+        (_file, _entries, _import, _error) = (file, null, null, file?.Size > MaxBytes ? Text["KeyImport.TooLarge", Format.Bytes(MaxBytes)] : null);
+        if (file is null || _error is not null)
+        {
+            return;
+        }
+
+        try
+        {
+            using var bytes = new MemoryStream();
+            await using var upload = file.OpenReadStream(MaxBytes);
+            await upload.CopyToAsync(bytes);
+            bytes.Position = 0;
+            if (file == _file)
+            {
+                _entries = KeyFile.Parse(options.Value.DecodeText(bytes));
+                Preview();
+            }
+        }
+        catch (Exception error) when (error is FormatException or DecoderFallbackException or IOException or TimeoutException or InvalidOperationException)
+        {
+            _error = Text["KeyImport.Unreadable", file.Name, error.Message];
+        }
+    }
+
+    private void Preview()
+    {
+        _import = null;
+        _ = _previewing!.AskAsync();
+    }
+
+    private async Task PreviewAsync(CancellationToken stop)
+    {
+        var (entries, strip, add) = (_entries, _stripPrefix, _addPrefix);
+        if (entries is null)
+        {
+            return;
+        }
+
+        KeyImport? import = null;
+        string? error;
+        try
+        {
+            var placed = KeyFile.Place(entries, strip ?? "", add ?? "");
+            ShowProgress(0, placed.Count);
+            error = await Failures.OfAsync(async () => import = await KeyImport.PreviewAsync(Client, placed, ShowProgress, stop), Text);
+        }
+        catch (FormatException invalid)
+        {
+            error = Text["KeyImport.Unreadable", _file?.Name, invalid.Message];
+        }
+
+        _progress = null;
+        if ((entries, strip, add) == (_entries, _stripPrefix, _addPrefix))
+        {
+            (_import, _error, _shown) = (import, error, PageSize);
+        }
+
+        StateHasChanged();
+    }
+
+    /// <summary>After a failure the preview is repeated, so that it shows what remains to be written.</summary>
+    private async Task ImportAsync(string? reason)
+    {
+        var import = _import!;
+        _isApplying = true;
+        ShowProgress(0, import.Changes.Count());
+        var failure = await Failures.OfAsync(() => import.ApplyAsync(reason, ShowProgress, CancellationToken.None), Text);
+        (_isApplying, _progress) = (false, null);
+        var written = Text.Count("KeyImport.Done", import.Written);
+        var rejected = string.Join(", ", import.Rejected.Take(MaxNamedFailures).Select(each => $"{each.Key} ({each.Code})"));
+        failure ??= import.Rejected.Count > 0 ? Text["KeyImport.Rejected", Format.Number(import.Rejected.Count), rejected] : null;
+        snackbar.Add(failure is null ? written : $"{written} {failure}");
+        if (failure is not null)
+        {
+            Preview();
+            throw new ExplainedException($"{written} {failure}");
+        }
+
+        (_entries, _import) = (null, null);
+    }
+
+    private void ShowProgress(long done, long total)
+    {
+        _progress = (done, total);
+        StateHasChanged();
+    }
+}

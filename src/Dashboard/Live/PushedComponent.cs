@@ -1,0 +1,102 @@
+namespace Quorate.Dashboard.Live;
+
+/// <summary>Reads from the gateway whenever a live topic changes in any region that the console shows, at most four times a second.</summary>
+public abstract class PushedComponent : RegionalComponent, IDisposable
+{
+    private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>Covers what no message announces, such as a region that has become unreachable.</summary>
+    private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(15);
+
+    private Throttle? _reading;
+    private DateTimeOffset _readAt;
+
+    protected abstract IReadOnlyCollection<string> Follows { get; }
+
+    /// <summary>Increases with each read. A table that takes it as its version reloads its rows.</summary>
+    protected long Revision { get; private set; }
+
+    /// <summary>The error of the last read; null if it succeeded.</summary>
+    protected string? Failure { get; private set; }
+
+    /// <summary>Every region that is shown.</summary>
+    protected IReadOnlyList<RegionScope> Scopes { get; private set; } = [];
+
+    [Inject]
+    protected CurrentUser User { get; set; } = default!;
+
+    [Inject]
+    private OtherRegions Regions { get; set; } = default!;
+
+    [Inject]
+    private Ticker Ticker { get; set; } = default!;
+
+    [Inject]
+    private TimeProvider Time { get; set; } = default!;
+
+    [Inject]
+    private Text Text { get; set; } = default!;
+
+    public void Dispose()
+    {
+        foreach (var scope in Scopes)
+        {
+            scope.Live.Changed -= OnChanged;
+        }
+
+        Ticker.Ticked -= OnTicked;
+        User.Changed -= Refresh;
+        _reading?.Dispose();
+        GC.SuppressFinalize(this);
+    }
+
+    protected virtual Task ReadAsync() => Task.CompletedTask;
+
+    /// <summary>Called outside the circuit's thread. A batch without topics reports a change of the connection.</summary>
+    protected virtual bool IsAffectedBy(LiveBatch batch) => batch.Topics.IsEmpty || batch.Topics.Overlaps(Follows);
+
+    protected override void OnInitialized()
+    {
+        if (!RendererInfo.IsInteractive)
+        {
+            return;
+        }
+
+        Scopes = Regions.All.IsEmpty ? [Scope] : [.. Regions.All];
+        _reading = new Throttle(Time, MinInterval, _ => LookAsync());
+        foreach (var scope in Scopes)
+        {
+            scope.Live.Changed += OnChanged;
+        }
+
+        Ticker.Ticked += OnTicked;
+        User.Changed += Refresh;
+        Refresh();
+    }
+
+    protected void Refresh() => _ = InvokeAsync(_reading!.AskAsync);
+
+    private async Task LookAsync()
+    {
+        _readAt = Ticker.Now;
+        Failure = await Failures.OfAsync(ReadAsync, Text);
+        Revision++;
+        StateHasChanged();
+    }
+
+    private void OnChanged(LiveBatch batch)
+    {
+        if (IsAffectedBy(batch))
+        {
+            Refresh();
+        }
+    }
+
+    private void OnTicked()
+    {
+        if (Ticker.Now - _readAt >= MaxAge)
+        {
+            Refresh();
+        }
+    }
+}
