@@ -5,12 +5,11 @@ internal static class GatewaySearch
 {
     private const int MaxOfEach = 3;
 
-    /// <param name="region">The region to search, as in <see cref="ShownRegion.Listed"/>.</param>
+    /// <param name="systems">The names of the attached systems.</param>
     /// <returns>The entries, and whether every list that the user may read has responded.</returns>
     public static async Task<(List<PaletteEntry> Entries, bool IsComplete)> FindAsync(
-        QuorateClient own, string? region, LiveStore store, string query, CancellationToken stop)
+        QuorateClient client, IEnumerable<string> systems, bool hasRegions, string query, CancellationToken stop)
     {
-        var client = own.In(region);
         List<Task<Found>> searches =
         [
             EntriesAsync(
@@ -29,10 +28,10 @@ internal static class GatewaySearch
         if (query.Length > 0)
         {
             searches.AddRange(Workflows(client, query, stop));
-            searches.AddRange(store.Systems.Where(system => system.Name != SystemView.Own).SelectMany(system => Rows(own, system.Name, query, stop)));
+            searches.AddRange(systems.SelectMany(system => Rows(client, system, query, stop)));
         }
 
-        if (query.Length > 0 && store.Regions is not null)
+        if (query.Length > 0 && hasRegions)
         {
             searches.Add(EntriesAsync(
                 client.ListConflictsAsync(prefix: query, limit: MaxOfEach, cancellation: stop),
@@ -66,7 +65,7 @@ internal static class GatewaySearch
         Task<Found> RowsAsync<T>(string kind, string icon)
             where T : SystemRow => EntriesAsync(
                 client.ListSystemRowsAsync<T>(system, MaxOfEach, search: query, cancellation: stop),
-                row => new(kind, icon, $"{row.System} / {row.Name}", SystemPlaces.Of(SystemFacets.Of(typeof(T)), system, row.Id)));
+                row => new(kind, icon, $"{row.System} / {row.Name}", SystemPlaces.AddressOf(row), row.Region));
     }
 
     private static async Task<Found> EntriesAsync<T>(Task<Page<T>> list, Func<T, PaletteEntry> entry)

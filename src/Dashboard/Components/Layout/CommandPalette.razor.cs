@@ -4,7 +4,7 @@ using MudBlazor;
 namespace Quorate.Dashboard.Components.Layout;
 
 /// <summary>Ctrl+K: jump to a page, a node, an attached system, or anything that <see cref="GatewaySearch"/> finds.</summary>
-public partial class CommandPalette(LiveState live, QuorateClient own, ShownRegion shown, NavigationManager navigation) : IDisposable
+public partial class CommandPalette(LiveState live, QuorateClient own, ShownRegion shown, OtherRegions others, NavigationManager navigation) : IDisposable
 {
     /// <summary>The gateway is asked once the operator has paused typing for this long.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(150);
@@ -18,6 +18,10 @@ public partial class CommandPalette(LiveState live, QuorateClient own, ShownRegi
     private int _active;
     private IReadOnlyList<PaletteEntry> _results = [];
     private CancellationTokenSource? _search;
+
+    /// <summary>The attached systems of the regions that are shown.</summary>
+    private IEnumerable<string> Systems => others.All.Select(region => region.Live).Prepend(live)
+        .SelectMany(region => region.Store.Systems).Select(system => system.Name).Except([SystemView.Own]);
 
     public void Dispose() => _search?.Cancel();
 
@@ -43,7 +47,7 @@ public partial class CommandPalette(LiveState live, QuorateClient own, ShownRegi
         try
         {
             await Task.Delay(Pause, cancellation);
-            var (found, isComplete) = await GatewaySearch.FindAsync(own, shown.Listed, live.Store, query, cancellation);
+            var (found, isComplete) = await GatewaySearch.FindAsync(own.In(shown.Listed), Systems, live.Store.Regions is not null, query, cancellation);
             cancellation.ThrowIfCancellationRequested();
             (_answered, _isIncomplete) = (true, !isComplete);
             _results = [.. _results.Take(Math.Max(PaletteSearch.MaxResults - found.Count, PaletteSearch.MaxResults / 3)), .. found];
@@ -83,7 +87,6 @@ public partial class CommandPalette(LiveState live, QuorateClient own, ShownRegi
         new("Palette.Page", "replication", Text["Regions.Title"], Addresses.Regions()),
         new("Palette.Page", "events", Text["Events.Routing"], Addresses.EventsView(EventViews.Routing)),
         .. (live.Store.Topology?.Nodes ?? []).Select(node => new PaletteEntry("Palette.Node", node.Role, node.Id, Addresses.Node(node.Id))),
-        .. live.Store.Systems.Where(system => system.Name != SystemView.Own).Select(system => new PaletteEntry(
-            "Search.System", "data", system.Name, Addresses.With(Addresses.Systems, (SystemPlaces.OpenField, system.Name)))),
+        .. Systems.Select(system => new PaletteEntry("Search.System", "data", system, Addresses.With(Addresses.Systems, (SystemPlaces.OpenField, system)))),
     ];
 }
