@@ -151,7 +151,7 @@ public sealed class OperatorToolsTests(SignInGateway shared, Chromium browser) :
     private static async Task CheckAsync(Tab tab, string name)
     {
         await tab.ShootAsync($"tools-{name}");
-        Assert.Empty(await Axe.ViolationsAsync(tab, impacts: ["moderate", "serious", "critical"]));
+        Assert.Empty(await Axe.ViolationsAsync(tab));
     }
 
     private Task<Tab> OpenAsync(string path) => browser.OpenAsync(shared.Gateway, path);

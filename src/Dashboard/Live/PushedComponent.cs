@@ -4,9 +4,13 @@ namespace Quorate.Dashboard.Live;
 public abstract class PushedComponent : RegionalComponent, IDisposable
 {
     private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(2);
 
     /// <summary>Covers what no message announces, such as a region that has become unreachable.</summary>
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(15);
+
+    /// <summary>A slow read is followed by a pause of this many times its duration, so that a busy topic cannot keep the gateway busy.</summary>
+    private const int PauseFactor = 4;
 
     private Throttle? _reading;
     private DateTimeOffset _readAt;
@@ -63,7 +67,7 @@ public abstract class PushedComponent : RegionalComponent, IDisposable
         }
 
         Scopes = Regions.All.IsEmpty ? [Scope] : [.. Regions.All];
-        _reading = new Throttle(Time, MinInterval, _ => LookAsync());
+        _reading = new Throttle(Time, MinInterval, LookAsync);
         foreach (var scope in Scopes)
         {
             scope.Live.Changed += OnChanged;
@@ -76,12 +80,14 @@ public abstract class PushedComponent : RegionalComponent, IDisposable
 
     protected void Refresh() => _ = InvokeAsync(_reading!.AskAsync);
 
-    private async Task LookAsync()
+    private async Task LookAsync(CancellationToken stop)
     {
         _readAt = Ticker.Now;
+        var began = Time.GetTimestamp();
         Failure = await Failures.OfAsync(ReadAsync, Text);
         Revision++;
         StateHasChanged();
+        await Task.Delay(TimeSpan.FromTicks(Math.Min(Time.GetElapsedTime(began).Ticks * PauseFactor, MaxPause.Ticks)), Time, stop);
     }
 
     private void OnChanged(LiveBatch batch)

@@ -17,9 +17,20 @@ internal static class DefinitionText
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
-    public static JsonText Example => Of(new WorkflowDefinition([new("charge"), new("ship", ["charge"])]));
+    public static JsonText Example => Write(new WorkflowDefinition([new("charge"), new("ship", ["charge"])]));
 
-    public static JsonText Of(WorkflowDefinition definition) => Write(JsonSerializer.SerializeToNode(definition, Options)!.AsObject());
+    /// <summary>Omits the members that only repeat what their absence means.</summary>
+    public static JsonText Of(WorkflowView stored) => Write(new WorkflowDefinition(
+        [
+            .. stored.Steps.Select(step => step with
+            {
+                After = step.After is [] ? null : step.After,
+                Kind = step.Kind == StepKinds.Task ? null : step.Kind,
+                Queue = step.Queue == stored.Name ? null : step.Queue,
+            }),
+        ],
+        stored.TimeoutMs,
+        stored.KeepMs));
 
     /// <summary>Appends a step that follows the last one.</summary>
     /// <param name="text">A definition that the gateway has accepted as valid.</param>
@@ -35,6 +46,8 @@ internal static class DefinitionText
         steps.Add(JsonSerializer.SerializeToNode(step, Options));
         return Write(definition);
     }
+
+    private static JsonText Write(WorkflowDefinition definition) => Write(JsonSerializer.SerializeToNode(definition, Options)!.AsObject());
 
     private static JsonText Write(JsonObject definition)
     {

@@ -33,6 +33,7 @@ internal static class Icons
         ["offline"] = """<circle cx="8" cy="8" r="6"/><path d="m3.8 12.2 8.4-8.4"/>""",
         ["copy"] = """<rect x="5.5" y="5.5" width="8" height="8" rx="1"/><path d="M3 10.5h-.5v-8h8V3"/>""",
         ["download"] = """<path d="M8 2v8M4.8 7 8 10.2 11.2 7M2.5 13.5h11"/>""",
+        ["upload"] = """<path d="M8 10.5v-8M4.8 5.5 8 2.3l3.2 3.2M2.5 13.5h11"/>""",
         ["columns"] = """<path d="M2 3h12v10H2zM6 3v10M10 3v10"/>""",
         ["stop"] = """<rect x="4" y="4" width="8" height="8"/>""",
         ["start"] = """<path d="m5 3.5 7.5 4.5L5 12.5z"/>""",

@@ -50,7 +50,7 @@ public partial class DefinitionEditor(TimeProvider time, CurrentUser user) : IDi
     private async Task LoadAsync()
     {
         var stored = _preview = await Client.GetWorkflowAsync(Name);
-        (_text, _baseVersion) = (DefinitionText.Of(new(stored.Steps, stored.TimeoutMs, stored.KeepMs)), stored.Version);
+        (_text, _baseVersion) = (DefinitionText.Of(stored), stored.Version);
     }
 
     private void Validate() => _ = _validating!.AskAsync();

@@ -54,7 +54,7 @@ internal static class ProblemGrouping
     private static readonly HashSet<string> NeedWrites =
     [
         ProblemKinds.QueueUnattended, ProblemKinds.QueueAbandoned, ProblemKinds.QueueBehind, ProblemKinds.QueueGrowing, ProblemKinds.LockAwaited,
-        ProblemKinds.FollowerAway, ProblemKinds.FollowerBehind, ProblemKinds.ArchiveBehind, ProblemKinds.ChunksMissing,
+        ProblemKinds.FollowerAway, ProblemKinds.FollowerBehind, ProblemKinds.ArchiveBehind, ProblemKinds.ChunksMissing, ProblemKinds.TasksUnattended,
     ];
 
     /// <summary>A quorum loss is detected after a delay, and a queue's problem dates from its consumer's last request.</summary>

@@ -18,6 +18,7 @@ internal sealed class MetricCatalog
     [
         ("quorate_problems", ["kind", "severity"]),
         ("quorate_workflow_runs", ["status"]),
+        ("quorate_task_queue_", ["task_queue"]),
         ("quorate_ignored_input_", ["operation", "in"]),
         ("quorate_node_", ["node"]),
         ("quorate_cache_", ["layer"]),

@@ -46,7 +46,7 @@ public partial class KeyImportDialog(IOptions<DashboardOptions> options, ISnackb
         Format.Number(import.Count(KeyImportAction.Unchanged))];
 
     private string Note(KeyImportItem item) => Text[item.Current is null ? "KeyImport.Create" : "KeyImport.Update"]
-        + (item.Entry.TtlMs is { } ttl ? $" · TTL {Format.Duration(TimeSpan.FromMilliseconds(ttl))}" : "");
+        + (item.Entry.TtlMs is { } ttl ? $" · TTL {Text.Duration(TimeSpan.FromMilliseconds(ttl))}" : "");
 
     private void Begin()
     {
