@@ -58,17 +58,20 @@ public sealed class KafkaCompatibilityTests(GuardedFixture gateways) : IDisposab
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task Group_WhoseMembersCannotBeRead_HasAnUnknownCount_AndIsNotStopped()
     {
         _kafka.Create("orders");
         await _kafka.ProduceAsync("orders", (null, "1"));
         (_kafka.Groups["new"], _kafka.Commits[("new", "orders", 0)]) = (new(1, IsNewProtocol: true), 0);
-        await using var system = await AddAsync(_kafka, Monitor, View);
-
+        _kafka.Grant(DocumentedPermissions.Systems, Monitor, View);
         _kafka.HangsOnNewGroups = true;
+        await using var watch = Gateway.Systems.SystemWatch.Of("hanging", $"kafka://{_kafka.Address}", isKept: false);
 
-        await system.RowsAsync<SystemLag>(rows => rows is [{ Members: null, State: not SystemStates.Stopped }]);
-        Assert.Contains(system.Watch.View.Gaps, gap => gap.Request == "ConsumerGroupDescribe");
+        await watch.ReadAsync();
+
+        Assert.True(Assert.Single(watch.Picture.Rows[SystemFacets.Lag]) is SystemLag { Members: null, State: not SystemStates.Stopped });
+        Assert.Contains(watch.View.Gaps, gap => gap.Request == "ConsumerGroupDescribe");
     }
 
     [Fact]

@@ -59,15 +59,19 @@ public sealed class KafkaSystemTests(GuardedFixture gateways)
     }
 
     [Fact]
-    public async Task Replay_OnABrokerThatReportsNeitherPermissionsNorSettings_Works()
+    public async Task Actions_OnABrokerThatReportsNeitherPermissionsNorSettings_Work_UnlessAPartitionHasNoLeader()
     {
         using var kafka = new MockKafka("orders", "dead");
         await kafka.Producer.ProduceAsync("dead", new() { Key = "k", Value = [1] });
-        await using var system = await Fronted.AddAsync(gateways, $"kafka://{kafka.Hosts}?allow=replay");
+        await using var system = await Fronted.AddAsync(gateways, $"kafka://{kafka.Hosts}?allow=replay,publish");
 
         await system.ActAsync(SystemActions.Replay, "dead", new(To: "orders"));
 
         Assert.Equal("k", (await system.LookAsync("messages", "orders")).Items.Single().Key);
+        kafka.Create("limping", partitions: 2);
+        kafka.Elect("limping", 1, -1);
+        Assert.Contains("no leader", await system.PreviewFailsAsync(ErrorCodes.ActionRefused, SystemActions.Publish, "limping", new(Value: "1")));
+        await system.ActAsync(SystemActions.Publish, "limping", new(Partition: 0, Value: "1"));
     }
 
     [Fact]

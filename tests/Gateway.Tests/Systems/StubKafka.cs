@@ -106,10 +106,13 @@ internal sealed partial class StubKafka : IDisposable
             await stream.ReadExactlyAsync(request, _stop.Token);
             var wire = new KafkaWire(request);
             var (api, _, correlation, clientId) = (wire.Int16(), wire.Int16(), wire.Int32(), wire.Text());
+            if (api == ConsumerGroupDescribe && HangsOnNewGroups)
+            {
+                continue;
+            }
 
             // Stands in for the broker's long poll.
             await Task.Delay(api == Fetch ? 10 : 0, _stop.Token);
-            await Task.Delay(api == ConsumerGroupDescribe && HangsOnNewGroups ? Timeout.Infinite : 0, _stop.Token);
             lock (_gate)
             {
                 wire.Put(correlation);

@@ -79,6 +79,8 @@ internal sealed class EtcdSystem(ConnectionString address, Budget budget) : IFro
             }
         }
 
+        var unread = _ends.Count(end => end.Value is null);
+        reading.GapIf(unread > 0, SystemFacets.Locks, $"The expiry of {unread} of {_ends.Count} locks has not been read.");
         reading.Rows.AddRange(locks.Select(each => SystemLock.Of(each.Key, "lease", [HolderOf(each.First())], each.Count() - 1, _ends[each.Key]))
             .Select(row => unreadable.Exists(prefix => $"{row.Name}/".StartsWith(prefix, StringComparison.Ordinal)) ? Reading.AsUnknown(row) : row));
 

@@ -6,7 +6,11 @@ namespace Quorate.Gateway.Adapters;
 
 internal sealed partial class KafkaSystem
 {
+    private const int OptionalPauseMs = 10_000;
+
     public static readonly string[] Actions = [SystemActions.ResetOffsets, SystemActions.Replay, SystemActions.Publish];
+
+    private long _optionalPausedUntil;
 
     public Task<Plan> PlanAsync(string action, string target, SystemActionRequest request, ReplayCheckpoints checkpoints) => action switch
     {
@@ -27,7 +31,19 @@ internal sealed partial class KafkaSystem
 
     /// <summary>Makes a request that only improves a preview. Its failure does not prevent the action.</summary>
     private async Task<T?> AskOptionalAsync<T>(string what, Func<CancellationToken, Task<T>> ask)
-        where T : class => IsOld ? null : await new Reading(default).OrGapAsync(budget.AskAsync(what, ask));
+        where T : class
+    {
+        try
+        {
+            return IsOld || Environment.TickCount64 < _optionalPausedUntil ? null : await budget.AskAsync(what, ask);
+        }
+        catch (SystemFailure failure)
+        {
+            // A broker that does not implement these requests would let each of them time out.
+            _optionalPausedUntil = failure.Gap.IsDenied ? 0 : Environment.TickCount64 + OptionalPauseMs;
+            return null;
+        }
+    }
 
     private async Task<Plan> PlanResetAsync(string group, string topic, string to, int? partition)
     {
@@ -72,7 +88,7 @@ internal sealed partial class KafkaSystem
             : throw Missing(topic, partition);
 
     /// <summary>Verifies that a topic accepts writes now, and reads its rules for messages.</summary>
-    /// <param name="partition">Null: all partitions, because a key can map to any of them.</param>
+    /// <param name="partition">Null: all partitions, because the producer can choose any of them.</param>
     private async Task<KafkaDestination> RequireDestinationAsync(string topic, int? partition)
     {
         var partitions = (await TopicAsync(topic))?.Partitions.FindAll(each => each.PartitionId == (partition ?? each.PartitionId));
@@ -82,7 +98,8 @@ internal sealed partial class KafkaSystem
         }
 
         await RequireOnTopicAsync(topic, AclOperation.Write);
-        var destination = new KafkaDestination(topic, await AskOptionalAsync("DescribeConfigs", _ => _kafka.TopicSettingsAsync(topic, Budget.Patience)) ?? []);
+        var settings = await AskOptionalAsync("DescribeConfigs", _ => _kafka.TopicSettingsAsync(topic, Budget.Patience));
+        var destination = new KafkaDestination(topic, settings ?? []);
         return partitions.Find(each => each.InSyncReplicas.Length < destination.MinInSync) is { } behind
             ? throw Plan.Refuse($"Partition {behind.PartitionId} of '{topic}' rejects writes: it has fewer than {destination.MinInSync} in-sync replicas.")
             : destination;
