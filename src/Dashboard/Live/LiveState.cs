@@ -151,6 +151,7 @@ public sealed partial class LiveState : IAsyncDisposable
         Changed?.Invoke(LiveBatch.ConnectionOnly);
     }
 
-    [LoggerMessage(3001, LogLevel.Warning, "Live topic {Topic}: message {Version} does not parse and is left out; gateway and console may differ in version.")]
+    [LoggerMessage(3001,
+        LogLevel.Warning, "Live topic {Topic}: message {Version} cannot be parsed and is skipped. The gateway and the console may have different versions.")]
     private partial void LogUnreadable(string topic, long version, Exception exception);
 }

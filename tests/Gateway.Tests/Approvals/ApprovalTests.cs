@@ -227,7 +227,7 @@ public sealed class ApprovalTests(GuardedFixture gateways) : IAsyncLifetime
 
     [Theory]
     [InlineData("--Approvals:Operations=forceRelease,deleteKey,runBatch", "'forceRelease'", "'deleteKey'", "'runBatch'")]
-    [InlineData("--Approvals:Operations=purgeQueue --Auth:Mode=None", "sign in")]
+    [InlineData("--Approvals:Operations=purgeQueue --Auth:Mode=None", "requires authentication")]
     public async Task Start_WithWhatCannotWork_SaysSo(string settings, params string[] problems)
     {
         var error = await Assert.ThrowsAsync<StartupException>(() => ClusterFixture.StartAsync(settings.Split(' ')));

@@ -26,6 +26,6 @@ internal static class HealthFeature
             "quorate_problems",
             () => monitor.Current.Counts.UnionBy(HealthRules.All.Select(rule => new ProblemCount(rule.Kind, rule.Severity, 0)), count => (count.Kind, count.Severity))
                 .Select(count => new Measurement<long>(count.Count, new("kind", count.Kind), new("severity", count.Severity))),
-            description: "What needs a human, by kind; see GET /api/v1/problems.");
+            description: "Current health problems by kind and severity, as in GET /api/v1/problems.");
     }
 }

@@ -17,7 +17,8 @@ internal static class HistoryEndpoints
     /// <summary>More would push everything else out of the timeline.</summary>
     private const int AnnotationsPerHour = 200;
 
-    public static readonly ProblemKind NotArchived = new(ErrorCodes.NotArchived, StatusCodes.Status404NotFound, "The archive has no picture of that minute");
+    public static readonly ProblemKind NotArchived = new(
+        ErrorCodes.NotArchived, StatusCodes.Status404NotFound, "The archive has no history snapshot for that minute");
     private static readonly ProblemKind[] Reading = [ApiProblems.InvalidArgument, RecordReader.Unavailable];
     private static readonly OrderedDictionary<string, Type> RowTypes = new()
     {
@@ -100,7 +101,7 @@ internal static class HistoryEndpoints
 
         if (timeline.After(now.AddHours(-1).ToUnixTimeMilliseconds()).Count(entry => entry.Kind == "annotation") >= AnnotationsPerHour)
         {
-            throw new RefusedRequestException(ApiProblems.Overload($"A gateway takes {AnnotationsPerHour} annotations an hour."));
+            throw new RefusedRequestException(ApiProblems.Overload($"A gateway accepts at most {AnnotationsPerHour} annotations per hour."));
         }
 
         var (at, notice) = (request.At ?? now, new Notice("system.annotation", Notice.Info, text, text, context.Caller()?.Account));
@@ -114,7 +115,7 @@ internal static class HistoryEndpoints
         var at = QueryFilters.Time(context, "at") ?? time.GetUtcNow();
         return await archive.ReadAsync((database, cancel) => Pictures.DrawAsync(database, region.Id, at, context.Rights(), cancel), context.RequestAborted) is { } past
             ? TypedResults.Ok(past)
-            : new ProblemResult(NotArchived, "No gateway recorded the two minutes before that moment, or they are not kept any more.");
+            : new ProblemResult(NotArchived, "No gateway recorded a snapshot in the 2 minutes before that time, or it has expired.");
     }
 
     /// <summary>

@@ -31,7 +31,8 @@ internal sealed record SeriesQuery(SeriesSelector Selector, DateTimeOffset From,
     public static ValueTask<SeriesQuery?> BindAsync(HttpContext context, ParameterInfo parameter)
     {
         var selector = SeriesSelector.Parse(context.Request.Query["query"].ToString())
-            ?? throw new InvalidArgumentException("query", """'query' must be a name of /metrics, perhaps with labels: quorate_queue_messages{state="ready"}.""");
+            ?? throw new InvalidArgumentException(
+                "query", """'query' must be a metric name from /metrics, optionally with labels: quorate_queue_messages{state="ready"}.""");
         if (!int.TryParse(QueryFilters.Text(context, "width") ?? "300", CultureInfo.InvariantCulture, out var width) || width is < 1 or > MaxWidth)
         {
             throw new InvalidArgumentException("width", $"'width' must be a number from 1 to {MaxWidth}.");

@@ -31,7 +31,7 @@ internal static class SystemEndpoints
         RequireKept(name.Value, systems);
         if (systems.Find(name.Value) is null && systems.All.Count > MaxSystems)
         {
-            throw new RefusedRequestException(new ProblemResult(ApiProblems.LimitReached, $"There are {MaxSystems} systems already."));
+            throw new RefusedRequestException(new ProblemResult(ApiProblems.LimitReached, $"There are already {MaxSystems} systems."));
         }
 
         var tested = await TestAsync(name.Value, request);
@@ -59,7 +59,7 @@ internal static class SystemEndpoints
     {
         if (!SystemSet.IsName(name) || systems.Find(name) is { View.IsKept: false })
         {
-            throw new InvalidArgumentException("name", $"'name' must have {SystemSet.NameRule}, and be none that the gateway's configuration has.");
+            throw new InvalidArgumentException("name", $"'name' must have {SystemSet.NameRule}, and must not be a system in the gateway's configuration.");
         }
     }
 

@@ -16,7 +16,7 @@ internal sealed class SystemMeter(SystemSet systems, PinnedObjects pinned) : IOb
         Metric<SystemLag>("quorate_system_lag", row => row.Behind, "Lag of a consumer group in records, or of a replica in bytes."),
         Metric<SystemLag>("quorate_system_lag_seconds", row => row.BehindSeconds, "Age of the oldest record that a group or replica has not read."),
         Metric<SystemLag>("quorate_system_offset", row => row.Parts.Sum(part => part.Position), "Position of a group or replica, summed over partitions."),
-        Metric<SystemLag>("quorate_system_end_offset", row => row.Parts.Sum(part => part.End), "End of its source, summed over partitions."),
+        Metric<SystemLag>("quorate_system_end_offset", row => row.Parts.Sum(part => part.End), "End position of the source, summed over partitions."),
     ];
 
     public void Register(Meter meter)

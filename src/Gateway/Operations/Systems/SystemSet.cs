@@ -110,7 +110,8 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable
     /// <summary>One that this gateway cannot open is shown as down, with the reason.</summary>
     private SystemWatch Open(string name, string encrypted) => CanOpen(encrypted)
         ? SystemWatch.Of(name, Protector.Unprotect(encrypted), isKept: true)
-        : new(name, Unknown, "", [], isKept: true, _ => throw new SystemFailure(new("Connecting", "This gateway has another Cluster:Secret than the one that added it, or lacks a file that it names.")));
+        : new(name, Unknown, "", [], isKept: true, _ => throw new SystemFailure(new("Connecting",
+            "This gateway has a different Cluster:Secret than the gateway that added the system, or lacks a file that the connection string names.")));
 
     private bool CanOpen(string encrypted)
     {

@@ -71,8 +71,8 @@ internal static class SystemUseEndpoints
     {
         var watch = systems.Require(name.Value);
         RequireAllowed(watch, action.Value);
-        Require(reason.Value is not null, Headers.Reason, "is required: say why this is done");
-        Require(request.Preview is not null, "preview", "is required: ask for a preview first, and send its id");
+        Require(reason.Value is not null, Headers.Reason, "is required for this action");
+        Require(request.Preview is not null, "preview", "is required: request a preview first, and send its id");
         return PlanAsync(watch, action.Value, target.Value, request, context);
     }
 
@@ -95,7 +95,7 @@ internal static class SystemUseEndpoints
         RequireForOwnTopics(watch, AccessLevels.Manage, context, target, request.To);
         Require(request.Count is null or (>= 1 and <= Plan.MaxCount), "count", $"must be 1 to {Plan.MaxCount}");
         Require(action != SystemActions.Publish || request.Value is not null, "value", "is required");
-        Require(action != SystemActions.Replay || Names.Require("to", request.To) != target, "to", "must not be where the messages are");
+        Require(action != SystemActions.Replay || Names.Require("to", request.To) != target, "to", "must differ from the source of the messages");
         return watch.UseAsync(
             async system =>
             {
@@ -104,7 +104,8 @@ internal static class SystemUseEndpoints
                 var id = Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes<object[]>([watch.View.Address, action, target, request with { Preview = null }, plan.Seen])), 0, 12);
                 if (request.Preview is { } previewed)
                 {
-                    await (previewed == id ? plan.Apply() : throw Plan.Refuse("What the preview saw has changed, or it was for another request. Nothing was done: look at a new one."));
+                    await (previewed == id ? plan.Apply() : throw Plan.Refuse(
+                        "The state has changed since the preview, or the preview was for another request. Nothing was changed. Request a new preview."));
                     watch.Refresh();
                 }
 
@@ -130,7 +131,8 @@ internal static class SystemUseEndpoints
         Require(SystemActions.All.Contains(action), "action", $"must be one of {string.Join(", ", SystemActions.All)}");
         if (!watch.View.Actions.Contains(action))
         {
-            throw new RefusedRequestException(new ProblemResult(SystemProblems.NotAllowed, $"The connection string of '{watch.View.Name}' does not say allow={action}."));
+            throw new RefusedRequestException(
+                new ProblemResult(SystemProblems.NotAllowed, $"The connection string of '{watch.View.Name}' does not include allow={action}."));
         }
     }
 

@@ -168,9 +168,10 @@ public sealed partial class TimelineStore : BackgroundService, ITimeline
         }
     }
 
-    [LoggerMessage(3240, LogLevel.Warning, "The timeline cannot be written to {File} and stays in memory: {Problem} Make room there, or check its owner.")]
+    [LoggerMessage(
+        3240, LogLevel.Warning, "The timeline cannot be written to {File} and stays in memory: {Problem} Free disk space, or check the file's owner.")]
     private static partial void NotWritten(ILogger logger, string file, string problem);
 
-    [LoggerMessage(3241, LogLevel.Warning, "The timeline cannot be read from {File} and begins anew: {Problem} Check its owner.")]
+    [LoggerMessage(3241, LogLevel.Warning, "The timeline cannot be read from {File} and starts empty: {Problem} Check the file's owner.")]
     private static partial void NotRead(ILogger logger, string file, string problem);
 }

@@ -7,7 +7,8 @@ namespace Quorate.Gateway.Counters;
 /// <summary>Counters: their routes, and what the results of their commands are to callers.</summary>
 internal static class CounterEndpoints
 {
-    public static readonly ProblemKind OutOfBounds = new(ErrorCodes.OutOfBounds, StatusCodes.Status409Conflict, "The counter would leave its bounds", ("current", typeof(CurrentRevision)));
+    public static readonly ProblemKind OutOfBounds = new(
+        ErrorCodes.OutOfBounds, StatusCodes.Status409Conflict, "The counter would exceed its bounds", ("current", typeof(CurrentRevision)));
 
     public static IServiceCollection AddCounters(this IServiceCollection services) => services
         .AddRoutes(Map)
@@ -61,8 +62,9 @@ internal static class CounterEndpoints
 
     private static ProblemResult? ProblemOf(CommandResult result, LeaseCalendar calendar) => result switch
     {
-        CounterResult.OutOfBounds counter => Problem(OutOfBounds, counter, "and what would come of it is out of bounds. Nothing was added."),
-        CounterResult.Mismatch counter => Problem(ApiProblems.RevisionMismatch, counter, "which is not what was expected. Decide anew."),
+        CounterResult.OutOfBounds counter => Problem(OutOfBounds, counter, "and the result would be out of bounds. Nothing was added."),
+        CounterResult.Mismatch counter =>
+            Problem(ApiProblems.RevisionMismatch, counter, "which does not match the precondition. Read it again before retrying."),
         _ => null,
     };
 

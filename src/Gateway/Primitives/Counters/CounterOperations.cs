@@ -38,7 +38,7 @@ internal sealed class CounterOperations : IOperations
         {
             ({ } one, null) => new CounterCondition(name, one.Field, condition.Relation, one.Operand),
             (null, { } exists) when compare.Op is null => new CounterCondition(name, CounterField.Revision, exists ? Relation.Greater : Relation.Equal, 0),
-            _ => throw condition.Invalid("compares one of value (a whole number), revision and exists."),
+            _ => throw condition.Invalid("must compare exactly one of value (an integer), revision and exists."),
         };
     }
 

@@ -12,7 +12,8 @@ internal static class LimitEndpoints
     private const long MaxWaitMs = 600_000;
 
     private static readonly ProblemKind LimitNotFound = new(ErrorCodes.LimitNotFound, Status404NotFound, "The rate limit does not exist");
-    private static readonly ProblemKind RateLimited = new(ErrorCodes.RateLimited, Status429TooManyRequests, "The rate limit is reached", ApiProblems.RetryAfter);
+    private static readonly ProblemKind RateLimited = new(
+        ErrorCodes.RateLimited, Status429TooManyRequests, "The rate limit is exceeded", ApiProblems.RetryAfter);
 
     public static IServiceCollection AddLimits(this IServiceCollection services) => services
         .AddSingleton<LimitPermits>()
@@ -74,7 +75,8 @@ internal static class LimitEndpoints
         {
             { Refusal: { } refusal } => new Refusal(refusal),
             { IsGranted: true } => new Answer<AcquirePermitsResponse>(new(permits, answer.Remaining, answer.RetryAfterMs)),
-            _ => new Refusal(new ProblemResult(RateLimited, $"The permits of '{name.Value}' are used up for now.") { RetryAfterMs = (int)answer.RetryAfterMs }),
+            _ => new Refusal(
+                new ProblemResult(RateLimited, $"The rate limit '{name.Value}' has no permits left. Retry later.") { RetryAfterMs = (int)answer.RetryAfterMs }),
         };
     }
 
@@ -100,8 +102,9 @@ internal static class LimitEndpoints
 
     private static ProblemResult? ProblemOf(CommandResult result, LeaseCalendar calendar) => result switch
     {
-        LimitResult.NotFound => new(LimitNotFound, "There is no rate limit of this name; PUT creates it."),
-        LimitResult.TooManyKeys full => ApiProblems.Overload(string.Create(CultureInfo.InvariantCulture, $"{full.Limit:N0} keys are in use already.")),
+        LimitResult.NotFound => new(LimitNotFound, "There is no rate limit with this name. Create it with PUT."),
+        LimitResult.TooManyKeys full =>
+            ApiProblems.Overload(string.Create(CultureInfo.InvariantCulture, $"The rate limit already has {full.Limit:N0} keys in use.")),
         _ => null,
     };
 

@@ -200,7 +200,8 @@ internal sealed class LimitQueue(string name, string key, ClusterClient cluster,
             {
                 _waiting.Remove(place);
                 waiter.Answer.TrySetException(new InvalidArgumentException(
-                    "permits", string.Create(CultureInfo.InvariantCulture, $"'permits' may be at most {most:N0}, which is all that '{name}' allows, but is {waiter.Permits:N0}.")));
+                    "permits",
+                    string.Create(CultureInfo.InvariantCulture, $"'permits' must be at most {most:N0}, the total of '{name}', but is {waiter.Permits:N0}.")));
             }
             else if (waiter.Until < _pauseEnds)
             {

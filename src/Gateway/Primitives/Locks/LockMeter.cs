@@ -23,10 +23,10 @@ internal sealed class LockMeter(ClusterClient cluster, PinnedObjects pinned, Tim
 
     public IEnumerable<ObjectMetric> Metrics =>
     [
-        Metric("quorate_lock_waiting_requests", "Requests that wait for a lock.", item => item.Waits.Count),
-        Metric("quorate_lock_wait_seconds", "How long the oldest request has waited for a lock.",
+        Metric("quorate_lock_waiting_requests", "Requests waiting for a lock.", item => item.Waits.Count),
+        Metric("quorate_lock_wait_seconds", "Waiting time of the oldest request for a lock.",
             item => item.Waits.Count == 0 ? 0 : SecondsSince(item.Waits.Min(wait => wait.Since.UnixMs), time)),
-        Metric("quorate_lock_held_seconds", "How long the oldest holder has held a lock; 0 if the lock is free.", item => HeldSeconds(item, time)),
+        Metric("quorate_lock_held_seconds", "Time for which the oldest holder has held a lock; 0 if the lock is free.", item => HeldSeconds(item, time)),
     ];
 
     public void Register(Meter meter)

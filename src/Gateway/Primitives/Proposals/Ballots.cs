@@ -15,7 +15,7 @@ internal static class Ballots
     {
         if (voters is null || voters.Count < leastVoters || voters.Count > MaxVoters || voters.Select(voter => Names.Require($"{at}voters", voter)).Distinct().Count() < voters.Count)
         {
-            throw new InvalidArgumentException($"{at}voters", $"'{at}voters' must name {leastVoters} to {MaxVoters} accounts, each once.");
+            throw new InvalidArgumentException($"{at}voters", $"'{at}voters' must list {leastVoters} to {MaxVoters} distinct accounts.");
         }
 
         return quorum < 1 || quorum > voters.Count

@@ -47,7 +47,7 @@ internal sealed record ProposalBody(ProposalOpen Command) : IBindableFromHttpCon
         }
         catch (JsonException error) when (error.Path is ['$', '.', .. var member])
         {
-            throw new InvalidArgumentException(member, $"'{member}' is no valid JSON, is of the wrong type, or has a member twice.");
+            throw new InvalidArgumentException(member, $"'{member}' is not valid JSON, has the wrong type, or has a duplicate member.");
         }
     }
 
@@ -56,7 +56,8 @@ internal sealed record ProposalBody(ProposalOpen Command) : IBindableFromHttpCon
         if (JsonElement.Parse(json.Span) is not { ValueKind: JsonValueKind.Object } members
             || members.EnumerateObject().Any(member => member is { Name: not ("compare" or "then"), Value.ValueKind: not JsonValueKind.Null }))
         {
-            throw new InvalidArgumentException("change", "'change' is a transaction with 'then' and perhaps 'compare', and nothing else: voters agree to one outcome.");
+            throw new InvalidArgumentException(
+                "change", "'change' must be a transaction with only 'then' and, optionally, 'compare', because voters approve a single outcome.");
         }
 
         try

@@ -13,7 +13,7 @@ internal static class ProposalEndpoints
 {
     private const string Waiting = "waiting";
 
-    private static readonly ProblemKind Conflict = new(ErrorCodes.ProposalConflict, Status409Conflict, "The proposal is in no state for it");
+    private static readonly ProblemKind Conflict = new(ErrorCodes.ProposalConflict, Status409Conflict, "The proposal's state does not allow this operation");
     private static readonly ParameterDoc WaitingDoc = new(Waiting, ParameterLocation.Query,
         "If true, returns only proposals that await the caller's vote.") { Type = JsonSchemaType.Boolean };
 
@@ -31,7 +31,7 @@ internal static class ProposalEndpoints
     }
 
     public static ProblemResult? ProblemOf(CommandResult result, LeaseCalendar calendar) => result is ApprovalResult.Conflict { Status: var status }
-        ? new(Conflict, $"The proposal is {WordOf(status)}. A vote is final, committing takes the quorum, and what has ended stays so.")
+        ? new(Conflict, $"The proposal is {WordOf(status)}. A vote cannot be changed, a commit requires the quorum, and an ended proposal cannot be changed.")
         : null;
 
     public static Outcome? OutcomeOf(CommandResult result, LeaseCalendar calendar) => result is ApprovalResult.Stands stands ? new("proposal_stands", ResponseOf(stands)) : null;
@@ -61,7 +61,7 @@ internal static class ProposalEndpoints
         var voter = context.Caller()?.Person ?? Names.Require("voter", request.Voter);
         if ((request.Voter ?? voter) != voter)
         {
-            throw new RefusedRequestException(new ProblemResult(AccessProblems.NotAllowed, $"Nobody votes for somebody else: you vote as '{voter}'.") { Field = "voter" });
+            throw new RefusedRequestException(new ProblemResult(AccessProblems.NotAllowed, $"You can vote only as yourself, '{voter}'.") { Field = "voter" });
         }
 
         var proposal = Require(id, cluster, context);
@@ -119,7 +119,8 @@ internal static class ProposalEndpoints
         }
         catch (RefusedRequestException)
         {
-            throw new RefusedRequestException(new ProblemResult(AccessProblems.NotAllowed, $"'{proposal.Account}' proposed this change, and may not make it any more. Somebody who may can propose it anew."));
+            throw new RefusedRequestException(new ProblemResult(AccessProblems.NotAllowed,
+                $"The proposer '{proposal.Account}' no longer has permission to make this change. A user with that permission can propose it again."));
         }
     }
 
@@ -167,10 +168,10 @@ internal static class ProposalEndpoints
         var error = proposal.Refusal switch
         {
             null => null,
-            CommandResult.TransactionDone => "A condition of the change did not hold any more.",
+            CommandResult.TransactionDone => "A condition of the change no longer held.",
 
             // The code alone: the details may tell what a voter is not allowed to read.
-            var refusal => $"The change was refused: {context.RequestServices.GetRequiredService<ResultViews>().WordOf(refusal, calendar)}.",
+            var refusal => $"The change was rejected: {context.RequestServices.GetRequiredService<ResultViews>().WordOf(refusal, calendar)}.",
         };
         return new(
             approval.Id, approval.Subject, WordOf(proposal.Status), isOfWorkflow ? null : approval.Account, approval.Reason, content.Change, content.Payload, approval.Voters, approval.Quorum,

@@ -22,7 +22,7 @@ internal static class ApprovalEndpoints
     public static ProblemResult? ProblemOf(CommandResult result, LeaseCalendar calendar) => result switch
     {
         ApprovalResult.NotFound => ApprovalProblems.Gone,
-        ApprovalResult.NoVote => new ProblemResult(AccessProblems.NotAllowed, "Somebody else has to agree: neither whoever asks, nor who is not among the voters."),
+        ApprovalResult.NoVote => new ProblemResult(AccessProblems.NotAllowed, "The request must be approved by an eligible voter other than the requester."),
         _ => null,
     };
 

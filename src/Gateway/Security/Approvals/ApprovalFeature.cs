@@ -62,8 +62,8 @@ internal static class ApprovalFeature
             .Where(CanBeHeld)
             .Select(endpoint => endpoint.Metadata.GetMetadata<IEndpointNameMetadata>()?.EndpointName).ToHashSet();
         errors.AddRange(rules.Operations.Where(operation => !known.Contains(operation)).Select(operation =>
-            $"{GatewaySettings.ApprovalOperations.Key} has '{operation}', which cannot be held up. "
-            + $"These can: {string.Join(", ", known.Order(StringComparer.Ordinal))}."));
+            $"{GatewaySettings.ApprovalOperations.Key} contains '{operation}', which cannot require approval. "
+            + $"Supported operations: {string.Join(", ", known.Order(StringComparer.Ordinal))}."));
         if (rules.Voters.Count > 0 && rules.Voters.Count < rules.Quorum)
         {
             errors.Add($"{GatewaySettings.ApprovalQuorum.Key} must be from 1 to the number of {GatewaySettings.ApprovalVoters.Key}, but is {rules.Quorum}.");
@@ -71,8 +71,8 @@ internal static class ApprovalFeature
 
         if (rules.Operations.Count > 0 && !GatewayConfiguration.AsksWhoItIs(app.Configuration))
         {
-            errors.Add($"{GatewaySettings.ApprovalOperations.Key} needs callers that sign in: "
-                + $"with {GatewayConfiguration.ModeKey}={GatewayConfiguration.None} nobody is somebody else.");
+            errors.Add($"{GatewaySettings.ApprovalOperations.Key} requires authentication: "
+                + $"with {GatewayConfiguration.ModeKey}={GatewayConfiguration.None}, the requester and the approver cannot be distinguished.");
         }
 
         if (errors.Count > 0)

@@ -101,6 +101,6 @@ internal sealed class ApprovalGate(RequestDelegate next, ApprovalRules rules)
         var body = (await request.BodyReader.ReadAtLeastAsync(MaxBytes + 1, cancel)).Buffer;
         var bytes = body.Length <= MaxBytes ? body.ToArray() : null;
         request.BodyReader.AdvanceTo(body.Start);
-        return bytes ?? throw new InvalidArgumentException("body", $"Somebody else has to agree to this request, for which it may have {MaxBytes} bytes at most.");
+        return bytes ?? throw new InvalidArgumentException("body", $"This request requires approval, so it must have at most {MaxBytes} bytes.");
     }
 }
