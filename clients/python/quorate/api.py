@@ -125,7 +125,7 @@ class EnqueuedMessageView(TypedDict):
 
 
 class EnqueueResponse(TypedDict):
-    #: In the order of the request.
+    #: The result for each message, in request order.
     messages: list[EnqueuedMessageView]
 
 
@@ -146,7 +146,7 @@ class KeyView(TypedDict):
     revision: int
     #: Revision of the write that created the key.
     createRevision: int
-    #: Writes since creation, from 1.
+    #: The number of writes since the key was created, starting at 1.
     version: int
     modifiedAt: str
     expiresAt: str | None

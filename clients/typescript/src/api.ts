@@ -122,7 +122,7 @@ export interface EnqueuedMessageView {
 }
 
 export interface EnqueueResponse {
-  /** In the order of the request. */
+  /** The result for each message, in request order. */
   messages: Array<EnqueuedMessageView>;
 }
 
@@ -143,7 +143,7 @@ export interface KeyView {
   revision: number;
   /** Revision of the write that created the key. */
   createRevision: number;
-  /** Writes since creation, from 1. */
+  /** The number of writes since the key was created, starting at 1. */
   version: number;
   modifiedAt: string;
   expiresAt: string | null;

@@ -39,8 +39,9 @@ public static partial class CommandLine
           Gateway:Tls                     Certificate directory for https addresses.
           Gateway:AllowedOrigins          Origins of the gateway, its proxies and allowed web applications. List (,).
           Gateway:BehindProxy             A proxy terminates TLS, and only the proxy can reach the gateway. Default: false
-          Gateway:Proxies                 Addresses and networks whose X-Forwarded-For is trusted. List (,). Default:
+          Gateway:Proxies                 Addresses and networks whose X-Forwarded-* headers are trusted. List (,). Default:
                                           127.0.0.0/8,::1
+          Gateway:PathBase                A sub-path under which the API and console are also served.
           Gateway:MaxPayloadBytes         Maximum request body. Browser messages to the console can be 12 times as large, so
                                           that any storable value can be edited. 1KiB to 64MiB. Default: 1MiB
 
@@ -72,10 +73,12 @@ public static partial class CommandLine
           Auth:Oidc:Scopes                Scopes in addition to openid profile. List (spaces).
           Auth:Oidc:NameClaim             Claim with the user's display name. Default: preferred_username
           Auth:Oidc:GroupsClaim           Claim with the user's groups. Default: groups
+          Auth:Oidc:SubjectClaim          Claim that identifies the user. Use oid with Entra ID. Default: sub
           Auth:Jwt:Authority              Issuer of accepted JWTs.
           Auth:Jwt:Audience               Required audience of a JWT.
           Auth:Jwt:NameClaim              Claim with the service's name. Default: sub
           Auth:Jwt:GroupsClaim            Claim with the service's groups. Default: groups
+          Auth:Jwt:SubjectClaim           Claim that identifies the caller. Use oid with Entra ID. Default: sub
           Auth:Groups:<group>             Roles for members of a provider's group. An array, or a string separated by commas.
           Auth:RequestsPerSecond          Requests and subscriptions per account at this gateway, including denied ones. Public
                                           resources have the same limit per address, capped at 1000. Probes are exempt. Further
@@ -135,6 +138,8 @@ public static partial class CommandLine
                                           16MiB to 1TiB. Default: 2GiB
           Archive:AuditWrites             Also archive one audit record per ordinary write. Default: false
           Alerts:Channels                 Notification channels. List (lines). Alerts:ChannelsFile names a file with the value.
+          Alerts:ConsoleUrl               Address of the console in the links of notifications. Default: The first allowed
+                                          origin, or the gateway's own address
           Systems:<name>                  An external system to monitor: redis://, kafka:// or etcd://host:port.
 
         Console and development:
