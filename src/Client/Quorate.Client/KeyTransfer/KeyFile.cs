@@ -96,7 +96,8 @@ internal static class KeyFile
         var children = value.ValueKind == JsonValueKind.Array ? value.EnumerateArray() : members.Select(member => member.Value);
         return value.ValueKind is not (JsonValueKind.Object or JsonValueKind.Array) ? null
             : depth >= MaxDepth ? $"is nested more than {MaxDepth} levels deep"
-            : members.CountBy(member => member.Name).FirstOrDefault(name => name.Value > 1).Key is { } twice ? $"has the member '{twice}' twice in its value"
+            : members.GroupBy(member => member.Name).FirstOrDefault(same => same.Count() > 1)?.Key is { } twice
+                ? $"has the member '{twice}' twice in its value"
             : children.Select(child => ProblemOf(child, depth + 1)).FirstOrDefault(problem => problem is not null);
     }
 
