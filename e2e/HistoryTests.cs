@@ -62,4 +62,42 @@ public sealed class HistoryTests(ArchivingGateway shared, Chromium browser) : IC
             await Expect(alert.GetByTestId(act + "d")).ToBeVisibleAsync();
         }
     }
+
+    [BrowserFact]
+    public async Task AlertOnThis_previewsARuleForTheQueue_andSavesIt()
+    {
+        await _gateway.Client.PutQueueAsync("mail", new QueueConfiguration());
+        await _gateway.Client.EnqueueAsync("mail", [new NewQueueMessage(System.Text.Json.JsonSerializer.SerializeToElement(1))]);
+        await using var tab = await browser.OpenAsync(_gateway, "/queues/detail?queue=mail");
+
+        await tab.TestId("alert-on-this").ClickAsync();
+        await Expect(tab.TestId("rule-preview")).ToHaveAttributeAsync("data-matching", "0");
+        await tab.TestId("rule-threshold").FillAsync("0");
+        await Expect(tab.TestId("rule-preview")).ToHaveAttributeAsync("data-matching", "1");
+        await tab.TestId("rule-enabled").UncheckAsync();
+        await tab.ConfirmAsync();
+
+        await Expect(tab.TestId("alert-on-this-saved")).ToBeVisibleAsync();
+        var rule = (await _gateway.Client.ListAlertRulesAsync()).Items.Single(each => each.Name == "queue-mail");
+        Assert.Equal("""quorate_queue_messages{queue="mail",state="ready"} > 0""", rule.Expression);
+    }
+
+    [BrowserFact]
+    public async Task Channel_isTestedAddedAndRemoved_inTheConsole()
+    {
+        await using var tab = await browser.OpenAsync(_gateway, "/alerts?view=channels");
+        await tab.TestId("channel-add").ClickAsync();
+        await Expect(tab.TestId("channel-name")).ToBeFocusedAsync();
+        await tab.TestId("channel-name").FillAsync("room");
+
+        // The gateway itself rejects the request.
+        await tab.TestId("channel-address").FillAsync(new Uri(_gateway.Http.BaseAddress!, "/api/v1/no-such-hook").AbsoluteUri);
+        await tab.TestId("channel-try").ClickAsync();
+        await Expect(tab.TestId("channel-test-error")).ToBeVisibleAsync();
+        await tab.ConfirmAsync();
+
+        await tab.TestId("channel-delete").ClickAsync();
+        await tab.ConfirmAsync();
+        await Expect(tab.TestId("channel-row")).ToHaveCountAsync(0);
+    }
 }

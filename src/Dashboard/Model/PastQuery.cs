@@ -58,7 +58,7 @@ public sealed record PastQuery(string Path, string? Range, TimeWindow Window, Da
 
     /// <summary>The series of a metric that have these labels.</summary>
     public static string Selector(string name, params (string Name, string Value)[] labels) =>
-        $"{name}{{{string.Join(',', labels.Select(label => $"{label.Name}=\"{label.Value.Replace(@"\", @"\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\""))}}}";
+        $"{name}{{{string.Join(',', labels.Select(label => $"{label.Name}=\"{Escape(label.Value)}\""))}}}";
 
     /// <summary>As it stands in an address.</summary>
     public static string Write(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
@@ -68,6 +68,9 @@ public sealed record PastQuery(string Path, string? Range, TimeWindow Window, Da
         var to = Window.To is { } end && IsSane(end) ? end : now;
         return (Window.From is { } from && IsSane(from) ? from : to - Ranges[Range ?? "hour"], to);
     }
+
+    private static string Escape(string value) =>
+        value.Replace(@"\", @"\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal).Replace("\n", @"\n", StringComparison.Ordinal);
 
     private static bool IsSane(DateTimeOffset time) => time.Year is > 2000 and < 3000;
 

@@ -37,7 +37,7 @@ public class AlertingTests : ConsoleContext
 
     [Theory]
     [InlineData("orders")]
-    [InlineData("a \"b\" \\ {c} > 1")]
+    [InlineData("a \"b\" \\ {c}\n > 1")]
     public void Template_KeepsTheQueuesName_ThroughThePickers(string queue)
     {
         var rule = RuleTemplates.OfQueue(queue, new Text());

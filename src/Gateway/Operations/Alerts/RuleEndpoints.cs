@@ -121,6 +121,8 @@ internal static class RuleEndpoints
             throw new InvalidArgumentException("expression", $"'expression' must be a metric with optional labels, a comparison and a number: {Example}.");
         }
 
+        // An escape sequence can encode half of a surrogate pair.
+        Names.RequireText("expression", selector.Text, 6 * MaxExpressionBytes);
         var obstacle = SeriesSelector.RepeatedLabel(threshold.Measure) is { } label
             ? $"The label '{label}' is given twice."
             : sampler.Catalog.WhyImpossible(selector, sampler.Tracked);
