@@ -29,7 +29,7 @@ public sealed partial class QuorateClient
         GetAsync<Page<AlertMetricView>>(Routes.AlertMetrics, cancellation);
 
     /// <summary>Evaluates a custom rule against the current values and the last hour, without saving it.</summary>
-    public Task<AlertPreview> PreviewAlertRuleAsync(string expression, long forMs = 0, CancellationToken cancellation = default) =>
+    public Task<AlertPreview> GetAlertPreviewAsync(string expression, long forMs = 0, CancellationToken cancellation = default) =>
         GetAsync<AlertPreview>(WithQuery(Routes.AlertPreview, ("expression", expression), ("forMs", Text(forMs))), cancellation);
 
     /// <summary>Deletes a rule; one that is built in becomes what it was at first.</summary>

@@ -25,7 +25,7 @@ internal static class RuleEndpoints
         var rules = routes.MapGroup("").WithTags("Alerts").Needs(AccessAreas.Cluster, byName: false);
         rules.MapOperation(HttpMethods.Get, Routes.AlertRules, ListAlertRules);
         rules.MapOperation(HttpMethods.Get, Routes.AlertMetrics, ListAlertMetrics);
-        rules.MapOperation(HttpMethods.Get, Routes.AlertPreview, PreviewAlertRule, ApiProblems.InvalidArgument).WithMetadata(ExpressionDoc, ForDoc);
+        rules.MapOperation(HttpMethods.Get, Routes.AlertPreview, GetAlertPreview, ApiProblems.InvalidArgument).WithMetadata(ExpressionDoc, ForDoc);
 
         var managed = rules.MapGroup("").Needs(AccessAreas.Cluster, AccessLevels.Manage, byName: false).CatchesUp();
         managed.MapCommand(HttpMethods.Put, Routes.AlertRules + "/{name}", PutAlertRule, ApiProblems.LimitReached);
@@ -56,7 +56,7 @@ internal static class RuleEndpoints
     }
 
     /// <summary>Evaluates a custom alert rule against the current values and the last hour of history, without saving it.</summary>
-    private static async Task<Ok<AlertPreview>> PreviewAlertRule(SeriesSampler sampler, TimeProvider time, HttpContext context)
+    private static async Task<Ok<AlertPreview>> GetAlertPreview(SeriesSampler sampler, TimeProvider time, HttpContext context)
     {
         var (threshold, selector) = Validate(context.Request.Query[ExpressionDoc.Name].ToString(), sampler);
         var delay = TimeSpan.FromMilliseconds(Durations.Require(ForDoc.Name, QueryFilters.Number(context, ForDoc.Name), 0, DayMs) ?? 0);

@@ -7,6 +7,7 @@ namespace Quorate.Gateway.Notifications;
 internal sealed class AlertOrigin(IOptions<GatewayOptions> options, IConfiguration configuration, IServiceProvider services)
 {
     private readonly string _configuredUrl = GatewaySettings.AlertsConsoleUrl.Read(configuration);
+    private readonly string _pathBase = GatewaySettings.PathBase.Read(configuration);
 
     public string Environment => options.Value.EnvironmentName;
 
@@ -16,8 +17,9 @@ internal sealed class AlertOrigin(IOptions<GatewayOptions> options, IConfigurati
     {
         var console = _configuredUrl.Length > 0 ? _configuredUrl
             : request is not null ? $"{request.Scheme}://{request.Host}{request.PathBase}"
-            : options.Value.AllowedOrigins is [var first, ..] ? first
-            : services.GetService<OwnAddress>()?.Known?.AbsoluteUri;
+            : options.Value.AllowedOrigins is [var first, ..] ? first + _pathBase
+            : services.GetService<OwnAddress>()?.Known is { } own ? own.GetLeftPart(UriPartial.Authority) + _pathBase
+            : null;
         return kind == ProblemKinds.Custom || console is null ? null : $"{console.TrimEnd('/')}{Routes.Runbook}#{kind}";
     }
 }

@@ -21,11 +21,15 @@ public partial class NodeCharts
 
     private string? RoleOf(string node) => Store.Topology?.Nodes.FirstOrDefault(view => view.Id == node)?.Role;
 
+    /// <summary>The samples of a new node can arrive before the topology that lists it.</summary>
+    private bool IsMember(string node) =>
+        Store.Topology is null || RoleOf(node) is not null || (Store.Samples is [.., var newest] && newest.Nodes.Any(sample => sample.Node == node));
+
     protected override void Prepare()
     {
         _marks = ChartMarks.Of(Store, Text, Addresses.Topology);
         var samples = Window.Of(Store.Samples);
-        var members = NodeFigures.Of(samples, Resampling.StepOf(samples)).Where(figures => Store.Topology is null || RoleOf(figures.Node) is not null);
+        var members = NodeFigures.Of(samples, Resampling.StepOf(samples)).Where(figures => IsMember(figures.Node));
         _nodes = [.. members.Select(figures => new NodeColumn(figures.Node, [.. Charts(figures)]))];
         _tops = _nodes.SelectMany(node => node.Charts).GroupBy(chart => chart.Id)
             .ToDictionary(charts => charts.Key, charts => charts.Max(chart => chart.Top));
