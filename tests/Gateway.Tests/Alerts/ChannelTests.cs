@@ -27,8 +27,8 @@ public sealed class ChannelTests : IDisposable
         (await olga.PutAsync(Routes.AlertChannel("room"), request)).Ok(HttpStatusCode.Forbidden);
         (await olga.PostAsync(Routes.TestNewChannel, request)).Ok(HttpStatusCode.Forbidden);
         Invalid(await first.Api.PutAsync(Routes.AlertChannel("file"), request), "name");
-        Invalid(await first.Api.PutAsync(Routes.AlertChannel("room"), """{"kind":"pager","address":"http://127.0.0.1:9/"}"""), "kind");
-        Invalid(await first.Api.PutAsync(Routes.AlertChannel("room"), """{"kind":"chat","address":"http://127.0.0.1:9/#cx=1"}"""), "address");
+        Invalid(await first.Api.PutAsync(Routes.AlertChannel("room"), request.Replace("chat", "pager")), "kind");
+        Invalid(await first.Api.PutAsync(Routes.AlertChannel("room"), request.Replace("s3cret", "#cx=1")), "address");
         Assert.Equal(JsonValueKind.Null, (await first.Api.PostAsync(Routes.TestNewChannel, request)).Ok()["failure"].ValueKind);
         (await first.Api.PutAsync(Routes.AlertChannel("room"), request)).Ok();
 
