@@ -73,6 +73,18 @@ public sealed class OverviewReadingTests
     }
 
     [Fact]
+    public void ProblemsThatARemoteRegionOnlyCounts_AreCounted()
+    {
+        var listed = Enumerable.Range(1, 20).Select(number => Unattended(Queue($"q{number}", "us", number))).ToList();
+        var remote = new ProblemsView(Now, listed, [new(ProblemKinds.QueueUnattended, ProblemSeverities.Warning, 2000)]);
+
+        var group = Assert.Single(Reading([], problems: listed.Concat(ProblemScope.Unlisted(remote))).ViewFor(Rights.All, Everything).Problems);
+
+        Assert.Equal(2000, group.Count);
+        Assert.All(group.Items, item => Assert.NotNull(item.Subject));
+    }
+
+    [Fact]
     public void TimeThatWasNotObserved_IsAGap_InChartsAndLeadership()
     {
         var trends = new OverviewTrends(

@@ -1,5 +1,6 @@
 using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Documents.Versions;
+using Quorate.Core.StateMachine.Replication;
 
 namespace Quorate.Gateway.Demo;
 
@@ -31,6 +32,10 @@ internal sealed class DemoDocuments(Func<Command, CancellationToken, Task<Comman
             await execute(Write(i), cancel);
         }
     }
+
+    /// <summary>Acts as a search indexer that acknowledges the change log in batches, so that its lag grows and shrinks.</summary>
+    /// <param name="last">The newest change.</param>
+    public Task Index(long last, CancellationToken cancel) => execute(new FollowerReport("demo-indexer", last), cancel);
 
     private static string Key(int number) => $"customer-{number:00}";
 

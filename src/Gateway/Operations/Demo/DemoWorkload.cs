@@ -51,6 +51,7 @@ internal sealed class DemoWorkload(
             Forever(shop.Browse, TimeSpan.FromMilliseconds(300), stoppingToken),
             Forever(shop.Reprice, TimeSpan.FromSeconds(5), stoppingToken),
             Forever(documents.Serve, TimeSpan.FromMilliseconds(300), stoppingToken),
+            Forever(cancel => documents.Index(cluster.Peek(state => state.Sync.Last), cancel), TimeSpan.FromSeconds(8), stoppingToken),
             .. regions.Options.AreEmbedded
                 ?
                 [

@@ -30,10 +30,14 @@ internal sealed class RemoteRegionReader(RegionsElsewhere elsewhere, TimeProvide
     }
 
     /// <summary>Returns the region's last known problems, up to 20 of each kind.</summary>
-    public async Task<IEnumerable<HealthProblem>> ProblemsAsync(string region)
+    public async Task<IEnumerable<HealthProblem>> ProblemsAsync(string region) =>
+        (await ProblemsViewAsync(region)).Items.Select(problem => problem with { Region = region });
+
+    /// <summary>Returns the region's last known problems with their true counts.</summary>
+    public async Task<ProblemsView> ProblemsViewAsync(string region)
     {
         var copy = _problems.GetOrAdd(region, _ => new(() => GetAsync<ProblemsView>(region, Routes.Problems), time));
-        return ((await copy.ReadAsync(WatchedInterval)).Value?.Items ?? []).Select(problem => problem with { Region = region });
+        return (await copy.ReadAsync(WatchedInterval)).Value ?? ProblemsView.None;
     }
 
     private async Task<FacetState> FetchAsync(string region, string facet)

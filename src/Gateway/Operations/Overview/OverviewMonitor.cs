@@ -1,3 +1,4 @@
+using Quorate.Gateway.Cluster;
 using Quorate.Gateway.Evaluation;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Live;
@@ -8,14 +9,22 @@ namespace Quorate.Gateway.Overview;
 
 /// <summary>
 /// Reads the evaluated state of all regions and systems once for all viewers. With viewers it reads up to 4 times per second while the state changes.
-/// Without viewers it reads every 10 seconds, for the charts.
+/// Without viewers it reads every 10 seconds and when a region's leader changes, for the charts.
 /// </summary>
 internal sealed partial class OverviewMonitor(
-    StateEvaluator evaluator, RegionSet regions, RegionServices services, OverviewHistory history, TimeProvider time, ILogger<OverviewMonitor> logger)
-    : BackgroundService
+    StateEvaluator evaluator,
+    RemoteRegionReader remote,
+    RegionSet regions,
+    RegionServices services,
+    OverviewHistory history,
+    TimeProvider time,
+    ILogger<OverviewMonitor> logger) : BackgroundService
 {
     /// <summary>Longer than <see cref="RegionEvaluator.MaxAge"/>, so that the second reading after a change cannot come from the evaluator's cache.</summary>
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>The election after a start is not an outage, so recording waits this long for it.</summary>
+    private static readonly TimeSpan FirstElection = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan WatchedInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(10);
@@ -66,19 +75,22 @@ internal sealed partial class OverviewMonitor(
 
     private async Task FollowAsync(CancellationToken stop)
     {
-        var (version, hadChanged) = (0L, false);
-        await Task.Delay(WatchedInterval, time, stop);
+        for (var waited = TimeSpan.Zero; waited < FirstElection && Leaders().Contains(null); waited += Tick)
+        {
+            await Task.Delay(Tick, time, stop);
+        }
+
+        var (version, leaders, hadChanged) = (0L, Leaders(), false);
         while (!stop.IsCancellationRequested)
         {
             var arrival = _viewerArrived.Next;
             var isWatched = Read is not null;
             try
             {
-                var latest = regions.Served.Select(region => services.Of(region).GetRequiredService<ChangeFeed>())
-                    .Sum(feed => Followed.Sum(topic => feed.Find(topic)!.Version));
-                var hasChanged = latest != version;
-                await RefreshAsync(isWatched && (hasChanged || hadChanged) ? TimeSpan.Zero : WatchedInterval, isWatched);
-                (version, hadChanged) = (latest, hasChanged);
+                var (latest, leading) = (isWatched ? Version() : version, Leaders());
+                var hasChanged = latest != version || !leading.SequenceEqual(leaders);
+                await RefreshAsync(hasChanged || hadChanged ? TimeSpan.Zero : isWatched ? WatchedInterval : IdleInterval, isWatched);
+                (version, leaders, hadChanged) = (latest, leading, hasChanged);
             }
             catch (Exception error) when (!stop.IsCancellationRequested)
             {
@@ -87,10 +99,16 @@ internal sealed partial class OverviewMonitor(
                 await Task.Delay(IdleInterval, time, stop);
             }
 
-            await (isWatched ? Task.Delay(Tick, time, stop) : arrival.WaitAsync(IdleInterval, time, stop))
+            await (isWatched ? Task.Delay(Tick, time, stop) : arrival.WaitAsync(WatchedInterval, time, stop))
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
+
+    private List<string?> Leaders() => [.. regions.Served.Select(region => services.Of(region).GetRequiredService<ITopologySource>().Current.Leader)];
+
+    /// <summary>Grows with every change to what the panels show of the regions in this process.</summary>
+    private long Version() =>
+        regions.Served.Select(region => services.Of(region).GetRequiredService<ChangeFeed>()).Sum(feed => Followed.Sum(topic => feed.Find(topic)!.Version));
 
     private Task RefreshAsync(TimeSpan maxAge, bool isWatched)
     {
@@ -107,7 +125,7 @@ internal sealed partial class OverviewMonitor(
 
     private async Task EvaluateAsync(bool isWatched)
     {
-        var problems = evaluator.ProblemsAsync();
+        var problems = ReadProblemsAsync();
         var facets = await Task.WhenAll(SystemFacets.All.Select(facet => ReadFacetAsync(facet, isWatched)));
         _conflictLogs =
         [
@@ -119,6 +137,18 @@ internal sealed partial class OverviewMonitor(
         reading.History = history.Add(reading.SnapshotFor(Rights.All));
         _current = new(Math.Max(_current.Version + 1, reading.At.ToUnixTimeMilliseconds()), reading);
         Read?.Invoke();
+    }
+
+    /// <summary>A region in another process lists only some problems of each kind. Placeholders represent the rest, so that counts are true.</summary>
+    private async Task<List<HealthProblem>> ReadProblemsAsync()
+    {
+        var problems = (await evaluator.ProblemsAsync()).ToList();
+        foreach (var region in regions.Options.All.Except(regions.Options.Served))
+        {
+            problems.AddRange(ProblemScope.Unlisted(await remote.ProblemsViewAsync(region)).Select(problem => problem with { Region = region }));
+        }
+
+        return problems;
     }
 
     /// <summary>The merged state lists a document conflict under one region only, but the region filter needs each region's copy.</summary>

@@ -16,6 +16,9 @@ internal sealed record OverviewSample(DateTimeOffset At, bool IsContinuous, IRea
 internal sealed record SourceSample(
     string System, string? Region, LeaderSample? Leaders, double? Waiting, double? Depth, double? Lag, ConflictCounts? Conflicts)
 {
+    /// <summary>Whether some of the source's rows were unknown, so that its figures may be too low.</summary>
+    public bool IsIncomplete { get; init; }
+
     public static SourceSample Of(SourceSummary source)
     {
         var leaders = source.Facets[SystemFacets.Leaders];
@@ -27,7 +30,10 @@ internal sealed record SourceSample(
             Amount(SystemFacets.Locks),
             Amount(SystemFacets.Queues),
             Amount(SystemFacets.Lag),
-            source.Facets[SystemFacets.Conflicts].Conflicts);
+            source.Facets[SystemFacets.Conflicts].Conflicts)
+        {
+            IsIncomplete = source.Facets.Values.Any(totals => totals.Unknown is not null),
+        };
 
         double? Amount(string facet) => source.Facets[facet].HasFigures() ? source.Facets[facet].Amount : null;
     }

@@ -41,10 +41,7 @@ internal sealed record OverviewSnapshot(DateTimeOffset At, bool IsEmpty, IReadOn
         var listed = same.Take(OverviewComposer.ListedProblems).Select(problem => new CountedProblem(problem)).ToList();
         if (same.Count > listed.Count)
         {
-            // Without a subject, only callers who may read the whole area see the count. Other subjects determine the system or the rule.
-            var rest = same[^1];
-            var subject = rest.Kind == ProblemKinds.Custom || ProblemGrouping.SystemOf(rest) is not null ? rest.Subject : null;
-            listed.Add(new(rest with { Subject = subject, Value = null, Since = same.Min(problem => problem.Since) }, same.Count - listed.Count));
+            listed.Add(new(ProblemScope.Placeholder(same[^1]) with { Since = same.Min(problem => problem.Since) }, same.Count - listed.Count));
         }
 
         return listed;
@@ -100,4 +97,19 @@ internal static class ProblemScope
 {
     public static string SystemOf(HealthProblem problem) =>
         ProblemGrouping.SystemOf(problem) ?? ProblemTargets.Of(problem.Kind, problem.Subject)?.System ?? SystemView.Own;
+
+    /// <summary>Returns a placeholder for each problem that the view counts but does not list.</summary>
+    public static IEnumerable<HealthProblem> Unlisted(ProblemsView view) =>
+        from count in view.Counts
+        let listed = view.Items.Where(item => item.Kind == count.Kind && item.Severity == count.Severity).ToList()
+        where listed.Count > 0 && listed.Count < count.Count && !ProblemTargets.IsShared(count.Kind)
+        from placeholder in Enumerable.Repeat(Placeholder(listed[^1]), (int)count.Count - listed.Count)
+        select placeholder;
+
+    /// <summary>
+    /// Represents an unlisted problem like this one. Without a subject, only callers who may read the whole area see it. A subject that determines the
+    /// system or the rule is kept.
+    /// </summary>
+    public static HealthProblem Placeholder(HealthProblem like) =>
+        like with { Subject = like.Kind == ProblemKinds.Custom || ProblemGrouping.SystemOf(like) is not null ? like.Subject : null, Value = null };
 }

@@ -43,7 +43,7 @@ internal sealed class OverviewTrends
         foreach (var sample in _samples)
         {
             var known = sample.Sources.Select(read).OfType<double>().ToList();
-            var (index, isIncomplete) = (line.IndexOf(sample.At), known.Count < sample.Sources.Count);
+            var (index, isIncomplete) = (line.IndexOf(sample.At), sample.Sources.Any(source => source.IsIncomplete || read(source) is null));
             double? value = known.Count == 0 ? null : combine(known);
             for (var between = Math.Max(previous.Index + 1, 0); sample.IsContinuous && between < index; between++)
             {

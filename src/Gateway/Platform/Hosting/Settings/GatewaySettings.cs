@@ -243,7 +243,9 @@ internal static class GatewaySettings
         DeprecatedSettings.FaultInjection, null, "Enables `/api/v1/lab`, which stops, starts, isolates and reconnects nodes.")
     { Alias = "Laboratory:Enabled", DefaultNote = "On with embedded nodes, unless behind a proxy" };
 
-    public static readonly FlagSetting DemoEnabled = new("Demo:Enabled", false, "Runs a sample workload under `demo/`.") { Option = "--demo" };
+    public static readonly FlagSetting DemoEnabled = new(
+        "Demo:Enabled", false, "Runs a sample workload under `demo/`. A new cluster gets the regions `eu` and `us`, unless nodes or regions are set.")
+    { Option = "--demo" };
 
     /// <summary>The fields above, in their order. It must be initialized after them.</summary>
     public static IReadOnlyList<Setting> All { get; } = [.. Fields.Select(declared => (Setting)declared.GetValue(null)!)];
