@@ -26,6 +26,7 @@ public sealed class OverviewBoardTests(Chromium browser, ITestOutputHelper outpu
         await using var tab = await browser.OpenAsync(gateway, "/");
         await Expect(tab.TestId("first-step")).ToHaveCountAsync(4);
         Assert.Empty(await Axe.ViolationsAsync(tab));
+        await tab.ShootAsync("overview-empty");
 
         NewQueueMessage[] message = [new(JsonSerializer.SerializeToElement(1))];
         await ManyAsync(Locks, number => client.AcquireLockAsync($"lock/{number}", new AcquireLockRequest("worker", TtlMs: 600_000)));

@@ -47,7 +47,8 @@ internal static class OverviewComposer
                     queues.IsRestricted ? null : trends.GrowthPerSecond()),
                 trends.Line(each => each.Depth, Enumerable.Sum)),
             conflicts.Fill(
-                new OverviewConflicts(conflicts.Sum(each => each.Amount), conflicts.IsRestricted ? null : trends.AutomaticConflicts()), trends.ConflictBars()),
+                new OverviewConflicts(conflicts.Sum(each => each.Amount), conflicts.IsRestricted ? null : trends.AutomaticConflicts()),
+                filter.System is null or SystemView.Own ? trends.ConflictBars() : null),
             lag.Fill(new OverviewLag(lag.Sum(each => each.Known), lag.Max()), trends.Line(each => each.Lag, Enumerable.Max)));
 
         FacetOfSources Facet(string facet) => new(facet, sources, rights);

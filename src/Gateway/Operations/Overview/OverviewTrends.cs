@@ -6,7 +6,8 @@ internal sealed class OverviewTrends
     public static readonly TimeSpan Longest = TimeSpan.FromHours(1);
 
     /// <summary>The shortest window that contains all samples is used, so that a new gateway's charts are not mostly empty.</summary>
-    private static readonly Window[] Windows = [new(60, 5, 5), new(120, 5, 5), new(300, 5, 15), new(900, 15, 45), new(3600, 60, 180)];
+    private static readonly Window[] Windows =
+        [new(60, 5, 5), new(120, 5, 5), new(180, 5, 10), new(300, 5, 15), new(600, 10, 30), new(900, 15, 45), new(1800, 30, 90), new(3600, 60, 180)];
 
     private static readonly TimeSpan GrowthPeriod = TimeSpan.FromSeconds(30);
 

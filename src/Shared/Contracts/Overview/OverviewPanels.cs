@@ -21,7 +21,7 @@ public abstract record OverviewPanel
     /// <summary>The worst 4 rows.</summary>
     public IReadOnlyList<OverviewRow> Rows { get; init; } = [];
 
-    /// <summary>Lock waiters, queue depth, detected conflicts or the worst lag in seconds, over time; null for topology and leaders.</summary>
+    /// <summary>Lock waiters, queue depth, detected document conflicts or the worst lag in seconds, over time; null if the panel has none.</summary>
     public OverviewTrend? Trend { get; init; }
 }
 

@@ -16,7 +16,11 @@ public partial class TrendChart
     [Parameter, EditorRequired]
     public required string Facet { get; set; }
 
-    /// <summary>Null if the user may not read it.</summary>
+    /// <summary>Whether the user's permissions exclude some rows.</summary>
+    [Parameter]
+    public bool IsRestricted { get; set; }
+
+    /// <summary>Null if the user may not read it, or the filter selects no region's conflicts.</summary>
     [Parameter, EditorRequired]
     public OverviewTrend? Trend { get; set; }
 
