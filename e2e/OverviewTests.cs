@@ -83,7 +83,8 @@ public sealed class OverviewTests(SharedGateway shared, Chromium browser)
         await using var tab = await OpenChartsAsync();
         var charts = tab.TestId("overview-charts").Locator("[data-chart]");
 
-        // With the mouse.
+        // With the mouse. The charts are below the overview's panels.
+        await charts.First.Locator(".plot").ScrollIntoViewIfNeededAsync();
         var box = (await charts.First.Locator(".plot").BoundingBoxAsync())!;
         await tab.Page.Mouse.MoveAsync(box.X + (box.Width * 0.4f), box.Y + 20);
         await tab.Page.Mouse.DownAsync();

@@ -49,7 +49,7 @@ public sealed record ProblemGroupView(
 /// <summary>A region's cluster or an external system.</summary>
 /// <param name="System">The system's name; <c>quorate</c> for a region's cluster.</param>
 /// <param name="Region">The region; null if there is only one.</param>
-/// <param name="Kind">The kind of system, such as <c>quorate</c> or <c>redis</c>.</param>
+/// <param name="Kind">One of <c>quorate</c>, <c>redis</c>, <c>kafka</c>, <c>etcd</c>, <c>unknown</c>.</param>
 /// <param name="Severity">One of <see cref="RowSeverities"/>: the worst of its nodes and leaders.</param>
 /// <param name="Unknown">Why some or all of its state is unknown; null if all of it is known.</param>
 /// <param name="NodeCount">The number of nodes, brokers or servers.</param>
@@ -76,7 +76,10 @@ public sealed record OverviewTerm(DateTimeOffset From, DateTimeOffset To, string
 /// <param name="Id">The row's id in its list under <c>/api/v1/systems</c>; for a document conflict, the conflict's id.</param>
 /// <param name="Type">The object's type or role, in its system's terminology.</param>
 /// <param name="Region">The region; null if there is only one.</param>
-/// <param name="State">The state in the row's list; for a resolved conflict, the conflict's status.</param>
+/// <param name="State">
+/// One of <see cref="SystemStates"/>, <c>automatic</c>, <c>overwritten</c>, <c>resolved</c>, <c>undone</c>. The last four describe a conflict that needs no
+/// decision.
+/// </param>
 /// <param name="Severity">One of <see cref="RowSeverities"/>.</param>
 /// <param name="Problem">The kind of the object's worst health problem; null if it has none.</param>
 /// <param name="Value">A partition's in-sync replicas, a lock's waiters, a queue's depth, or a reader's lag in seconds; null if unknown.</param>
