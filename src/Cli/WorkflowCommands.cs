@@ -12,8 +12,10 @@ internal static class WorkflowCommands
     private static readonly Argument<string> Step = Word("step", "The name of the signal step.");
     private static readonly Argument<string> Prefix = Word("prefix", "List only names with this prefix.", isOptional: true);
     private static readonly Argument<string> Source = Word("file", "The definition as JSON. Default: the standard input.", isOptional: true);
-    private static readonly Argument<string> Input = Word("input", "JSON, or else text. '-' reads the standard input. Default: none.", isOptional: true);
-    private static readonly Argument<string> Payload = Word("payload", "JSON, or else text. '-' reads the standard input. Default: none.", isOptional: true);
+    private static readonly Argument<string> Input = Word(
+        "input", "The value: JSON, or otherwise a string. '-' reads standard input. Default: none.", isOptional: true);
+    private static readonly Argument<string> Payload = Word(
+        "payload", "The value: JSON, or otherwise a string. '-' reads standard input. Default: none.", isOptional: true);
     private static readonly Option<bool> AsString = Flag<bool>("--string", "Send the value as a string, even if it is valid JSON.");
     private static readonly Option<bool> DryRun = Flag<bool>("--dry-run", "Validate the definition without storing it.");
     private static readonly Option<string> Id = Flag<string>("--id", "The run id. Repeating an id and its input starts no second run. Default: generated.");

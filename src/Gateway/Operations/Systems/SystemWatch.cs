@@ -67,7 +67,7 @@ internal sealed class SystemWatch : IAsyncDisposable
         var address = ConnectionString.Parse(connectionString);
         var known = address.Kind == ConnectionString.Redis ? RedisSystem.Actions : KafkaSystem.Actions;
         return address.List("allow").Except(known).FirstOrDefault() is { } unknown
-            ? throw new FormatException($"allows '{unknown}', but {address.Kind} has {string.Join(", ", known)}")
+            ? throw new FormatException($"allows '{unknown}', but {address.Kind} supports only {string.Join(", ", known)}")
             : new(name, address.Kind, address.ToString(), address.List("allow"), isKept, budget => address.Kind switch
             {
                 ConnectionString.Redis => new RedisSystem(address, budget),
@@ -112,7 +112,9 @@ internal sealed class SystemWatch : IAsyncDisposable
         using var turn = await _users.AcquireAsync(1, cancel);
         try
         {
-            return turn.IsAcquired && !_stop.IsCancellationRequested ? await use(_system.Value) : throw new RefusedRequestException(ApiProblems.Overload($"Too many look into '{View.Name}' at once."));
+            return turn.IsAcquired && !_stop.IsCancellationRequested
+                ? await use(_system.Value)
+                : throw new RefusedRequestException(ApiProblems.Overload($"Too many concurrent requests are reading '{View.Name}'."));
         }
         catch (SystemFailure failure)
         {

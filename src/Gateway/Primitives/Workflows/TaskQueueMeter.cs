@@ -14,7 +14,7 @@ internal sealed class TaskQueueMeter(ClusterClient cluster, TaskQueueMonitor que
         Gauge(
             "quorate_task_queue_oldest_age_seconds",
             queue => Math.Max(0, (time.GetUtcNow() - queue.Oldest?.ReadyAt)?.TotalSeconds ?? 0),
-            "How long the oldest ready task has waited.");
+            "Waiting time of the oldest ready task.");
 
         void Gauge(string name, Func<TaskQueueView, double> value, string description) => meter.CreateObservableGauge(
             name,

@@ -9,7 +9,7 @@ namespace Quorate.Gateway.Workflows;
 
 internal static class WorkflowFeature
 {
-    public static readonly ProblemKind NotFound = new(ErrorCodes.WorkflowNotFound, Status404NotFound, "There is no such workflow or run");
+    public static readonly ProblemKind NotFound = new(ErrorCodes.WorkflowNotFound, Status404NotFound, "The workflow or the run does not exist");
     public static readonly ProblemKind Conflict = new(ErrorCodes.RunConflict, Status409Conflict, "The run's status does not allow this operation");
     public static readonly ProblemKind LeaseLost = new(ErrorCodes.LeaseLost, Status409Conflict, "The worker no longer holds the task");
 
@@ -46,6 +46,6 @@ internal static class WorkflowFeature
         public void Register(Meter meter) => meter.CreateObservableGauge(
             "quorate_workflow_runs",
             () => Enum.GetValues<RunStatus>().Select(status => new Measurement<int>(cluster.Peek(state => state.Workflows.Count(status)), KeyValuePair.Create("status", (object?)WorkflowViews.WordOf(status)))),
-            description: "Runs of workflows that are kept, by status.");
+            description: "Retained workflow runs by status.");
     }
 }

@@ -97,7 +97,9 @@ internal static class WorkflowRequests
             ("queue", step.Queue, isTask), ("compensation", step.Compensation, isTask), ("maxAttempts", step.MaxAttempts, isTask), ("backoffMs", step.BackoffMs, isTask),
             ("delayMs", step.DelayMs, isTimer), ("timeoutMs", step.TimeoutMs, !isTimer), ("voters", step.Voters, isApproval), ("quorum", step.Quorum, isApproval),
         ];
-        return Array.Find(members, member => member is { Value: not null, Fits: false }).Name is { } foreign ? throw Invalid(at + foreign, $"has no meaning in a step of the kind '{kind}'") : read;
+        return Array.Find(members, member => member is { Value: not null, Fits: false }).Name is { } foreign
+            ? throw Invalid(at + foreign, $"is not supported in a step of the kind '{kind}'")
+            : read;
     }
 
     private static InvalidArgumentException Invalid(string field, string why) => new(field, $"'{field}' {why}.");
