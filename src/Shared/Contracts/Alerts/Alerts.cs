@@ -185,5 +185,5 @@ public static class AlertChannelKinds
 /// An HTTP or HTTPS URL. For mail: <c>smtp://user:password@host:587?from=…&amp;to=…</c>. The address is stored encrypted and is never returned.
 /// </param>
 /// <param name="Severity">One of <see cref="ProblemSeverities"/>: the minimum severity to send. Default: <c>warning</c>, or the channel's current one.</param>
-/// <example>{ "kind": "webhook", "address": "http://127.0.0.1:9/hooks/quorate", "severity": "critical" }</example>
+/// <example>{ "kind": "webhook", "address": "https://pager.example.org/hooks/quorate", "severity": "critical" }</example>
 public sealed record PutAlertChannelRequest(string Kind, string Address, string? Severity = null);

@@ -79,7 +79,8 @@ public sealed partial class ExampleTests(ExampleTests.Cluster cluster) : IClassF
         Assert.Empty(new SchemaCheck(Api).Errors(BodyOf(operation)!.Value.GetProperty("schema"), example));
 
         var path = Placeholder().Replace(operation.Path.Replace("proposals/{id}", "proposals/1"), match => match.Value == "{region}" ? cluster.Gateway.Service<Gateway.Hosting.RegionSet>().First.Id : "orders");
-        var answer = await cluster.Gateway.Api.SendAsync(new HttpMethod(operation.Method), path, ApiClient.Json(example.GetRawText()));
+        var body = example.GetRawText().Replace("https://pager.example.org/", cluster.Pager.Address);
+        var answer = await cluster.Gateway.Api.SendAsync(new HttpMethod(operation.Method), path, ApiClient.Json(body));
 
         // What it is about may not exist, or be held with another token: that is no mistake of the example's.
         Assert.True(
@@ -112,8 +113,15 @@ public sealed partial class ExampleTests(ExampleTests.Cluster cluster) : IClassF
     {
         internal ClusterFixture Gateway { get; private set; } = null!;
 
+        /// <summary>Receives the notifications of the example channel.</summary>
+        internal Receiver Pager { get; } = new();
+
         public async Task InitializeAsync() => Gateway = await ClusterFixture.StartAsync();
 
-        public Task DisposeAsync() => Gateway.DisposeAsync();
+        public async Task DisposeAsync()
+        {
+            await Gateway.DisposeAsync();
+            Pager.Dispose();
+        }
     }
 }
