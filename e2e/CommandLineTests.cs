@@ -190,7 +190,7 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
         ls store/bucket/daily | wc -l
         quorate restore {place} --data dev/n1 >&2
         export QUORATE_URL=http://127.0.0.1:{FreePort.Next()}
-        (timeout 60 quorate dev --data dev/n1 --urls $QUORATE_URL 2>&1 || true) | grep "of a node" >&2
+        (timeout 60 quorate dev --data dev/n1 --urls $QUORATE_URL 2>&1 || true) | grep "is a node's data directory" >&2
         quorate dev --nodes 1 --urls $QUORATE_URL --Auth:Mode None --Archive:Enabled false >&2 &
         await quorate status
         quorate kv get saved
