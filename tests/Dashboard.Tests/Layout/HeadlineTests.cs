@@ -86,6 +86,17 @@ public class HeadlineTests : ConsoleContext
         Eventually(page, () => Assert.Contains("No known rows", Find(page, "empty-state").TextContent, StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task Request_ForAllRegionsWhileOneIsShown_NamesOnlyAll()
+    {
+        Services.GetRequiredService<NavigationManager>().NavigateTo("/locks?region=us");
+        Gateway.List<SystemView>(Routes.Systems, () => []);
+
+        await Services.GetRequiredService<Quorate.Client.QuorateClient>().In("all").ListSystemsAsync();
+
+        Assert.Equal($"GET {Routes.Systems}?region=all", Assert.Single(Gateway.Requests).Asked);
+    }
+
     private static FacetSummary Summary(string facet, int troubled, Dictionary<string, int> states) => new(
         facet, RowSeverities.Unknown, states.Values.Sum(), troubled, states, [], [new(SystemView.Own, "us", UnknownReasons.NoQuorum, "", null)], []);
 }
