@@ -14,7 +14,9 @@ internal static class FaultInjectionEndpoints
 
     private static void Map(IEndpointRouteBuilder routes)
     {
-        var nodes = routes.MapGroup(Routes.FaultInjection + "/nodes/{id}").WithTags("Fault injection").Needs(AccessAreas.Cluster, AccessLevels.Manage);
+        var nodes = routes.MapGroup(Routes.FaultInjection + "/nodes/{id}")
+            .WithTag("Fault injection", "Stops and isolates nodes and cuts region links in a test cluster. Requires `FaultInjection:Enabled=true`.")
+            .Needs(AccessAreas.Cluster, AccessLevels.Manage);
         ProblemKind[] ofNodes = [ApiProblems.InvalidArgument, ApiProblems.NotFound, ClusterProblems.NodeNotFound];
         nodes.MapOperation(HttpMethods.Post, "/" + FaultActions.Stop, StopNode, ofNodes);
         nodes.MapOperation(HttpMethods.Post, "/" + FaultActions.Start, StartNode, ofNodes);

@@ -12,7 +12,9 @@ internal static class ClusterEndpoints
 
     public static void Map(IEndpointRouteBuilder routes)
     {
-        var cluster = routes.MapGroup("").WithTags("Cluster").Needs(AccessAreas.Cluster);
+        var cluster = routes.MapGroup("")
+            .WithTag("Cluster", "Topology, leadership, settings, consistency checks and backups.")
+            .Needs(AccessAreas.Cluster);
         cluster.MapOperation(HttpMethods.Get, Routes.Cluster, GetCluster);
         cluster.MapOperation(HttpMethods.Get, Routes.Leaders, ListLeaders, ApiProblems.InvalidArgument, RecordReader.Unavailable);
         cluster.MapOperation(HttpMethods.Get, Routes.Beliefs, GetBeliefs);

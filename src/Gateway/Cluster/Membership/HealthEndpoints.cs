@@ -11,7 +11,9 @@ internal static class HealthEndpoints
 
     public static void Map(IEndpointRouteBuilder routes)
     {
-        var health = routes.MapGroup("").WithTags("Health").NeedsNothing();
+        var health = routes.MapGroup("")
+            .WithTag("Health", "Liveness, readiness and current health problems.")
+            .NeedsNothing();
         health.MapOperation(HttpMethods.Get, Routes.Live, GetLive);
         health.MapOperation(HttpMethods.Get, Routes.Ready, GetReady).Produces<HealthReport>(StatusCodes.Status503ServiceUnavailable);
         health.MapOperation(HttpMethods.Get, Routes.Serving, GetServing).Produces<HealthReport>(StatusCodes.Status503ServiceUnavailable);

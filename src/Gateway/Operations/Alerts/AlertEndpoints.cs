@@ -27,7 +27,9 @@ internal static class AlertEndpoints
 
     private static void Map(IEndpointRouteBuilder routes)
     {
-        var alerts = routes.MapGroup("").WithTags("Alerts").Needs(AccessAreas.Cluster, byName: false);
+        var alerts = routes.MapGroup("")
+            .WithTag("Alerts", "Alerts, alert rules, silences and notification channels.")
+            .Needs(AccessAreas.Cluster, byName: false);
         alerts.MapOperation(HttpMethods.Get, Routes.Alerts, ListAlerts);
         alerts.MapOperation(HttpMethods.Get, Routes.AlertHistory, ListAlertHistory, ApiProblems.InvalidArgument, RecordReader.Unavailable);
         alerts.MapCommand(HttpMethods.Post, Routes.Alerts + "/{id}/acknowledge", AcknowledgeAlert, AlertNotFound, ApiProblems.LimitReached);

@@ -47,7 +47,9 @@ internal static class HistoryEndpoints
 
     private static void Map(IEndpointRouteBuilder routes)
     {
-        var history = routes.MapGroup("").WithTags("History").Needs(AccessAreas.Cluster);
+        var history = routes.MapGroup("")
+            .WithTag("History", "Metric series, annotations and point-in-time views from the history database.")
+            .Needs(AccessAreas.Cluster);
         history.MapOperation(HttpMethods.Get, Routes.Archive, GetArchive);
         history.MapOperation(HttpMethods.Get, Routes.Series, GetSeries, Reading);
         history.MapOperation(HttpMethods.Get, Routes.SeriesExport, ExportSeries, Reading).Exports();

@@ -11,7 +11,9 @@ internal static class SystemEndpoints
 
     public static void Map(IEndpointRouteBuilder routes)
     {
-        var systems = routes.MapGroup("").WithTags("Systems").NeedsPartOf(AccessAreas.Systems);
+        var systems = routes.MapGroup("")
+            .WithTag("Systems", "Monitoring and administration of external Redis, Kafka and etcd clusters.")
+            .NeedsPartOf(AccessAreas.Systems);
 
         // A connection string makes the gateway connect anywhere, and says what may be done there.
         var kept = systems.MapGroup("").Needs(AccessAreas.Everything, AccessLevels.Manage);

@@ -16,7 +16,9 @@ internal static class WatchEndpoints
 
     public static void Map(IEndpointRouteBuilder routes)
     {
-        var watches = routes.MapGroup("").WithTags("Watches").Needs(AccessAreas.Cluster);
+        var watches = routes.MapGroup("")
+            .WithTag("Watches", "Streams of key changes and events, as server-sent events.")
+            .Needs(AccessAreas.Cluster);
         watches.MapOperation(HttpMethods.Get, Routes.WatchKeys, WatchKeys, ApiProblems.InvalidArgument).WithMetadata(new LivePayloadDoc(typeof(KvWatchPayload))).Needs(AccessAreas.Keys);
         watches.MapOperation(HttpMethods.Get, Routes.WatchEvents, WatchEvents, ApiProblems.InvalidArgument).WithMetadata(PatternDoc, new LivePayloadDoc(typeof(BusPayload))).NeedsPartOf(AccessAreas.Events);
         watches.MapOperation(HttpMethods.Get, Routes.WatchLocks, WatchLocks, ApiProblems.InvalidArgument).WithMetadata(new LivePayloadDoc(typeof(LocksPayload))).NeedsPartOf(AccessAreas.Locks);

@@ -26,7 +26,9 @@ internal static class BarrierEndpoints
 
     private static void Map(IEndpointRouteBuilder routes)
     {
-        var barriers = routes.MapGroup(Routes.Barriers).WithTags("Barriers").Needs(AccessAreas.Barriers);
+        var barriers = routes.MapGroup(Routes.Barriers)
+            .WithTag("Barriers", "Barriers block each party until a given number of parties have arrived.")
+            .Needs(AccessAreas.Barriers);
         barriers.MapQuery("", ListBarriers);
 
         var named = barriers.MapGroup("/{name}");

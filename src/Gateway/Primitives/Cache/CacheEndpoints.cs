@@ -9,7 +9,9 @@ internal static class CacheEndpoints
 {
     public static void Map(IEndpointRouteBuilder routes)
     {
-        var cache = routes.MapGroup("").WithTags("Cache").Needs(AccessAreas.Cache);
+        var cache = routes.MapGroup("")
+            .WithTag("Cache", "A cache in three layers: gateway memory, the cluster and, optionally, Redis. Values can be evicted.")
+            .Needs(AccessAreas.Cache);
         cache.MapOperation(HttpMethods.Get, Routes.CacheStats, GetCacheStats).NeedsPartOf(AccessAreas.Cache);
         cache.MapQuery(Routes.Cache + "/{key}", GetCached, CacheProblems.CacheMiss).AnswersWithETag();
         cache.MapCommand(HttpMethods.Put, Routes.Cache + "/{key}", PutCached, ApiProblems.RevisionMismatch).AnswersWithETag();

@@ -21,7 +21,9 @@ internal static class CounterEndpoints
 
     private static void Map(IEndpointRouteBuilder routes)
     {
-        var counters = routes.MapGroup(Routes.Counters).WithTags("Counters").Needs(AccessAreas.Counters);
+        var counters = routes.MapGroup(Routes.Counters)
+            .WithTag("Counters", "Atomic 64-bit counters with optional bounds.")
+            .Needs(AccessAreas.Counters);
         counters.MapQuery("", ListCounters);
         counters.MapQuery("/{name}", GetCounter).AnswersWithETag();
         counters.MapCommand(HttpMethods.Post, "/{name}/add", AddToCounter, OutOfBounds, ApiProblems.RevisionMismatch).AnswersWithETag();

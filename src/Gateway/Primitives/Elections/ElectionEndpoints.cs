@@ -8,7 +8,9 @@ internal static class ElectionEndpoints
 {
     public static void Map(IEndpointRouteBuilder routes)
     {
-        var elections = routes.MapGroup(Routes.Elections).WithTags("Elections").Needs(AccessAreas.Elections);
+        var elections = routes.MapGroup(Routes.Elections)
+            .WithTag("Elections", "Leader election for applications, with leases and fencing tokens.")
+            .Needs(AccessAreas.Elections);
         elections.MapQuery("", ListElections);
 
         var named = elections.MapGroup("/{name}");

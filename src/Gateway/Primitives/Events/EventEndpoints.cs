@@ -14,7 +14,9 @@ internal static class EventEndpoints
 
     public static void Map(IEndpointRouteBuilder routes)
     {
-        var events = routes.MapGroup("").WithTags("Events").Needs(AccessAreas.Events);
+        var events = routes.MapGroup("")
+            .WithTag("Events", "A publish-subscribe event bus with topic patterns, routing rules and replay.")
+            .Needs(AccessAreas.Events);
         events.MapQuery(Routes.Events, ListEvents, RecordReader.Unavailable).NeedsPartOf(AccessAreas.Events);
         events.MapCommand(HttpMethods.Post, Routes.Events + "/{topic}", PublishEvent);
         events.MapQuery(Routes.EventStatistics, GetEventStatistics).NeedsPartOf(AccessAreas.Events);

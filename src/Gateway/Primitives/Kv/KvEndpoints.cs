@@ -7,7 +7,9 @@ internal static class KvEndpoints
 {
     public static void Map(IEndpointRouteBuilder routes)
     {
-        var keys = routes.MapGroup(Routes.Kv).WithTags("Key-value").Needs(AccessAreas.Keys);
+        var keys = routes.MapGroup(Routes.Kv)
+            .WithTag("Key-value", "Linearizable keys with JSON values, TTLs, compare-and-swap and revision history.")
+            .Needs(AccessAreas.Keys);
         keys.MapQuery("", ListKeys);
         routes.MapQuery(Routes.KvFolders, ListKeyFolders).WithTags("Key-value").Needs(AccessAreas.Keys);
         keys.MapQuery("/{key}", GetKey, KvProblems.KeyNotFound).AnswersWithETag();

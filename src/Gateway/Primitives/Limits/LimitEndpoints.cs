@@ -23,7 +23,9 @@ internal static class LimitEndpoints
 
     private static void Map(IEndpointRouteBuilder routes)
     {
-        var limits = routes.MapGroup(Routes.Limits).WithTags("Rate limits").Needs(AccessAreas.Limits);
+        var limits = routes.MapGroup(Routes.Limits)
+            .WithTag("Rate limits", "Rate limits that apply across all callers and gateways.")
+            .Needs(AccessAreas.Limits);
         limits.MapQuery("", ListLimits);
 
         var named = limits.MapGroup("/{name}");

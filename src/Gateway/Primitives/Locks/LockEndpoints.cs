@@ -10,7 +10,9 @@ internal static class LockEndpoints
 
     public static void Map(IEndpointRouteBuilder routes)
     {
-        var locks = routes.MapGroup("").WithTags("Locks").Needs(AccessAreas.Locks);
+        var locks = routes.MapGroup("")
+            .WithTag("Locks", "Exclusive locks, shared locks and semaphores, with leases, fencing tokens and deadlock detection.")
+            .Needs(AccessAreas.Locks);
         locks.MapQuery(Routes.Locks, ListLocks);
         locks.MapQuery(Routes.WaitGraph, GetWaitGraph).NeedsPartOf(AccessAreas.Locks);
         locks.MapCommand(HttpMethods.Post, Routes.AcquireLocks, AcquireLocks, NotGranted).NeedsPartOf(AccessAreas.Locks);

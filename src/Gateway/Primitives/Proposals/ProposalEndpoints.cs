@@ -19,7 +19,9 @@ internal static class ProposalEndpoints
 
     public static void Map(IEndpointRouteBuilder routes)
     {
-        var proposals = routes.MapGroup(Routes.Proposals).WithTags("Proposals").NeedsAccount();
+        var proposals = routes.MapGroup(Routes.Proposals)
+            .WithTag("Proposals", "Change proposals: transactions that are executed when enough voters approve them.")
+            .NeedsAccount();
         proposals.MapQuery("", ListProposals).WithMetadata(WaitingDoc);
         proposals.MapCommand(HttpMethods.Post, "", Propose).NeedsPartOf(AccessAreas.Proposals);
 

@@ -12,7 +12,9 @@ internal static class QueueEndpoints
 
     public static void Map(IEndpointRouteBuilder routes)
     {
-        var queues = routes.MapGroup(Routes.Queues).WithTags("Queues").Needs(AccessAreas.Queues);
+        var queues = routes.MapGroup(Routes.Queues)
+            .WithTag("Queues", "Message queues with at-least-once delivery, priorities, delays and dead letters. Create a queue, enqueue, dequeue, then ack.")
+            .Needs(AccessAreas.Queues);
         queues.MapQuery("", ListQueues);
 
         var named = queues.MapGroup("/{name}");

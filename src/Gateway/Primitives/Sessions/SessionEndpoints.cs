@@ -14,7 +14,9 @@ internal static class SessionEndpoints
 
     public static void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapQuery(Routes.Clients, ListClients).WithTags("Sessions").Needs(AccessAreas.Cluster);
+        routes.MapQuery(Routes.Clients, ListClients)
+            .WithTag("Sessions", "A session is one lease for several keys, locks and candidacies. It also provides exactly-once writes.")
+            .Needs(AccessAreas.Cluster);
         var sessions = routes.MapGroup(Routes.Sessions).WithTags("Sessions").NeedsPartOf(AccessAreas.Sessions);
         sessions.MapQuery("", ListSessions).Needs(AccessAreas.Sessions);
         sessions.MapCommand(HttpMethods.Post, "", OpenSession).WithMetadata(new ResponseHeaderDoc(HeaderNames.Location, "The URL path of the new session."));

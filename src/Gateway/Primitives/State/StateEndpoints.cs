@@ -17,7 +17,9 @@ internal static class StateEndpoints
 
     private static void Map(IEndpointRouteBuilder routes)
     {
-        var state = routes.MapGroup(Routes.State + "/{topic}").WithTags("Shared state").Needs(AccessAreas.Keys, within: Prefix);
+        var state = routes.MapGroup(Routes.State + "/{topic}")
+            .WithTag("Shared state", "Versioned values that processes share and update with compare-and-swap.")
+            .Needs(AccessAreas.Keys, within: Prefix);
         state.MapQuery("", GetState, KvProblems.KeyNotFound).AnswersWithETag();
         state.MapCommand(HttpMethods.Put, "", PutState, ApiProblems.RevisionMismatch).AnswersWithETag();
     }

@@ -7,7 +7,9 @@ internal static class TransactionEndpoints
     public static void Map(IEndpointRouteBuilder routes)
     {
         var own = routes.ServiceProvider.GetServices<IOperations>().SelectMany(feature => feature.Problems);
-        var group = routes.MapGroup("").WithTags("Transactions").NeedsAccount();
+        var group = routes.MapGroup("")
+            .WithTag("Transactions", "Atomic transactions across primitives, and batches of independent operations.")
+            .NeedsAccount();
         group.MapCommand(HttpMethods.Post, Routes.Batch, RunBatch);
         group.MapCommand(HttpMethods.Post, Routes.Transactions, RunTransaction, own);
     }

@@ -22,7 +22,11 @@ internal static class WorkflowEndpoints
     public static void Map(IEndpointRouteBuilder routes)
     {
         var (notFound, conflict) = (WorkflowFeature.NotFound, WorkflowFeature.Conflict);
-        var all = routes.MapGroup("").WithTags("Workflows").Needs(AccessAreas.Workflows);
+        var all = routes.MapGroup("")
+            .WithTag(
+                "Workflows",
+                "Durable workflows with retries, timers, signals, approvals and compensation (sagas). Workers lease and complete their tasks.")
+            .Needs(AccessAreas.Workflows);
         all.MapQuery(Routes.Workflows, ListWorkflows);
         all.MapQuery(Routes.Runs, ListRuns).WithMetadata(Status);
 

@@ -33,7 +33,9 @@ internal static class BlobEndpoints
 
     public static void Map(IEndpointRouteBuilder routes)
     {
-        var blobs = routes.MapGroup("").WithTags("Blobs").Needs(AccessAreas.Blobs);
+        var blobs = routes.MapGroup("")
+            .WithTag("Blobs", "Large binary objects, with resumable uploads and range downloads.")
+            .Needs(AccessAreas.Blobs);
         blobs.MapOperation(HttpMethods.Get, Routes.BlobTransfers, GetBlobTransfers).NeedsPartOf(AccessAreas.Blobs);
         blobs.MapQuery(Routes.Blobs, ListBlobs);
 

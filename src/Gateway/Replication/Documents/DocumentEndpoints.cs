@@ -15,7 +15,9 @@ internal static class DocumentEndpoints
     /// <summary>What can be read anywhere, on a follower too.</summary>
     public static RouteGroupBuilder MapReads(IEndpointRouteBuilder routes)
     {
-        var documents = routes.MapGroup(Routes.Collections + "/{collection}/docs").WithTags("Documents").Needs(AccessAreas.Documents);
+        var documents = routes.MapGroup(Routes.Collections + "/{collection}/docs")
+            .WithTag("Documents", "JSON documents in collections, which are replicated to other regions and to read replicas.")
+            .Needs(AccessAreas.Documents);
         documents.MapQuery("", ListDocuments, DocumentProblems.CollectionNotFound);
         documents.MapQuery("/{key}", GetDocument, DocumentProblems.CollectionNotFound, DocumentProblems.DocumentNotFound).AnswersWithETag();
         return documents;

@@ -11,7 +11,9 @@ internal static class ConflictEndpoints
 {
     public static void Map(IEndpointRouteBuilder routes)
     {
-        var conflicts = routes.MapGroup("").WithTags("Conflicts").NeedsPartOf(AccessAreas.Documents);
+        var conflicts = routes.MapGroup("")
+            .WithTag("Conflicts", "Concurrent versions of a document from different regions, and their resolution.")
+            .NeedsPartOf(AccessAreas.Documents);
         conflicts.MapQuery(Routes.Conflicts, ListConflicts);
         conflicts.MapQuery(Routes.Conflicts + "/{id}", GetConflict, RegionProblems.ConflictNotFound);
         conflicts.MapCommand(

@@ -15,7 +15,9 @@ internal static class RegionEndpoints
 
     public static void Map(IEndpointRouteBuilder routes)
     {
-        var regions = routes.MapGroup(Routes.Regions).WithTags("Regions").Needs(AccessAreas.Cluster);
+        var regions = routes.MapGroup(Routes.Regions)
+            .WithTag("Regions", "Replication between regions: link status, outboxes and the deletion guard.")
+            .Needs(AccessAreas.Cluster);
         regions.MapOperation(HttpMethods.Get, "", GetRegions);
         regions.MapQuery("/{region}/queue", GetSyncQueue);
         regions.MapCommand(HttpMethods.Post, "/{region}/queue/retry", RetrySyncQueue);

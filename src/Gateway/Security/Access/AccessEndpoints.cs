@@ -30,7 +30,9 @@ internal static class AccessEndpoints
 
     public static void Map(IEndpointRouteBuilder routes)
     {
-        var access = routes.MapGroup("").WithTags("Access").Needs(AccessAreas.Access, byName: false).CatchesUp();
+        var access = routes.MapGroup("")
+            .WithTag("Access", "Authentication and role-based access control (RBAC): accounts, roles, tokens and break-glass access.")
+            .Needs(AccessAreas.Access, byName: false).CatchesUp();
         access.MapOperation(HttpMethods.Get, Routes.Identity, GetIdentity).NeedsAccount();
         access.MapQuery(Routes.Accounts, ListAccounts);
         access.MapQuery(Routes.Accounts + "/{name}", GetAccount, AccountNotFound);

@@ -10,7 +10,9 @@ internal static class ApprovalEndpoints
 {
     public static void Map(IEndpointRouteBuilder routes)
     {
-        var approvals = routes.MapGroup(Routes.Approvals).WithTags("Approvals").NeedsAccount().CatchesUp();
+        var approvals = routes.MapGroup(Routes.Approvals)
+            .WithTag("Approvals", "The two-person rule: requests that another account must approve before they are executed.")
+            .NeedsAccount().CatchesUp();
         approvals.MapQuery("", ListApprovals);
         approvals.MapCommand(HttpMethods.Post, "/{id}/approve", ApproveRequest, ApprovalProblems.NotFound);
         approvals.MapCommand(HttpMethods.Post, "/{id}/reject", RejectRequest, ApprovalProblems.NotFound);

@@ -42,7 +42,9 @@ internal static class AuditFeature
 
     private static void Map(IEndpointRouteBuilder routes)
     {
-        var audit = routes.MapGroup("").WithTags("Audit").Needs(AccessAreas.Audit);
+        var audit = routes.MapGroup("")
+            .WithTag("Audit", "The tamper-evident log of administrative actions, sign-ins and denied requests.")
+            .Needs(AccessAreas.Audit);
         audit.MapOperation(HttpMethods.Get, Routes.Audit, ListAudit, ApiProblems.InvalidArgument, RecordReader.Unavailable);
         audit.MapOperation(HttpMethods.Get, Routes.AuditExport, ExportAudit, ApiProblems.InvalidArgument, RecordReader.Unavailable).Exports();
         audit.MapOperation(HttpMethods.Get, Routes.AuditVerification, VerifyAudit);

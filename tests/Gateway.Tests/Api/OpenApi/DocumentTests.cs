@@ -46,7 +46,7 @@ public sealed partial class DocumentTests(ClusterFixture cluster) : IAsyncLifeti
 
         Assert.All(
             document.RootElement.GetProperty("tags").EnumerateArray(),
-            tag => Assert.True(tag.TryGetProperty("description", out _), $"Describe {tag.GetProperty("name")} in TagFilter."));
+            tag => Assert.True(tag.TryGetProperty("description", out _), $"Describe {tag.GetProperty("name")} with WithTag."));
     }
 
     [Fact]
@@ -166,6 +166,7 @@ public sealed partial class DocumentTests(ClusterFixture cluster) : IAsyncLifeti
             from schema in _api.Json.GetProperty("components").GetProperty("schemas").EnumerateObject()
             where schema.Value.TryGetProperty("properties", out _)
             from member in schema.Value.GetProperty("properties").EnumerateObject()
+            where $"{schema.Name}.{member.Name}" is not ("CodedMessage.code" or "EventView.code") // Message codes are open, unlike error codes.
             where member.Name != "name" && member.Value.TryGetProperty("type", out var type) && type.GetString() == "string"
             group (Name: $"{schema.Name}.{member.Name}", IsClosed: member.Value.TryGetProperty("enum", out _)) by member.Name;
 
