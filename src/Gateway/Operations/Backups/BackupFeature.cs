@@ -10,7 +10,8 @@ internal static class BackupFeature
         routes.MapQuery(Routes.Backup, Backup.GetBackup).WithName("backup").WithTags("Members").Needs(AccessAreas.Everything).WithMetadata(new ActsOnRead())
             .Produces<Stream>(StatusCodes.Status200OK, "application/octet-stream", "application/x-tar");
         routes.MapOperation(HttpMethods.Post, Routes.BackupConfirmations, Backup.ConfirmBackup, ApiProblems.InvalidArgument, ApiProblems.NoQuorum)
-            .WithTags("Members").Needs(AccessAreas.Everything, AccessLevels.Read);
+            .WithTag("Members", "Backups and restores. The operations that add and remove nodes are under Cluster.")
+            .Needs(AccessAreas.Everything, AccessLevels.Read);
         routes.MapOperation(HttpMethods.Post, Routes.Restores + "/{backup}", Restore, ApiProblems.InvalidArgument).WithTags("Members").Needs(AccessAreas.Everything, AccessLevels.Manage, byName: false);
     });
 

@@ -11,9 +11,7 @@ internal static class ChunkEndpoints
 
     public static void Map(IEndpointRouteBuilder routes)
     {
-        var chunks = routes.MapGroup("")
-            .WithTag("Replication", "The change log that read replicas pull, and their status. The API calls a read replica a follower.")
-            .Needs(AccessAreas.Everything, AccessLevels.Read);
+        var chunks = routes.MapGroup("").WithTags("Replication").Needs(AccessAreas.Everything, AccessLevels.Read);
         chunks.MapOperation(HttpMethods.Post, Routes.HasChunks, HasChunks, ApiProblems.InvalidArgument);
         chunks.MapOperation(HttpMethods.Get, Routes.Chunks + "/{chunk}", GetChunk, ApiProblems.InvalidArgument, ApiProblems.NotFound)
             .Produces<Stream>(StatusCodes.Status200OK, "application/octet-stream");

@@ -10,7 +10,9 @@ internal static class SyncEndpoints
 {
     public static void Map(IEndpointRouteBuilder routes)
     {
-        var sync = routes.MapGroup(Routes.Sync).WithTags("Replication").Needs(AccessAreas.Everything, AccessLevels.Read);
+        var sync = routes.MapGroup(Routes.Sync)
+            .WithTag("Replication", "The change log that read replicas pull, and their status. The API calls a read replica a follower.")
+            .Needs(AccessAreas.Everything, AccessLevels.Read);
         sync.MapQuery("/status", GetSyncStatus).Needs(AccessAreas.Cluster);
         sync.MapOperation(HttpMethods.Post, "/trigger", TriggerSync, ApiProblems.InvalidArgument, ApiProblems.NoQuorum, ApiProblems.Overloaded, SyncProblems.FollowerNotFound).Needs(AccessAreas.Cluster)
             .WithMetadata(new ChangesBesideTheLog());
