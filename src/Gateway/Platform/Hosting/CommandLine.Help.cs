@@ -26,7 +26,8 @@ public static partial class CommandLine
           --follower VALUE                The id of that replica.
           --regions VALUE                 Regions in this process, such as eu,us,ap. Each has its own cluster in the data
                                           directory. The first is the default for requests. List (,).
-          --demo                          Runs a sample workload under demo/. Default: false
+          --demo                          Runs a sample workload under demo/. A new cluster gets the regions eu and us, unless
+                                          nodes or regions are set. Default: false
           --help                          Show this help.
 
         Give any setting as --Section:Key VALUE, in appsettings.json, or as an environment variable with __ for each colon.
