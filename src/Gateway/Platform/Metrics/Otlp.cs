@@ -14,7 +14,8 @@ internal static class Otlp
         {
             // Only the API: the path of a link that signs in is a secret. The standard variables are read last, so they override the defaults.
             builder.Services.AddOpenTelemetry()
-                .ConfigureResource(resource => resource.AddService("quorate-gateway").AddEnvironmentVariableDetector())
+                .ConfigureResource(resource =>
+                    resource.AddService(builder.Configuration["OTEL_SERVICE_NAME"] ?? "quorate-gateway").AddEnvironmentVariableDetector())
                 .WithTracing(traces => traces.AddSource(NodeTraces.Name).AddAspNetCoreInstrumentation(requests => requests.Filter = context => context.Request.Path.StartsWithSegments(Routes.Api)))
                 .UseOtlpExporter();
         }

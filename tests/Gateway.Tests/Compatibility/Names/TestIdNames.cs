@@ -9,7 +9,7 @@ namespace Quorate.Gateway.Tests.Compatibility.Names;
 internal sealed class TestIdNames
 {
     private static readonly Regex Attribute = new(
-        """(?:data-testid|TestId)(?:=|", | => \$)"(?:@\((?<expression>.*?)\)"(?=[\s>/])|(?<text>.*?)"(?=[\s>/;)]))""");
+        """(?:(?:data-testid|TestId)(?:=|", | => \$)|@Link\(\$?)"(?:@\((?<expression>.*?)\)"(?=[\s>/])|(?<text>.*?)"(?=[\s>/;)]|, Text\[))""");
 
     private readonly Dictionary<string, string> _files = Directory
         .EnumerateFiles(Path.Combine(NameList.Repository, "src", "Dashboard"), "*.*", SearchOption.AllDirectories)
