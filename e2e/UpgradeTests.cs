@@ -190,7 +190,8 @@ public sealed class UpgradeTests : IAsyncLifetime
     private static async Task<bool> UsesNewestFormatAsync(Gateway gateway)
     {
         await gateway.Client.PutKeyAsync("ordered", JsonElement.Parse("""{"a":1,"b":2}"""));
-        var transaction = new { compare = new[] { new { key = "ordered", value = new { b = 2, a = 1 } } }, then = new[] { new { op = "get", key = "ordered" } } };
+        var compare = new[] { new { key = "ordered", value = new { b = 2, a = 1 } } };
+        var transaction = new { compare, then = new[] { new { op = "get", key = "ordered" } } };
         return (await PostAsync(gateway, "txn", transaction)).GetProperty("succeeded").GetBoolean();
     }
 

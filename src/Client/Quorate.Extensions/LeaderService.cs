@@ -22,7 +22,7 @@ public abstract class LeaderService(QuorateClient client, string name, ILogger l
             while (true)
             {
                 if (await Outages.OutlastAsync(
-                StandAsync, stoppingToken, error => logger.LogWarning("Cannot campaign for {Name}: {Reason}", name, error.Message)) is { } term)
+                    StandAsync, stoppingToken, error => logger.LogWarning("Cannot campaign for {Name}: {Reason}", name, error.Message)) is { } term)
                 {
                     await ServeAsync(term, stoppingToken);
                     await Task.Delay(Calls.Pause, stoppingToken);

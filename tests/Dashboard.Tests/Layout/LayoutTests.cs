@@ -142,7 +142,8 @@ public class LayoutTests : ConsoleContext
         Feed.Snapshot(Topics.Lag, RegionExamples.Lag(RegionExamples.Regions(
             [RegionExamples.Region("eu"), RegionExamples.Region("us") with { Quorum = new RegionQuorumView("n1", 3, 3, 2, 5, 1) }, RegionExamples.Region("ap") with { Quorum = new RegionQuorumView(null, 3, 3, 1, 0, null) }])));
 
-        Eventually(layout, () => Assert.Equal("No quorum in ap: writes are rejected there, the next failure stops writes in us", Find(layout, "quorum-sentence").TextContent.Trim()));
+        Eventually(layout, () => Assert.Equal(
+            "No quorum in ap: writes are rejected there, the next failure stops writes in us", Find(layout, "quorum-sentence").TextContent.Trim()));
         Assert.Equal("critical", Find(layout, "quorum-sentence").GetAttribute("data-severity"));
     }
 

@@ -19,7 +19,8 @@ public class SettingsPageTests : ConsoleContext
 
         Eventually(page, () => Assert.Equal(3, All(page, "setting-row").Count));
         Assert.Equal(
-            ["Cluster:HeartbeatMs 75 Environment Cluster__HeartbeatMs", "Cluster:Secret set (hidden) File /etc/quorate/secret", "Regions:Secret not set Default"],
+            ["Cluster:HeartbeatMs 75 Environment Cluster__HeartbeatMs", "Cluster:Secret set (hidden) File /etc/quorate/secret",
+                "Regions:Secret not set Default"],
             All(page, "setting-row").Select(row => string.Join(' ', Line(row).QuerySelectorAll("td").Select(cell => cell.TextContent.Trim()))));
         Assert.Contains("Version 1.2.3", page.Markup);
     }

@@ -18,7 +18,8 @@ internal static class ApprovalFormat
                 (ref reader) => new ApprovalOpen(
                     reader.String(), reader.String(), reader.OwnedBytes(), reader.String(), ReadNames(ref reader), (int)reader.VarInt(), reader.VarInt()),
                 (writer, open) => writer
-                    .String(open.Account).String(open.Subject).Json(open.Content.Span).String(open.Fingerprint).List(open.Voters, WriteName).VarInt(open.Quorum).VarInt(open.TtlMs),
+                    .String(open.Account).String(open.Subject).Json(open.Content.Span).String(open.Fingerprint)
+                    .List(open.Voters, WriteName).VarInt(open.Quorum).VarInt(open.TtlMs),
                 since: Since)
             .Add(222, (ref reader) => new ApprovalVote(reader.VarInt(), reader.String(), reader.Bool()), (writer, vote) => writer.VarInt(vote.Id).String(vote.Account).Bool(vote.Agrees), since: Since)
             .Add(223, (ref reader) => new ApprovalUse(reader.String(), reader.String()), (writer, use) => writer.String(use.Account).String(use.Fingerprint), since: Since)
@@ -28,7 +29,8 @@ internal static class ApprovalFormat
                     reader.String(), reader.String(), reader.OwnedBytes(), reader.OwnedBytes(), ReadNames(ref reader), (int)reader.VarInt(), reader.VarInt(),
                     reader.Bool()),
                 (writer, open) => writer
-                    .String(open.Account).String(open.Subject).Json(open.Content.Span).Item(open.Change, WriteChange).List(open.Voters, WriteName).VarInt(open.Quorum)
+                    .String(open.Account).String(open.Subject).Json(open.Content.Span).Item(open.Change, WriteChange)
+                    .List(open.Voters, WriteName).VarInt(open.Quorum)
                     .VarInt(open.TtlMs).Bool(open.CommitsByItself),
                 since: ProposalsSince)
             .Add(211, (ref reader) => new ProposalClose(reader.VarInt(), reader.Bool()), (writer, close) => writer.VarInt(close.Id).Bool(close.Commits), since: ProposalsSince);
