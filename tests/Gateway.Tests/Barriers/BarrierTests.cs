@@ -94,7 +94,7 @@ public sealed class BarrierTests(ClusterFixture cluster)
 
         var problem = await RefusedAsync(ErrorCodes.PartiesMismatch, EnterAsync("bo", 3));
 
-        Assert.Contains("2 parties", problem.Detail, StringComparison.Ordinal);
+        Assert.Contains("'parties' set to 2", problem.Detail, StringComparison.Ordinal);
         await EnterAsync("bo", 2);
         await ada;
     }
