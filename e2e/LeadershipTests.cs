@@ -63,7 +63,7 @@ public sealed class LeadershipTests(SharedGateway shared, Chromium browser) : IC
         await Expect(tab.QuorumSentence).ToContainTextAsync("4 of 4 voters healthy");
 
         await tab.TestId("member-remove-n4").ClickAsync();
-        await Expect(tab.TestId("member-effect")).ToContainTextAsync("Majority");
+        await Expect(tab.TestId("member-effect")).ToContainTextAsync("Quorum size");
         await tab.ConfirmAsync(type: "n4", reason: "it was a test");
         await Expect(row).ToHaveCountAsync(0);
         await Expect(tab.QuorumSentence).ToContainTextAsync("3 of 3 voters healthy");
