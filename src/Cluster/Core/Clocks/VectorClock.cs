@@ -53,7 +53,7 @@ public sealed class VectorClock : IEquatable<VectorClock>
         {
             if (sorted[i].Value < 1 || (i > 0 && sorted[i].Key == sorted[i - 1].Key))
             {
-                throw new FormatException($"'{sorted[i].Key}' must have exactly one positive counter in the vector clock");
+                throw new FormatException($"'{sorted[i].Key}' has no single counter from 1 in the vector clock");
             }
         }
 

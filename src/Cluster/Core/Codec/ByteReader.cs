@@ -28,7 +28,7 @@ public ref struct ByteReader(ReadOnlyMemory<byte> source)
     public byte Byte() => Take(1)[0];
 
     /// <summary>The byte that comes next; it stays to be read.</summary>
-    public readonly byte Peek() => Remaining > 0 ? _span[Position] : throw new FormatException($"unexpected end of data at {Position}");
+    public readonly byte Peek() => Remaining > 0 ? _span[Position] : throw new FormatException($"a byte needed at {Position}, none left");
 
     /// <exception cref="FormatException">The byte is neither 0 nor 1.</exception>
     public bool Bool() => Byte() switch
@@ -44,7 +44,7 @@ public ref struct ByteReader(ReadOnlyMemory<byte> source)
         where T : struct, Enum
     {
         var value = Unsafe.BitCast<byte, T>(Byte());
-        return Enum.IsDefined(value) ? value : throw new FormatException($"{value} at {Position - 1} is not a valid {typeof(T).Name}");
+        return Enum.IsDefined(value) ? value : throw new FormatException($"{value} at {Position - 1} is no {typeof(T).Name}");
     }
 
     public uint UInt32() => BinaryPrimitives.ReadUInt32LittleEndian(Take(4));
@@ -142,7 +142,7 @@ public ref struct ByteReader(ReadOnlyMemory<byte> source)
     {
         if (Remaining != 0)
         {
-            throw new FormatException($"{Remaining} unexpected bytes after {Position}");
+            throw new FormatException($"{Remaining} bytes too many after {Position}");
         }
     }
 

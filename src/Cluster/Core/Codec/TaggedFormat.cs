@@ -41,7 +41,7 @@ internal sealed class TaggedFormat<TBase>(string name)
             return this;
         }
 
-        _readers[tag] = _readers[tag] is null ? read : throw new ArgumentException($"{name} tag {tag} is already in use", nameof(tag));
+        _readers[tag] = _readers[tag] is null ? read : throw new ArgumentException($"{name} tag {tag} is taken", nameof(tag));
         return this;
     }
 
@@ -60,7 +60,7 @@ internal sealed class TaggedFormat<TBase>(string name)
             return twin.Read(ref reader);
         }
 
-        return _readers[tag] is { } read ? read(ref reader) : throw new FormatException($"{name} tag {tag} is unknown to this version");
+        return _readers[tag] is { } read ? read(ref reader) : throw new FormatException($"{name} tag {tag} is not of this version");
     }
 
     /// <summary>The version of the format from which on a value can be read.</summary>

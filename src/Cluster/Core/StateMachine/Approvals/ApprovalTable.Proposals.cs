@@ -77,7 +77,7 @@ public sealed partial class ApprovalTable
 
         if (command is not Transaction { Else: [] } transaction)
         {
-            return new CommandResult.Malformed("the change is not a transaction with one branch");
+            return new CommandResult.Malformed("the change is no transaction with one branch");
         }
 
         var result = state.Formats.Refuse(transaction) ?? state.Admit(transaction, context);

@@ -51,7 +51,7 @@ internal static class BlobFormat
 
     private static BlobPut Complete(BlobPut put) => put.Chunks.Count == BlobLimits.ChunksOf(put.Size)
         ? put
-        : throw new FormatException($"{put.Chunks.Count} chunks do not add up to {put.Size} bytes");
+        : throw new FormatException($"{put.Chunks.Count} chunks do not make {put.Size} bytes");
 
     private static BlobUploadStart ReadStart(ref ByteReader reader) => new(reader.String(), reader.Bool() ? ManifestFormat.ReadSize(ref reader) : null, reader.String());
 

@@ -20,7 +20,7 @@ internal static class GrantFormat
         var requests = reader.List(ReadRequest);
         return requests.Length is > 0 and <= RequestWithdraw.MaxRequests
             ? new RequestWithdraw(requests)
-            : throw new FormatException($"cancelling {requests.Length} requests together is not supported by this version");
+            : throw new FormatException($"a withdrawal of {requests.Length} requests is not of this version");
     }
 
     private static void Write(ByteWriter writer, Sharer sharer) => writer

@@ -84,7 +84,7 @@ internal static partial class LockFormat
     {
         var (name, owner, mode) = (reader.String(), reader.String(), reader.OneOf<LockMode>());
         return mode == LockMode.Semaphore
-            ? throw new FormatException("a request for permits has no count")
+            ? throw new FormatException("a request for permits does not say how many")
             : new LockAcquire(name, owner, mode, reader.OptionalInt64(), reader.VarInt(), reader.OptionalInt64());
     }
 
@@ -92,7 +92,7 @@ internal static partial class LockFormat
     {
         var (name, owner, permits, take) = (reader.String(), reader.String(), ReadPermits(ref reader), ReadPermits(ref reader));
         return take > permits
-            ? throw new FormatException($"a request for {take} of {permits} permits is invalid")
+            ? throw new FormatException($"{take} of {permits} permits is no request")
             : new LockAcquire(name, owner, LockMode.Semaphore, reader.OptionalInt64(), reader.VarInt(), reader.OptionalInt64(), permits, take);
     }
 
@@ -117,16 +117,14 @@ internal static partial class LockFormat
             }
         }
 
-        return parts.Length is > 0 and <= LockAcquireAll.MaxLocks
-            ? parts
-            : throw new FormatException($"a request for {parts.Length} locks is not supported by this version");
+        return parts.Length is > 0 and <= LockAcquireAll.MaxLocks ? parts : throw new FormatException($"a request for {parts.Length} locks is not of this version");
     }
 
     private static LockPart ReadPart(ref ByteReader reader)
     {
         var (name, mode) = (reader.String(), ReadMode(ref reader, out var take));
         var permits = mode == LockMode.Semaphore ? ReadPermits(ref reader) : 0;
-        return take <= permits ? new LockPart(name, mode, permits, take) : throw new FormatException($"a request for {take} of {permits} permits is invalid");
+        return take <= permits ? new LockPart(name, mode, permits, take) : throw new FormatException($"{take} of {permits} permits is no request");
     }
 
     private static void Write(ByteWriter writer, LockHold hold)

@@ -94,7 +94,7 @@ internal static class RegionFormat
         var live = reader.List(VersionFormat.ReadVersion);
         var settlements = reader.List((ref reader) => new SettlementRecord(ChangeFormat.ReadSettlement(ref reader), VersionFormat.ReadVersion(ref reader)));
         return live.Length == 0 && settlements.Length == 0
-            ? throw new FormatException($"conflict {id} has neither versions nor resolutions")
+            ? throw new FormatException($"conflict {id} has neither versions nor settlements")
             : new Conflict(id, collection, key, strategy, live.Length == 0 ? null : VersionSet.Of(live), settlements);
     }
 

@@ -91,6 +91,6 @@ internal static class SyncFormat
             SyncOperation.PutBlob => entry.Blob?.Id == entry.Key,
             _ => true,
         };
-        return complete ? entry : throw new FormatException($"change {entry.Sequence} lacks the fields that {entry.Operation} requires");
+        return complete ? entry : throw new FormatException($"change {entry.Sequence} lacks what {entry.Operation} needs");
     }
 }

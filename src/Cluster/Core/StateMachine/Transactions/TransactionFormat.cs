@@ -64,9 +64,7 @@ internal static class TransactionFormat
     private static Command[] ReadBatch(ref ByteReader reader)
     {
         var commands = reader.List(ReadCommand);
-        return commands.Length is > 0 and <= Batch.MaxCommands
-            ? commands
-            : throw new FormatException($"a batch of {commands.Length} commands is not supported by this version");
+        return commands.Length is > 0 and <= Batch.MaxCommands ? commands : throw new FormatException($"a batch of {commands.Length} commands is not of this version");
     }
 
     private static Transaction ReadTransaction(ref ByteReader reader)
@@ -75,7 +73,7 @@ internal static class TransactionFormat
         var count = transaction.Compare.Count + transaction.Then.Count + transaction.Else.Count;
         return count <= Transaction.MaxOperations
             ? transaction
-            : throw new FormatException($"a transaction of {count} conditions and operations is not supported by this version");
+            : throw new FormatException($"a transaction of {count} conditions and operations is not of this version");
     }
 
     private static Command[] ReadBranch(ref ByteReader reader)
@@ -86,7 +84,7 @@ internal static class TransactionFormat
         {
             if (!Transaction.Allows(command))
             {
-                throw new FormatException($"{command.GetType().Name} is not allowed in a transaction");
+                throw new FormatException($"{command.GetType().Name} does not belong in a transaction");
             }
 
             if (claims.Add(command) is { } twice)
@@ -100,11 +98,11 @@ internal static class TransactionFormat
 
     /// <summary>Checked before it is read: a batch in a batch in a batch must not exhaust the stack.</summary>
     private static Command ReadCommand(ref ByteReader reader) => reader.Peek() is BatchTag or TransactionTag
-        ? throw new FormatException("composite commands cannot be nested")
+        ? throw new FormatException("a command that is made of commands holds another such")
         : StateFormats.Commands.Read(ref reader);
 
     /// <summary>As <see cref="ReadCommand"/>.</summary>
     private static CommandResult ReadResult(ref ByteReader reader) => reader.Peek() is BatchedTag or DoneTag or RefusedTag
-        ? throw new FormatException("composite results cannot be nested")
+        ? throw new FormatException("the result of several commands holds one of several")
         : StateFormats.Results.Read(ref reader);
 }

@@ -75,12 +75,12 @@ internal static class ManifestFormat
 
     public static Digest ReadDigest(ref ByteReader reader) => reader.Bytes().Span is { Length: Digest.Length } bytes
         ? Digest.Read(bytes)
-        : throw new FormatException($"the digest before {reader.Position} does not have {Digest.Length} bytes");
+        : throw new FormatException($"a digest before {reader.Position} has not {Digest.Length} bytes");
 
     public static ChunkList ReadChunks(ref ByteReader reader)
     {
         var packed = reader.OwnedBytes();
-        return packed.Length % Digest.Length == 0 ? new ChunkList(packed) : throw new FormatException($"{packed.Length} bytes are not a valid chunk list");
+        return packed.Length % Digest.Length == 0 ? new ChunkList(packed) : throw new FormatException($"{packed.Length} bytes are no list of chunks");
     }
 
     public static long ReadSize(ref ByteReader reader) =>
@@ -89,8 +89,6 @@ internal static class ManifestFormat
     public static int ReadPlace(ref ByteReader reader)
     {
         var place = reader.VarInt();
-        return place >= 0 && place <= BlobLimits.ChunksOf(BlobLimits.MaxBytes)
-            ? (int)place
-            : throw new FormatException($"{place} is not a valid position in a blob");
+        return place >= 0 && place <= BlobLimits.ChunksOf(BlobLimits.MaxBytes) ? (int)place : throw new FormatException($"{place} is no place in a blob");
     }
 }
