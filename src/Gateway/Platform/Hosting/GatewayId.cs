@@ -7,7 +7,10 @@ namespace Quorate.Gateway.Hosting;
 /// <summary>What this gateway is called among the others. It lasts as long as its data directory; where that cannot be written, as long as the process.</summary>
 internal sealed class GatewayId(ClusterOptions options)
 {
-    public string Value { get; } = Read(Path.Combine(options.DataDirectory, "gateway-id"));
+    private readonly Lazy<string> _value = new(() => Read(Path.Combine(options.DataDirectory, "gateway-id")));
+
+    /// <summary>The file is created on first use, so that a gateway in memory writes none.</summary>
+    public string Value => _value.Value;
 
     private static string Read(string file)
     {
