@@ -55,7 +55,7 @@ public sealed class OverviewTests(SharedGateway shared, Chromium browser)
 
         var listed = tab.Page.Locator("[data-testid='event-row'][data-topic='system.lock.deadlock']").Filter(new() { HasText = "cycle/left" });
         await Expect(listed).ToContainTextAsync("Deadlock broken: the request of ben for cycle/left was rejected");
-        await Expect(listed).ToContainTextAsync("ann waits for ben at cycle/right");
+        await Expect(listed).ToContainTextAsync("ann → ben (cycle/right)");
 
         await client.ForceReleaseLockAsync("cycle/right");
         await waiting;

@@ -7,7 +7,7 @@ public sealed class DeploymentTests
     [InlineData("Supported values: SingleNode, Cluster.", "Deployment:Mode=1")]
     [InlineData("Supported values: None, Raft, Log.", "Consensus:Algorithm=Byzantine")]
     [InlineData("Cluster with Raft or Log", "Deployment:Mode=Cluster", "Consensus:Algorithm=None")]
-    [InlineData("needs Cluster:Log", "Consensus:Algorithm=Log")]
+    [InlineData("requires Cluster:Log", "Consensus:Algorithm=Log")]
     [InlineData("remove Cluster:Members", "Deployment:Mode=SingleNode", "Cluster:Members=n1=127.0.0.1:1")]
     public async Task Settings_OfNoMode_StopApplicationAndGateway(string says, params string[] settings)
     {
