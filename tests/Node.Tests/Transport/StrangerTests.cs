@@ -74,9 +74,9 @@ public sealed class StrangerTests
         var absent = cluster.Nodes.First(node => node != leader);
         absent.Stop();
         var (from, present) = (absent.Id, cluster.Nodes.Where(node => node != absent).ToList());
-        foreach (var node in present)
+        foreach (var node in present.OrderBy(node => node != leader))
         {
-            using var stranger = new RawPeer(node.EndPoint, from, node.Id, ConnectionPurpose.Peer);
+            using var stranger = Dial(node);
             stranger.Send(new VoteRequest(GroupId.Default, from, node.Id, new Term(term), LogIndex.Zero, Term.Zero, PreVote: false, Force: true));
             Assert.True(stranger.IsClosed());
         }
@@ -84,6 +84,27 @@ public sealed class StrangerTests
         await using var client = cluster.Client();
         Assert.True(await client.PutAsync("k", "v") > 0);
         Assert.All(present, node => Assert.InRange(node.Host!.Status.Term.Value, 1, 1000));
+
+        // A follower is unavailable until it has joined, and until the leader has recorded the peer's restart. Real peers dial again too.
+        RawPeer Dial(QuorateNode node)
+        {
+            RawPeer? peer = null;
+            Eventually.True(
+                () =>
+                {
+                    try
+                    {
+                        peer = new RawPeer(node.EndPoint, from, node.Id, ConnectionPurpose.Peer);
+                    }
+                    catch (HandshakeException error) when (error.Refusal == HandshakeRefusal.Unavailable)
+                    {
+                    }
+
+                    return peer is not null;
+                },
+                $"{node.Id} accepts the peer");
+            return peer!;
+        }
     }
 
     /// <summary>Each would get a thread and a connection to wherever it says that it listens.</summary>
