@@ -101,8 +101,8 @@ class Connection:
         try:
             try:
                 with send(request, timeout) as response:
-                    if method == "POST" and response.url != request.full_url:  # urllib follows a redirect with a GET.
-                        raise QuorateError(f"The request was not executed: it was redirected to {response.url}. Use that address for the gateway.", 302)
+                    if method == "POST" and response.geturl() != request.full_url:  # urllib follows a redirect with a GET.
+                        raise QuorateError(f"The request was not executed: it was redirected to {response.geturl()}. Use that address for the gateway.", 302)
                     yield response
                 return
             except HTTPError as answer:
