@@ -72,11 +72,17 @@ public sealed class StrangerTests
         using var cluster = new TestCluster();
         var leader = cluster.AwaitLeader();
         var absent = cluster.Nodes.First(node => node != leader);
+        PeerCard? card = null;
+        Eventually.True(
+            () => cluster.Nodes.All(node => node.Host is not null)
+                && (card = leader.Host!.Connected.FirstOrDefault(each => each.Id.Name == absent.Id.Name)) is not null,
+            "all nodes have joined");
         absent.Stop();
         var (from, present) = (absent.Id, cluster.Nodes.Where(node => node != absent).ToList());
-        foreach (var node in present.OrderBy(node => node != leader))
+        foreach (var node in present)
         {
-            using var stranger = Dial(node);
+            // With any other card, a follower would wait until the leader has recorded a restart.
+            using var stranger = new RawPeer(node.EndPoint, card!, node.Id, ConnectionPurpose.Peer);
             stranger.Send(new VoteRequest(GroupId.Default, from, node.Id, new Term(term), LogIndex.Zero, Term.Zero, PreVote: false, Force: true));
             Assert.True(stranger.IsClosed());
         }
@@ -84,27 +90,6 @@ public sealed class StrangerTests
         await using var client = cluster.Client();
         Assert.True(await client.PutAsync("k", "v") > 0);
         Assert.All(present, node => Assert.InRange(node.Host!.Status.Term.Value, 1, 1000));
-
-        // A follower is unavailable until it has joined, and until the leader has recorded the peer's restart. Real peers dial again too.
-        RawPeer Dial(QuorateNode node)
-        {
-            RawPeer? peer = null;
-            Eventually.True(
-                () =>
-                {
-                    try
-                    {
-                        peer = new RawPeer(node.EndPoint, from, node.Id, ConnectionPurpose.Peer);
-                    }
-                    catch (HandshakeException error) when (error.Refusal == HandshakeRefusal.Unavailable)
-                    {
-                    }
-
-                    return peer is not null;
-                },
-                $"{node.Id} accepts the peer");
-            return peer!;
-        }
     }
 
     /// <summary>Each would get a thread and a connection to wherever it says that it listens.</summary>
@@ -270,14 +255,18 @@ public sealed class StrangerTests
         }
 
         /// <param name="listensAt">Where it says that it can be reached; empty: it does not say.</param>
+        /// <remarks>It reports so many starts that no node remembers its last one.</remarks>
         public RawPeer(IPEndPoint address, NodeId from, NodeId to, ConnectionPurpose purpose, string listensAt = "")
+            : this(address, PeerCard.Of(from) with { Starts = 1000, Address = listensAt }, to, purpose)
+        {
+        }
+
+        public RawPeer(IPEndPoint address, PeerCard card, NodeId to, ConnectionPurpose purpose)
         {
             var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { ReceiveTimeout = 60_000 };
             socket.Connect(address);
             _stream = new NetworkStream(socket, ownsSocket: true);
-
-            // It says that it was started so often that nobody remembers its last start.
-            Handshake.Dial(_stream, purpose, PeerCard.Of(from) with { Starts = 1000, Address = listensAt }, to, secret: null);
+            Handshake.Dial(_stream, purpose, card, to, secret: null);
         }
 
         public void Send(Message message)
