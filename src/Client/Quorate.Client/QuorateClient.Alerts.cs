@@ -19,7 +19,7 @@ public sealed partial class QuorateClient
     public Task<AlertRuleView> PutAlertRuleAsync(string name, PutAlertRuleRequest rule, string? reason = null, CancellationToken cancellation = default) =>
         SendAsync<AlertRuleView>(Request(HttpMethod.Put, Routes.AlertRule(name), rule, reason), cancellation);
 
-    /// <summary>Changes the members of a rule that are not null, and keeps the others.</summary>
+    /// <summary>Changes the members of a rule that are not null. A change of both severity and advice resets the other members to their defaults.</summary>
     public Task<AlertRuleView> UpdateAlertRuleAsync(
         string name, UpdateAlertRuleRequest change, string? reason = null, CancellationToken cancellation = default) =>
         SendAsync<AlertRuleView>(Request(HttpMethod.Put, Routes.AlertRule(name), change, reason), cancellation);

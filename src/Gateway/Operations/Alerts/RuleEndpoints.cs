@@ -77,8 +77,8 @@ internal static class RuleEndpoints
     }
 
     /// <summary>
-    /// Creates an alert rule on a metric, or changes a custom or built-in rule. Members that the request omits keep their values. A rule with a metric or
-    /// label that does not exist is rejected.
+    /// Creates, replaces or changes an alert rule. A request with both severity and advice replaces the rule. Any other request changes only the members that
+    /// it names. A rule with a metric or label that does not exist is rejected.
     /// </summary>
     private static Execute<AlertRuleView> PutAlertRule(
         SegmentName name, UpdateAlertRuleRequest request, ClusterClient cluster, SeriesSampler sampler, AlertOrigin origin, HttpContext context)
@@ -86,12 +86,15 @@ internal static class RuleEndpoints
         Require("name", name.Value.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '_' or '-'), "must be letters, digits, '_' and '-'");
         var current = RuleBook.Read(cluster).Find(rule => rule.Name == name.Value);
         var builtIn = HealthRules.All.FirstOrDefault(rule => rule.Name == name.Value);
+
+        // Released clients always send severity and advice, and expect the defaults for the other members.
+        var basis = request is { Severity: not null, Advice: not null } ? builtIn : current;
         var written = new PutAlertRuleRequest(
-            request.Severity ?? current?.Severity ?? "",
-            request.Advice ?? current?.Advice ?? "",
-            request.ForMs ?? (long?)current?.After.TotalMilliseconds ?? 0,
-            request.Expression ?? (current?.Expression == builtIn?.Expression ? null : current?.Expression),
-            request.Enabled ?? current?.Enabled ?? true);
+            request.Severity ?? basis?.Severity ?? "",
+            request.Advice ?? basis?.Advice ?? "",
+            request.ForMs ?? (long?)basis?.After.TotalMilliseconds ?? 0,
+            request.Expression ?? (basis?.Expression == builtIn?.Expression ? null : basis?.Expression),
+            request.Enabled ?? basis?.Enabled ?? true);
         Names.RequireText("advice", written.Advice, Names.MaxBytes);
         Names.RequireText("expression", written.Expression ?? "", MaxExpressionBytes);
         Durations.Require("forMs", written.ForMs, 0, DayMs);

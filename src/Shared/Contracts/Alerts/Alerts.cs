@@ -113,7 +113,7 @@ public static class AlertRuleStatuses
 /// <example>{ "severity": "warning", "advice": "Look for a leak.", "forMs": 60000, "expression": "quorate_sessions == 50000" }</example>
 public sealed record PutAlertRuleRequest(string Severity, string Advice, long ForMs = 0, string? Expression = null, bool Enabled = true);
 
-/// <summary>Changes only the given members of a rule. A new rule needs <c>expression</c>, <c>severity</c> and <c>advice</c>.</summary>
+/// <summary>Changes the given members of a rule. With both <c>severity</c> and <c>advice</c>, it creates or replaces the rule.</summary>
 /// <param name="Severity">One of <see cref="ProblemSeverities"/>.</param>
 /// <param name="Advice">The recommended action when the alert fires. 1 to 512 bytes.</param>
 /// <param name="ForMs">Milliseconds for which the condition must hold before the alert fires: 0 to 86,400,000. Default for a new rule: 0.</param>
