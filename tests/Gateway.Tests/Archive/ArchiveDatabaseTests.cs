@@ -90,18 +90,21 @@ public sealed class ArchiveDatabaseTests(Databases databases) : IDisposable
         Assert.Equal([(3L, 2L), (5L, 4L)], new ArchiveBuffer(_directory, ThreeFiles).After(0).Select(batch => (batch.Number, batch.Previous)));
     }
 
-    [Fact]
-    public async Task Events_BeyondTheBoundOfSqlite_PushOutOlderEventsAndNothingElse()
+    [Theory]
+    [InlineData(RecordKinds.Event)]
+    [InlineData(RecordKinds.Overview)]
+    public async Task Records_BeyondTheBoundOfSqlite_PushOutOlderOnesAndNoAudit(string kind)
     {
         using var store = new ArchiveStore(new(Enabled: true, _directory, null, BufferBytes: 0, Interval: default, Days: 30, AuditWrites: false) { MaxBytes = 1 << 20 });
         for (var number = 1; number <= 30; number++)
         {
-            var rows = Enumerable.Range(0, 100).Select(i => RecordRow.Of(i == 0 ? RecordKinds.Audit : RecordKinds.Event, "eu", Noon.AddSeconds(number), RecordRow.KeyOf(i), new string('x', 1000)));
+            var rows = Enumerable.Range(0, 100)
+                .Select(i => RecordRow.Of(i == 0 ? RecordKinds.Audit : kind, "eu", Noon.AddSeconds(number), RecordRow.KeyOf(i), new string('x', 1000)));
             await AppendAsync(store, "a", token: 1, Batch(number) with { Records = [.. rows] });
         }
 
         Assert.Equal(30, await store.ScanAsync(new(RecordKinds.Audit, "eu", null, null), null, default).CountAsync());
-        Assert.InRange(await store.ScanAsync(new(RecordKinds.Event, "eu", null, null), null, default).CountAsync(), 99, 1000);
+        Assert.InRange(await store.ScanAsync(new(kind, "eu", null, null), null, default).CountAsync(), 99, 1000);
     }
 
     [Fact]

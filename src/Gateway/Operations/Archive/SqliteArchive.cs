@@ -42,8 +42,12 @@ internal sealed class SqliteArchive(string directory, long maxBytes) : ArchiveDa
         used.CommandText = "SELECT page_count - freelist_count FROM pragma_page_count, pragma_freelist_count";
         for (var deleted = 1; deleted > 0 && (long)(await used.ExecuteScalarAsync(cancel))! * PageBytes > maxBytes / 4 * 3;)
         {
-            deleted = await Database.ExecuteSqlAsync($"DELETE FROM records WHERE rowid IN (SELECT rowid FROM records WHERE kind = {RecordKinds.Event} ORDER BY region, at LIMIT 100)", cancel);
+            // Overview snapshots grow with the number of regions and systems, and could fill the file within the retention period.
+            deleted = await EvictAsync(RecordKinds.Event, 100) is > 0 and var events ? events : await EvictAsync(RecordKinds.Overview, 10);
         }
+
+        Task<int> EvictAsync(string kind, int count) => Database.ExecuteSqlAsync(
+            $"DELETE FROM records WHERE rowid IN (SELECT rowid FROM records WHERE kind = {kind} ORDER BY region, at LIMIT {count})", cancel);
     }
 
     protected override async Task<int> InsertAsync(string table, List<object[]> rows, string onConflict, CancellationToken cancel)

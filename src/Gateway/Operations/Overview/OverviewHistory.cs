@@ -8,7 +8,6 @@ namespace Quorate.Gateway.Overview;
 /// <summary>Keeps the last hour of samples in memory, and archives a snapshot every minute for the point-in-time view.</summary>
 internal sealed class OverviewHistory(ArchiveIntake intake, RecordReader archive, RegionSet regions, GatewayId gateway)
 {
-    private const string SnapshotKind = "overview";
     private const string SamplesKind = "overview-samples";
     private const int MaxSamples = 2000;
 
@@ -65,7 +64,7 @@ internal sealed class OverviewHistory(ArchiveIntake intake, RecordReader archive
     /// <exception cref="RefusedRequestException">The archive is unavailable.</exception>
     public async Task<(OverviewSnapshot Snapshot, List<OverviewSample> Samples)?> ReadAsync(DateTimeOffset at, CancellationToken cancel)
     {
-        var range = new RecordRange(SnapshotKind, regions.First.Id, at - MaxSnapshotAge, at.AddMilliseconds(1));
+        var range = new RecordRange(RecordKinds.Overview, regions.First.Id, at - MaxSnapshotAge, at.AddMilliseconds(1));
         return (await archive.ScanAsync(range, null, cancel).FirstOrDefaultAsync(cancel))?.Read<OverviewSnapshot>() is { } snapshot
             ? (snapshot, await ReadSamplesAsync(snapshot.At.AddMilliseconds(1), cancel))
             : null;
@@ -92,7 +91,7 @@ internal sealed class OverviewHistory(ArchiveIntake intake, RecordReader archive
         if (isDue)
         {
             intake.Add(
-                RecordRow.Of(SnapshotKind, regions.First.Id, snapshot.At, gateway.Value, snapshot.Compact()),
+                RecordRow.Of(RecordKinds.Overview, regions.First.Id, snapshot.At, gateway.Value, snapshot.Compact()),
                 RecordRow.Of(SamplesKind, regions.First.Id, snapshot.At, gateway.Value, _unarchived));
             _unarchived.Clear();
 

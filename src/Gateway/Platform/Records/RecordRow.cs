@@ -14,6 +14,7 @@ internal static class RecordKinds
     public const string Audit = "audit";
     public const string Alert = "alerts";
     public const string Picture = "pictures";
+    public const string Overview = "overview";
 
     /// <summary>Who may send a notification while there is no quorum to decide it.</summary>
     public const string Claim = "claims";
