@@ -10,13 +10,16 @@ internal static class OverviewWords
     {
         var (critical, warnings, notices) = (Of(ProblemSeverities.Critical), Of(ProblemSeverities.Warning), Of(ProblemSeverities.Info));
         var unknown = view.Sources.Select(source => source.Unknown).OfType<UnknownScope>().ToList();
-        var unhealthy = new OverviewPanel[] { view.Topology, view.Leaders, view.Locks, view.Queues, view.Conflicts, view.Lag }.Sum(panel => panel.Unhealthy);
+
+        // A notice already reports the open conflicts. It must not hide a failure whose alert has not fired yet.
+        var unhealthy = new OverviewPanel[] { view.Topology, view.Leaders, view.Locks, view.Queues, view.Lag }.Sum(panel => panel.Unhealthy)
+            + (notices.Exists(group => group.Items[0].Kind == ProblemKinds.ConflictsOpen) ? 0 : view.Conflicts.Unhealthy);
         string?[] parts =
         [
             critical.Count > 0 ? text.Count("Problems.Now", critical.Count) : null,
             warnings.Count == 0 ? null : text.Count(warnings.Exists(group => group.Count > 1) ? "Board.WarningGroups" : "Problems.Later", warnings.Count),
             notices.Count > 0 && critical.Count + warnings.Count == 0 ? text.Count("Board.Notices", notices.Count) : null,
-            view.Problems.Count == 0 && unhealthy > 0 ? text.Count("Board.Unhealthy", unhealthy) : null,
+            critical.Count + warnings.Count == 0 && unhealthy > 0 ? text.Count("Board.Unhealthy", unhealthy) : null,
         ];
         string?[] clauses = [string.Join(text["Board.Comma"], parts.OfType<string>()), text.Unknown(unknown)];
         return string.Join(" · ", clauses.Where(clause => !string.IsNullOrEmpty(clause))) is { Length: > 0 } found ? found

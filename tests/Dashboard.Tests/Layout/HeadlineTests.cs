@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
 using Quorate.Dashboard.Components.Layout;
 using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Components.Systems;
 using Quorate.Dashboard.Live;
 using Quorate.Dashboard.Model;
 using Quorate.Dashboard.Resources;
@@ -95,6 +96,38 @@ public class HeadlineTests : ConsoleContext
         await Services.GetRequiredService<Quorate.Client.QuorateClient>().In("all").ListSystemsAsync();
 
         Assert.Equal($"GET {Routes.Systems}?region=all", Assert.Single(Gateway.Requests).Asked);
+    }
+
+    [Theory]
+    [InlineData("", "No open conflicts")]
+    [InlineData("carts", "Conflicts")]
+    public async Task Conflicts_AreClaimedAbsent_OnlyToAUserWhoMayReadAllDocuments(string prefix, string headline)
+    {
+        Gateway.Answer("GET", Routes.Identity, new IdentityView("ada", [], [new(AccessAreas.Documents, AccessLevels.Read, prefix)]));
+        Gateway.Answer("GET", $"{Routes.FacetSummary}?facet=conflicts", Summary(SystemFacets.Conflicts, troubled: 0, []) with { Unknown = [] });
+        await Services.GetRequiredService<CurrentUser>().StartAsync();
+
+        var page = Open<ConflictsPage>("/conflicts");
+
+        Eventually(page, () => Assert.NotNull(page.FindComponent<FacetHead>().Instance.Summary));
+        Eventually(page, () => Assert.Equal(headline, Find(page, "headline").TextContent));
+    }
+
+    [Theory]
+    [InlineData(Addresses.Workflows)]
+    [InlineData(Addresses.TaskQueues)]
+    public void CustomRuleOnATaskQueue_ReplacesTheClaim(string path)
+    {
+        var subject = """deep quorate_task_queue_backlog{task_queue="mail"}""";
+        Feed.Snapshot(Topics.Problems, new ProblemsView(Time.Now, [new(ProblemKinds.Custom, "warning", subject, Time.Now, 9, "9 > 1", "deep", "")], []));
+        Live.Start();
+        Services.GetRequiredService<NavigationManager>().NavigateTo(path);
+        Assert.True(SpinWait.SpinUntil(() => Live.Freshness(Topics.Problems).Kind == FreshnessKind.Live, Patience));
+
+        var head = Render<PageHead>(page => page
+            .Add(each => each.Title, "Title").Add(each => each.Explanation, "").Add(each => each.Ask, () => Task.FromResult<string?>(Claim)));
+
+        Eventually(head, () => Assert.Equal(RowSeverities.Warning, Find(head, "headline").GetAttribute("data-severity")));
     }
 
     private static FacetSummary Summary(string facet, int troubled, Dictionary<string, int> states) => new(

@@ -21,6 +21,20 @@ public class AlertingTests : ConsoleContext
     }
 
     [Fact]
+    public void Alerts_ThatCanNoLongerBeRead_AreUnknownAndNotAbsent()
+    {
+        Gateway.List(Routes.Alerts, () => Array.Empty<AlertView>());
+        var page = Open<AlertsPage>("/alerts");
+        Assert.Contains("No firing alerts", Find(page, "empty-state").TextContent, StringComparison.Ordinal);
+
+        Gateway.Forget(Routes.Alerts);
+        Feed.Lose(TimeSpan.FromSeconds(3));
+
+        Assert.Equal(UnknownReasons.Stale, Find(page, "unknown-scope").GetAttribute("data-reason"));
+        Assert.Empty(All(page, "empty-state"));
+    }
+
+    [Fact]
     public void Rules_ShowWhyOneCannotFire_AndLinkBuiltInOnesToTheRunbook()
     {
         Gateway.List(Routes.AlertRules, () => (AlertRuleView[])

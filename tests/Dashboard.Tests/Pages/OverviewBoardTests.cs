@@ -66,6 +66,19 @@ public class OverviewBoardTests : ConsoleContext
     }
 
     [Fact]
+    public void Notice_DoesNotHideAFailureWhoseAlertIsPending()
+    {
+        var page = Show(Healthy with
+        {
+            Problems = [Group(ProblemKinds.ConflictsOpen) with { Severity = ProblemSeverities.Info }],
+            Conflicts = new(2, null) { Unhealthy = 2 },
+            Leaders = new(1, 0, 1, 0) { Unhealthy = 1 },
+        });
+
+        Assert.Equal("1 notice, 1 unhealthy object, no firing alert", Find(page, "problems-title").TextContent);
+    }
+
+    [Fact]
     public void Marks_LinkToTheirDetailViews()
     {
         var page = Show(Healthy);

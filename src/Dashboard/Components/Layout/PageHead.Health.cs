@@ -8,6 +8,7 @@ public partial class PageHead
     [
         ("quorate_cache", Addresses.Cache), ("quorate_redis", Addresses.Cache), ("quorate_blob", Addresses.Blobs), ("quorate_keys", Addresses.KeyValue),
         ("quorate_workflow", Addresses.Workflows), ("quorate_sessions", "/sessions"),
+        ("quorate_task_queue", Addresses.Workflows), ("quorate_task_queue", Addresses.TaskQueues),
     ];
 
     /// <summary>Evaluates a scope that filters define. By default the scope is the page's kinds of problems and the regions shown.</summary>

@@ -49,6 +49,9 @@ public partial class ConflictsPage
 
     private object Version => (_changes, Store.Regions?.Stamp(Scope.Id), Summary?.Total, Summary?.Severity, Summary?.Unknown.Count);
 
+    /// <summary>The summary omits all document conflicts for a user who may read only some documents.</summary>
+    private string? Headline => ShowsOwn && !User.May(Permission.Read(AccessAreas.Documents)) ? null : Text["Conflicts.NoneOpen"];
+
     private bool ShowsBulk => View == BulkView;
 
     private IEnumerable<Choice> Views =>
