@@ -3,6 +3,7 @@ using System.Text.Json;
 using Quorate.Client;
 using Quorate.Gateway.Evaluation;
 using Quorate.Gateway.Health;
+using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway.Tests.Evaluation;
 
@@ -74,6 +75,62 @@ public sealed class EvaluationTests
             { Items: [{ State: SystemStates.Unknown, LastState: SystemStates.Ok, Holders: ["worker"] }], Missing: [{ Region: "us" }] });
         var summary = await clerk.GetFacetSummaryAsync(SystemFacets.Locks);
         Assert.Equal((RowSeverities.Unknown, UnknownReasons.Unreachable), (summary.Severity, Assert.Single(summary.Unknown).Reason));
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task RemoteRegion_WithoutViewers_StaysIdle_AndIsUnknownOnceItStopsResponding()
+    {
+        var (eu, us) = (FreePort.Next(), FreePort.Next());
+        var second = await StartAsync("us", us, "eu", eu);
+        await using var first = await StartAsync("eu", eu, "us", us);
+        var evaluator = first.Service<StateEvaluator>();
+        await using (second)
+        {
+            var watch = second.Service<SystemSet>().Require(SystemView.Own);
+            await Eventually.HoldsAsync(async () => await evaluator.ReadAsync(SystemFacets.Queues, "us", isWatched: false) is { Unknown: [] });
+            Assert.False(watch.IsWatched);
+            await Eventually.HoldsAsync(async () => await evaluator.ReadAsync(SystemFacets.Locks, "us") is { Unknown: [] } && watch.IsWatched);
+        }
+
+        await Eventually.HoldsAsync(async () => await evaluator.ReadAsync(SystemFacets.Members, "us", isWatched: false) is
+            { Unknown: [{ Reason: UnknownReasons.Unreachable }] });
+        Assert.Equal(UnknownReasons.Unreachable, Assert.Single((await evaluator.ReadAsync(SystemFacets.Queues, "us", isWatched: false)).Unknown).Reason);
+    }
+
+    [RedisFact]
+    public async Task CallerLimitedToOwnLocks_LearnsNothingOfAttachedSystems()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync("SET lock:orders/2 worker");
+        await using var gateway = await ClusterFixture.StartAsync(
+            "--Cluster:Embedded:Nodes=1", "--Auth:Mode=Tokens", $"--Systems:shop=redis://{redis.Address}");
+        using var http = new HttpClient { BaseAddress = gateway.Address };
+        var admin = new QuorateClient(http, gateway.Token);
+        await admin.PutRoleAsync("orders", [new AccessGrant(AccessAreas.Locks, AccessLevels.Read, "orders/")]);
+        await admin.PutAccountAsync("clerk", ["orders"]);
+        var clerk = new QuorateClient(http, (await admin.IssueTokenAsync("clerk")).Token);
+        await admin.AcquireLockAsync("orders/1", new AcquireLockRequest("worker", TtlMs: 900_000));
+        await admin.AcquireLockAsync("payroll", new AcquireLockRequest("worker", TtlMs: 900_000));
+        await Eventually.HoldsAsync(async () => await admin.GetFacetSummaryAsync(SystemFacets.Locks) is { Total: 3 });
+
+        Assert.Equal("quorate/orders/1", Assert.Single((await clerk.ListSystemRowsAsync<SystemLock>()).Items).Id);
+        Assert.True(await clerk.GetFacetSummaryAsync(SystemFacets.Locks) is { Total: 1, Systems: [] });
+        Assert.Equal(0, (await clerk.GetFacetSummaryAsync(SystemFacets.Members)).Total);
+        Assert.Equal(1, (await admin.GetFacetSummaryAsync(SystemFacets.Locks, "shop")).Total);
+        await GuardedFixture.RefusedAsync(ErrorCodes.SystemNotFound, clerk.GetFacetSummaryAsync(SystemFacets.Locks, "shop"));
+    }
+
+    [Fact]
+    public void RivalPrimaries_AndTheirShard_AreNotHealthy()
+    {
+        SystemRow[] rows = [Server("a:1"), Server("b:1"), Server("c:1"), SystemLeader.Of("shop", "sentinel", "b:1", ["b:1"], 1)];
+        SystemRow[] conflicts =
+            [new SystemConflict("shop", "two_primaries", SystemStates.Conflict, ["a:1", "b:1"]), new SystemConflict("c:1", "two_owners", "conflict", ["c:1"])];
+
+        Assert.Equal([true, true, false, true], RegionEvaluator.WithConflicts(rows, conflicts).Select(row => RowSeverities.IsTroubled(row.Severity)));
+
+        static SystemMember Server(string address) => new(address, "primary", SystemStates.Ok, address);
     }
 
     [Theory]

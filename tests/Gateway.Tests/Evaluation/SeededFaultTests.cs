@@ -124,6 +124,11 @@ public sealed class SeededFaultTests
                 faults.LacksQuorum(i) ? SystemStates.Unknown : faults.HasDeadLetter[i] ? SystemStates.Alerting : SystemStates.Ok)).Order(),
             queues.Select(row => (row.Region!, row.State)).Order());
 
+        var overview = await client.GetOverviewAsync(system);
+        Assert.Equal(unknown.Order(), overview.Locks.Unknown.Select(scope => scope.System == Own ? scope.Region : scope.System).Order());
+        Assert.Equal((members.Count, own.Sum(i => faults.Stopped[i])), (overview.Topology.Nodes, overview.Topology.Down));
+        Assert.False(overview.Severity == RowSeverities.Healthy && (unknown.Length > 0 || own.Exists(i => faults.Stopped[i] > 0 || faults.HasDeadLetter[i])));
+
         foreach (var facet in SystemFacets.All)
         {
             var summary = await client.GetFacetSummaryAsync(facet, system);

@@ -35,6 +35,39 @@ public sealed class OverviewReadingTests
         Assert.Equal(1, reading.ViewFor(Rights.All, new("us", null)).Conflicts.Open);
     }
 
+    [Theory]
+    [InlineData(false, RowSeverities.Critical)]
+    [InlineData(true, RowSeverities.Healthy)]
+    public void SystemThatTwoRegionsMonitor_KeepsItsRows_WhicheverCopyIsListed(bool isUsUnreachable, string severity)
+    {
+        var topic = new SystemQueue("orders", "topic", SystemStates.Ok, 5, null) { System = "bus", Region = "eu" };
+        var copy = topic with { Region = "us", State = SystemStates.Leaderless };
+        var none = new Dictionary<string, int>();
+        var bus = new SystemView("bus", "kafka", "kafka://a:9092", SystemFreshness.Live, Now, [], [], false, none, none, 0);
+        UnknownScope[] unknown = isUsUnreachable ? [UsIsUnknown with { Reason = UnknownReasons.Unreachable }] : [];
+        var facets = SystemFacets.All.Select(facet => FacetState.Merge(
+            [In(facet, topic, []), In(facet, isUsUnreachable ? FacetState.AsLastKnown(copy) : copy, unknown)]));
+
+        var queues = new OverviewReading(Now, ["eu", "us"], [.. facets], [], [], hasData: true).ViewFor(Rights.All, new(null, "bus")).Queues;
+
+        Assert.Equal((5L, severity), (queues.Depth!.Value, queues.Severity));
+
+        FacetState In(string facet, SystemRow row, UnknownScope[] scopes) =>
+            new(facet, facet == SystemFacets.Queues ? [row] : [], scopes, [], [bus with { Region = row.Region }]);
+    }
+
+    [Fact]
+    public void ProblemWithoutARow_MarksItsPanel_InItsRegion()
+    {
+        HealthProblem[] full = [new(ProblemKinds.QuotaFull, ProblemSeverities.Critical, null, Now, 1, null, "", "") { Region = "us" }];
+        var facets = SystemFacets.All.Select(facet => new FacetState(facet, [], [], facet == SystemFacets.Members ? full : [], []));
+
+        var view = new OverviewReading(Now, ["eu", "us"], [.. facets], full, [], hasData: true).ViewFor(Rights.All, Everything);
+
+        Assert.Equal((RowSeverities.Critical, RowSeverities.Healthy), (view.Topology.Severity, view.Locks.Severity));
+        Assert.Equal([RowSeverities.Healthy, RowSeverities.Critical], view.Sources.Select(source => source.Severity));
+    }
+
     [Fact]
     public void View_IsComputedOnce_ForAllCallersWithTheSameGrants()
     {

@@ -28,5 +28,6 @@ public sealed class EtcdSystemTests(GuardedFixture gateways)
         var alarm = new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Activate, Alarm = AlarmType.Corrupt, MemberID = (await connection.MembersAsync(default))[2].Member.ID };
         await connection.AskAsync((channel, call) => new Maintenance.MaintenanceClient(channel).AlarmAsync(alarm, call), default);
         await system.RowsAsync<SystemConflict>(rows => rows is [{ Name: "e3", Type: "corrupt_member" }]);
+        await system.RowsAsync<SystemMember>(rows => rows is [_, _, { Name: "e3", State: SystemStates.Conflict, Severity: RowSeverities.Warning }]);
     }
 }

@@ -115,11 +115,14 @@ internal static class EvaluationEndpoints
     {
         var system = QueryFilters.Text(context, SystemDoc.Name);
         var evaluator = context.RequestServices.GetRequiredService<StateEvaluator>();
-        var state = await evaluator.ReadAsync(facet, RegionOf(context));
+        var state = await evaluator.ReadAsync(facet, RegionOf(context), isWatched: context.Request.Headers[RemoteRegionReader.IdleHeader] != bool.TrueString);
 
         // An external system is not located in a region, so it can be named together with any region.
         state = Has(state, system) ? state : await evaluator.ReadAsync(facet);
-        return Has(state, system)
+
+        // A caller without any access to systems must not learn which names exist.
+        var isHidden = system is not (null or SystemView.Own) && context.Rights().PartsOf(AccessAreas.Systems, AccessLevels.Read).Count == 0;
+        return Has(state, system) && !isHidden
             ? state.Narrow(context.Rights(), system)
             : throw new RefusedRequestException(new ProblemResult(SystemProblems.NotFound, $"There is no system '{system}'."));
     }

@@ -30,20 +30,28 @@ internal sealed record FacetState(
     /// <summary>Combines regions. An external system, a link or a document conflict that several regions report is listed once, in its worst state.</summary>
     public static FacetState Merge(IReadOnlyList<FacetState> regions)
     {
-        var addresses = regions.SelectMany(region => region.Systems).DistinctBy(system => (system.Region, system.Name))
-            .ToDictionary(system => (system.Region, system.Name), system => system.Address);
+        var scopes = regions.SelectMany(region => region.Unknown).ToList();
+        var unreachable = scopes.Where(scope => scope is { System: SystemView.Own, Reason: UnknownReasons.Unreachable }).Select(scope => scope.Region).ToList();
+        var systems = regions.SelectMany(region => region.Systems).DistinctBy(system => (system.Region, system.Name)).ToList();
+
+        // An external system, its rows and its unknown scope are all listed under the first reachable region that monitors it.
+        var homes = systems.Where(system => system.Name != SystemView.Own).GroupBy(system => (system.Name, system.Address))
+            .SelectMany(same => same, (same, system) => (Key: (system.Region, system.Name), Home: same.MinBy(each => unreachable.Contains(each.Region))!))
+            .ToDictionary(each => each.Key, each => each.Home.Region);
         var rows = regions.SelectMany(region => region.Rows).ToLookup(IsShared);
-        var shared = rows[true].GroupBy(row => (row.Id, Source(row.Region, row.System)), (_, same) => same.MaxBy(row => RowSeverities.Rank(row.Severity))!);
+        var shared = rows[true].Where(row => !IsSuperseded(row.Region, row.System))
+            .Select(row => Home(row.Region, row.System) is var home && home != row.Region ? row with { Region = home } : row)
+            .GroupBy(row => (row.Id, row.System == SystemView.Own ? null : row.Region), (_, same) => same.MaxBy(row => RowSeverities.Rank(row.Severity))!);
         return new FacetState(
             regions[0].Facet,
             [.. rows[false].Concat(shared).OrderBy(KeyOf, StringComparer.Ordinal)],
-            [.. regions.SelectMany(region => region.Unknown).DistinctBy(scope => (scope.System, Source(scope.Region, scope.System) ?? scope.Region))],
+            [.. scopes.Select(scope => scope with { Region = Home(scope.Region, scope.System) }).DistinctBy(scope => (scope.System, scope.Region))],
             MergeProblems(regions.SelectMany(region => region.Problems)),
-            [.. regions.SelectMany(region => region.Systems).DistinctBy(system => (system.Name, system.Address))
-                .OrderBy(system => system.Name != SystemView.Own)]);
+            [.. systems.Where(system => Home(system.Region, system.Name) == system.Region).OrderBy(system => system.Name != SystemView.Own)]);
 
         static bool IsShared(SystemRow row) => row is { System: not SystemView.Own } or SystemConflict or SystemLag { Follower: null };
-        string? Source(string? region, string system) => system == SystemView.Own ? null : addresses.GetValueOrDefault((region, system));
+        string? Home(string? region, string system) => homes.GetValueOrDefault((region, system), region);
+        bool IsSuperseded(string? region, string system) => unreachable.Contains(region) && Home(region, system) != region;
     }
 
     /// <summary>Orders problems by severity, and lists those that every region detects once.</summary>

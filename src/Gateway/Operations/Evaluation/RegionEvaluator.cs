@@ -54,7 +54,19 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
     public IEnumerable<SystemRow> WorstExternalRows(string facet)
     {
         var verdicts = VerdictsOf(facet);
-        return systems.All.Skip(1).SelectMany(watch => Evaluate(watch.Picture.Worst[facet], UnknownOf(watch, facet), verdicts));
+        return systems.All.Skip(1).SelectMany(watch => Evaluate(
+            WithConflicts(watch.Picture.Worst[facet], watch.Picture.Rows[SystemFacets.Conflicts]), UnknownOf(watch, facet), verdicts));
+    }
+
+    /// <summary>A server with a rival primary or with corrupt data responds normally, so only the conflict shows that it has failed.</summary>
+    public static IEnumerable<SystemRow> WithConflicts(IEnumerable<SystemRow> rows, IEnumerable<SystemRow> conflicts)
+    {
+        var parties = conflicts.OfType<SystemConflict>().Where(each => each.Type is "two_primaries" or "corrupt_member")
+            .SelectMany(each => each.Type == "two_primaries" ? each.Claims : [each.Name]).ToHashSet();
+        return rows.Select(row => row.State == SystemStates.Ok && IsParty(row) ? row with { State = SystemStates.Conflict } : row);
+
+        bool IsParty(SystemRow row) =>
+            row is SystemLeader { Leader: { } leader } ? parties.Contains(leader) : row is SystemMember && parties.Contains(row.Name);
     }
 
     private static SystemRow Apply(SystemRow row, List<Verdict> verdicts)
@@ -86,7 +98,7 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
         foreach (var watch in watches.Skip(1))
         {
             scopes.Add(UnknownOf(watch, facet));
-            rows.AddRange(Evaluate(watch.Picture.Rows[facet], scopes[^1], verdicts));
+            rows.AddRange(Evaluate(WithConflicts(watch.Picture.Rows[facet], watch.Picture.Rows[SystemFacets.Conflicts]), scopes[^1], verdicts));
         }
 
         return new FacetState(

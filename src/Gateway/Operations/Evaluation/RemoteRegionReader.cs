@@ -7,6 +7,9 @@ namespace Quorate.Gateway.Evaluation;
 /// <summary>Reads evaluated rows from the gateways of remote regions, and keeps the last known rows while a region is unreachable.</summary>
 internal sealed class RemoteRegionReader(RegionsElsewhere elsewhere, TimeProvider time)
 {
+    /// <summary>Marks a request for which no user is waiting, so that the remote region keeps polling its external systems at the idle interval.</summary>
+    public const string IdleHeader = "Quorate-Idle";
+
     /// <summary>The worst rows of a facet that are copied from one region. A response between regions has a size limit.</summary>
     private const int MaxRows = 10_000;
 
@@ -19,8 +22,10 @@ internal sealed class RemoteRegionReader(RegionsElsewhere elsewhere, TimeProvide
 
     public async Task<FacetState> ReadAsync(string region, string facet, bool isWatched)
     {
-        var copy = _facets.GetOrAdd((region, facet), _ => new(() => FetchAsync(region, facet), time));
-        var (state, readAt, failure) = await copy.ReadAsync(isWatched ? WatchedInterval : IdleInterval);
+        var (state, readAt, failure) = await CopyAsync(region, facet, isWatched);
+
+        // An idle copy can be older than an outage. The short list of members is always current, and shows whether the region still responds.
+        failure ??= isWatched ? null : (await CopyAsync(region, SystemFacets.Members, isWatched)).Failure;
         return failure is null ? state! : new FacetState(
             facet,
             [.. (state?.Rows ?? []).Select(FacetState.AsLastKnown)],
@@ -36,41 +41,46 @@ internal sealed class RemoteRegionReader(RegionsElsewhere elsewhere, TimeProvide
     /// <summary>Returns the region's last known problems with their true counts.</summary>
     public async Task<ProblemsView> ProblemsViewAsync(string region)
     {
-        var copy = _problems.GetOrAdd(region, _ => new(() => GetAsync<ProblemsView>(region, Routes.Problems), time));
-        return (await copy.ReadAsync(WatchedInterval)).Value ?? ProblemsView.None;
+        var copy = _problems.GetOrAdd(region, _ => new(time));
+        return (await copy.ReadAsync(WatchedInterval, () => GetAsync<ProblemsView>(region, Routes.Problems, "", isWatched: false))).Value ?? ProblemsView.None;
     }
 
-    private async Task<FacetState> FetchAsync(string region, string facet)
+    private Task<(FacetState? Value, DateTimeOffset? ReadAt, string? Failure)> CopyAsync(string region, string facet, bool isWatched) =>
+        _facets.GetOrAdd((region, facet), _ => new(time))
+            .ReadAsync(isWatched || facet == SystemFacets.Members ? WatchedInterval : IdleInterval, () => FetchAsync(region, facet, isWatched));
+
+    private async Task<FacetState> FetchAsync(string region, string facet, bool isWatched)
     {
-        var summary = await GetAsync<FacetSummary>(region, Routes.FacetSummary, $"&facet={facet}");
+        var summary = await GetAsync<FacetSummary>(region, Routes.FacetSummary, $"&facet={facet}", isWatched);
         var rows = await (facet switch
         {
-            SystemFacets.Members => RowsAsync<SystemMember>(region),
-            SystemFacets.Leaders => RowsAsync<SystemLeader>(region),
-            SystemFacets.Locks => RowsAsync<SystemLock>(region),
-            SystemFacets.Queues => RowsAsync<SystemQueue>(region),
-            SystemFacets.Lag => RowsAsync<SystemLag>(region),
-            _ => RowsAsync<SystemConflict>(region),
+            SystemFacets.Members => RowsAsync<SystemMember>(region, isWatched),
+            SystemFacets.Leaders => RowsAsync<SystemLeader>(region, isWatched),
+            SystemFacets.Locks => RowsAsync<SystemLock>(region, isWatched),
+            SystemFacets.Queues => RowsAsync<SystemQueue>(region, isWatched),
+            SystemFacets.Lag => RowsAsync<SystemLag>(region, isWatched),
+            _ => RowsAsync<SystemConflict>(region, isWatched),
         });
         var cap = FormattableString.Invariant($"Only the worst {MaxRows:N0} of {summary.Total:N0} rows are listed. Select the region to list all rows.");
         UnknownScope[] capped = summary.Total > MaxRows ? [new(SystemView.Own, region, UnknownReasons.Partial, cap, time.GetUtcNow())] : [];
         return new FacetState(facet, rows, [.. summary.Unknown, .. capped], summary.Problems, summary.Systems);
     }
 
-    private async Task<List<SystemRow>> RowsAsync<TRow>(string region)
+    private async Task<List<SystemRow>> RowsAsync<TRow>(string region, bool isWatched)
         where TRow : SystemRow
     {
-        var page = await GetAsync<Page<TRow>>(region, Routes.SystemRows(SystemFacets.Of(typeof(TRow))), $"&sort=-state&limit={MaxRows}");
+        var page = await GetAsync<Page<TRow>>(region, Routes.SystemRows(SystemFacets.Of(typeof(TRow))), $"&sort=-state&limit={MaxRows}", isWatched);
         return [.. page.Items.Cast<SystemRow>().OrderBy(FacetState.KeyOf, StringComparer.Ordinal)];
     }
 
     /// <exception cref="RefusedRequestException">The region is unreachable or returned an error.</exception>
-    private async Task<T> GetAsync<T>(string region, string path, string query = "")
+    private async Task<T> GetAsync<T>(string region, string path, string query, bool isWatched)
     {
         var request = new DefaultHttpContext().Request;
         (request.Method, request.Protocol, request.Path) = (HttpMethods.Get, "HTTP/2", path);
         request.QueryString = new QueryString($"?region={Uri.EscapeDataString(region)}{query}");
         request.Headers[RegionPart.Header] = bool.TrueString;
+        request.Headers[IdleHeader] = (!isWatched).ToString();
         var answer = await elsewhere.AskAsync(region, request, Timeout, CancellationToken.None, CallerElsewhere.Monitor);
         return answer.Status == StatusCodes.Status200OK
             ? JsonSerializer.Deserialize<T>(answer.Body.Span, ContractJson.Options)!
@@ -78,7 +88,7 @@ internal sealed class RemoteRegionReader(RegionsElsewhere elsewhere, TimeProvide
     }
 
     /// <summary>A value that is fetched by one request at a time. Callers wait for that request only if the last result is too old to be used.</summary>
-    private sealed class Copy<T>(Func<Task<T>> fetch, TimeProvider time)
+    private sealed class Copy<T>(TimeProvider time)
         where T : class
     {
         private readonly Lock _gate = new();
@@ -86,13 +96,13 @@ internal sealed class RemoteRegionReader(RegionsElsewhere elsewhere, TimeProvide
         private DateTimeOffset _triedAt;
         private Task _fetching = Task.CompletedTask;
 
-        public async Task<(T? Value, DateTimeOffset? ReadAt, string? Failure)> ReadAsync(TimeSpan interval)
+        public async Task<(T? Value, DateTimeOffset? ReadAt, string? Failure)> ReadAsync(TimeSpan interval, Func<Task<T>> fetch)
         {
             Task wait;
             lock (_gate)
             {
                 var age = time.GetUtcNow() - _triedAt;
-                _fetching = _fetching.IsCompleted && age >= interval ? Task.Run(FetchAsync) : _fetching;
+                _fetching = _fetching.IsCompleted && age >= interval ? Task.Run(() => FetchAsync(fetch)) : _fetching;
                 wait = age < 2 * interval || (_last.Failure is not null && age < IdleInterval) ? Task.CompletedTask : _fetching;
             }
 
@@ -103,7 +113,7 @@ internal sealed class RemoteRegionReader(RegionsElsewhere elsewhere, TimeProvide
             }
         }
 
-        private async Task FetchAsync()
+        private async Task FetchAsync(Func<Task<T>> fetch)
         {
             (T? Value, string? Failure) result;
             try

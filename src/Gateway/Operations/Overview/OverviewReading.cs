@@ -50,6 +50,7 @@ internal sealed class OverviewReading(
         var sources = regions.Select(region => new SourceSummary(SystemView.Own, region, SystemView.Own, none))
             .Concat(external.Select(system => new SourceSummary(system.Name, system.Region, system.Kind, none)));
         var rows = facets.ToDictionary(facet => facet.Facet, facet => facet.Rows.Where(row => rights.Sees(row)).ToLookup(row => (row.System, row.Region)));
+        var firing = facets.ToDictionary(facet => facet.Facet, facet => facet.Problems.Where(each => rights.Sees(each)).ToLookup(ProblemScope.SystemOf));
         var isEmpty = !hasData && external.Count == 0 && facets.All(facet => facet.Unknown.Count == 0)
             && facets.All(facet => facet.Facet is not (SystemFacets.Locks or SystemFacets.Queues) || facet.Rows.Count == 0);
         return new OverviewSnapshot(
@@ -60,13 +61,14 @@ internal sealed class OverviewReading(
                    where source.IsVisibleTo(rights)
                    select source with
                    {
-                       Facets = facets.ToDictionary(each => each.Facet, each => Total(each, source, rows[each.Facet][(source.System, source.Region)], rights)),
+                       Facets = facets.ToDictionary(each => each.Facet, each => Total(
+                           each, source, rows[each.Facet][(source.System, source.Region)], firing[each.Facet][source.System], rights)),
                    },
             ],
             [.. problems.Where(problem => rights.Sees(problem)).Select(problem => new CountedProblem(problem))]);
     }
 
-    private FacetTotals Total(FacetState facet, SourceSummary source, IEnumerable<SystemRow> rows, Rights rights)
+    private FacetTotals Total(FacetState facet, SourceSummary source, IEnumerable<SystemRow> rows, IEnumerable<HealthProblem> firing, Rights rights)
     {
         if (!source.IsWhollyVisibleTo(rights, facet.Facet)
             && (SourceSummary.AreaOf(facet.Facet) is not { } area || rights.PartsOf(area, AccessLevels.Read).Count == 0))
@@ -75,6 +77,10 @@ internal sealed class OverviewReading(
         }
 
         var totals = FacetSummarizer.Summarize(facet.Facet, rows, UnknownOf(facet, source));
+
+        // Some problems concern no single row, such as a full quota.
+        var own = firing.Where(problem => source.System != SystemView.Own || problem.Region is null || problem.Region == source.Region);
+        totals = totals with { Severity = RowSeverities.Worst(own.Select(problem => problem.Severity).Append(totals.Severity)) };
         return (facet.Facet, source.System, totals.Unknown) is (SystemFacets.Conflicts, SystemView.Own, null)
             && conflictLogs.FirstOrDefault(each => each.Region == source.Region) is { } log
             ? totals with { Conflicts = log.Counts, Rows = FacetSummarizer.Worst(facet.Facet, totals.Rows.Concat(log.Resolved)) }

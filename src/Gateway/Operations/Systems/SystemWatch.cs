@@ -59,7 +59,7 @@ internal sealed class SystemWatch : IAsyncDisposable
     /// <summary>Whether a reading is overdue, as when the system accepts requests but does not respond.</summary>
     public bool IsStale => DateTimeOffset.UtcNow - View.ReadAt > Pause(isWatched: false, _busy, failures: 0) + _busy + Grace;
 
-    private bool IsWatched => Environment.TickCount64 - Volatile.Read(ref _lookedAt) < Unwatched.TotalMilliseconds;
+    public bool IsWatched => Environment.TickCount64 - Volatile.Read(ref _lookedAt) < Unwatched.TotalMilliseconds;
 
     /// <exception cref="FormatException">As <see cref="ConnectionString.Parse"/>.</exception>
     public static SystemWatch Of(string name, string connectionString, bool isKept)
