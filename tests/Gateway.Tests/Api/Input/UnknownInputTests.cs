@@ -56,6 +56,15 @@ public sealed class UnknownInputTests(ClusterFixture cluster)
     [InlineData("DELETE kv/k?prefix=true", null, "prefix", Unsupported)]
     [InlineData("GET kv?pageSize=5", null, "pageSize", "mean 'limit'")]
     [InlineData("GET sessions?prefix=a", null, "prefix", Unsupported)]
+    [InlineData("PUT workflows/w", """{"steps":[{"name":"a"},{"name":"deploy","waitFor":["a"]}]}""", "steps[1].waitFor", "mean 'after'")]
+    [InlineData("PUT workflows/w", """{"steps":[{"name":"deploy","approvers":["a"]}]}""", "steps[0].approvers", "mean 'voters'")]
+    [InlineData("PUT workflows/w", """{"steps":[{"name":"deploy","condition":"approved"}]}""", "steps[0].condition", Unsupported)]
+    [InlineData("PUT workflows/w?validate=true", """{"steps":[{"name":"a"}]}""", "validate", "mean 'dryRun'")]
+    [InlineData("GET workflow-runs?workflow=w", null, "workflow", "mean 'prefix'")]
+    [InlineData("DELETE queues/q?onlyIfEmpty=true", null, "onlyIfEmpty", Unsupported)]
+    [InlineData("PUT kv/k", """{"value":1,"leaseId":5}""", "leaseId", "mean 'sessionId'")]
+    [InlineData("POST limits/l/acquire", """{"tokens":5}""", "tokens", "mean 'permits'")]
+    [InlineData("PUT alerts/rules/no_quorum", """{"threshold":5}""", "threshold", "mean 'expression'")]
     public async Task NearMiss_IsRejectedByName(string request, string? body, string field, string hint)
     {
         var answer = await SendAsync(request, body);

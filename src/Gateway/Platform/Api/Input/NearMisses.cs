@@ -33,6 +33,8 @@ internal static partial class NearMisses
     private static readonly (string Known, string Others)[] SynonymRows =
     [
         ("after", "dependsOn depends dependencies deps needs requires upstream runAfter since fromRevision startRevision revision lastEventId"),
+        ("after", "waitFor predecessors prerequisites"), ("voters", "approvers reviewers"), ("change", "transaction txn"), ("sessionId", "leaseId"),
+        ("severity", "level minLevel"), ("expression", "condition query threshold"), ("subject", "matchers"), ("at", "asOf"),
         ("ifRevision", Revisions), ("ifVersion", Revisions), ("rev", Revisions), (HeaderNames.IfMatch, Revisions), ("revision", "modRevision " + Revisions),
         (HeaderNames.IfNoneMatch, "ifNotExists ifAbsent createOnly nx prevExist"),
         ("ifValue", "expected expectedValue prevValue oldValue"),
@@ -44,18 +46,18 @@ internal static partial class NearMisses
         ("ttlMs", "lease leaseTime leaseDuration duration timeout " + Lifetimes),
         ("leaseMs", "visibility visibilityTimeout " + Lifetimes),
         ("visibilityMs", "lease ackWait ackDeadline lockDuration"),
-        ("delayMs", "notBefore deliverAt scheduledAt runAt countdown retryAfter sleep"),
-        ("timeoutMs", "deadline"), ("keepMs", "retention " + Lifetimes), ("forMs", "duration"), ("windowMs", "period interval per"),
+        ("delayMs", "notBefore deliverAt scheduledAt runAt availableAt visibleAt deliverAfter countdown retryAfter sleep"),
+        ("timeoutMs", "deadline"), ("keepMs", "retention " + Lifetimes), ("forMs", "duration pending delay"), ("windowMs", "period interval per"),
         ("backoffMs", "retryDelay retryInterval"), ("maxAttempts", Attempts), ("maxDeliveries", Attempts),
         ("maxLength", "maxMessages maxSize maxDepth capacity"), ("compensation", "compensate rollback undo"),
         ("max", Counts), ("limit", Counts), ("ids", "messageIds"), ("id", "runId workflowId"),
-        ("prefix", "startsWith beginsWith path folder namespace pattern key name resource scope"),
+        ("prefix", "startsWith beginsWith path folder namespace pattern key name resource scope queue workflow"),
         ("search", "q query filter contains"), ("sort", "orderBy order"), ("offset", "skip page"), ("cursor", "pageToken continue continuationToken next"),
         ("from", "since start startTime after"), ("to", "until end endTime before"), ("state", "status"), ("status", "state"),
         ("mode", "shared exclusive readOnly"), ("kind", "type"), ("voter", "learner isLearner nonVoter"), ("enabled", "disabled paused"),
-        ("delta", "by amount increment"), ("permits", "cost weight"), ("quorum", "minApprovals requiredApprovals"),
+        ("delta", "by amount increment"), ("permits", "cost weight tokens amount count"), ("quorum", "minApprovals requiredApprovals"),
         ("headers", "attributes messageAttributes properties"), ("input", Payloads), ("payload", Payloads), ("output", "result"),
-        ("dryRun", "preview validateOnly whatIf simulate"),
+        ("dryRun", "preview validate check validateOnly whatIf simulate"),
     ];
 
     private static readonly ILookup<string, string> Synonyms =
@@ -63,9 +65,9 @@ internal static partial class NearMisses
 
     private static readonly HashSet<string> Previews = StemsOf("dryRun dry preview validateOnly checkOnly whatIf simulate");
 
-    /// <summary>Rejected everywhere, as are previews, <c>ids</c> and names that begin with the word "if".</summary>
+    /// <summary>Rejected everywhere, as are previews, <c>ids</c> and names that begin with "if" or "only if".</summary>
     private static readonly HashSet<string> Restrictions =
-        StemsOf("prefix keyPrefix compare precondition ifRevision expectedRevision expectedVersion expectedValue");
+        StemsOf("prefix keyPrefix compare condition precondition ifRevision expectedRevision expectedVersion expectedValue");
 
     /// <summary>Rejected where a request selects what it affects: the filters of all routes, and those of similar products.</summary>
     private static readonly HashSet<string> Filters = StemsOf(
@@ -119,6 +121,6 @@ internal static partial class NearMisses
 
     private static HashSet<string> StemsOf(string names) => [.. names.Split(' ').Select(NameSimilarity.Stem)];
 
-    [GeneratedRegex("^[iI]f[A-Z_-]")]
+    [GeneratedRegex("^(only[_-]?)?[iI]f[A-Z_-]")]
     private static partial Regex ConditionName();
 }
