@@ -20,12 +20,13 @@ internal static class KeyTransferCommands
 
     private static async Task ExportAsync(Call call)
     {
-        var file = call.Get(Target) is { } path and not "-" ? path : null;
+        var path = call.Get(Target) is { } given and not "-" ? given : null;
+        var file = path is null ? null : FileToReplace(path);
         var partial = file is null ? null : $"{file}.{Environment.ProcessId}.tmp";
         try
         {
             KeyExport done;
-            await using (var output = partial is null ? Console.OpenStandardOutput() : File.Create(partial))
+            await using (var output = path is null ? Console.OpenStandardOutput() : new FileStream(partial ?? path, FileMode.Create, FileAccess.Write))
             {
                 done = await KeyExport.WriteAsync(call.Client, call.Get(Prefix) ?? "", output, Progress("Read"), call.Stop);
             }
@@ -50,6 +51,13 @@ internal static class KeyTransferCommands
             }
         }
     }
+
+    /// <summary>The file at the end of a path's symbolic links. Null for a device or pipe, which has no length and must be written in place.</summary>
+    private static string? FileToReplace(string path) => new FileInfo(path) switch
+    {
+        { Exists: false } => path,
+        var file => (file.ResolveLinkTarget(returnFinalTarget: true) ?? file) is FileInfo { Exists: true, Length: > 0 } target ? target.FullName : null,
+    };
 
     private static async Task ImportAsync(Call call)
     {

@@ -46,7 +46,10 @@ internal static class WorkflowCommands
             throw new ExitException(Exit.Usage, """The definition must be one JSON object, such as {"steps":[{"name":"charge"}]}.""");
         }
 
-        var stored = await call.Client.PutWrittenWorkflowAsync(call.Get(Name), definition, call.Get(DryRun), call.Reason, call.Stop);
+        // 'show -o json' prints these two members, which strict handling would reject.
+        var members = definition.EnumerateObject().Where(member => member.Name is not ("name" or "version"));
+        var request = JsonElement.Parse($"{{{string.Join(',', members)}}}");
+        var stored = await call.Client.PutWrittenWorkflowAsync(call.Get(Name), request, call.Get(DryRun), call.Reason, call.Stop);
         call.Print(stored, call.Get(DryRun) ? "The definition is valid." : $"Version {stored.Version}.");
     }
 

@@ -38,6 +38,16 @@ public sealed class WorkflowCommandTests(ClusterFixture cluster) : IDisposable
     }
 
     [Fact]
+    public async Task Put_AcceptsWhatShowPrints()
+    {
+        (await cluster.Api.PutAsync(Routes.Workflow("cli-shown"), """{"steps":[{"name":"a"},{"name":"b","after":["a"]}]}""")).Ok();
+
+        var outcome = await _shell.RunAsync("quorate workflow show cli-shown -o json | quorate workflow put cli-shown");
+
+        Assert.Equal("Version 1.\n", outcome.Succeeded());
+    }
+
+    [Fact]
     public async Task Put_WithAnUnknownMember_NamesIt() =>
         (await _shell.RunAsync("quorate workflow put cli-typo", """{"steps":[{"name":"a","colour":1}]}""")).Failed(64, "steps[0].colour");
 
@@ -55,5 +65,20 @@ public sealed class WorkflowCommandTests(ClusterFixture cluster) : IDisposable
 
         Assert.Matches("(?s)^Dry run: 1 to create, 0 to update, 0 unchanged.*\n1 created, 0 updated", outcome.Succeeded());
         Assert.EndsWith("[\n  {\"key\":\"cli-to/é\",\"value\":{\"b\":12345678901234567890123,\"a\":\"😀\"}}\n]\n", outcome.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Export_ToALinkOrPipe_WritesThroughIt()
+    {
+        var outcome = await _shell.RunAsync("""
+            echo old > target.json
+            ln -s target.json link.json
+            quorate kv export cli-none/ --file link.json
+            test -L link.json
+            cat target.json
+            quorate kv export cli-none/ --file /dev/fd/3 3>&1 | cat
+            """);
+
+        Assert.Equal("[]\n[]\n", outcome.Succeeded());
     }
 }
