@@ -74,6 +74,7 @@ public sealed class HistoryTests(ArchivingGateway shared, Chromium browser) : IC
         await Expect(tab.TestId("rule-preview")).ToHaveAttributeAsync("data-matching", "0");
         await tab.TestId("rule-threshold").FillAsync("0");
         await Expect(tab.TestId("rule-preview")).ToHaveAttributeAsync("data-matching", "1");
+        await Expect(tab.TestId("confirm-submit")).ToBeInViewportAsync();
         await tab.TestId("rule-enabled").UncheckAsync();
         await tab.ConfirmAsync();
 

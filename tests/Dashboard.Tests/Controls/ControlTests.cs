@@ -19,6 +19,18 @@ public class ControlTests : ConsoleContext
     }
 
     [Fact]
+    public void ValueDiff_OfLongStrings_ShowsWhereTheyDiffer()
+    {
+        var padding = new string('x', 5000);
+
+        var diff = Render<ValueDiff>(p => p
+            .Add(c => c.Before, Examples.Json($"\"{padding}deny{padding}\"")).Add(c => c.After, Examples.Json($"\"{padding}allow\"")));
+
+        Assert.Matches(@"^…x{100}denyx{1896}… \(10,006 characters in total\)$", diff.Find("del").TextContent);
+        Assert.Matches("^…x{100}allow\"$", diff.Find("ins").TextContent);
+    }
+
+    [Fact]
     public void Icon_UnknownName_StillDraws() =>
         Assert.NotEmpty(Render<Icon>(p => p.Add(c => c.Name, "warlord")).Find("svg").InnerHtml);
 
