@@ -64,7 +64,8 @@ public sealed class RedisCompatibilityTests(GuardedFixture gateways)
         await redis.SayAsync("SET lock:a me", "XADD dead * a b", "XADD orders * a b", "RPUSH jobs 1", "HSET lock:mixed 9c1e:1 1 other 2");
         await using var system = await Fronted.AddAsync(gateways, $"redis://{await redis.GrantAsync(Page, "Monitor")}?allow=release-lock,replay,publish");
 
-        Assert.Contains("EVAL", await system.PreviewFailsAsync(ErrorCodes.SystemUnavailable, SystemActions.Publish, "jobs", new(Value: "x")));
+        Assert.Contains("EVAL", await system.PreviewFailsAsync(ErrorCodes.SystemUnavailable, SystemActions.ReleaseLock, "lock:a"));
+        Assert.Contains("XADD", await system.PreviewFailsAsync(ErrorCodes.SystemUnavailable, SystemActions.Publish, "orders", new(Value: "x")));
         await redis.SayAsync("ACL SETUSER quorate +eval +xadd");
         Assert.Contains("DEL", await system.PreviewFailsAsync(ErrorCodes.SystemUnavailable, SystemActions.ReleaseLock, "lock:a"));
         Assert.Contains("XDEL", await system.PreviewFailsAsync(ErrorCodes.SystemUnavailable, SystemActions.Replay, "dead", new(To: "orders")));
@@ -144,8 +145,10 @@ public sealed class RedisCompatibilityTests(GuardedFixture gateways)
         await redis.GrantAsync(Page, "Monitor", "publish");
         await system.ActAsync(SystemActions.Publish, "jobs", new(Value: "2"));
         await system.ActAsync(SystemActions.Publish, "orders", new(Value: "2"));
+        await redis.SayAsync("ACL SETUSER quorate +eval");
+        await system.ActAsync(SystemActions.Publish, "orders", new(Value: "3"));
         Assert.Equal(
-            ("2", "0", "2", "3"),
+            ("2", "0", "2", "4"),
             (await redis.SayAsync("DBSIZE"), await redis.SayAsync("-n 2 EXISTS lock:a"),
                 await redis.SayAsync("-n 2 LLEN jobs"), await redis.SayAsync("-n 2 XLEN orders")));
 
@@ -176,6 +179,12 @@ public sealed class RedisCompatibilityTests(GuardedFixture gateways)
         Assert.Equal(1, (await system.LookAsync("keys", "lock:{a}")).Items.Single().Value.GetInt32());
         await system.ActAsync(SystemActions.ReleaseLock, "a");
         Assert.Equal("0", await NextAsync(sharded));
+
+        // Only a lock with a sharded waiter needs SPUBLISH.
+        await high.SayAsync("ACL SETUSER quorate -spublish", "HSET a 9c1e:1 1", "HSET lock:{a}:idle 9c1e:1 1");
+        Assert.Contains("SPUBLISH", await system.PreviewFailsAsync(ErrorCodes.SystemUnavailable, SystemActions.ReleaseLock, "a"));
+        await system.ActAsync(SystemActions.ReleaseLock, "lock:{a}:idle");
+        Assert.Equal("0", await high.SayAsync("EXISTS lock:{a}:idle"));
         Assert.Contains("hash tag", await system.PreviewFailsAsync(ErrorCodes.ActionRefused, SystemActions.Replay, "{b}dead", new(To: "{c}jobs")));
         Assert.Contains("hash tag", await system.PreviewFailsAsync(ErrorCodes.ActionRefused, SystemActions.Replay, "{b}dead", new(To: "{a}jobs")));
         await system.ActAsync(SystemActions.Replay, "{b}dead", new(To: "{b}jobs"));

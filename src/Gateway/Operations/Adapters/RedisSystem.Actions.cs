@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text.RegularExpressions;
 
 namespace Quorate.Gateway.Adapters;
 
@@ -27,8 +28,9 @@ internal sealed partial class RedisSystem
         for i = 4, #ARGV do if redis.call('HEXISTS', KEYS[1], ARGV[i]) == 0 then return 0 end end
         local first = redis.call('LINDEX', KEYS[2], 0)
         for publish in string.gmatch(ARGV[3], '%u+') do
-            redis.call(publish, ARGV[1], ARGV[2])
-            if first then redis.call(publish, ARGV[1] .. ':' .. first, ARGV[2]) end
+            local send = publish == 'PUBLISH' and redis.call or redis.pcall
+            send(publish, ARGV[1], ARGV[2])
+            if first then send(publish, ARGV[1] .. ':' .. first, ARGV[2]) end
         end
         return redis.call('DEL', KEYS[1])
         """;
@@ -66,6 +68,9 @@ internal sealed partial class RedisSystem
         SystemActions.Publish => PlanPublishAsync(target, request),
         _ => PlanFailoverAsync(target),
     };
+
+    private static RefusedRequestException Changed(Server server, string key) =>
+        Plan.Refuse($"'{key}' changed at {server.Address} after the preview. The action was not applied on that server.");
 
     private static void RequireMemory(Server server)
     {
@@ -119,7 +124,11 @@ internal sealed partial class RedisSystem
         var (channel, message) = ((mode is null ? LockChannel : ReadWriteChannel) + Tagged(key), mode == "write" ? "1" : "0");
         var isSharded = (server.IsCluster && server.HasShardedPubSub) || subscriptions?.Exists(each => each.IsSharded) == true;
         string[] keys = [key, FairQueueOf(key)], publish = isSharded ? ["PUBLISH", "SPUBLISH"] : ["PUBLISH"];
-        await RequireScriptAsync(server, keys, [["DEL", key], .. publish.Select(command => new[] { command, channel, message })]);
+
+        // The permission for SPUBLISH is required only while a client waits on a sharded channel.
+        var hasShardedWaiters = subscriptions?.Exists(each => each.IsSharded && each.Channel.StartsWith(channel, StringComparison.Ordinal)) == true;
+        var required = publish.Take(hasShardedWaiters ? 2 : 1).Select(command => new[] { command, channel, message });
+        await RequireScriptAsync(server, keys, [["DEL", key], .. required]);
         return (
             new SystemChange(server.Address, string.Join(", ", held.Holders), null),
             () => RunAsync(server, ReleaseRedisson, keys, [channel, message, string.Join(' ', publish), .. held.Holders]));
@@ -150,8 +159,37 @@ internal sealed partial class RedisSystem
         var (server, type) = await RequireQueueAsync(key);
         RequireMemory(server);
         string[] command = type == "stream" ? ["XADD", key, "*", request.Key ?? "value", request.Value!] : ["RPUSH", key, request.Value!];
-        await RequireScriptAsync(server, [key], command);
-        return new Plan([new(key, null, request.Value)], () => RunAsync(server, Append, [key], command));
+        SystemChange[] changes = [new(key, null, request.Value)];
+        try
+        {
+            await RequireScriptAsync(server, [key], command);
+            return new Plan(changes, () => RunAsync(server, Append, [key], command));
+        }
+        catch (SystemFailure failure) when (EvalUnavailable().IsMatch(failure.Gap.Why))
+        {
+            // A single command needs no script. RPUSH has no form without an effect, so its permission cannot be checked.
+            await (type == "stream" ? RequireXaddAsync(server, key) : Task.CompletedTask);
+            return new Plan(changes, async () =>
+            {
+                if ((await _redis.AskAsync(server.Address, command[0], [.. command.Skip(1)])).IsNull)
+                {
+                    throw Changed(server, key);
+                }
+            });
+        }
+    }
+
+    /// <summary>Redis always rejects the id 0-0, but checks the permission first.</summary>
+    private async Task RequireXaddAsync(Server server, string key)
+    {
+        try
+        {
+            await _redis.AskAsync(server.Address, "XADD", key, "0-0", "f", "v");
+        }
+        catch (SystemFailure failure) when (!failure.Gap.IsDenied)
+        {
+            // The expected error.
+        }
     }
 
     private async Task<Plan> PlanFailoverAsync(string name)
@@ -197,7 +235,11 @@ internal sealed partial class RedisSystem
     {
         if ((int)await _redis.EvaluateAsync(server.Address, script, keys, arguments) == 0)
         {
-            throw Plan.Refuse($"'{keys[0]}' changed at {server.Address} after the preview. The action was not applied on that server.");
+            throw Changed(server, keys[0]);
         }
     }
+
+    /// <summary>The errors for a user without the permission, and for a server that has disabled the command.</summary>
+    [GeneratedRegex("(run the|unknown command) ['`]eval['`]", RegexOptions.IgnoreCase)]
+    private static partial Regex EvalUnavailable();
 }
