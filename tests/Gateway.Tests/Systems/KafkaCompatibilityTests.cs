@@ -1,7 +1,9 @@
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
+using Quorate.Client;
 using Quorate.Engines.Connections;
 using Quorate.Engines.Logs;
+using Quorate.Gateway.Adapters;
 using static Quorate.Gateway.Tests.Hosting.GuardedFixture;
 
 namespace Quorate.Gateway.Tests.Systems;
@@ -163,6 +165,38 @@ public sealed class KafkaCompatibilityTests(GuardedFixture gateways) : IDisposab
         _kafka.Create("dead");
         await _kafka.ProduceAsync("dead", Enumerable.Repeat<(string?, string)>(("e", "5"), 5));
         Assert.Equal("0:0–4", (await system.ActAsync(SystemActions.Replay, "dead", ToOrders)).Single().Subject);
+    }
+
+    [Fact]
+    public async Task Replay_WithoutAQuorum_CopiesOnce_AndStoresItsProgressAfterwards()
+    {
+        var (orders, _) = (_kafka.Create("orders"), _kafka.Create("dead"));
+        await _kafka.ProduceAsync("dead", ("a", "1"), ("b", "2"));
+        _kafka.Grant(DocumentedPermissions.Systems, Monitor, SystemActions.Replay);
+        await using var cluster = await ClusterFixture.StartAsync($"--Systems:k=kafka://{_kafka.Address}?allow=replay");
+        using var http = new HttpClient { BaseAddress = cluster.Address };
+        var client = new QuorateClient(http);
+        await ReplayOneAsync();
+        cluster.UseProductionTimeout();
+        var stopped = cluster.Followers.Take(1).Append(cluster.Leader).ToList();
+        stopped.ForEach(node => node.Stop());
+
+        _kafka.Commits.Clear();
+        await ReplayOneAsync();
+        _kafka.Commits.Clear();
+        await RefusedAsync(ErrorCodes.ActionRefused, ReplayOneAsync());
+        Assert.Equal(2, orders.Partitions[0].End);
+
+        cluster.UseLongTimeout();
+        stopped.ForEach(node => node.Start());
+        await Eventually.HoldsAsync(async () => await new ReplayCheckpoints(cluster.Cluster, "k").ReadAsync("dead") is [{ Offset: 1 }]);
+
+        async Task ReplayOneAsync()
+        {
+            var request = ToOrders with { Count = 1 };
+            var preview = await client.PreviewSystemActionAsync("k", SystemActions.Replay, "dead", request);
+            await client.ActOnSystemAsync("k", SystemActions.Replay, "dead", request with { Preview = preview.Id }, "a test");
+        }
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Quorate.Gateway.Hosting;
 
 namespace Quorate.Gateway.Adapters;
@@ -5,30 +6,66 @@ namespace Quorate.Gateway.Adapters;
 /// <summary>The last message that was replayed from one Kafka partition.</summary>
 /// <param name="Hash">The hash of that message. It differs if the topic was deleted and created again.</param>
 /// <param name="IsCommitted">Whether Kafka also accepted the offset commit.</param>
-internal sealed record ReplayCheckpoint(int Partition, long Offset, string Hash, bool IsCommitted);
+/// <param name="SavedAt">Unix milliseconds. Of two checkpoints of a partition, the later one wins.</param>
+internal sealed record ReplayCheckpoint(int Partition, long Offset, string Hash, bool IsCommitted, long SavedAt = 0);
 
-/// <summary>Stores the progress of replays in the replicated state, because Kafka expires the offsets of a group that has no members.</summary>
+/// <summary>
+/// Stores the progress of replays in the replicated state, because Kafka expires the offsets of a group that has no members. Without a quorum, the
+/// progress stays in memory until <see cref="FlushAsync"/> can store it.
+/// </summary>
 internal sealed class ReplayCheckpoints(ClusterClient cluster, string system)
 {
     private static readonly SharedRecords<ReplayCheckpoint[]> Records = new("replay/");
 
-    /// <exception cref="NoQuorumException">The cluster has no quorum.</exception>
+    private readonly ConcurrentDictionary<string, ReplayCheckpoint[]> _unsaved = new();
+
+    /// <exception cref="NoQuorumException">The cluster has had no quorum since this gateway started, so earlier progress is unknown.</exception>
     public async Task<ReplayCheckpoint[]> ReadAsync(string topic)
     {
-        // Another gateway may have replayed a moment ago.
-        await cluster.ReadAsync(state => state.AppliedIndex, CancellationToken.None);
-        return Stored(topic);
+        try
+        {
+            // Another gateway may have replayed a moment ago.
+            await cluster.ReadAsync(state => state.AppliedIndex, CancellationToken.None);
+        }
+        catch (NoQuorumException) when (cluster.AppliedIndex.Value > 0)
+        {
+            // The offsets in Kafka cover what the mirror has missed.
+        }
+
+        return Known(topic);
     }
 
-    /// <summary>Replaces the checkpoints of the given partitions.</summary>
-    public async Task SaveAsync(string topic, IReadOnlyList<ReplayCheckpoint> checkpoints)
+    /// <summary>Replaces the checkpoints of the given partitions. Callers take turns.</summary>
+    public Task SaveAsync(string topic, IReadOnlyList<ReplayCheckpoint> checkpoints)
     {
-        ReplayCheckpoint[] all = [.. checkpoints.UnionBy(Stored(topic), each => each.Partition)];
-        if (checkpoints.Count > 0 && await Records.TryPutAsync(cluster, $"{system}/{topic}", all, expected: -1, CancellationToken.None) != true)
+        if (checkpoints.Count > 0)
         {
-            throw new SystemFailure(new("Saving the replay progress", "Messages were copied, but the Quorate cluster did not accept the progress record."));
+            // Another gateway's clock may be ahead.
+            var known = Known(topic);
+            var now = known.Select(each => each.SavedAt + 1).Append(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()).Max();
+            _unsaved[topic] = Latest([.. checkpoints.Select(each => each with { SavedAt = now }), .. known]);
+        }
+
+        return FlushAsync();
+    }
+
+    /// <summary>Tries to store the checkpoints that the cluster does not have yet.</summary>
+    public async Task FlushAsync()
+    {
+        foreach (var unsaved in _unsaved)
+        {
+            var stored = Stored(unsaved.Key);
+            var all = Latest([.. unsaved.Value, .. stored?.Value ?? []]);
+            if (await Records.TryPutAsync(cluster, $"{system}/{unsaved.Key}", all, stored?.Revision ?? 0, CancellationToken.None) == true)
+            {
+                _unsaved.TryRemove(unsaved);
+            }
         }
     }
 
-    private ReplayCheckpoint[] Stored(string topic) => Records.Read(cluster).GetValueOrDefault($"{system}/{topic}")?.Value ?? [];
+    private static ReplayCheckpoint[] Latest(ReplayCheckpoint[] all) => [.. all.OrderByDescending(each => each.SavedAt).DistinctBy(each => each.Partition)];
+
+    private ReplayCheckpoint[] Known(string topic) => Latest([.. _unsaved.GetValueOrDefault(topic, []), .. Stored(topic)?.Value ?? []]);
+
+    private Shared<ReplayCheckpoint[]>? Stored(string topic) => Records.Read(cluster).GetValueOrDefault($"{system}/{topic}");
 }

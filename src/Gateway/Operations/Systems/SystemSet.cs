@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.DataProtection;
 using Quorate.Engines.Connections;
@@ -20,6 +21,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable
 
     private readonly SemaphoreSlim _following = new(1);
     private readonly Dictionary<string, (long Revision, SystemWatch Watch)> _kept = [];
+    private readonly ConcurrentDictionary<string, ReplayCheckpoints> _checkpoints = new();
     private readonly List<SystemWatch> _fixed;
     private readonly ClusterClient _cluster;
     private readonly ChangeFeed _feed;
@@ -65,6 +67,8 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable
     /// <exception cref="RefusedRequestException">There is none.</exception>
     public SystemWatch Require(string name) => Find(name) ?? throw new RefusedRequestException(new ProblemResult(SystemProblems.NotFound, $"There is no system '{name}'."));
 
+    public ReplayCheckpoints CheckpointsOf(string name) => _checkpoints.GetOrAdd(name, system => new(_cluster, system));
+
     /// <summary>Takes in what was added, changed or removed at any gateway.</summary>
     public async Task FollowAsync()
     {
@@ -104,6 +108,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
             await FollowAsync();
+            await Task.WhenAll(_checkpoints.Values.Select(each => each.FlushAsync())).WaitAsync(stoppingToken);
         }
     }
 

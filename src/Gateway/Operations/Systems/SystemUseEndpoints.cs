@@ -60,7 +60,7 @@ internal static class SystemUseEndpoints
     /// or <c>publish</c> (topic, stream or list), and <c>failover</c> (Sentinel master name). The system's connection string must allow the action.
     /// </summary>
     private static Task<Ok<SystemPreview>> PreviewSystemAction(SegmentName name, SegmentName action, SegmentName target, SystemActionRequest request, SystemSet systems, HttpContext context) =>
-        PlanAsync(systems.Require(name.Value), action.Value, target.Value, request with { Preview = null }, context);
+        PlanAsync(systems, systems.Require(name.Value), action.Value, target.Value, request with { Preview = null }, context);
 
     /// <summary>
     /// Executes a previewed action in an external system and returns the changes. Fails if the previewed state has changed. Requires an <c>X-Reason</c> header,
@@ -73,7 +73,7 @@ internal static class SystemUseEndpoints
         RequireAllowed(watch, action.Value);
         Require(reason.Value is not null, Headers.Reason, "is required for this action");
         Require(request.Preview is not null, "preview", "is required: request a preview first, and send its id");
-        return PlanAsync(watch, action.Value, target.Value, request, context);
+        return PlanAsync(systems, watch, action.Value, target.Value, request, context);
     }
 
     private static Task<Ok<SystemEntries>> LookAsync(SystemWatch watch, string what, SegmentName target, HttpContext context) => watch.UseAsync(
@@ -89,7 +89,8 @@ internal static class SystemUseEndpoints
         context.RequestAborted);
 
     /// <summary>With a preview in the request the plan is carried out.</summary>
-    private static Task<Ok<SystemPreview>> PlanAsync(SystemWatch watch, string action, string target, SystemActionRequest request, HttpContext context)
+    private static Task<Ok<SystemPreview>> PlanAsync(
+        SystemSet systems, SystemWatch watch, string action, string target, SystemActionRequest request, HttpContext context)
     {
         RequireAllowed(watch, action);
         RequireForOwnTopics(watch, AccessLevels.Manage, context, target, request.To);
@@ -99,7 +100,7 @@ internal static class SystemUseEndpoints
         return watch.UseAsync(
             async system =>
             {
-                var checkpoints = new ReplayCheckpoints(context.RequestServices.GetRequiredService<Region>().Cluster, watch.View.Name);
+                var checkpoints = systems.CheckpointsOf(watch.View.Name);
                 var plan = await system.PlanAsync(action, target, request, checkpoints);
                 var id = Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes<object[]>([watch.View.Address, action, target, request with { Preview = null }, plan.Seen])), 0, 12);
                 if (request.Preview is { } previewed)
