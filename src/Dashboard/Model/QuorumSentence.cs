@@ -47,6 +47,12 @@ public sealed record QuorumSentence(Severity Severity, string Sentence)
         string Names(Func<RegionRow, bool> which) => string.Join(text["Quorum.Comma"], rows.Where(which).Select(row => row.Id));
     }
 
+    /// <summary>A quorum alone does not make writes work. Only a lost quorum is worse than a full quota or disk.</summary>
+    public QuorumSentence With(ProblemsView? problems, Text text) =>
+        Severity != Severity.Critical && problems?.Counts.FirstOrDefault(count => count.Kind is ProblemKinds.QuotaFull or ProblemKinds.DiskFull) is { } full
+            ? new(Severity.Critical, full.Kind == ProblemKinds.QuotaFull ? text["Quorum.QuotaFull"] : text["Quorum.DiskFull"])
+            : this;
+
     private static QuorumSentence WithoutQuorum(Topology topology, Text text)
     {
         var counting = VoterGroups.Counting(topology).Count;

@@ -133,6 +133,19 @@ public class LayoutTests : ConsoleContext
         Assert.Contains(navigation.History, entry => entry.Options.ForceLoad && entry.Uri.EndsWith("lock=a&region=us", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(ProblemKinds.QuotaFull, "The state quota is full: writes that add data are rejected")]
+    [InlineData(ProblemKinds.DiskFull, "A node's disk is full: writes may be rejected")]
+    public void Sentence_WithAQuorumButNoSpace_IsCritical(string kind, string expected)
+    {
+        var layout = Frame();
+        ShowCluster(Examples.Cluster());
+        Feed.Snapshot(Topics.Problems, Examples.Problems((kind, 1)));
+
+        Eventually(layout, () => Assert.Equal(expected, Find(layout, "quorum-sentence").TextContent.Trim()));
+        Assert.Equal("critical", Find(layout, "quorum-sentence").GetAttribute("data-severity"));
+    }
+
     [Fact]
     public void Sentence_AllRegions_NamesThoseWithoutAQuorum()
     {

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace Quorate.Dashboard.Components.Layout;
 
 /// <summary>On every page: which environment, whether to worry, whether what is shown is live.</summary>
-public partial class TopBar(Clock clock, ShownRegion region)
+public partial class TopBar(Clock clock, ShownRegion region, OtherRegions others)
 {
     private const string NoColor = "gray";
 
@@ -11,9 +11,10 @@ public partial class TopBar(Clock clock, ShownRegion region)
     [Parameter, EditorRequired]
     public required string Address { get; set; }
 
-    protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Topology, Topics.Lag];
+    protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Topology, Topics.Lag, Topics.Problems];
 
-    private QuorumSentence Sentence => region.IsOpen ? QuorumSentence.Of(Store.Topology, Store.Regions, Text) : QuorumSentence.Of(Store.Topology, Text, clock);
+    private QuorumSentence Sentence =>
+        (region.IsOpen ? QuorumSentence.Of(Store.Topology, Store.Regions, Text) : QuorumSentence.Of(Store.Topology, Text, clock)).With(others.Problems, Text);
 
     private bool IsStale => Live.Freshness(Topics.Topology).Kind == FreshnessKind.Stale;
 
