@@ -73,7 +73,7 @@ internal static partial class NearMisses
     private static readonly HashSet<string> Filters = StemsOf(
         "id messageId receipt key owner collection pattern search query text filter where match selector state status priority kind severity level result "
         + "account operationId resource object who strategy writer system waiting role grant scope permission rev revision at from to after before since until "
-        + "olderThan max limit offset sort recurse recursive except exclude facet expression");
+        + "olderThan max limit offset sort recurse recursive except exclude facet expression readOnly");
 
     private static readonly HashSet<string> LifetimeStems = StemsOf(Lifetimes);
 
