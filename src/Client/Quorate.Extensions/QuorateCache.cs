@@ -12,10 +12,16 @@ internal sealed class QuorateCache(QuorateClient client, string prefix) : IDistr
     /// <summary>Is told of a write that succeeded: a HybridCache keeps to itself what it left out, and what failed.</summary>
     public static readonly AsyncLocal<Action?> Written = new();
 
+    /// <summary>The key under which HybridCache stores the time of the last removal of all entries.</summary>
+    private const string WildcardTagKey = "__MSFT_HCT__*";
+
     private static readonly TimeSpan LongestLife = TimeSpan.FromDays(365);
 
     private volatile bool _isAway;
     private Task _lookingForIt = Task.CompletedTask;
+
+    /// <summary>HybridCache starts this read when it is created, and does not wait for it before it accepts entries. Never fails.</summary>
+    public Task WildcardTagRead { get; private set; } = Task.CompletedTask;
 
     /// <summary>Whether the last call met an outage. Then this begins to find out whether it is over.</summary>
     public bool IsAway()
@@ -36,7 +42,16 @@ internal sealed class QuorateCache(QuorateClient client, string prefix) : IDistr
 
     public void Remove(string key) => Calls.Block(() => RemoveAsync(key));
 
-    public Task<byte[]?> GetAsync(string key, CancellationToken token = default) => CallAsync(cancel => ReadAsync(Calls.Name(key, prefix), cancel), token);
+    public Task<byte[]?> GetAsync(string key, CancellationToken token = default)
+    {
+        var read = CallAsync(cancel => ReadAsync(Calls.Name(key, prefix), cancel), token);
+        if (key == WildcardTagKey)
+        {
+            WildcardTagRead = Task.WhenAny(read);
+        }
+
+        return read;
+    }
 
     public Task SetAsync(string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token = default)
     {

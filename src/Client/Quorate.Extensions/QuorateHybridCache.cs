@@ -43,6 +43,7 @@ internal sealed class QuorateHybridCache : HybridCache, IDisposable
         string key, TState state, Func<TState, CancellationToken, ValueTask<T>> factory, HybridCacheEntryOptions? options = null, IEnumerable<string>? tags = null, CancellationToken cancellationToken = default)
     {
         await _open.Task.WaitAsync(cancellationToken);
+        await _shared.WildcardTagRead.WaitAsync(cancellationToken);
         string[] labels = [.. tags ?? []];
         var before = Changes(key, labels);
         try
