@@ -19,7 +19,8 @@ public partial class ActButtonTests : ConsoleContext
         var button = Find(Open<KeyValuePage>("/kv"), "kv-create");
 
         Assert.Equal(
-            (denied, denied), (button.HasAttribute("disabled"), button.GetAttribute("title")?.StartsWith("Requires the permission", StringComparison.Ordinal) == true));
+            (denied, denied),
+            (button.HasAttribute("disabled"), button.GetAttribute("title")?.StartsWith("Requires the permission", StringComparison.Ordinal) == true));
     }
 
     /// <summary>The compiler asks each of these buttons for its permission; this finds who acts without one.</summary>

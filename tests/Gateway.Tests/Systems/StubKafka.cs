@@ -111,7 +111,7 @@ internal sealed partial class StubKafka : IDisposable
                 continue;
             }
 
-            // Stands in for the broker's long poll.
+            // Simulates the broker's long poll.
             await Task.Delay(api == Fetch ? 10 : 0, _stop.Token);
             lock (_gate)
             {
