@@ -2,6 +2,7 @@ using FsCheck;
 using FsCheck.Fluent;
 using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Documents.Versions;
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Regions;
 
 namespace Quorate.Core.Tests.Regions;
@@ -82,6 +83,7 @@ public sealed class ConvergenceProperties
         List<(int Region, int Act, int A, int B)> script, List<(string Collection, string Key, DocumentVersion Version)>? lost = null)
     {
         var regions = Ids.Select(id => new Region(id, Ids)).ToArray();
+        Array.ForEach(regions, region => region.Replica.Apply(new FormatRaise(FormatTable.Newest)));
         var changes = new List<ChangeEvent>();
         regions[0].Create("lww", ConflictStrategy.LastWriterWins);
         regions[1].Create("fork", ConflictStrategy.Fork);

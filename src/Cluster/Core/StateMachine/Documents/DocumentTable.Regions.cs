@@ -1,4 +1,5 @@
 using Quorate.Core.StateMachine.Documents.Versions;
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Regions;
 using Quorate.Core.StateMachine.Replication;
 
@@ -213,8 +214,13 @@ public sealed partial class DocumentTable
             return AcceptOutcome.Held;
         }
 
-        collection.Join(change.Strategy, change.StrategyAt);
+        var restyled = collection.Join(change.Strategy, change.StrategyAt);
         DropUpTo(collection, change.At, context);
+        if (restyled && context.Format >= FormatTable.RestylesAfterDrop && Get(change.Collection) is { } survivor)
+        {
+            Restyle(survivor, context);
+        }
+
         return AcceptOutcome.Applied;
     }
 
