@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Quorate.Bench.Measure;
 using Quorate.Bench.Peers;
 using Quorate.Bench.Report;
@@ -10,6 +11,7 @@ internal sealed class BenchRun(BenchOptions options, string repository)
     private static readonly TimeSpan LimitDuration = TimeSpan.FromSeconds(3);
 
     private readonly List<Section> _sections = [];
+    private readonly Stopwatch _running = Stopwatch.StartNew();
     private PhysicalLimits? _limits;
 
     public async Task<BenchReport> RunAsync(CancellationToken cancel)
@@ -28,16 +30,20 @@ internal sealed class BenchRun(BenchOptions options, string repository)
             _limits = PhysicalLimits.Measure(workspace.Root, options.Quick ? LimitDuration / 3 : LimitDuration);
             return Task.FromResult(Parts.Limits(_limits));
         }, cancel);
-        if (options.Only.Count == 0 || options.Only.Any(part => part is "writes" or "memory" or "reads" or "batch" or "locks" or "queues" or "failover"))
+        using var earlier = options.Earlier is { } checkout
+            ? new Workspace(checkout, options.DataRoot, "earlier") { Version = Repository.CommitOf(checkout) }
+            : null;
+        Workspace[] versions = earlier is null ? [workspace] : [workspace, earlier];
+        var start = new StartPart(versions, options);
+        await PartAsync("start", "Start", () => start.StartAsync(cancel), cancel);
+        await PartAsync("idle", "Idle", () => start.IdleAsync(cancel), cancel);
+        await PartAsync("restart", "Restart", () => start.RestartAsync(cancel), cancel);
+        if (BenchOptions.LineupParts.Any(options.Includes))
         {
-            await CompareAsync(workspace, cancel);
+            await CompareAsync(versions, cancel);
         }
 
-        if (options.Earlier is { } earlier)
-        {
-            await PartAsync("earlier", EarlierPart.Title, () => EarlierPart.MeasureAsync(workspace, earlier, options, cancel), cancel);
-        }
-
+        await PartAsync("queues", "Queues", () => QueuesAsync(workspace, cancel), cancel);
         await PartAsync(CostPart.SignIn.Id, CostPart.SignIn.Title, () => CostPart.SignIn.MeasureAsync(workspace, options, cancel), cancel);
         await PartAsync(CostPart.Tls.Id, CostPart.Tls.Title, () => CostPart.Tls.MeasureAsync(workspace, options, cancel), cancel);
         await PartAsync("archive", ArchivePart.Title, () => ArchivePart.MeasureAsync(workspace, options, cancel), cancel);
@@ -51,37 +57,36 @@ internal sealed class BenchRun(BenchOptions options, string repository)
         await PartAsync("regions", RegionPart.Title, () => RegionPart.MeasureAsync(workspace, options, cancel), cancel);
         await PartAsync("flood", "Memory under a flood", () => FloodAsync(workspace, cancel), cancel);
 
-        var settings = $"{options.Rounds} × {options.Seconds} s per figure";
+        var settings = $"{options.Rounds} × {options.Seconds} s per figure, {_running.Elapsed.TotalMinutes:0} minutes in all";
         return new BenchReport(at, settings, machine, _sections);
     }
 
-    private async Task CompareAsync(Workspace workspace, CancellationToken cancel)
+    private async Task CompareAsync(Workspace[] versions, CancellationToken cancel)
     {
-        await using var etcd = new EtcdCluster(workspace);
-        await using var cluster = new QuorateCluster(workspace);
-        await using var allInOne = new AllInOne(workspace);
-        foreach (var peer in (IPeer[])[etcd, cluster, allInOne])
-        {
-            Progress.Say($"Starting {peer.Name}");
-            await peer.StartAsync(cancel);
-        }
-
-        var parts = new Parts(etcd, cluster, allInOne, options);
-        await PartAsync("writes", "Writes", () => parts.WritesAsync(cancel), cancel);
-        await PartAsync("memory", "Memory", () => parts.MemoryAsync(cancel), cancel);
-        await PartAsync("reads", "Linearizable reads", () => parts.ReadsAsync(cancel), cancel);
-        await PartAsync("batch", "Batches", () => parts.BatchesAsync(cancel), cancel);
-        var primitives = new PrimitiveParts(cluster, allInOne, options);
-        await PartAsync("locks", "Locks", () => primitives.LocksAsync(etcd, cancel), cancel);
-        await PartAsync("queues", "Queues", async () =>
-        {
-            // Only now: three more servers would weigh on what the others measure.
-            await using var rabbit = new RabbitCluster(workspace);
-            Progress.Say($"Starting {rabbit.Name}");
-            await rabbit.StartAsync(cancel);
-            return await primitives.QueuesAsync(rabbit, cancel);
-        }, cancel);
+        await using var lineup = new Lineup(versions);
+        await lineup.StartAsync(cancel);
+        var (throughput, parts, waiting) = (new ThroughputPart(lineup, options), new Parts(lineup, options), new WaitingPart(lineup.AllInOnes, options));
+        await PartAsync("writes", "Writes", () => throughput.WritesAsync(cancel), cancel);
+        await PartAsync("latency", "Latency at a fixed arrival rate", () => parts.LatencyAsync(cancel), cancel);
+        await PartAsync("memory", "Memory", () => Task.FromResult(parts.MemoryUse()), cancel);
+        await PartAsync("reads", "Linearizable reads", () => throughput.ReadsAsync(cancel), cancel);
+        await PartAsync("locks", "Locks", () => throughput.LocksAsync(cancel), cancel);
+        await PartAsync("batch", "Batches", () => throughput.BatchesAsync(cancel), cancel);
+        await PartAsync("cli", CliPart.Title, () => CliPart.MeasureAsync(lineup, versions, options, cancel), cancel);
         await PartAsync("failover", "Failover", () => parts.FailoverAsync(cancel), cancel);
+        await PartAsync("subscribers", "Live subscribers", () => waiting.SubscribersAsync(cancel), cancel);
+        await PartAsync("contention", "Contended lock", () => waiting.ContentionAsync(cancel), cancel);
+    }
+
+    private async Task<Section> QueuesAsync(Workspace workspace, CancellationToken cancel)
+    {
+        await using var cluster = new QuorateCluster(workspace, "queues-");
+        await using var allInOne = new AllInOne(workspace, "queues-");
+        await using var rabbit = new RabbitCluster(workspace);
+        await cluster.StartAsync(cancel);
+        await allInOne.StartAsync(cancel);
+        await rabbit.StartAsync(cancel);
+        return await new PrimitiveParts(cluster, allInOne, options).QueuesAsync(rabbit, cancel);
     }
 
     private async Task<Section> SnapshotAsync(Workspace workspace, CancellationToken cancel)
@@ -115,7 +120,7 @@ internal sealed class BenchRun(BenchOptions options, string repository)
             return;
         }
 
-        Progress.Say(title);
+        Progress.Say($"{title} (at {_running.Elapsed:mm\\:ss})");
         try
         {
             _sections.Add(await measure());

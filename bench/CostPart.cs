@@ -17,12 +17,13 @@ internal sealed record CostPart(string Id, string Title, double? Target, params 
     public static readonly CostPart Tls = new("tls", "Writes with TLS between nodes and gateway", null, (workspace, prefix, with) => new QuorateCluster(workspace, prefix) { IsEncrypted = with });
 
     /// <summary>
-    /// Differences of a few parts in a hundred show only once the runtime has compiled everything for the last time, which takes a minute of load on two slow cores. In turns, so that neither has
-    /// rested longer when the rounds begin.
+    /// Differences of a few percent show only after the runtime has finished compiling, which takes a minute of load on two slow cores. The systems
+    /// take turns, so that neither has rested longer when the rounds begin.
     /// </summary>
     private const int WarmUpTurns = 7;
-    private const int WarmUpSeconds = 10;
+    private const string Without = "without";
 
+    private static readonly TimeSpan WarmUpTurn = TimeSpan.FromSeconds(10);
     private static readonly int[] Connections = [64, 1];
 
     /// <param name="prefix">Of its folders.</param>
@@ -40,7 +41,7 @@ internal sealed record CostPart(string Id, string Title, double? Target, params 
         return new(Title, rows, ["Both run at the same time; one of them works at a time. The ratio is the median of the ratios of the rounds, with its 95 % confidence interval in parentheses."]);
     }
 
-    private static string[] Tokens(bool with) => with ? ["--Auth:Mode", "Tokens"] : [];
+    private static string[] Tokens(bool with) => with ? GatewayProcess.SignIn : [];
 
     private async Task<List<Comparison>> CompareAsync(Setup make, Workspace workspace, BenchOptions options, CancellationToken cancel)
     {
@@ -52,17 +53,20 @@ internal sealed record CostPart(string Id, string Title, double? Target, params 
             await peer.StartAsync(cancel);
         }
 
-        foreach (var peer in Enumerable.Repeat(peers, WarmUpTurns).SelectMany(turn => turn))
+        Contender[] contenders = [Contender.OfKeys(without, Workload.Writes) with { Name = Without }, Contender.OfKeys(with, Workload.Writes)];
+        foreach (var contender in Turns.Of(contenders, WarmUpTurns))
         {
-            await H2Load.RunAsync(await peer.RequestAsync(Workload.Writes, cancel), Connections[0], WarmUpSeconds, cancel);
+            await contender.RunAsync(Connections[0], WarmUpTurn, cancel);
         }
 
+        var cycles = new Cycles(contenders, options.Rounds, options.Seconds);
         var rows = new List<Comparison>();
         foreach (var connections in Connections)
         {
-            var results = await new Throughput(peers, options.Rounds, options.Seconds).MeasureAsync(Workload.Writes, connections, cancel);
+            var results = await cycles.MeasureAsync(connections, cancel);
             var what = $"{Title}, {connections} connection{(connections == 1 ? "" : "s")}";
-            rows.Add(new(what, with.Name, "writes/s", results[without].PerSecond, results[with].PerSecond, LowerIsBetter: false, Target) { Peer = "without", IsPaired = true });
+            var (before, after) = (results[Without].PerSecond, results[with.Name].PerSecond);
+            rows.Add(new(what, with.Name, "writes/s", before, after, LowerIsBetter: false, Target) { Peer = Without, IsPaired = true });
         }
 
         return rows;

@@ -19,15 +19,15 @@ internal static class EnginePart
         await etcd.StartAsync(cancel);
         await using var gateway = new AllInOne(own, "", "--Cluster:Log", $"etcd://{(await etcd.LeaderApiAsync(cancel)).Address.Authority}");
         await gateway.StartAsync(cancel);
-        await H2Load.RunAsync(await gateway.RequestAsync(Workload.Writes, cancel), connections: 64, seconds: 20, cancel);
+        var writing = new Cycles([Contender.OfKeys(etcd, Workload.Writes), Contender.OfKeys(gateway, Workload.Writes)], options.Rounds, options.Seconds);
 
         var rows = new List<Comparison>();
         foreach (var clients in (int[])[256, 64, 1])
         {
-            var writes = await new Throughput([etcd, gateway], options.Rounds, options.Seconds).MeasureAsync(Workload.Writes, clients, cancel);
+            var writes = await writing.MeasureAsync(clients, cancel);
             var locks = await new Cycles([PrimitiveParts.EtcdLocks(etcd), PrimitiveParts.QuorateLocks(Ours, gateway.Gateway)], options.Rounds, options.Seconds).MeasureAsync(clients, cancel);
             double? target = clients == 1 ? null : 1;
-            rows.Add(new($"Writes, {clients} at a time", Ours, "writes/s", writes[etcd].PerSecond, writes[gateway].PerSecond, LowerIsBetter: false, target));
+            rows.Add(new($"Writes, {clients} at a time", Ours, "writes/s", writes[etcd.Name].PerSecond, writes[gateway.Name].PerSecond, false, target));
             rows.Add(new($"Lock acquired and released, {clients} at a time", Ours, "pairs/s", locks[etcd.Name].PerSecond, locks[Ours].PerSecond, LowerIsBetter: false, target));
         }
 

@@ -6,9 +6,10 @@ using Quorate.Bench.Report;
 namespace Quorate.Bench;
 
 /// <summary>The parts of the comparison: what is measured on whom, against which target.</summary>
-internal sealed class Parts(EtcdCluster etcd, QuorateCluster cluster, AllInOne allInOne, BenchOptions options)
+internal sealed class Parts(Lineup lineup, BenchOptions options)
 {
-    private static readonly int[] Connections = [1, 64, 256];
+    private const int PacedWrites = 2000;
+    private const int PacedConnections = 64;
 
     public static Section Limits(PhysicalLimits limits) => new("Physical limits", [], [], new Table(
         ["What", "Figure"],
@@ -18,53 +19,36 @@ internal sealed class Parts(EtcdCluster etcd, QuorateCluster cluster, AllInOne a
             ["64 bytes over loopback TCP and back, median", $"{Numbers.Show(limits.RoundTripMicroseconds)} µs"],
         ]));
 
-    public async Task<Section> WritesAsync(CancellationToken cancel)
+    /// <summary>Writes at a fixed arrival rate, below the capacity of every system.</summary>
+    public async Task<Section> LatencyAsync(CancellationToken cancel)
     {
-        var rows = new List<Comparison>();
-        var latencies = new List<Comparison>();
-        var details = new List<IReadOnlyList<string>>();
-        if (await WhyNotAsync(Workload.Writes, cancel) is { } reason)
+        var latencies = lineup.All.ToDictionary(peer => peer, _ => new List<double>());
+        var duration = TimeSpan.FromSeconds(options.Seconds);
+        foreach (var peer in Turns.Of(lineup.All, options.Rounds))
         {
-            throw new BenchException(reason);
+            var connected = await peer.ConnectAsync(Workload.Writes, PacedConnections, cancel);
+            latencies[peer].AddRange(LoadClient.Use(connected, clients => EventLoop.RunPaced(clients, PacedWrites, duration, cancel)));
         }
 
-        foreach (var connections in Connections)
-        {
-            var results = await MeasureAsync(Workload.Writes, connections, details, cancel);
-            foreach (var peer in (IPeer[])[cluster, allInOne])
-            {
-                double? target = connections == 1 ? null : peer == cluster ? Targets.ClusterWrites : Targets.AllInOneWrites;
-                rows.Add(Throughput(Workload.Writes, connections, results, peer, target));
-                if (connections == 1)
-                {
-                    latencies.Add(new Comparison(
-                        "Mean latency of a write, 1 connection", peer.Name, "ms", results[etcd].MeanMs, results[peer].MeanMs, true,
-                        peer == cluster ? Targets.SingleConnectionLatency : null));
-                }
-            }
-        }
+        return new Section(
+            "Latency at a fixed arrival rate",
+            [],
+            [$"{Numbers.Show(PacedWrites)} writes per second. Latency counts from the time at which a request was due."],
+            new Table(["System", "Writes", "p50, ms", "p99, ms", "p99.9, ms"], [.. latencies.Select(pair => Row(pair.Key.Name, Figures.Median(pair.Value)))]));
 
-        return new Section("Writes", [.. rows, .. latencies], [], Details(details));
+        static string[] Row(string name, Figures ms) =>
+            [name, Numbers.Show(ms.Values.Count), Numbers.Show(ms.Typical), Numbers.Show(ms.Percentile(0.99)), Numbers.Show(ms.Percentile(0.999))];
     }
 
-    public Task<Section> ReadsAsync(CancellationToken cancel) => SimpleAsync("Linearizable reads", Workload.Reads, Targets.Reads, cancel);
-
-    public Task<Section> BatchesAsync(CancellationToken cancel) => SimpleAsync("Batches", Workload.Batches, Targets.Batches, cancel);
-
-    public async Task<Section> MemoryAsync(CancellationToken cancel)
+    public Section MemoryUse()
     {
-        var memory = new Dictionary<IPeer, IReadOnlyList<ProcessMemory>>();
-        foreach (var peer in (IPeer[])[etcd, cluster, allInOne])
-        {
-            Progress.Say($"  {options.Keys} keys into {peer.Name}");
-            memory[peer] = await Memory.MeasureAsync(peer, options.Keys, cancel);
-        }
-
-        var what = $"Memory of a node at {Numbers.Show(options.Keys)} keys";
+        var (etcd, cluster) = (lineup.Etcd, lineup.Clusters[0]);
+        var memory = lineup.All.ToDictionary(peer => peer, Memory.Look);
+        var what = $"Memory of a node at {Numbers.Show(cluster.Keys.Count)} keys";
         return new Section(
             "Memory",
             [new Comparison(what, cluster.Name, "MB", PerNode(memory[etcd]), PerNode(memory[cluster]), true, Targets.Memory)],
-            ["Resident memory after the keys have been written one by one, 64 at a time, on top of what earlier parts of the run left behind. etcd maps its database file, which counts as resident; the last column leaves out everything that a file backs."],
+            ["Resident memory after the preceding parts. It includes etcd's mapped database file. The last column excludes mapped files."],
             new Table(
                 ["System", "Process", "Resident, MB", "Of it anonymous, MB"],
                 [.. memory.SelectMany(peer => peer.Value.Select(process => (string[])[peer.Key.Name, process.Name, Numbers.Show(process.ResidentMb), Numbers.Show(process.AnonymousMb)]))]));
@@ -124,66 +108,12 @@ internal sealed class Parts(EtcdCluster etcd, QuorateCluster cluster, AllInOne a
 
     public async Task<Section> FailoverAsync(CancellationToken cancel)
     {
-        var results = await Failover.MeasureAsync([etcd, cluster], options.Failovers, cancel);
+        var (etcd, cluster) = (lineup.Etcd, lineup.Clusters[0]);
+        var results = await Failover.MeasureAsync([etcd, .. lineup.Clusters], options.Failovers, cancel);
         return new Section(
             "Failover",
             [new Comparison("Failover, SIGKILL to next acknowledged write", cluster.Name, "ms", results[etcd], results[cluster], true, Targets.Failover)],
             [$"{options.Failovers} leaders killed in each cluster, taking turns, each after the one before had come back and caught up."],
             Failover.Details(results));
     }
-
-    private async Task<Section> SimpleAsync(string title, Workload workload, double target, CancellationToken cancel)
-    {
-        if (await WhyNotAsync(workload, cancel) is { } reason)
-        {
-            Progress.Say($"  skipped: {reason}");
-            return new Section(title, [], [$"Skipped: {reason}."]);
-        }
-
-        var rows = new List<Comparison>();
-        var details = new List<IReadOnlyList<string>>();
-        foreach (var connections in Connections)
-        {
-            var results = await MeasureAsync(workload, connections, details, cancel);
-            rows.Add(Throughput(workload, connections, results, cluster, target));
-            rows.Add(Throughput(workload, connections, results, allInOne, null));
-        }
-
-        return new Section(title, rows, [], Details(details));
-    }
-
-    /// <summary>Proves on every peer that the request does what it says. The key that reads look for is written first.</summary>
-    private async Task<string?> WhyNotAsync(Workload workload, CancellationToken cancel)
-    {
-        foreach (var peer in (IPeer[])[etcd, cluster, allInOne])
-        {
-            await peer.PutAsync(Workload.Key, cancel);
-            if (await peer.ProveAsync(workload, cancel) is { } reason)
-            {
-                return $"{peer.Name}: {reason}";
-            }
-        }
-
-        return null;
-    }
-
-    private async Task<IReadOnlyDictionary<IPeer, Rounds>> MeasureAsync(
-        Workload workload, int connections, List<IReadOnlyList<string>> details, CancellationToken cancel)
-    {
-        Progress.Say($"  {connections} connections");
-        var results = await new Throughput([etcd, cluster, allInOne], options.Rounds, options.Seconds).MeasureAsync(workload, connections, cancel);
-        foreach (var (peer, rounds) in results)
-        {
-            Progress.Say($"    {peer.Name}: {Numbers.Show(rounds.PerSecond.Typical)} {workload.Unit}{(rounds.Invalid is { } invalid ? $", invalid: {invalid}" : "")}");
-            details.Add([Numbers.Show(connections), peer.Name, string.Join(", ", rounds.PerSecond.Values.Select(Numbers.Show)), Numbers.ShowWithRange(rounds.MeanMs)]);
-        }
-
-        return results;
-    }
-
-    private Comparison Throughput(Workload workload, int connections, IReadOnlyDictionary<IPeer, Rounds> results, IPeer ours, double? target) => new(
-        $"{workload.Name}, {connections} connection{(connections == 1 ? "" : "s")}", ours.Name, workload.Unit,
-        results[etcd].PerSecond, results[ours].PerSecond, false, target);
-
-    private static Table Details(List<IReadOnlyList<string>> rows) => new(["Connections", "System", "Rounds, per second", "Mean latency of a request, ms"], rows);
 }

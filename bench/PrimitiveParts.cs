@@ -8,7 +8,7 @@ using Quorate.Bench.Report;
 
 namespace Quorate.Bench;
 
-/// <summary>Locks beside etcd, queues beside RabbitMQ, and a queue of a million messages.</summary>
+/// <summary>Lock clients, queues beside RabbitMQ, and a queue of a million messages.</summary>
 internal sealed class PrimitiveParts(QuorateCluster cluster, AllInOne allInOne, BenchOptions options)
 {
     private const string Queue = "bench";
@@ -18,41 +18,6 @@ internal sealed class PrimitiveParts(QuorateCluster cluster, AllInOne allInOne, 
     private const int Batch = 100;
     private static readonly int[] Connections = [1, 64];
     private static readonly TimeSpan Lease = TimeSpan.FromMinutes(2);
-
-    public async Task<Section> LocksAsync(EtcdCluster etcd, CancellationToken cancel)
-    {
-        var rows = new List<Comparison>();
-        var details = new List<IReadOnlyList<string>>();
-        var embedded = new EmbeddedClient(cluster);
-        foreach (var connections in Connections)
-        {
-            var results = await MeasureAsync(
-                [
-                    EtcdLocks(etcd),
-                    QuorateLocks(cluster.Name, cluster.Gateway),
-                    QuorateLocks(allInOne.Name, allInOne.Gateway),
-                    new Contender(EmbeddedClient.Name, embedded.RunLocksAsync, NoDoubt),
-                ],
-                "pairs/s", connections, details, cancel);
-            foreach (var ours in (string[])[cluster.Name, allInOne.Name, EmbeddedClient.Name])
-            {
-                var what = $"Lock acquired and released, {Clients(connections)}";
-                rows.Add(new Comparison(what, ours, "pairs/s", results[etcd.Name].PerSecond, results[ours].PerSecond, false, ours == allInOne.Name ? null : Targets.Locks));
-                rows.Add(new Comparison($"{what}, median", ours, "ms", results[etcd.Name].MedianMs, results[ours].MedianMs, true, null));
-                rows.Add(new Comparison($"{what}, p95", ours, "ms", results[etcd.Name].P95Ms, results[ours].P95Ms, true, null));
-            }
-        }
-
-        return new Section(
-            "Locks",
-            rows,
-            [
-                "A pair is two requests, one after the other, of a client with a lock of its own. Quorate: acquire with a time to live, release with the fencing token. etcd: a transaction that creates a key under the client's lease if it does not exist, and deletes it; the lease is granted once per client, before the clock starts. Every answer is checked: the lock was free, and is free again.",
-                EmbeddedText,
-                $"For reference, an earlier system for the same purpose stated {Reference.LockP95Ms} ms for the 95th percentile of a lock and {Reference.OperationsPerSecond} operations/s of consensus, both on one machine.",
-            ],
-            Details(details));
-    }
 
     public static Contender EtcdLocks(EtcdCluster etcd) => Contender.OfConnections(
         etcd.Name,
@@ -67,7 +32,7 @@ internal sealed class PrimitiveParts(QuorateCluster cluster, AllInOne allInOne, 
 
             return clients;
         },
-        NoDoubt);
+        NoDoubt) with { Peer = etcd };
 
     public async Task<Section> QueuesAsync(RabbitCluster rabbit, CancellationToken cancel)
     {
@@ -164,7 +129,7 @@ internal sealed class PrimitiveParts(QuorateCluster cluster, AllInOne allInOne, 
     }
 
     public static Contender QuorateLocks(string name, GatewayProcess gateway) => Contender.OfConnections(
-        name, (connections, _) => Connect(connections, i => new QuorateLockClient(gateway.EndPoint, i)), NoDoubt);
+        name, (connections, _) => Connect(connections, i => new QuorateLockClient(gateway.EndPoint, gateway.Token, i)), NoDoubt);
 
     private static Contender QuorateQueue(string name, GatewayProcess gateway, Func<GatewayProcess, LoadClient> connect) => QuorateQueue(
         name, gateway, Contender.OfConnections(name, (connections, _) => Connect(connections, _ => connect(gateway)), NoDoubt).RunAsync);

@@ -1,9 +1,17 @@
+using System.Diagnostics;
+
 namespace Quorate.Bench;
 
 internal static class Repository
 {
     /// <summary>The folder that this program was built from.</summary>
     public static string Root { get; } = Find();
+
+    public static string CommitOf(string checkout)
+    {
+        using var git = Process.Start(new ProcessStartInfo("git", ["-C", checkout, "rev-parse", "--short", "HEAD"]) { RedirectStandardOutput = true });
+        return git!.StandardOutput.ReadToEnd().Trim() is { Length: > 0 } commit ? commit : "earlier";
+    }
 
     private static string Find()
     {

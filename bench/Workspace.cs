@@ -17,6 +17,12 @@ internal sealed class Workspace : IDisposable
 
     public string Root => _directory;
 
+    /// <summary>The commit of an earlier version; null for the current one.</summary>
+    public string? Version { get; init; }
+
+    /// <summary>The name of a system in reports.</summary>
+    public string Named(string system) => Version is null ? system : $"{Version}, {system}";
+
     /// <summary>An executable of this repository, from the same configuration as this program.</summary>
     /// <exception cref="BenchException">It has not been built.</exception>
     public string Executable(string project, string name)

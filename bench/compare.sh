@@ -11,8 +11,7 @@ command -v etcd >/dev/null 2>&1 || missing+=(etcd-server)
 command -v etcdctl >/dev/null 2>&1 || missing+=(etcd-client)
 command -v redis-server >/dev/null 2>&1 || missing+=(redis-server)
 command -v rsync >/dev/null 2>&1 || missing+=(rsync)
-command -v h2load >/dev/null 2>&1 || missing+=(nghttp2-client)
-[ -x /usr/lib/rabbitmq/bin/rabbitmq-server ] || missing+=(rabbitmq-server)
+case " $* " in *" --all "* | *queues*) [ -x /usr/lib/rabbitmq/bin/rabbitmq-server ] || missing+=(rabbitmq-server) ;; esac
 if [ ${#missing[@]} -gt 0 ]; then
   if [ ! -f /etc/debian_version ] || [ "$(id -u)" -ne 0 ]; then
     printf 'Missing: %s (names of Debian packages)\n' "${missing[*]}" >&2

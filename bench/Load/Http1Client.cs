@@ -6,7 +6,7 @@ using System.Text;
 
 namespace Quorate.Bench.Load;
 
-/// <summary>As much of HTTP/1.1 (RFC 9112) as one POST after the other on one connection needs. Of the same make as <see cref="Http2Client"/>.</summary>
+/// <summary>As much of HTTP/1.1 (RFC 9112) as one request after the other on one connection needs. Of the same make as <see cref="Http2Client"/>.</summary>
 internal abstract class Http1Client(IPEndPoint server) : LoadClient(server)
 {
     private static readonly byte[] HeadEnd = "\r\n\r\n"u8.ToArray();
@@ -19,8 +19,9 @@ internal abstract class Http1Client(IPEndPoint server) : LoadClient(server)
     public override bool IsIdle => !_waits;
 
     /// <summary>What comes before the length of the body.</summary>
-    protected static byte[] Head(IPEndPoint server, string path) =>
-        Encoding.ASCII.GetBytes($"POST {path} HTTP/1.1\r\nHost: {server}\r\nContent-Type: application/json\r\nContent-Length: ");
+    protected static byte[] Head(IPEndPoint server, string path, string? token = null, string method = "POST") => Encoding.ASCII.GetBytes(
+        $"{method} {path} HTTP/1.1\r\nHost: {server}\r\n{(token is null ? "" : $"Authorization: Bearer {token}\r\n")}"
+        + "Content-Type: application/json\r\nContent-Length: ");
 
     /// <summary>Sends a request and returns; <see cref="Answered"/> follows. One at a time.</summary>
     protected void Post(byte[] head, ReadOnlySpan<byte> body)

@@ -12,6 +12,7 @@ namespace Quorate.Bench.Load;
 internal abstract class Http2Client : LoadClient
 {
     private const int FrameHeader = 9;
+    private const int MaxFrameBytes = 16_384;
     private const int WindowBytes = int.MaxValue;
     private const byte EndStream = 1;
     private const byte EndHeaders = 4;
@@ -78,6 +79,11 @@ internal abstract class Http2Client : LoadClient
         _answer.ResetWrittenCount();
         _request.ResetWrittenCount();
         WriteFrame(_request, FrameType.Headers, EndHeaders, _stream, headers);
+        for (; body.Length > MaxFrameBytes; body = body[MaxFrameBytes..])
+        {
+            WriteFrame(_request, FrameType.Data, 0, _stream, body[..MaxFrameBytes]);
+        }
+
         WriteFrame(_request, FrameType.Data, EndStream, _stream, body);
         Send(_request.WrittenSpan);
     }

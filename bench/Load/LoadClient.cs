@@ -20,6 +20,22 @@ internal abstract class LoadClient : IDisposable
     /// <summary>Nothing it sent is unanswered.</summary>
     public abstract bool IsIdle { get; }
 
+    /// <summary>Runs the clients, and closes their connections afterwards.</summary>
+    public static T Use<T>(IReadOnlyList<LoadClient> clients, Func<IReadOnlyList<LoadClient>, T> run)
+    {
+        try
+        {
+            return run(clients);
+        }
+        finally
+        {
+            foreach (var client in clients)
+            {
+                client.Dispose();
+            }
+        }
+    }
+
     /// <summary>Sends the first request of a run.</summary>
     public abstract void Begin(LoadRun run);
 

@@ -1,4 +1,5 @@
 using Quorate.Bench.Load;
+using Quorate.Bench.Peers;
 
 namespace Quorate.Bench.Measure;
 
@@ -10,6 +11,20 @@ internal sealed record Contender(
     Func<int, TimeSpan, CancellationToken, Task<LoadResult>> RunAsync,
     Func<long, CancellationToken, Task<string?>> WhyInvalidAsync)
 {
+    /// <summary>The system whose CPU time and allocations are recorded; null: none.</summary>
+    public IPeer? Peer { get; init; }
+
+    /// <summary>A workload on the peer's ring of keys. The version of the latest key proves that the peer applied the writes.</summary>
+    public static Contender OfKeys(IPeer peer, Workload workload) => OfConnections(
+        peer.Name,
+        (connections, cancel) => peer.ConnectAsync(workload, connections, cancel),
+        async (_, cancel) =>
+        {
+            var (key, expected) = peer.Keys.Latest;
+            var version = await peer.VersionAsync(key, cancel);
+            return version == expected ? null : $"{key} has version {version} after {expected} writes";
+        }) with { Peer = peer };
+
     /// <summary>Clients with a connection each; the generator is an <see cref="EventLoop"/>.</summary>
     /// <param name="connectAsync">Connects so many clients, each ready to begin.</param>
     public static Contender OfConnections(
@@ -19,18 +34,7 @@ internal sealed record Contender(
 
         async Task<LoadResult> RunAsync(int connections, TimeSpan duration, CancellationToken cancel)
         {
-            var clients = await connectAsync(connections, cancel);
-            try
-            {
-                return EventLoop.Run(clients, duration, cancel);
-            }
-            finally
-            {
-                foreach (var client in clients)
-                {
-                    client.Dispose();
-                }
-            }
+            return LoadClient.Use(await connectAsync(connections, cancel), clients => EventLoop.Run(clients, duration, cancel));
         }
     }
 }
@@ -41,45 +45,56 @@ internal sealed class Cycles(IReadOnlyList<Contender> contenders, int rounds, in
     /// <summary>A single connection takes too long to make a runtime compile what is used often.</summary>
     private const int WarmUpConnections = 64;
 
+    /// <summary>A warm-up ends after this many round lengths, steady or not.</summary>
+    private const int MostWarmUpRounds = 15;
+
+    /// <summary>The rate is steady when it grows by less than this share, and the JIT compiler runs for less than this share of the time.</summary>
+    private const double SteadyShare = 0.05;
+
+    private static readonly TimeSpan Slice = TimeSpan.FromSeconds(1);
+
+    private readonly Dictionary<string, WarmUp> _warmUps = [];
+
+    /// <summary>The first call warms up each contender.</summary>
     public async Task<IReadOnlyDictionary<string, CycleFigures>> MeasureAsync(int connections, CancellationToken cancel)
     {
-        var results = contenders.ToDictionary(contender => contender.Name, _ => new List<(LoadResult Load, string? Invalid)>());
-        foreach (var contender in contenders)
+        var results = contenders.ToDictionary(contender => contender.Name, _ => new List<Round>());
+        foreach (var contender in contenders.Where(contender => !_warmUps.ContainsKey(contender.Name)))
         {
-            await RunAsync(contender, Math.Max(connections, WarmUpConnections), 2 * seconds, cancel);
+            _warmUps[contender.Name] = await WarmUpAsync(contender, Math.Max(connections, WarmUpConnections), cancel);
         }
 
-        for (var round = 0; round < rounds; round++)
+        foreach (var contender in Turns.Of(contenders, rounds))
         {
-            for (var turn = 0; turn < contenders.Count; turn++)
-            {
-                var contender = contenders[(round + turn) % contenders.Count];
-                results[contender.Name].Add(await RunAsync(contender, connections, seconds, cancel));
-            }
+            results[contender.Name].Add(await RunAsync(contender, connections, TimeSpan.FromSeconds(seconds), cancel));
         }
 
-        return results.ToDictionary(result => result.Key, result => CycleFigures.Of(result.Value));
+        return results.ToDictionary(result => result.Key, result => new CycleFigures(result.Value, _warmUps[result.Key]));
     }
 
-    private static async Task<(LoadResult Load, string? Invalid)> RunAsync(Contender contender, int connections, int seconds, CancellationToken cancel)
+    private async Task<WarmUp> WarmUpAsync(Contender contender, int connections, CancellationToken cancel)
     {
-        var load = await contender.RunAsync(connections, TimeSpan.FromSeconds(seconds), cancel);
-        return (load, load.PerSecond > 0 ? await contender.WhyInvalidAsync(load.Done, cancel) : "nothing was done");
+        var slices = new List<Round>();
+        do
+        {
+            slices.Add(await RunAsync(contender, connections, Slice, cancel));
+        }
+        while (!IsSteady() && slices.Count < MostWarmUpRounds * seconds);
+
+        return new WarmUp(slices[0].Load.PerSecond, slices.Count, IsSteady());
+
+        bool IsSteady() => slices.Count >= 2 * seconds
+            && slices[^seconds..].TrueForAll(slice => (slice.Used?.CompilingSeconds ?? 0) < SteadyShare * Slice.TotalSeconds)
+            && slices[^seconds..].Sum(slice => slice.Load.PerSecond) < (1 + SteadyShare) * slices[^(2 * seconds)..^seconds].Sum(slice => slice.Load.PerSecond);
     }
-}
 
-/// <param name="PerSecond">Pairs or messages.</param>
-/// <param name="MedianMs">Of a cycle, round by round.</param>
-/// <param name="P95Ms">The same for the 95th percentile.</param>
-internal sealed record CycleFigures(Figures PerSecond, Figures MedianMs, Figures P95Ms)
-{
-    public static CycleFigures Of(IReadOnlyList<(LoadResult Load, string? Invalid)> rounds)
+    private static async Task<Round> RunAsync(Contender contender, int connections, TimeSpan duration, CancellationToken cancel)
     {
-        var invalid = rounds.Select(round => round.Invalid).FirstOrDefault(reason => reason is not null);
-        return new CycleFigures(
-            Figures.Median(rounds.Select(round => round.Load.PerSecond), invalid), Percentiles(0.5), Percentiles(0.95));
+        var before = await UsageAsync();
+        var load = await contender.RunAsync(connections, duration, cancel);
+        var used = await UsageAsync() - before;
+        return new Round(load, used, load.PerSecond > 0 ? await contender.WhyInvalidAsync(load.Done, cancel) : "nothing was done");
 
-        Figures Percentiles(double share) => Figures.Median(
-            rounds.Where(round => round.Load.CycleMs.Count > 0).Select(round => Figures.Median(round.Load.CycleMs).Percentile(share)), invalid);
+        async Task<Usage?> UsageAsync() => contender.Peer is { } peer ? await peer.UsageAsync(cancel) : null;
     }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Quorate.Bench.Load;
 using Quorate.Bench.Peers;
 
 namespace Quorate.Bench.Measure;
@@ -6,32 +7,14 @@ namespace Quorate.Bench.Measure;
 /// <summary>Resident memory of a peer's processes while it holds many keys.</summary>
 internal static class Memory
 {
-    private const int Writers = 64;
-    private static readonly TimeSpan Settle = TimeSpan.FromSeconds(3);
+    private const int Writers = 4;
+    private static readonly TimeSpan FillLimit = TimeSpan.FromMinutes(5);
 
-    /// <summary>Writes the keys one by one, many at a time, waits a moment, and looks at each process.</summary>
-    public static async Task<IReadOnlyList<ProcessMemory>> MeasureAsync(IPeer peer, int keys, CancellationToken cancel)
-    {
-        var next = -1;
-        await Task.WhenAll(Enumerable.Range(0, Writers).Select(async _ =>
-        {
-            for (var key = Interlocked.Increment(ref next); key < keys; key = Interlocked.Increment(ref next))
-            {
-                await peer.PutAsync(Key(key), cancel);
-            }
-        }));
-        if (await peer.VersionAsync(Key(0), cancel) == 0 || await peer.VersionAsync(Key(keys - 1), cancel) == 0)
-        {
-            throw new BenchException("the keys that were written are not there");
-        }
-
-        await Task.Delay(Settle, cancel);
-        return Look(peer);
-    }
+    /// <summary>Writes every key of the peer's ring once.</summary>
+    public static async Task FillAsync(IPeer peer, Workload batches, CancellationToken cancel) =>
+        LoadClient.Use(await peer.ConnectAsync(batches, Writers, cancel), clients => EventLoop.Run(clients, FillLimit, cancel, most: peer.Keys.Count));
 
     public static IReadOnlyList<ProcessMemory> Look(IPeer peer) => [.. peer.Processes.Select(Look)];
-
-    private static string Key(int number) => $"memory-{number:000000}";
 
     private static ProcessMemory Look(PeerProcess process)
     {

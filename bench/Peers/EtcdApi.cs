@@ -26,13 +26,13 @@ internal sealed class EtcdApi(Uri address) : IDisposable
     /// <summary>RangeRequest { key = 1 }; "serializable" is left false, so the read is linearizable.</summary>
     public static byte[] Range(string key) => new ProtobufWriter().Text(1, key).ToGrpcFrame();
 
-    /// <summary>TxnRequest { success = 2: RequestOp { request_put = 2 } } with one put for each key of a batch, and no condition.</summary>
-    public static byte[] BatchTxn()
+    /// <summary>TxnRequest { success = 2: RequestOp { request_put = 2 } } with a batch of puts of one key, and no condition.</summary>
+    public static byte[] BatchTxn(string key)
     {
         var txn = new ProtobufWriter();
         for (var i = 0; i < Workload.BatchSize; i++)
         {
-            txn.Message(2, new ProtobufWriter().Message(2, PutMessage(Workload.BatchKey(i))));
+            txn.Message(2, new ProtobufWriter().Message(2, PutMessage(key)));
         }
 
         return txn.ToGrpcFrame();

@@ -1,5 +1,7 @@
-using System.Diagnostics;
+using System.Globalization;
+using System.Net;
 using Quorate.Bench.Load;
+using Quorate.Bench.Load.Clients;
 
 namespace Quorate.Bench.Peers;
 
@@ -18,20 +20,13 @@ internal sealed class EtcdCluster : IPeer, IFailoverPeer
         var ports = FreePort.Next(6);
         _members = [.. Enumerable.Range(0, 3).Select(i => new Member($"e{i + 1}", ports[2 * i], ports[(2 * i) + 1]))];
         _initialCluster = string.Join(',', _members.Select(member => $"{member.Name}={member.PeerUrl}"));
-        PutBody = workspace.Body("etcd-put.bin", EtcdApi.Put(Workload.Key));
-        RangeBody = workspace.Body("etcd-range.bin", EtcdApi.Range(Workload.Key));
-        TxnBody = workspace.Body("etcd-txn.bin", EtcdApi.BatchTxn());
     }
 
     public string Name => "etcd";
 
     public IReadOnlyList<PeerProcess> Processes => [.. _members.Select(member => new PeerProcess(member.Name, member.Process!.Id, true))];
 
-    private string PutBody { get; }
-
-    private string RangeBody { get; }
-
-    private string TxnBody { get; }
+    public KeyRing Keys { get; } = new();
 
     public async Task StartAsync(CancellationToken cancel)
     {
@@ -46,28 +41,24 @@ internal sealed class EtcdCluster : IPeer, IFailoverPeer
         }
     }
 
-    public async Task<string?> ProveAsync(Workload workload, CancellationToken cancel)
+    public async Task<IReadOnlyList<LoadClient>> ConnectAsync(Workload workload, int connections, CancellationToken cancel)
     {
-        var leader = await LeadingAsync(cancel);
-        var (path, body) = Call(workload);
-        var before = workload.CountedKey is { } counted ? await VersionAsync(counted, cancel) : 0;
-        await leader.Api.CallAsync(path, await File.ReadAllBytesAsync(body, cancel), cancel);
-        if (workload.CountedKey is not { } key)
-        {
-            return await VersionAsync(Workload.Key, cancel) > 0 ? null : "the key that is to be read does not exist";
-        }
-
-        var grown = await VersionAsync(key, cancel) - before;
-        return grown != 1 ? $"one request wrote the key {grown} times"
-            : await AskEtcdCtlAsync(leader, key, cancel) != Workload.Value ? "etcdctl does not find the value that was written"
-            : null;
+        var leader = IPEndPoint.Parse((await LeadingAsync(cancel)).Api.Address.Authority);
+        return [.. Enumerable.Range(0, connections).Select(_ => new EtcdKeyClient(leader, workload, Keys))];
     }
 
-    public async Task<LoadRequest> RequestAsync(Workload workload, CancellationToken cancel)
+    public async Task<Usage> UsageAsync(CancellationToken cancel)
     {
-        var leader = await LeadingAsync(cancel);
-        var (path, body) = Call(workload);
-        return new LoadRequest(new Uri(leader.Api.Address, path), ["content-type: application/grpc", "te: trailers"], body);
+        const string Counter = "go_memstats_alloc_bytes_total ";
+        using var http = new HttpClient();
+        var allocated = 0.0;
+        foreach (var member in _members)
+        {
+            var lines = (await http.GetStringAsync(new Uri($"{member.ClientUrl}/metrics"), cancel)).Split('\n');
+            allocated += double.Parse(lines.Single(line => line.StartsWith(Counter, StringComparison.Ordinal))[Counter.Length..], CultureInfo.InvariantCulture);
+        }
+
+        return new Usage(Usage.CpuSecondsOf(Processes), allocated, 0);
     }
 
     /// <summary>The API of the member that leads now.</summary>
@@ -78,9 +69,6 @@ internal sealed class EtcdCluster : IPeer, IFailoverPeer
         var leader = await LeadingAsync(cancel);
         return await leader.Api.GetAsync(key, cancel) is { } item ? item.Version : 0;
     }
-
-    // Any member takes a write; a leader looked up for each would double the requests.
-    public Task PutAsync(string key, CancellationToken cancel) => _members[0].Api.CallAsync(EtcdApi.PutPath, EtcdApi.Put(key), cancel);
 
     public async Task<Leadership> LeaderAsync(CancellationToken cancel)
     {
@@ -122,12 +110,6 @@ internal sealed class EtcdCluster : IPeer, IFailoverPeer
 
         return ValueTask.CompletedTask;
     }
-
-    private (string Path, string Body) Call(Workload workload) =>
-        workload == Workload.Writes ? (EtcdApi.PutPath, PutBody)
-        : workload == Workload.Reads ? (EtcdApi.RangePath, RangeBody)
-        : workload == Workload.Batches ? (EtcdApi.TxnPath, TxnBody)
-        : throw new UnreachableException(workload.Name);
 
     private void Start(Member member)
     {
@@ -180,17 +162,6 @@ internal sealed class EtcdCluster : IPeer, IFailoverPeer
         {
             return null;
         }
-    }
-
-    private static async Task<string> AskEtcdCtlAsync(Member member, string key, CancellationToken cancel)
-    {
-        var start = new ProcessStartInfo("etcdctl", ["--endpoints", member.ClientUrl, "get", key, "--print-value-only"])
-        {
-            RedirectStandardOutput = true,
-            Environment = { ["ETCDCTL_API"] = "3" },
-        };
-        using var process = Process.Start(start) ?? throw new BenchException("etcdctl did not start");
-        return (await process.StandardOutput.ReadToEndAsync(cancel)).Trim();
     }
 
     private Member Find(string name) => _members.Single(member => member.Name == name);

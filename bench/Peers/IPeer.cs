@@ -13,18 +13,16 @@ internal interface IPeer : IAsyncDisposable
     /// <summary>Starts everything and waits until it serves.</summary>
     Task StartAsync(CancellationToken cancel);
 
-    /// <summary>Sends the request of the workload once, without h2load, and checks that it does what it says.</summary>
-    /// <returns>Null, or why this peer cannot take this workload.</returns>
-    Task<string?> ProveAsync(Workload workload, CancellationToken cancel);
+    /// <summary>The keys that the workloads write and read.</summary>
+    KeyRing Keys { get; }
 
-    /// <summary>What h2load is to send now; the address can change with the leader.</summary>
-    Task<LoadRequest> RequestAsync(Workload workload, CancellationToken cancel);
+    /// <summary>Connects clients that repeat the workload's request.</summary>
+    Task<IReadOnlyList<LoadClient>> ConnectAsync(Workload workload, int connections, CancellationToken cancel);
+
+    Task<Usage> UsageAsync(CancellationToken cancel);
 
     /// <summary>How many times the key has been written, read linearizably; 0 when it does not exist.</summary>
     Task<long> VersionAsync(string key, CancellationToken cancel);
-
-    /// <summary>Writes the 256-byte value to a key.</summary>
-    Task PutAsync(string key, CancellationToken cancel);
 }
 
 /// <param name="HoldsData">Whether it is one node of the cluster; otherwise a gateway, or several nodes in one.</param>

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net;
-using Quorate.Bench.Load;
 using Quorate.Contracts;
 using Quorate.Core.Raft;
 using Quorate.Node.Access;
@@ -8,7 +7,7 @@ using Quorate.Node.Access;
 namespace Quorate.Bench.Peers;
 
 /// <summary>Three <c>quorate-node</c> processes and one gateway process, with default settings.</summary>
-internal sealed class QuorateCluster : IPeer, IFailoverPeer
+internal sealed class QuorateCluster : GatewayPeer, IFailoverPeer
 {
     private static readonly TimeSpan CatchUpLimit = TimeSpan.FromSeconds(60);
 
@@ -16,7 +15,6 @@ internal sealed class QuorateCluster : IPeer, IFailoverPeer
     private readonly string _prefix;
     private readonly Dictionary<string, int> _ports;
     private readonly Dictionary<string, ChildProcess> _nodes = [];
-    private GatewayProcess? _gateway;
 
     /// <param name="prefix">Of the folders, where there are several clusters.</param>
     public QuorateCluster(Workspace workspace, string prefix = "")
@@ -31,15 +29,13 @@ internal sealed class QuorateCluster : IPeer, IFailoverPeer
     /// <summary>Whether nodes and gateway speak TLS with each other.</summary>
     public bool IsEncrypted { get; init; }
 
-    public string Name => "3 nodes + gateway";
+    public override string Name => _workspace.Named("3 nodes + gateway");
 
-    public IReadOnlyList<PeerProcess> Processes =>
+    public override IReadOnlyList<PeerProcess> Processes =>
     [
         .. _nodes.OrderBy(node => node.Key, StringComparer.Ordinal).Select(node => new PeerProcess(node.Key, node.Value.Id, true)),
         new PeerProcess("gateway", Gateway.Id, false),
     ];
-
-    public GatewayProcess Gateway => _gateway ?? throw new InvalidOperationException("not started");
 
     private string Members => string.Join(',', _ports.Select(node => $"{node.Key}=127.0.0.1:{node.Value}"));
 
@@ -47,7 +43,7 @@ internal sealed class QuorateCluster : IPeer, IFailoverPeer
 
     private string Certificates => _workspace.Folder(_prefix + "certs");
 
-    public async Task StartAsync(CancellationToken cancel)
+    public override async Task StartAsync(CancellationToken cancel)
     {
         if (IsEncrypted)
         {
@@ -59,22 +55,14 @@ internal sealed class QuorateCluster : IPeer, IFailoverPeer
             StartNode(node);
         }
 
-        _gateway = new GatewayProcess(_workspace, _prefix + "gateway", ["--members", Members, .. Tls("--Cluster:Tls", "gateway"), .. GatewaySettings]);
-        await _gateway.AwaitReadyAsync(cancel);
+        Started = new GatewayProcess(_workspace, _prefix + "gateway", ["--members", Members, .. Tls("--Cluster:Tls", "gateway"), .. GatewaySettings]);
+        await Started.AwaitReadyAsync(cancel);
         await Wait.UntilAsync("all nodes are healthy", CatchUpLimit, async attempt =>
         {
             _nodes.Values.ToList().ForEach(node => node.EnsureRuns());
             return AllHealthy(await Gateway.TopologyAsync(attempt));
         }, cancel);
     }
-
-    public Task<string?> ProveAsync(Workload workload, CancellationToken cancel) => Gateway.ProveAsync(workload, cancel);
-
-    public Task<LoadRequest> RequestAsync(Workload workload, CancellationToken cancel) => Task.FromResult(Gateway.Request(workload));
-
-    public Task<long> VersionAsync(string key, CancellationToken cancel) => Gateway.VersionAsync(key, cancel);
-
-    public Task PutAsync(string key, CancellationToken cancel) => Gateway.PutAsync(key, cancel);
 
     public async Task<Leadership> LeaderAsync(CancellationToken cancel)
     {
@@ -125,15 +113,15 @@ internal sealed class QuorateCluster : IPeer, IFailoverPeer
         return client;
     }
 
-    public ValueTask DisposeAsync()
+    public override ValueTask DisposeAsync()
     {
-        _gateway?.Dispose();
         foreach (var node in _nodes.Values)
         {
             node.Dispose();
         }
 
-        return ValueTask.CompletedTask;
+        _nodes.Clear();
+        return base.DisposeAsync();
     }
 
     private static bool AllHealthy(Topology topology) =>
@@ -145,6 +133,7 @@ internal sealed class QuorateCluster : IPeer, IFailoverPeer
     {
         var folder = _workspace.Folder(_prefix + node);
         _nodes[node] = new ChildProcess(
-            node, Program, folder, ["--id", node, "--listen", $"127.0.0.1:{_ports[node]}", "--peers", Members, "--data", Path.Combine(folder, "data"), .. Tls("--tls", node)]);
+            node, Program, folder, Usage.Reporting,
+            ["--id", node, "--listen", $"127.0.0.1:{_ports[node]}", "--peers", Members, "--data", Path.Combine(folder, "data"), .. Tls("--tls", node)]);
     }
 }

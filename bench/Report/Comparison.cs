@@ -33,6 +33,10 @@ internal sealed record Comparison(
         : (Target is not { } target || Ratio >= target) && (Least is not { } least || OurFigures.Typical >= least) ? Verdict.Met
         : Verdict.Missed;
 
+    /// <summary>A cost, beside the same cost in an earlier version.</summary>
+    public static Comparison WithEarlier(string what, string ours, string unit, Figures before, Figures now) =>
+        new(what, ours, unit, before, now, LowerIsBetter: true, Target: null) { Peer = "earlier" };
+
     private double RatioOf(double peer, double ours) => LowerIsBetter ? peer / ours : ours / peer;
 }
 

@@ -18,12 +18,12 @@ internal sealed class QuorateLockClient : Http1Client
     private long _begunAt;
     private bool _holds;
 
-    public QuorateLockClient(IPEndPoint gateway, int number)
+    public QuorateLockClient(IPEndPoint gateway, string? token, int number)
         : base(gateway)
     {
         var name = Name(number);
-        _acquirePath = Head(gateway, Routes.Lock(name) + "/acquire");
-        _releasePath = Head(gateway, Routes.Lock(name) + "/release");
+        _acquirePath = Head(gateway, Routes.Lock(name) + "/acquire", token);
+        _releasePath = Head(gateway, Routes.Lock(name) + "/release", token);
         _acquire = Encoding.UTF8.GetBytes($$"""{"owner":"{{name}}","ttlMs":60000}""");
         _releaseStart = Encoding.UTF8.GetBytes($$"""{"owner":"{{name}}","fencingToken":""");
         _release = [.. _releaseStart, .. new byte[24]];
