@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using AngleSharp.Dom;
 using Bunit.Rendering;
@@ -14,6 +15,10 @@ using Quorate.Dashboard.Tests.Fakes;
 namespace Quorate.Dashboard.Tests;
 
 /// <summary>The console with a fake gateway behind it.</summary>
+/// <remarks>
+/// Timers and live data render on other threads. The helpers therefore wait until the feeds have delivered their messages, and then navigate, read and
+/// act on the renderer's thread. Tests must not call <c>NavigateTo</c>, <c>Find</c> or <c>FindAll</c> directly on a page that follows live data.
+/// </remarks>
 public abstract class ConsoleContext : BunitContext, IAsyncLifetime
 {
     /// <summary>Longer than a tick and a coalescing interval on a busy machine.</summary>
@@ -22,9 +27,12 @@ public abstract class ConsoleContext : BunitContext, IAsyncLifetime
     /// <summary>A page is drawn with what the layout has around it: menus and dialogs stand outside of it.</summary>
     private static readonly ConditionalWeakTable<IComponent, IRenderedComponent<ContainerFragment>> Frames = [];
 
-    /// <summary>An assertion runs while the renderer waits for it, so that a wait inside one would never end.</summary>
+    /// <summary>Conditions are polled, because one on requests or on the address can become true without a render.</summary>
+    private static readonly TimeSpan Recheck = TimeSpan.FromMilliseconds(15);
+
+    /// <summary>Set while test code runs on the renderer's thread, where a wait would never end.</summary>
     [ThreadStatic]
-    private static bool t_asserting;
+    private static bool t_onRenderer;
 
     private protected SettableClock Time { get; } = new();
 
@@ -52,6 +60,7 @@ public abstract class ConsoleContext : BunitContext, IAsyncLifetime
         Services.AddScoped(provider => new QuorateClient(new HttpClient(
             new Dashboard.Hosting.LateAddressHandler(() => new Uri("http://gateway.test"), () => ShownRegion.Of(provider.GetRequiredService<NavigationManager>().Uri), Gateway)) { BaseAddress = Dashboard.Hosting.LateAddressHandler.Placeholder }));
         Services.AddCircuitState();
+        Services.AddSingleton(new Owner(this));
         SetRendererInfo(new RendererInfo("Server", true));
     }
 
@@ -64,7 +73,10 @@ public abstract class ConsoleContext : BunitContext, IAsyncLifetime
 
     private protected FakeLiveFeed FeedOf(string region) => _elsewhere.GetOrAdd(region, _ => new FakeLiveFeed(Time));
 
-    private protected string Address => Services.GetRequiredService<NavigationManager>().Uri["http://localhost".Length..];
+    private protected string Address => OnRenderer(() => Services.GetRequiredService<NavigationManager>().Uri["http://localhost".Length..]);
+
+    /// <summary>Called from another thread, a busy renderer would only queue the navigation.</summary>
+    private protected void Navigate(string address) => OnRenderer(() => Services.GetRequiredService<NavigationManager>().NavigateTo(address));
 
     /// <summary>Goes to an address and renders the page there, with live data flowing.</summary>
     private protected IRenderedComponent<TPage> Open<TPage>(string address)
@@ -72,7 +84,7 @@ public abstract class ConsoleContext : BunitContext, IAsyncLifetime
     {
         Live.Start();
         Services.GetRequiredService<Ticker>().Start();
-        Services.GetRequiredService<NavigationManager>().NavigateTo(address);
+        Navigate(address);
         Services.GetRequiredService<OtherRegions>().Start();
         return Framed<TPage>(builder =>
         {
@@ -94,7 +106,7 @@ public abstract class ConsoleContext : BunitContext, IAsyncLifetime
             builder.CloseComponent();
             builder.AddContent(2, content);
         });
-        var component = frame.FindComponent<T>();
+        var component = OnRenderer(() => frame.FindComponent<T>());
         Frames.Add(component.Instance, frame);
         return component;
     }
@@ -107,22 +119,22 @@ public abstract class ConsoleContext : BunitContext, IAsyncLifetime
 
     /// <summary>Goes where a link leads.</summary>
     private protected void Follow<T>(IRenderedComponent<T> page, string testId)
-        where T : IComponent => Services.GetRequiredService<NavigationManager>().NavigateTo(Find(page, testId).GetAttribute("href")!);
+        where T : IComponent => Navigate(Find(page, testId).GetAttribute("href")!);
 
     /// <summary>Waits for an element with this test id; within <see cref="Eventually"/>, which waits itself, it must be there.</summary>
     private protected static IElement Find<T>(IRenderedComponent<T> page, string testId)
-        where T : IComponent
-    {
-        var selector = $"[data-testid='{testId}']";
-        return Frames.TryGetValue(page.Instance, out var frame)
-            ? t_asserting ? frame.Find(selector) : frame.WaitForElement(selector, Patience)
-            : t_asserting ? page.Find(selector) : page.WaitForElement(selector, Patience);
-    }
+        where T : IComponent => Until(page, () => All(page, testId) is [var first, ..] ? first : throw new ElementNotFoundException(testId));
+
+    /// <summary>As <see cref="Find"/>, by a selector and within the page itself.</summary>
+    private protected static IElement First<T>(IRenderedComponent<T> page, string selector)
+        where T : IComponent => Until(page, () => Query(page, selector) is [var first, ..] ? first : throw new ElementNotFoundException(selector));
 
     private protected static IReadOnlyList<IElement> All<T>(IRenderedComponent<T> page, string testId)
-        where T : IComponent => Frames.TryGetValue(page.Instance, out var frame)
-            ? frame.FindAll($"[data-testid='{testId}']")
-            : page.FindAll($"[data-testid='{testId}']");
+        where T : IComponent =>
+        Frames.TryGetValue(page.Instance, out var frame) ? Query(frame, $"[data-testid='{testId}']") : Query(page, $"[data-testid='{testId}']");
+
+    private protected static IReadOnlyList<IElement> Query<T>(IRenderedComponent<T> page, string selector)
+        where T : IComponent => ContextOf(page).Settled().OnRenderer<IElement[]>(() => [.. page.FindAll(selector)]);
 
     /// <summary>
     /// Does something to an element. It is looked for and acted on in one turn of the renderer: live data may draw the page again at any
@@ -132,16 +144,22 @@ public abstract class ConsoleContext : BunitContext, IAsyncLifetime
         where T : IComponent
     {
         which ??= _ => true;
-        if (Frames.TryGetValue(page.Instance, out var frame))
+        ContextOf(page).Settled();
+        while (!ContextOf(page).OnRenderer(TryAct))
         {
-            frame.WaitForState(() => All(page, testId).Any(which), Patience);
-        }
-        else
-        {
-            page.WaitForState(() => All(page, testId).Any(which), Patience);
+            Eventually(page, () => Assert.Contains(All(page, testId), element => which(element)));
         }
 
-        page.InvokeAsync(() => act(All(page, testId).First(which))).GetAwaiter().GetResult();
+        bool TryAct()
+        {
+            var element = All(page, testId).FirstOrDefault(which);
+            if (element is not null)
+            {
+                act(element);
+            }
+
+            return element is not null;
+        }
     }
 
     private protected static void Press<T>(IRenderedComponent<T> page, string testId, Func<IElement, bool>? which = null)
@@ -153,7 +171,8 @@ public abstract class ConsoleContext : BunitContext, IAsyncLifetime
 
     /// <summary>Clicks a column's head.</summary>
     private protected static void Sort<T>(IRenderedComponent<T> page, string title)
-        where T : IComponent => page.InvokeAsync(() => page.FindAll(".sortable-column-header").First(head => head.TextContent.Trim() == title).Click()).GetAwaiter().GetResult();
+        where T : IComponent =>
+        ContextOf(page).Settled().OnRenderer(() => Query(page, ".sortable-column-header").First(head => head.TextContent.Trim() == title).Click());
 
     private protected static void Type<T>(IRenderedComponent<T> page, string testId, string text)
         where T : IComponent => Act(page, testId, input => input.Input(text));
@@ -174,28 +193,23 @@ public abstract class ConsoleContext : BunitContext, IAsyncLifetime
     private protected static void Submit<T>(IRenderedComponent<T> page, string testId)
         where T : IComponent => Act(page, testId, element => (element.Matches("form") ? element : element.QuerySelector("form"))!.Submit());
 
-    private protected static void Eventually<T>(IRenderedComponent<T> page, Action assertion, TimeSpan? patience = null)
+    private protected static void Eventually<T>(IRenderedComponent<T> page, Action assertion)
         where T : IComponent
     {
-        if (Frames.TryGetValue(page.Instance, out var frame))
+        var (context, began) = (ContextOf(page).Settled(), Stopwatch.GetTimestamp());
+        while (true)
         {
-            frame.WaitForAssertion(Marked, patience ?? Patience);
-        }
-        else
-        {
-            page.WaitForAssertion(Marked, patience ?? Patience);
-        }
-
-        void Marked()
-        {
-            t_asserting = true;
             try
             {
-                assertion();
+                context.OnRenderer(assertion);
+                return;
             }
-            finally
+            catch (Exception) when (Stopwatch.GetElapsedTime(began) < Patience)
             {
-                t_asserting = false;
+                if (context.Renderer.UnhandledException is var crash && crash.Wait(Recheck))
+                {
+                    throw new InvalidOperationException("A component has thrown an exception.", crash.Result);
+                }
             }
         }
     }
@@ -208,4 +222,55 @@ public abstract class ConsoleContext : BunitContext, IAsyncLifetime
     }
 
     private protected void ShowCluster(Topology topology) => Feed.Snapshot(Topics.Topology, topology);
+
+    private static ConsoleContext ContextOf<T>(IRenderedComponent<T> page)
+        where T : IComponent => page.Services.GetRequiredService<Owner>().Context;
+
+    private static IElement Until<T>(IRenderedComponent<T> page, Func<IElement> find)
+        where T : IComponent
+    {
+        if (t_onRenderer)
+        {
+            return find();
+        }
+
+        IElement? found = null;
+        Eventually(page, () => found = find());
+        return found!;
+    }
+
+    /// <summary>Waits until the components have been notified of every message that was sent. Their renders are then ahead of the next read.</summary>
+    private ConsoleContext Settled()
+    {
+        if (!t_onRenderer && Live.IsStarted)
+        {
+            var others = _elsewhere.IsEmpty ? [] : Services.GetRequiredService<OtherRegions>().All.Skip(1).Where(region => region.Live.IsStarted).ToList();
+            Assert.True(SpinWait.SpinUntil(
+                () => Feed.IsDrained && Live.IsIdle && others.TrueForAll(region => FeedOf(region.Id!).IsDrained && region.Live.IsIdle), Patience));
+        }
+
+        return this;
+    }
+
+    private void OnRenderer(Action act) => OnRenderer(() =>
+    {
+        act();
+        return true;
+    });
+
+    private TResult OnRenderer<TResult>(Func<TResult> read) => t_onRenderer ? read() : Renderer.Dispatcher.InvokeAsync(() =>
+    {
+        t_onRenderer = true;
+        try
+        {
+            return read();
+        }
+        finally
+        {
+            t_onRenderer = false;
+        }
+    }).GetAwaiter().GetResult();
+
+    /// <summary>Lets a static helper find the test that has rendered a component.</summary>
+    private sealed record Owner(ConsoleContext Context);
 }

@@ -24,6 +24,7 @@ public sealed partial class LiveState : IAsyncDisposable
     private Task _running = Task.CompletedTask;
     private bool _started;
     private volatile bool _flowing;
+    private volatile bool _notifying;
 
     /// <param name="topics">Null: all.</param>
     public LiveState(ILiveFeed feed, TimeProvider time, ILogger<LiveState> logger, string[]? topics = null)
@@ -44,6 +45,11 @@ public sealed partial class LiveState : IAsyncDisposable
 
     /// <summary>When the last message arrived.</summary>
     public DateTimeOffset? LastMessageAt { get; private set; }
+
+    internal bool IsStarted => _started;
+
+    /// <summary>Whether every received message has been applied and announced.</summary>
+    internal bool IsIdle => _messages.Reader.Count == 0 && !_notifying;
 
     /// <summary>Raised off the circuit's thread: handlers go through <c>InvokeAsync</c>.</summary>
     public event Action<LiveBatch>? Changed;
@@ -82,10 +88,12 @@ public sealed partial class LiveState : IAsyncDisposable
     {
         while (await _messages.Reader.WaitToReadAsync(_stop.Token))
         {
+            _notifying = true;
             var batch = TakeWaiting();
             LastMessageAt = _time.GetUtcNow();
             _flowing = Feed.State == FeedState.Connected;
             Changed?.Invoke(batch);
+            _notifying = false;
             await Task.Delay(Coalescing, _time, _stop.Token);
         }
     }

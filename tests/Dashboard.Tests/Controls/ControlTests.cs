@@ -1,4 +1,3 @@
-using Microsoft.AspNetCore.Components;
 using Quorate.Dashboard.Components.Controls;
 using Quorate.Dashboard.Live;
 using Quorate.Dashboard.Model;
@@ -118,7 +117,7 @@ public class ControlTests : ConsoleContext
     {
         var chart = Chart([new Sample(Examples.Now.AddSeconds(-60), 10), new Sample(Examples.Now.AddSeconds(-30), 5), new Sample(Examples.Now, 20)]);
 
-        Services.GetRequiredService<NavigationManager>().NavigateTo($"/?from={Examples.Now.AddSeconds(-70):s}Z&to={Examples.Now.AddSeconds(-20):s}Z");
+        Navigate($"/?from={Examples.Now.AddSeconds(-70):s}Z&to={Examples.Now.AddSeconds(-20):s}Z");
 
         chart.WaitForAssertion(() => Assert.Equal("10\u202f/s|5\u202f/s", chart.Find("b").GetAttribute("data-values")), Patience);
         Assert.Equal("0 30000", chart.Find("figure").GetAttribute("data-instants"));

@@ -11,10 +11,14 @@ internal sealed class FakeLiveFeed(TimeProvider time) : ILiveFeed
     private readonly Channel<LiveMessage> _messages = Channel.CreateUnbounded<LiveMessage>();
     private readonly Channel<LiveMessage> _events = Channel.CreateUnbounded<LiveMessage>();
     private long _version;
+    private int _undelivered;
 
     public FeedStatus Status { get; private set; } = new(FeedState.Connected, time.GetUtcNow());
 
     public int Retries { get; private set; }
+
+    /// <summary>Whether a subscriber has taken every message. Events of the bus do not count.</summary>
+    public bool IsDrained => Volatile.Read(ref _undelivered) == 0;
 
     public event Action<FeedStatus>? StatusChanged;
 
@@ -24,6 +28,7 @@ internal sealed class FakeLiveFeed(TimeProvider time) : ILiveFeed
         await foreach (var message in Of(topics[0]).Reader.ReadAllAsync(cancellation))
         {
             yield return message;
+            Interlocked.Add(ref _undelivered, Of(message.Topic) == _messages ? -1 : 0);
         }
     }
 
@@ -38,8 +43,11 @@ internal sealed class FakeLiveFeed(TimeProvider time) : ILiveFeed
 
     public void Reconnect() => Set(new FeedStatus(FeedState.Connected, time.GetUtcNow()));
 
-    public void Send<T>(string topic, string kind, T payload) => Of(topic).Writer.TryWrite(
-        new LiveMessage(topic, ++_version, kind, time.GetUtcNow(), JsonSerializer.SerializeToElement(payload, ContractJson.Options)));
+    public void Send<T>(string topic, string kind, T payload)
+    {
+        Interlocked.Add(ref _undelivered, Of(topic) == _messages ? 1 : 0);
+        Of(topic).Writer.TryWrite(new LiveMessage(topic, ++_version, kind, time.GetUtcNow(), JsonSerializer.SerializeToElement(payload, ContractJson.Options)));
+    }
 
     /// <summary>Events of the bus have subscriptions of their own.</summary>
     private Channel<LiveMessage> Of(string topic) => topic.StartsWith(Topics.Bus, StringComparison.Ordinal) ? _events : _messages;

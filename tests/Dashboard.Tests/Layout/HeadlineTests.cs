@@ -1,4 +1,3 @@
-using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
 using Quorate.Dashboard.Components.Layout;
 using Quorate.Dashboard.Components.Pages;
@@ -48,7 +47,7 @@ public class HeadlineTests : ConsoleContext
 
         foreach (var (path, kind) in Pages)
         {
-            Services.GetRequiredService<NavigationManager>().NavigateTo(path);
+            Navigate(path);
             var head = Render<PageHead>(page => page
                 .Add(each => each.Title, "Title").Add(each => each.Explanation, "").Add(each => each.Ask, () => Task.FromResult<string?>(Claim)));
             var isClear = withoutQuorum.Count == 0 && !kinds.Values.Any(found => kind is not null && found.Contains(kind));
@@ -90,7 +89,7 @@ public class HeadlineTests : ConsoleContext
     [Fact]
     public async Task Request_ForAllRegionsWhileOneIsShown_NamesOnlyAll()
     {
-        Services.GetRequiredService<NavigationManager>().NavigateTo("/locks?region=us");
+        Navigate("/locks?region=us");
         Gateway.List<SystemView>(Routes.Systems, () => []);
 
         await Services.GetRequiredService<Quorate.Client.QuorateClient>().In("all").ListSystemsAsync();
@@ -121,7 +120,7 @@ public class HeadlineTests : ConsoleContext
         var subject = """deep quorate_task_queue_backlog{task_queue="mail"}""";
         Feed.Snapshot(Topics.Problems, new ProblemsView(Time.Now, [new(ProblemKinds.Custom, "warning", subject, Time.Now, 9, "9 > 1", "deep", "")], []));
         Live.Start();
-        Services.GetRequiredService<NavigationManager>().NavigateTo(path);
+        Navigate(path);
         Assert.True(SpinWait.SpinUntil(() => Live.Freshness(Topics.Problems).Kind == FreshnessKind.Live, Patience));
 
         var head = Render<PageHead>(page => page

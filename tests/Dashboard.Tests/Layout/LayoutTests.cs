@@ -1,3 +1,4 @@
+using Bunit.TestDoubles;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Web;
 using Microsoft.Extensions.DependencyInjection;
@@ -10,6 +11,8 @@ namespace Quorate.Dashboard.Tests.Layout;
 
 public class LayoutTests : ConsoleContext
 {
+    private IEnumerable<NavigationHistory> History => ((BunitNavigationManager)Services.GetRequiredService<NavigationManager>()).History;
+
     [Fact]
     public void Frame_AfterFirstRender_IsReadyAndFollowsTheFeed()
     {
@@ -56,11 +59,12 @@ public class LayoutTests : ConsoleContext
     public void Regions_Several_TheChooserSaysWhichIsShown(string address, string current)
     {
         ShowRegions();
-        Services.GetRequiredService<NavigationManager>().NavigateTo(address);
+        Navigate(address);
         var layout = Frame();
         ShowCluster(Examples.Cluster() with { Nodes = [.. Examples.Cluster().Nodes.Select(node => node with { Region = "eu" })] });
 
-        Eventually(layout, () => Assert.Equal([current], layout.FindAll("[data-testid=region-chooser] [aria-current]").Select(link => link.GetAttribute("data-testid"))));
+        Eventually(layout, () => Assert.Equal(
+            [current], Query(layout, "[data-testid=region-chooser] [aria-current]").Select(link => link.GetAttribute("data-testid"))));
         Assert.Contains("region=ap", Find(layout, "region-ap").GetAttribute("href"), StringComparison.Ordinal);
         Assert.StartsWith(address.Split('&')[0], Find(layout, "region-ap").GetAttribute("href"), StringComparison.Ordinal);
     }
@@ -72,10 +76,10 @@ public class LayoutTests : ConsoleContext
     [InlineData("/leaders?range=all&past=week", "past-week", "Last week")]
     public void TimePicker_ShowsOneCurrentChoice(string address, string current, string value)
     {
-        Services.GetRequiredService<NavigationManager>().NavigateTo(address);
+        Navigate(address);
         var bar = Render<TopBar>(parameters => parameters.Add(each => each.Address, address));
 
-        Assert.Equal([current], bar.FindAll("[data-testid=time-picker] [aria-current]").Select(link => link.GetAttribute("data-testid")));
+        Assert.Equal([current], Query(bar, "[data-testid=time-picker] [aria-current]").Select(link => link.GetAttribute("data-testid")));
         Assert.Contains(value, Find(bar, "time-picker-open").TextContent);
         Assert.All(All(bar, "range-day"), link => Assert.Equal("/leaders?range=day", link.GetAttribute("href")));
     }
@@ -84,7 +88,7 @@ public class LayoutTests : ConsoleContext
     public void TimePicker_UsesTheConsolesTimeFormat_AndMarksOtherInput()
     {
         const string Moment = "/locks?at=2026-03-01T14:03:00Z";
-        Services.GetRequiredService<NavigationManager>().NavigateTo(Moment);
+        Navigate(Moment);
         var bar = Render<TopBar>(parameters => parameters.Add(each => each.Address, Moment));
         Assert.Equal("2026-03-01 14:03", Find(bar, "moment").GetAttribute("value"));
 
@@ -99,7 +103,7 @@ public class LayoutTests : ConsoleContext
     public void SystemFilter_KeepsTheOtherFilters()
     {
         const string Address = "/locks?filter=a&system=shop";
-        Services.GetRequiredService<NavigationManager>().NavigateTo(Address);
+        Navigate(Address);
         var bar = Render<TopBar>(parameters => parameters.Add(each => each.Address, Address));
 
         Assert.Contains("shop", Find(bar, "system-open").TextContent);
@@ -110,27 +114,25 @@ public class LayoutTests : ConsoleContext
     [Fact]
     public void Region_Chosen_IsKeptByLinksThatNameNone()
     {
-        var navigation = Services.GetRequiredService<NavigationManager>();
-        navigation.NavigateTo("/locks?region=us");
+        Navigate("/locks?region=us");
         var layout = Frame();
         Eventually(layout, () => Assert.Equal("true", Find(layout, "frame").GetAttribute("data-ready")));
 
-        navigation.NavigateTo("/queues/detail?queue=a");
+        Navigate("/queues/detail?queue=a");
 
-        Assert.Equal("/queues/detail?queue=a&region=us", Address);
+        Eventually(layout, () => Assert.Equal("/queues/detail?queue=a&region=us", Address));
     }
 
     [Fact]
     public void Region_AnotherOne_IsLoadedAnew()
     {
-        var navigation = (Bunit.TestDoubles.BunitNavigationManager)Services.GetRequiredService<NavigationManager>();
-        navigation.NavigateTo("/locks");
+        Navigate("/locks");
         var layout = Frame();
         Eventually(layout, () => Assert.Equal("true", Find(layout, "frame").GetAttribute("data-ready")));
 
-        navigation.NavigateTo("/locks?lock=a&region=us");
+        Navigate("/locks?lock=a&region=us");
 
-        Assert.Contains(navigation.History, entry => entry.Options.ForceLoad && entry.Uri.EndsWith("lock=a&region=us", StringComparison.Ordinal));
+        Eventually(layout, () => Assert.Contains(History, entry => entry.Options.ForceLoad && entry.Uri.EndsWith("=a&region=us", StringComparison.Ordinal)));
     }
 
     [Theory]
@@ -236,14 +238,16 @@ public class LayoutTests : ConsoleContext
     [Fact]
     public void Menu_HasFiveGroups_WithTheirPagesInOrder()
     {
-        Assert.Equal(["now", "data", "cluster", "activity", "admin"], Frame().FindAll("[data-testid=navigation] a[data-testid]").Select(group => group.GetAttribute("data-testid")!["nav-".Length..]));
+        Assert.Equal(
+            ["now", "data", "cluster", "activity", "admin"],
+            Query(Frame(), "[data-testid=navigation] a[data-testid]").Select(group => group.GetAttribute("data-testid")!["nav-".Length..]));
 
-        Services.GetRequiredService<NavigationManager>().NavigateTo("/queues/detail?queue=q");
+        Navigate("/queues/detail?queue=q");
         var layout = Frame();
 
         Assert.Equal(
             ["locks", "queues", "workflows", "kv", "documents", "blobs", "events", "cache"],
-            layout.FindAll("[data-testid=pages] a").Select(page => page.GetAttribute("data-testid")!["nav-".Length..]));
+            Query(layout, "[data-testid=pages] a").Select(page => page.GetAttribute("data-testid")!["nav-".Length..]));
         Assert.Equal("true", Find(layout, "nav-data").GetAttribute("aria-current"));
         Assert.Equal("page", Find(layout, "nav-queues").GetAttribute("aria-current"));
     }
@@ -251,17 +255,17 @@ public class LayoutTests : ConsoleContext
     [Fact]
     public void Menu_PagesThatShareATab_StandBelowIt()
     {
-        Services.GetRequiredService<NavigationManager>().NavigateTo("/elections");
+        Navigate("/elections");
         var layout = Frame();
 
-        Assert.Equal(["/locks", "/elections", "/limits", "/barriers"], layout.FindAll("[data-testid=tab-pages] a").Select(page => page.GetAttribute("href")));
+        Assert.Equal(["/locks", "/elections", "/limits", "/barriers"], Query(layout, "[data-testid=tab-pages] a").Select(page => page.GetAttribute("href")));
         Assert.Equal(("true", "page"), (Find(layout, "nav-locks").GetAttribute("aria-current"), Find(layout, "nav-elections").GetAttribute("aria-current")));
     }
 
     [Fact]
     public void Menu_ViewOfAPage_IsAnEntryOfItsOwn()
     {
-        Services.GetRequiredService<NavigationManager>().NavigateTo("/topology?view=members&node=n1");
+        Navigate("/topology?view=members&node=n1");
 
         Assert.Equal("true", Find(Frame(), "nav-admin").GetAttribute("aria-current"));
     }
@@ -348,7 +352,7 @@ public class LayoutTests : ConsoleContext
         Eventually(layout, () => Assert.Contains("us", Find(layout, "palette-item").TextContent));
         Press(layout, "palette-item");
 
-        Assert.Contains(((Bunit.TestDoubles.BunitNavigationManager)Services.GetRequiredService<NavigationManager>()).History, entry => entry.Uri.EndsWith("/locks?lock=jobs%2Fnightly&region=us", StringComparison.Ordinal));
+        Eventually(layout, () => Assert.Contains(History, entry => entry.Uri.EndsWith("/locks?lock=jobs%2Fnightly&region=us", StringComparison.Ordinal)));
     }
 
     private void Answer(KeyView[] keys, LockView[] locks)

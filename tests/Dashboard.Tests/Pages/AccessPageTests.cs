@@ -24,8 +24,8 @@ public class AccessPageTests : ConsoleContext
     {
         var page = Open<AccessPage>("/access");
 
-        Eventually(page, () => Assert.Contains("Person", Line(page.Find("[data-key=ada]")).TextContent));
-        Assert.Contains("Service", Line(page.Find("[data-key=deployment]")).TextContent);
+        Eventually(page, () => Assert.Contains("Person", Line(First(page, "[data-key=ada]")).TextContent));
+        Assert.Contains("Service", Line(First(page, "[data-key=deployment]")).TextContent);
     }
 
     [Fact]
@@ -36,7 +36,7 @@ public class AccessPageTests : ConsoleContext
         Eventually(page, () => Assert.Equal(["orders/…", "orders/…", "no"], Cells("keys")));
         Assert.Equal(["no", "no", "no"], Cells("queues"));
 
-        IEnumerable<string> Cells(string area) => page.Find($"[data-testid=rights-row][data-key~={area}]").Children.Skip(1).Select(cell => cell.TextContent);
+        IEnumerable<string> Cells(string area) => First(page, $"[data-testid=rights-row][data-key~={area}]").Children.Skip(1).Select(cell => cell.TextContent);
     }
 
     [Fact]

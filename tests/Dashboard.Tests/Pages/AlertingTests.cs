@@ -31,7 +31,7 @@ public class AlertingTests : ConsoleContext
         Feed.Lose(TimeSpan.FromSeconds(3));
 
         Assert.Equal(UnknownReasons.Stale, Find(page, "unknown-scope").GetAttribute("data-reason"));
-        Assert.Empty(All(page, "empty-state"));
+        Eventually(page, () => Assert.Empty(All(page, "empty-state")));
     }
 
     [Fact]

@@ -53,7 +53,7 @@ public class AuditPageTests : ConsoleContext
         var page = Open<AuditPage>("/audit");
 
         var picker = page.FindComponent<MudDateRangePicker>();
-        picker.InvokeAsync(() => picker.Instance.DateRangeChanged.InvokeAsync(new DateRange(new DateTime(2026, 4, 30), new DateTime(2026, 5, 1))));
+        _ = picker.InvokeAsync(() => picker.Instance.DateRangeChanged.InvokeAsync(new DateRange(new DateTime(2026, 4, 30), new DateTime(2026, 5, 1))));
 
         Eventually(page, () => Assert.Single(All(page, "audit-row")));
         Assert.Equal("/audit?from=2026-04-30T00%3A00%3A00Z&to=2026-05-02T00%3A00%3A00Z", Address);

@@ -12,7 +12,7 @@ public class ConflictPageTests : ConsoleContext
         var page = Show(RegionExamples.Conflict());
 
         Assert.Equal(["city:changed", "tags.a:changed", "tel:added"], All(page, "conflict-field").Select(row => $"{row.GetAttribute("data-key")}:{row.GetAttribute("data-change")}"));
-        Assert.Equal("us", page.Find("[data-testid='conflict-version'][data-winner='true']").GetAttribute("data-key"));
+        Assert.Equal("us", First(page, "[data-testid='conflict-version'][data-winner='true']").GetAttribute("data-key"));
         Assert.Contains("Oslo", All(page, "conflict-field")[0].TextContent);
         Assert.Contains("Boston", All(page, "conflict-field")[0].TextContent);
 

@@ -39,7 +39,7 @@ public class ConflictsPageTests : ConsoleContext
         Choose(page, "conflicts-status", "open");
 
         Eventually(page, () => Assert.Empty(All(page, "conflict-row")));
-        Assert.Equal("/conflicts?status=open&writer=us&prefix=a&region=us", Address);
+        Eventually(page, () => Assert.Equal("/conflicts?status=open&writer=us&prefix=a&region=us", Address));
         Assert.NotNull(Find(page, "clear-filter"));
     }
 

@@ -67,7 +67,7 @@ public class ElectionsPageTests : ConsoleContext
         Submit(page, "confirm-dialog");
 
         Eventually(page, () => Assert.Empty(All(page, "confirm-dialog")));
-        var request = Gateway.Requests[^1];
+        var request = Gateway.Requests.Single(each => each.Asked.StartsWith("POST", StringComparison.Ordinal));
         Assert.Equal("it hangs", request.Headers["X-Reason"]);
         var body = JsonDocument.Parse(request.Body!).RootElement;
         Assert.Equal(("worker-1", 900), (body.GetProperty("candidate").GetString(), body.GetProperty("fencingToken").GetInt64()));

@@ -129,7 +129,7 @@ public class EventsPageTests : ConsoleContext
         Submit(page, "confirm-dialog");
 
         Eventually(page, () => Assert.Empty(All(page, "confirm-dialog")));
-        var put = Gateway.Requests[^1];
+        var put = Gateway.Requests.Single(each => each.Asked.StartsWith("PUT", StringComparison.Ordinal));
         Assert.Equal("40", put.Headers["If-Match"]);
         Assert.Equal("c", JsonDocument.Parse(put.Body!).RootElement.GetProperty("rules")[1].GetProperty("target").GetString());
     }

@@ -62,7 +62,8 @@ public class KeyHistoryTests : ConsoleContext
         Press(page, "kv-save");
 
         Assert.Equal(Start, JsonDocument.Parse(Find(page, "kv-base").TextContent).RootElement.GetRawText().Replace("\n", "").Replace(" ", ""));
-        var rows = page.WaitForElements("[data-testid='kv-merge-row']", 3, Patience);
+        Eventually(page, () => Assert.Equal(3, All(page, "kv-merge-row").Count));
+        var rows = All(page, "kv-merge-row");
         Assert.Equal([("rate", "true"), ("burst", "false"), ("note", "false")], rows.Select(row => (row.GetAttribute("data-key")!, row.GetAttribute("data-contested")!)));
         Act(page, "kv-merge-theirs", choice => choice.Change(true));
         Press(page, "kv-take-merged");

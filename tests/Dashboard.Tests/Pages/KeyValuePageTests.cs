@@ -72,7 +72,7 @@ public class KeyValuePageTests : ConsoleContext
         Eventually(page, () => Assert.Equal(["", "/", "app/", "app/ap/", "app/eu/", "app/eu/a/", "app/eu/b/", "shop/"], All(page, "kv-folder").Select(folder => folder.GetAttribute("data-key"))));
         Assert.Equal(["All keys", "/", "app/", "ap/", "eu/", "a/", "b/", "shop/"], All(page, "kv-folder").Select(folder => folder.TextContent));
         Assert.Equal("/kv?prefix=app%2Feu%2Fb%2F", All(page, "kv-folder")[6].GetAttribute("href"));
-        Assert.Equal("app/eu/", Assert.Single(page.FindAll("[data-testid=kv-folder][aria-current]")).GetAttribute("data-key"));
+        Assert.Equal("app/eu/", Assert.Single(Query(page, "[data-testid=kv-folder][aria-current]")).GetAttribute("data-key"));
 
         Gateway.Answer("GET", "/api/v1/kv:folders?limit=500", new Page<KeyFolderView>([new("app/"), new("new/"), new("shop/")], null));
         Feed.Delta(Topics.Kv, new KvPayload([Examples.Key("new/x", "2", 8)], [], 2));
@@ -274,10 +274,10 @@ public class KeyValuePageTests : ConsoleContext
         Submit(page, "confirm-dialog");
         Eventually(notices, () => Assert.Contains("Deleted: 2 keys", notices.Markup));
 
-        _ = notices.InvokeAsync(() => notices.FindAll("button").First(button => button.TextContent.Contains("Undo")).Click());
+        _ = notices.InvokeAsync(() => Query(notices, "button").First(button => button.TextContent.Contains("Undo")).Click());
 
         Eventually(notices, () => Assert.Contains("Restored: large", notices.Markup));
-        Assert.Contains("a was not restored", notices.Markup);
+        Eventually(notices, () => Assert.Contains("a was not restored", notices.Markup));
         Assert.Contains("4711", Gateway.Requests.Single(request => request.Asked == "PUT /api/v1/kv/large").Body);
     }
 

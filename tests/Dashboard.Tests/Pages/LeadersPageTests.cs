@@ -98,7 +98,7 @@ public class LeadersPageTests : ConsoleContext
         var page = Show();
 
         Eventually(page, () => Assert.Equal("2", Find(page, "beliefs").GetAttribute("data-disagreements")));
-        var cell = page.Find("[data-testid='belief-row'][data-key='n1'] [data-column='leader']");
+        var cell = First(page, "[data-testid='belief-row'][data-key='n1'] [data-column='leader']");
         Assert.Equal("true", cell.GetAttribute("data-disagrees"));
         Assert.Contains("different leader", cell.TextContent);
         Assert.NotNull(cell.QuerySelector("svg.icon"));

@@ -96,7 +96,7 @@ public class LocksPageTests : ConsoleContext
         Sort(page, "Lock");
 
         Eventually(page, () => Assert.Equal("/locks?sort=-name", Address));
-        Assert.Contains(Gateway.Requests, request => request.Asked.Contains("sort=-name", StringComparison.Ordinal));
+        Eventually(page, () => Assert.Contains(Gateway.Requests, request => request.Asked.Contains("sort=-name", StringComparison.Ordinal)));
     }
 
     [Fact]

@@ -38,8 +38,8 @@ public class NodeChartsTests : ConsoleContext
         var page = Show(Sample(20, Node("n1", 100, 2)), Sample(10, Node("n1", 200, 2)));
         Feed.Snapshot(Topics.Leaders, new LeadersPayload([Examples.Term(7) with { From = Examples.Now.AddSeconds(-15) }]));
 
-        Eventually(page, () => Assert.Equal(3, page.FindAll("[data-testid='node-chart'] path.mark").Count));
-        Assert.Contains("n2 elected, term 7", page.Find("path.mark title").TextContent);
+        Eventually(page, () => Assert.Equal(3, Query(page, "[data-testid='node-chart'] path.mark").Count));
+        Assert.Contains("n2 elected, term 7", First(page, "path.mark title").TextContent);
     }
 
     [Fact]

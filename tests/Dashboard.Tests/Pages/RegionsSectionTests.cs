@@ -83,7 +83,7 @@ public class RegionsSectionTests : ConsoleContext
         var away = RegionExamples.Region("us", RegionPhases.Comparing) with { CatchUp = new CatchUpView(1200, 4_000_000, 12), Error = "the coordinator is slow" };
         var page = Show(RegionExamples.Regions([RegionExamples.Region("eu"), away]));
 
-        var state = page.Find("[data-testid='region-state'][data-key='us']");
+        var state = First(page, "[data-testid='region-state'][data-key='us']");
         Assert.Equal(["done", "now", "now", "waiting", "waiting", "waiting"], state.QuerySelectorAll("li").Select(step => step.GetAttribute("data-state")));
         Assert.Equal("1,200 changes, 4\u202fMB; catches up in 12\u202fs", state.QuerySelector("[data-testid='region-catch-up']")!.TextContent.Trim());
         Assert.Contains("the coordinator is slow", state.TextContent);
@@ -96,7 +96,7 @@ public class RegionsSectionTests : ConsoleContext
 
         var page = Show(RegionExamples.Regions([RegionExamples.Region("eu"), lacking], RegionExamples.Link("eu", "us", RegionLinkStates.Cut, lag: 43)));
 
-        var words = page.Find("[data-testid='region-state'][data-key='us'] [data-testid='region-catch-up']").TextContent;
+        var words = First(page, "[data-testid='region-state'][data-key='us'] [data-testid='region-catch-up']").TextContent;
         Assert.Equal("43 changes, 17.3\u202fkB; waiting for the link to recover", words.Trim());
     }
 
@@ -123,8 +123,8 @@ public class RegionsSectionTests : ConsoleContext
     {
         var page = Show(RegionExamples.Three());
 
-        Eventually(page, () => Assert.Equal("3", page.Find("[data-testid='sync-queue-row'][data-key='ap'] [data-column='UPDATE']").TextContent));
-        Assert.Equal("5", page.Find("[data-testid='sync-queue-row'][data-key='ap'] [data-column='retrying']").TextContent);
+        Eventually(page, () => Assert.Equal("3", First(page, "[data-testid='sync-queue-row'][data-key='ap'] [data-column='UPDATE']").TextContent));
+        Assert.Equal("5", First(page, "[data-testid='sync-queue-row'][data-key='ap'] [data-column='retrying']").TextContent);
     }
 
     [Fact]
@@ -151,9 +151,9 @@ public class RegionsSectionTests : ConsoleContext
     {
         var page = Show(RegionExamples.Regions([RegionExamples.Region("eu"), RegionExamples.Region("us", offsetMs: 12_000)]));
 
-        Assert.Equal("critical", page.Find("[data-testid='clock-row'][data-key='us']").GetAttribute("data-severity"));
+        Assert.Equal("critical", First(page, "[data-testid='clock-row'][data-key='us']").GetAttribute("data-severity"));
         Assert.NotNull(Find(page, "clock-warning"));
-        Assert.Equal("healthy", page.Find("[data-testid='clock-row'][data-key='eu']").GetAttribute("data-severity"));
+        Assert.Equal("healthy", First(page, "[data-testid='clock-row'][data-key='eu']").GetAttribute("data-severity"));
     }
 
     [Fact]

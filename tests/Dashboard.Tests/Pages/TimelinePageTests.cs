@@ -17,7 +17,7 @@ public class TimelinePageTests : ConsoleContext
         var page = Show();
 
         Assert.Equal("2 warnings or errors since 12:03", Find(page, "timeline-title").TextContent);
-        Assert.Equal(["14:00", "13:00", "12:00"], page.FindAll("h2").Select(hour => hour.TextContent));
+        Assert.Equal(["14:00", "13:00", "12:00"], Query(page, "h2").Select(hour => hour.TextContent));
         Assert.Equal(
             ["/leaders", "/locks?lock=jobs%2Fnightly", "/topology?node=n3", null],
             All(page, "event-row").Select(row => row.QuerySelector("a.subject")?.GetAttribute("href")));
@@ -31,7 +31,7 @@ public class TimelinePageTests : ConsoleContext
 
         Type(page, "timeline-find", "JOBS");
         Eventually(page, () => Assert.Single(All(page, "event-row")));
-        Assert.Equal("/timeline?find=JOBS", Address);
+        Eventually(page, () => Assert.Equal("/timeline?find=JOBS", Address));
 
         Answer("?kind=lock&severity=warning&object=jobs%2Fnightly&who=ann&from=2026-03-01T12%3A00%3A00.0000000Z", Forced);
         var all = Open<TimelinePage>("/timeline?level=worries&kind=lock&object=jobs%2Fnightly&who=ann&from=2026-03-01T12:00:00Z");

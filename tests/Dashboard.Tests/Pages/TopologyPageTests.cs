@@ -25,7 +25,7 @@ public class TopologyPageTests : ConsoleContext
         var page = Show(cluster with { Nodes = [cluster.Nodes[0] with { WallClockAheadMs = 3_600_000 }, cluster.Nodes[1] with { WallClockAheadMs = -900 }, cluster.Nodes[2]] });
 
         Assert.Contains("The wall clock of n1 differs from the other nodes by +1", Find(page, "clock-off-n1").TextContent);
-        Assert.Empty(page.FindAll("[data-testid=clock-off-n2]"));
+        Assert.Empty(Query(page, "[data-testid=clock-off-n2]"));
     }
 
     [Fact]
