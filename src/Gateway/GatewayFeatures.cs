@@ -16,6 +16,7 @@ using Quorate.Gateway.Health;
 using Quorate.Gateway.History;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Kv;
+using Quorate.Gateway.Ledger;
 using Quorate.Gateway.Limits;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Locks;
@@ -72,6 +73,7 @@ public static class GatewayFeatures
         .AddQueues()
         .AddElections()
         .AddLimits()
+        .AddLedger()
         .AddBarriers()
         .AddWorkflows()
         .AddState()

@@ -77,7 +77,8 @@ internal sealed record ScriptStep(string Kind, int A, int B, int C, int PassMs)
             "unlimit" => new LimitDelete($"limit{A % 2}"),
             "permits" => new LimitTake($"limit{A % 2}", $"key{B % 3}", Block(state), C % 5, C, B % 4, B % 8, C % 40),
             "quota" => new QuotaSet(3_000 + (40 * A)),
-            _ => (Command?)QueueSteps.Resolve(this, state) ?? DocumentSteps.Resolve(this, state) ?? BlobSteps.Resolve(this, state) ?? WorkflowSteps.Resolve(this, state),
+            _ => (Command?)QueueSteps.Resolve(this, state) ?? DocumentSteps.Resolve(this, state) ?? BlobSteps.Resolve(this, state) ?? WorkflowSteps.Resolve(this, state)
+                ?? LedgerSteps.Resolve(this, state),
         };
     }
 
@@ -166,6 +167,8 @@ internal static class Scripts
 
     public static Gen<ScriptStep[]> Workflows { get; } = Of([.. WorkflowSteps.Kinds, (1, "withdraw"), (1, "clock")]);
 
+    public static Gen<ScriptStep[]> Ledger { get; } = Of([.. LedgerSteps.Kinds, .. LedgerSteps.TransactionKinds, (1, "clock")]);
+
     public static Gen<ScriptStep[]> Events { get; } = Of(EventKinds);
 
     /// <summary>Everything that followers get.</summary>
@@ -173,11 +176,12 @@ internal static class Scripts
 
     public static Gen<ScriptStep[]> Blobs { get; } = Of([.. BlobSteps.Kinds, (1, "clock")]);
 
-    public static Gen<ScriptStep[]> Everything { get; } = Of([.. LockKinds, .. OtherKinds, .. QueueSteps.Kinds, .. DocumentSteps.Kinds, .. BlobSteps.Kinds]);
+    public static Gen<ScriptStep[]> Everything { get; } =
+        Of([.. LockKinds, .. OtherKinds, .. QueueSteps.Kinds, .. DocumentSteps.Kinds, .. BlobSteps.Kinds, .. LedgerSteps.Kinds]);
 
     /// <summary>Everything, in a state that has hardly room for it.</summary>
     public static Gen<ScriptStep[]> Full { get; } =
-        Of([(4, "quota"), .. LockKinds, .. OtherKinds, .. QueueSteps.Kinds, .. DocumentSteps.Kinds, .. BlobSteps.Kinds]);
+        Of([(4, "quota"), .. LockKinds, .. OtherKinds, .. QueueSteps.Kinds, .. DocumentSteps.Kinds, .. BlobSteps.Kinds, .. LedgerSteps.Kinds]);
 
     /// <summary>Transactions over primitives that are busy.</summary>
     public static Gen<ScriptStep[]> Transactions { get; } = Of(

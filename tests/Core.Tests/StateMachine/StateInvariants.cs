@@ -51,6 +51,7 @@ internal static class StateInvariants
         }
 
         WorkflowSteps.Check(state);
+        LedgerSteps.Check(state);
         Events(state.Events);
         Sessions(state, now);
         Terms(state.Terms);

@@ -17,6 +17,7 @@ public sealed class TableProperties
         ["elections"] = Scripts.Elections,
         ["limits"] = Scripts.Limits,
         ["barriers"] = Scripts.Barriers,
+        ["ledger"] = Scripts.Ledger,
         ["workflows and proposals"] = Scripts.Workflows,
         ["events"] = Scripts.Events,
         ["documents and blobs"] = Scripts.Documents,
@@ -121,6 +122,7 @@ public sealed class TableProperties
         .. state.Queues.Range("").Select(queue =>
             $"{queue.Name} {queue.Bytes} {string.Join(' ', queue.ReadyByPriority)} {queue.OldestEnqueuedAt} {string.Join(", ", queue.Consumers())}"),
         $"elections {state.Elections.Count}",
+        $"ledger {state.Ledger.LowCount} {state.Ledger.Journal.Count} {state.Ledger.Journal.OldestAt}",
         $"events {state.Events.FirstSequence} {state.Events.Bytes}",
         $"retries {state.Retries.Count} {state.Retries.Bytes}",
         $"blobs {state.Blobs.DistinctChunks} {state.Blobs.Bytes}",

@@ -26,6 +26,7 @@ public sealed class MatrixTests(PermissionCluster cluster)
         ["Election"] = """{"election":"1","leader":"a"}""",
         ["Collection"] = """{"collection":"1","key":"2","exists":true}""",
         ["Counter"] = """{"counter":"1","value":1}""",
+        ["Account"] = """{"account":"1","balance":1}""",
     };
 
     [Fact]

@@ -91,6 +91,13 @@ public sealed class EngineTests
         await GuardedFixture.RefusedAsync(ErrorCodes.LockHeld, other.AcquireLockAsync("door", new AcquireLockRequest("b", WaitMs: 200)));
         await one.CampaignAsync("boss", new CampaignRequest("a"));
         Assert.NotNull((await other.GetElectionAsync("boss")).Leader);
+        await one.PutLedgerAccountAsync("bank", issuer: true);
+        await other.PutLedgerAccountAsync("team");
+        await one.CreateTransferAsync(new("fund", "bank", "team", 10));
+        Assert.True((await other.CreateTransferAsync(new("fund", "bank", "team", 10))).Replayed);
+        await GuardedFixture.RefusedAsync(ErrorCodes.InsufficientFunds, other.CreateTransferAsync(new("spend", "team", "bank", 11)));
+        await other.CreateTransferAsync(new("hold", "team", "bank", 4, Pending: true, TtlMs: 100));
+        await Eventually.HoldsAsync(async () => await one.GetLedgerAccountAsync("team") is { Available: 10 });
         Assert.NotEmpty(await far.GetByteArrayAsync(Routes.Backup));
 
         Assert.True((await second.Api.GetAsync(Routes.Consistency)).Ok()["consistent"].GetBoolean());

@@ -50,7 +50,8 @@ public sealed partial class ClusterState
 
     /// <summary>Carries a command out if there is room for what it adds.</summary>
     internal CommandResult Admit(Command command, in ApplyContext context) =>
-        NoRoom(Quota.Bytes == 0 ? 0 : command.Growth(this, context), ReserveFor(command), context) ?? Carry(command, context);
+        NoRoom(Quota.Bytes == 0 ? 0 : command.Growth(this, context), ReserveFor(command), context)
+        ?? (Ledger.MeterCount == 0 ? Carry(command, context) : Ledger.ApplyMetered(command, isInTransaction: false, this, context));
 
     private long ReserveFor(Command command) => command.IsLease ? Quota.Bytes / LeasePart : 0;
 
@@ -122,6 +123,7 @@ public sealed partial class ClusterState
                 Sessions.Shorten(Math.Max(Sessions.Size - Beyond(Quota.GiveWayAt), Quota.Bytes / LeastAnswers));
             }
 
+            Ledger.Journal.Shorten(Math.Max(Ledger.Journal.Bytes - Beyond(Quota.GiveWayAt), Quota.Bytes / LeastAnswers));
             size = Bytes;
         }
 

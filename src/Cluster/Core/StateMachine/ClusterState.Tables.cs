@@ -11,6 +11,7 @@ using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Core.StateMachine.Grants;
 using Quorate.Core.StateMachine.Kv;
+using Quorate.Core.StateMachine.Ledger;
 using Quorate.Core.StateMachine.Limits;
 using Quorate.Core.StateMachine.Locks;
 using Quorate.Core.StateMachine.Nodes;
@@ -44,7 +45,7 @@ public sealed partial class ClusterState
         _tables =
         [
             Terms, Nodes, Quota, Sessions, Retries, Grants, Locks, Queues, Elections, Events, Documents, Sync, Blobs, Regions, Outbox, Inbox, Coordinator, Kv, Cache,
-            Formats, Counters, Limits, Barriers, Access, Approvals, GatewayRecords, Workflows,
+            Formats, Counters, Limits, Barriers, Access, Approvals, GatewayRecords, Workflows, Ledger,
         ];
     }
 
@@ -99,6 +100,8 @@ public sealed partial class ClusterState
     public FormatTable Formats { get; } = new();
 
     public CounterTable Counters { get; } = new();
+
+    public LedgerTable Ledger { get; } = new();
 
     public LimitTable Limits { get; } = new();
 

@@ -1,3 +1,4 @@
+using Quorate.Core.StateMachine.Ledger;
 using Quorate.Core.StateMachine.Locks;
 using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Permissions;
@@ -45,6 +46,8 @@ internal sealed record HealthFacts(
     public int StuckRuns { get; init; }
 
     public IReadOnlyList<TaskQueueView> TaskQueues { get; init; } = [];
+
+    public IReadOnlyList<LedgerAccount> LowAccounts { get; init; } = [];
 
     public IReadOnlyList<Emergency> Emergencies { get; init; } = [];
 

@@ -123,6 +123,7 @@ internal sealed class HealthMonitor(
             Archive = archive.Status,
             Channels = [.. channels.All.Where(channel => now - channel.RetryAt < HealthRules.Recently).Select(channel => channel.View)],
             TaskQueues = cluster.Peek(state => taskQueues.Range(state)),
+            LowAccounts = cluster.Peek(state => state.Ledger.LowCount == 0 ? [] : state.Ledger.Low.Take(HealthRules.MaxLowAccounts).ToArray()),
             StuckRuns = cluster.Peek(state => state.Workflows.Count(RunStatus.Stuck)),
             Approvals = cluster.Peek(state => state.Approvals.All().Where(approval => !approval.IsGiven).Select(approval => new ApprovalFacts(approval.Account, approval.Subject)).ToList()),
         };

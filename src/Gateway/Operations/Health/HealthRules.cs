@@ -111,6 +111,8 @@ internal static partial class HealthRules
             "cluster.stuck_runs > 0", "Fix the cause of the failed compensation, then resume the run."),
         new(ProblemKinds.TasksUnattended, ProblemSeverities.Warning, AMinute, UnattendedTasks,
             "task_queue.unattended_tasks > 0", "Start a worker for the task queue, or cancel the runs."),
+        new(ProblemKinds.LedgerAccountLow, ProblemSeverities.Warning, Restart, LowLedgerAccounts,
+            "ledger_account.is_low", "Transfer credits to the account, or lower its alert threshold."),
         new(ProblemKinds.ApprovalsOpen, ProblemSeverities.Warning, AtOnce, OpenApprovals,
             "cluster.open_approvals > 0", "Approve or reject each request within 15 minutes."),
         new(ProblemKinds.DeletionsHeld, ProblemSeverities.Info, AtOnce, HeldDeletions,

@@ -100,6 +100,7 @@ internal static class Visibility
             or ProblemKinds.QueueGrowing or ProblemKinds.Custom => AccessAreas.Queues,
         ProblemKinds.SystemAway or ProblemKinds.SystemDegraded or ProblemKinds.SystemConflict or ProblemKinds.ReaderStuck or ProblemKinds.ReaderBehind => AccessAreas.Systems,
         ProblemKinds.TasksUnattended => AccessAreas.Workflows,
+        ProblemKinds.LedgerAccountLow => AccessAreas.Ledger,
         ProblemKinds.LockAwaited => AccessAreas.Locks,
         ProblemKinds.DeletionsHeld or ProblemKinds.ConflictsOpen => AccessAreas.Documents,
         _ => AccessAreas.Cluster,

@@ -13,7 +13,7 @@ internal static class KvEndpoints
         keys.MapQuery("", ListKeys);
         routes.MapQuery(Routes.KvFolders, ListKeyFolders).WithTags("Key-value").Needs(AccessAreas.Keys);
         keys.MapQuery("/{key}", GetKey, KvProblems.KeyNotFound).AnswersWithETag();
-        keys.MapCommand(HttpMethods.Put, "/{key}", PutKey, ApiProblems.RevisionMismatch).AnswersWithETag();
+        keys.MapCommand(HttpMethods.Put, "/{key}", PutKey, ApiProblems.RevisionMismatch, ApiProblems.InsufficientFunds).AnswersWithETag();
         keys.MapCommand(HttpMethods.Delete, "/{key}", DeleteKey, KvProblems.KeyNotFound, ApiProblems.RevisionMismatch);
         keys.MapQuery("/{key}/history", ListKeyRevisions, KvProblems.KeyNotFound);
         keys.MapQuery("/{key}/history/{revision}", GetKeyRevision, KvProblems.KeyNotFound);

@@ -9,7 +9,7 @@ internal static class QueueMessageEndpoints
 
     public static void Map(IEndpointRouteBuilder queue)
     {
-        queue.MapCommand(HttpMethods.Post, "/messages", EnqueueMessages, QueueProblems.QueueNotFound, QueueProblems.QueueFull);
+        queue.MapCommand(HttpMethods.Post, "/messages", EnqueueMessages, QueueProblems.QueueNotFound, QueueProblems.QueueFull, ApiProblems.InsufficientFunds);
         queue.MapQuery("/messages", BrowseMessages, QueueProblems.QueueNotFound);
         queue.MapQuery("/messages/{message}", GetMessage, ApiProblems.NotFound);
         queue.MapCommand(HttpMethods.Post, "/dequeue", DequeueMessages, Settling);

@@ -21,7 +21,7 @@ internal static class StateEndpoints
             .WithTag("Shared state", "Versioned values that processes share and update with compare-and-swap.")
             .Needs(AccessAreas.Keys, within: Prefix);
         state.MapQuery("", GetState, KvProblems.KeyNotFound).AnswersWithETag();
-        state.MapCommand(HttpMethods.Put, "", PutState, ApiProblems.RevisionMismatch).AnswersWithETag();
+        state.MapCommand(HttpMethods.Put, "", PutState, ApiProblems.RevisionMismatch, ApiProblems.InsufficientFunds).AnswersWithETag();
     }
 
     /// <summary>Returns the shared state value of a topic. Its version is also sent as the ETag.</summary>

@@ -14,6 +14,7 @@ internal static class Parts
         "queue" => AccessAreas.Queues,
         "election" => AccessAreas.Elections,
         "topic" => AccessAreas.Events,
+        "from" or "account" => AccessAreas.Ledger,
         _ => null,
     };
 }

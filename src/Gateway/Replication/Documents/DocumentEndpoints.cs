@@ -26,7 +26,8 @@ internal static class DocumentEndpoints
     public static void Map(IEndpointRouteBuilder routes)
     {
         var documents = MapReads(routes);
-        documents.MapCommand(HttpMethods.Put, "/{key}", PutDocument, [DocumentProblems.CollectionNotFound, .. Writing]).AnswersWithETag();
+        documents.MapCommand(HttpMethods.Put, "/{key}", PutDocument, [DocumentProblems.CollectionNotFound, ApiProblems.InsufficientFunds, .. Writing])
+            .AnswersWithETag();
         documents.MapCommand(
             HttpMethods.Delete, "/{key}", DeleteDocument, [DocumentProblems.CollectionNotFound, DocumentProblems.DocumentNotFound, .. Writing]);
     }

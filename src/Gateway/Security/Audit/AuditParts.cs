@@ -7,6 +7,7 @@ using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Elections;
 using Quorate.Core.StateMachine.Events;
 using Quorate.Core.StateMachine.Kv;
+using Quorate.Core.StateMachine.Ledger;
 using Quorate.Core.StateMachine.Locks;
 using Quorate.Core.StateMachine.Nodes;
 using Quorate.Core.StateMachine.Queues;
@@ -47,6 +48,9 @@ internal static class AuditParts
         (Transaction transaction, CommandResult.TransactionDone { Succeeded: false } or CommandResult.TransactionRefused { Succeeded: false }) => PathsOf(transaction.Else, change.State),
         (Transaction transaction, _) => PathsOf(transaction.Then, change.State),
         (_, ApprovalResult.Stands stands) => PathsOf(Last<ProposalCommitted>(change, place) is { } committed && committed.Index == audited.Index ? committed.Change.Then : [], change.State).Prepend(Routes.Proposal(stands.Id)),
+        (TransferCommand transfer, _) => PathsOf(transfer, change.State),
+        (LedgerLink link, _) => PathsOf(link.Transfers, change.State),
+        (LedgerMeterPut meter, _) => [Routes.LedgerAccount(meter.Account), Routes.LedgerAccount(meter.To)],
         (LockAcquireAll locks, _) => locks.Parts.Select(part => Routes.Lock(part.Name)),
         (NodeRegister node, _) => [Routes.Member(node.Id)],
         (CollectionCreate create, _) => [Routes.Collection(create.Collection)],
@@ -67,7 +71,14 @@ internal static class AuditParts
         state.Regions.Conflicts.Get(conflict) is { } found ? [Routes.Conflict(conflict), Routes.Document(found.Collection, found.Key)] : [Routes.Conflict(conflict)];
 
     private static IEnumerable<string> PathsOf(IEnumerable<Command> parts, ClusterState state) =>
-        parts.SelectMany(part => part is ConflictResolve resolve ? PathsOf(resolve.Id, state) : PathOf(part) is { } path ? [path] : []);
+        parts.SelectMany(part => part is ConflictResolve resolve ? PathsOf(resolve.Id, state)
+            : part is TransferCommand transfer ? PathsOf(transfer, state)
+            : PathOf(part) is { } path ? [path] : []);
+
+    private static string[] PathsOf(TransferCommand transfer, ClusterState state) =>
+        ((transfer as LedgerTransfer)?.To ?? state.Ledger.GetTransfer(transfer.Id)?.To) is { } to
+            ? [Routes.LedgerTransfer(transfer.Id), Routes.LedgerAccount(transfer.From), Routes.LedgerAccount(to)]
+            : [Routes.LedgerTransfer(transfer.Id), Routes.LedgerAccount(transfer.From)];
 
     private static T? Last<T>(in MirrorChange change, int place)
         where T : StateEvent

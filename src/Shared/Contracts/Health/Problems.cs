@@ -138,6 +138,9 @@ public static class ProblemKinds
     /// <summary>No worker takes the tasks of a task queue. Subject: the task queue. Value: its backlog.</summary>
     public const string TasksUnattended = "tasks_unattended";
 
+    /// <summary>A ledger account is running out. Subject: the account. Value and detail: its available amount.</summary>
+    public const string LedgerAccountLow = "ledger_account_low";
+
     /// <summary>Somebody has made himself an administrator for an emergency. Subject: who; detail: his reason.</summary>
     public const string GlassBroken = "glass_broken";
 

@@ -20,8 +20,12 @@ public static class OperationNames
     public const string Proclaim = "proclaim";
     public const string Resign = "resign";
     public const string Publish = "publish";
+    public const string Transfer = "transfer";
+    public const string Post = "post";
+    public const string Void = "void";
 
-    public static readonly IReadOnlyList<string> All = [Put, Delete, Get, Add, Set, Enqueue, Dequeue, Ack, Nack, Renew, Release, Proclaim, Resign, Publish];
+    public static readonly IReadOnlyList<string> All =
+        [Put, Delete, Get, Add, Set, Enqueue, Dequeue, Ack, Nack, Renew, Release, Proclaim, Resign, Publish, Transfer, Post, Void];
 }
 
 /// <summary>One operation of a transaction or batch. It has the same effect and limits as the equivalent standalone request.</summary>
@@ -43,6 +47,9 @@ public static class OperationNames
 [JsonDerivedType(typeof(Proclaim))]
 [JsonDerivedType(typeof(Resign))]
 [JsonDerivedType(typeof(Publish))]
+[JsonDerivedType(typeof(Transfer))]
+[JsonDerivedType(typeof(Post))]
+[JsonDerivedType(typeof(Void))]
 public abstract record Operation
 {
     private Operation(string op) => Op = op;
@@ -136,9 +143,37 @@ public abstract record Operation
     /// <summary>Publishes a cluster-scoped event.</summary>
     /// <param name="Payload">Any JSON value.</param>
     public sealed record Publish([property: Name] string Topic, JsonElement Payload) : Operation(OperationNames.Publish);
+
+    /// <summary>Moves or reserves an amount in the ledger. If the id was used before, a transaction fails and a batch reports the earlier transfer.</summary>
+    /// <param name="Id">The transfer's id, unique in the ledger.</param>
+    /// <param name="From">The ledger account that is debited.</param>
+    /// <param name="To">The ledger account that is credited.</param>
+    /// <param name="Amount">A positive 64-bit integer.</param>
+    /// <param name="Pending">Reserves the amount until the transfer is posted, is voided or expires. Default false.</param>
+    /// <param name="TtlMs">For a pending transfer: milliseconds until it expires, 100 to 2,592,000,000. Default 3,600,000.</param>
+    /// <param name="Memo">A note for the statements of both accounts: at most 256 bytes of UTF-8.</param>
+    public sealed record Transfer(
+        [property: Name] string Id,
+        [property: Name] string From,
+        [property: Name] string To,
+        long Amount,
+        bool? Pending = null,
+        long? TtlMs = null,
+        string? Memo = null) : Operation(OperationNames.Transfer);
+
+    /// <summary>Posts a pending transfer.</summary>
+    /// <param name="Id">The transfer's id, unique in the ledger.</param>
+    /// <param name="From">The ledger account that is debited.</param>
+    /// <param name="Amount">The part of the reserved amount to move. Default: the whole amount.</param>
+    public sealed record Post([property: Name] string Id, [property: Name] string From, long? Amount = null) : Operation(OperationNames.Post);
+
+    /// <summary>Voids a pending transfer.</summary>
+    /// <param name="Id">The transfer's id, unique in the ledger.</param>
+    /// <param name="From">The ledger account that is debited.</param>
+    public sealed record Void([property: Name] string Id, [property: Name] string From) : Operation(OperationNames.Void);
 }
 
-/// <summary>A transaction condition. Name one key, lock, queue, election, counter or document, and the property to compare.</summary>
+/// <summary>A transaction condition. Name one key, lock, queue, election, counter, document or ledger account, and the property to compare.</summary>
 /// <param name="Key">
 /// The key to test, with one of <c>revision</c>, <c>createRevision</c>, <c>version</c>, <c>exists</c> or <c>value</c>. With <c>collection</c>, the key of a
 /// document.
@@ -189,4 +224,18 @@ public sealed record TransactionCompare(
     string? Leader = null,
     [property: Name] string? Collection = null,
     string? Rev = null,
-    [property: Name] string? Counter = null);
+    [property: Name] string? Counter = null)
+{
+    /// <summary>The ledger account to test, with <c>balance</c> or <c>available</c>. The condition is false if the account does not exist.</summary>
+    [Name]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Account { get; init; }
+
+    /// <summary>Compared with the account's balance.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Balance { get; init; }
+
+    /// <summary>Compared with the account's balance minus its pending debits.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Available { get; init; }
+}

@@ -49,6 +49,10 @@ public abstract record OperationResult
     /// <summary>For put and delete of a document: the sequence number in the change log.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Sequence { get; init; }
+
+    /// <summary>For transfer, post and void: the transfer afterwards.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public LedgerTransferView? Transfer { get; init; }
 }
 
 /// <param name="Op">One of <see cref="OperationNames"/>.</param>
@@ -97,6 +101,18 @@ public sealed record BatchResult(
     /// <summary>With <c>quota_exceeded</c>: the quota of the replicated state in bytes.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? QuotaBytes { get; init; }
+
+    /// <summary>With an error of a ledger transfer: its id.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? TransferId { get; init; }
+
+    /// <summary>With an error that concerns a ledger account: its name.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Account { get; init; }
+
+    /// <summary>With <c>insufficient_funds</c> for a transfer: the amount that the account can spend.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Available { get; init; }
 }
 
 /// <param name="Revision">The revision of a key or counter; null for a document.</param>

@@ -228,6 +228,33 @@ public static class ErrorCodes
     /// <summary>The action is not possible now, or the state has changed since the preview.</summary>
     public const string ActionRefused = "action_refused";
 
+    /// <summary>The ledger account in <c>account</c> does not exist.</summary>
+    public const string LedgerAccountNotFound = "ledger_account_not_found";
+
+    /// <summary>The account has a balance, a pending transfer or a meter, or it is an issuer that is overdrawn.</summary>
+    public const string LedgerAccountInUse = "ledger_account_in_use";
+
+    /// <summary>The ledger account in <c>account</c> cannot pay for the transfer or the metered write. Nothing was changed.</summary>
+    public const string InsufficientFunds = "insufficient_funds";
+
+    /// <summary>The transfer would take a balance or a pending amount out of the 64-bit range.</summary>
+    public const string AmountOverflow = "amount_overflow";
+
+    /// <summary>The id belongs to a transfer with other contents, or the posted amount exceeds the reserved amount.</summary>
+    public const string TransferConflict = "transfer_conflict";
+
+    /// <summary>A transaction or a set of linked transfers repeats a transfer that was already applied. Nothing was changed.</summary>
+    public const string TransferExists = "transfer_exists";
+
+    /// <summary>The transfer does not exist, is no longer remembered, or is not visible to the caller.</summary>
+    public const string TransferNotFound = "transfer_not_found";
+
+    /// <summary>The transfer was already posted or voided, or it has expired.</summary>
+    public const string TransferNotPending = "transfer_not_pending";
+
+    /// <summary>No meter has exactly this prefix.</summary>
+    public const string MeterNotFound = "meter_not_found";
+
     /// <summary>The workflow or the run does not exist.</summary>
     public const string WorkflowNotFound = "workflow_not_found";
 

@@ -250,8 +250,9 @@ public sealed partial class DocumentTests(ClusterFixture cluster) : IAsyncLifeti
         Assert.Equal(OperationNames.All, Words(Member("Operation", "op")));
         Assert.Equal(
             [
-                "cache", "candidate", "collection", "consumer", "counter", "delayMs", "delta", "election", "fencingToken", "ifRevision", "ifValue", "key", "lock", "max",
-                "messages", "min", "op", "owner", "payload", "queue", "receipts", "rev", "sessionId", "topic", "ttlMs", "value", "visibilityMs",
+                "amount", "cache", "candidate", "collection", "consumer", "counter", "delayMs", "delta", "election", "fencingToken", "from", "id", "ifRevision",
+                "ifValue", "key", "lock", "max", "memo", "messages", "min", "op", "owner", "payload", "pending", "queue", "receipts", "rev", "sessionId", "to",
+                "topic", "ttlMs", "value", "visibilityMs",
             ],
             Schema("Operation").GetProperty("properties").EnumerateObject().Select(member => member.Name).Order(StringComparer.Ordinal));
         Assert.Contains("For `renew`: The new time to live", Member("Operation", "ttlMs").GetProperty("description").GetString(), StringComparison.Ordinal);

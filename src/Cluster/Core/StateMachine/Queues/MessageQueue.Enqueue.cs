@@ -71,7 +71,7 @@ public sealed partial class MessageQueue
     }
 
     /// <summary>What the messages would add that are no duplicates.</summary>
-    private (long Count, long Bytes) Added(IReadOnlyList<NewMessage> messages, in ApplyContext context)
+    internal (long Count, long Bytes) Added(IReadOnlyList<NewMessage> messages, in ApplyContext context)
     {
         long count = 0, bytes = 0;
         var seen = new SortedSet<string>(StringComparer.Ordinal);

@@ -23,7 +23,7 @@ public sealed record Transaction(IReadOnlyList<Condition> Compare, IReadOnlyList
 
     /// <summary>
     /// Nothing is ever taken back: every operation of the branch is asked first what stands in its way. That is enough because a branch changes
-    /// a thing once, so no operation can spoil another.
+    /// a thing once, so no operation can spoil another. Only ledger accounts can be shared, and the ledger checks those operations together.
     /// </summary>
     internal override CommandResult Apply(ClusterState state, in ApplyContext context)
     {
@@ -42,10 +42,15 @@ public sealed record Transaction(IReadOnlyList<Condition> Compare, IReadOnlyList
             }
         }
 
+        if (state.Ledger.Refusal(branch, state, context) is { } unfunded)
+        {
+            return new CommandResult.TransactionRefused(succeeded, unfunded.Operation, unfunded.Result);
+        }
+
         var results = new CommandResult[branch.Count];
         for (var i = 0; i < results.Length; i++)
         {
-            results[i] = branch[i].Carry(state, context);
+            results[i] = state.Ledger.ApplyMetered(branch[i], isInTransaction: true, state, context);
         }
 
         return new CommandResult.TransactionDone(context.Index, succeeded, results);

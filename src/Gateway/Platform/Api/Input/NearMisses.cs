@@ -57,6 +57,7 @@ internal static partial class NearMisses
         ("mode", "shared exclusive readOnly"), ("kind", "type"), ("voter", "learner isLearner nonVoter"), ("enabled", "disabled paused"),
         ("delta", "by amount increment"), ("permits", "cost weight tokens amount count"), ("quorum", "minApprovals requiredApprovals"),
         ("headers", "attributes messageAttributes properties"), ("input", Payloads), ("payload", Payloads), ("output", "result"),
+        ("pending", "flags reserve hold twoPhase"), ("issuer", "allowNegative overdraft"),
         ("dryRun", "preview validate check validateOnly whatIf simulate"),
     ];
 
@@ -114,6 +115,7 @@ internal static partial class NearMisses
     private static bool Restricts(string name, string stem, InputScope scope) =>
         Previews.Contains(stem) || Restrictions.Contains(stem) || name.Equals("ids", StringComparison.OrdinalIgnoreCase) || ConditionName().IsMatch(name)
         || (scope.Selects && Filters.Contains(stem))
+        || (name is "linked" or "pendingId" && scope.Names.Contains("pending"))
         || (LifetimeStems.Contains(stem) && StoresValue(scope.Names));
 
     /// <summary>Such a value would be kept forever, unless it belongs to a lease.</summary>

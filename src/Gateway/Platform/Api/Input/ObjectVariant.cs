@@ -20,6 +20,7 @@ internal sealed class ObjectVariant
         ["queue", "length", "ready", "delayed", "inFlight", "dead", "exists"],
         ["election", "leader", "fencingToken", "held"],
         ["counter", "value", "revision", "exists"],
+        ["account", "balance", "available"],
     ];
 
     /// <summary>Members that programs commonly carry over from one operation to another, such as the <c>ttlMs</c> of a renewal into a release.</summary>

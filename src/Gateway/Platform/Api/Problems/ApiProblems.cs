@@ -21,6 +21,9 @@ internal static class ApiProblems
     public static readonly ProblemKind BodyTimeout = new(ErrorCodes.BodyTimeout, Status408RequestTimeout, "The request body timed out");
     public static readonly ProblemKind StaleToken = new(ErrorCodes.StaleToken, Status409Conflict, "The lock is no longer held with this token", ("newestToken", typeof(long?)));
     public static readonly ProblemKind SequenceTooOld = new(ErrorCodes.SequenceTooOld, Status409Conflict, "The sequence number is too old", ("oldestKept", typeof(long)));
+    public static readonly ProblemKind InsufficientFunds = new(
+        ErrorCodes.InsufficientFunds, Status409Conflict, "The ledger account has insufficient funds",
+        ("account", typeof(string)), ("available", typeof(long)), ("transferId", typeof(string)));
     public static readonly ProblemKind LimitReached = new(ErrorCodes.LimitReached, Status409Conflict, "A limit has been reached");
     public static readonly ProblemKind RevisionMismatch = new(ErrorCodes.RevisionMismatch, Status412PreconditionFailed, "The key does not have the expected revision", ("current", typeof(CurrentRevision)));
     public static readonly ProblemKind PayloadTooLarge = new(ErrorCodes.PayloadTooLarge, Status413PayloadTooLarge, "The body is too large");

@@ -1,0 +1,163 @@
+using System.Globalization;
+using static System.FormattableString;
+using static Quorate.Cli.Syntax;
+
+namespace Quorate.Cli;
+
+/// <summary>Ledger accounts, transfers and meters.</summary>
+internal static class LedgerCommands
+{
+    private static readonly Argument<string> Account = Word("account", "The account's name.");
+    private static readonly Argument<string> From = Word("from", "The account to debit.");
+    private static readonly Argument<string> To = Word("to", "The account to credit.");
+    private static readonly Argument<string> Amount = Word("amount", "A positive 64-bit integer.");
+    private static readonly Argument<string> Part = Word("amount", "The part to move; the rest is released. Default: all of it.", isOptional: true);
+    private static readonly Argument<string> Transfer = Word("id", "The transfer's id.");
+    private static readonly Argument<string> Prefix = Word("prefix", "List only names with this prefix.", isOptional: true);
+    private static readonly Argument<string> Metered = Word("prefix", "The metered prefix.");
+    private static readonly Argument<string> Source = Word(
+        "file", "One transfer per line: the id, the two accounts and the amount, separated by tabs. Default: the standard input.", isOptional: true);
+
+    private static readonly Option<bool> Issuer = Flag<bool>("--issuer", "Let the balance go negative.");
+    private static readonly Option<long?> LowBalance = Flag<long?>(
+        "--low-balance", "Alert while less than this is available; 0: never. Default: at 10% of the highest balance.");
+
+    private static readonly Option<string> Id = Flag<string>("--id", "The transfer's id. Repeating it moves nothing more. Default: generated.");
+    private static readonly Option<bool> Pending = Flag<bool>("--pending", "Only reserve the amount, until it is posted, is voided or expires.");
+    private static readonly Option<TimeSpan?> Ttl = Duration("--ttl", "When a pending transfer expires. Default: 1h.");
+    private static readonly Option<string> Memo = Flag<string>("--memo", "A note for the statements of both accounts.");
+    private static readonly Option<int?> Limit = Flag<int?>("--limit", "Print only this many of the newest lines: 1 to 1000. Default: all lines.");
+    private static readonly Option<long?> Price = Flag<long?>("--price", "The amount charged for each byte. Default: 1.");
+    private static readonly Option<string[]> Areas = Flag<string[]>("--area", "Meter only keys, queues, documents or events. Repeatable. Default: all four.");
+    private static readonly Option<string> Interval = Flag<string>("--interval", "The length of a time bucket. Default: hour.")
+        .AcceptOnlyFromAmong(SpendIntervals.Minute, SpendIntervals.Hour, SpendIntervals.Day);
+
+    public static Command Create() => new("ledger", "Ledger accounts, transfers and meters.")
+    {
+        new Command("put", "Creates an account, or replaces its settings.") { Account, Issuer, LowBalance }.Runs(async call => PrintAccount(
+            call, await call.Client.PutLedgerAccountAsync(call.Get(Account), call.Get(Issuer), call.Get(LowBalance), call.Reason, call.Stop))),
+        new Command("show", "Shows an account with its balance and pending amounts.") { Account }
+            .Runs(async call => PrintAccount(call, await call.Client.GetLedgerAccountAsync(call.Get(Account), call.Stop))),
+        new Command("list", "Lists accounts.") { Prefix }.Runs(ListAsync),
+        new Command("delete", "Deletes an account that has balance 0.") { Account }
+            .Runs(async call => PrintDeleted(call, await call.Client.DeleteLedgerAccountAsync(call.Get(Account), call.Reason, call.Stop))),
+        new Command("transfer", "Moves or reserves an amount, and prints the transfer's id.") { From, To, Amount, Id, Pending, Ttl, Memo }.Runs(TransferAsync),
+        new Command("link", "Applies several transfers, either all or none.") { Source }.Runs(LinkAsync),
+        new Command("post", "Posts a pending transfer.") { Transfer, Part }.Runs(async call => PrintStatus(
+            call, await call.Client.PostTransferAsync(call.Get(Transfer), call.Get(Part) is { } part ? AmountOf(part) : null, call.Reason, call.Stop))),
+        new Command("void", "Voids a pending transfer.") { Transfer }
+            .Runs(async call => PrintStatus(call, await call.Client.VoidTransferAsync(call.Get(Transfer), call.Reason, call.Stop))),
+        new Command("status", "Prints the status of a transfer.") { Transfer }
+            .Runs(async call => PrintStatus(call, await call.Client.GetTransferAsync(call.Get(Transfer), call.Stop))),
+        new Command("pending", "Lists the pending transfers from and to an account.") { Account }.Runs(PendingAsync),
+        new Command("statement", "Prints an account's statement, newest first.") { Account, Limit }.Runs(StatementAsync),
+        new Command("spend", "Prints what an account has spent over time.") { Account, Interval }.Runs(SpendAsync),
+        new Command("meter", "Charges the bytes written under a prefix to an account.")
+        {
+            new Command("put", "Creates or changes a meter.") { Metered, From, To, Price, Areas }.Runs(PutMeterAsync),
+            new Command("list", "Lists meters with their totals.") { Prefix }.Runs(ListMetersAsync),
+            new Command("delete", "Deletes a meter.") { Metered }
+                .Runs(async call => PrintDeleted(call, await call.Client.DeleteLedgerMeterAsync(call.Get(Metered), call.Reason, call.Stop))),
+        },
+    };
+
+    private static async Task ListAsync(Call call)
+    {
+        var all = await Answers.AllAsync(cursor => call.Client.ListLedgerAccountsAsync(call.Get(Prefix), Answers.PageSize, cursor, cancellation: call.Stop));
+        PrintAccounts(call, all, all);
+    }
+
+    private static async Task TransferAsync(Call call)
+    {
+        var request = new LedgerTransferRequest(
+            call.Get(Id) ?? Guid.NewGuid().ToString("N"), call.Get(From), call.Get(To), AmountOf(call.Get(Amount)),
+            call.Get(Pending), (long?)call.Get(Ttl)?.TotalMilliseconds, call.Get(Memo));
+        var transfer = await call.Client.CreateTransferAsync(request, call.Reason, call.Stop);
+        if (transfer.Status is TransferStatuses.Voided or TransferStatuses.Expired)
+        {
+            throw new ExitException(Exit.Failed, $"The transfer '{transfer.Id}' already exists and is {transfer.Status}, so nothing is reserved.");
+        }
+
+        if (transfer.Replayed == true)
+        {
+            Call.Complain($"The transfer '{transfer.Id}' already exists. Its status is {transfer.Status}.");
+        }
+
+        call.Print(transfer, transfer.Id);
+    }
+
+    private static async Task LinkAsync(Call call)
+    {
+        var lines = (await FileOrInputAsync(call.Get(Source), call.Stop)).Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries);
+        var transfers = Array.ConvertAll(lines, line => line.Split('\t') is [var id, var payer, var payee, var amount]
+            ? new LedgerTransferRequest(id, payer, payee, AmountOf(amount))
+            : throw new ExitException(Exit.Usage, $"Each line must have an id, two accounts and an amount, separated by tabs, but one is '{line}'."));
+        var linked = await call.Client.CreateLinkedTransfersAsync(transfers, call.Reason, call.Stop);
+        PrintTransfers(call, linked, linked.Transfers);
+    }
+
+    private static async Task PendingAsync(Call call)
+    {
+        var pending = await Answers.AllAsync(cursor => call.Client.ListPendingTransfersAsync(call.Get(Account), Answers.PageSize, cursor, call.Stop));
+        PrintTransfers(call, pending, pending);
+    }
+
+    private static async Task StatementAsync(Call call)
+    {
+        var account = call.Get(Account);
+        var lines = await Answers.AllAsync(async cursor => call.Get(Limit) is { } limit
+            ? await call.Client.GetLedgerStatementAsync(account, limit, cursor, call.Stop) with { NextCursor = null }
+            : await call.Client.GetLedgerStatementAsync(account, Answers.PageSize, cursor, call.Stop));
+        call.PrintTable(
+            lines, ["TIME", "ID", "STATUS", "COUNTERPARTY", "CHANGE", "BALANCE", "MEMO"],
+            lines.Select(line => new object?[]
+            {
+                line.At, line.Transfer?.Id, line.Transfer?.Status ?? line.Kind, line.Transfer?.From == account ? line.Transfer?.To : line.Transfer?.From,
+                line.Change, line.Balance, line.Transfer?.Memo,
+            }));
+    }
+
+    private static async Task SpendAsync(Call call)
+    {
+        var spend = await call.Client.GetLedgerSpendAsync(call.Get(Account), call.Get(Interval), call.Stop);
+        call.PrintTable(spend, ["FROM", "SPENT"], spend.Buckets.Select(bucket => new object?[] { bucket.At, bucket.Amount }));
+    }
+
+    private static async Task PutMeterAsync(Call call)
+    {
+        var request = new PutLedgerMeterRequest(call.Get(From), call.Get(To), call.Get(Price), call.Get(Areas) is { Length: > 0 } areas ? areas : null);
+        var meter = await call.Client.PutLedgerMeterAsync(call.Get(Metered), request, call.Reason, call.Stop);
+        PrintMeters(call, meter, [meter]);
+    }
+
+    private static async Task ListMetersAsync(Call call)
+    {
+        var meters = await Answers.AllAsync(cursor => call.Client.ListLedgerMetersAsync(call.Get(Prefix), Answers.PageSize, cursor, call.Stop));
+        PrintMeters(call, meters, meters);
+    }
+
+    private static long AmountOf(string text) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var amount) && amount > 0
+        ? amount
+        : throw new ExitException(Exit.Usage, Invariant($"The amount must be an integer from 1 to {long.MaxValue}, but is '{text}'."));
+
+    private static void PrintStatus(Call call, LedgerTransferView transfer) => call.Print(transfer, transfer.Status);
+
+    private static void PrintDeleted(Call call, DeletedResponse deleted) => call.Print(deleted, deleted.Existed ? "Deleted." : "It did not exist.");
+
+    private static void PrintAccount(Call call, LedgerAccountView account) => PrintAccounts(call, account, [account]);
+
+    private static void PrintAccounts(Call call, object answer, IEnumerable<LedgerAccountView> accounts) => call.PrintTable(
+        answer, ["ACCOUNT", "BALANCE", "AVAILABLE", "PENDING_DEBITS", "PENDING_CREDITS", "STATE"],
+        accounts.Select(each => new object?[]
+        {
+            each.Name, each.Balance, each.Available, each.PendingDebits, each.PendingCredits, each.Issuer ? "issuer" : each.Low ? "low" : "ok",
+        }));
+
+    private static void PrintTransfers(Call call, object answer, IEnumerable<LedgerTransferView> transfers) => call.PrintTable(
+        answer, ["ID", "FROM", "TO", "AMOUNT", "STATUS", "EXPIRES"],
+        transfers.Select(each => new object?[] { each.Id, each.From, each.To, each.Amount, each.Status, each.ExpiresAt }));
+
+    private static void PrintMeters(Call call, object answer, IEnumerable<LedgerMeterView> meters) => call.PrintTable(
+        answer, ["PREFIX", "ACCOUNT", "TO", "PRICE", "AREAS", "BYTES", "CHARGED"],
+        meters.Select(each => new object?[] { each.Prefix, each.Account, each.To, each.PricePerByte, string.Join(',', each.Areas), each.Bytes, each.Charged }));
+}

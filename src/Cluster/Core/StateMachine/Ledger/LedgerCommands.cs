@@ -1,0 +1,100 @@
+using Quorate.Core.StateMachine.Transactions;
+
+namespace Quorate.Core.StateMachine.Ledger;
+
+/// <summary>Creates an account, or replaces its settings. The balance does not change.</summary>
+/// <param name="IsIssuer">Null: an existing account keeps its kind, and a new one is not an issuer.</param>
+/// <param name="LowBalance">See <see cref="LedgerAccount.LowBalance"/>.</param>
+public sealed record LedgerAccountPut(string Name, bool? IsIssuer, long? LowBalance) : Command
+{
+    internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Ledger.Apply(this, context);
+
+    internal override long Growth(ClusterState state, in ApplyContext context) => state.Ledger.Get(Name) is null ? LedgerAccount.SizeOf(Name) : 0;
+}
+
+/// <summary>Deletes an account that has no balance, no pending transfer and no meter.</summary>
+public sealed record LedgerAccountDelete(string Name) : Command
+{
+    internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Ledger.Apply(this);
+}
+
+/// <summary>A command about one transfer.</summary>
+/// <param name="From">The debited account. The gateway authorizes the caller for it, so a command never acts on a transfer from another account.</param>
+/// <remarks>Operations of one transaction can share accounts, so <see cref="LedgerTable.Refusal"/> checks them together.</remarks>
+public abstract record TransferCommand(string Id, string From) : Command
+{
+    internal override IEnumerable<Claim> Claims => [new("transfer", Id)];
+
+    internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Ledger.Apply(this, context);
+
+    internal override CommandResult AsOfNow(CommandResult answer, ClusterState state) =>
+        answer is LedgerResult.Transferred { Transfer.Status: TransferStatus.Pending } first
+        && state.Ledger.GetTransfer(Id) is { } current && current.CreatedAt == first.Transfer.CreatedAt
+            ? first with { Transfer = current }
+            : answer;
+}
+
+/// <summary>Moves or reserves an amount, once for each id.</summary>
+/// <param name="TtlMs">Makes the transfer pending for this long. Null: it is posted immediately.</param>
+public sealed record LedgerTransfer(string Id, string From, string To, long Amount, long? TtlMs, string? Memo) : TransferCommand(Id, From)
+{
+    internal override long Growth(ClusterState state, in ApplyContext context) => state.Ledger.GetTransfer(Id) is null ? Transfer.SizeOf(Id, Memo) : 0;
+}
+
+/// <summary>Completes a pending transfer. It needs no funds and no quota, because both were reserved.</summary>
+/// <param name="Amount">The part to move; the rest is released. Null: the whole amount.</param>
+public sealed record LedgerPost(string Id, string From, long? Amount) : TransferCommand(Id, From);
+
+/// <summary>Cancels a pending transfer.</summary>
+public sealed record LedgerVoid(string Id, string From) : TransferCommand(Id, From);
+
+/// <summary>Applies transfers in order, either all or none.</summary>
+public sealed record LedgerLink(IReadOnlyList<LedgerTransfer> Transfers) : Command
+{
+    public const int MaxTransfers = 1000;
+
+    internal override bool HasLongAnswer => true;
+
+    internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Ledger.Apply(this, context);
+
+    internal override long Growth(ClusterState state, in ApplyContext context)
+    {
+        var growth = 0L;
+        foreach (var transfer in Transfers)
+        {
+            growth += transfer.Growth(state, context);
+        }
+
+        return growth;
+    }
+
+    internal override CommandResult AsOfNow(CommandResult answer, ClusterState state) => answer is LedgerResult.Linked linked
+        ? new LedgerResult.Linked([.. Transfers.Zip(linked.Results, (transfer, result) => (LedgerResult.Transferred)transfer.AsOfNow(result, state))])
+        : answer;
+}
+
+/// <summary>Creates a meter, or replaces its settings. Its totals are kept.</summary>
+public sealed record LedgerMeterPut(string Prefix, string Account, string To, long PricePerByte, MeteredAreas Areas) : Command
+{
+    internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Ledger.Apply(this);
+
+    internal override long Growth(ClusterState state, in ApplyContext context) => state.Ledger.GetMeter(Prefix) is null ? StateSize.Of(Prefix) : 0;
+}
+
+public sealed record LedgerMeterDelete(string Prefix) : Command
+{
+    internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Ledger.Apply(this);
+}
+
+public enum LedgerField : byte
+{
+    Balance = 1,
+    Available = 2,
+}
+
+/// <summary>Compares an amount of an account with <paramref name="Operand"/>. False if the account does not exist.</summary>
+public sealed record LedgerCondition(string Account, LedgerField Field, Relation Relation, long Operand) : Condition
+{
+    internal override bool Holds(ClusterState state) =>
+        state.Ledger.Get(Account) is { } account && Relation.Holds(Field == LedgerField.Balance ? account.Balance : account.Available, Operand);
+}

@@ -1,0 +1,127 @@
+namespace Quorate.Core.StateMachine.Ledger;
+
+/// <summary>A finished transfer. The entries of an account form a linked list, so a statement needs no index.</summary>
+/// <param name="FromBalance">The balance of the debited account afterwards.</param>
+/// <param name="FromPrevious">The sequence number of that account's previous entry; 0: none.</param>
+internal sealed record JournalEntry(long Sequence, Transfer Transfer, HlcTimestamp At, long FromBalance, long ToBalance, long FromPrevious, long ToPrevious);
+
+/// <summary>A line of an account's statement.</summary>
+/// <param name="Position">Decreases from each line to the next older one.</param>
+/// <param name="Transfer">Null for the net metering charges between two transfers.</param>
+/// <param name="Change">Negative for a debit.</param>
+/// <param name="Balance">The balance afterwards.</param>
+public sealed record StatementLine(long Position, Transfer? Transfer, HlcTimestamp? At, long Change, long Balance);
+
+/// <summary>The finished transfers in order. It makes a transfer happen once for each id, and it is the source of statements.</summary>
+public sealed class LedgerJournal
+{
+    public const int Capacity = 1_000_000;
+
+    public const long KeptMs = 7 * 86_400_000L;
+
+    /// <summary>Bounds the work of one log entry after an idle period.</summary>
+    private const int MaxExpiredPerEntry = 1000;
+
+    private readonly CowTree<long, JournalEntry> _entries = new(Comparer<long>.Default, entry => entry.Transfer.Size);
+
+    // Looked up, never enumerated.
+    private readonly Dictionary<string, Transfer> _byId = new(StringComparer.Ordinal);
+
+    private JournalEntry? _oldest;
+
+    public int Count => _entries.Count;
+
+    /// <summary>Whether the last eviction was caused by <see cref="Capacity"/> or the quota, rather than by age.</summary>
+    public bool IsShortened { get; private set; }
+
+    /// <summary>When the oldest retained transfer finished; null if none is retained.</summary>
+    public HlcTimestamp? OldestAt => _oldest?.At;
+
+    internal long Bytes => _entries.Bytes;
+
+    internal long LastSequence { get; private set; }
+
+    /// <summary>An account's retained lines, newest first. The journal must not change meanwhile.</summary>
+    /// <param name="before">The position of the last line that was read; null: from the newest.</param>
+    /// <remarks>
+    /// Metering charges have no entries, because they would evict the ids of transfers. They are the difference between the balances of two consecutive
+    /// entries. Entry n has position 2n, and the charges that follow it have position 2n + 1.
+    /// </remarks>
+    public IEnumerable<StatementLine> Statement(LedgerAccount account, long? before = null)
+    {
+        long? newer = before is null ? account.Balance : null;
+        var sequence = before / 2 ?? account.LastEntry;
+        while (_entries.TryGet(sequence, out var entry) && (entry.Transfer.From == account.Name || entry.Transfer.To == account.Name))
+        {
+            var (change, balance, previous) = entry.Transfer.From == account.Name
+                ? (-entry.Transfer.PostedAmount, entry.FromBalance, entry.FromPrevious)
+                : (entry.Transfer.PostedAmount, entry.ToBalance, entry.ToPrevious);
+            if (newer is { } charged && charged != balance)
+            {
+                yield return new StatementLine((2 * sequence) + 1, Transfer: null, At: null, long.CreateSaturating((Int128)charged - balance), charged);
+            }
+
+            if (2 * sequence != before)
+            {
+                yield return new StatementLine(2 * sequence, entry.Transfer, entry.At, change, balance);
+            }
+
+            (newer, sequence) = (balance - change, previous);
+        }
+
+        if (sequence == 0 && newer is { } first and not 0)
+        {
+            yield return new StatementLine(1, Transfer: null, At: null, first, first);
+        }
+    }
+
+    internal Transfer? Get(string id) => _byId.GetValueOrDefault(id);
+
+    internal void Append(JournalEntry entry)
+    {
+        _entries.Set(entry.Sequence, entry);
+        _byId[entry.Transfer.Id] = entry.Transfer;
+        LastSequence = entry.Sequence;
+        _oldest ??= entry;
+        if (Count > Capacity)
+        {
+            EvictOldest(isEarly: true);
+        }
+    }
+
+    /// <summary>Old transfers are evicted when other entries are applied. They never cause a clock entry.</summary>
+    internal void ExpireDue(LeaseTime now)
+    {
+        for (var i = 0; _oldest is not null && _oldest.Transfer.Until <= now && i < MaxExpiredPerEntry; i++)
+        {
+            EvictOldest(isEarly: false);
+        }
+    }
+
+    /// <summary>Evicts the oldest transfers until the journal counts for at most this many bytes.</summary>
+    internal void Shorten(long bytes)
+    {
+        while (Bytes > bytes)
+        {
+            EvictOldest(isEarly: true);
+        }
+    }
+
+    internal IEnumerable<SnapshotRecord> Freeze()
+    {
+        var (last, isShortened) = (LastSequence, IsShortened);
+        return last == 0 ? [] : SnapshotRecord.Of(LedgerFormat.EntryTag, _entries.Freeze(), LedgerFormat.Write)
+            .Append(new SnapshotRecord(LedgerFormat.JournalTag, writer => writer.VarInt(last).Bool(isShortened)));
+    }
+
+    internal void Restore(long lastSequence, bool isShortened) => (LastSequence, IsShortened) = (lastSequence, isShortened);
+
+    private void EvictOldest(bool isEarly)
+    {
+        var oldest = _oldest!;
+        _entries.Remove(oldest.Sequence);
+        _byId.Remove(oldest.Transfer.Id);
+        _oldest = _entries.TryGet(oldest.Sequence + 1, out var next) ? next : null;
+        IsShortened = isEarly;
+    }
+}

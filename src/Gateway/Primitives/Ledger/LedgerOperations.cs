@@ -1,0 +1,53 @@
+using Quorate.Core.StateMachine.Ledger;
+using Quorate.Core.StateMachine.Transactions;
+using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Transactions;
+
+namespace Quorate.Gateway.Ledger;
+
+/// <summary>Transfers and conditions on accounts in transactions and batches.</summary>
+internal sealed class LedgerOperations : IOperations
+{
+    public IReadOnlyList<ProblemKind> Problems => LedgerProblems.OfTransfers;
+
+    /// <summary><see cref="OperationBody.Name"/> checks the caller's permission for <c>from</c>.</summary>
+    public Command? ToCommand(OperationBody operation) => operation.Op switch
+    {
+        OperationNames.Transfer => LedgerRequests.ToCommand(
+            new LedgerTransferRequest(
+                operation.Name("id"),
+                operation.Name("from"),
+                operation.Name("to"),
+                operation.Integer("amount") ?? throw operation.Invalid("amount", "is required."),
+                IsPending(operation),
+                operation.Integer("ttlMs"),
+                operation.Text("memo")),
+            operation.Field(""),
+            Rights.All),
+        OperationNames.Post => new LedgerPost(
+            operation.Name("id"), operation.Name("from"), LedgerRequests.OptionalAmount(operation.Field("amount"), operation.Integer("amount"))),
+        OperationNames.Void => new LedgerVoid(operation.Name("id"), operation.Name("from")),
+        _ => null,
+    };
+
+    public bool IsAbout(TransactionCompare compare) => compare.Account is not null;
+
+    public Condition ToCondition(ConditionBody condition)
+    {
+        var (compare, name) = (condition.Compare, condition.Name("account", condition.Compare.Account));
+        return ConditionBody.OneNumber((LedgerField.Balance, compare.Balance), (LedgerField.Available, compare.Available)) is { } one
+            ? new LedgerCondition(name, one.Field, condition.Relation, one.Operand)
+            : throw condition.Invalid("must compare exactly one of balance and available.");
+    }
+
+    public OperationResult? ViewOf(OperationResult about, CommandResult result, LeaseCalendar calendar) =>
+        result is LedgerResult.Transferred done ? about with { Transfer = LedgerViews.Of(done, calendar) } : null;
+
+    private static bool IsPending(OperationBody operation) =>
+        operation.Has("pending") && JsonElement.Parse(operation.RequireJson("pending")).ValueKind switch
+        {
+            JsonValueKind.True => true,
+            JsonValueKind.False => false,
+            _ => throw operation.Invalid("pending", "must be true or false."),
+        };
+}
