@@ -30,6 +30,23 @@ public sealed class WalTests : IDisposable
     }
 
     [Fact]
+    public void Flush_PreparesSpaceAhead_WithoutOverwritingRecordsOrGrowingTheSegment()
+    {
+        var options = new WalOptions { SegmentBytes = 1 << 20 };
+        var entries = Enumerable.Range(1, 60).Select(i => EntryAt(i, size: i % 20 == 0 ? 300_000 : 15_000)).ToArray();
+        foreach (var run in entries.Chunk(25))
+        {
+            using var log = Open(Directory, options);
+            Array.ForEach(run, entry => log.Save(entry));
+        }
+
+        using var reopened = Open(Directory, options);
+
+        AssertSame(entries, reopened.Recovered.Entries);
+        Assert.All(SegmentFiles(Directory), file => Assert.Equal(1 << 20, new FileInfo(file).Length));
+    }
+
+    [Fact]
     public void Flush_ReportsHowLongItTook()
     {
         var times = new List<TimeSpan>();

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Microsoft.Win32.SafeHandles;
 
 namespace Quorate.Node.Storage;
@@ -44,8 +45,27 @@ public sealed class DiskFiles : IWalFiles
 
     public long TotalBytes(string directory) => new DriveInfo(directory).TotalSize;
 
+    /// <returns>Null if the file system is unknown.</returns>
+    private static string? FormatOf(string file)
+    {
+        try
+        {
+            return new DriveInfo(Path.GetDirectoryName(Path.GetFullPath(file))!).DriveFormat;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
     private sealed class DiskFile(SafeFileHandle handle, string path) : IWalFile
     {
+        /// <summary>
+        /// ext4 and XFS mark reserved blocks as unwritten, so the first sync of each block also commits metadata. A copy-on-write file system gains nothing
+        /// from zeros, and would lose the reservation.
+        /// </summary>
+        private readonly Lazy<bool> _overwritesInPlace = new(() => OperatingSystem.IsLinux() && FormatOf(path) is "ext2" or "ext3" or "ext4" or "xfs");
+
         public long Length => RandomAccess.GetLength(handle);
 
         public int Read(Span<byte> buffer, long offset)
@@ -66,6 +86,17 @@ public sealed class DiskFiles : IWalFiles
         }
 
         public void Write(ReadOnlySpan<byte> data, long offset) => RandomAccess.Write(handle, data, offset);
+
+        public void Prepare(long offset, int length)
+        {
+            if (_overwritesInPlace.Value)
+            {
+                var zeros = ArrayPool<byte>.Shared.Rent(length);
+                Array.Clear(zeros, 0, length);
+                Write(zeros.AsSpan(0, length), offset);
+                ArrayPool<byte>.Shared.Return(zeros);
+            }
+        }
 
         public void Sync() => NativeFile.SyncData(handle, path);
 

@@ -42,6 +42,11 @@ public interface IWalFile : IDisposable
     /// <summary>Writes all of <paramref name="data"/>, or throws having written any part of it.</summary>
     void Write(ReadOnlySpan<byte> data, long offset);
 
+    /// <summary>Makes later syncs of a reserved range cheaper. The range must contain only zeros, and still does afterwards.</summary>
+    void Prepare(long offset, int length)
+    {
+    }
+
     /// <summary>Returns when everything written is on the disk.</summary>
     void Sync();
 }

@@ -10,6 +10,9 @@ public sealed partial class WriteAheadLog
     private const string TemporaryExtension = ".tmp";
     private const string NextName = "next" + TemporaryExtension;
 
+    /// <summary>Bytes after a small batch that are prepared with it, so that one sync commits the metadata for the next batches too.</summary>
+    private const int PreparedBytes = 256 << 10;
+
     /// <summary>How often a full disk is asked again.</summary>
     private static readonly TimeSpan ReserveRetry = TimeSpan.FromSeconds(1);
 
@@ -295,6 +298,12 @@ public sealed partial class WriteAheadLog
         try
         {
             _activeFile.Write(bytes, offset);
+            var end = offset + bytes.Length;
+            if (end > _active.PreparedEnd && bytes.Length <= PreparedBytes / 8)
+            {
+                _active.PreparedEnd = Math.Min(end + PreparedBytes, _active.Length);
+                _activeFile.Prepare(end, (int)(_active.PreparedEnd - end));
+            }
         }
         catch (Exception e) when (DiskErrors.IsDiskFull(e))
         {
@@ -340,6 +349,9 @@ public sealed partial class WriteAheadLog
 
         /// <summary>Where the next record goes.</summary>
         public long End { get; set; }
+
+        /// <summary>The end of the range for which <see cref="IWalFile.Prepare"/> was called.</summary>
+        public long PreparedEnd { get; set; }
 
         /// <summary>The highest index that any record here has taken the log to, overwritten or not.</summary>
         public LogIndex HighestIndex { get; set; }
