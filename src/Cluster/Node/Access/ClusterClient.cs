@@ -28,9 +28,6 @@ public sealed partial class ClusterClient : ILinkEvents, IAsyncDisposable
 {
     private static readonly TimeSpan SweepInterval = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>Writes under way that are not worth waiting for each other.</summary>
-    private const int Few = 8;
-
     private readonly Lock _gate = new();
     private volatile IReadOnlyList<INodeLink> _links;
     private readonly ClusterClientOptions _options;
@@ -384,5 +381,5 @@ public sealed partial class ClusterClient : ILinkEvents, IAsyncDisposable
     }
 
     // Without the gate: sending takes its time, and a node in this process answers on this very thread.
-    private void Flush() => Volatile.Read(ref _leader)?.Flush(_pending.Count > Few);
+    private void Flush() => Volatile.Read(ref _leader)?.Flush(crowded: _pending.Count > 1);
 }

@@ -6,11 +6,13 @@ namespace Quorate.Node.Access;
 public sealed class InProcessNodeLink : INodeLink, ILogSubscriber, IProposalSender
 {
     private readonly QuorateNode _node;
+    private readonly DeferredFlush _deferred;
     private ILinkEvents? _events;
 
     public InProcessNodeLink(QuorateNode node)
     {
         _node = node;
+        _deferred = new DeferredFlush(() => Flush(crowded: false));
         node.StatusChanged += OnNodeStatus;
     }
 
@@ -54,7 +56,8 @@ public sealed class InProcessNodeLink : INodeLink, ILogSubscriber, IProposalSend
     {
         if (crowded)
         {
-            _node.Host?.WorkSoon();
+            // If the thread pool is blocked, the node's next tick takes the proposals.
+            _deferred.Request();
         }
         else
         {

@@ -6,7 +6,7 @@ using Quorate.Node.Transport;
 namespace Quorate.Node.Access;
 
 /// <summary>The requests that wait for one connection. What comes while one write is under way leaves together with the next.</summary>
-internal sealed class TcpLinkOutput : IThreadPoolWorkItem
+internal sealed class TcpLinkOutput
 {
     private static readonly TimeSpan IdleWait = TimeSpan.FromSeconds(1);
 
@@ -14,10 +14,10 @@ internal sealed class TcpLinkOutput : IThreadPoolWorkItem
     private readonly int _limit;
     private readonly Action _failed;
     private readonly SocketOutput _socket;
+    private readonly DeferredFlush _deferred;
     private readonly Queue<ClientRequest> _waiting = new();
     private long _waitingBytes;
     private volatile bool _closed;
-    private int _flushIsDue;
 
     /// <param name="direct">The socket under the stream when nothing is between them.</param>
     /// <param name="limit">Bytes that may wait; one request more is taken.</param>
@@ -27,6 +27,7 @@ internal sealed class TcpLinkOutput : IThreadPoolWorkItem
         _limit = limit;
         _failed = failed;
         _socket = new SocketOutput(stream, direct, Take);
+        _deferred = new DeferredFlush(Flush);
         new Thread(Run) { Name = name, IsBackground = true }.Start();
     }
 
@@ -51,23 +52,8 @@ internal sealed class TcpLinkOutput : IThreadPoolWorkItem
     /// <summary>Sends what waits. Does not wait itself.</summary>
     public void Flush() => _socket.Flush();
 
-    /// <summary>
-    /// Sends what waits once the thread pool has done what stands in its queue now, and what that adds with it: when many requests are handled at
-    /// once, one write to the socket, and one round of the leader, serves all of them.
-    /// </summary>
-    public void FlushSoon()
-    {
-        if (Interlocked.Exchange(ref _flushIsDue, 1) == 0)
-        {
-            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
-        }
-    }
-
-    void IThreadPoolWorkItem.Execute()
-    {
-        Interlocked.Exchange(ref _flushIsDue, 0);
-        Flush();
-    }
+    /// <summary>Sends the waiting requests together with those that the thread pool is about to add.</summary>
+    public void FlushSoon() => _deferred.Request();
 
     public void Close()
     {
