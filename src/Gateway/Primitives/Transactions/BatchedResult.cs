@@ -6,6 +6,8 @@ namespace Quorate.Gateway.Transactions;
 /// <summary>Answers a <see cref="BatchResponse"/>, with values copied as the bytes that are stored.</summary>
 internal sealed class BatchedResult(IReadOnlyList<Operation> operations, IReadOnlyList<CommandResult> results, LeaseCalendar calendar) : IResult, IEndpointMetadataProvider
 {
+    private static readonly BatchResult Ok = new(Ok: true);
+
     public static void PopulateMetadata(MethodInfo method, EndpointBuilder builder) => builder.Metadata.Add(Answer.Produces<BatchResponse>());
 
     public Task ExecuteAsync(HttpContext context)
@@ -16,9 +18,9 @@ internal sealed class BatchedResult(IReadOnlyList<Operation> operations, IReadOn
         {
             writer.WriteStartObject();
             writer.WriteStartArray("results"u8);
-            foreach (var (operation, result) in operations.Zip(results))
+            for (var i = 0; i < results.Count; i++)
             {
-                Write(writer, operation.Feature, result, views);
+                Write(writer, operations[i].Feature, results[i], views);
             }
 
             writer.WriteEndArray();
@@ -31,7 +33,7 @@ internal sealed class BatchedResult(IReadOnlyList<Operation> operations, IReadOn
 
     private void Write(Utf8JsonWriter writer, IOperations feature, CommandResult result, ResultViews views)
     {
-        if (feature.ViewOf(new BatchResult(Ok: true), result, calendar) is { } done)
+        if (feature.ViewOf(Ok, result, calendar) is { } done)
         {
             JsonSerializer.Serialize(writer, (BatchResult)done, ContractJson.Options);
             return;

@@ -1,4 +1,6 @@
 using System.Buffers;
+using System.Text;
+using System.Text.Unicode;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
 
@@ -8,18 +10,23 @@ namespace Quorate.Gateway.Transactions;
 /// An operation of a transaction or a batch as it stands in the request's pipe. Its members are found here and read by the feature that it belongs to,
 /// so that values stay the bytes that the client sent. To be used only while the body is parsed.
 /// </summary>
-/// <param name="at">Where it stands in the body: <c>then[3]</c>.</param>
+/// <remarks>One instance reads all operations of an array in turn. It builds the path of a member only for an error message.</remarks>
+/// <param name="array">The name of the array, such as <c>then</c>.</param>
 /// <param name="region">Where the request changes documents.</param>
 /// <param name="rights">Whatever it names, the caller must be allowed to.</param>
-internal sealed class OperationBody(string at, string region, Rights rights)
+internal sealed class OperationBody(string array, string region, Rights rights)
 {
-    private readonly List<(string Name, ReadOnlySequence<byte> Value)> _members = new(4);
+    /// <summary>The current operation has the first <see cref="_count"/>. A slot keeps its strings, which the next operation often repeats.</summary>
+    private readonly List<Member> _members = new(4);
+    private int _count;
+    private int _index = -1;
     private List<(string Member, string Kind, string Name)>? _reserved;
 
     /// <summary>Reads the value that the reader stands before.</summary>
     public delegate T ValueReader<out T>(ref Utf8JsonReader reader, in ReadOnlySequence<byte> body, string field);
 
-    public string At => at;
+    /// <summary>The path of the operation, such as <c>then[3]</c>.</summary>
+    public string At => $"{array}[{_index}]";
 
     public string Region => region;
 
@@ -42,6 +49,7 @@ internal sealed class OperationBody(string at, string region, Rights rights)
             throw new InvalidArgumentException(field, $"'{field}' must be an array.");
         }
 
+        var operation = new OperationBody(field, region, rights);
         while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
         {
             if (operations.Count >= max)
@@ -49,8 +57,7 @@ internal sealed class OperationBody(string at, string region, Rights rights)
                 throw tooMany();
             }
 
-            var operation = new OperationBody($"{field}[{operations.Count}]", region, rights);
-            operation.Find(ref reader, body);
+            operation.ReadNext(ref reader, body);
             operations.Add(read(operation));
         }
 
@@ -58,27 +65,33 @@ internal sealed class OperationBody(string at, string region, Rights rights)
     }
 
     /// <summary>The place of a member, for messages.</summary>
-    public string Field(string member) => $"{at}.{member}";
+    public string Field(string member) => $"{At}.{member}";
 
     /// <summary>Whether there is such a member that is not null.</summary>
-    public bool Has(string member) => Find(member) is { } value && !IsNull(value);
+    public bool Has(string member) => Find(member) is { Kind: not JsonTokenType.Null };
 
     /// <summary>A member that is a text; null when there is none.</summary>
     public string? Text(string member)
     {
-        if (Find(member) is not { } value)
+        if (Find(member) is not { } found)
         {
             return null;
         }
 
-        var reader = new Utf8JsonReader(value);
+        if (found.TryGetPlainString(out var quoted))
+        {
+            var text = quoted[1..^1];
+            return found.Text = found.Text is { } known && Ascii.Equals(text, known) ? known : Encoding.UTF8.GetString(text);
+        }
+
+        var reader = new Utf8JsonReader(found.Value);
         return JsonBody.ReadText(ref reader, Field(member));
     }
 
     /// <summary>A member that is a whole number; null when there is none.</summary>
     public long? Integer(string member)
     {
-        if (Find(member) is not { } value)
+        if (Find(member) is not { Value: var value })
         {
             return null;
         }
@@ -91,7 +104,7 @@ internal sealed class OperationBody(string at, string region, Rights rights)
     public T? Read<T>(string member, ValueReader<T> read)
         where T : class
     {
-        if (Find(member) is not { } value || IsNull(value))
+        if (Find(member) is not { Kind: not JsonTokenType.Null, Value: var value })
         {
             return null;
         }
@@ -103,13 +116,18 @@ internal sealed class OperationBody(string at, string region, Rights rights)
     /// <summary>A member that is any JSON value, as the client sent it; null when there is none.</summary>
     public byte[]? Json(string member)
     {
-        if (Find(member) is not { } value)
+        if (Find(member) is not { } found)
         {
             return null;
         }
 
-        var reader = new Utf8JsonReader(value);
-        return JsonBody.ReadValue(ref reader, value, Field(member));
+        if (found.TryGetPlainString(out var quoted))
+        {
+            return quoted.ToArray();
+        }
+
+        var reader = new Utf8JsonReader(found.Value);
+        return JsonBody.ReadValue(ref reader, found.Value, Field(member));
     }
 
     /// <exception cref="InvalidArgumentException">There is none.</exception>
@@ -155,7 +173,9 @@ internal sealed class OperationBody(string at, string region, Rights rights)
 
     private string RequireName(string member, string kind)
     {
-        var name = Names.RequireReference(Field(member), Text(member));
+        // A decoded string has no unpaired surrogate, and at most 3 bytes of UTF-8 for each character.
+        var text = Text(member);
+        var name = text is { Length: > 0 and <= Names.MaxBytes / 3 } ? text : Names.RequireReference(Field(member), text);
         if (Names.IsReserved(name))
         {
             (_reserved ??= []).Add((member, kind, name));
@@ -166,7 +186,7 @@ internal sealed class OperationBody(string at, string region, Rights rights)
 
     /// <summary>A member that is a duration in milliseconds; null when there is none.</summary>
     /// <exception cref="InvalidArgumentException">It is out of range.</exception>
-    public long? Duration(string member, long min, long max) => Durations.Require(Field(member), Integer(member), min, max);
+    public long? Duration(string member, long min, long max) => Integer(member) is { } ms ? Durations.Require(Field(member), ms, min, max) : null;
 
     /// <summary>The revision that is expected; null when none is.</summary>
     /// <exception cref="InvalidArgumentException">It is negative.</exception>
@@ -182,39 +202,69 @@ internal sealed class OperationBody(string at, string region, Rights rights)
 
     public InvalidArgumentException Invalid(string member, string what) => new(Field(member), $"'{Field(member)}' {what}");
 
-    // No other value begins with this letter.
-    private static bool IsNull(in ReadOnlySequence<byte> value) => value.FirstSpan[0] == (byte)'n';
-
-    private ReadOnlySequence<byte>? Find(string member)
+    private Member? Find(string member)
     {
         // As in any JSON object, the last one counts.
-        for (var i = _members.Count - 1; i >= 0; i--)
+        for (var i = _count - 1; i >= 0; i--)
         {
             if (_members[i].Name == member)
             {
-                return _members[i].Value;
+                return _members[i];
             }
         }
 
         return null;
     }
 
-    private void Find(ref Utf8JsonReader reader, in ReadOnlySequence<byte> body)
+    private void ReadNext(ref Utf8JsonReader reader, in ReadOnlySequence<byte> body)
     {
+        (_index, _count, _reserved) = (_index + 1, 0, null);
         if (reader.TokenType != JsonTokenType.StartObject)
         {
-            throw new InvalidArgumentException(at, $"'{at}' must be an object.");
+            throw new InvalidArgumentException(At, $"'{At}' must be an object.");
         }
 
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
         {
-            var name = JsonBody.Text(ref reader, at);
+            if (_count == _members.Count)
+            {
+                _members.Add(new Member());
+            }
+
+            var member = _members[_count++];
+            if (reader.HasValueSequence || reader.ValueIsEscaped || !Ascii.Equals(reader.ValueSpan, member.Name))
+            {
+                member.Name = JsonBody.Text(ref reader, At);
+            }
+
             reader.Read();
             var start = reader.TokenStartIndex;
+            (member.Kind, member.IsEscaped) = (reader.TokenType, reader.ValueIsEscaped);
             reader.Skip();
-            _members.Add((name, body.Slice(start, reader.BytesConsumed - start)));
+            member.Value = body.Slice(start, reader.BytesConsumed - start);
         }
 
         Op = Text("op");
+    }
+
+    private sealed class Member
+    {
+        public string Name { get; set; } = "";
+
+        public ReadOnlySequence<byte> Value { get; set; }
+
+        public JsonTokenType Kind { get; set; }
+
+        public bool IsEscaped { get; set; }
+
+        /// <summary>The string that was last decoded in this slot, possibly for an earlier operation.</summary>
+        public string? Text { get; set; }
+
+        /// <summary>Whether the value is a valid string that needs no unescaping.</summary>
+        public bool TryGetPlainString(out ReadOnlySpan<byte> quoted)
+        {
+            quoted = Value.FirstSpan;
+            return Kind == JsonTokenType.String && !IsEscaped && Value.IsSingleSegment && Utf8.IsValid(quoted);
+        }
     }
 }

@@ -24,10 +24,15 @@ namespace Quorate.Gateway.Audit;
 /// </summary>
 internal static class AuditParts
 {
+    /// <summary>Already in the audit log's form, which saves a string for each key of a batch.</summary>
+    private static readonly string KeyResource = AuditContexts.ResourceOf(Routes.Kv + "/");
+
     /// <param name="place">Of a <see cref="CommandAudited"/> among the events. Those that its command caused stand before it.</param>
     /// <returns>Null when the path says it all.</returns>
     public static IReadOnlyList<string>? Of(in MirrorChange change, int place) =>
-        PathsOf((CommandAudited)change.Events[place], change, place)?.Distinct().Select(AuditContexts.ResourceOf).ToArray();
+        PathsOf((CommandAudited)change.Events[place], change, place) is { } paths
+            ? Array.ConvertAll(paths.Distinct().ToArray(), AuditContexts.ResourceOf)
+            : null;
 
     /// <summary>The revision that the key had which the command wrote or deleted; null: it had none, or the command is about something else.</summary>
     /// <param name="place">As in <see cref="Of"/>.</param>
@@ -70,10 +75,27 @@ internal static class AuditParts
     private static string[] PathsOf(string conflict, ClusterState state) =>
         state.Regions.Conflicts.Get(conflict) is { } found ? [Routes.Conflict(conflict), Routes.Document(found.Collection, found.Key)] : [Routes.Conflict(conflict)];
 
-    private static IEnumerable<string> PathsOf(IEnumerable<Command> parts, ClusterState state) =>
-        parts.SelectMany(part => part is ConflictResolve resolve ? PathsOf(resolve.Id, state)
-            : part is TransferCommand transfer ? PathsOf(transfer, state)
-            : PathOf(part) is { } path ? [path] : []);
+    private static List<string> PathsOf(IReadOnlyList<Command> parts, ClusterState state)
+    {
+        var paths = new List<string>(parts.Count);
+        foreach (var part in parts)
+        {
+            if (part is ConflictResolve resolve)
+            {
+                paths.AddRange(PathsOf(resolve.Id, state));
+            }
+            else if (part is TransferCommand transfer)
+            {
+                paths.AddRange(PathsOf(transfer, state));
+            }
+            else if (PathOf(part) is { } path)
+            {
+                paths.Add(path);
+            }
+        }
+
+        return paths;
+    }
 
     private static string[] PathsOf(TransferCommand transfer, ClusterState state) =>
         ((transfer as LedgerTransfer)?.To ?? state.Ledger.GetTransfer(transfer.Id)?.To) is { } to
@@ -96,9 +118,9 @@ internal static class AuditParts
 
     private static string? PathOf(Command part) => part switch
     {
-        KvPut put => Routes.Key(put.Key),
+        KvPut put => KeyResource + Routes.Segment(put.Key),
         KvPutInSession bound => PathOf(bound.Put),
-        KvDelete delete => Routes.Key(delete.Key),
+        KvDelete delete => KeyResource + Routes.Segment(delete.Key),
         CacheCommand cache => Routes.CacheKey(cache.Key),
         CounterCommand counter => Routes.Counter(counter.Name),
         QueueCommand queue => Routes.Queue(queue.Name),

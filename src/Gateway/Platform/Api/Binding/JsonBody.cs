@@ -10,23 +10,36 @@ internal static class JsonBody
     /// <summary>Nesting of a value. Lists and live messages wrap it in a few levels more, and readers commonly stop at 64.</summary>
     private const int MaxDepth = 48;
 
+    /// <summary>A body up to this size is copied into one buffer, which the JSON reader parses faster than the pipe's 4 KiB segments.</summary>
+    private const int MaxCopiedBytes = 128 << 10;
+
     public delegate T Parser<out T>(in ReadOnlySequence<byte> body);
+
+    /// <summary>Whether the request declares a JSON body. The usual header is recognized without parsing it.</summary>
+    public static bool IsJson(HttpRequest request) => request.ContentType is Answer.Json or "application/json; charset=utf-8" || request.HasJsonContentType();
 
     /// <summary>Waits for the whole body and parses it while it is still in the pipe's buffers.</summary>
     /// <param name="parse">May throw <see cref="JsonException"/> for what is not JSON.</param>
     /// <exception cref="BadHttpRequestException">The body is not declared as JSON, or is none.</exception>
     public static async ValueTask<T> ParseAsync<T>(HttpContext context, Parser<T> parse)
     {
-        if (!context.Request.HasJsonContentType())
+        if (!IsJson(context.Request))
         {
             throw new BadHttpRequestException("The body must be JSON.", StatusCodes.Status415UnsupportedMediaType);
         }
 
         var reader = context.Request.BodyReader;
         var body = await ReadAllAsync(reader, context.RequestAborted);
+        var copy = body is { IsSingleSegment: false, Length: <= MaxCopiedBytes } ? ArrayPool<byte>.Shared.Rent((int)body.Length) : null;
         try
         {
-            return parse(body);
+            if (copy is null)
+            {
+                return parse(body);
+            }
+
+            body.CopyTo(copy);
+            return parse(new ReadOnlySequence<byte>(copy, 0, (int)body.Length));
         }
         catch (Exception error) when (error is JsonException || IsUndecodableText(error))
         {
@@ -35,6 +48,10 @@ internal static class JsonBody
         finally
         {
             reader.AdvanceTo(body.End);
+            if (copy is not null)
+            {
+                ArrayPool<byte>.Shared.Return(copy);
+            }
         }
     }
 
