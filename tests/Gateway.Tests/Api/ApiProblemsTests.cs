@@ -56,6 +56,18 @@ public sealed class ApiProblemsTests
     }
 
     [Fact]
+    public async Task Disconnect_WhileTheBodyIsRead_IsNotLogged()
+    {
+        var (log, context) = (new List<Exception?>(), new DefaultHttpContext { Request = { Path = Routes.Batch } });
+        var error = new IOException("The request stream was aborted.", new Microsoft.AspNetCore.Connections.ConnectionAbortedException());
+
+        await new ProblemMiddleware(_ => throw error, new Recorder(log)).InvokeAsync(context);
+
+        Assert.Equal(StatusCodes.Status499ClientClosedRequest, context.Response.StatusCode);
+        Assert.Empty(log);
+    }
+
+    [Fact]
     public async Task Exception_ElsewhereThanUnderApi_IsNotTouched() =>
         await Assert.ThrowsAsync<InvalidCastException>(() => RunAsync("/page", _ => throw new InvalidCastException()));
 

@@ -1,3 +1,5 @@
+using Microsoft.AspNetCore.Connections;
+
 namespace Quorate.Gateway.Api.Problems;
 
 /// <summary>
@@ -6,14 +8,13 @@ namespace Quorate.Gateway.Api.Problems;
 /// </summary>
 internal sealed class ProblemMiddleware(RequestDelegate next, ILogger<ProblemMiddleware> logger)
 {
-    private static readonly PathString[] Roots = ["/api", "/_api", "/healthz"];
-
     /// <summary>As nginx logs it: the client is gone, nobody reads the answer.</summary>
     private const int ClientClosedRequest = 499;
 
     public async Task InvokeAsync(HttpContext context)
     {
-        if (!Array.Exists(Roots, root => context.Request.Path.StartsWithSegments(root)))
+        var path = context.Request.Path;
+        if (!path.StartsWithSegments("/api") && !path.StartsWithSegments("/_api") && !path.StartsWithSegments("/healthz"))
         {
             await next(context);
             return;
@@ -23,7 +24,7 @@ internal sealed class ProblemMiddleware(RequestDelegate next, ILogger<ProblemMid
         {
             await next(context);
         }
-        catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)
+        catch (Exception error) when (IsDisconnect(error, context))
         {
             if (!context.Response.HasStarted)
             {
@@ -45,6 +46,11 @@ internal sealed class ProblemMiddleware(RequestDelegate next, ILogger<ProblemMid
             await problem.ExecuteAsync(context);
         }
     }
+
+    /// <summary>Reading the body of a closed connection can fail before the server cancels the request's token.</summary>
+    private static bool IsDisconnect(Exception error, HttpContext context) =>
+        error is ConnectionResetException or IOException { InnerException: ConnectionAbortedException }
+        || (error is OperationCanceledException && context.RequestAborted.IsCancellationRequested);
 
     private ProblemResult ProblemOf(Exception error, HttpContext context)
     {
