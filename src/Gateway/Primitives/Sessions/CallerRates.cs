@@ -1,4 +1,4 @@
-using System.Collections.Concurrent;
+using System.Runtime.InteropServices;
 
 namespace Quorate.Gateway.Sessions;
 
@@ -11,7 +11,9 @@ internal sealed class CallerRates(ClusterClient cluster, TimeProvider time) : IH
     /// <summary>What is older counts for little: a write weighs half as much after seven seconds.</summary>
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(10);
 
-    private readonly ConcurrentDictionary<string, Rate> _rates = new(StringComparer.Ordinal);
+    private readonly Lock _gate = new();
+    private readonly Dictionary<string, Rate> _rates = new(StringComparer.Ordinal);
+    private int _evictAbove = MaxNames;
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
@@ -28,8 +30,14 @@ internal sealed class CallerRates(ClusterClient cluster, TimeProvider time) : IH
     /// <summary>Requests and bytes per second.</summary>
     public IEnumerable<ClientView> All()
     {
+        KeyValuePair<string, Rate>[] rates;
+        lock (_gate)
+        {
+            rates = [.. _rates];
+        }
+
         var now = time.GetTimestamp();
-        foreach (var (caller, rate) in _rates)
+        foreach (var (caller, rate) in rates)
         {
             var (requests, bytes, _) = At(rate, now);
             yield return new ClientView(caller, requests / Window.TotalSeconds, bytes / Window.TotalSeconds);
@@ -44,18 +52,30 @@ internal sealed class CallerRates(ClusterClient cluster, TimeProvider time) : IH
         }
 
         var now = time.GetTimestamp();
-        _rates.AddOrUpdate(caller, _ => new Rate(1, bytes, now), (_, rate) =>
+        lock (_gate)
         {
-            var (requests, others, _) = At(rate, now);
-            return new Rate(requests + 1, others + bytes, now);
-        });
-        if (_rates.Count > MaxNames)
-        {
-            foreach (var (name, _) in _rates.Where(pair => At(pair.Value, now).Requests < 0.1))
+            ref var rate = ref CollectionsMarshal.GetValueRefOrAddDefault(_rates, caller, out var exists);
+            var (requests, others, _) = exists ? At(rate, now) : default;
+            rate = new Rate(requests + 1, others + bytes, now);
+            if (_rates.Count > _evictAbove)
             {
-                _rates.TryRemove(name, out _);
+                EvictIdle(now);
             }
         }
+    }
+
+    private void EvictIdle(long now)
+    {
+        foreach (var (name, rate) in _rates)
+        {
+            if (At(rate, now).Requests < 0.1)
+            {
+                _rates.Remove(name);
+            }
+        }
+
+        // If most names are still active, a scan for every further write would take quadratic time.
+        _evictAbove = Math.Max(MaxNames, 2 * _rates.Count);
     }
 
     private Rate At(Rate rate, long now)
