@@ -13,7 +13,7 @@ internal static class BodyEncodings
     public static void UseBodyEncodings(this IApplicationBuilder app)
     {
         app.UseWhen(
-            context => context.Request.ContentType?.Split(';')[0].Contains('*') == true,
+            context => context.Request.ContentType is { } type && type.Contains('*') && type.Split(';')[0].Contains('*'),
             branch => branch.Run(context => new ProblemResult(
                 ApiProblems.UnsupportedMediaType, $"Content-Type must name the type of the body, but is '{context.Request.ContentType}'.")
             {

@@ -26,7 +26,7 @@ internal sealed class JsonBodies(RequestDelegate next, bool rejectsRepeats)
         var check = endpoint?.GetMetadata<IJsonBodyCheck>();
         if (endpoint?.GetMetadata<IAcceptsMetadata>() is { } accepts)
         {
-            return accepts.ContentTypes.Contains(Json) && context.Request.HasJsonContentType() ? CheckAsync(context, check, rejectsRepeats) : next(context);
+            return accepts.ContentTypes.Contains(Json) && JsonBody.IsJson(context.Request) ? CheckAsync(context, check, rejectsRepeats) : next(context);
         }
 
         // An endpoint that takes no body ignores all of it, which is the check's concern too.

@@ -15,7 +15,7 @@ internal sealed class RegionRouter(RegionSet regions, RegionServices services, R
         var request = context.Request;
         var name = request.RouteValues[RegionSet.Parameter] is string segment
             ? Names.Require(RegionSet.Parameter, SegmentName.Decode(segment, RegionSet.Parameter))
-            : request.Query[RegionSet.Parameter].ToString();
+            : request.QueryString.HasValue ? request.Query[RegionSet.Parameter].ToString() : "";
         if (elsewhere.Takes(request, name))
         {
             return elsewhere.AnswerAsync(context, name);

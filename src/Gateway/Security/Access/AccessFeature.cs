@@ -80,6 +80,7 @@ internal static partial class AccessFeature
             RequestDelegate guard = null!;
             app.Use(next => context => context.Request.Headers.Authorization.Count > 0 && context.Request.Path.Value!.StartsWith(Routes.Api + "/", StringComparison.Ordinal) ? guard(context) : next(context));
             app.UseAuthentication();
+            app.UseAuthorization();
             app.Use(next => guard = next);
             app.UseMiddleware<AccessGuard>();
             SignIn.Map(app, ProviderConfiguration.AuthorityOf(app.Configuration, ProviderConfiguration.Oidc) is not null);
