@@ -54,6 +54,20 @@ public sealed class RecipeTests(Terminal terminal) : IClassFixture<Terminal>
         Assert.Single((await client.DequeueAsync("shipping", new(Max: 10))).Messages);
     }
 
+    [Fact]
+    public async Task Reservations_ofTheLastPieces_neverOversell()
+    {
+        var client = terminal.Gateway.Client;
+        await client.SetCounterAsync("stock/lamp", 3);
+        await client.PutQueueAsync("reservations", new());
+
+        Assert.Equal("1 1 1 0", await terminal.RunAsync("""
+            reserve.sh install >&2
+            reserve.sh a lamp 2; reserve.sh a lamp 2; code reserve.sh b lamp 2; reserve.sh c lamp 1
+            """));
+        Assert.Equal(2, (await client.DequeueAsync("reservations", new(Max: 10))).Messages.Count);
+    }
+
     [PostgresFact]
     public async Task Write_withAnEarlierToken_isRefused()
     {

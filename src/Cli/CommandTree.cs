@@ -7,7 +7,7 @@ internal static class CommandTree
     {
         Call.Url, Call.ContextName, Call.Format, Call.Why,
         SetupCommands.Dev(), LeaseCommands.Lock(), LeaseCommands.Elect(), KvCommands.Create(), MessageCommands.Queue(), MessageCommands.Events(),
-        WorkflowCommands.Create(), LedgerCommands.Create(),
+        WorkflowCommands.Create(), LedgerCommands.Create(), ProcedureCommands.Create(),
         ClusterCommands.Status(), Doctor.Create(), ClusterCommands.Members(), BackupCommands.Backup(), BackupCommands.Restore(),
         SetupCommands.Login(), SetupCommands.Context(), SetupCommands.Completion(),
     };

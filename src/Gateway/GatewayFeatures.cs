@@ -22,6 +22,7 @@ using Quorate.Gateway.Live;
 using Quorate.Gateway.Locks;
 using Quorate.Gateway.Notifications;
 using Quorate.Gateway.Overview;
+using Quorate.Gateway.Procedures;
 using Quorate.Gateway.Queues;
 using Quorate.Gateway.Regions;
 using Quorate.Gateway.Replication;
@@ -76,6 +77,7 @@ public static class GatewayFeatures
         .AddLedger()
         .AddBarriers()
         .AddWorkflows()
+        .AddProcedures()
         .AddState()
         .AddEvents()
         .AddSessions()

@@ -63,6 +63,14 @@ public static class Addresses
     /// <param name="workflow">Null: a new workflow.</param>
     public static string DefinitionEditor(string? workflow = null) => With(Definitions + "/edit", ("workflow", workflow));
 
+    /// <param name="name">Null: the list.</param>
+    public static string Procedure(string? name) => With("/procedures", ("procedure", name));
+
+    /// <param name="name">Null: a new procedure.</param>
+    /// <param name="version">The version to start from; null: the current one.</param>
+    public static string ProcedureEditor(string? name = null, long? version = null) =>
+        With("/procedures/edit", ("procedure", name), ("version", version is { } number ? Format.Id(number) : null));
+
     public static string TaskQueue(string name) => With(TaskQueues, ("queue", name));
 
     public static string Proposal(long id) => With(Proposals, ("proposal", Format.Id(id)));

@@ -12,8 +12,10 @@ using Quorate.Core.StateMachine.Kv;
 using Quorate.Core.StateMachine.Limits;
 using Quorate.Core.StateMachine.Locks;
 using Quorate.Core.StateMachine.Nodes;
+using Quorate.Core.StateMachine.Procedures;
 using Quorate.Core.StateMachine.Quotas;
 using Quorate.Core.StateMachine.Sessions;
+using Quorate.Core.StateMachine.Transactions;
 
 namespace Quorate.Core.Tests.StateMachine;
 
@@ -76,6 +78,12 @@ internal sealed record ScriptStep(string Kind, int A, int B, int C, int PassMs)
             "limit" => new LimitPut($"limit{A % 2}", 1 + (B % 40), 1000 + C),
             "unlimit" => new LimitDelete($"limit{A % 2}"),
             "permits" => new LimitTake($"limit{A % 2}", $"key{B % 3}", Block(state), C % 5, C, B % 4, B % 8, C % 40),
+            "define" => new ProcedureDefine($"procedure{A % 2}", $"source{B % 30}", C % 3 == 0 ? ["keys:write:"] : [], owner, C % 7 == 0 ? B % 3 : null),
+            "undefine" => new ProcedureDelete($"procedure{A % 2}"),
+            "call" => new ProcedureCommit(
+                $"procedure{A % 2}", new[] { (byte)(B % 2) }, state.Procedures.Get($"procedure{A % 2}")?.Revision ?? 0,
+                new([new CounterCondition("calls", CounterField.Value, Relation.Equal, B % 3)], [new CounterSet("calls", C % 3, null, null)], []),
+                [], new[] { (byte)C }, new Contender(1, A, B, C)),
             "quota" => new QuotaSet(3_000 + (40 * A)),
             _ => (Command?)QueueSteps.Resolve(this, state) ?? DocumentSteps.Resolve(this, state) ?? BlobSteps.Resolve(this, state) ?? WorkflowSteps.Resolve(this, state)
                 ?? LedgerSteps.Resolve(this, state),
@@ -168,6 +176,8 @@ internal static class Scripts
     public static Gen<ScriptStep[]> Workflows { get; } = Of([.. WorkflowSteps.Kinds, (1, "withdraw"), (1, "clock")]);
 
     public static Gen<ScriptStep[]> Ledger { get; } = Of([.. LedgerSteps.Kinds, .. LedgerSteps.TransactionKinds, (1, "clock")]);
+
+    public static Gen<ScriptStep[]> Procedures { get; } = Of([(1, "raise"), (4, "define"), (1, "undefine"), (6, "call"), (1, "clock")]);
 
     public static Gen<ScriptStep[]> Events { get; } = Of(EventKinds);
 

@@ -18,6 +18,7 @@ public sealed class TableProperties
         ["limits"] = Scripts.Limits,
         ["barriers"] = Scripts.Barriers,
         ["ledger"] = Scripts.Ledger,
+        ["procedures"] = Scripts.Procedures,
         ["workflows and proposals"] = Scripts.Workflows,
         ["events"] = Scripts.Events,
         ["documents and blobs"] = Scripts.Documents,

@@ -98,6 +98,7 @@ public sealed class EngineTests
         await GuardedFixture.RefusedAsync(ErrorCodes.InsufficientFunds, other.CreateTransferAsync(new("spend", "team", "bank", 11)));
         await other.CreateTransferAsync(new("hold", "team", "bank", 4, Pending: true, TtlMs: 100));
         await Eventually.HoldsAsync(async () => await one.GetLedgerAccountAsync("team") is { Available: 10 });
+        await Procedures.ProcedureApi.IncrementConcurrentlyAsync("calls", [first.Api, second.Api], clients: 4, calls: 3);
         Assert.NotEmpty(await far.GetByteArrayAsync(Routes.Backup));
 
         Assert.True((await second.Api.GetAsync(Routes.Consistency)).Ok()["consistent"].GetBoolean());

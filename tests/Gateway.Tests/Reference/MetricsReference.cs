@@ -15,6 +15,7 @@ internal static class MetricsReference
         ("Nodes", ["quorate_node_"]),
         ("Locks", ["quorate_lock"]),
         ("Queues", ["quorate_queue_", "quorate_queues_"]),
+        ("Procedures", ["quorate_procedure_"]),
         ("Workflows", ["quorate_workflow_", "quorate_task"]),
         ("Cache", ["quorate_cache_", "quorate_redis_"]),
         ("Blobs", ["quorate_blob"]),

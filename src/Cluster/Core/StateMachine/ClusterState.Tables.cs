@@ -15,6 +15,7 @@ using Quorate.Core.StateMachine.Ledger;
 using Quorate.Core.StateMachine.Limits;
 using Quorate.Core.StateMachine.Locks;
 using Quorate.Core.StateMachine.Nodes;
+using Quorate.Core.StateMachine.Procedures;
 using Quorate.Core.StateMachine.Queues;
 using Quorate.Core.StateMachine.Quotas;
 using Quorate.Core.StateMachine.Regions;
@@ -45,7 +46,7 @@ public sealed partial class ClusterState
         _tables =
         [
             Terms, Nodes, Quota, Sessions, Retries, Grants, Locks, Queues, Elections, Events, Documents, Sync, Blobs, Regions, Outbox, Inbox, Coordinator, Kv, Cache,
-            Formats, Counters, Limits, Barriers, Access, Approvals, GatewayRecords, Workflows, Ledger,
+            Formats, Counters, Limits, Barriers, Access, Approvals, GatewayRecords, Workflows, Ledger, Procedures,
         ];
     }
 
@@ -68,6 +69,8 @@ public sealed partial class ClusterState
     public GatewayRecordTable GatewayRecords { get; } = new();
 
     public WorkflowTable Workflows { get; }
+
+    public ProcedureTable Procedures { get; } = new();
 
     public EventTable Events { get; }
 

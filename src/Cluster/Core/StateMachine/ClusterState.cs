@@ -5,6 +5,7 @@ using Quorate.Core.StateMachine.Elections;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Core.StateMachine.Grants;
+using Quorate.Core.StateMachine.Procedures;
 using Quorate.Core.StateMachine.Sessions;
 
 namespace Quorate.Core.StateMachine;
@@ -180,9 +181,9 @@ public sealed partial class ClusterState
         }
 
         var result = (envelope.Session is null ? null : NoRoomToRemember(envelope.Command, context)) ?? ApplyAudited(envelope, audit, context);
-        if (result is CommandResult.QuotaExceeded)
+        if (result is CommandResult.QuotaExceeded or ProcedureResult.Conflict)
         {
-            // Nothing was done: whoever tries again once there is room asks anew.
+            // Nothing was applied, so a retry counts as a new request.
             return result;
         }
 
@@ -246,7 +247,7 @@ public sealed partial class ClusterState
     {
         var isTold = TellsWhoActs && !audit.IsEmpty && !OnlyRenews(envelope.Command);
         var result = ApplyNoted(envelope, context);
-        if (isTold)
+        if (isTold && result is not ProcedureResult.Conflict)
         {
             context.Events.Add(new CommandAudited(context.Index, audit, envelope.Command, result, envelope.Reason));
         }

@@ -12,6 +12,7 @@ internal static class Icons
         ["activity"] = """<path d="M4 2v12M7.5 3.5H14M7.5 8H12M7.5 12.5H14"/><circle cx="4" cy="3.5" r="1.2"/><circle cx="4" cy="8" r="1.2"/><circle cx="4" cy="12.5" r="1.2"/>""",
         ["admin"] = """<path d="M2 4.5h6M11.5 4.5H14M2 11.5h2.5M8 11.5h6"/><circle cx="9.8" cy="4.5" r="1.8"/><circle cx="6.2" cy="11.5" r="1.8"/>""",
         ["lock"] = """<rect x="3" y="7" width="10" height="7" rx="1"/><path d="M5 7V5a3 3 0 0 1 6 0v2"/>""",
+        ["code"] = """<path d="M5 4.5 1.5 8 5 11.5M11 4.5 14.5 8 11 11.5M9.2 3 6.8 13"/>""",
         ["workflow"] = """<path d="M1.5 6.5h3v3h-3zM11.5 2h3v3h-3zM11.5 11h3v3h-3zM4.5 8H8M11.5 3.5H8v9h3.5"/>""",
         ["queue"] = """<path d="M2 3.5h12M2 6.5h12M2 9.5h12M5.5 13h5"/>""",
         ["shield"] = """<path d="M8 1.8 13 3.6v4c0 3-2.1 5.3-5 6.6-2.9-1.3-5-3.6-5-6.6v-4z"/><path d="m5.8 7.8 1.6 1.6 2.8-3"/>""",

@@ -11,7 +11,10 @@ internal sealed class MetricCatalog
 
     /// <summary>The metrics that each gateway measures for itself. All gateways see the others alike.</summary>
     private static readonly string[] PerGateway =
-        ["quorate_reads_", "quorate_pending_", "quorate_write_", "quorate_cache_", "quorate_redis_", "quorate_sync_sent_", "quorate_system_commands_"];
+    [
+        "quorate_reads_", "quorate_pending_", "quorate_write_", "quorate_cache_", "quorate_redis_", "quorate_sync_sent_", "quorate_system_commands_",
+        "quorate_procedure_",
+    ];
 
     /// <summary>The first matching prefix applies. An <see cref="ObjectMetric"/> declares its own labels. A test compares this with the reference.</summary>
     private static readonly (string Prefix, string[] Labels)[] Declared =
@@ -19,6 +22,7 @@ internal sealed class MetricCatalog
         ("quorate_problems", ["kind", "severity"]),
         ("quorate_workflow_runs", ["status"]),
         ("quorate_task_queue_", ["task_queue"]),
+        ("quorate_procedure_", ["procedure"]),
         ("quorate_ignored_input_", ["operation", "in"]),
         ("quorate_node_", ["node"]),
         ("quorate_cache_", ["layer"]),

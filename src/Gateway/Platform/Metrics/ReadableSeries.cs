@@ -17,6 +17,7 @@ internal static partial class ReadableSeries
         ["queue"] = AccessAreas.Queues,
         ["lock"] = AccessAreas.Locks,
         ["system"] = AccessAreas.Systems,
+        ["procedure"] = AccessAreas.Procedures,
         ["task_queue"] = AccessAreas.Workflows,
     };
 
@@ -52,6 +53,6 @@ internal static partial class ReadableSeries
             text, series => rights.SeesSeriesOf(series.Groups["label"].Value, Regex.Unescape(series.Groups["name"].Value)) ? series.Value : ""));
     }
 
-    [GeneratedRegex("""^.*?[{,](?<label>queue|lock|system|task_queue)="(?<name>(?:[^"\\\n]|\\.)*)".*\n""", RegexOptions.Multiline)]
+    [GeneratedRegex("""^.*?[{,](?<label>queue|lock|system|procedure|task_queue)="(?<name>(?:[^"\\\n]|\\.)*)".*\n""", RegexOptions.Multiline)]
     private static partial Regex OfNamed();
 }

@@ -90,6 +90,7 @@ internal static class Visibility
     private static string AreaOfSeries(string series) => series.StartsWith("quorate_system_", StringComparison.Ordinal) ? AccessAreas.Systems
         : series.StartsWith("quorate_lock_", StringComparison.Ordinal) && !series.StartsWith("quorate_lock_waiters", StringComparison.Ordinal)
             ? AccessAreas.Locks
+        : series.StartsWith("quorate_procedure_", StringComparison.Ordinal) ? AccessAreas.Procedures
         : series.StartsWith("quorate_task_queue_", StringComparison.Ordinal) ? AccessAreas.Workflows
         : AccessAreas.Queues;
 

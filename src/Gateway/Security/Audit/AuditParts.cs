@@ -10,6 +10,7 @@ using Quorate.Core.StateMachine.Kv;
 using Quorate.Core.StateMachine.Ledger;
 using Quorate.Core.StateMachine.Locks;
 using Quorate.Core.StateMachine.Nodes;
+using Quorate.Core.StateMachine.Procedures;
 using Quorate.Core.StateMachine.Queues;
 using Quorate.Core.StateMachine.Regions;
 using Quorate.Core.StateMachine.Transactions;
@@ -56,6 +57,9 @@ internal static class AuditParts
         (TransferCommand transfer, _) => PathsOf(transfer, change.State),
         (LedgerLink link, _) => PathsOf(link.Transfers, change.State),
         (LedgerMeterPut meter, _) => [Routes.LedgerAccount(meter.Account), Routes.LedgerAccount(meter.To)],
+        (ProcedureCommit { Effects.Then: [_, ..] effects }, _) => PathsOf(effects, change.State),
+        (ProcedureDefine define, ProcedureResult.Defined defined) =>
+            [FormattableString.Invariant($"{Routes.Procedure(define.Name)}/versions/{defined.Version}")],
         (LockAcquireAll locks, _) => locks.Parts.Select(part => Routes.Lock(part.Name)),
         (NodeRegister node, _) => [Routes.Member(node.Id)],
         (CollectionCreate create, _) => [Routes.Collection(create.Collection)],

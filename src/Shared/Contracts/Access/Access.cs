@@ -80,8 +80,8 @@ public static partial class AccessAreas
     public const string Everything = "*";
 
     /// <summary>
-    /// All areas except <see cref="Cluster"/>, <see cref="Members"/>, <see cref="Metrics"/>, <see cref="Access"/>, <see cref="Audit"/> and
-    /// <see cref="Ledger"/>.
+    /// All areas except <see cref="Cluster"/>, <see cref="Members"/>, <see cref="Metrics"/>, <see cref="Access"/>, <see cref="Audit"/>,
+    /// <see cref="Ledger"/> and <see cref="Procedures"/>.
     /// </summary>
     public const string Data = "data";
 
@@ -151,7 +151,7 @@ public sealed record AccessGrant(string Area, string Level, string Prefix = "")
     {
         AccessAreas.Everything => true,
         AccessAreas.Data => area is not (AccessAreas.Everything or AccessAreas.Cluster or AccessAreas.Members or AccessAreas.Metrics or AccessAreas.Access
-            or AccessAreas.Audit or AccessAreas.Ledger),
+            or AccessAreas.Audit or AccessAreas.Ledger or AccessAreas.Procedures),
         AccessAreas.Cluster => area is AccessAreas.Cluster or AccessAreas.Members,
         _ => area == Area,
     };
@@ -183,6 +183,7 @@ public sealed record RoleView(string Name, IReadOnlyList<AccessGrant> Grants, bo
             [
                 new(AccessAreas.Data, AccessLevels.Write, prefix), new(AccessAreas.Keys, AccessLevels.Write, StateKeys.Prefix + prefix),
                 new(AccessAreas.Cluster, AccessLevels.Read), new(AccessAreas.Ledger, AccessLevels.Write, prefix),
+                new(AccessAreas.Procedures, AccessLevels.Write, prefix),
             ],
             BuiltIn: true)
         : null;

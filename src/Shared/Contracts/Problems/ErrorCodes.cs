@@ -255,6 +255,21 @@ public static class ErrorCodes
     /// <summary>No meter has exactly this prefix.</summary>
     public const string MeterNotFound = "meter_not_found";
 
+    /// <summary>The stored procedure or its version does not exist.</summary>
+    public const string ProcedureNotFound = "procedure_not_found";
+
+    /// <summary>The source has a syntax error or uses an unsupported feature at <c>line</c> and <c>column</c>.</summary>
+    public const string ProcedureInvalid = "procedure_invalid";
+
+    /// <summary>The procedure threw an exception at <c>line</c>. Nothing was changed.</summary>
+    public const string ProcedureFailed = "procedure_failed";
+
+    /// <summary>The procedure exceeded <c>limit</c> at <c>line</c>. Nothing was changed.</summary>
+    public const string ProcedureLimitExceeded = "procedure_limit_exceeded";
+
+    /// <summary>Other writes changed what the procedure read in every attempt. Nothing was changed.</summary>
+    public const string ProcedureConflict = "procedure_conflict";
+
     /// <summary>The workflow or the run does not exist.</summary>
     public const string WorkflowNotFound = "workflow_not_found";
 

@@ -34,17 +34,9 @@ public sealed record Transaction(IReadOnlyList<Condition> Compare, IReadOnlyList
             return full;
         }
 
-        for (var i = 0; i < branch.Count; i++)
+        if (RefusalOf(branch, succeeded, state, context) is { } refused)
         {
-            if (branch[i].Refusal(state, context) is { } refusal)
-            {
-                return new CommandResult.TransactionRefused(succeeded, i, refusal);
-            }
-        }
-
-        if (state.Ledger.Refusal(branch, state, context) is { } unfunded)
-        {
-            return new CommandResult.TransactionRefused(succeeded, unfunded.Operation, unfunded.Result);
+            return refused;
         }
 
         var results = new CommandResult[branch.Count];
@@ -54,6 +46,20 @@ public sealed record Transaction(IReadOnlyList<Condition> Compare, IReadOnlyList
         }
 
         return new CommandResult.TransactionDone(context.Index, succeeded, results);
+    }
+
+    /// <summary>The first operation of a branch that cannot be applied; null if all can. Changes nothing.</summary>
+    internal static CommandResult.TransactionRefused? RefusalOf(IReadOnlyList<Command> branch, bool succeeded, ClusterState state, in ApplyContext context)
+    {
+        for (var i = 0; i < branch.Count; i++)
+        {
+            if (branch[i].Refusal(state, context) is { } refusal)
+            {
+                return new(succeeded, i, refusal);
+            }
+        }
+
+        return state.Ledger.Refusal(branch, state, context) is { } unfunded ? new(succeeded, unfunded.Operation, unfunded.Result) : null;
     }
 
     internal override CommandResult AsOfNow(CommandResult answer, ClusterState state) => answer is CommandResult.TransactionDone done

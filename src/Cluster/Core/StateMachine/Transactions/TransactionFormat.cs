@@ -3,6 +3,9 @@ namespace Quorate.Core.StateMachine.Transactions;
 /// <summary>The bytes of commands that are made of commands, and of their results. Never reuse a tag.</summary>
 internal static class TransactionFormat
 {
+    /// <summary>Declared here because that command contains a transaction, and so must not be part of one.</summary>
+    public const byte ProcedureCommitTag = 82;
+
     private const byte BatchTag = 40;
     private const byte TransactionTag = 90;
     private const byte BatchedTag = 42;
@@ -45,10 +48,7 @@ internal static class TransactionFormat
     {
         commands
             .Add(BatchTag, (ref reader) => new Batch(ReadBatch(ref reader)), (writer, batch) => writer.List(batch.Commands, commands.Write))
-            .Add(
-                TransactionTag,
-                ReadTransaction,
-                (writer, transaction) => writer.List(transaction.Compare, Conditions.Write).List(transaction.Then, commands.Write).List(transaction.Else, commands.Write));
+            .Add(TransactionTag, ReadTransaction, Write);
         results
             .Add(BatchedTag, (ref reader) => new CommandResult.Batched(reader.List(ReadResult)), (writer, batched) => writer.List(batched.Results, results.Write))
             .Add(
@@ -67,7 +67,10 @@ internal static class TransactionFormat
         return commands.Length is > 0 and <= Batch.MaxCommands ? commands : throw new FormatException($"a batch of {commands.Length} commands is not of this version");
     }
 
-    private static Transaction ReadTransaction(ref ByteReader reader)
+    public static void Write(ByteWriter writer, Transaction transaction) =>
+        writer.List(transaction.Compare, Conditions.Write).List(transaction.Then, WriteCommand).List(transaction.Else, WriteCommand);
+
+    public static Transaction ReadTransaction(ref ByteReader reader)
     {
         var transaction = new Transaction(reader.List(Conditions.Read), ReadBranch(ref reader), ReadBranch(ref reader));
         var count = transaction.Compare.Count + transaction.Then.Count + transaction.Else.Count;
@@ -96,8 +99,10 @@ internal static class TransactionFormat
         return commands;
     }
 
+    private static void WriteCommand(ByteWriter writer, Command command) => StateFormats.Commands.Write(writer, command);
+
     /// <summary>Checked before it is read: a batch in a batch in a batch must not exhaust the stack.</summary>
-    private static Command ReadCommand(ref ByteReader reader) => reader.Peek() is BatchTag or TransactionTag
+    private static Command ReadCommand(ref ByteReader reader) => reader.Peek() is BatchTag or TransactionTag or ProcedureCommitTag
         ? throw new FormatException("a command that is made of commands holds another such")
         : StateFormats.Commands.Read(ref reader);
 

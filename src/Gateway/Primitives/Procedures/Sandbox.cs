@@ -1,0 +1,198 @@
+using System.Runtime.CompilerServices;
+using System.Text;
+using System.Text.RegularExpressions;
+using Jint;
+using Jint.Native;
+using Jint.Runtime;
+using Jint.Runtime.Descriptors;
+using Jint.Runtime.Interop;
+using Quorate.Core.StateMachine.Procedures;
+
+namespace Quorate.Gateway.Procedures;
+
+/// <summary>How a run ended.</summary>
+/// <param name="Result">JSON; empty if the run failed.</param>
+internal readonly record struct RunOutcome(ReadOnlyMemory<byte> Result, ProblemResult? Failure, long Statements)
+{
+    public bool ExceededLimit => Failure?.Kind == ProcedureProblems.LimitExceeded;
+}
+
+/// <summary>A Jint engine that runs one procedure at a time, on one thread.</summary>
+/// <remarks>
+/// Guarding the built-ins takes milliseconds, so calls share the engine. They share no state: the built-ins are frozen, the top level of the source runs
+/// in a new scope for each call, and the global object is restored afterwards.
+/// </remarks>
+internal sealed partial class Sandbox
+{
+    /// <summary>Jint's caches only grow, so a lane replaces its sandbox after runs have allocated this much.</summary>
+    private const long LifetimeBytes = 1L << 30;
+
+    private const int MaxMessageLength = 1000;
+
+    private static readonly ConditionalWeakTable<Procedure, CompiledScript> Scripts = [];
+
+    private readonly ConditionalWeakTable<CompiledScript, JsValue> _factories = [];
+    private readonly long _allocatedBefore = GC.GetAllocatedBytesForCurrentThread();
+    private readonly Engine _engine;
+    private readonly ScriptBudget _budget;
+    private readonly TransactionObject _tx;
+    private readonly ScriptWatchdog _watchdog;
+    private readonly GlobalSnapshot _globals;
+    private int? _failedAt;
+
+    public Sandbox(ScriptLimits limits)
+    {
+        _budget = new ScriptBudget(limits);
+        _watchdog = new ScriptWatchdog(_budget);
+        _engine = new Engine(options =>
+        {
+            options.DisableStringCompilation().LimitRecursion(ScriptLimits.Recursion).Constraint(_budget);
+            (options.Culture, options.TimeZone) = (CultureInfo.InvariantCulture, TimeZoneInfo.Utc);
+            options.Constraints.StackOverflowGuard = true;
+            options.Constraints.RegexTimeout = limits.MatchTime;
+            options.Constraints.MaxArraySize = (uint)limits.ArrayLength;
+        });
+        var guards = new BuiltInGuards(_engine, _budget);
+        _tx = new TransactionObject(_engine, guards);
+        _engine.Call(_engine.Evaluate(Intrinsics.Harden), new ClrFunction(_engine, "guard", (_, pair) => guards.Guard(pair[0].AsString(), pair[1])));
+        Define(ScriptCompiler.CheckValue, guards.CheckValue);
+        Define(ScriptCompiler.CheckExponent, guards.CheckExponent);
+        Define(ScriptCompiler.CheckText, guards.CheckText);
+        Define(ScriptCompiler.CheckSpread, guards.CheckSpread);
+        _globals = _engine.Advanced.CaptureGlobalSnapshot();
+
+        void Define(string name, Func<JsValue, JsValue> check) => _engine.Global.DefineOwnProperty(
+            name, new PropertyDescriptor(_tx.Freeze(new ClrFunction(_engine, name, (_, operand) => check(operand.At(0)))), PropertyFlag.AllForbidden));
+    }
+
+    public bool IsWornOut => _watchdog.HasAborted || GC.GetAllocatedBytesForCurrentThread() - _allocatedBefore > LifetimeBytes;
+
+    /// <summary>Reads shared state for the running script, which cannot be aborted meanwhile.</summary>
+    public StoredValue Read(Func<ObjectName, StoredValue> read, ObjectName name)
+    {
+        _watchdog.IsPaused = true;
+        try
+        {
+            return read(name);
+        }
+        finally
+        {
+            _watchdog.IsPaused = false;
+        }
+    }
+
+    /// <param name="arguments">JSON.</param>
+    /// <exception cref="RefusedRequestException">The source is not a valid procedure.</exception>
+    public RunOutcome Run(Procedure procedure, ReadOnlyMemory<byte> arguments, ProcedureTransaction transaction)
+    {
+        var script = Scripts.GetValue(procedure, static each => ScriptCompiler.Compile(each.Source));
+        if (script.WasAborted && _budget.Limits != ScriptLimits.Full)
+        {
+            return new(default, ProcedureProblems.Exceeded("time", "an earlier run was aborted", script.RunLine), 0);
+        }
+
+        var outcome = default(RunOutcome);
+        (_tx.Current, _failedAt) = (transaction, null);
+        _budget.Begin();
+        try
+        {
+            _watchdog.Run(() => outcome = Execute(script, arguments));
+            _engine.Advanced.ResetCallStack();
+            _engine.Advanced.RestoreGlobalSnapshot(_globals);
+            return outcome;
+        }
+        catch (Exception) when (_watchdog.HasAborted)
+        {
+            script.WasAborted = true;
+            return new(default, FailureOf(_budget.OutOfTime(), _failedAt ?? script.RunLine), _budget.Statements);
+        }
+        finally
+        {
+            _tx.Current = null;
+        }
+    }
+
+    private RunOutcome Execute(CompiledScript script, ReadOnlyMemory<byte> arguments)
+    {
+        try
+        {
+            var run = _engine.Call(_factories.GetValue(script, each => _engine.Evaluate(each.Factory)));
+            var value = run.IsCallable()
+                ? _engine.Call(run, _tx.Instance, _tx.Parse(arguments.Span))
+                : throw new JavaScriptException(_engine.Intrinsics.TypeError, "'run' is not a function");
+            var result = _tx.Serialize(value.IsUndefined() ? JsValue.Null : value, "result");
+            return result.Length <= ScriptLimits.ResultBytes
+                ? new(result, null, _budget.Statements)
+                : throw _budget.Stop("result", $"its result has more than {ScriptLimits.ResultBytes} bytes");
+        }
+        catch (Exception error) when (NoteLine(error))
+        {
+            // A script can make the interpreter throw anything. None of it may end the lane.
+            return new(default, FailureOf(error, _failedAt ?? script.RunLine), _budget.Statements);
+        }
+    }
+
+    /// <summary>An exception filter: Jint's own limit exceptions have no location, but the call stack is intact until a handler is chosen.</summary>
+    private bool NoteLine(Exception error)
+    {
+        _failedAt = LineOf(error) ?? LineOf(_engine.Advanced.StackTrace);
+        return error is not ThreadAbortException;
+    }
+
+    private static int? LineOf(string? stack) =>
+        StackFrame().Match(stack ?? "") is { Success: true } frame ? int.Parse(frame.Groups[1].ValueSpan, CultureInfo.InvariantCulture) : null;
+
+    [GeneratedRegex(ScriptCompiler.SourceName + @":([0-9]{1,9}):")]
+    private static partial Regex StackFrame();
+
+    private static int? LineOf(Exception error)
+    {
+        for (var each = error; each is not null; each = each.InnerException)
+        {
+            if (JintException.TryGetJavaScriptLocation(each, out var location) && location is { SourceFile: ScriptCompiler.SourceName, Start.Line: > 0 })
+            {
+                return location.Start.Line;
+            }
+
+            if (JintException.TryGetJavaScriptCallStack(each, out var stack) && LineOf(stack) is { } line)
+            {
+                return line;
+            }
+        }
+
+        return null;
+    }
+
+    private ProblemResult FailureOf(Exception error, int line)
+    {
+        var message = error is JavaScriptException thrown && _budget.Exceeded is null ? Describe(thrown) : error.Message;
+        _ = error switch
+        {
+            RecursionDepthOverflowException or InsufficientExecutionStackException => _budget.TooDeep(),
+            MemoryLimitExceededException => _budget.TooManyElements(),
+            OutOfMemoryException => _budget.OutOfMemory(),
+            TimeoutException => _budget.Stop("time", $"a regular expression needs more than {_budget.Limits.MatchTime.TotalMilliseconds} ms"),
+            TransactionTooLargeException large => _budget.Stop(large.Limit, large.Message),
+            _ => null,
+        };
+
+        // The round trip replaces unpaired surrogates.
+        message = message.Length > MaxMessageLength ? message[..MaxMessageLength] + "…" : message;
+        return _budget.Exceeded is var (limit, reason) ? ProcedureProblems.Exceeded(limit, reason, line)
+            : error is RefusedRequestException refused ? refused.Problem
+            : ProcedureProblems.Threw(Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(message)), line);
+    }
+
+    private string Describe(JavaScriptException thrown)
+    {
+        try
+        {
+            return thrown.Error is JsObject members ? Encoding.UTF8.GetString(_tx.Serialize(members, "error")) : TypeConverter.ToString(thrown.Error);
+        }
+        catch (Exception)
+        {
+            // The conversion runs script code, which can fail like any other.
+            return thrown.Message;
+        }
+    }
+}
