@@ -22,4 +22,13 @@ public abstract record RegionalItem
 }
 
 /// <param name="Detail">Why the region's items are missing.</param>
-public sealed record MissingRegion(string Region, string Detail);
+public sealed record MissingRegion(string Region, string Detail)
+{
+    /// <summary>In the lists of systems: the system whose rows are missing or out of date, or <c>quorate</c> for the region's cluster.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? System { get; init; }
+
+    /// <summary>In the lists of systems: why the rows are unknown. The current reasons are <see cref="UnknownReasons"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Reason { get; init; }
+}

@@ -1,8 +1,10 @@
 using System.Net;
 using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
 using Quorate.Client;
 using Quorate.Gateway.Evaluation;
 using Quorate.Gateway.Health;
+using Quorate.Gateway.Regions;
 using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway.Tests.Evaluation;
@@ -69,6 +71,11 @@ public sealed class EvaluationTests
             var row = Assert.Single((await clerk.ListSystemRowsAsync<SystemLock>()).Items);
             Assert.Equal(("orders/1", "us", SystemStates.Ok), (row.Name, row.Region, row.State));
             await GuardedFixture.RefusedAsync(ErrorCodes.Forbidden, clerk.ListSystemRowsAsync<SystemQueue>());
+
+            var reader = new RemoteRegionReader(first.Service<RegionsElsewhere>(), TimeProvider.System) { MaxRows = 1 };
+            await Eventually.HoldsAsync(async () => await reader.ReadAsync("us", SystemFacets.Locks, isWatched: true) is
+                { Rows.Count: 1, Unknown: [{ Region: "us", Reason: UnknownReasons.Partial } cap] } capped
+                && cap.Detail.Contains("worst 1 of 2 rows", StringComparison.Ordinal) && capped.Summary().Severity == RowSeverities.Unknown);
         }
 
         await Eventually.HoldsAsync(async () => await clerk.ListSystemRowsAsync<SystemLock>() is
@@ -119,6 +126,44 @@ public sealed class EvaluationTests
         Assert.Equal(0, (await clerk.GetFacetSummaryAsync(SystemFacets.Members)).Total);
         Assert.Equal(1, (await admin.GetFacetSummaryAsync(SystemFacets.Locks, "shop")).Total);
         await GuardedFixture.RefusedAsync(ErrorCodes.SystemNotFound, clerk.GetFacetSummaryAsync(SystemFacets.Locks, "shop"));
+    }
+
+    [RedisFact]
+    public async Task SystemThatWasNeverRead_IsNamedInItsEmptyLists_WithTheReason()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync("CONFIG SET requirepass right");
+        await using var gateway = await ClusterFixture.StartAsync(
+            "--Cluster:Embedded:Nodes=1", $"--Systems:shop=redis://reader:wrong@{redis.Address}", $"--Systems:gone=redis://127.0.0.1:{FreePort.Next()}");
+        using var http = new HttpClient { BaseAddress = gateway.Address };
+        var client = new QuorateClient(http);
+
+        foreach (var (system, reason) in ((string, string)[])[("shop", UnknownReasons.Denied), ("gone", UnknownReasons.Unreachable)])
+        {
+            await Eventually.HoldsAsync(() => gateway.Service<SystemSet>().Require(system).View.Freshness != SystemFreshness.Connecting);
+            var page = await client.ListSystemRowsAsync<SystemLock>(system);
+            Assert.Empty(page.Items);
+            Assert.Equal([(system, reason)], page.Missing!.Select(missing => (missing.System!, missing.Reason!)));
+            Assert.Equal(RowSeverities.Unknown, (await client.GetFacetSummaryAsync(SystemFacets.Locks, system)).Severity);
+        }
+
+        Assert.Equal(["gone", "shop"], (await client.ListSystemRowsAsync<SystemQueue>()).Missing!.Select(each => each.System).Except([SystemView.Own]).Order());
+        await Eventually.HoldsAsync(async () => await client.ListSystemRowsAsync<SystemQueue>(SystemView.Own) is { Missing: null });
+    }
+
+    [RedisFact]
+    public async Task OverdueReadingsAndVerdicts_MakeEveryRowUnknown()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await using var gateway = await ClusterFixture.StartAsync("--Cluster:Embedded:Nodes=1", $"--Systems:shop=redis://{redis.Address}");
+        await Eventually.HoldsAsync(async () =>
+            await gateway.Service<RegionEvaluator>().ReadAsync(SystemFacets.Members, isWatched: true) is { Rows.Count: 2, Unknown: [] });
+        var later = ActivatorUtilities.CreateInstance<RegionEvaluator>(gateway.Service<IServiceProvider>(), new ClockOneHourAhead());
+
+        var state = await later.ReadAsync(SystemFacets.Members, isWatched: false);
+
+        Assert.Equal([(SystemView.Own, UnknownReasons.Stale), ("shop", UnknownReasons.Stale)], state.Unknown.Select(scope => (scope.System, scope.Reason)));
+        Assert.Equal([SystemStates.Unknown, SystemStates.Unknown], state.Rows.Select(row => row.State));
     }
 
     [Fact]
@@ -172,4 +217,9 @@ public sealed class EvaluationTests
         $"--Regions:Peers={other}=http://127.0.0.1:{peer}",
         "--Regions:Coordinator=eu",
         "--Regions:Secret=a shared secret");
+
+    private sealed class ClockOneHourAhead : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddHours(1);
+    }
 }

@@ -49,14 +49,20 @@ internal static class EvaluationEndpoints
     {
         var facets = await ReadAllFacetsAsync(context);
         var systems = facets[0].Systems.Select(system => WithEvaluation(system, facets));
-        return TypedResults.Ok(context.Rights().Narrow(new Page<SystemView>([.. systems], null) { Missing = MissingOf(context, facets[0]) }));
+        var missing = MissingOf(context, SystemFacets.Members, facets[0].Unknown.Where(scope => scope.System == SystemView.Own && RegionOf(context) is null));
+        return TypedResults.Ok(context.Rights().Narrow(new Page<SystemView>([.. systems], null) { Missing = missing }));
     }
 
     /// <summary>Returns the monitoring status of one system: the age of its data and what could not be read.</summary>
     private static async Task<Ok<SystemView>> GetSystem(SegmentName name, SystemSet systems, HttpContext context)
     {
+        if (name.Value != SystemView.Own)
+        {
+            return TypedResults.Ok(systems.Require(name.Value).View with { Region = context.RequestServices.GetRequiredService<RegionEvaluator>().Id });
+        }
+
         var facets = await ReadAllFacetsAsync(context);
-        return TypedResults.Ok(WithEvaluation(facets[0].Systems.FirstOrDefault(each => each.Name == name.Value) ?? systems.Require(name.Value).View, facets));
+        return TypedResults.Ok(WithEvaluation(facets[0].Systems.First(each => each.Name == SystemView.Own), facets));
     }
 
     /// <summary>Summarizes the health of one list: its rows by state, its worst problems, and the regions and systems whose state is unknown.</summary>
@@ -100,15 +106,9 @@ internal static class EvaluationEndpoints
         var id = (string?)context.Request.Query[IdDoc.Name];
         var state = await ReadAsync(context, SystemFacets.Of(typeof(TRow)));
         var rows = state.Rows.Cast<TRow>().Where(row => id is null || row.Id == id);
-        if (query.Search.Equals(SystemView.Own, StringComparison.OrdinalIgnoreCase))
-        {
-            rows = rows.Where(row => row.Id.Contains(SystemView.Own, StringComparison.OrdinalIgnoreCase));
-            query = query with { Search = "" };
-        }
-
         var (items, total) = query.Order(query.Read((_, after) => rows.Where(row => after is null || string.CompareOrdinal(FacetState.KeyOf(row), after) > 0)));
         var page = query.Page.Cut(items, complete ?? (row => row), query.CursorOf);
-        return new PageAnswer<TRow>(page with { Total = total, Missing = MissingOf(context, state) }, part: null);
+        return new PageAnswer<TRow>(page with { Total = total, Missing = MissingOf(context, state.Facet, state.Unknown) }, part: null);
     }
 
     private static async Task<FacetState> ReadAsync(HttpContext context, string facet)
@@ -136,14 +136,14 @@ internal static class EvaluationEndpoints
     private static string? RegionOf(HttpContext context) =>
         context.Request.Query[RegionSet.Parameter] == RegionSet.All ? null : context.RequestServices.GetRequiredService<Region>().Id;
 
-    /// <summary>The regions whose rows are absent or only the last known ones.</summary>
-    private static List<MissingRegion>? MissingOf(HttpContext context, FacetState state)
+    /// <summary>The regions and systems whose rows are absent, incomplete or only the last known ones.</summary>
+    private static List<MissingRegion>? MissingOf(HttpContext context, string facet, IEnumerable<UnknownScope> unknown)
     {
-        var isObserved = state.Facet is SystemFacets.Members or SystemFacets.Leaders;
-        var missing = state.Unknown
-            .Where(scope => scope is { System: SystemView.Own, Region: not null } && !(isObserved && scope.Reason == UnknownReasons.NoQuorum))
-            .Select(scope => new MissingRegion(scope.Region!, scope.Detail)).ToList();
-        return missing.Count > 0 && RegionOf(context) is null ? missing : null;
+        var isObserved = facet is SystemFacets.Members or SystemFacets.Leaders;
+        var home = context.RequestServices.GetRequiredService<Region>().Id;
+        var missing = unknown.Where(scope => !(isObserved && scope.Reason == UnknownReasons.NoQuorum))
+            .Select(scope => new MissingRegion(scope.Region ?? home, scope.Detail) { System = scope.System, Reason = scope.Reason }).ToList();
+        return missing.Count > 0 ? missing : null;
     }
 
     /// <summary>Gives a region's own cluster the counts and the freshness of its evaluated rows.</summary>

@@ -22,7 +22,8 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
     /// <summary>The firing problems, without the limit per kind.</summary>
     public IEnumerable<HealthProblem> Problems => health.Verdicts.Where(verdict => verdict.Fires).Select(verdict => verdict.Problem with { Region = Id });
 
-    private string? Id => regions.IsOn ? region.Id : null;
+    /// <summary>Null if there is only one region.</summary>
+    public string? Id => regions.IsOn ? region.Id : null;
 
     /// <param name="facet">One of <see cref="SystemFacets"/>.</param>
     /// <param name="isWatched">Whether a user is waiting. External systems are then polled more often.</param>
@@ -150,7 +151,7 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
             SystemFreshness.Connecting => UnknownReasons.Connecting,
             SystemFreshness.Denied => UnknownReasons.Denied,
             SystemFreshness.Down => UnknownReasons.Unreachable,
-            _ when watch.IsStale => UnknownReasons.Stale,
+            _ when watch.IsStaleAt(time.GetUtcNow()) => UnknownReasons.Stale,
             _ => gap is null ? null : UnknownReasons.Partial,
         };
         var detail = reason == UnknownReasons.Stale ? "A reading is overdue."

@@ -10,15 +10,15 @@ internal sealed class RemoteRegionReader(RegionsElsewhere elsewhere, TimeProvide
     /// <summary>Marks a request for which no user is waiting, so that the remote region keeps polling its external systems at the idle interval.</summary>
     public const string IdleHeader = "Quorate-Idle";
 
-    /// <summary>The worst rows of a facet that are copied from one region. A response between regions has a size limit.</summary>
-    private const int MaxRows = 10_000;
-
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan WatchedInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<(string Region, string Facet), Copy<FacetState>> _facets = new();
     private readonly ConcurrentDictionary<string, Copy<ProblemsView>> _problems = new();
+
+    /// <summary>The worst rows of a facet that are copied from one region. A response between regions has a size limit.</summary>
+    public int MaxRows { get; init; } = 10_000;
 
     public async Task<FacetState> ReadAsync(string region, string facet, bool isWatched)
     {

@@ -11,16 +11,21 @@ internal sealed class StateEvaluator(RegionSet regions, RegionServices services,
     /// <param name="facet">One of <see cref="SystemFacets"/>.</param>
     /// <param name="region">Null for all regions.</param>
     /// <param name="isWatched">Whether a user is waiting. External systems and remote regions are then polled more often.</param>
-    public async Task<FacetState> ReadAsync(string facet, string? region = null, bool isWatched = true)
-    {
-        var parts = await Task.WhenAll(Select(region).Select(id => Local(id)?.ReadAsync(facet, isWatched) ?? remote.ReadAsync(id, facet, isWatched)));
-        if (parts is [var only])
-        {
-            return only;
-        }
+    public async Task<FacetState> ReadAsync(string facet, string? region = null, bool isWatched = true) =>
+        Merge(facet, await ReadRegionsAsync(facet, region, isWatched));
 
-        var isUnchanged = _merged.TryGetValue(facet, out var last) && parts.SequenceEqual(last.Parts, ReferenceEqualityComparer.Instance);
-        return isUnchanged ? last.Whole : (_merged[facet] = (parts, FacetState.Merge(parts))).Item2;
+    /// <summary>Reads all regions, but lists each region's copy of a document conflict, so that the result can be filtered by region.</summary>
+    public async Task<FacetState> ReadWithCopiesAsync(string facet, bool isWatched)
+    {
+        var parts = await ReadRegionsAsync(facet, region: null, isWatched);
+        var merged = Merge(facet, parts);
+        return facet != SystemFacets.Conflicts ? merged : merged with
+        {
+            Rows =
+            [
+                .. parts.SelectMany(part => part.Rows).Where(row => row.System == SystemView.Own), .. merged.Rows.Where(row => row.System != SystemView.Own),
+            ],
+        };
     }
 
     /// <summary>Returns the firing problems, most severe first.</summary>
@@ -29,6 +34,20 @@ internal sealed class StateEvaluator(RegionSet regions, RegionServices services,
     {
         var parts = await Task.WhenAll(Select(region).Select(id => Local(id) is { } local ? Task.FromResult(local.Problems) : remote.ProblemsAsync(id)));
         return FacetState.MergeProblems(parts.SelectMany(part => part));
+    }
+
+    private Task<FacetState[]> ReadRegionsAsync(string facet, string? region, bool isWatched) =>
+        Task.WhenAll(Select(region).Select(id => Local(id)?.ReadAsync(facet, isWatched) ?? remote.ReadAsync(id, facet, isWatched)));
+
+    private FacetState Merge(string facet, FacetState[] parts)
+    {
+        if (parts is [var only])
+        {
+            return only;
+        }
+
+        var isUnchanged = _merged.TryGetValue(facet, out var last) && parts.SequenceEqual(last.Parts, ReferenceEqualityComparer.Instance);
+        return isUnchanged ? last.Whole : (_merged[facet] = (parts, FacetState.Merge(parts))).Item2;
     }
 
     /// <summary>The gateway's own region comes first, so that its copy of a shared row is the one listed.</summary>

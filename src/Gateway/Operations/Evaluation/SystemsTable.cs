@@ -38,7 +38,9 @@ internal sealed class SystemsTable<TRow> : ITable<TRow>
 
     public static string NameOf(TRow item) => FacetState.KeyOf(item);
 
-    /// <summary>The own cluster's name is left out. Otherwise a search for "rate" would match all of its rows.</summary>
+    /// <summary>The own cluster's name matches only as a whole. Otherwise a search for "rate" would match all of its rows.</summary>
+    public static bool MatchesWhole(TRow item, string search) => search.Equals(item.System, StringComparison.OrdinalIgnoreCase);
+
     public static IEnumerable<string?> TextsOf(TRow item) =>
     [
         item.Name, item.System == SystemView.Own ? null : item.System, item.State, .. item.Problems ?? [], .. (SystemRow)item switch

@@ -11,8 +11,7 @@ internal static class FacetSummarizer
     {
         var rows = all.ToList();
         var known = rows.FindAll(row => row.State != SystemStates.Unknown);
-        var worst = rows.OrderByDescending(row => (Rank(facet, row.Severity), ValueOf(row), (row as SystemConflict)?.DetectedAt))
-            .Take(facet == SystemFacets.Members ? ListedNodes : ListedRows);
+        var worst = Worst(facet, rows, facet == SystemFacets.Members ? ListedNodes : ListedRows);
         return new FacetTotals(
             unknown,
             RowSeverities.Worst(rows.Select(row => row.Severity).Append(unknown is null ? RowSeverities.Healthy : RowSeverities.Unknown)),
@@ -37,6 +36,26 @@ internal static class FacetSummarizer
     /// <summary>Merges the worst rows of several sources.</summary>
     public static IReadOnlyList<OverviewRow> Worst(string facet, IEnumerable<OverviewRow> rows) =>
         [.. rows.OrderByDescending(row => (Rank(facet, row.Severity), facet == SystemFacets.Leaders ? 0 : row.Value, row.Since)).Take(ListedRows)];
+
+    /// <summary>Selects the worst rows in one pass. Equal rows keep their order.</summary>
+    private static IEnumerable<SystemRow> Worst(string facet, List<SystemRow> rows, int count)
+    {
+        var worst = new List<((int Rank, double Value, long Ticks) Key, SystemRow Row)>(count + 1);
+        foreach (var row in rows)
+        {
+            var key = (Rank(facet, row.Severity), ValueOf(row) ?? double.MinValue, (row as SystemConflict)?.DetectedAt?.UtcTicks ?? 0);
+            var place = worst.Count;
+            while (place > 0 && worst[place - 1].Key.CompareTo(key) < 0)
+            {
+                place--;
+            }
+
+            worst.Insert(place, (key, row));
+            worst.RemoveRange(Math.Min(count, worst.Count), Math.Max(0, worst.Count - count));
+        }
+
+        return worst.Select(each => each.Row);
+    }
 
     /// <summary>The panel names an unknown source, whose thousands of last known locks or queues must not displace the current ones.</summary>
     private static int Rank(string facet, string severity) =>

@@ -67,7 +67,11 @@ internal sealed partial class OverviewMonitor(
         {
             await history.RestoreAsync(_current.Reading.At, stop);
         }
-        catch (Exception error) when (error is RefusedRequestException or JsonException)
+        catch (JsonException error)
+        {
+            RestoreFailed(logger, error);
+        }
+        catch (RefusedRequestException)
         {
             // The charts show the time before this start as not recorded. The archive reports its own failure.
         }
@@ -126,7 +130,7 @@ internal sealed partial class OverviewMonitor(
     private async Task EvaluateAsync(bool isWatched)
     {
         var problems = ReadProblemsAsync();
-        var facets = await Task.WhenAll(SystemFacets.All.Select(facet => ReadFacetAsync(facet, isWatched)));
+        var facets = await Task.WhenAll(SystemFacets.All.Select(facet => evaluator.ReadWithCopiesAsync(facet, isWatched)));
         _conflictLogs =
         [
             .. regions.Served.Select((region, index) =>
@@ -151,19 +155,8 @@ internal sealed partial class OverviewMonitor(
         return problems;
     }
 
-    /// <summary>The merged state lists a document conflict under one region only, but the region filter needs each region's copy.</summary>
-    private async Task<FacetState> ReadFacetAsync(string facet, bool isWatched)
-    {
-        var merged = await evaluator.ReadAsync(facet, region: null, isWatched);
-        if (facet != SystemFacets.Conflicts || regions.Options.AreOff)
-        {
-            return merged;
-        }
-
-        var copies = await Task.WhenAll(regions.Options.All.Select(region => evaluator.ReadAsync(facet, region, isWatched)));
-        var own = copies.SelectMany(copy => copy.Rows).Where(row => row.System == SystemView.Own);
-        return merged with { Rows = [.. own, .. merged.Rows.Where(row => row.System != SystemView.Own)] };
-    }
+    [LoggerMessage(3381, LogLevel.Warning, "The overview's archived samples cannot be parsed. Its charts begin at the start of this gateway.")]
+    private static partial void RestoreFailed(ILogger logger, Exception error);
 
     [LoggerMessage(3380, LogLevel.Error, "The overview could not be computed. The gateway retries in 10 seconds.")]
     private static partial void ReadingFailed(ILogger logger, Exception error);

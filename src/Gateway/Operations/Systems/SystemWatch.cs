@@ -57,7 +57,7 @@ internal sealed class SystemWatch : IAsyncDisposable
     public SystemView View => Picture.View;
 
     /// <summary>Whether a reading is overdue, as when the system accepts requests but does not respond.</summary>
-    public bool IsStale => DateTimeOffset.UtcNow - View.ReadAt > Pause(isWatched: false, _busy, failures: 0) + _busy + Grace;
+    public bool IsStaleAt(DateTimeOffset now) => now - View.ReadAt > Pause(isWatched: false, _busy, failures: 0) + _busy + Grace;
 
     public bool IsWatched => Environment.TickCount64 - Volatile.Read(ref _lookedAt) < Unwatched.TotalMilliseconds;
 

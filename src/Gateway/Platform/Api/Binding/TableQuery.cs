@@ -19,6 +19,9 @@ internal interface ITable<TItem>
     /// <summary>What a search looks at: the name, and who holds the item, waits for it, or takes part otherwise.</summary>
     static abstract IEnumerable<string?> TextsOf(TItem item);
 
+    /// <summary>Whether a search matches the item other than as a substring of <see cref="TextsOf"/>.</summary>
+    static virtual bool MatchesWhole(TItem item, string search) => false;
+
     /// <summary>What the list can be ordered by beside the name. An item without a figure stands last in either direction.</summary>
     static abstract IReadOnlyDictionary<string, Func<TItem, long?>> Figures { get; }
 }
@@ -117,7 +120,8 @@ internal sealed record TableQuery<TItem, TTable>(PageQuery Page, PrefixQuery Pre
     public string CursorOf(TItem item) => Cursor.Of(
         Sort == TTable.Name ? TTable.NameOf(item) : string.Create(CultureInfo.InvariantCulture, $"{Sort} {(ulong)RankOf(item) ^ Sign:X16} {TTable.NameOf(item)}"));
 
-    private bool Finds(TItem item) => TTable.TextsOf(item).Any(text => text?.Contains(Search, StringComparison.OrdinalIgnoreCase) == true);
+    private bool Finds(TItem item) =>
+        TTable.MatchesWhole(item, Search) || TTable.TextsOf(item).Any(text => text?.Contains(Search, StringComparison.OrdinalIgnoreCase) == true);
 
     /// <summary>The items behind the cursor, in order.</summary>
     private IEnumerable<TItem> Behind(IEnumerable<TItem> items)
