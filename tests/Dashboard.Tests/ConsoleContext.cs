@@ -117,6 +117,11 @@ public abstract class ConsoleContext : BunitContext, IAsyncLifetime
     /// <summary>In whose part of a page an element stands, while all regions are shown.</summary>
     private protected static string? RegionOf(IElement element) => element.Closest("[data-testid='of-region']")!.GetAttribute("data-key");
 
+    /// <summary>The text around a field that is marked as invalid; empty if the field is not marked.</summary>
+    private protected static string ErrorAt<T>(IRenderedComponent<T> page, string testId)
+        where T : IComponent =>
+        Find(page, testId) is var input && input.GetAttribute("aria-invalid") == "true" ? input.Closest(".mud-input-control")!.TextContent : "";
+
     /// <summary>Goes where a link leads.</summary>
     private protected void Follow<T>(IRenderedComponent<T> page, string testId)
         where T : IComponent => Navigate(Find(page, testId).GetAttribute("href")!);

@@ -49,4 +49,8 @@ internal static class Failures
 }
 
 /// <summary>A failure whose message is already written for the user, in the user's language.</summary>
-internal sealed class ExplainedException(string message) : InvalidOperationException(message);
+internal sealed class ExplainedException(string message, string? field = null) : InvalidOperationException(message)
+{
+    /// <summary>The <c>name</c> of the form field that shows the message.</summary>
+    public string? Field { get; } = field;
+}

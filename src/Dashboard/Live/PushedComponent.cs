@@ -1,6 +1,7 @@
 namespace Quorate.Dashboard.Live;
 
 /// <summary>Reads from the gateway whenever a live topic changes in any region that the console shows, at most four times a second.</summary>
+/// <remarks>A component that follows no topic reads every second.</remarks>
 public abstract class PushedComponent : RegionalComponent, IDisposable
 {
     private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(250);
@@ -80,13 +81,21 @@ public abstract class PushedComponent : RegionalComponent, IDisposable
 
     protected void Refresh() => _ = InvokeAsync(_reading!.AskAsync);
 
-    private async Task LookAsync(CancellationToken stop)
+    /// <summary>Reads, and keeps the result.</summary>
+    private protected virtual Task LoadAsync() => ReadAsync();
+
+    private protected async Task RefreshNowAsync()
     {
         _readAt = Ticker.Now;
-        var began = Time.GetTimestamp();
-        Failure = await Failures.OfAsync(ReadAsync, Text);
+        Failure = await Failures.OfAsync(LoadAsync, Text);
         Revision++;
         StateHasChanged();
+    }
+
+    private async Task LookAsync(CancellationToken stop)
+    {
+        var began = Time.GetTimestamp();
+        await RefreshNowAsync();
         await Task.Delay(TimeSpan.FromTicks(Math.Min(Time.GetElapsedTime(began).Ticks * PauseFactor, MaxPause.Ticks)), Time, stop);
     }
 
@@ -100,7 +109,7 @@ public abstract class PushedComponent : RegionalComponent, IDisposable
 
     private void OnTicked()
     {
-        if (Ticker.Now - _readAt >= MaxAge)
+        if (Follows.Count == 0 || Ticker.Now - _readAt >= MaxAge)
         {
             Refresh();
         }

@@ -1,6 +1,6 @@
 namespace Quorate.Dashboard.Model;
 
-/// <summary>Turns the operation id of an audit entry into English words.</summary>
+/// <summary>Turns the operation id of an audit entry into words.</summary>
 internal static class AuditWords
 {
     private static readonly HashSet<string?> Errors = [.. typeof(ErrorCodes).GetFields().Select(code => code.GetRawConstantValue() as string)];
@@ -14,6 +14,21 @@ internal static class AuditWords
     {
         var words = Of(operationId).Replace("force ", "force-", StringComparison.Ordinal).Split(' ', 2);
         return Errors.Contains(result) ? $"tried to {string.Join(' ', words)}" : string.Join(' ', [PastTense(words[0]), .. words.Skip(1)]);
+    }
+
+    /// <summary>The operation in the console's language.</summary>
+    public static string Of(string operationId, Text text) => Translate(operationId, text) ?? Of(operationId);
+
+    public static string Past(string operationId, string result, Text text) => Translate(operationId, text) is { } words
+        ? text.Translation("Operation", Errors.Contains(result) ? "Tried" : "Done", words)!
+        : Past(operationId, result);
+
+    /// <summary>Operation ids have the word order of Chinese, so most are translated word by word. Null if a word has no translation.</summary>
+    private static string? Translate(string operationId, Text text)
+    {
+        var words = Of(operationId).Split(' ');
+        var translated = words.Select(word => text.Translation("Operation", word)).ToList();
+        return text.Translation("Operation", string.Join('_', words)) ?? (translated.Contains(null) ? null : string.Concat(translated));
     }
 
     private static string PastTense(string verb) => verb switch

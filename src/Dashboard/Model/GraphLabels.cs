@@ -5,6 +5,14 @@ namespace Quorate.Dashboard.Model;
 /// <summary>A rectangle of a graph, given by its centre and size.</summary>
 internal readonly record struct GraphBox(double X, double Y, double Width, double Height)
 {
+    /// <summary>Whether a line passes through the rectangle: their extents overlap, and it has corners on both sides of the line.</summary>
+    public bool IsCrossedBy(GraphPoint start, GraphPoint end)
+    {
+        var (dx, dy) = (end.X - start.X, end.Y - start.Y);
+        return Overlaps(new(start.X + (dx / 2), start.Y + (dy / 2), Math.Abs(dx), Math.Abs(dy)))
+            && Math.Abs((dx * (Y - start.Y)) - (dy * (X - start.X))) * 2 < (Math.Abs(dx) * Height) + (Math.Abs(dy) * Width);
+    }
+
     public bool Overlaps(GraphBox other) => Math.Abs(X - other.X) * 2 < Width + other.Width && Math.Abs(Y - other.Y) * 2 < Height + other.Height;
 }
 
@@ -23,6 +31,9 @@ internal sealed class GraphLabels(double width, double height, IEnumerable<Graph
     private static readonly double[] Shares = [0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8, 0.12, 0.88];
 
     private readonly List<GraphBox> _taken = [.. obstacles];
+
+    /// <summary>The lines of the graph. A label covers none of them except its own.</summary>
+    public IReadOnlyList<(GraphPoint Start, GraphPoint End)> Lines { get; init; } = [];
 
     /// <summary>Estimates the width of a text, because the server cannot measure it.</summary>
     public static double WidthOf(string text, double letterWidth = LetterWidth) => text.EnumerateRunes().Sum(rune => WidthOf(rune, letterWidth));
@@ -51,7 +62,8 @@ internal sealed class GraphLabels(double width, double height, IEnumerable<Graph
             from aside in beside ? [reach + 1, 0] : (double[])[0, reach + 1, -reach - 1]
             from share in Shares
             select new GraphLabel(text, new GraphBox(start.X + (dx * share) + (normalX * aside), start.Y + (dy * share) + (normalY * aside), size, LineHeight));
-        var label = candidates.FirstOrDefault(each => IsInside(each.Box) && !_taken.Exists(each.Box.Overlaps));
+        var label = candidates.FirstOrDefault(each => IsInside(each.Box) && !_taken.Exists(each.Box.Overlaps)
+            && !Lines.Any(line => line != (start, end) && each.Box.IsCrossedBy(line.Start, line.End)));
         if (label is not null)
         {
             _taken.Add(label.Box);

@@ -24,7 +24,7 @@ public sealed record RegionDrawing(double Width, double Height, IReadOnlyList<Re
     private const double CrossAt = 0.74;
 
     private const double NarrowWidth = 340;
-    private const double NarrowRow = 168;
+    private const double NarrowRow = 132;
 
     /// <param name="narrow">For a phone: each card in a row of its own, in turn at the left and at the right. With many regions it stays wide and is scrolled.</param>
     public static RegionDrawing Of(RegionsView view, bool narrow = false)
@@ -49,11 +49,14 @@ public sealed record RegionDrawing(double Width, double Height, IReadOnlyList<Re
         return new RegionDrawing(width, height, cards, [.. arrows], count <= MaxLabelled);
     }
 
-    /// <summary>Labels each arrow with the first of its texts that fits. Links that are not up come first.</summary>
+    /// <summary>Labels each arrow with the first of its texts that fits. Links that are not up come first. An arrow may get no label.</summary>
     internal IEnumerable<(RegionArrow Arrow, GraphLabel Label)> Labels(Func<RegionLinkView, string[]> texts)
     {
         var crosses = Arrows.Where(arrow => arrow.Link.State == RegionLinkStates.Cut).Select(arrow => new GraphBox(arrow.Cross.X, arrow.Cross.Y, 14, 14));
-        var labels = new GraphLabels(Width, Height, Cards.Select(card => new GraphBox(card.X, card.Y, CardWidth, CardHeight)).Concat(crosses));
+        var labels = new GraphLabels(Width, Height, Cards.Select(card => new GraphBox(card.X, card.Y, CardWidth, CardHeight)).Concat(crosses))
+        {
+            Lines = [.. Arrows.Select(arrow => (arrow.Start, arrow.End))],
+        };
         foreach (var arrow in Arrows.Where(_ => Labelled).OrderBy(arrow => arrow.Link.State == RegionLinkStates.Up))
         {
             if (labels.Place(arrow.Start, arrow.End, beside: true, texts(arrow.Link)) is { } label)

@@ -76,7 +76,8 @@ public partial class TextTests
     public void Word_UnknownValue_IsShownAsItIs() => Assert.Equal("warlord", new Text().Word("Role", "warlord"));
 
     /// <summary>In English.</summary>
-    private static bool IsSaidByTheGateway(string key) => key.Split('.')[0] is "Problem" or "Advice" or "Event" or "Message" or "Refusal";
+    private static bool IsSaidByTheGateway(string key) =>
+        key.Split('.')[0] is "Operation" or "Metric" or "KeyFile" or "Problem" or "Advice" or "Event" or "Message" or "Refusal";
 
     /// <summary>Read through <see cref="Text.Word"/>.</summary>
     private static bool IsContractValue(string key) => key.Split('.')[0] is "Role" or "Health" or "Link" or "Mode" or "Cause" or "Member";

@@ -69,6 +69,24 @@ public class HeadlineTests : ConsoleContext
         Assert.Equal((2, 1), (MenuPage.At(Addresses.Topology)!.CountOf(problems), MenuPage.At(Addresses.Leaders)!.CountOf(problems)));
     }
 
+    [Theory]
+    [InlineData(null, "4")]
+    [InlineData(SystemView.Own, "1")]
+    [InlineData("shop", "2")]
+    [InlineData("quiet", null)]
+    public void Badge_CountsOnlyTheChosenSystem_AndItsLinkKeepsTheFilter(string? system, string? count)
+    {
+        var problems = Examples.Problems((ProblemKinds.FollowerAway, 1), (ProblemKinds.ReaderStuck, 3));
+        var readers = ((string[])["shop/a/q", "shop/b/q", "bus/a/q"]).Select(id => problems.Items[1] with { Subject = id });
+        Feed.Snapshot(Topics.Problems, problems with { Items = [problems.Items[0], .. readers] });
+        Live.Start();
+
+        var tabs = Render<PageTabs>(page => page.Add(each => each.Address, Addresses.With(Addresses.Topology, ("system", system))));
+
+        Assert.Equal(count, All(tabs, "nav-replication-badge").SingleOrDefault()?.TextContent);
+        Assert.Equal(Addresses.With(Addresses.Replication, ("system", system)), Find(tabs, "nav-replication").GetAttribute("href"));
+    }
+
     [Fact]
     public void Badge_CountsCustomRulesOnThePageOfTheirRows() => Assert.Equal(
         25, MenuPage.At(Addresses.Queues)!.CountOf(ProblemsView.None with { CustomCounts = new Dictionary<string, int> { [SystemFacets.Queues] = 25 } }));

@@ -1,4 +1,5 @@
 using Quorate.Dashboard.Model;
+using Quorate.Dashboard.Resources;
 
 namespace Quorate.Dashboard.Tests.Model;
 
@@ -12,4 +13,12 @@ public class AuditWordsTests
     [InlineData("RetryParked", "done", "retried parked")]
     [InlineData("DeleteKey", ErrorCodes.Forbidden, "tried to delete key")]
     public void Past_ReportsWhatHappened(string operation, string result, string words) => Assert.Equal(words, AuditWords.Past(operation, result));
+
+    [Theory]
+    [InlineData("forceReleaseLock", "done", "已强制释放锁")]
+    [InlineData("BreakGlass", "done", "已紧急提权")]
+    [InlineData("deleteKey", ErrorCodes.Forbidden, "尝试删除键")]
+    [InlineData("deleteWidget", "done", "deleted widget")]
+    public void Past_InChinese_IsTranslatedWhollyOrNotAtAll(string operation, string result, string words) =>
+        Assert.Equal(words, AuditWords.Past(operation, result, new Text { Language = Text.Chinese }));
 }

@@ -6,21 +6,22 @@ namespace Quorate.Dashboard.Tests.Model;
 public class GraphLabelsTests
 {
     [Theory]
-    [InlineData(2, false), InlineData(3, false), InlineData(4, false), InlineData(2, true), InlineData(3, true), InlineData(4, true)]
-    public void RegionLabels_CoverNoCardAndNoOtherLabel(int count, bool narrow)
+    [InlineData(2), InlineData(3), InlineData(4)]
+    public void RegionLabels_CoverNoCard_NoOtherLabel_AndNoOtherLine(int count)
     {
         var regions = Enumerable.Range(0, count).Select(i => RegionExamples.Region($"r{i}")).ToList();
         var example = RegionExamples.Three().Links[0];
         var links = from source in regions from target in regions where source != target select example with { From = source.Id, To = target.Id };
-        var drawing = RegionDrawing.Of(RegionExamples.Regions([.. regions]) with { Links = [.. links] }, narrow);
+        var drawing = RegionDrawing.Of(RegionExamples.Regions([.. regions]) with { Links = [.. links] });
 
-        var labels = drawing.Labels(_ => ["lagging · 182,400 · 19 min", "lagging"]).Select(each => each.Label.Box).ToList();
+        var placed = drawing.Labels(_ => ["lagging · 182,400 · 19 min", "lagging"]).ToList();
+        var labels = placed.ConvertAll(each => each.Label.Box);
 
         List<GraphBox> boxes = [.. labels, .. drawing.Cards.Select(card => new GraphBox(card.X, card.Y, RegionDrawing.CardWidth, RegionDrawing.CardHeight))];
         Assert.DoesNotContain(boxes.Index(), box => boxes.Skip(box.Index + 1).Any(box.Item.Overlaps));
         Assert.All(labels, label => Assert.InRange(label.X, label.Width / 2, drawing.Width - (label.Width / 2)));
-        // On a phone, four regions leave no room for every label.
-        Assert.InRange(labels.Count, (count * (count - 1)) - (narrow && count == 4 ? 2 : 0), count * (count - 1));
+        Assert.All(placed, each => Assert.DoesNotContain(drawing.Arrows, other => other != each.Arrow && each.Label.Box.IsCrossedBy(other.Start, other.End)));
+        Assert.Equal(count * (count - 1), labels.Count);
     }
 
     [Fact]

@@ -83,8 +83,24 @@ public class AccessPageTests : ConsoleContext
         Find(page, "scoped-summary");
         Submit(page, "confirm-dialog");
 
-        Assert.Contains("already exists", Find(page, "confirm-error").TextContent);
+        Eventually(page, () => Assert.Contains("already exists", ErrorAt(page, "scoped-name")));
+        Assert.Empty(All(page, "confirm-error"));
         Assert.All(Gateway.Requests, request => Assert.StartsWith("GET", request.Asked));
+    }
+
+    [Fact]
+    public void NewRole_GrantsNothing_UntilAnAreaIsChosen()
+    {
+        Gateway.Answer("GET", Routes.Roles, new Page<RoleView>([], null));
+        var page = Open<RolesPage>("/roles");
+        Press(page, "role-add");
+        Type(page, "role-name", "orders");
+        Assert.True(Find(page, "confirm-submit").HasAttribute("disabled"));
+
+        Choose(page, "grant-area", AccessAreas.Locks);
+
+        Eventually(page, () => Assert.False(Find(page, "confirm-submit").HasAttribute("disabled")));
+        Assert.DoesNotContain("\"keys\"", Find(page, "confirm-dialog").TextContent);
     }
 
     [Fact]

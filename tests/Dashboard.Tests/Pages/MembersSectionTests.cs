@@ -122,17 +122,18 @@ public class MembersSectionTests : ConsoleContext
     }
 
     [Theory]
-    [InlineData(ErrorCodes.NodeAddressTaken, "uses this address")]
-    [InlineData(ErrorCodes.NodeExists, "already exists")]
-    public void Add_RefusedId_SaysWhyInWords(string code, string words)
+    [InlineData(ErrorCodes.NodeAddressTaken, "member-address", "uses this address")]
+    [InlineData(ErrorCodes.NodeExists, "member-id", "already exists")]
+    public void Add_Rejected_MarksTheField(string code, string field, string words)
     {
         Gateway.Refuse("POST", "/api/v1/cluster/members?dryRun=true", FakeGateway.Problem(409, code));
-        var page = Show();
+        var page = Show(Examples.Cluster(faultInjection: false));
         Press(page, "member-add");
 
+        Type(page, "member-address", "10.0.0.3:7400");
         Type(page, "member-id", "n3");
 
-        Eventually(page, () => Assert.Contains(words, Find(page, "member-effect").TextContent));
+        Eventually(page, () => Assert.Contains(words, ErrorAt(page, field)));
         Assert.True(Find(page, "confirm-submit").HasAttribute("disabled"));
     }
 

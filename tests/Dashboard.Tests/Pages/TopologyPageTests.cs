@@ -19,6 +19,23 @@ public class TopologyPageTests : ConsoleContext
     }
 
     [Fact]
+    public void GraphAndPanel_OfARespondingNodeWithAnAlert_ShowTheEvaluatedState()
+    {
+        var page = Show(Examples.Cluster());
+        Gateway.Rows(() => Examples.Cluster().Nodes.Select(RowExamples.Of).Select(row => row.Name != "n1" ? row
+            : row with { State = SystemStates.Alerting, Severity = RowSeverities.Critical, Problems = [ProblemKinds.DiskFull] }));
+
+        Press(page, "node-card-n1");
+
+        Eventually(page, () => Assert.Equal(RowSeverities.Critical, Find(page, "node-card-n1").GetAttribute("data-severity")));
+        Assert.Equal(RowSeverities.Healthy, Find(page, "node-card-n2").GetAttribute("data-severity"));
+        Assert.Equal(SystemStates.Alerting, First(page, "[data-testid=node-panel] [data-testid=row-state]").GetAttribute("data-state"));
+
+        Gateway.Forget(Routes.SystemRows(SystemFacets.Members));
+        Eventually(page, () => Assert.Equal(RowSeverities.Unknown, Find(page, "node-card-n2").GetAttribute("data-severity")));
+    }
+
+    [Fact]
     public void Page_WallClockBeyondTheBudget_IsNamed()
     {
         var cluster = Examples.Cluster();

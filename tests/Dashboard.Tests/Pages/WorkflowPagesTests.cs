@@ -18,11 +18,29 @@ public class WorkflowPagesTests : ConsoleContext
         var page = Open<RunsPage>("/workflows");
         Feed.Snapshot(Topics.Workflows, new WorkflowsPayload([], [], []));
         Eventually(page, () => Assert.Equal("5,000 tasks in orders are waiting for a worker", Find(page, "headline").TextContent));
+        Assert.Equal(RowSeverities.Warning, Find(page, "headline").GetAttribute("data-severity"));
 
         queue = queue with { UnattendedSince = null };
         Feed.Delta(Topics.Workflows, new WorkflowsPayload([], [], []));
 
         Eventually(page, () => Assert.Empty(All(page, "runs-unattended")));
+    }
+
+    [Fact]
+    public void TaskQueues_FollowTheTopicWhileTheClockStandsStill()
+    {
+        var queue = new TaskQueueView("orders", 0, 0, null, 0, [], null);
+        Gateway.List(Routes.TaskQueues, () => (TaskQueueView[])[queue]);
+        var page = Open<TaskQueuesPage>("/task-queues");
+        Feed.Snapshot(Topics.Workflows, new WorkflowsPayload([], [], []));
+        Eventually(page, () => Assert.Equal(RowSeverities.Healthy, Find(page, "headline").GetAttribute("data-severity")));
+        Find(page, "task-queue-row");
+
+        queue = queue with { Backlog = 5000, UnattendedSince = Examples.Now };
+        Feed.Delta(Topics.Workflows, new WorkflowsPayload([], [], []));
+
+        Eventually(page, () => Assert.Contains("5,000", Line(Find(page, "task-queue-row")).TextContent));
+        Eventually(page, () => Assert.Equal(RowSeverities.Warning, Find(page, "headline").GetAttribute("data-severity")));
     }
 
     [Fact]

@@ -25,10 +25,10 @@ internal static class KeyFile
     /// <exception cref="FormatException">The text has none of these forms, or an entry is invalid.</exception>
     public static List<KeyFileEntry> Parse(string text) => WrittenJson.Parse(text) switch
     {
-        [] => throw new FormatException("The file is empty."),
+        [] => throw new FormatException("The file is empty.").Coded("empty"),
         [{ ValueKind: JsonValueKind.Array } array] => EntriesOf(array.EnumerateArray()),
         [{ ValueKind: JsonValueKind.Object } single] => EntriesOf(single),
-        [_] => throw new FormatException("""The file must contain an array such as [{"key":"a","value":1}], or an object such as {"a":1}."""),
+        [_] => throw new FormatException("""The file must contain an array such as [{"key":"a","value":1}], or an object such as {"a":1}.""").Coded("shape"),
         var lines => EntriesOf(lines),
     };
 
@@ -41,10 +41,10 @@ internal static class KeyFile
         {
             var key = entry.Key.StartsWith(stripPrefix, StringComparison.Ordinal)
                 ? addPrefix + entry.Key[stripPrefix.Length..]
-                : throw Invalid(index, entry.Key, $"does not begin with '{stripPrefix}'");
+                : throw Invalid(index, entry.Key, new("prefix", $"does not begin with '{stripPrefix}'", stripPrefix));
             return key is "" or "." or ".." || key.Contains('\0') || Encoding.UTF8.GetByteCount(key) > MaxKeyBytes
-                ? throw Invalid(index, key, $"is not a valid key. A key has 1 to {MaxKeyBytes} bytes, contains no NUL, and is neither '.' nor '..'")
-                : seen.Add(key) ? entry with { Key = key } : throw Invalid(index, key, "repeats an earlier key");
+                ? throw Invalid(index, key, new("key", $"is not a valid key. A key has 1 to {MaxKeyBytes} bytes, contains no NUL, and is neither '.' nor '..'"))
+                : seen.Add(key) ? entry with { Key = key } : throw Invalid(index, key, new("duplicate", "repeats an earlier key"));
         })];
     }
 
@@ -54,11 +54,12 @@ internal static class KeyFile
         {
             return cursor.ValueKind == JsonValueKind.Null
                 ? EntriesOf(items.EnumerateArray())
-                : throw new FormatException("The file is only one page of a list. Create it with 'quorate kv export'.");
+                : throw new FormatException("The file is only one page of a list. Create it with 'quorate kv export'.").Coded("page");
         }
 
         return Member(single, "key") is { ValueKind: JsonValueKind.String } && single.TryGetProperty("value", out _)
             ? throw new FormatException("""The file could be one entry, or the keys 'key' and 'value'. Write it as an array: [{"key":"a","value":1}].""")
+                .Coded("ambiguous")
             : [.. single.EnumerateObject().Select((member, index) => Checked(index, new(member.Name, member.Value)))];
     }
 
@@ -68,20 +69,22 @@ internal static class KeyFile
     {
         if (entry.ValueKind != JsonValueKind.Object || Member(entry, "key") is not { ValueKind: JsonValueKind.String } name)
         {
-            throw new FormatException($"Entry {index + 1} must be an object with the string 'key' and a 'value'.");
+            throw new FormatException($"Entry {index + 1} must be an object with the string 'key' and a 'value'.").Coded("entry", index + 1);
         }
 
         var (key, names) = (name.GetString()!, entry.EnumerateObject().Select(member => member.Name).ToList());
         var ttl = Member(entry, "ttlMs") ?? Member(entry, "expiresInMs");
         long? ttlMs = ttl is { ValueKind: JsonValueKind.Number } number && number.TryGetInt64(out var ms) ? ms : null;
-        var problem = names.Except(Members).FirstOrDefault() is { } unknown ? $"has the unknown member '{unknown}'. Use key, value and ttlMs"
-            : names.Distinct().Count() < names.Count ? "has a member twice"
-            : !names.Contains("value") ? "has no 'value'"
-            : names.Contains("size") && !names.Contains("truncated") ? "is a table row, whose value is text for display. Use a key export"
-            : Member(entry, "truncated") is { ValueKind: JsonValueKind.True } ? "comes from a list that omitted its value. Use a key export"
-            : Member(entry, "sessionId") is not null ? "belongs to a session, which cannot be imported. Remove the entry or its 'sessionId'"
-            : ttl is null && Member(entry, "expiresAt") is not null ? "has 'expiresAt' without a TTL. Add 'ttlMs', or use a key export"
-            : ttl is not null && ttlMs is not (>= 1 and <= MaxTtlMs) ? $"has an invalid 'ttlMs'. It must be a whole number from 1 to {MaxTtlMs}"
+        Fault? problem = names.Except(Members).FirstOrDefault() is { } unknown
+                ? new("member", $"has the unknown member '{unknown}'. Use key, value and ttlMs", unknown)
+            : names.Distinct().Count() < names.Count ? new("member_twice", "has a member twice")
+            : !names.Contains("value") ? new("no_value", "has no 'value'")
+            : names.Contains("size") && !names.Contains("truncated") ? new("table_row", "is a table row, whose value is text for display. Use a key export")
+            : Member(entry, "truncated") is { ValueKind: JsonValueKind.True } ? new("truncated", "comes from a list that omitted its value. Use a key export")
+            : Member(entry, "sessionId") is not null ? new("session", "belongs to a session, which cannot be imported. Remove the entry or its 'sessionId'")
+            : ttl is null && Member(entry, "expiresAt") is not null ? new("no_ttl", "has 'expiresAt' without a TTL. Add 'ttlMs', or use a key export")
+            : ttl is not null && ttlMs is not (>= 1 and <= MaxTtlMs)
+                ? new Fault("ttl", $"has an invalid 'ttlMs'. It must be a whole number from 1 to {MaxTtlMs}", MaxTtlMs)
             : null;
         return problem is null ? Checked(index, new(key, entry.GetProperty("value"), ttlMs)) : throw Invalid(index, key, problem);
     }
@@ -90,19 +93,22 @@ internal static class KeyFile
         ProblemOf(entry.Value, depth: 0) is { } problem ? throw Invalid(index, entry.Key, problem) : entry;
 
     /// <summary>Why the gateway would reject a value; null if it would not.</summary>
-    private static string? ProblemOf(JsonElement value, int depth)
+    private static Fault? ProblemOf(JsonElement value, int depth)
     {
         List<JsonProperty> members = value.ValueKind == JsonValueKind.Object ? [.. value.EnumerateObject()] : [];
         var children = value.ValueKind == JsonValueKind.Array ? value.EnumerateArray() : members.Select(member => member.Value);
         return value.ValueKind is not (JsonValueKind.Object or JsonValueKind.Array) ? null
-            : depth >= MaxDepth ? $"is nested more than {MaxDepth} levels deep"
+            : depth >= MaxDepth ? new Fault("depth", $"is nested more than {MaxDepth} levels deep", MaxDepth)
             : members.GroupBy(member => member.Name).FirstOrDefault(same => same.Count() > 1)?.Key is { } twice
-                ? $"has the member '{twice}' twice in its value"
+                ? new Fault("value_member_twice", $"has the member '{twice}' twice in its value", twice)
             : children.Select(child => ProblemOf(child, depth + 1)).FirstOrDefault(problem => problem is not null);
     }
 
     private static JsonElement? Member(JsonElement entry, string name) =>
         entry.TryGetProperty(name, out var member) && member.ValueKind != JsonValueKind.Null ? member : null;
 
-    private static FormatException Invalid(int index, string key, string problem) => new($"Entry {index + 1} ('{key}') {problem}.");
+    private static FormatException Invalid(int index, string key, Fault problem) =>
+        new FormatException($"Entry {index + 1} ('{key}') {problem.Text}.").Coded(problem.Code, index + 1, key, problem.Argument);
+
+    private sealed record Fault(string Code, string Text, object? Argument = null);
 }

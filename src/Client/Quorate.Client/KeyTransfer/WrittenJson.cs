@@ -30,12 +30,13 @@ internal static class WrittenJson
         catch (JsonException error)
         {
             var cause = error.Message.Split(" LineNumber: ")[0];
-            throw new FormatException($"Line {error.LineNumber + 1}, byte {error.BytePositionInLine + 1} is not valid JSON. {cause}", error);
+            throw new FormatException($"Line {error.LineNumber + 1}, byte {error.BytePositionInLine + 1} is not valid JSON. {cause}", error)
+                .Coded("json", error.LineNumber + 1, error.BytePositionInLine + 1);
         }
         catch (InvalidOperationException error)
         {
             var line = bytes.AsSpan(0, (int)reader.TokenStartIndex).Count((byte)'\n') + 1;
-            throw new FormatException($"Line {line} has a string with an unpaired surrogate.", error);
+            throw new FormatException($"Line {line} has a string with an unpaired surrogate.", error).Coded("surrogate", line);
         }
     }
 

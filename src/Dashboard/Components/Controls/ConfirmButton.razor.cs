@@ -118,6 +118,13 @@ public partial class ConfirmButton : IDisposable
                 throw;
             }
         }
+        catch (ExplainedException explained) when (explained.Field is not null)
+        {
+            if (!_errors.TryShow(new Problem("", "", 400, explained.Message, ErrorCodes.InvalidArgument, explained.Field, "")))
+            {
+                throw;
+            }
+        }
     }
 
     private async Task SubmitAsync()

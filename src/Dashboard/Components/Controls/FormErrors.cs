@@ -20,6 +20,7 @@ internal sealed class FormErrors
 
     public Problem? Of(string name) => Current is { } problem && Names(problem, name) ? problem : null;
 
-    /// <summary>The name is the last segment of a path such as <c>messages[0].priority</c>.</summary>
-    private static bool Names(Problem problem, string name) => string.Equals(problem.Field?.Split('.')[^1], name, StringComparison.OrdinalIgnoreCase);
+    /// <summary>The name is the whole or the last segment of a path such as <c>messages[0].priority</c>.</summary>
+    private static bool Names(Problem problem, string name) =>
+        problem.Field == name || string.Equals(problem.Field?.Split('.')[^1], name, StringComparison.OrdinalIgnoreCase);
 }

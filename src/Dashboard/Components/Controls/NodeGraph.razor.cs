@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Components.Web;
 namespace Quorate.Dashboard.Components.Controls;
 
 /// <summary>The nodes and the links between them.</summary>
-public partial class NodeGraph(Browser browser)
+public partial class NodeGraph(Browser browser, Clock clock)
 {
     private const double CardWidth = 196;
     private const double CardHeight = 76;
@@ -18,6 +18,10 @@ public partial class NodeGraph(Browser browser)
 
     [Parameter, EditorRequired]
     public required Topology Topology { get; set; }
+
+    /// <summary>Returns a node's evaluated row, or null while it is unknown. Without it, the graph shows only whether the nodes respond.</summary>
+    [Parameter]
+    public Func<NodeView, SystemMember?>? RowOf { get; set; }
 
     /// <summary>Whether there is little room in any case, as beside other graphs.</summary>
     [Parameter]
@@ -69,7 +73,12 @@ public partial class NodeGraph(Browser browser)
     private string Position(NodeView node) =>
         Topology.Engine is null ? Text["Graph.TermApplied", Format.Number(node.Term), Format.Number(node.AppliedIndex)] : node.Address;
 
-    private string Health(NodeView node) => Text.Word("Health", node.Health) + LagSuffix(node);
+    private string Health(NodeView node) =>
+        (RowOf?.Invoke(node) is { } row ? RowWords.Of(row, Text, clock.Now) : Text.Word("Health", node.Health)) + LagSuffix(node);
+
+    /// <summary>Only the evaluation can show that a node is healthy.</summary>
+    private string SeverityOf(NodeView node) =>
+        RowOf?.Invoke(node)?.Severity ?? (node.Health == NodeHealths.Healthy ? RowSeverities.Unknown : SeverityNames.Of(node).Name());
 
     private string EdgeLabel(GraphEdge edge) =>
         edge.State != LinkStates.Up ? Text.Word("Link", edge.State)

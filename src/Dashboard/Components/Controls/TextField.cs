@@ -8,8 +8,13 @@ public sealed class TextField<T> : MudTextField<T>
 {
     private Problem? _problem;
     private string? _rejected;
+    private string? _shownRejection;
 
     public TextField() => (Variant, Margin, Immediate) = (Variant.Outlined, Margin.Dense, true);
+
+    /// <summary>Why a preview has rejected the current value; null if it has not.</summary>
+    [Parameter]
+    public string? Rejection { get; set; }
 
     [CascadingParameter]
     private FormErrors? Errors { get; set; }
@@ -20,6 +25,12 @@ public sealed class TextField<T> : MudTextField<T>
     protected override async Task OnParametersSetAsync()
     {
         await base.OnParametersSetAsync();
+        if (Rejection != _shownRejection)
+        {
+            (_shownRejection, Validation) = (Rejection, new Func<T?, string?>(Check));
+            await ValidateAsync();
+        }
+
         if (Errors is null || UserAttributes.GetValueOrDefault("name") is not string name)
         {
             return;
@@ -28,7 +39,7 @@ public sealed class TextField<T> : MudTextField<T>
         Errors.Add(this, name);
         if (Errors.Of(name) is var problem && !ReferenceEquals(problem, _problem))
         {
-            (_problem, _rejected, Validation) = (problem, null, new Func<T?, string?>(ErrorOf));
+            (_problem, _rejected, Validation) = (problem, null, new Func<T?, string?>(Check));
             await ValidateAsync();
         }
     }
@@ -38,6 +49,8 @@ public sealed class TextField<T> : MudTextField<T>
         Errors?.Remove(this);
         return base.DisposeAsyncCore();
     }
+
+    private string? Check(T? value) => Rejection ?? ErrorOf(value);
 
     /// <summary>The first value that is validated after an error is the rejected one. The error lasts until the user changes it.</summary>
     private string? ErrorOf(T? value)

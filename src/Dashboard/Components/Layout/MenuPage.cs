@@ -65,6 +65,9 @@ internal sealed record MenuPage(MenuGroup Group, string Path, string? View, stri
     /// <summary>The list of rows that the page shows; null if it shows none.</summary>
     public string? Facet => SystemPlaces.FacetOf(Path);
 
+    /// <summary>Whether the system filter applies to the page.</summary>
+    public bool HasSystems => View is null && (Facet is not null || Path == Addresses.Overview);
+
     public string TestId => $"nav-{(Path == Addresses.Overview ? "overview" : View ?? Path[1..])}";
 
     /// <summary>The page that an address shows, or that has it as a detail; null when the menu has none.</summary>
@@ -77,6 +80,12 @@ internal sealed record MenuPage(MenuGroup Group, string Path, string? View, stri
                 && (page.View is null || address.Contains($"view={page.View}", StringComparison.Ordinal)))
             .MaxBy(page => page.View is not null);
     }
+
+    /// <summary>The page's address, with the system filter of the current address.</summary>
+    public string AddressFrom(string current) => HasSystems ? Addresses.With(Path, (SystemPlaces.SystemField, SystemPlaces.Chosen(current))) : Address;
+
+    /// <summary>The problems in the scope that <see cref="AddressFrom"/> opens.</summary>
+    public ProblemsView? ProblemsFrom(string current, ProblemsView? all) => HasSystems ? all.Of(SystemPlaces.Chosen(current)) : all;
 
     /// <summary>Problems that something can be done about here.</summary>
     public long CountOf(ProblemsView? problems) => View is not null || problems is null ? 0

@@ -11,7 +11,7 @@ public partial class NavMenu(ShownRegion shown, OtherRegions others)
 
     private MenuGroup? Current => MenuPage.At(Address)?.Group;
 
-    private bool IsCritical(IEnumerable<MenuPage> pages) =>
-        others.Problems!.Counts.Any(count => count.Severity == ProblemSeverities.Critical && pages.Any(page => page.Has(count.Kind)))
-        || others.Problems!.Items.Any(item => item is { Severity: ProblemSeverities.Critical, Facet: { } facet } && pages.Any(page => page.Facet == facet));
+    private bool IsCritical(MenuPage page, ProblemsView? all) => page.View is null && page.ProblemsFrom(Address, all) is { } problems
+        && (problems.Counts.Any(count => count.Severity == ProblemSeverities.Critical && page.Has(count.Kind))
+            || problems.Items.Any(item => item is { Severity: ProblemSeverities.Critical, Facet: { } facet } && page.Facet == facet));
 }

@@ -19,6 +19,10 @@ public partial class PageHead
     [Parameter]
     public string? Claim { get; set; }
 
+    /// <summary>One of <see cref="RowSeverities"/>, for a page whose own headline can report a failure before an alert fires.</summary>
+    [Parameter]
+    public string ClaimSeverity { get; set; } = RowSeverities.Healthy;
+
     [Inject]
     private NavigationManager Navigation { get; set; } = default!;
 
@@ -43,7 +47,7 @@ public partial class PageHead
             var claim = Claim ?? _asked ?? (Answer is not null && regions.Current(Topic!) is { } stores ? Answer(stores, Text) : null);
             return (Trouble ?? TroubleOfPage)() is { } trouble ? (trouble.Sentence, trouble.Severity)
                 : claim is null ? (Title, RowSeverities.Unknown)
-                : (claim, RowSeverities.Healthy);
+                : (claim, ClaimSeverity);
         }
     }
 

@@ -106,12 +106,12 @@ public partial class FacetTable<TRow>
         IsNative(row) && OwnField is not null ? Navigation.With((OwnField, row.Name), (SystemPlaces.OpenField, null))
         : SystemPlaces.OfOwn(row) ?? Navigation.With((SystemPlaces.OpenField, row.Id), (OwnField ?? "own", null));
 
-    /// <summary>The rows of a region without a quorum are not missing: they are listed as unknown, and the page's notice names the region.</summary>
+    /// <summary>The page's notices name every unknown source. The table reports only the regions that do not respond.</summary>
     private async Task<Page<TRow>> ReadAsync(TableRead read, CancellationToken cancellation)
     {
         var page = await Client.In(Shown.Listed)
             .ListSystemRowsAsync<TRow>(Filter, read.Limit, read.Cursor, read.Search, FieldOf(read.Sort), read.Offset, cancellation: cancellation);
-        var missing = page.Missing?.Where(each => Store.Regions?.Regions.Any(region => region.Id == each.Region && region.Quorum is not null) != true).ToList();
+        var missing = page.Missing?.Where(each => each is { System: SystemView.Own, Reason: UnknownReasons.Unreachable }).ToList();
         return page with { Missing = missing is { Count: > 0 } ? missing : null };
     }
 

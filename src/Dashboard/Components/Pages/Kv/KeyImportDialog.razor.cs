@@ -23,10 +23,15 @@ public partial class KeyImportDialog(IOptions<DashboardOptions> options, ISnackb
     private string? _stripPrefix;
     private string? _addPrefix;
     private string? _error;
+    private string? _errorCode;
     private bool _isApplying;
     private int _shown;
 
     private bool IsReady => !_isApplying && _import?.Changes.Any() == true;
+
+    private string? StripError => _errorCode == "prefix" ? _error : null;
+
+    private string? AddError => _errorCode == "key" && !string.IsNullOrEmpty(_addPrefix) ? _error : null;
 
     public void Dispose() => _previewing?.Dispose();
 
@@ -39,6 +44,12 @@ public partial class KeyImportDialog(IOptions<DashboardOptions> options, ISnackb
         (string Name, string? Value)[] flags = [("--strip-prefix", _stripPrefix), ("--add-prefix", _addPrefix), ("--reason", reason)];
         var given = string.Concat(flags.Where(flag => !string.IsNullOrEmpty(flag.Value)).Select(flag => $" {flag.Name} {Quote(flag.Value!)}"));
         return $"quorate kv import {Quote(_file?.Name ?? "keys.json")}{given}{(Scope.Id is { } region ? $" # {Text["KeyImport.InRegion", region]}" : "")}";
+    }
+
+    private string Describe(Exception error)
+    {
+        var (code, arguments) = FileErrors.CodeOf(error) ?? (error is DecoderFallbackException ? "encoding" : "", []);
+        return Text["KeyImport.Unreadable", _file?.Name, Text.Translation("KeyFile", code, arguments) ?? error.Message];
     }
 
     private string Summary(KeyImport import) => Text[
@@ -59,6 +70,7 @@ public partial class KeyImportDialog(IOptions<DashboardOptions> options, ISnackb
     private async Task ReadAsync(IBrowserFile? file)
     {
         (_file, _entries, _import, _error) = (file, null, null, file?.Size > MaxBytes ? Text["KeyImport.TooLarge", Format.Bytes(MaxBytes)] : null);
+        _errorCode = null;
         if (file is null || _error is not null)
         {
             return;
@@ -78,7 +90,7 @@ public partial class KeyImportDialog(IOptions<DashboardOptions> options, ISnackb
         }
         catch (Exception error) when (error is FormatException or DecoderFallbackException or IOException or TimeoutException or InvalidOperationException)
         {
-            _error = Text["KeyImport.Unreadable", file.Name, error.Message];
+            _error = Describe(error);
         }
     }
 
@@ -98,6 +110,7 @@ public partial class KeyImportDialog(IOptions<DashboardOptions> options, ISnackb
 
         KeyImport? import = null;
         string? error;
+        string? code = null;
         try
         {
             var placed = KeyFile.Place(entries, strip ?? "", add ?? "");
@@ -106,13 +119,13 @@ public partial class KeyImportDialog(IOptions<DashboardOptions> options, ISnackb
         }
         catch (FormatException invalid)
         {
-            error = Text["KeyImport.Unreadable", _file?.Name, invalid.Message];
+            (error, code) = (Describe(invalid), FileErrors.CodeOf(invalid)?.Code);
         }
 
         _progress = null;
         if ((entries, strip, add) == (_entries, _stripPrefix, _addPrefix))
         {
-            (_import, _error, _shown) = (import, error, PageSize);
+            (_import, _error, _errorCode, _shown) = (import, error, code, PageSize);
         }
 
         StateHasChanged();

@@ -12,6 +12,7 @@ public partial class AddMemberDialog(TimeProvider time) : IDisposable
     private bool _needsAddress;
     private MemberChange? _change;
     private string? _failure;
+    private string? _failedField;
     private CancellationTokenSource? _asking;
 
     /// <summary>Whether the gateway starts nodes itself, so that they need no address.</summary>
@@ -25,12 +26,14 @@ public partial class AddMemberDialog(TimeProvider time) : IDisposable
 
     public void Dispose() => _asking?.Cancel();
 
-    private void Begin() => (_id, _address, _voter, _change, _failure) = ("", "", true, null, null);
+    private void Begin() => (_id, _address, _voter, _change, _failure, _failedField) = ("", "", true, null, null, null);
+
+    private string? FailureOf(string field) => field != _failedField ? null : field == "address" && Request.Address is null ? Text["Form.Required"] : _failure;
 
     private async Task SetAsync(Action set)
     {
         set();
-        (_change, _failure) = (null, null);
+        (_change, _failure, _failedField) = (null, null, null);
         _asking?.Cancel();
         if (_id.Trim().Length > 0)
         {
@@ -51,7 +54,13 @@ public partial class AddMemberDialog(TimeProvider time) : IDisposable
             if (!cancellation.IsCancellationRequested)
             {
                 _failure = Failures.Describe(exception, Text);
-                _needsAddress |= exception is QuorateException { Problem.Field: "address" };
+                _failedField = exception switch
+                {
+                    QuorateException { Problem.Field: "id" } or QuorateException { Code: ErrorCodes.NodeExists } => "id",
+                    QuorateException { Problem.Field: "address" } or QuorateException { Code: ErrorCodes.NodeAddressTaken } => "address",
+                    _ => null,
+                };
+                _needsAddress |= _failedField == "address";
             }
         }
     }

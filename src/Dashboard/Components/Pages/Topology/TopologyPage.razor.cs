@@ -3,8 +3,12 @@ using Quorate.Dashboard.Components.Controls;
 namespace Quorate.Dashboard.Components.Pages;
 
 /// <summary>The nodes, and how they hang together.</summary>
-public partial class TopologyPage(OtherRegions others)
+public partial class TopologyPage(OtherRegions others, ShownRegion shown)
 {
+    private const int MaxNodes = 1000;
+
+    private IReadOnlyList<SystemMember> _rows = [];
+
     [SupplyParameterFromQuery(Name = "node")]
     private string? NodeId { get; set; }
 
@@ -18,7 +22,7 @@ public partial class TopologyPage(OtherRegions others)
 
     private bool ShowsOwn => SystemName is null or "" or SystemPlaces.All or SystemView.Own;
 
-    protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Topology, Topics.Lag];
+    protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Topology, Topics.Lag, Topics.Problems];
 
     private Topology? View => Store.Topology;
 
@@ -38,6 +42,18 @@ public partial class TopologyPage(OtherRegions others)
     private NodeView? Chosen => View?.Nodes.FirstOrDefault(node => node.Id == NodeId);
 
     private static TimeSpan? Uptime(NodeView node) => node.UptimeMs is { } milliseconds ? TimeSpan.FromMilliseconds(milliseconds) : null;
+
+    /// <summary>The topology is pushed and can be newer than the row, which then no longer applies.</summary>
+    private SystemMember? RowOf(NodeView node) =>
+        _rows.FirstOrDefault(row => row.Node is { } read && (read.Region, read.Id, read.Health) == (node.Region, node.Id, node.Health));
+
+    /// <summary>The table reports a failure, because it calls the same route.</summary>
+    private async Task ReadRowsAsync()
+    {
+        IReadOnlyList<SystemMember> rows = [];
+        await Failures.OfAsync(async () => rows = (await Client.In(shown.Listed).ListSystemRowsAsync<SystemMember>(SystemView.Own, MaxNodes)).Items, Text);
+        _rows = rows;
+    }
 
     private string Ahead(NodeView node) => (node.WallClockAheadMs > 0 ? "+" : "") + Text.Milliseconds(node.WallClockAheadMs);
 
