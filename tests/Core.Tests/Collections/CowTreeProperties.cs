@@ -32,6 +32,37 @@ public sealed class CowTreeProperties
         Compare([.. filling, (Kind.Freeze, 0, 0), .. emptying, .. filling]);
     }
 
+    [Fact]
+    public void Tree_FilledInOrderAndEmptiedFromTheEnd_EqualsSortedDictionary()
+    {
+        var filling = Enumerable.Range(0, 3000).Select(i => (Kind.Set, i, i));
+        Compare([.. filling, (Kind.Freeze, 0, 0), .. Enumerable.Range(900, 2100).Reverse().Select(i => (Kind.Remove, i, 0)), .. filling.Skip(2000)]);
+    }
+
+    [Fact]
+    public void Floor_OfStringKeysThatChange_EqualsSortedSet()
+    {
+        var (random, tree, model) = (new Random(1), new CowTree<string, int>(StringComparer.Ordinal), new SortedSet<string>(StringComparer.Ordinal) { "" });
+        string[] parts = ["\0", "a", "b", "long/common/", "\uffff"];
+        tree.Set("", 0);
+        for (var step = 0; step < 12_000; step++)
+        {
+            var key = string.Concat(random.GetItems(parts, random.Next(1, 7)));
+            var floor = model.GetViewBetween("", key).Max!;
+            Assert.Equal(floor, tree.Floor(key).Key);
+            if (step / 3_000 % 2 == 0 || floor.Length == 0)
+            {
+                model.Add(key);
+                tree.Set(key, step);
+            }
+            else
+            {
+                model.Remove(floor);
+                tree.Remove(floor);
+            }
+        }
+    }
+
     private static void Compare(IReadOnlyList<(Kind Kind, int Key, int Value)> steps)
     {
         var tree = new CowTree<int, int>(Comparer<int>.Default);
@@ -62,6 +93,11 @@ public sealed class CowTreeProperties
         for (var from = -1; from <= 3002; from += 37)
         {
             Assert.Equal(model.Where(pair => pair.Key >= from), tree.From(from));
+            if (model.Count > 0 && model.Keys.First() <= from)
+            {
+                Assert.Equal(model.Last(pair => pair.Key <= from), tree.Floor(from));
+                Assert.Equal((model.First(), model.Last()), (tree.First, tree.Last));
+            }
         }
 
         foreach (var (view, expected) in frozen)

@@ -25,18 +25,15 @@ public ref struct ByteReader(ReadOnlyMemory<byte> source)
 
     public readonly int Remaining => _span.Length - Position;
 
-    public byte Byte() => Take(1)[0];
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public byte Byte() => Remaining > 0 ? _span[Position++] : throw Truncated(1);
 
     /// <summary>The byte that comes next; it stays to be read.</summary>
     public readonly byte Peek() => Remaining > 0 ? _span[Position] : throw new FormatException($"a byte needed at {Position}, none left");
 
     /// <exception cref="FormatException">The byte is neither 0 nor 1.</exception>
-    public bool Bool() => Byte() switch
-    {
-        0 => false,
-        1 => true,
-        var other => throw new FormatException($"{other} at {Position - 1} is not a flag"),
-    };
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public bool Bool() => Byte() is var flag && flag <= 1 ? flag == 1 : throw NotAFlag(flag);
 
     /// <summary>A value of an enumeration of one byte.</summary>
     /// <exception cref="FormatException">The enumeration has no such value.</exception>
@@ -51,30 +48,11 @@ public ref struct ByteReader(ReadOnlyMemory<byte> source)
 
     public long Int64() => BinaryPrimitives.ReadInt64LittleEndian(Take(8));
 
-    public long VarInt()
-    {
-        ulong value = 0;
-        for (var shift = 0; shift < 64; shift += 7)
-        {
-            var next = Byte();
-            value |= (ulong)(next & 0x7F) << shift;
-            if (next < 0x80)
-            {
-                return (long)value;
-            }
-        }
-
-        throw new FormatException($"number at {Position} is longer than 64 bits");
-    }
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public long VarInt() => Byte() is var first && first < 0x80 ? first : VarIntAfter(first);
 
     /// <summary>A count of things that each take at least one byte, so that a damaged count cannot ask for endless memory.</summary>
-    public int Count()
-    {
-        var count = VarInt();
-        return count >= 0 && count <= Remaining
-            ? (int)count
-            : throw new FormatException($"{count} items at {Position} do not fit into {Remaining} bytes");
-    }
+    public int Count() => VarInt() is var count && count >= 0 && count <= Remaining ? (int)count : throw TooMany(count);
 
     /// <summary>A slice of the source; copy it when the source is used again.</summary>
     public ReadOnlyMemory<byte> Bytes()
@@ -146,15 +124,40 @@ public ref struct ByteReader(ReadOnlyMemory<byte> source)
         }
     }
 
+    private long VarIntAfter(byte first)
+    {
+        var value = (ulong)(first & 0x7F);
+        for (var shift = 7; shift < 64; shift += 7)
+        {
+            var next = Byte();
+            value |= (ulong)(next & 0x7F) << shift;
+            if (next < 0x80)
+            {
+                return (long)value;
+            }
+        }
+
+        throw TooLong();
+    }
+
     private ReadOnlySpan<byte> Take(int count)
     {
         if (Remaining < count)
         {
-            throw new FormatException($"{count} bytes needed at {Position}, {Remaining} left");
+            throw Truncated(count);
         }
 
         var span = _span.Slice(Position, count);
         Position += count;
         return span;
     }
+
+    // The messages are built out of line: a method that formats a string clears a large stack frame on every call.
+    private readonly FormatException Truncated(int count) => new($"{count} bytes needed at {Position}, {Remaining} left");
+
+    private readonly FormatException NotAFlag(byte value) => new($"{value} at {Position - 1} is not a flag");
+
+    private readonly FormatException TooLong() => new($"number at {Position} is longer than 64 bits");
+
+    private readonly FormatException TooMany(long count) => new($"{count} items at {Position} do not fit into {Remaining} bytes");
 }

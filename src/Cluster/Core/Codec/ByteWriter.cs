@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Numerics;
 using System.Text;
 
 namespace Quorate.Core.Codec;
@@ -28,7 +29,8 @@ public sealed class ByteWriter(int capacity = 256) : IBufferWriter<byte>
 
     public ByteWriter Byte(byte value)
     {
-        Take(1)[0] = value;
+        Reserve(1);
+        _buffer[Length++] = value;
         return this;
     }
 
@@ -50,13 +52,16 @@ public sealed class ByteWriter(int capacity = 256) : IBufferWriter<byte>
     public ByteWriter VarInt(long value)
     {
         var rest = (ulong)value;
-        while (rest >= 0x80)
+        Reserve((BitOperations.Log2(rest) / 7) + 1);
+        var (buffer, length) = (_buffer, Length);
+        for (; rest >= 0x80; rest >>= 7)
         {
-            Byte((byte)(rest | 0x80));
-            rest >>= 7;
+            buffer[length++] = (byte)(rest | 0x80);
         }
 
-        return Byte((byte)rest);
+        buffer[length] = (byte)rest;
+        Length = length + 1;
+        return this;
     }
 
     public ByteWriter Bytes(ReadOnlySpan<byte> value) => VarInt(value.Length).Raw(value);
@@ -147,7 +152,9 @@ public sealed class ByteWriter(int capacity = 256) : IBufferWriter<byte>
     {
         if (_buffer.Length - Length < count)
         {
-            Array.Resize(ref _buffer, Math.Max(_buffer.Length * 2, Length + count));
+            Grow(count);
         }
     }
+
+    private void Grow(int count) => Array.Resize(ref _buffer, Math.Max(_buffer.Length * 2, Length + count));
 }

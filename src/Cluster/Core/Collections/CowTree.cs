@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 
 namespace Quorate.Core.Collections;
 
@@ -22,6 +23,24 @@ public sealed class CowTree<TKey, TValue>(IComparer<TKey> comparer, Func<TValue,
     /// <summary>What all values in the tree count for together.</summary>
     public long Bytes { get; private set; }
 
+    /// <summary>The item with the lowest key. The tree must not be empty.</summary>
+    internal KeyValuePair<TKey, TValue> First
+    {
+        get
+        {
+            var node = _root;
+            while (!node.IsLeaf)
+            {
+                node = node.Children![0];
+            }
+
+            return new(node.Keys[0], node.Values![0]);
+        }
+    }
+
+    /// <summary>The item with the highest key. The tree must not be empty.</summary>
+    internal KeyValuePair<TKey, TValue> Last => LastOf(_root);
+
     /// <summary>An unchanging view of what is in the tree now.</summary>
     public Frozen Freeze()
     {
@@ -30,6 +49,24 @@ public sealed class CowTree<TKey, TValue>(IComparer<TKey> comparer, Func<TValue,
     }
 
     public bool TryGet(TKey key, [MaybeNullWhen(false)] out TValue value) => TryGet(_root, comparer, key, out value);
+
+    /// <summary>The last item whose key is not after <paramref name="key"/>. Optimized for keys that change much less often than they are read.</summary>
+    /// <exception cref="KeyNotFoundException">All keys are after it.</exception>
+    internal KeyValuePair<TKey, TValue> Floor(TKey key)
+    {
+        var node = _root;
+        Node? before = null;
+        while (!node.IsLeaf)
+        {
+            var position = Math.Max(FloorIn(node, key), 0);
+            before = position > 0 ? node.Children![position - 1] : before;
+            node = node.Children![position];
+        }
+
+        // After a removal, a branch's key for a leaf can be lower than the leaf's first key.
+        var slot = FloorIn(node, key);
+        return slot >= 0 ? new(node.Keys[slot], node.Values![slot]) : LastOf(before ?? throw new KeyNotFoundException());
+    }
 
     /// <summary>Adds or replaces.</summary>
     public void Set(TKey key, TValue value)
@@ -41,7 +78,7 @@ public sealed class CowTree<TKey, TValue>(IComparer<TKey> comparer, Func<TValue,
             root.Keys[0] = _root.Keys[0];
             root.Children![0] = _root;
             _root = root;
-            SplitChild(root, 0);
+            SplitChild(root, 0, key);
         }
 
         Insert(_root, key, value);
@@ -72,6 +109,17 @@ public sealed class CowTree<TKey, TValue>(IComparer<TKey> comparer, Func<TValue,
     /// <summary>All items in order. The tree must not change meanwhile.</summary>
     public IEnumerable<KeyValuePair<TKey, TValue>> All() => Enumerate(_root, comparer, default!, bounded: false);
 
+    private int FloorIn(Node node, TKey key)
+    {
+        if (ReferenceEquals(comparer, StringComparer.Ordinal) && node.Count > 0)
+        {
+            var keys = Unsafe.As<string[]>(node.Keys);
+            return (node.Heads ??= new KeyHeads(keys.AsSpan(0, node.Count))).Floor(keys, Unsafe.As<TKey, string>(ref key));
+        }
+
+        return Search(node, comparer, key) is var slot && slot >= 0 ? slot : ~slot - 1;
+    }
+
     private Node Own(Node node) => node.Epoch == _epoch ? node : node.Clone(_epoch);
 
     private Node OwnChild(Node parent, int position) => parent.Children![position] = Own(parent.Children[position]);
@@ -83,13 +131,13 @@ public sealed class CowTree<TKey, TValue>(IComparer<TKey> comparer, Func<TValue,
             var position = ChildFor(node, comparer, key);
             if (position == 0 && comparer.Compare(key, node.Keys[0]) < 0)
             {
-                node.Keys[0] = key;
+                (node.Keys[0], node.Heads) = (key, null);
             }
 
             var child = OwnChild(node, position);
             if (child.Count == Node.Capacity)
             {
-                SplitChild(node, position);
+                SplitChild(node, position, key);
                 position = ChildFor(node, comparer, key);
                 child = OwnChild(node, position);
             }
@@ -111,10 +159,21 @@ public sealed class CowTree<TKey, TValue>(IComparer<TKey> comparer, Func<TValue,
         Count++;
     }
 
-    private void SplitChild(Node parent, int position)
+    private static KeyValuePair<TKey, TValue> LastOf(Node node)
+    {
+        while (!node.IsLeaf)
+        {
+            node = node.Children![node.Count - 1];
+        }
+
+        return new(node.Keys[node.Count - 1], node.Values![node.Count - 1]);
+    }
+
+    /// <param name="key">The key to be inserted. Ascending keys, such as those of a snapshot, leave nearly full nodes instead of half-empty ones.</param>
+    private void SplitChild(Node parent, int position, TKey key)
     {
         var left = OwnChild(parent, position);
-        var right = left.SplitHalf(_epoch);
+        var right = left.SplitAt(comparer.Compare(key, Last.Key) > 0 ? left.Count - 1 : left.Count / 2, _epoch);
         parent.InsertAt(position + 1, right.Keys[0]);
         parent.Children![position + 1] = right;
     }
@@ -208,8 +267,28 @@ public sealed class CowTree<TKey, TValue>(IComparer<TKey> comparer, Func<TValue,
         return slot >= 0 ? slot : Math.Max(~slot - 1, 0);
     }
 
-    private static int Search(Node node, IComparer<TKey> comparer, TKey key) =>
-        Array.BinarySearch(node.Keys, 0, node.Count, key, comparer);
+    private static int Search(Node node, IComparer<TKey> comparer, TKey key) => ReferenceEquals(comparer, StringComparer.Ordinal)
+        ? SearchOrdinal(Unsafe.As<string[]>(node.Keys), node.Count, Unsafe.As<TKey, string>(ref key))
+        : Array.BinarySearch(node.Keys, 0, node.Count, key, comparer);
+
+    /// <summary>As <see cref="Array.BinarySearch{T}(T[], T)"/>, without an interface call for each comparison.</summary>
+    private static int SearchOrdinal(string[] keys, int count, string key)
+    {
+        var (low, high) = (0, count);
+        while (low < high)
+        {
+            var middle = (low + high) >>> 1;
+            var order = string.CompareOrdinal(keys[middle], key);
+            if (order == 0)
+            {
+                return middle;
+            }
+
+            (low, high) = order < 0 ? (middle + 1, high) : (low, middle);
+        }
+
+        return ~low;
+    }
 
     /// <summary>What the tree held when it was frozen. Reading it needs no lock.</summary>
     public sealed class Frozen
@@ -247,13 +326,16 @@ public sealed class CowTree<TKey, TValue>(IComparer<TKey> comparer, Func<TValue,
 
         public Node[]? Children { get; } = isLeaf ? null : new Node[Capacity];
 
+        /// <summary>Derived from string keys by the first <see cref="Floor"/> after they changed.</summary>
+        public KeyHeads? Heads { get; set; }
+
         public bool IsLeaf => Children is null;
 
         private Array Items => Children ?? (Array)Values!;
 
         public Node Clone(int epoch)
         {
-            var copy = new Node(epoch, IsLeaf) { Count = Count };
+            var copy = new Node(epoch, IsLeaf) { Count = Count, Heads = Heads };
             Array.Copy(Keys, copy.Keys, Count);
             Array.Copy(Items, copy.Items, Count);
             return copy;
@@ -264,27 +346,29 @@ public sealed class CowTree<TKey, TValue>(IComparer<TKey> comparer, Func<TValue,
             Array.Copy(Keys, position, Keys, position + 1, Count - position);
             Array.Copy(Items, position, Items, position + 1, Count - position);
             Keys[position] = key;
+            Heads = null;
             Count++;
         }
 
         public void RemoveAt(int position)
         {
             Count--;
+            Heads = null;
             Array.Copy(Keys, position + 1, Keys, position, Count - position);
             Array.Copy(Items, position + 1, Items, position, Count - position);
             Array.Clear(Keys, Count, 1);
             Array.Clear(Items, Count, 1);
         }
 
-        public Node SplitHalf(int epoch)
+        public Node SplitAt(int position, int epoch)
         {
-            var half = Count / 2;
-            var right = new Node(epoch, IsLeaf) { Count = Count - half };
-            Array.Copy(Keys, half, right.Keys, 0, right.Count);
-            Array.Copy(Items, half, right.Items, 0, right.Count);
-            Array.Clear(Keys, half, right.Count);
-            Array.Clear(Items, half, right.Count);
-            Count = half;
+            var right = new Node(epoch, IsLeaf) { Count = Count - position };
+            Array.Copy(Keys, position, right.Keys, 0, right.Count);
+            Array.Copy(Items, position, right.Items, 0, right.Count);
+            Array.Clear(Keys, position, right.Count);
+            Array.Clear(Items, position, right.Count);
+            Count = position;
+            Heads = null;
             return right;
         }
 
@@ -293,6 +377,7 @@ public sealed class CowTree<TKey, TValue>(IComparer<TKey> comparer, Func<TValue,
             Array.Copy(right.Keys, 0, Keys, Count, right.Count);
             Array.Copy(right.Items, 0, Items, Count, right.Count);
             Count += right.Count;
+            Heads = null;
         }
     }
 }

@@ -22,9 +22,18 @@ public sealed record Batch(IReadOnlyList<Command> Commands) : Command
     internal override CommandResult Apply(ClusterState state, in ApplyContext context)
     {
         var results = new CommandResult[Commands.Count];
+        long? maxGrowth = 0;
+        for (var i = 0; i < results.Length && maxGrowth is not null; i++)
+        {
+            maxGrowth += Commands[i].MaxGrowth;
+        }
+
+        // A metered write also grows the ledger, which its bound does not include.
+        var allFit = state.Ledger.MeterCount == 0 && state.HasRoomFor(maxGrowth);
         for (var i = 0; i < results.Length; i++)
         {
-            results[i] = state.Admit(Commands[i].WithoutWaiting, context);
+            var command = Commands[i].WithoutWaiting;
+            results[i] = state.Admit(command, allFit || state.HasRoomFor(command.MaxGrowth), context);
         }
 
         return new CommandResult.Batched(results);

@@ -45,13 +45,19 @@ public sealed partial class ClusterState
         }
 
         var context = new ApplyContext(AppliedIndex.Value, Time, Lease, Lease, Reason: null, [], Formats.Version);
-        return Quota.Bytes == 0 || Fits(command.Growth(this, context), ReserveFor(command)) ? null : Exceeded;
+        return HasRoomFor(command.MaxGrowth) || Fits(command.Growth(this, context), ReserveFor(command)) ? null : Exceeded;
     }
 
     /// <summary>Carries a command out if there is room for what it adds.</summary>
-    internal CommandResult Admit(Command command, in ApplyContext context) =>
-        NoRoom(Quota.Bytes == 0 ? 0 : command.Growth(this, context), ReserveFor(command), context)
+    internal CommandResult Admit(Command command, in ApplyContext context) => Admit(command, HasRoomFor(command.MaxGrowth), context);
+
+    /// <param name="hasRoom">The caller has established that the command fits, with <see cref="HasRoomFor"/>.</param>
+    internal CommandResult Admit(Command command, bool hasRoom, in ApplyContext context) =>
+        (hasRoom ? null : NoRoom(command.Growth(this, context), ReserveFor(command), context))
         ?? (Ledger.MeterCount == 0 ? Carry(command, context) : Ledger.ApplyMetered(command, isInTransaction: false, this, context));
+
+    /// <summary>Whether the state can grow by this much without a rejection or an eviction; see <see cref="Command.MaxGrowth"/>.</summary>
+    internal bool HasRoomFor(long? maxGrowth) => Quota.Bytes == 0 || (maxGrowth is { } growth && Bytes + growth <= Quota.Bytes);
 
     private long ReserveFor(Command command) => command.IsLease ? Quota.Bytes / LeasePart : 0;
 

@@ -26,6 +26,8 @@ public sealed partial class ClusterState
     // For people only: no part of what is replicated.
     private LeaseCalendar? _calendar;
 
+    private Recorder? _recorder;
+
     /// <summary>The last entry applied.</summary>
     public LogIndex AppliedIndex { get; internal set; }
 
@@ -90,7 +92,8 @@ public sealed partial class ClusterState
 
         // Lease time is in whole milliseconds: what began late in one must not end early in another.
         var over = entry.OwnLease is { } own ? new LeaseTime(own.Value - 1 - LeaseTime.FromMs(entry.SlackMs).Value) : Lease;
-        var context = new ApplyContext(entry.Index.Value, Time, Lease, over, Reason: null, new Recorder(this, events), Formats.Version);
+        _recorder = _recorder?.Target == events ? _recorder : new Recorder(this, events);
+        var context = new ApplyContext(entry.Index.Value, Time, Lease, over, Reason: null, _recorder, Formats.Version);
         ExpireDue(context);
         CommandResult result = new CommandResult.Done();
         switch (entry.Kind)
@@ -290,6 +293,8 @@ public sealed partial class ClusterState
     /// <summary>Passes events on, and lets the remembered answer of a waiting request become its final one.</summary>
     private sealed class Recorder(ClusterState state, ICollection<StateEvent> events) : ICollection<StateEvent>
     {
+        public ICollection<StateEvent> Target => events;
+
         public int Count => events.Count;
 
         public bool IsReadOnly => false;

@@ -42,6 +42,12 @@ public abstract record Command
     /// <summary>By how much it would let the state grow (<see cref="StateSize"/>), what gives way by itself left out; less than nothing: it makes room.</summary>
     internal virtual long Growth(ClusterState state, in ApplyContext context) => 0;
 
+    /// <summary>
+    /// An upper bound, in any state, of both <see cref="Growth"/> and the increase of <see cref="ClusterState.Bytes"/>; null if none is known.
+    /// If the bound fits the quota, the exact growth is not computed.
+    /// </summary>
+    internal virtual long? MaxGrowth => null;
+
     /// <summary>What it would be refused with in a transaction; null when nothing stands in its way. Changes nothing.</summary>
     internal virtual CommandResult? Refusal(ClusterState state, in ApplyContext context) => null;
 

@@ -36,11 +36,15 @@ public sealed class FrozenState
     public IEnumerable<ReadOnlyMemory<byte>> Records()
     {
         var writer = new ByteWriter();
-        foreach (var (tag, write) in _tables.SelectMany(records => records).Prepend(new(StateSnapshot.HeaderTag, WriteHeader)).Append(new(StateSnapshot.EndTag, _ => { })))
+        IEnumerable<SnapshotRecord>[] parts = [[new(StateSnapshot.HeaderTag, WriteHeader)], .. _tables, [new(StateSnapshot.EndTag, _ => { })]];
+        foreach (var part in parts)
         {
-            writer.Clear();
-            write(writer.Byte(tag));
-            yield return writer.WrittenMemory;
+            foreach (var (tag, write) in part)
+            {
+                writer.Clear();
+                write(writer.Byte(tag));
+                yield return writer.WrittenMemory;
+            }
         }
     }
 

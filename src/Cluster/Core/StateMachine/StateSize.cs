@@ -10,7 +10,10 @@ internal static class StateSize
     public const int Item = 256;
 
     /// <summary>An item with a name of its own, without its value.</summary>
-    public static long Of(string name) => Item + (2L * name.Length);
+    public static long Of(string name) => OfName(name.Length);
+
+    /// <summary>As <see cref="Of"/>, for a name of this many UTF-16 code units.</summary>
+    public static long OfName(int length) => Item + (2L * length);
 }
 
 /// <summary>A count that several collections share.</summary>

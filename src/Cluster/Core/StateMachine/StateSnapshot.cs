@@ -77,7 +77,7 @@ public static class StateSnapshot
     {
         for (var i = 0; i < tables.Length; i++)
         {
-            var next = (last + i) % tables.Length;
+            var next = last + i < tables.Length ? last + i : last + i - tables.Length;
             if (tables[next].Restore(tag, ref reader))
             {
                 return next;

@@ -56,7 +56,7 @@ public sealed class KvWatch(string prefix, KvChangeLog log)
     {
         for (var i = from; i < log.Count; i++)
         {
-            if (log[i].Key.StartsWith(prefix, StringComparison.Ordinal))
+            if (log.KeyAt(i).StartsWith(prefix, StringComparison.Ordinal))
             {
                 yield return log[i];
             }

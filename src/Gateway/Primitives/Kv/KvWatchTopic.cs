@@ -29,7 +29,7 @@ public sealed class KvWatchTopic(string name, string prefix, ClusterClient clust
     private KvWatchPayload All(ClusterState state)
     {
         var keys = state.Kv.Range(prefix).Select(item => KvViews.OfWatched(item, state.Calendar)).Take(ShownItems).ToList();
-        var total = keys.Count < ShownItems ? keys.Count : state.Kv.Range(prefix).LongCount();
+        var total = keys.Count < ShownItems ? keys.Count : state.Kv.CountOf(prefix);
         return new KvWatchPayload(keys, total, []);
     }
 

@@ -15,6 +15,9 @@ public sealed record KvPut(string Key, long? TtlMs, long? Expected, ReadOnlyMemo
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Kv.Apply(this, context);
 
     internal override long Growth(ClusterState state, in ApplyContext context) => state.Kv.Growth(this);
+
+    // A replaced value moves into the history, where its overhead is less than that of a new key.
+    internal override long? MaxGrowth => KvTable.SizeOf(Key, Value);
 }
 
 /// <summary>Writes a key that belongs to a session: it is deleted in the entry that ends the session, unless a later write of the key has another session or none.</summary>

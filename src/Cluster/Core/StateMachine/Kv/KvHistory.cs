@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Quorate.Core.StateMachine.Kv;
 
 /// <summary>What a write made of a key.</summary>
@@ -17,112 +19,84 @@ public enum KvChange : byte
 public sealed record KvRevision(
     long Revision, long Until, KvChange Change, HlcTimestamp At, ReadOnlyMemory<byte> Value, long Version, string? Reason)
 {
-    /// <summary>Bytes that an earlier revision counts with, beside its value: the object, its place in the ring and in the order of age.</summary>
+    /// <summary>Bytes that an earlier revision counts with, beside its value: its metadata and the link to it.</summary>
     public const int Overhead = 128;
 }
 
-/// <summary>
-/// One place in a history. It keeps the item that was replaced rather than a copy of it: an object that is there already costs a
-/// write nothing, and the garbage collector no more than it did.
-/// </summary>
-/// <param name="Item">What the key held; null for an end of the key.</param>
-/// <param name="End">How the key ended; null for something it held.</param>
-internal readonly record struct KvPast(KvItem? Item, KvRevision? End, long Until, string? Reason)
+/// <summary>A past revision: a value that was replaced, or the deletion or expiry of the key.</summary>
+internal readonly record struct KvPast(long Until, KvChange Change, KvRecord Record)
 {
-    public long Cost => KvRevision.Overhead + (Item?.Value.Length ?? 0);
-
-    public KvRevision ToRevision() =>
-        End ?? new KvRevision(Item!.Revision, Until, KvChange.Put, Item.ModifiedAt, Item.Value, Item.Version, Reason);
+    public KvRevision ToRevision() => new(Record.Revision, Until, Change, Record.ModifiedAt, Record.OwnedValue, Record.Version, Record.Reason);
 }
 
-/// <summary>
-/// The earlier revisions of one key, oldest first, in a ring that is changed in place: keeping one more costs a write no copy.
-/// A frozen view still sees the ring as it was, because a ring of an earlier epoch is cloned before it changes, as the nodes of
-/// <see cref="Collections.CowTree{TKey,TValue}"/> are.
-/// </summary>
-internal sealed class KvHistory(int epoch)
+/// <summary>The past revisions of one key, oldest first, as their sequence numbers in the <see cref="KvRevisionLog"/>.</summary>
+internal struct KvHistory
 {
     public const int Capacity = KvTable.KeptRevisions - 1;
 
-    private KvPast[] _ring = [];
-    private int _start;
+    private Numbers _numbers;
 
     public int Count { get; private set; }
 
-    /// <summary>Why the key holds what it holds now.</summary>
-    public string? Reason { get; set; }
+    public readonly long this[int position] => _numbers[position];
 
-    public ref readonly KvPast Oldest => ref _ring[_start];
-
-    public ref readonly KvPast Newest => ref this[Count - 1];
-
-    public ref readonly KvPast this[int position] => ref _ring[(_start + position) % _ring.Length];
-
-    public static KvHistory Own(KvHistory? history, int epoch)
+    /// <param name="first">The first sequence number that has not been evicted. Earlier ones are left out.</param>
+    public static KvHistory Of(long[] numbers, long first)
     {
-        if (history is null)
+        var history = default(KvHistory);
+        foreach (var number in numbers)
         {
-            return new KvHistory(epoch);
+            if (number >= first)
+            {
+                history.Add(number);
+            }
         }
 
-        return history.IsOf(epoch) ? history : history.Clone(epoch);
+        return history;
     }
 
-    public bool IsOf(int other) => epoch == other;
-
-    /// <returns>What the oldest counted, when it had to go; else 0.</returns>
-    public long Push(in KvPast past)
+    /// <summary>Replaces the content with what <see cref="Write"/> wrote.</summary>
+    /// <param name="first">As in <see cref="Of"/>.</param>
+    public void Read(ref ByteReader reader, long first)
     {
-        var dropped = Count == Capacity ? DropOldest() : 0;
-        if (Count == _ring.Length)
+        Count = 0;
+        var number = 0L;
+        for (int left = reader.Byte(); left > 0; left--)
         {
-            Grow();
+            number += reader.VarInt();
+            if (number >= first)
+            {
+                Add(number);
+            }
         }
-
-        _ring[(_start + Count) % _ring.Length] = past;
-        Count++;
-        return dropped;
     }
 
-    /// <returns>What it counted.</returns>
-    public long DropOldest()
+    public readonly void Write(ByteWriter writer)
     {
-        var cost = _ring[_start].Cost;
-        _ring[_start] = default;
-        _start = (_start + 1) % _ring.Length;
-        Count--;
-        return cost;
-    }
-
-    /// <returns>What it counted.</returns>
-    public long DropNewest()
-    {
-        Count--;
-        ref var newest = ref _ring[(_start + Count) % _ring.Length];
-        var cost = newest.Cost;
-        newest = default;
-        return cost;
-    }
-
-    private void Grow()
-    {
-        var ring = new KvPast[Math.Clamp(_ring.Length * 2, 1, Capacity)];
-        CopyTo(ring);
-        (_ring, _start) = (ring, 0);
-    }
-
-    private KvHistory Clone(int next)
-    {
-        var clone = new KvHistory(next) { Reason = Reason, Count = Count, _ring = new KvPast[_ring.Length] };
-        CopyTo(clone._ring);
-        return clone;
-    }
-
-    private void CopyTo(KvPast[] ring)
-    {
+        writer.Byte((byte)Count);
         for (var i = 0; i < Count; i++)
         {
-            ring[i] = this[i];
+            writer.VarInt(_numbers[i] - (i == 0 ? 0 : _numbers[i - 1]));
         }
+    }
+
+    public readonly long[] ToArray() => _numbers[..Count].ToArray();
+
+    public void Add(long number) => _numbers[Count++] = number;
+
+    public long TakeNewest() => _numbers[--Count];
+
+    public long TakeOldest()
+    {
+        var oldest = _numbers[0];
+        _numbers[1..Count].CopyTo(_numbers);
+        Count--;
+        return oldest;
+    }
+
+    [InlineArray(Capacity)]
+    private struct Numbers
+    {
+        private long _first;
     }
 }

@@ -4,7 +4,7 @@ namespace Quorate.Core.StateMachine.Kv;
 public sealed partial class KvTable
 {
     /// <summary>
-    /// From so many earlier revisions on a key may have dropped one: the ring is full, or was until its end was taken back
+    /// From so many earlier revisions on a key may have dropped one: the history is full, or was until its end was taken back
     /// (<see cref="Reopened"/>).
     /// </summary>
     private const int MayHaveDropped = KvHistory.Capacity - 1;
@@ -27,32 +27,35 @@ public sealed partial class KvTable
         }
 
         var changes = new List<StateEvent.KvChanged>();
-        foreach (var item in Range(prefix))
+        var history = default(KvHistory);
+        foreach (var (key, slot) in Slots(prefix, prefix))
         {
-            if (item.Past is { } past && !TryTell(item.Key, past, revision, item.CreateRevision, changes))
+            var record = slot.Read(_revisions.First, ref history);
+            if (record.Revision <= revision)
+            {
+                continue;
+            }
+
+            if (!TryTell(key, history, revision, record.CreateRevision, changes))
             {
                 return null;
             }
 
-            if (item.Revision > revision)
-            {
-                changes.Add(new StateEvent.KvChanged(item.Key, item.Revision, KvChange.Put, item, item.Past?.Reason));
-            }
-
+            changes.Add(new StateEvent.KvChanged(key, record.Revision, KvChange.Put, record.ToItem(key), record.Reason));
             if (changes.Count > limit)
             {
                 return null;
             }
         }
 
-        foreach (var (key, past) in _ended.From(prefix))
+        foreach (var (key, numbers) in _ended.From(prefix))
         {
             if (!key.StartsWith(prefix, StringComparison.Ordinal))
             {
                 break;
             }
 
-            if (!TryTell(key, past, revision, createRevision: 0, changes) || changes.Count > limit)
+            if (!TryTell(key, KvHistory.Of(numbers, _revisions.First), revision, createRevision: 0, changes) || changes.Count > limit)
             {
                 return null;
             }
@@ -64,44 +67,32 @@ public sealed partial class KvTable
 
     /// <param name="createRevision">Of the life that the key is in now; earlier ones are told by their first revision, where it is kept.</param>
     /// <returns>False when a change after the revision is no longer known.</returns>
-    private static bool TryTell(string key, KvHistory past, long revision, long createRevision, List<StateEvent.KvChanged> changes)
+    private bool TryTell(string key, in KvHistory history, long revision, long createRevision, List<StateEvent.KvChanged> changes)
     {
-        if (past.Count == 0 || past.Newest.Until <= revision)
+        if (history.Count == 0 || _revisions[history[history.Count - 1]].Until <= revision)
         {
             return true;
         }
 
-        if (past.Count >= MayHaveDropped && past.Oldest.ToRevision().Revision > revision)
+        var past = Array.ConvertAll(history.ToArray(), number => _revisions[number]);
+        if (past.Length >= MayHaveDropped && past[0].Record.Revision > revision)
         {
             return false;
         }
 
-        var lastEnd = LastEnd(past);
+        var lastEnd = Array.FindLastIndex(past, each => each.Change != KvChange.Put);
         var created = 0L;
-        for (var i = 0; i < past.Count; i++)
+        for (var i = 0; i < past.Length; i++)
         {
-            var entry = past[i].ToRevision();
-            created = i > lastEnd && createRevision > 0 ? createRevision : entry.Version == 1 ? entry.Revision : entry.Version == 0 ? 0 : created;
-            if (entry.Revision > revision)
+            var (_, change, record) = past[i];
+            created = i > lastEnd && createRevision > 0 ? createRevision : record.Version == 1 ? record.Revision : record.Version == 0 ? 0 : created;
+            if (record.Revision > revision)
             {
-                changes.Add(new StateEvent.KvChanged(
-                    key, entry.Revision, entry.Change, past[i].Item is { } item ? item with { CreateRevision = created, Past = null } : null, entry.Reason));
+                var item = change == KvChange.Put ? (record with { CreateRevision = created }).ToItem(key) : null;
+                changes.Add(new StateEvent.KvChanged(key, record.Revision, change, item, record.Reason));
             }
         }
 
         return true;
-    }
-
-    private static int LastEnd(KvHistory past)
-    {
-        for (var i = past.Count - 1; i >= 0; i--)
-        {
-            if (past[i].End is not null)
-            {
-                return i;
-            }
-        }
-
-        return -1;
     }
 }

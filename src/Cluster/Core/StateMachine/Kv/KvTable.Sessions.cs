@@ -19,26 +19,26 @@ public sealed partial class KvTable
         var because = context with { Reason = context.Reason is { } reason ? $"{ended}: {reason}" : ended };
         foreach (var key in keys.ToList())
         {
-            End(Get(key)!, KvChange.Deleted, because);
+            End(_items.Find(key), KvChange.Deleted, because);
         }
     }
 
-    private void Join(KvItem item)
+    private void Join(long? owner, string key)
     {
-        if (item.Session is { } session)
+        if (owner is { } session)
         {
             if (!_ofSessions.TryGetValue(session, out var keys))
             {
                 _ofSessions[session] = keys = new SortedSet<string>(StringComparer.Ordinal);
             }
 
-            keys.Add(item.Key);
+            keys.Add(key);
         }
     }
 
-    private void Leave(KvItem? item)
+    private void Leave(long? owner, string key)
     {
-        if (item?.Session is { } session && _ofSessions.TryGetValue(session, out var keys) && keys.Remove(item.Key) && keys.Count == 0)
+        if (owner is { } session && _ofSessions.TryGetValue(session, out var keys) && keys.Remove(key) && keys.Count == 0)
         {
             _ofSessions.Remove(session);
         }

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Quorate.Core.StateMachine.Kv;
 
 /// <summary>Keys and what is kept of their past as records of a snapshot: each key is followed by its own.</summary>
@@ -8,6 +10,9 @@ public sealed partial class KvTable
     private const byte KeyRevisionTag = 51;
     private const byte KeysForgottenTag = 56;
     private const byte KeySessionTag = 57;
+
+    // A snapshot lists past revisions by key. They wait here until all are read, because the revision log needs them by age.
+    private List<(string Key, KvPast Past)> _restoredRevisions = [];
 
     internal static void WriteItem(ByteWriter writer, KvItem item) => writer
         .String(item.Key)
@@ -24,11 +29,7 @@ public sealed partial class KvTable
 
     internal override StateFormat? Format => KvFormat.Declare;
 
-    internal override IEnumerable<SnapshotRecord> Freeze()
-    {
-        _epoch++;
-        return Records(_items.Freeze(), _ended.Freeze(), ForgottenThrough);
-    }
+    internal override IEnumerable<SnapshotRecord> Freeze() => Records(_items.Freeze(), _ended.Freeze(), _revisions.Freeze(), ForgottenThrough);
 
     internal override bool Restore(byte tag, ref ByteReader reader)
     {
@@ -38,97 +39,144 @@ public sealed partial class KvTable
                 ForgottenThrough = reader.VarInt();
                 return true;
             case KeyTag:
-                Store(ReadItem(ref reader), null);
+                RestoreKey(ref reader);
                 return true;
-            case KeySessionTag:
-                var bound = Get(reader.String()) ?? throw new FormatException("a session has a key that does not exist");
-                Store(bound with { Session = reader.VarInt() }, bound);
-                return true;
-            case KeyReasonTag:
-                var key = Get(reader.String()) ?? throw new FormatException("a reason belongs to no key");
-                _items.Set(key.Key, key with { Past = new KvHistory(_epoch) { Reason = reader.String() } });
+            case KeySessionTag or KeyReasonTag:
+                RestoreAttribute(tag, ref reader);
                 return true;
             case KeyRevisionTag:
-                Restore(reader.String(), ReadRevision(ref reader));
+                _restoredRevisions.Add((reader.String(_restoredRevisions is [.., var last] ? last.Key : null), ReadRevision(ref reader)));
                 return true;
             default:
                 return false;
         }
     }
 
-    private static IEnumerable<SnapshotRecord> Records(CowTree<string, KvItem>.Frozen items, CowTree<string, KvHistory>.Frozen ended, long forgottenThrough)
+    internal override void Restored()
+    {
+        // The sort is stable: a value and the deletion that replaced it have the same Until.
+        foreach (var index in Enumerable.Range(0, _restoredRevisions.Count).OrderBy(index => _restoredRevisions[index].Past.Until))
+        {
+            var (key, past) = _restoredRevisions[index];
+            var at = _items.Find(key);
+            var history = HistoryOf(at);
+            _revisions.Append(ref history, key, past);
+            if (at.Exists)
+            {
+                _items.Set(at, at.Slot.Read(), history);
+            }
+            else
+            {
+                _ended.Set(key, history.ToArray());
+            }
+        }
+
+        _restoredRevisions = [];
+    }
+
+    /// <summary>Each kind of record is created once and writes the current values of the loop, so that a key allocates nothing.</summary>
+    private static IEnumerable<SnapshotRecord> Records(
+        IEnumerable<KvSlot> items, CowTree<string, long[]>.Frozen ended, KvRevisionLog.Frozen revisions, long forgottenThrough)
     {
         if (forgottenThrough > 0)
         {
             yield return new SnapshotRecord(KeysForgottenTag, writer => writer.VarInt(forgottenThrough));
         }
 
-        foreach (var (_, item) in items.All())
+        var (key, record, history, number) = (default(ReadOnlyMemory<byte>), default(KvRecord), default(KvHistory), 0L);
+        var item = new SnapshotRecord(KeyTag, writer => WriteItem(writer.Bytes(key.Span), record));
+        var session = new SnapshotRecord(KeySessionTag, writer => writer.Bytes(key.Span).VarInt(record.Session!.Value));
+        var reason = new SnapshotRecord(KeyReasonTag, writer => writer.Bytes(key.Span).String(record.Reason!));
+        var revision = new SnapshotRecord(KeyRevisionTag, writer => WriteRevision(writer.Bytes(key.Span), revisions[number]));
+        foreach (var slot in items)
         {
-            yield return new SnapshotRecord(KeyTag, writer => WriteItem(writer, item));
-            if (item.Session is { } session)
+            key = slot.Utf8Key;
+            record = slot.Read(revisions.First, ref history);
+            yield return item;
+            if (record.Session is not null)
             {
-                yield return new SnapshotRecord(KeySessionTag, writer => writer.String(item.Key).VarInt(session));
+                yield return session;
             }
 
-            if (item.Past is not { } past)
+            if (record.Reason is not null)
             {
-                continue;
+                yield return reason;
             }
 
-            if (past.Reason is { } reason)
+            for (var i = 0; i < history.Count; i++)
             {
-                yield return new SnapshotRecord(KeyReasonTag, writer => writer.String(item.Key).String(reason));
-            }
-
-            foreach (var revision in Revisions(item.Key, past))
-            {
+                number = history[i];
                 yield return revision;
             }
         }
 
-        foreach (var revision in ended.All().SelectMany(pair => Revisions(pair.Key, pair.Value)))
+        foreach (var (name, numbers) in ended.All())
         {
-            yield return revision;
+            key = Encoding.UTF8.GetBytes(name);
+            history = KvHistory.Of(numbers, revisions.First);
+            for (var i = 0; i < history.Count; i++)
+            {
+                number = history[i];
+                yield return revision;
+            }
         }
     }
 
-    private static IEnumerable<SnapshotRecord> Revisions(string key, KvHistory past)
+    private static void WriteItem(ByteWriter writer, in KvRecord record) => writer
+        .Bytes(record.Value.Span)
+        .VarInt(record.Revision)
+        .VarInt(record.CreateRevision)
+        .VarInt(record.Version)
+        .Time(record.ModifiedAt)
+        .OptionalLease(record.ExpiresAt);
+
+    private static void WriteRevision(ByteWriter writer, in KvPast past) => writer
+        .VarInt(past.Record.Revision)
+        .VarInt(past.Until)
+        .Byte((byte)past.Change)
+        .Time(past.Record.ModifiedAt)
+        .Bytes(past.Record.Value.Span)
+        .VarInt(past.Record.Version)
+        .OptionalString(past.Record.Reason);
+
+    private static KvPast ReadRevision(ref ByteReader reader)
     {
-        for (var i = 0; i < past.Count; i++)
-        {
-            var revision = past[i].ToRevision();
-            yield return new SnapshotRecord(KeyRevisionTag, writer => Write(writer.String(key), revision));
-        }
+        var (revision, until, change, at) = (reader.VarInt(), reader.VarInt(), reader.OneOf<KvChange>(), reader.Time());
+        var record = new KvRecord(
+            reader.Bytes().ToArray(), revision, CreateRevision: 0, reader.VarInt(), at, ExpiresAt: null, Session: null, reader.OptionalString());
+        return new KvPast(until, change, record);
     }
 
-    private void Restore(string key, KvRevision revision)
+    private void RestoreKey(ref ByteReader reader)
     {
-        var item = Get(key);
-        var past = KvHistory.Own(PastOf(key, item), _epoch);
-        Push(key, past, revision.Change == KvChange.Put
-            ? new KvPast(
-                new KvItem(key, revision.Value, revision.Revision, 0, revision.Version, revision.At, ExpiresAt: null), End: null, revision.Until, revision.Reason)
-            : new KvPast(Item: null, revision, revision.Until, revision.Reason));
-        if (item is null)
+        var key = reader.Bytes().Span;
+        var record = new KvRecord(
+            KvRecord.ReadValue(ref reader), reader.VarInt(), reader.VarInt(), reader.VarInt(), reader.Time(), reader.OptionalLease(), null, null);
+        if (!_items.TryAppend(key, record))
         {
-            _ended.Set(key, past);
+            var at = _items.Find(KvSlot.Decode(key));
+            Store(at, at.Exists ? at.Slot.Read() : default, record, history: default);
+        }
+        else if (record.ExpiresAt is null)
+        {
+            // As Index, without a string for each key.
+            _itemBytes += StateSize.OfName(Encoding.UTF8.GetCharCount(key)) + record.Value.Length;
         }
         else
         {
-            item.Past = past;
+            Index(KvSlot.Decode(key), record);
         }
     }
 
-    private static void Write(ByteWriter writer, KvRevision revision) => writer
-        .VarInt(revision.Revision)
-        .VarInt(revision.Until)
-        .Byte((byte)revision.Change)
-        .Time(revision.At)
-        .Bytes(revision.Value.Span)
-        .VarInt(revision.Version)
-        .OptionalString(revision.Reason);
+    private void RestoreAttribute(byte tag, ref ByteReader reader)
+    {
+        var at = _items.Find(reader.String());
+        if (!at.Exists)
+        {
+            throw new FormatException(tag == KeySessionTag ? "a session has a key that does not exist" : "a reason belongs to no key");
+        }
 
-    private static KvRevision ReadRevision(ref ByteReader reader) => new(
-        reader.VarInt(), reader.VarInt(), reader.OneOf<KvChange>(), reader.Time(), reader.Bytes().ToArray(), reader.VarInt(), reader.OptionalString());
+        var current = at.Slot.Read();
+        Store(at, current, tag == KeySessionTag ? current with { Session = reader.VarInt() } : current with { Reason = reader.String() }, history: default);
+    }
 }

@@ -9,9 +9,6 @@ public sealed record KvItem(
 {
     /// <summary>The session that it ends with; null: none.</summary>
     public long? Session { get; init; }
-
-    /// <summary>What the key held before; null when there is nothing to tell. Belongs to the table, which changes it.</summary>
-    internal KvHistory? Past { get; set; }
 }
 
 /// <summary>Key-value state, ordered by key (ordinal).</summary>
@@ -25,35 +22,35 @@ public sealed partial class KvTable : StateTable
     /// <summary>Expected of a key that must exist, whatever its revision.</summary>
     public const long AnyRevision = -1;
 
-    private readonly CowTree<string, KvItem> _items = new(StringComparer.Ordinal, SizeOf);
+    private readonly KvTree _items = new();
     private readonly ExpiryIndex<string> _expiry = new(StringComparer.Ordinal);
+    private long _itemBytes;
+
+    // The puts of a batch share their results.
+    private CommandResult.KvWritten? _written;
+
+    public KvTable() => _revisions = new KvRevisionLog(OnEndEvicted);
+
+    /// <summary>Whether writes emit <see cref="StateEvent.KvChanged"/>. Not part of the state: a node has no watchers, and saves the allocations.</summary>
+    public bool EmitsChanges { get; set; } = true;
 
     public int Count => _items.Count;
 
     /// <summary>What keys and their histories count for; see <see cref="StateSize"/>.</summary>
-    internal override long Size => _items.Bytes + HistoryBytes;
+    internal override long Size => _itemBytes + HistoryBytes;
 
     internal override LeaseTime? NextDue => _expiry.NextDue;
 
-    public KvItem? Get(string key) => _items.TryGet(key, out var item) ? item : null;
+    public KvItem? Get(string key) => _items.Find(key) is { Exists: true } at ? at.Slot.Read().ToItem(at.Key) : null;
 
     /// <summary>Keys with a prefix, in order, from <paramref name="from"/> (excluded) on. The table must not change meanwhile.</summary>
-    public IEnumerable<KvItem> Range(string prefix, string? from = null)
-    {
-        var start = from is not null && string.CompareOrdinal(from, prefix) > 0 ? from : prefix;
-        foreach (var (key, item) in _items.From(start))
-        {
-            if (!key.StartsWith(prefix, StringComparison.Ordinal))
-            {
-                yield break;
-            }
+    public IEnumerable<KvItem> Range(string prefix, string? from = null) =>
+        Slots(prefix, from is not null && string.CompareOrdinal(from, prefix) > 0 ? from : prefix)
+            .Where(each => each.Key != from)
+            .Select(each => each.Slot.Read().ToItem(each.Key));
 
-            if (key != from)
-            {
-                yield return item;
-            }
-        }
-    }
+    /// <summary>The number of keys with a prefix. Reads no values.</summary>
+    public int CountOf(string prefix) => prefix.Length == 0 ? Count : Slots(prefix, prefix).Count();
 
     /// <summary>What keys with a prefix have in common up to their next slash: each once, in order, from <paramref name="from"/> (excluded) on.</summary>
     /// <remarks>Keys within a folder cost nothing; those that lie beside folders are passed one by one.</remarks>
@@ -68,13 +65,8 @@ public sealed partial class KvTable : StateTable
     /// <summary>The first folder below a prefix that has a key at <paramref name="start"/> or behind.</summary>
     private string? FolderAt(string prefix, string start)
     {
-        foreach (var (key, _) in _items.From(string.CompareOrdinal(start, prefix) > 0 ? start : prefix))
+        foreach (var (key, _) in Slots(prefix, string.CompareOrdinal(start, prefix) > 0 ? start : prefix))
         {
-            if (!key.StartsWith(prefix, StringComparison.Ordinal))
-            {
-                return null;
-            }
-
             if (key.IndexOf('/', prefix.Length) is >= 0 and var slash)
             {
                 return key[..(slash + 1)];
@@ -84,55 +76,76 @@ public sealed partial class KvTable : StateTable
         return null;
     }
 
+    /// <summary>The keys with a prefix that are not before <paramref name="start"/>.</summary>
+    private IEnumerable<(string Key, KvSlot Slot)> Slots(string prefix, string start)
+    {
+        foreach (var slot in _items.From(start))
+        {
+            var key = slot.Key;
+            if (!key.StartsWith(prefix, StringComparison.Ordinal))
+            {
+                yield break;
+            }
+
+            yield return (key, slot);
+        }
+    }
+
     /// <summary>The first string that follows all those that begin with <paramref name="text"/>.</summary>
     private static string Behind(string text) => text[..^1] + (char)(text[^1] + 1);
 
     /// <param name="session">The session that the key ends with, which is open; null: none.</param>
     internal CommandResult Apply(KvPut put, in ApplyContext context, long? session = null)
     {
-        var current = Get(put.Key);
-        if (!AsExpected(current, put.Expected))
+        var at = _items.Find(put.Key);
+        var history = default(KvHistory);
+        var current = at.Exists ? at.Slot.Read(_revisions.First, ref history) : default;
+        if (!AsExpected(current.Revision, put.Expected))
         {
-            return new CommandResult.KvMismatch(current);
+            return new CommandResult.KvMismatch(Get(put.Key));
         }
 
-        // The key that is there already, so that the earlier revisions that are kept share it.
-        var item = new KvItem(
-            current?.Key ?? put.Key,
-            put.Value,
-            context.Index,
-            current?.CreateRevision ?? context.Index,
-            (current?.Version ?? 0) + 1,
-            context.Time,
-            put.TtlMs is { } ttl ? context.Lease.AddMs(ttl) : null)
+        if (at.Exists)
         {
-            Session = session,
-            Past = Replaced(put.Key, current, context),
-        };
-        Store(item, current);
-        if (current is not null)
+            Replaced(ref history, at.Key, current, context.Index);
+        }
+        else
+        {
+            Reopened(ref history, at.Key, context.Index);
+        }
+
+        LeaseTime? expiresAt = put.TtlMs is { } ttl ? context.Lease.AddMs(ttl) : null;
+        var created = at.Exists ? current.CreateRevision : context.Index;
+        var record = new KvRecord(put.Value, context.Index, created, current.Version + 1, context.Time, expiresAt, session, context.Reason);
+        Store(at, current, record, history);
+        if (at.Exists)
         {
             ShortenHistory();
         }
 
-        context.Events.Add(new StateEvent.KvChanged(put.Key, context.Index, KvChange.Put, item, context.Reason, current?.Revision ?? 0));
-        return new CommandResult.KvWritten(context.Index, current is null);
+        if (EmitsChanges)
+        {
+            var item = record.ToItem(at.Key, put.Value);
+            context.Events.Add(new StateEvent.KvChanged(at.Key, context.Index, KvChange.Put, item, context.Reason, current.Revision));
+        }
+
+        return _written?.Revision == context.Index && _written.Created != at.Exists ? _written : _written = new(context.Index, !at.Exists);
     }
 
     internal CommandResult Apply(KvDelete delete, in ApplyContext context)
     {
-        var current = Get(delete.Key);
-        if (!AsExpected(current, delete.Expected))
+        var at = _items.Find(delete.Key);
+        if (!AsExpected(at, delete.Expected))
         {
-            return new CommandResult.KvMismatch(current);
+            return new CommandResult.KvMismatch(Get(delete.Key));
         }
 
-        if (current is null)
+        if (!at.Exists)
         {
             return new CommandResult.KvNotFound();
         }
 
-        End(current, KvChange.Deleted, context);
+        End(at, KvChange.Deleted, context);
         return new CommandResult.KvDeleted(context.Index);
     }
 
@@ -140,21 +153,22 @@ public sealed partial class KvTable : StateTable
     {
         while (_expiry.TryTakeDue(context.Over, out var key))
         {
-            End(Get(key)!, KvChange.Expired, context);
+            End(_items.Find(key), KvChange.Expired, context);
         }
     }
 
     /// <summary>By how much a write would let the table grow; nothing where it is refused anyway.</summary>
-    internal long Growth(KvPut put) => Get(put.Key) is var current && AsExpected(current, put.Expected)
-        ? StateSize.Of(put.Key) + put.Value.Length - (current is null ? 0 : SizeOf(current))
-        : 0;
+    internal long Growth(KvPut put) =>
+        _items.Find(put.Key) is var at && AsExpected(at, put.Expected) ? SizeOf(put.Key, put.Value) - SizeOf(at) : 0;
 
     /// <summary>What a deletion takes away, as less than nothing: the history that remembers it gives way by itself.</summary>
-    internal long Growth(KvDelete delete) => Get(delete.Key) is { } current && AsExpected(current, delete.Expected) ? -SizeOf(current) : 0;
+    internal long Growth(KvDelete delete) => _items.Find(delete.Key) is var at && AsExpected(at, delete.Expected) ? -SizeOf(at) : 0;
 
-    private static long SizeOf(KvItem item) => StateSize.Of(item.Key) + item.Value.Length;
+    internal static long SizeOf(string key, ReadOnlyMemory<byte> value) => StateSize.Of(key) + value.Length;
 
-    private static bool AsExpected(KvItem? current, long? expected) => AsExpected(current?.Revision ?? 0, expected);
+    private static long SizeOf(in KvTree.Cursor at) => at.Exists ? SizeOf(at.Key, at.Slot.Read().Value) : 0;
+
+    private static bool AsExpected(in KvTree.Cursor at, long? expected) => expected is null || AsExpected(at.Exists ? at.Slot.Read().Revision : 0, expected);
 
     /// <param name="revision">0 when there is nothing.</param>
     /// <param name="expected">As in <see cref="KvPut.Expected"/>.</param>
@@ -165,21 +179,44 @@ public sealed partial class KvTable : StateTable
         _ => expected == revision,
     };
 
-    private void End(KvItem item, KvChange change, in ApplyContext context)
+    private void End(in KvTree.Cursor at, KvChange change, in ApplyContext context)
     {
-        _expiry.Remove(item.ExpiresAt, item.Key);
-        Leave(item);
-        _items.Remove(item.Key);
-        Ended(item, change, context);
-        context.Events.Add(new StateEvent.KvChanged(item.Key, context.Index, change, Item: null, context.Reason, item.Revision));
+        var history = default(KvHistory);
+        var current = at.Slot.Read(_revisions.First, ref history);
+        Replaced(ref history, at.Key, current, context.Index);
+        Unindex(at.Key, current);
+        _items.Remove(at);
+        Ended(ref history, at.Key, change, context);
+        if (EmitsChanges)
+        {
+            context.Events.Add(new StateEvent.KvChanged(at.Key, context.Index, change, Item: null, context.Reason, current.Revision));
+        }
     }
 
-    private void Store(KvItem item, KvItem? previous)
+    /// <param name="current">The record at the cursor; ignored if the key does not exist.</param>
+    private void Store(in KvTree.Cursor at, in KvRecord current, in KvRecord record, in KvHistory history)
     {
-        Leave(previous);
-        Join(item);
-        _expiry.Remove(previous?.ExpiresAt, item.Key);
-        _expiry.Add(item.ExpiresAt, item.Key);
-        _items.Set(item.Key, item);
+        if (at.Exists)
+        {
+            Unindex(at.Key, current);
+        }
+
+        Index(at.Key, record);
+        _items.Set(at, record, history);
+    }
+
+    /// <summary>Adds a live key to everything that is derived from the keys.</summary>
+    private void Index(string key, in KvRecord record)
+    {
+        _itemBytes += SizeOf(key, record.Value);
+        _expiry.Add(record.ExpiresAt, key);
+        Join(record.Session, key);
+    }
+
+    private void Unindex(string key, in KvRecord record)
+    {
+        _itemBytes -= SizeOf(key, record.Value);
+        _expiry.Remove(record.ExpiresAt, key);
+        Leave(record.Session, key);
     }
 }

@@ -81,7 +81,7 @@ public sealed class RetryTable : StateTable
     {
         while (_replies.Count > Capacity || Bytes > bytes)
         {
-            Drop(_byAge.All().First());
+            Drop(_byAge.First);
         }
     }
 
@@ -116,7 +116,7 @@ public sealed class RetryTable : StateTable
         // No clock entry is worth an old answer: they go now and then, when something else is applied.
         while (context.Index % ExpiryStride == 0
             && _replies.Count > 0
-            && _byAge.All().First() is var oldest
+            && _byAge.First is var oldest
             && _replies.TryGet(oldest.Value, out var reply)
             && reply.At.AddMs(KeptMs) <= context.Over)
         {
