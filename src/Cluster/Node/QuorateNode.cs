@@ -172,7 +172,15 @@ public sealed partial class QuorateNode : IDisposable
     }
 
     private void OpenLog(DataLayout data) => _log = WriteAheadLog.Open(
-        data.Log, new WalOptions { Node = Id, Flushed = _fsync.Add, KeepFree = () => (_snapshots?.LatestBytes ?? 0) + _policy.EveryBytes }, _logger);
+        data.Log,
+        new WalOptions
+        {
+            Node = Id,
+            Flushed = _fsync.Add,
+            KeepFree = () => (_snapshots?.LatestBytes ?? 0) + _policy.EveryBytes,
+            LoadFrom = SnapshotStore.NewestIndexIn(data.Snapshots),
+        },
+        _logger);
 
     /// <summary>Takes part in the cluster that the data directory belongs to. Only with the gate held.</summary>
     private void Enter()

@@ -135,12 +135,29 @@ public sealed class TcpNodeLinkTests
     }
 
     [Fact]
+    public async Task Follow_from_thousands_of_entries_behind_resumes_from_the_log()
+    {
+        using var cluster = new TestCluster(new ClientLimits { QueuedEntryBytes = 1 << 20 });
+        await using var client = cluster.Client();
+        var first = await client.PutAsync("first", "1");
+        var revisions = await Task.Run(() => Task.WhenAll(Enumerable.Range(0, 6_000).Select(i => client.PutAsync($"key-{i}", new string('x', 500)))));
+        var events = new RecordingEvents();
+        await using var link = Attached(cluster, events);
+
+        link.Follow(new LogIndex(first));
+
+        Eventually.True(() => events.Last >= revisions.Max(), "the last write");
+        Assert.Equal((0, false), (events.States, events.HasGap));
+        Assert.Equal(first + 1, events.Entries.First().Index.Value);
+    }
+
+    [Fact]
     public async Task Follow_from_far_behind_gives_the_state_and_then_entries()
     {
         using var cluster = new TestCluster();
         await using var client = cluster.Client();
 
-        // More than a node keeps at hand. On the thread pool: the test runner's own context would wake a thread for every answer.
+        // More than a new client replays. On the thread pool: the test runner's own context would wake a thread for every answer.
         const int writes = 4_500;
         await Task.Run(() => Task.WhenAll(Enumerable.Range(0, writes).Select(i => client.PutAsync($"key-{i}", new string('x', 100)))));
         var events = new RecordingEvents();

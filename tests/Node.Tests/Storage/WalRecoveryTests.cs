@@ -23,6 +23,22 @@ public sealed class WalRecoveryTests : IDisposable
     }
 
     [Fact]
+    public void Open_WithEntriesThatASnapshotCovers_LoadsThemOnlyOnRequest()
+    {
+        using (var log = Open(Directory))
+        {
+            log.Save(Entries(1, 9));
+            log.Save(Entries(4, 7, term: 2, size: 900));
+        }
+
+        using var again = Open(Directory, Small with { LoadFrom = new LogIndex(6) });
+
+        AssertSame(Entries(6, 7, term: 2, size: 900), again.RecoverFrom(new LogIndex(6)).Entries);
+        Assert.Throws<WalCorruptedException>(() => again.Recovered.After(SnapshotAt(2)));
+        AssertSame([EntryAt(3), .. Entries(4, 7, term: 2, size: 900)], again.RecoverFrom(new LogIndex(2)).After(SnapshotAt(2)));
+    }
+
+    [Fact]
     public void Open_AfterCleanEnd_HasStateAndEntriesAndGoesOn()
     {
         var state = new HardState(new Term(3), new NodeId("n2"), new LogIndex(2));

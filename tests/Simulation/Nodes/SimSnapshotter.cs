@@ -21,6 +21,8 @@ internal sealed class SimSnapshotter(World world, SimNode node, SimProcess proce
         return _entries >= node.Options.Snapshots.EveryEntries && !_isWriting && !SnapshotPolicy.IsSent(process.Raft.Members);
     }
 
+    public bool IsDueAfter(int entries, long bytes) => entries >= node.Options.Snapshots.EveryEntries;
+
     public void Take(FrozenState state, Membership membership)
     {
         _entries = 0;

@@ -60,6 +60,13 @@ public static class EntryCodec
         return new Entry(term, index, time, kind, reader.Bytes().ToArray()) { OwnLease = lease };
     }
 
+    /// <summary>The index of an entry, without reading the rest of it.</summary>
+    public static LogIndex PeekIndex(ByteReader reader)
+    {
+        ReadTerm(ref reader);
+        return ReadIndex(ref reader);
+    }
+
     public static void WriteHardState(ByteWriter writer, HardState state)
     {
         writer.VarInt(state.Term.Value);

@@ -3,6 +3,9 @@ namespace Quorate.Core.Raft;
 /// <summary>What a leader appends of its own accord or at somebody's wish, and when it refuses.</summary>
 public sealed partial class RaftNode
 {
+    /// <summary>Replaces <see cref="RaftConfig.MaxLogBytes"/> if it is larger. The host raises it when a large state makes snapshots less frequent.</summary>
+    public long ExtendedLogBytes { get; set; }
+
     /// <summary>Appends commands to the log of a leader. They are sent and saved with the next <see cref="TakeReady"/>.</summary>
     /// <param name="expectedTerm">Accept only while leading in exactly this term; null for any.</param>
     public ProposeResult Propose(IReadOnlyList<ReadOnlyMemory<byte>> commands, Term? expectedTerm = null)
@@ -60,7 +63,7 @@ public sealed partial class RaftNode
         return new ByteBound(_config.MaxUncommittedBytes).Refuses(length, _uncommittedBytes) || IsLogFull(length) ? ProposeStatus.Overloaded : null;
     }
 
-    private bool IsLogFull(int length) => new ByteBound(_config.MaxLogBytes).Refuses(length, _log.Bytes);
+    private bool IsLogFull(int length) => new ByteBound(Math.Max(_config.MaxLogBytes, ExtendedLogBytes)).Refuses(length, _log.Bytes);
 
     private void AppendOwn(EntryKind kind, ReadOnlyMemory<byte> data)
     {

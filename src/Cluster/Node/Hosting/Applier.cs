@@ -12,10 +12,6 @@ namespace Quorate.Node.Hosting;
 /// </summary>
 internal sealed class Applier : IDisposable
 {
-    /// <summary>Entries, and their bytes, kept at hand for subscribers that resume.</summary>
-    private const int RecentEntries = 4096;
-    private const long RecentBytes = 16 << 20;
-
     /// <summary>Entries at once, and pieces of work, that the thread of somebody else may be kept busy with.</summary>
     private const int FewEntries = 256;
     private const int FewPieces = 64;
@@ -23,7 +19,7 @@ internal sealed class Applier : IDisposable
     private static readonly TimeSpan IdleWait = TimeSpan.FromSeconds(1);
 
     private readonly Inbox<Action> _work = new();
-    private readonly Queue<Entry> _recent = new();
+    private readonly RecentEntries _recent;
     private readonly List<ILogSubscriber> _subscribers = [];
     private readonly List<StateEvent> _events = [];
     private readonly Lock _turn = new();
@@ -39,7 +35,6 @@ internal sealed class Applier : IDisposable
     private volatile bool _stopping;
     private ClusterState _state;
     private Membership _membership;
-    private long _recentBytes;
     private long _appliedIndex;
     private long _appliedTerm;
     private long _nextDue;
@@ -61,6 +56,7 @@ internal sealed class Applier : IDisposable
         _state = state;
         _membership = membership;
         _snapshotter = snapshotter;
+        _recent = new RecentEntries(snapshotter);
         _failed = failed;
         _wanted = [.. state.Nodes.All()];
         Publish();
@@ -149,7 +145,6 @@ internal sealed class Applier : IDisposable
         _membership = meta.Membership;
         SetWanted();
         _recent.Clear();
-        _recentBytes = 0;
         Publish();
         var frozen = Freeze();
         _subscribers.ForEach(subscriber => subscriber.OnState(frozen));
@@ -159,13 +154,7 @@ internal sealed class Applier : IDisposable
     public void Subscribe(ILogSubscriber subscriber, LogIndex after) => _work.Post(() =>
     {
         _subscribers.Remove(subscriber);
-        var missing = _recent.Where(entry => entry.Index > after).ToArray();
-        var covered = after >= AppliedIndex || (missing.Length > 0 && missing[0].Index == after.Next);
-        if (covered && missing.Length > 0)
-        {
-            subscriber.OnEntries(missing);
-        }
-        else if (!covered)
+        if (after < AppliedIndex && !_recent.TryResume(subscriber, after))
         {
             subscriber.OnState(Freeze());
         }
@@ -231,6 +220,7 @@ internal sealed class Applier : IDisposable
         lock (_gate)
         {
             _state.TellsWhoActs = NodeTraces.AreWanted;
+            _state.Kv.EmitsChanges = false;
             foreach (var entry in entries)
             {
                 _state.Apply(entry, _events, out _);
@@ -245,17 +235,7 @@ internal sealed class Applier : IDisposable
             }
         }
 
-        foreach (var entry in entries)
-        {
-            _recent.Enqueue(entry);
-            _recentBytes += entry.Size;
-        }
-
-        while (_recent.Count > RecentEntries || _recentBytes > RecentBytes)
-        {
-            _recentBytes -= _recent.Dequeue().Size;
-        }
-
+        _recent.Add(entries);
         Publish();
         foreach (var subscriber in _subscribers)
         {

@@ -10,14 +10,18 @@ public sealed record MemoryPlan(long Bytes)
     /// <summary>Smallest quota that can be set: less would be full with what a cluster keeps of itself.</summary>
     public const long LeastQuota = 1 << 20;
 
+    /// <summary>The log in memory holds this many snapshot intervals.</summary>
+    internal const int IntervalsInLog = 4;
+
+    private const int LogPart = 6;
     private const int LeastLog = 16 << 20;
     private const int MostLog = 128 << 20;
 
     /// <summary>The replicated state that the node can hold.</summary>
     public long Quota => Math.Max(Bytes / 10 * 3, LeastQuota);
 
-    /// <summary>What of the log is in memory at most.</summary>
-    private int Log => (int)Math.Clamp(Bytes / 6, LeastLog, MostLog);
+    /// <summary>The most log in memory while the state is small. With a large state it grows to a sixth of the memory.</summary>
+    private int Log => (int)Math.Clamp(Bytes / LogPart, LeastLog, MostLog);
 
     /// <summary>The memory there is: the limit of the container, or of the garbage collector's heap, where there is one.</summary>
     /// <param name="copies">Copies of the state in this process: each node has one, and a gateway's mirror.</param>
@@ -33,7 +37,8 @@ public sealed record MemoryPlan(long Bytes)
     /// <summary>Several snapshots fit into the time that it takes to fill the log.</summary>
     internal SnapshotPolicy Fit(SnapshotPolicy snapshots) => snapshots with
     {
-        EveryBytes = Math.Min(snapshots.EveryBytes, Log / 4),
+        EveryBytes = Math.Min(snapshots.EveryBytes, Log / IntervalsInLog),
+        MaxBytes = Math.Min(snapshots.MaxBytes, Bytes / LogPart / IntervalsInLog),
         KeepBytes = Math.Min(snapshots.KeepBytes, Log / 8),
     };
 }

@@ -76,6 +76,7 @@ public sealed partial class RaftHost : IEngineWorld, IStateReader, IDisposable
         var name = options.Raft.Id.Value;
         var (restored, state) = Recovery.Restore(options, log, snapshots, logger);
         _engine = new RaftEngine(new RaftNode(options.Raft, restored, new RandomJitter()), this);
+        FitLogToSnapshot(_engine.Node);
         _flusher = new Flusher(log, name, _inbox.Add, OnSettled, Fail);
         _snapshotter = new Snapshotter(snapshots, options.Snapshots, name, logger, () => log.HasRoom, () => SnapshotPolicy.IsSent(Status.Members), OnSnapshotTaken);
         _applier = new Applier(name, state, restored.Snapshot.Membership, _snapshotter, (wanted, cluster) => WantedChanged?.Invoke(wanted, cluster), Fail);
@@ -257,6 +258,7 @@ public sealed partial class RaftHost : IEngineWorld, IStateReader, IDisposable
             ?? throw new StorageException($"snapshot {snapshot.Index} was received but cannot be read");
         WarnIfTooLarge(_snapshots.LatestBytes);
         _applier.Restore(StateSnapshot.Read(reader.Records()), reader.Meta);
+        FitLogToSnapshot(_engine.Node);
         NodeLog.SnapshotRestored(_logger, _options.Raft.Id.Value, snapshot.Index.Value);
     }
 
@@ -281,8 +283,11 @@ public sealed partial class RaftHost : IEngineWorld, IStateReader, IDisposable
     private void OnSnapshotTaken(SnapshotMeta meta)
     {
         Post(node => node.Compact(meta, _options.Snapshots.KeepEntries, _options.Snapshots.KeepBytes));
+        Post(FitLogToSnapshot);
         _flusher.CompactTo(_snapshots.CompactableIndex);
     }
+
+    private void FitLogToSnapshot(RaftNode node) => node.ExtendedLogBytes = _options.Snapshots.LogBytes(_snapshots.LatestBytes);
 
     // The node stops serving and voting: what its disk or its state holds is not certain any more.
     private void Fail(Exception error)

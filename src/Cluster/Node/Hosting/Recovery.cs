@@ -20,7 +20,7 @@ internal static class Recovery
     /// <exception cref="StorageException">Entries between the snapshot and the log are missing.</exception>
     public static RestoredState Restore(RaftHostOptions options, WriteAheadLog log, SnapshotMeta? latest, ILogger logger)
     {
-        var recovered = log.Recovered;
+        var recovered = log.RecoverFrom(latest?.Index ?? LogIndex.Zero);
         var snapshot = latest ?? Founding(options, log);
         var entries = recovered.After(snapshot);
         if (!FitsLog(snapshot, recovered))

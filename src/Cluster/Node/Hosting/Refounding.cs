@@ -42,7 +42,7 @@ internal static class Refounding
         var start = reader?.Meta ?? log.Recovered.InstalledSnapshot ?? throw new StorageException(
             $"{log.Recovered.Directory} has no data from which to create a cluster.");
         var (state, members, events) = (Recovery.ReadState(reader), start.Membership, new List<StateEvent>());
-        foreach (var entry in Recovery.FitsLog(start, log.Recovered) ? log.Recovered.After(reader?.Meta) : [])
+        foreach (var entry in Recovery.FitsLog(start, log.RecoverFrom(reader?.Meta.Index ?? LogIndex.Zero)) ? log.Recovered.After(reader?.Meta) : [])
         {
             state.Apply(entry, events, out _);
             events.Clear();

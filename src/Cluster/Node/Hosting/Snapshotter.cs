@@ -10,6 +10,9 @@ internal interface ISnapshotTaker
     /// <summary>Counts applied entries, perhaps none. True when enough came since the last snapshot and none is being written.</summary>
     bool IsDue(IReadOnlyList<Entry> applied);
 
+    /// <summary>Whether this much log fills the interval between two snapshots of the present state.</summary>
+    bool IsDueAfter(int entries, long bytes);
+
     /// <summary>Begins to write a snapshot of a state that does not change any more.</summary>
     void Take(FrozenState state, Membership membership);
 }
@@ -50,11 +53,13 @@ internal sealed class Snapshotter(
         return IsNextDue && Environment.TickCount64 >= Volatile.Read(ref _notBefore) && _writer is not { IsAlive: true };
     }
 
+    public bool IsDueAfter(int entries, long bytes) => policy.IsDueAfter(entries, bytes, store.LatestBytes);
+
     private bool IsNextDue =>
-        ((Volatile.Read(ref _entries) >= policy.EveryEntries || Volatile.Read(ref _bytes) >= policy.EveryBytes) && (IsLate || !isSending()))
+        (IsDueAfter(Volatile.Read(ref _entries), Volatile.Read(ref _bytes)) && (IsLate || !isSending()))
         || (Volatile.Read(ref _bytes) >= policy.EveryBytes / LittlePart && !hasRoom());
 
-    private bool IsLate => Volatile.Read(ref _bytes) >= 2 * policy.EveryBytes;
+    private bool IsLate => Volatile.Read(ref _bytes) >= 2 * policy.IntervalBytes(store.LatestBytes);
 
     public void Take(FrozenState state, Membership membership)
     {
@@ -95,7 +100,7 @@ internal sealed class Snapshotter(
         {
             // The log still has everything, but must not grow for ever.
             Volatile.Write(ref _notBefore, Environment.TickCount64 + (long)RetryPause.TotalMilliseconds);
-            Interlocked.Add(ref _bytes, policy.EveryBytes);
+            Interlocked.Add(ref _bytes, policy.IntervalBytes(store.LatestBytes));
             if (_news.IsNews(name))
             {
                 NodeLog.SnapshotFailed(logger, name, meta.Index.Value, error.Message);
@@ -136,32 +141,4 @@ internal sealed class Snapshotter(
             stretchEnds = writer.Length + Stretch;
         }
     }
-}
-
-/// <summary>When snapshots are taken.</summary>
-public sealed record SnapshotPolicy
-{
-    /// <summary>After this many applied entries; at least 1.</summary>
-    public int EveryEntries { get; init; } = 50_000;
-
-    /// <summary>Or after this many bytes of entries; at least 1.</summary>
-    public long EveryBytes { get; init; } = 32 << 20;
-
-    /// <summary>Entries before a snapshot that stay in memory, so that a follower slightly behind needs no snapshot; at least 0.</summary>
-    public int KeepEntries { get; init; } = 5_000;
-
-    /// <summary>The same for a disk of which so much is free: snapshots come sooner where little log fits between them.</summary>
-    public SnapshotPolicy On(long freeBytes) => this with { EveryBytes = Math.Min(EveryBytes, Math.Max(freeBytes / DiskShare, LeastBytes)) };
-
-    /// <summary>
-    /// Whether a member is being sent a snapshot. The next one is put off meanwhile: it would take the file and the entries after it away, and where snapshots follow each other
-    /// faster than one is sent, a member with a new disk would never have caught up. It is put off until twice <see cref="EveryBytes"/> are in the log, no longer.
-    /// </summary>
-    public static bool IsSent(IEnumerable<MemberProgress> members) => members.Any(member => member is { State: ProgressState.Snapshot, RecentlyActive: true });
-
-    private const int DiskShare = 16;
-    private const long LeastBytes = 1 << 20;
-
-    /// <summary>Fewer, when they would take more than these bytes; at least 0.</summary>
-    public long KeepBytes { get; init; } = 16 << 20;
 }

@@ -134,7 +134,7 @@ public sealed class ReplicaStore : IStateReader, IDisposable
     // What is being loaded is in no snapshot, so none is taken meanwhile.
     private void SnapshotIfDue()
     {
-        if ((_entries < _policy.EveryEntries && _bytes < _policy.EveryBytes) || _state.SourceCopy.IsLoading)
+        if (!_policy.IsDueAfter(_entries, _bytes, _snapshots.LatestBytes) || _state.SourceCopy.IsLoading)
         {
             return;
         }

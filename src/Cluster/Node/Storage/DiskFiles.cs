@@ -19,7 +19,7 @@ public sealed class DiskFiles : IWalFiles
 
     public IWalFile Create(string path, long length)
     {
-        var handle = File.OpenHandle(path, FileMode.Create, FileAccess.ReadWrite, FileShare.Read);
+        var handle = File.OpenHandle(path, FileMode.Create, FileAccess.ReadWrite, FileShare.ReadWrite);
         try
         {
             NativeFile.Allocate(handle, path, length);
@@ -33,7 +33,7 @@ public sealed class DiskFiles : IWalFiles
     }
 
     public IWalFile Open(string path) =>
-        new DiskFile(File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.Read), path);
+        new DiskFile(File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite), path);
 
     public void Rename(string from, string to) => File.Move(from, to, overwrite: true);
 

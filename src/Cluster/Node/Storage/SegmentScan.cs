@@ -1,3 +1,5 @@
+using System.Buffers.Binary;
+
 namespace Quorate.Node.Storage;
 
 /// <summary>
@@ -8,7 +10,7 @@ namespace Quorate.Node.Storage;
 /// interrupted; its pages reach the disk in any order, and a page that did not still reads as zeros.
 /// </para>
 /// </summary>
-internal sealed class SegmentScan(ReadOnlyMemory<byte> segment, uint salt, int start, long firstBatch)
+internal sealed class SegmentScan(SegmentWindow window, uint salt, int start, long firstBatch)
 {
     /// <summary>The unit that a disk writes whole.</summary>
     private const int SectorBytes = 512;
@@ -25,13 +27,20 @@ internal sealed class SegmentScan(ReadOnlyMemory<byte> segment, uint salt, int s
     /// <summary>Whether the last record read was also the last of its batch.</summary>
     public bool BatchEnded => _batchEnded;
 
+    /// <summary>The whole segment. Only the search behind an unreadable record needs it.</summary>
+    private ReadOnlyMemory<byte> Segment => window.Read(0, window.Length);
+
+    /// <param name="record">Its payload is valid until the next call.</param>
     public bool TryRead(out WalRecord record)
     {
-        if (!WalRecord.TryRead(segment, Position, salt, out record) || record.Batch != (_batchEnded ? _batch + 1 : _batch))
+        var header = window.Read(Position, WalRecord.HeaderSize).Span;
+        var length = header.Length < WalRecord.HeaderSize ? 0L : BinaryPrimitives.ReadUInt32LittleEndian(header[WalRecord.LengthOffset..]);
+        if (!WalRecord.TryRead(window.Read(Position, WalRecord.HeaderSize + length), 0, salt, out record) || record.Batch != (_batchEnded ? _batch + 1 : _batch))
         {
             return false;
         }
 
+        record = record with { Offset = Position };
         _batch = record.Batch;
         _batchEnded = record.EndsBatch;
         Position = record.End;
@@ -39,7 +48,18 @@ internal sealed class SegmentScan(ReadOnlyMemory<byte> segment, uint salt, int s
     }
 
     /// <summary>Whether nothing but reserved space follows.</summary>
-    public bool RestIsZero() => segment.Span[Position..].IndexOfAnyExcept((byte)0) < 0;
+    public bool RestIsZero()
+    {
+        for (var offset = Position; window.Read(offset, 1) is { IsEmpty: false } part; offset += part.Length)
+        {
+            if (part.Span.ContainsAnyExcept((byte)0))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
 
     /// <summary>Whether what stands at <see cref="Position"/> cannot be the end of an interrupted write.</summary>
     public bool IsDamageBeforeTail()
@@ -69,6 +89,7 @@ internal sealed class SegmentScan(ReadOnlyMemory<byte> segment, uint salt, int s
 
     private WalRecord? FindRecord(int from)
     {
+        var segment = Segment;
         while (from < segment.Length)
         {
             var mark = segment.Span[from..].IndexOf(WalRecord.Mark);
@@ -100,7 +121,7 @@ internal sealed class SegmentScan(ReadOnlyMemory<byte> segment, uint salt, int s
                 return false;
             }
 
-            if (segment.Span[start..end].IndexOfAnyExcept((byte)0) < 0)
+            if (Segment.Span[start..end].IndexOfAnyExcept((byte)0) < 0)
             {
                 return true;
             }

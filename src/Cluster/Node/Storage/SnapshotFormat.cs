@@ -1,3 +1,4 @@
+using System.Globalization;
 using Quorate.Core.Codec;
 
 namespace Quorate.Node.Storage;
@@ -29,6 +30,10 @@ internal static class SnapshotFormat
     private const int MaxHeaderBytes = 256 << 10;
 
     public static string NameOf(SnapshotMeta meta) => $"{meta.Index.Value:D20}-{meta.Term.Value:D20}{Extension}";
+
+    /// <returns>0 if the file was not named by <see cref="NameOf"/>.</returns>
+    public static long IndexInName(string path) =>
+        long.TryParse(Path.GetFileName(path).Split('-')[0], NumberStyles.None, CultureInfo.InvariantCulture, out var index) ? index : 0;
 
     /// <param name="checksum">Seeds the first block.</param>
     public static byte[] EncodeHeader(GroupId group, SnapshotMeta meta, out uint checksum)

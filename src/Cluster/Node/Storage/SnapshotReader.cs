@@ -36,11 +36,18 @@ public sealed class SnapshotReader : IDisposable
     public IEnumerable<ReadOnlyMemory<byte>> Records()
     {
         var buffer = new byte[4096];
+        var fileLength = _file.Length;
         while (!AtEnd())
         {
+            if (TryTakeFromBlock(out var record))
+            {
+                yield return record;
+                continue;
+            }
+
             Fill(buffer.AsSpan(0, sizeof(uint)));
             var length = BinaryPrimitives.ReadUInt32LittleEndian(buffer);
-            if (length > _file.Length)
+            if (length > fileLength)
             {
                 throw new FormatException($"a record of {length} bytes does not fit into the snapshot");
             }
@@ -68,6 +75,21 @@ public sealed class SnapshotReader : IDisposable
     }
 
     private bool AtEnd() => _used == _length && !NextBlock();
+
+    /// <returns>False if the next record continues in the next block.</returns>
+    private bool TryTakeFromBlock(out ReadOnlyMemory<byte> record)
+    {
+        var rest = _block.AsSpan(_used.._length);
+        if (!BinaryPrimitives.TryReadUInt32LittleEndian(rest, out var length) || length > rest.Length - sizeof(uint))
+        {
+            record = default;
+            return false;
+        }
+
+        record = _block.AsMemory(_used + sizeof(uint), (int)length);
+        _used += sizeof(uint) + (int)length;
+        return true;
+    }
 
     private void Fill(Span<byte> destination)
     {

@@ -65,6 +65,12 @@ public sealed partial class SnapshotStore : IDisposable
         }
     }
 
+    /// <summary>The index in the name of the newest snapshot in a directory; 0 if there is none. Nothing is verified, locked or changed.</summary>
+    /// <exception cref="StorageException">The directory cannot be read.</exception>
+    internal static LogIndex NewestIndexIn(string directory) => Guarded(directory, () => Directory.Exists(directory)
+        ? new LogIndex(Directory.EnumerateFiles(directory, "*" + SnapshotFormat.Extension).Select(SnapshotFormat.IndexInName).Append(0).Max())
+        : LogIndex.Zero);
+
     /// <summary>Starts a snapshot of the state after applying <c>meta.Index</c>.</summary>
     /// <exception cref="StorageException">The disk refuses.</exception>
     public SnapshotWriter Begin(SnapshotMeta meta)
@@ -253,7 +259,7 @@ public sealed partial class SnapshotStore : IDisposable
                 check.Verify();
             }
 
-            return new SnapshotReader(new FileStream(file.Path, FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete, SnapshotFormat.BlockBytes));
+            return new SnapshotReader(new FileStream(file.Path, FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete));
         }
         catch (FormatException e)
         {

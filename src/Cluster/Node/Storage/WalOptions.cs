@@ -24,6 +24,12 @@ public sealed record WalOptions
     /// </summary>
     public Func<long> KeepFree { get; init; } = () => 0;
 
+    /// <summary>
+    /// Recovery verifies the entries before this index but does not load them, because a snapshot covers them. If that snapshot is corrupt,
+    /// <see cref="WriteAheadLog.RecoverFrom"/> loads them.
+    /// </summary>
+    internal LogIndex LoadFrom { get; init; }
+
     /// <summary>Tells when a full disk is asked again.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 

@@ -51,26 +51,27 @@ public sealed partial class WriteAheadLog
         private TornTail? Replay(SegmentHeader header, SegmentHeader? next)
         {
             var path = PathOf(directory, header.Sequence);
-            var bytes = Load(path, Array.MaxLength);
+            using var file = files.Open(path);
+            var length = (int)Math.Min(file.Length, Array.MaxLength);
             if (header.FirstBatch != NextBatch)
             {
                 throw new WalCorruptedException(path, 0, $"it begins with batch {header.FirstBatch} instead of {NextBatch}");
             }
 
             // The space was there before the first record: a crash leaves it, and whoever cut it off may have cut off what was acknowledged.
-            if (bytes.Length < header.Length)
+            if (length < header.Length)
             {
-                throw new WalCorruptedException(path, bytes.Length, $"the file ends here, but should have {header.Length} bytes");
+                throw new WalCorruptedException(path, length, $"the file ends here, but should have {header.Length} bytes");
             }
 
-            _ = SegmentHeader.Decode(bytes, out var start);
+            _ = SegmentHeader.Decode(Load(path), out var start);
             if (next?.PreviousEnd < start)
             {
                 throw new WalCorruptedException(PathOf(directory, next.Sequence), 0, $"it states that the previous segment ends at {next.PreviousEnd}");
             }
 
-            var end = next is null ? bytes.Length : (int)Math.Min(next.PreviousEnd, bytes.Length);
-            var scan = new SegmentScan(bytes[..end], header.Salt, start, header.FirstBatch);
+            var end = next is null ? length : (int)Math.Min(next.PreviousEnd, length);
+            var scan = new SegmentScan(new SegmentWindow(file, end), header.Salt, start, header.FirstBatch);
             var highest = LogIndex.Zero;
             while (scan.TryRead(out var record))
             {
@@ -83,7 +84,7 @@ public sealed partial class WriteAheadLog
             }
 
             NextBatch = scan.NextBatch;
-            Segments.Add(new Segment(header.Sequence, path, header.Salt, bytes.Length) { End = scan.Position, HighestIndex = highest });
+            Segments.Add(new Segment(header.Sequence, path, header.Salt, length) { End = scan.Position, HighestIndex = highest });
             if (next is not null)
             {
                 return scan.Position == next.PreviousEnd
@@ -118,10 +119,14 @@ public sealed partial class WriteAheadLog
                         reader.End();
                         _entries.Clear();
                         return _last = _snapshot.Index;
+                    case var _ when EntryCodec.PeekIndex(reader) is var index && index < options.LoadFrom:
+                        Overwrite(index);
+                        return _last = index;
                     default:
                         var entry = EntryCodec.Read(ref reader);
                         reader.End();
-                        Overwrite(entry);
+                        Overwrite(entry.Index);
+                        _entries.Add(entry);
                         return _last = entry.Index;
                 }
             }
@@ -132,20 +137,18 @@ public sealed partial class WriteAheadLog
         }
 
         /// <summary>An entry at a known index replaces it and everything after it.</summary>
-        private void Overwrite(Entry entry)
+        private void Overwrite(LogIndex index)
         {
-            if (entry.Index > _last.Next)
+            if (index > _last.Next)
             {
-                throw new FormatException($"entry {entry.Index} follows entry {_last}");
+                throw new FormatException($"entry {index} follows entry {_last}");
             }
 
             if (_entries.Count > 0)
             {
-                var keep = (int)Math.Max(0, entry.Index - _entries[0].Index);
+                var keep = (int)Math.Max(0, index - _entries[0].Index);
                 _entries.RemoveRange(keep, _entries.Count - keep);
             }
-
-            _entries.Add(entry);
         }
 
         private SegmentHeader ReadHeader(long sequence)
@@ -154,7 +157,7 @@ public sealed partial class WriteAheadLog
             SegmentHeader header;
             try
             {
-                header = SegmentHeader.Decode(Load(path, MaxHeaderBytes), out _);
+                header = SegmentHeader.Decode(Load(path), out _);
             }
             catch (FormatException e)
             {
@@ -200,10 +203,11 @@ public sealed partial class WriteAheadLog
             return sequences;
         }
 
-        private ReadOnlyMemory<byte> Load(string path, int atMost)
+        /// <summary>The start of a segment, which contains its header.</summary>
+        private ReadOnlyMemory<byte> Load(string path)
         {
             using var file = files.Open(path);
-            var length = (int)Math.Min(file.Length, atMost);
+            var length = (int)Math.Min(file.Length, MaxHeaderBytes);
             if (_buffer.Length < length)
             {
                 _buffer = new byte[length];

@@ -144,6 +144,12 @@ public sealed partial class WriteAheadLog : IDisposable
         ReserveNext();
     }
 
+    /// <summary>Ensures that <see cref="Recovered"/> has all entries from an index on that are on the disk; see <see cref="WalOptions.LoadFrom"/>.</summary>
+    /// <exception cref="StorageException">The log cannot be read again.</exception>
+    internal RecoveredLog RecoverFrom(LogIndex index) => index >= _options.LoadFrom
+        ? Recovered
+        : Recovered = Recovered with { Entries = Inspect(_directory, _options with { LoadFrom = index }, _files).Entries };
+
     /// <summary>Forgets what was recovered, which the owner has taken over, so that its memory can be given back.</summary>
     public void ReleaseRecovered() => Recovered = Recovered with { Entries = [] };
 
