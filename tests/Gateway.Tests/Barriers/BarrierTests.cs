@@ -118,7 +118,7 @@ public sealed class BarrierTests(ClusterFixture cluster)
     [Theory]
     [InlineData("enter", """{"parties":2}""", "party")]
     [InlineData("enter", """{"party":"a"}""", "parties")]
-    [InlineData("enter", """{"party":"a","parties":1001}""", "parties")]
+    [InlineData("enter", """{"party":"a","parties":10001}""", "parties")]
     [InlineData("enter", """{"party":"a","parties":2,"waitMs":600001}""", "waitMs")]
     [InlineData("enter", """{"party":"a","parties":2,"ttlMs":99}""", "ttlMs")]
     [InlineData("leave", """{"party":""}""", "party")]

@@ -259,9 +259,8 @@ public sealed partial class ClusterState
     }
 
     /// <summary>Whether it is a campaign that changes nothing but when the candidate ends.</summary>
-    private bool OnlyRenews(Command command) => command is ElectionCampaign campaign && Elections.Get(campaign.Name) is { } election
-        && election.Waiting.Prepend(election.Leader?.Candidate).Any(each =>
-            each?.Name == campaign.Candidate && (each.TtlMs, each.Session) == (campaign.TtlMs, campaign.Session) && each.Value.Span.SequenceEqual(campaign.Value.Span));
+    private bool OnlyRenews(Command command) => command is ElectionCampaign campaign && Elections.Get(campaign.Name)?.Find(campaign.Candidate) is { } known
+        && (known.TtlMs, known.Session) == (campaign.TtlMs, campaign.Session) && known.Value.Span.SequenceEqual(campaign.Value.Span);
 
     /// <summary>A request that can be withdrawn: who shares what it got is noted.</summary>
     private CommandResult ApplyNoted(CommandEnvelope envelope, in ApplyContext context)

@@ -7,9 +7,9 @@ internal sealed class BarriersTable : ITable<BarrierState>
 {
     public static IReadOnlyDictionary<string, Func<BarrierState, long?>> Figures { get; } = new Dictionary<string, Func<BarrierState, long?>>
     {
-        ["waiting"] = barrier => barrier.Waiting.Count(),
-        ["missing"] = barrier => barrier.Parties - barrier.Waiting.Count(),
-        ["inside"] = barrier => barrier.Members.Count - barrier.Waiting.Count(),
+        ["waiting"] = barrier => barrier.WaitingCount,
+        ["missing"] = barrier => barrier.Parties - barrier.WaitingCount,
+        ["inside"] = barrier => barrier.Members.Count - barrier.WaitingCount,
         ["waitingSince"] = barrier => barrier.Waiting.FirstOrDefault()?.Since.UnixMs,
     };
 

@@ -33,7 +33,10 @@ internal static class LockEndpoints
     private static Query<Page<LockView>> ListLocks(TableQuery<LockState, LocksTable> query) =>
         query.Answer((state, prefix, after) => state.Locks.Range(prefix, after), LockViews.Of);
 
-    /// <summary>Returns the current wait-for graph of lock owners, and the deadlocks that the cluster detected and broke, newest first.</summary>
+    /// <summary>
+    /// Returns the current wait-for graph of lock owners, and the deadlocks that the cluster detected and broke, newest first. After the first 32 waiters of a
+    /// lock, each waiter has at most two edges: to the first holder and to the nearest request that blocks it.
+    /// </summary>
     private static Query<WaitGraph> GetWaitGraph(HttpContext context)
     {
         var rights = context.Rights();

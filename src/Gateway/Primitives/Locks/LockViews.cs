@@ -11,13 +11,11 @@ internal static class LockViews
     public static WaitGraph Graph(LockTable locks, Predicate<string> isShown)
     {
         var edges = locks.WaitEdges().Where(each => isShown(each.Edge.Lock)).Select(each => Of(each.Edge, each.Since, locks.Get(each.Edge.Lock)!)).ToList();
+        var (holds, waitsFor) = (edges.Where(edge => !edge.Ahead).ToLookup(edge => edge.Holder), edges.ToLookup(edge => edge.Waiter));
         var owners = edges.Select(edge => edge.Waiter).Concat(edges.Select(edge => edge.Holder)).Distinct();
         var deadlocks = locks.Deadlocks().Where(deadlock => deadlock.Cycle.All(step => isShown(step.Lock))).Reverse().Select(Of).ToList();
         return new WaitGraph(
-            [.. owners.Order(StringComparer.Ordinal).Select(owner => new WaitNode(
-                owner,
-                Names(edges.Where(edge => edge.Holder == owner && !edge.Ahead)),
-                Names(edges.Where(edge => edge.Waiter == owner))))],
+            [.. owners.Order(StringComparer.Ordinal).Select(owner => new WaitNode(owner, Names(holds[owner]), Names(waitsFor[owner])))],
             edges,
             deadlocks is [var newest, ..] ? newest.Cycle : null,
             deadlocks);

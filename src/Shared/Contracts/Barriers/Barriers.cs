@@ -27,7 +27,7 @@ public sealed record BarrierMember(string Party, long? Generation, DateTimeOffse
 /// <param name="Party">
 /// The party's name: 1 to 512 bytes of UTF-8. A party that is already waiting continues to wait. A party that is inside leaves its previous round.
 /// </param>
-/// <param name="Parties">The number of parties required to open the barrier: 1 to 1,000. All parties of a round must send the same number.</param>
+/// <param name="Parties">The number of parties required to open the barrier: 1 to 10,000. All parties of a round must send the same number.</param>
 /// <param name="WaitMs">Milliseconds to wait for the other parties: 0 to 600,000. Default 30,000.</param>
 /// <param name="TtlMs">
 /// Milliseconds until the party is removed unless it leaves: 100 to 86,400,000. Counted from entry, and restarted when the barrier opens. Default: 30,000 or

@@ -85,5 +85,8 @@ public abstract record BarrierResult : CommandResult
 /// <summary>Somebody came to a barrier or left it.</summary>
 public sealed record BarrierChanged(string Name) : StateEvent;
 
+/// <summary>The last party of a round has left the barrier.</summary>
+public sealed record BarrierRoundEnded(string Name, long Generation) : StateEvent;
+
 /// <summary>A request that waited at a barrier got its answer.</summary>
 public sealed record BarrierWaitEnded(long Ticket, CommandResult Result) : StateEvent, IWaitEnded;

@@ -54,7 +54,8 @@ internal static class BarrierFormat
 
     public static void Write(ByteWriter writer, BarrierState barrier) => writer.String(barrier.Name).VarInt(barrier.Parties).List(barrier.Members, Write);
 
-    public static BarrierState Read(ref ByteReader reader) => new(reader.String(), (int)reader.VarInt(), reader.List(ReadParty));
+    public static BarrierState Read(ref ByteReader reader) =>
+        new(reader.String(), (int)reader.VarInt(), BarrierState.PartyIndex.Of(reader.List(ReadParty)));
 
     private static void Write(ByteWriter writer, BarrierParty party) => writer
         .String(party.Name)

@@ -14,10 +14,24 @@ public sealed record BarrierParty(string Name, long Ticket, long? Generation, Hl
 /// <param name="Members">Everybody who is there, in the order in which they came.</param>
 public sealed record BarrierState(string Name, int Parties, IReadOnlyList<BarrierParty> Members)
 {
-    public IEnumerable<BarrierParty> Waiting => Members.Where(party => party.Generation is null);
+    private const long NoRound = -1;
 
-    public BarrierParty? Find(string party) => Members.FirstOrDefault(each => each.Name == party);
+    private static readonly Func<BarrierParty, long> Round = party => party.Generation ?? NoRound;
+    private static readonly Func<BarrierParty, long> Ticket = party => party.Ticket;
+
+    internal static ListIndex<BarrierParty> PartyIndex { get; } = new(party => party.Name, party => StateSize.Of(party.Name), Round, Ticket);
+
+    public IEnumerable<BarrierParty> Waiting => PartyIndex.Between(Members, Round, NoRound, NoRound);
+
+    public int WaitingCount => PartyIndex.Count(Members, Round, NoRound);
+
+    /// <summary>The newest round of which a party is inside; -1 if all parties wait.</summary>
+    internal long NewestRound => PartyIndex.Max(Members, Round);
+
+    public BarrierParty? Find(string party) => PartyIndex.Find(Members, party);
 
     /// <summary>How many of a round are inside.</summary>
-    public int Inside(long generation) => Members.Count(party => party.Generation == generation);
+    public int Inside(long generation) => PartyIndex.Count(Members, Round, generation);
+
+    internal BarrierParty? WaitingWith(long ticket) => PartyIndex.Between(Members, Ticket, ticket, ticket).FirstOrDefault(party => party.Generation is null);
 }

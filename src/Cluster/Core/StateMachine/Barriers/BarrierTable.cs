@@ -1,3 +1,5 @@
+using Quorate.Core.StateMachine.Formats;
+
 namespace Quorate.Core.StateMachine.Barriers;
 
 /// <summary>
@@ -6,10 +8,12 @@ namespace Quorate.Core.StateMachine.Barriers;
 /// </summary>
 public sealed class BarrierTable : StateTable
 {
-    public const int MaxParties = 1000;
+    public const int MaxParties = 10_000;
 
     /// <summary>Parties that are at one barrier, those of earlier rounds included.</summary>
     public const int MaxMembers = 4 * MaxParties;
+
+    private const int MaxMembersBeforeFormat7 = 4000;
 
     private readonly CowTree<string, BarrierState> _barriers = new(StringComparer.Ordinal, SizeOf);
 
@@ -28,7 +32,7 @@ public sealed class BarrierTable : StateTable
 
     /// <summary>As <see cref="IWaitingCommand.Waiting"/>.</summary>
     public (LeaseTime Until, CommandResult Refusal)? Waiting(string name, long ticket) =>
-        Get(name) is { } barrier && Waiting(barrier, ticket) is { Until: { } until } ? (until, Incomplete(barrier)) : null;
+        Get(name) is { } barrier && barrier.WaitingWith(ticket) is { Until: { } until } ? (until, Incomplete(barrier)) : null;
 
     internal override StateFormat? Format => BarrierFormat.Declare;
 
@@ -41,7 +45,13 @@ public sealed class BarrierTable : StateTable
             return false;
         }
 
-        Store(BarrierFormat.Read(ref reader));
+        var barrier = BarrierFormat.Read(ref reader);
+        foreach (var party in barrier.Members)
+        {
+            _ends.Add(barrier.Name, party.Name, party.Until, party.Session);
+        }
+
+        Store(barrier);
         return true;
     }
 
@@ -68,15 +78,16 @@ public sealed class BarrierTable : StateTable
         var barrier = Get(enter.Name) ?? new BarrierState(enter.Name, enter.Parties, []);
         var there = barrier.Find(enter.Party);
         var waiting = there is { Generation: null } ? there : null;
-        var present = barrier.Waiting.Count();
+        var present = barrier.WaitingCount;
         if (present > 0 && barrier.Parties != enter.Parties)
         {
             return new BarrierResult.PartiesDiffer(barrier.Parties);
         }
 
-        if (there is null && barrier.Members.Count >= MaxMembers)
+        var limit = context.Format >= FormatTable.AdmitsManyWaiters ? MaxMembers : MaxMembersBeforeFormat7;
+        if (there is null && barrier.Members.Count >= limit)
         {
-            return new BarrierResult.Full(MaxMembers);
+            return new BarrierResult.Full(limit);
         }
 
         present += waiting is null ? 1 : 0;
@@ -94,7 +105,9 @@ public sealed class BarrierTable : StateTable
             waiting?.Until > until ? waiting.Until : until,
             enter.TtlMs,
             enter.Session);
-        barrier = barrier with { Parties = enter.Parties, Members = [.. barrier.Members.Where(each => each != there), party] };
+        barrier = there is null ? barrier : Without(barrier, there, context);
+        barrier = barrier with { Parties = enter.Parties, Members = BarrierState.PartyIndex.AddLast(barrier.Members, party) };
+        _ends.Add(barrier.Name, party.Name, party.Until, party.Session);
         if (present >= enter.Parties)
         {
             return Open(barrier, party, context);
@@ -122,15 +135,20 @@ public sealed class BarrierTable : StateTable
             return new BarrierResult.NotThere();
         }
 
-        var broken = new BarrierResult.Broken(barrier.Waiting.Count(), context.Reason);
+        var broken = new BarrierResult.Broken(barrier.WaitingCount, context.Reason);
         Answer(barrier.Waiting, broken, context);
-        Store(barrier with { Members = command.Delete ? [] : [.. barrier.Members.Except(barrier.Waiting)] }, context);
+        foreach (var party in command.Delete ? barrier.Members : barrier.Waiting)
+        {
+            barrier = Without(barrier, party, context);
+        }
+
+        Store(barrier, context);
         return broken;
     }
 
     internal CommandResult Apply(BarrierCancelWait cancel, in ApplyContext context)
     {
-        if (Get(cancel.Name) is { } barrier && Waiting(barrier, cancel.Ticket) is { } party)
+        if (Get(cancel.Name) is { } barrier && barrier.WaitingWith(cancel.Ticket) is { } party)
         {
             Remove(barrier, party, Incomplete(barrier), context);
         }
@@ -142,29 +160,37 @@ public sealed class BarrierTable : StateTable
     private BarrierResult.Opened Open(BarrierState barrier, BarrierParty last, in ApplyContext context)
     {
         // Two rounds may begin in one entry, by a batch: the number still grows.
-        var generation = Math.Max(context.Index, barrier.Members.Max(each => each.Generation) + 1 ?? 0);
+        var generation = Math.Max(context.Index, barrier.NewestRound + 1);
         var opened = new BarrierResult.Opened(generation);
         Answer(barrier.Waiting.Where(each => each != last), opened, context);
-        var (time, lease) = (context.Time, context.Lease);
-        Store(
-            barrier with
-            {
-                Members =
-                [
-                    .. barrier.Members.Select(each => each.Generation is not null ? each : each with
-                    {
-                        Generation = generation, Since = time, Until = each.TtlMs is { } ttl ? lease.AddMs(ttl) : null,
-                    }),
-                ],
-            },
-            context);
+        var members = barrier.Members;
+        foreach (var party in barrier.Waiting)
+        {
+            var inside = party with { Generation = generation, Since = context.Time, Until = party.TtlMs is { } ttl ? context.Lease.AddMs(ttl) : null };
+            _ends.Remove(barrier.Name, party.Name, party.Until, party.Session);
+            _ends.Add(barrier.Name, party.Name, inside.Until, party.Session);
+            members = BarrierState.PartyIndex.Replace(members, inside);
+        }
+
+        Store(barrier with { Members = members }, context);
         return opened;
     }
 
     private void Remove(BarrierState barrier, BarrierParty party, CommandResult told, in ApplyContext context)
     {
         Answer([party], told, context);
-        Store(barrier with { Members = [.. barrier.Members.Where(each => each != party)] }, context);
+        Store(Without(barrier, party, context), context);
+    }
+
+    private BarrierState Without(BarrierState barrier, BarrierParty party, in ApplyContext context)
+    {
+        _ends.Remove(barrier.Name, party.Name, party.Until, party.Session);
+        if (party.Generation is { } generation && barrier.Inside(generation) == 1)
+        {
+            context.Events.Add(new BarrierRoundEnded(barrier.Name, generation));
+        }
+
+        return barrier with { Members = BarrierState.PartyIndex.Remove(barrier.Members, party.Name) };
     }
 
     /// <summary>Tells those of the parties that wait.</summary>
@@ -184,18 +210,6 @@ public sealed class BarrierTable : StateTable
 
     private void Store(BarrierState barrier)
     {
-        // Of many parties few change at a time.
-        var before = Get(barrier.Name)?.Members ?? [];
-        foreach (var gone in before.Except(barrier.Members))
-        {
-            _ends.Remove(barrier.Name, gone.Name, gone.Until, gone.Session);
-        }
-
-        foreach (var come in barrier.Members.Except(before))
-        {
-            _ends.Add(barrier.Name, come.Name, come.Until, come.Session);
-        }
-
         if (barrier.Members.Count == 0)
         {
             _barriers.Remove(barrier.Name);
@@ -206,9 +220,7 @@ public sealed class BarrierTable : StateTable
         }
     }
 
-    private static BarrierParty? Waiting(BarrierState barrier, long ticket) => barrier.Waiting.FirstOrDefault(party => party.Ticket == ticket);
+    private static BarrierResult.Incomplete Incomplete(BarrierState barrier) => new(barrier.WaitingCount, barrier.Parties);
 
-    private static BarrierResult.Incomplete Incomplete(BarrierState barrier) => new(barrier.Waiting.Count(), barrier.Parties);
-
-    private static long SizeOf(BarrierState barrier) => StateSize.Of(barrier.Name) + barrier.Members.Sum(party => StateSize.Of(party.Name));
+    private static long SizeOf(BarrierState barrier) => StateSize.Of(barrier.Name) + BarrierState.PartyIndex.Weight(barrier.Members);
 }

@@ -47,7 +47,7 @@ internal static class ElectionFormat
     {
         var (name, newest) = (reader.String(), reader.VarInt());
         var leader = reader.Optional((ref reader) => new Incumbent(ReadCandidate(ref reader), reader.VarInt(), reader.Time()));
-        return new ElectionState(name, leader, reader.List(ReadCandidate), reader.List(ReadTerm), newest);
+        return new ElectionState(name, leader, ElectionState.QueueIndex.Of(reader.List(ReadCandidate)), reader.List(ReadTerm), newest);
     }
 
     private static void Write(ByteWriter writer, Candidate candidate) => writer

@@ -41,8 +41,20 @@ public sealed record PastTerm(
 public sealed record ElectionState(
     string Name, Incumbent? Leader, IReadOnlyList<Candidate> Waiting, IReadOnlyList<PastTerm> Past, long NewestToken)
 {
+    private static readonly Func<Candidate, long> Expiry = candidate => (candidate.ExpiresAt ?? LeaseTime.Never).Value;
+
+    internal static ListIndex<Candidate> QueueIndex { get; } = new(candidate => candidate.Name, candidate => candidate.Value.Length, Expiry);
+
     public static ElectionState New(string name) => new(name, null, [], [], 0);
 
     /// <summary>Everybody who stands, the leader first.</summary>
     public IEnumerable<Candidate> Candidates => Leader is null ? Waiting : Waiting.Prepend(Leader.Candidate);
+
+    /// <summary>The leader or waiting candidate with this name.</summary>
+    internal Candidate? Find(string name) => Leader?.Candidate.Name == name ? Leader.Candidate : QueueIndex.Find(Waiting, name);
+
+    internal IEnumerable<Candidate> ExpiredWaiters(LeaseTime now) => QueueIndex.Between(Waiting, Expiry, long.MinValue, now.Value);
 }
+
+/// <summary>A candidate no longer waits: it became the leader, or its candidacy ended.</summary>
+public sealed record CandidateDequeued(string Election, string Candidate) : StateEvent;

@@ -22,7 +22,7 @@ public sealed partial class ElectionTable
     {
         foreach (var (election, candidate) in _ends.OfSession(session))
         {
-            if (Get(election) is { } state && state.Candidates.Any(each => each.Name == candidate && each.Session == session))
+            if (Get(election) is { } state && state.Find(candidate)?.Session == session)
             {
                 Store(Without(state, candidate, TermEnd.SessionEnded, context), context);
             }
@@ -49,20 +49,43 @@ public sealed partial class ElectionTable
         }
     }
 
-    private void Index(ElectionState state, bool add)
+    /// <summary>Adds a candidate to the end of the queue, or replaces it at its position.</summary>
+    private ElectionState Enqueue(ElectionState state, Candidate candidate)
     {
-        foreach (var candidate in state.Candidates)
+        var (before, index) = (state.Find(candidate.Name), ElectionState.QueueIndex);
+        Index(state.Name, before, add: false);
+        Index(state.Name, candidate, add: true);
+        return state with { Waiting = before is null ? index.AddLast(state.Waiting, candidate) : index.Replace(state.Waiting, candidate) };
+    }
+
+    private ElectionState Dequeue(ElectionState state, Candidate candidate, in ApplyContext context)
+    {
+        Index(state.Name, candidate, add: false);
+        context.Events.Add(new CandidateDequeued(state.Name, candidate.Name));
+        return state with { Waiting = ElectionState.QueueIndex.Remove(state.Waiting, candidate.Name) };
+    }
+
+    private void Index(string election, Candidate? candidate, bool add)
+    {
+        if (candidate is null)
         {
-            if (add)
-            {
-                _ends.Add(state.Name, candidate.Name, candidate.ExpiresAt, candidate.Session);
-            }
-            else
-            {
-                _ends.Remove(state.Name, candidate.Name, candidate.ExpiresAt, candidate.Session);
-            }
+            return;
         }
 
+        if (add)
+        {
+            _ends.Add(election, candidate.Name, candidate.ExpiresAt, candidate.Session);
+        }
+        else
+        {
+            _ends.Remove(election, candidate.Name, candidate.ExpiresAt, candidate.Session);
+        }
+    }
+
+    /// <summary>Indexes all but the queue, which <see cref="Enqueue"/> and <see cref="Dequeue"/> index.</summary>
+    private void Index(ElectionState state, bool add)
+    {
+        Index(state.Name, state.Leader?.Candidate, add);
         if (state.Leader is not null || state.Past is not [.., var last])
         {
             return;
@@ -81,11 +104,7 @@ public sealed partial class ElectionTable
     private static long SizeOf(ElectionState state)
     {
         var size = StateSize.Of(state.Name) + (StateSize.Item * (1L + state.Waiting.Count + state.Past.Count)) + (state.Leader?.Candidate.Value.Length ?? 0);
-        for (var i = 0; i < state.Waiting.Count; i++)
-        {
-            size += state.Waiting[i].Value.Length;
-        }
-
+        size += ElectionState.QueueIndex.Weight(state.Waiting);
         for (var i = 0; i < state.Past.Count; i++)
         {
             size += state.Past[i].Value.Length;

@@ -1,3 +1,5 @@
+using Quorate.Core.StateMachine.Formats;
+
 namespace Quorate.Core.StateMachine.Elections;
 
 /// <summary>
@@ -6,14 +8,16 @@ namespace Quorate.Core.StateMachine.Elections;
 /// </summary>
 public sealed partial class ElectionTable : StateTable
 {
-    /// <summary>Candidates of one election, the leader included.</summary>
-    public const int MaxCandidates = 1024;
+    /// <summary>Candidates of one election, the leader included. With the longest names and values, their snapshot record must fit in 64 MiB.</summary>
+    public const int MaxCandidates = 12_000;
 
     /// <summary>Past terms remembered of one election.</summary>
     public const int KeptTerms = 100;
 
     /// <summary>Elections that nobody stands in and that are remembered for their past terms; beyond it, the one idle longest is forgotten.</summary>
     public const int KeptIdle = 1000;
+
+    private const int MaxCandidatesBeforeFormat7 = 1024;
 
     private readonly CowTree<string, ElectionState> _elections = new(StringComparer.Ordinal, SizeOf);
 
@@ -29,10 +33,10 @@ public sealed partial class ElectionTable : StateTable
 
     /// <summary>Where a candidate stands; null when it does not.</summary>
     public CommandResult.ElectionStanding? Standing(string name, string candidate) =>
-        Get(name) is { } state && state.Candidates.Any(each => each.Name == candidate) ? Standing(state, candidate) : null;
+        Get(name) is { } state && state.Find(candidate) is not null ? Standing(state, candidate) : null;
 
     /// <summary>What a candidate wants everybody to know; null: it does not stand.</summary>
-    internal ReadOnlyMemory<byte>? ValueOf(string name, string candidate) => Get(name)?.Candidates.FirstOrDefault(each => each.Name == candidate)?.Value;
+    internal ReadOnlyMemory<byte>? ValueOf(string name, string candidate) => Get(name)?.Find(candidate)?.Value;
 
     internal override StateFormat? Format => ElectionFormat.Declare;
 
@@ -48,13 +52,19 @@ public sealed partial class ElectionTable : StateTable
         var state = ElectionFormat.Read(ref reader);
         _elections.Set(state.Name, state);
         Index(state, add: true);
+        foreach (var candidate in state.Waiting)
+        {
+            Index(state.Name, candidate, add: true);
+        }
+
         return true;
     }
 
     internal CommandResult Apply(ElectionCampaign campaign, in ApplyContext context)
     {
         var state = Get(campaign.Name) ?? ElectionState.New(campaign.Name);
-        var since = state.Candidates.FirstOrDefault(each => each.Name == campaign.Candidate)?.Since;
+        var since = state.Find(campaign.Candidate)?.Since;
+        var limit = context.Format >= FormatTable.AdmitsManyWaiters ? MaxCandidates : MaxCandidatesBeforeFormat7;
         var candidate = new Candidate(
             campaign.Candidate, campaign.Value, since ?? context.Time, Due(campaign.TtlMs, context), campaign.TtlMs, campaign.Session);
         if (state.Leader is { } leader && leader.Candidate.Name == campaign.Candidate)
@@ -63,19 +73,19 @@ public sealed partial class ElectionTable : StateTable
         }
         else if (since is not null)
         {
-            state = state with { Waiting = [.. state.Waiting.Select(each => each.Name == candidate.Name ? candidate : each)] };
+            state = Enqueue(state, candidate);
         }
         else if (state.Leader is null)
         {
             state = Elect(state, candidate, context);
         }
-        else if (state.Waiting.Count + 1 >= MaxCandidates)
+        else if (state.Waiting.Count + 1 >= limit)
         {
-            return new CommandResult.ElectionFull(MaxCandidates);
+            return new CommandResult.ElectionFull(limit);
         }
         else
         {
-            state = state with { Waiting = [.. state.Waiting, candidate] };
+            state = Enqueue(state, candidate);
         }
 
         Store(state, context);
@@ -134,7 +144,7 @@ public sealed partial class ElectionTable : StateTable
             return LedBy(resign.Name, resign.Candidate, token) is null ? Lost(resign.Name) : null;
         }
 
-        return Get(resign.Name)?.Candidates.Any(each => each.Name == resign.Candidate) == true ? null : new CommandResult.CandidateNotFound();
+        return Get(resign.Name)?.Find(resign.Candidate) is not null ? null : new CommandResult.CandidateNotFound();
     }
 
     /// <summary>Where a candidate stands that was answered before: it may have lost since.</summary>
@@ -150,37 +160,30 @@ public sealed partial class ElectionTable : StateTable
     /// <summary>Where a candidate stands after a command of its own.</summary>
     private static CommandResult.ElectionStanding Standing(ElectionState state, string name)
     {
-        var position = 0;
-        foreach (var candidate in state.Candidates)
-        {
-            if (candidate.Name == name)
-            {
-                break;
-            }
-
-            position++;
-        }
-
-        var leads = state.Leader!.Candidate.Name == name;
-        return new CommandResult.ElectionStanding(
-            leads ? 0 : position, leads ? state.Leader.Token : null, state.Candidates.ElementAt(position).ExpiresAt, state.Leader.Candidate.Name);
+        var leader = state.Leader!;
+        var position = ElectionState.QueueIndex.PositionOf(state.Waiting, name) + 1;
+        return new CommandResult.ElectionStanding(position, position == 0 ? leader.Token : null, state.Find(name)!.ExpiresAt, leader.Candidate.Name);
     }
 
     /// <summary>Takes a candidate out; when it led, the next in the queue whose time is not over leads.</summary>
-    private static ElectionState Without(ElectionState state, string name, TermEnd cause, in ApplyContext context)
+    private ElectionState Without(ElectionState state, string name, TermEnd cause, in ApplyContext context)
     {
         if (state.Leader is not { } leader || leader.Candidate.Name != name)
         {
-            return state with { Waiting = [.. state.Waiting.Where(each => each.Name != name)] };
+            return Dequeue(state, state.Find(name)!, context);
         }
 
         var term = new PastTerm(leader.Token, name, leader.Candidate.Value, leader.From, context.Time, cause, context.Reason);
         var past = state.Past.Count < KeptTerms ? state.Past.Append(term) : state.Past.Skip(1).Append(term);
-        var now = context.Over;
-        var waiting = state.Waiting.Where(each => each.ExpiresAt is not { } due || due > now).ToArray();
-        var vacant = state with { Leader = null, Past = [.. past], Waiting = waiting };
-        context.Events.Add(new StateEvent.ElectionTermEnded(state.Name, term, waiting.FirstOrDefault()?.Name));
-        return waiting is [var next, .. var rest] ? Elect(vacant with { Waiting = rest }, next, context) : vacant;
+        var vacant = state with { Leader = null, Past = [.. past] };
+        foreach (var expired in state.ExpiredWaiters(context.Over))
+        {
+            vacant = Dequeue(vacant, expired, context);
+        }
+
+        var next = vacant.Waiting is [var first, ..] ? first : null;
+        context.Events.Add(new StateEvent.ElectionTermEnded(state.Name, term, next?.Name));
+        return next is null ? vacant : Elect(Dequeue(vacant, next, context), next, context);
     }
 
     private static ElectionState Elect(ElectionState state, Candidate candidate, in ApplyContext context)

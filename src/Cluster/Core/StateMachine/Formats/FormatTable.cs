@@ -39,6 +39,9 @@ public sealed class FormatTable : StateTable
     /// <summary>From this version on, a conflict strategy that arrives with a drop applies to the conflicts that survive the drop.</summary>
     internal const int RestylesAfterDrop = 7;
 
+    /// <summary>From this version on, a lock, an election or a barrier admits 10,000 or more waiters.</summary>
+    internal const int AdmitsManyWaiters = 7;
+
     /// <summary>The newest version that this program understands.</summary>
     public static int Newest => Math.Max(ComparesJsonByValue, StateFormats.Commands.Newest);
 

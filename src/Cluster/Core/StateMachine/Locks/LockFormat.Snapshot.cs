@@ -24,7 +24,7 @@ internal static partial class LockFormat
     {
         var permits = semaphore ? ReadPermits(ref reader) : 0;
         var (name, newest) = (reader.String(), reader.VarInt());
-        return new LockState(name, reader.List(ReadHold), reader.List(ReadWait), newest, permits);
+        return new LockState(name, LockState.HoldIndex.Of(reader.List(ReadHold)), LockState.WaitIndex.Of(reader.List(ReadWait)), newest, permits);
     }
 
     public static void Write(ByteWriter writer, LockWaitAll waits) => writer.VarInt(waits.Ticket).String(waits.Owner).List(waits.Parts, Write);

@@ -45,76 +45,53 @@ public sealed record NamedHold(string Lock, LockHold Hold)
 public sealed record LockState(
     string Name, IReadOnlyList<LockHold> Holds, IReadOnlyList<LockWait> Waits, long NewestToken, int Permits = 0)
 {
+    private static readonly Func<LockHold, long> Token = hold => hold.Token;
+    private static readonly Func<LockHold, long> HoldMode = hold => (long)hold.Mode;
+    private static readonly Func<LockWait, long> Ticket = wait => wait.Ticket;
+    private static readonly Func<LockWait, long> Blocks = wait => wait.Mode == LockMode.Shared ? 0 : 1;
+
+    internal static ListIndex<LockHold> HoldIndex { get; } = new(hold => hold.Owner, hold => hold.Permits, Token, HoldMode);
+
+    internal static ListIndex<LockWait> WaitIndex { get; } = new(wait => wait.Owner, _ => 0, Ticket, Blocks);
+
     public static LockState Free(string name) => new(name, [], [], 0);
 
     public bool IsIdle => Holds.Count == 0 && Waits.Count == 0;
 
-    public LockHold? HoldOf(string owner)
-    {
-        foreach (var hold in Holds)
-        {
-            if (hold.Owner == owner)
-            {
-                return hold;
-            }
-        }
+    public LockHold? HoldOf(string owner) => HoldIndex.Find(Holds, owner);
 
-        return null;
-    }
-
-    public LockWait? WaitOf(string owner)
-    {
-        foreach (var wait in Waits)
-        {
-            if (wait.Owner == owner)
-            {
-                return wait;
-            }
-        }
-
-        return null;
-    }
+    public LockWait? WaitOf(string owner) => WaitIndex.Find(Waits, owner);
 
     /// <summary>Whether a grant to <paramref name="owner"/> would leave the holds compatible; its own hold does not stand in its way.</summary>
     /// <param name="take">Permits wanted of a semaphore.</param>
     public bool Admits(string owner, LockMode mode, int take = 0)
     {
-        long taken = take;
-        foreach (var hold in Holds)
+        var own = HoldOf(owner);
+        var conflicting = mode switch
         {
-            if (hold.Owner == owner)
-            {
-                continue;
-            }
-
-            taken += hold.Permits;
-            if (mode != LockMode.Semaphore && Conflict(mode, hold.Mode))
-            {
-                return false;
-            }
-        }
-
-        return taken <= Permits;
+            LockMode.Semaphore => 0,
+            LockMode.Shared => Holds.Count - HoldIndex.Count(Holds, HoldMode, (long)LockMode.Shared) - (own is { Mode: not LockMode.Shared } ? 1 : 0),
+            _ => Holds.Count - (own is null ? 0 : 1),
+        };
+        return conflicting == 0 && take + HoldIndex.Weight(Holds) - (own?.Permits ?? 0) <= Permits;
     }
 
-    /// <summary>Whether nobody further ahead in the queue keeps <paramref name="wait"/> from being served, nor the holds.</summary>
-    public bool Serves(LockWait wait)
-    {
-        foreach (var ahead in Waits)
-        {
-            if (ahead == wait)
-            {
-                return Admits(wait.Owner, wait.Mode, wait.Permits);
-            }
+    /// <summary>Whether a request in <see cref="Waits"/> conflicts with neither a request ahead of it nor the holds.</summary>
+    public bool Serves(LockWait wait) => !IsBlockedAt(PositionOf(wait.Owner), wait.Mode) && Admits(wait.Owner, wait.Mode, wait.Permits);
 
-            if (Conflict(ahead.Mode, wait.Mode))
-            {
-                return false;
-            }
-        }
+    internal bool IsHeldWith(long token) => HoldIndex.First(Holds, Token, token) >= 0;
 
-        return false;
-    }
+    /// <summary>The owner's position in the queue, from 0; -1 if it does not wait.</summary>
+    internal int PositionOf(string owner) => WaitIndex.PositionOf(Waits, owner);
+
+    internal int PositionOf(long ticket) => WaitIndex.First(Waits, Ticket, ticket);
+
+    /// <summary>Whether a request at this position of the queue would conflict with a request ahead of it.</summary>
+    internal bool IsBlockedAt(int position, LockMode mode) =>
+        mode == LockMode.Shared ? WaitIndex.First(Waits, Blocks, 1) is >= 0 and var first && first < position : position > 0;
+
+    /// <summary>The position of the nearest request that the request at this position must let go first; -1 if there is none.</summary>
+    internal int BlockerOf(int position) => Waits[position].Mode == LockMode.Shared ? WaitIndex.LastBefore(Waits, Blocks, 1, position) : position - 1;
 
     /// <summary>Whether one has to wait for the other in a queue. Permits are handed out strictly in order, so that a large request is not starved.</summary>
     public static bool Conflict(LockMode a, LockMode b) => a != LockMode.Shared || b != LockMode.Shared;

@@ -1,3 +1,5 @@
+using Quorate.Core.StateMachine.Formats;
+
 namespace Quorate.Core.StateMachine.Locks;
 
 /// <summary>Asking for locks: granted at once, queued, or refused. A request for one lock is a request for several, of which there is one.</summary>
@@ -102,23 +104,7 @@ public sealed partial class LockTable
             return true;
         }
 
-        if (!state.Admits(owner, part.Mode, part.Take))
-        {
-            return false;
-        }
-
-        if (hold is null)
-        {
-            foreach (var wait in state.Waits)
-            {
-                if (LockState.Conflict(wait.Mode, part.Mode))
-                {
-                    return false;
-                }
-            }
-        }
-
-        return true;
+        return state.Admits(owner, part.Mode, part.Take) && (hold is not null || !state.IsBlockedAt(state.Waits.Count, part.Mode));
     }
 
     private CommandResult TakeAtOnce(IReadOnlyList<LockPart> parts, Terms terms, bool together, in ApplyContext context)
@@ -178,11 +164,12 @@ public sealed partial class LockTable
 
     private CommandResult Enqueue(ILockRequest request, IReadOnlyList<LockPart> parts, Terms terms, bool together, in ApplyContext context)
     {
+        var limit = context.Format >= FormatTable.AdmitsManyWaiters ? MaxWaiters : MaxWaitersBeforeFormat7;
         foreach (var part in parts)
         {
-            if (Get(part.Name) is { Waits.Count: >= MaxWaiters })
+            if (Get(part.Name)?.Waits.Count >= limit)
             {
-                return Refuse(part, terms.Owner, new CommandResult.LockQueueFull(MaxWaiters), context);
+                return Refuse(part, terms.Owner, new CommandResult.LockQueueFull(limit), context);
             }
         }
 
@@ -282,8 +269,7 @@ public sealed partial class LockTable
         var position = 1;
         foreach (var part in parts)
         {
-            var ahead = Get(part.Name)!.Waits.TakeWhile(wait => wait.Ticket != waiting.Ticket).Count();
-            position = Math.Max(position, ahead + 1);
+            position = Math.Max(position, Get(part.Name)!.PositionOf(waiting.Ticket) + 1);
         }
 
         return position;

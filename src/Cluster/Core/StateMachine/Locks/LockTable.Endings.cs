@@ -98,12 +98,9 @@ public sealed partial class LockTable
     internal CommandResult.FenceStale? Check(Fence fence, in ApplyContext context)
     {
         var state = Get(fence.Lock);
-        foreach (var hold in state?.Holds ?? [])
+        if (state?.IsHeldWith(fence.Token) == true)
         {
-            if (hold.Token == fence.Token)
-            {
-                return null;
-            }
+            return null;
         }
 
         RecordStale(fence.Lock, "", fence.Token, context);
@@ -150,26 +147,34 @@ public sealed partial class LockTable
     {
         Record(state.Name, kind, hold.Owner, hold.Mode, hold.Token, context);
         Put(WithoutHold(state, hold));
-        Serve(state.Name, context);
+        if (MayUnblock(state.Name, hold.Mode, context))
+        {
+            Serve(state.Name, context);
+        }
+
         Changed(state.Name, context);
     }
 
     private void EndWait(string name, LockWait wait, CommandResult result, LockTransitionKind kind, in ApplyContext context)
     {
-        var names = _together.TryGet(wait.Ticket, out var all) ? all.Parts.Select(part => part.Name) : [name];
+        var parts = _together.TryGet(wait.Ticket, out var all) ? all.Parts : [new LockPart(name, wait.Mode)];
         _together.Remove(wait.Ticket);
         context.Events.Add(new StateEvent.LockWaitEnded(wait.Ticket, result));
-        foreach (var each in names)
+        foreach (var part in parts)
         {
-            var state = Get(each)!;
-            Record(each, kind, wait.Owner, wait.Mode, 0, context);
+            var state = Get(part.Name)!;
+            Record(part.Name, kind, wait.Owner, wait.Mode, 0, context);
             Put(WithoutWait(state, state.WaitOf(wait.Owner)!));
         }
 
-        foreach (var each in names)
+        foreach (var part in parts)
         {
-            Serve(each, context);
-            Changed(each, context);
+            if (MayUnblock(part.Name, part.Mode, context))
+            {
+                Serve(part.Name, context);
+            }
+
+            Changed(part.Name, context);
         }
     }
 

@@ -75,15 +75,15 @@ public sealed partial class LockTable
                 {
                     foreach (var other in Grant(wait, parts, context))
                     {
-                        if (other != name)
+                        if (other.Name != name && MayUnblock(other.Name, other.Mode, context))
                         {
-                            (moved ??= []).Enqueue(other);
+                            (moved ??= []).Enqueue(other.Name);
                         }
                     }
                 }
-                else if (wait.Mode != LockMode.Shared)
+                else if (wait.Mode != LockMode.Shared || !state.Admits(wait.Owner, wait.Mode))
                 {
-                    // Nobody passes it.
+                    // No request passes this one, or an exclusive holder blocks all shared requests. A request of that holder is always first.
                     break;
                 }
                 else
@@ -98,6 +98,13 @@ public sealed partial class LockTable
             }
         }
     }
+
+    /// <summary>
+    /// Whether a lock's queue must be served after a hold or request in this mode has left. A shared one never blocked a shared request, and any number of
+    /// those may be waiting for other locks. Skipping them can change the order of grants within an entry, so older formats do not.
+    /// </summary>
+    private bool MayUnblock(string name, LockMode left, in ApplyContext context) =>
+        left != LockMode.Shared || context.Format < FormatTable.AdmitsManyWaiters || Get(name)?.Waits is [{ Mode: not LockMode.Shared }, ..];
 
     /// <summary>What a waiting request is to get, when it can have it now; null when another of its locks is not free.</summary>
     private IReadOnlyList<LockPart>? PartsOf(LockWait wait, LockState state)
@@ -118,7 +125,7 @@ public sealed partial class LockTable
         return all.Parts;
     }
 
-    private IEnumerable<string> Grant(LockWait wait, IReadOnlyList<LockPart> parts, in ApplyContext context)
+    private IReadOnlyList<LockPart> Grant(LockWait wait, IReadOnlyList<LockPart> parts, in ApplyContext context)
     {
         var together = _together.Remove(wait.Ticket);
         foreach (var part in parts)
@@ -129,7 +136,7 @@ public sealed partial class LockTable
 
         var holds = TakeAll(parts, new Terms(wait.Owner, wait.TtlMs, wait.Session), context);
         context.Events.Add(new StateEvent.LockWaitEnded(wait.Ticket, Granted(holds, together)));
-        return together ? parts.Select(part => part.Name) : [];
+        return together ? parts : [];
     }
 
     /// <summary>For whom a lock is taken, and for how long.</summary>

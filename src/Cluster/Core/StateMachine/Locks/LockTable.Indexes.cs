@@ -9,10 +9,13 @@ public sealed partial class LockTable
     private readonly ExpiryIndex<(string Lock, string Owner, bool Waits)> _expiry = new(Comparer<(string, string, bool)>.Create(Compare));
     private readonly SortedSet<string> _idle = new(StringComparer.Ordinal);
     private readonly SortedSet<(string Owner, string Lock)> _waiting = new(Comparer<(string, string)>.Create(ComparePair));
+    private readonly SortedSet<(string Owner, string Lock)> _holding = new(Comparer<(string, string)>.Create(ComparePair));
     private readonly SortedSet<(long Session, string Lock, string Owner)> _bySession = new(Comparer<(long, string, string)>.Create(CompareBound));
 
-    private IEnumerable<string> WaitingOn(string owner) =>
-        _waiting.GetViewBetween((owner, ""), (owner + "\0", "")).Select(pair => pair.Lock);
+    private IEnumerable<string> WaitingOn(string owner) => LocksOf(_waiting, owner);
+
+    private static IEnumerable<string> LocksOf(SortedSet<(string Owner, string Lock)> index, string owner) =>
+        index.GetViewBetween((owner, ""), (owner + "\0", "")).Select(pair => pair.Lock);
 
     private LockState WithHold(LockState state, LockHold? before, LockHold hold)
     {
@@ -24,7 +27,7 @@ public sealed partial class LockTable
         Index(state.Name, hold);
         return state with
         {
-            Holds = before is null ? [.. state.Holds, hold] : [.. state.Holds.Where(other => other != before), hold],
+            Holds = LockState.HoldIndex.AddLast(before is null ? state.Holds : LockState.HoldIndex.Remove(state.Holds, before.Owner), hold),
             NewestToken = Math.Max(state.NewestToken, hold.Token),
         };
     }
@@ -32,7 +35,7 @@ public sealed partial class LockTable
     private LockState WithoutHold(LockState state, LockHold hold)
     {
         Unindex(state.Name, hold);
-        return state with { Holds = state.Holds.Count == 1 ? [] : [.. state.Holds.Where(other => other != hold)] };
+        return state with { Holds = LockState.HoldIndex.Remove(state.Holds, hold.Owner) };
     }
 
     private LockState WithWait(LockState state, LockWait wait, bool first)
@@ -40,7 +43,7 @@ public sealed partial class LockTable
         _expiry.Add(wait.Until, (state.Name, wait.Owner, true));
         _waiting.Add((wait.Owner, state.Name));
         Bind(wait.Session, state.Name, wait.Owner);
-        return state with { Waits = first ? [wait, .. state.Waits] : [.. state.Waits, wait] };
+        return state with { Waits = first ? LockState.WaitIndex.AddFirst(state.Waits, wait) : LockState.WaitIndex.AddLast(state.Waits, wait) };
     }
 
     private LockState WithLimit(LockState state, string owner, LeaseTime until)
@@ -48,12 +51,12 @@ public sealed partial class LockTable
         var wait = state.WaitOf(owner)!;
         _expiry.Remove(wait.Until, (state.Name, owner, true));
         _expiry.Add(until, (state.Name, owner, true));
-        return state with { Waits = [.. state.Waits.Select(other => other == wait ? wait with { Until = until } : other)] };
+        return state with { Waits = LockState.WaitIndex.Replace(state.Waits, wait with { Until = until }) };
     }
 
     private LockState WithoutWait(LockState state, LockWait wait)
     {
-        var left = state with { Waits = state.Waits.Count == 1 ? [] : [.. state.Waits.Where(other => other != wait)] };
+        var left = state with { Waits = LockState.WaitIndex.Remove(state.Waits, wait.Owner) };
         _expiry.Remove(wait.Until, (state.Name, wait.Owner, true));
         _waiting.Remove((wait.Owner, state.Name));
         Unbind(wait.Session, left, wait.Owner);
@@ -149,12 +152,14 @@ public sealed partial class LockTable
     private void Index(string name, LockHold hold)
     {
         _expiry.Add(hold.ExpiresAt, (name, hold.Owner, false));
+        _holding.Add((hold.Owner, name));
         Bind(hold.Session, name, hold.Owner);
     }
 
     private void Unindex(string name, LockHold hold)
     {
         _expiry.Remove(hold.ExpiresAt, (name, hold.Owner, false));
+        _holding.Remove((hold.Owner, name));
         if (hold.Session is { } id && Get(name)?.WaitOf(hold.Owner)?.Session != id)
         {
             _bySession.Remove((id, name, hold.Owner));

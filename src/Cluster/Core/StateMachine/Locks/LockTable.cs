@@ -7,13 +7,18 @@ namespace Quorate.Core.StateMachine.Locks;
 public sealed partial class LockTable : StateTable
 {
     /// <summary>Requests that may wait for one lock.</summary>
-    public const int MaxWaiters = 1024;
+    public const int MaxWaiters = 12_000;
 
     /// <summary>Past deadlocks that are remembered.</summary>
     public const int KeptDeadlocks = 100;
 
     /// <summary>Locks whose history is kept: the ones that changed last.</summary>
     public const int KeptHistories = 2048;
+
+    private const int MaxWaitersBeforeFormat7 = 1024;
+
+    /// <summary>The waiters of a lock whose edges are all listed. A queue of n has about n²/2 edges.</summary>
+    private const int FullyListedWaiters = 32;
 
     private readonly CowTree<string, LockState> _locks = new(
         StringComparer.Ordinal, state => StateSize.Of(state.Name) + (StateSize.Item * (state.Holds.Count + state.Waits.Count)));
@@ -22,7 +27,7 @@ public sealed partial class LockTable : StateTable
     private readonly LockRecorder _recorder = new();
     private readonly WaitForGraph _graph;
 
-    public LockTable() => _graph = new WaitForGraph(Get, WaitingOn);
+    public LockTable() => _graph = new WaitForGraph(Get, WaitingOn, owner => LocksOf(_holding, owner));
 
     public int Count => _locks.Count;
 
@@ -45,14 +50,19 @@ public sealed partial class LockTable : StateTable
     /// <summary>Oldest first.</summary>
     public IEnumerable<Deadlock> Deadlocks() => _deadlocks.All().Select(pair => pair.Value);
 
-    /// <summary>Every edge of the wait-for graph, by waiting owner, with the time since when it waits.</summary>
+    /// <summary>
+    /// The edges of the wait-for graph, by waiting owner, with the time since when it waits. Far back in a queue, a waiter has only two edges:
+    /// to the first holder and to the nearest request that blocks it.
+    /// </summary>
     public IEnumerable<(CycleStep Edge, HlcTimestamp Since)> WaitEdges()
     {
-        foreach (var owner in _waiting.Select(pair => pair.Owner).Distinct())
+        foreach (var (owner, name) in _waiting)
         {
-            foreach (var edge in _graph.Edges(owner))
+            var state = Get(name)!;
+            var position = state.PositionOf(owner);
+            foreach (var edge in WaitForGraph.Edges(state, position, nearestOnly: position >= FullyListedWaiters))
             {
-                yield return (edge, Get(edge.Lock)!.WaitOf(owner)!.Since);
+                yield return (edge, state.Waits[position].Since);
             }
         }
     }

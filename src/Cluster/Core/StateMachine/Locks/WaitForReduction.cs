@@ -8,22 +8,29 @@ namespace Quorate.Core.StateMachine.Locks;
 /// A request for a lock needs all who are in its way; one for permits needs all ahead in the queue, and so many of the holders
 /// that its permits come together. Each edge is looked at once.
 /// </remarks>
-internal sealed class WaitForReduction(Func<string, LockState?> lockNamed, Func<string, IEnumerable<string>> waitingOn)
+internal sealed class WaitForReduction(string requester, Func<string, LockState?> lockNamed, Func<string, IEnumerable<string>> waitingOn)
 {
     // Looked up, never enumerated.
     private readonly Dictionary<string, Party> _parties = new(StringComparer.Ordinal);
     private readonly Queue<Party> _unexplored = [];
     private readonly Queue<Party> _finishing = [];
 
-    /// <summary>Whether the owner can never finish. To be asked once.</summary>
-    public bool IsStuck(string owner)
+    /// <summary>Explores one more owner. Returns false if none is left.</summary>
+    public bool TryExploreNext()
     {
-        var party = PartyOf(owner);
-        while (_unexplored.TryDequeue(out var next))
+        PartyOf(requester);
+        if (!_unexplored.TryDequeue(out var next))
         {
-            Explore(next);
+            return false;
         }
 
+        Explore(next);
+        return true;
+    }
+
+    /// <summary>Whether the requester can never finish. Call it once, after all owners have been explored.</summary>
+    public bool IsStuck()
+    {
         while (_finishing.TryDequeue(out var finished))
         {
             foreach (var (need, permits) in finished.NeededBy)
@@ -32,7 +39,7 @@ internal sealed class WaitForReduction(Func<string, LockState?> lockNamed, Func<
             }
         }
 
-        return party.Unmet > 0;
+        return IsKnownStuck(requester);
     }
 
     public bool IsKnownStuck(string owner) => _parties.TryGetValue(owner, out var party) && party.Unmet > 0;
@@ -67,7 +74,10 @@ internal sealed class WaitForReduction(Func<string, LockState?> lockNamed, Func<
     private void Explore(Party party, LockState state, LockWait wait)
     {
         var need = new Need(party);
-        if (!state.Admits(wait.Owner, wait.Mode, wait.Permits))
+
+        // An exclusive request ahead already needs all holders of a lock.
+        var isImplied = wait.Mode != LockMode.Semaphore && state.IsBlockedAt(state.PositionOf(wait.Owner), LockMode.Shared);
+        if (!isImplied && !state.Admits(wait.Owner, wait.Mode, wait.Permits))
         {
             AddHolders(need, state, wait);
         }
@@ -105,23 +115,14 @@ internal sealed class WaitForReduction(Func<string, LockState?> lockNamed, Func<
     /// <summary>From the request's place forwards; behind one that itself waits for all before it nobody else needs to be named.</summary>
     private void AddAhead(Need need, LockState state, LockWait wait)
     {
-        var place = 0;
-        while (state.Waits[place] != wait)
-        {
-            place++;
-        }
-
-        for (var i = place - 1; i >= 0; i--)
+        for (var i = state.BlockerOf(state.PositionOf(wait.Owner)); i >= 0; i--)
         {
             var ahead = state.Waits[i];
-            if (ahead.Owner != wait.Owner && LockState.Conflict(wait.Mode, ahead.Mode))
+            need.Parties++;
+            PartyOf(ahead.Owner).NeededBy.Add((need, 0));
+            if (ahead.Mode != LockMode.Shared)
             {
-                need.Parties++;
-                PartyOf(ahead.Owner).NeededBy.Add((need, 0));
-                if (ahead.Mode != LockMode.Shared)
-                {
-                    return;
-                }
+                return;
             }
         }
     }

@@ -70,7 +70,7 @@ public sealed record KvValueCondition(string Key, bool Equal, ReadOnlyMemory<byt
 public sealed record LockCondition(string Name, string? Owner, long Token) : Condition
 {
     internal override bool Holds(ClusterState state) =>
-        state.Locks.Get(Name) is { } found && found.Holds.Any(hold => hold.Token == Token && (Owner is null || Owner == hold.Owner));
+        state.Locks.Get(Name) is { } found && (Owner is null ? found.IsHeldWith(Token) : found.HoldOf(Owner)?.Token == Token);
 }
 
 /// <summary>A lock is held, or is not.</summary>
