@@ -1,7 +1,10 @@
 using System.Diagnostics;
 using System.Net;
 using System.Text.Json;
+using Quorate.Core.StateMachine;
+using Quorate.Core.StateMachine.Kv;
 using Quorate.Gateway.Tests.Hosting;
+using Quorate.Node.Access;
 
 namespace Quorate.Gateway.Tests.Live;
 
@@ -37,6 +40,23 @@ public sealed class WatchTests(ClusterFixture cluster)
             : await OpenAsync($"{Routes.WatchKeys}?prefix={_prefix}&after={id}");
 
         Assert.Equal([("a", 2), ("b", 3)], Changes((await second.NextAsync()).Data));
+    }
+
+    [Fact]
+    public async Task Keys_AfterMoreUnrelatedChangesThanAreRetained_MissNothing()
+    {
+        using var watch = await OpenAsync($"{Routes.WatchKeys}?prefix={_prefix}");
+        await watch.NextAsync();
+        var unrelated = new KvPut($"unrelated/{_prefix}", null, null, "1"u8.ToArray());
+        var batch = new Batch([.. Enumerable.Repeat(unrelated, 1000)]);
+        for (var changes = 0; changes <= KvChangeLog.Capacity; changes += 1000)
+        {
+            await cluster.Cluster.ExecuteAsync(batch, WriteOptions.None, CancellationToken.None);
+        }
+
+        await PutAsync("a", 1);
+
+        Assert.Equal([("a", 1)], Changes((await watch.NextAsync()).Data));
     }
 
     [Fact]

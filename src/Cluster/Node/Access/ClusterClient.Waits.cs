@@ -6,8 +6,14 @@ namespace Quorate.Node.Access;
 /// </summary>
 public sealed partial class ClusterClient
 {
+    private const int SpareWaitLimits = 1024;
+
     // Writes that were answered "waiting", by ticket.
     private readonly Dictionary<long, List<PendingWrite>> _waiting = [];
+
+    // Tickets by the time at which to check their wait limits. A ticket that was answered stays until then, or until the queue is rebuilt.
+    private readonly PriorityQueue<long, long> _waitLimits = new();
+    private int _rebuildWaitLimitsAt = SpareWaitLimits;
 
     private void BeginWait(PendingWrite write, long ticket, long waitMs)
     {
@@ -19,6 +25,13 @@ public sealed partial class ClusterClient
         }
 
         wait.Add(write);
+        _waitLimits.Enqueue(ticket, write.Limit.Tick);
+        if (_waitLimits.Count > _rebuildWaitLimitsAt)
+        {
+            _waitLimits.Clear();
+            _waitLimits.EnqueueRange(_waiting.SelectMany(pair => pair.Value.Select(each => (pair.Key, each.Limit.Tick))));
+            _rebuildWaitLimitsAt = (2 * _waitLimits.Count) + SpareWaitLimits;
+        }
     }
 
     private void AnswerWaiting(long ticket, CommandResult result)
@@ -31,8 +44,14 @@ public sealed partial class ClusterClient
 
     private void ExpireWaits(long now)
     {
-        foreach (var (ticket, wait) in _waiting.Where(pair => pair.Value.Exists(write => write.Limit.Tick <= now)).ToArray())
+        while (_waitLimits.TryPeek(out var ticket, out var due) && due <= now)
         {
+            _waitLimits.Dequeue();
+            if (!_waiting.TryGetValue(ticket, out var wait))
+            {
+                continue;
+            }
+
             foreach (var write in wait.Where(write => write.Limit.Tick <= now).ToArray())
             {
                 if (write.Command is IWaitingCommand request && request.Waiting(_mirror, ticket) is var (until, refusal) && until > write.Limit.Time)
@@ -54,6 +73,11 @@ public sealed partial class ClusterClient
             if (wait.Count == 0)
             {
                 _waiting.Remove(ticket);
+            }
+            else if (wait.Exists(write => write.Limit.Tick <= now))
+            {
+                // The entry that ends the wait has not arrived yet.
+                _waitLimits.Enqueue(ticket, now + 1);
             }
         }
     }

@@ -16,7 +16,7 @@ public sealed class KvWatch(string prefix, KvChangeLog log)
     private const long MaxBytes = 1L << 20;
 
     /// <summary>Where nothing of the prefix changes for so many revisions, the watcher is told how far it is, so that it can resume from there.</summary>
-    private const long Quiet = KvChangeLog.Capacity / 4;
+    public const long Quiet = KvChangeLog.Capacity / 4;
 
     private Replay? _replay;
 
@@ -37,7 +37,8 @@ public sealed class KvWatch(string prefix, KvChangeLog log)
             return Next(Changes(log.After(version)), applied, version);
         }
 
-        if (_replay?.Reached != version)
+        // A finished replay is renewed: the log may have dropped later changes in the meantime.
+        if (_replay?.Reached != version || _replay.Until == version)
         {
             _replay = state.Kv.ChangesSince(prefix, version, KvChangeLog.Capacity) is { } changes ? new Replay(changes, applied) : null;
         }

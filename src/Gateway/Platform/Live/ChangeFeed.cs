@@ -15,6 +15,8 @@ public sealed partial class ChangeFeed : IDisposable
     private readonly Action<HlcTimestamp, Notice> _report;
     private readonly ITimeline _timeline;
     private readonly RingTopic<EventView> _events = new(Topics.Events, KeptEvents, items => new EventsPayload([.. items.Reverse()]));
+    private readonly WaitSet<StateEvent> _readers = new();
+    private volatile Type[] _awaitedTypes = [];
     private bool _hadCaughtUp;
 
     internal ChangeFeed(
@@ -24,6 +26,7 @@ public sealed partial class ChangeFeed : IDisposable
         _topics = topics.Append(_events).ToDictionary(topic => topic.Name, StringComparer.Ordinal);
         _followers = [.. _topics.Values.OfType<IStateFollower>(), .. followers];
         _notices = [.. notices];
+        Versions = new VersionWatcher(Changed);
         _report = (time, notice) => Report(Times.Of(time), notice);
         foreach (var entry in timeline.All().Take(KeptEvents).Reverse())
         {
@@ -36,6 +39,8 @@ public sealed partial class ChangeFeed : IDisposable
     /// <summary>Beats when any topic changed.</summary>
     public Pulse Changed { get; } = new();
 
+    internal VersionWatcher Versions { get; }
+
     public ITopic? Find(string name) => _topics.GetValueOrDefault(name);
 
     /// <summary>Reads the mirror until it shows what somebody waits for, or the time is over.</summary>
@@ -43,21 +48,36 @@ public sealed partial class ChangeFeed : IDisposable
     /// <param name="gone">The caller does not wait any more.</param>
     /// <returns>What was read last.</returns>
     /// <exception cref="OperationCanceledException">The caller has gone.</exception>
-    public async Task<T> ReadUntilAsync<T>(Func<ClusterState, T> read, Predicate<T> isAwaited, TimeSpan wait, CancellationToken gone)
-    {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(gone);
-        limit.CancelAfter(wait);
-        while (true)
-        {
-            var next = Changed.Next;
-            var found = _cluster.Peek(read);
-            if (isAwaited(found) || wait == TimeSpan.Zero || limit.IsCancellationRequested)
-            {
-                gone.ThrowIfCancellationRequested();
-                return found;
-            }
+    public Task<T> ReadUntilAsync<T>(Func<ClusterState, T> read, Predicate<T> isAwaited, TimeSpan wait, CancellationToken gone) =>
+        ReadUntilAsync(() => Changed.Next, read, isAwaited, wait, gone);
 
-            await next.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    /// <summary>As the public overload, but reads again only after one event, so that other changes cost the waiter nothing.</summary>
+    /// <param name="trigger">Equal to an event that accompanies every awaited change.</param>
+    internal async Task<T> ReadUntilAsync<T>(StateEvent trigger, Func<ClusterState, T> read, Predicate<T> isAwaited, TimeSpan wait, CancellationToken gone)
+    {
+        if (!_awaitedTypes.Contains(trigger.GetType()))
+        {
+            lock (_readers)
+            {
+                _awaitedTypes = [.. _awaitedTypes.Union([trigger.GetType()])];
+            }
+        }
+
+        var triggered = new Pulse();
+        try
+        {
+            return await ReadUntilAsync(Next, read, isAwaited, wait, gone);
+        }
+        finally
+        {
+            _readers.Remove(trigger, triggered);
+        }
+
+        Task Next()
+        {
+            var next = triggered.Next;
+            _readers.Add(trigger, triggered);
+            return next;
         }
     }
 
@@ -83,6 +103,24 @@ public sealed partial class ChangeFeed : IDisposable
 
     public void Dispose() => _cluster.Changed -= OnChanged;
 
+    private async Task<T> ReadUntilAsync<T>(Func<Task> nextChange, Func<ClusterState, T> read, Predicate<T> isAwaited, TimeSpan wait, CancellationToken gone)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(gone);
+        limit.CancelAfter(wait);
+        while (true)
+        {
+            var next = nextChange();
+            var found = _cluster.Peek(read);
+            if (isAwaited(found) || wait == TimeSpan.Zero || limit.IsCancellationRequested)
+            {
+                gone.ThrowIfCancellationRequested();
+                return found;
+            }
+
+            await next.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
     private void OnChanged(MirrorChange change)
     {
         foreach (var follower in _followers)
@@ -93,6 +131,21 @@ public sealed partial class ChangeFeed : IDisposable
         foreach (var source in _notices)
         {
             source.Tell(change, _report);
+        }
+
+        for (var i = 0; i < change.Events.Count && !_readers.IsEmpty; i++)
+        {
+            // Hashing an event costs more than comparing its type.
+            if (_awaitedTypes.Contains(change.Events[i].GetType()))
+            {
+                _readers.Wake(change.Events[i]);
+            }
+        }
+
+        if (change.Restored)
+        {
+            _readers.WakeAll();
+            Versions.WakeAll();
         }
 
         if (change.Events.Count > 0 || change.Restored || !_hadCaughtUp)

@@ -19,7 +19,9 @@ public abstract class KeyedTopic<TItem, TView>(string name, ClusterClient cluste
 
     private static readonly string[] Whole = [""];
 
-    private readonly Queue<(long Index, string Key)> _changes = new();
+    // A ring: change number n is at n % History.
+    private readonly (long Index, string Key)[] _changes = new (long, string)[History];
+    private long _count;
     private long _since = long.MaxValue;
     private long _version;
 
@@ -31,7 +33,8 @@ public abstract class KeyedTopic<TItem, TView>(string name, ClusterClient cluste
     {
         if (change.Restored || _since == long.MaxValue)
         {
-            _changes.Clear();
+            Array.Clear(_changes);
+            _count = 0;
             _since = change.Index.Value;
             Volatile.Write(ref _version, change.Index.Value);
             return;
@@ -41,14 +44,11 @@ public abstract class KeyedTopic<TItem, TView>(string name, ClusterClient cluste
         {
             if (KeyOf(item) is { } key)
             {
-                _changes.Enqueue((change.Index.Value, key));
+                ref var slot = ref _changes[_count++ % History];
+                _since = Math.Max(_since, slot.Index);
+                slot = (change.Index.Value, key);
                 Volatile.Write(ref _version, change.Index.Value);
             }
-        }
-
-        while (_changes.Count > History)
-        {
-            _since = _changes.Dequeue().Index;
         }
     }
 
@@ -72,7 +72,7 @@ public abstract class KeyedTopic<TItem, TView>(string name, ClusterClient cluste
             return new TopicRead(_version, Everything(state, prefixes), IsDelta: false, Missed: 0);
         }
 
-        var passed = _changes.Where(change => change.Index > version && Array.Exists(prefixes, prefix => change.Key.StartsWith(prefix, StringComparison.Ordinal))).Select(change => change.Key).ToArray();
+        var passed = KeysAfter(version).Where(key => Array.Exists(prefixes, prefix => key.StartsWith(prefix, StringComparison.Ordinal))).ToArray();
         var keys = passed.Distinct(StringComparer.Ordinal).ToArray();
         return keys.Length > MaxDelta
             ? new TopicRead(_version, Everything(state, prefixes), IsDelta: false, Missed: passed.Length)
@@ -96,6 +96,20 @@ public abstract class KeyedTopic<TItem, TView>(string name, ClusterClient cluste
     /// <param name="gone">Names that do not exist any more.</param>
     /// <param name="total">How many there are for who gets a part, as far as a snapshot shows them; null: all.</param>
     protected abstract object Payload(IReadOnlyList<TView> items, IReadOnlyList<string> gone, long? total, ClusterState state);
+
+    private IEnumerable<string> KeysAfter(long version)
+    {
+        var first = _count;
+        while (first > Math.Max(_count - History, 0) && _changes[(first - 1) % History].Index > version)
+        {
+            first--;
+        }
+
+        for (var number = first; number < _count; number++)
+        {
+            yield return _changes[number % History].Key;
+        }
+    }
 
     private object Everything(ClusterState state, string[] prefixes) =>
         Payload([.. Shown(state, prefixes).Select(item => FirstViewOf(item, state))], [], Total(state, prefixes), state);

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Quorate.Gateway.Permissions;
+using Quorate.Node.Hosting;
 
 namespace Quorate.Gateway.Live;
 
@@ -19,12 +20,18 @@ public sealed class LiveFeed(ChangeFeed feed, LiveTopics all)
     {
         var seen = new Dictionary<string, long>(resumeFrom.Where(pair => names.Contains(pair.Key)));
         var topics = names.ConvertAll(name => all.Open(name, rights));
+        var changed = new Pulse();
+        var watched = new List<VersionWatcher.Seen>();
         try
         {
+            topics.ForEach(topic => (topic as ISelectiveTopic)?.WakeThrough(changed));
             await all.CatchUpAsync(topics, seen, cancel);
             while (true)
             {
-                var next = feed.Changed.Next;
+                var next = changed.Next;
+                var wasLoading = all.IsLoading;
+                Unwatch();
+                watched.AddRange(topics.Where(topic => topic is not ISelectiveTopic).Select(topic => feed.Versions.Add(topic, changed)));
                 var more = false;
                 foreach (var topic in topics)
                 {
@@ -46,14 +53,23 @@ public sealed class LiveFeed(ChangeFeed feed, LiveTopics all)
 
                 if (!more)
                 {
-                    await next.WaitAsync(cancel);
+                    // A read that was withheld during loading is repeated without a further change.
+                    await (wasLoading || all.IsLoading ? Task.CompletedTask : next).WaitAsync(cancel);
                     await Task.Delay(Coalesce, cancel);
                 }
             }
         }
         finally
         {
+            Unwatch();
+            topics.ForEach(topic => (topic as ISelectiveTopic)?.WakeThrough(null));
             topics.ForEach(topic => (topic as IDisposable)?.Dispose());
+        }
+
+        void Unwatch()
+        {
+            watched.ForEach(version => feed.Versions.Remove(version, changed));
+            watched.Clear();
         }
     }
 

@@ -36,6 +36,9 @@ public sealed class LiveTopics(ChangeFeed feed, IEnumerable<ITopicFamily> famili
         _ => PartsOf(rights, name).Count > 0,
     };
 
+    /// <summary>While the mirror loads, <see cref="Since"/> withholds reads.</summary>
+    internal bool IsLoading => !cluster.HasCaughtUp;
+
     public bool Exists(string name) => FamilyOf(name) is { } family ? family.Accepts(name[family.Prefix.Length..]) : feed.Find(name) is not null;
 
     /// <summary>A topic for one subscriber, who disposes of it if it can be disposed of.</summary>

@@ -65,9 +65,18 @@ internal static class BarrierEndpoints
             async (cluster, headers, context) =>
             {
                 var result = await cluster.ExecuteAsync(command, headers, context);
-                return result is BarrierResult.Left { Generation: { } round } left
-                    ? left with { Inside = await feed.ReadUntilAsync(state => state.Barriers.Get(name.Value)?.Inside(round) ?? 0, inside => inside == 0, wait, context.RequestAborted) }
-                    : result;
+                if (result is not BarrierResult.Left { Generation: { } round } left)
+                {
+                    return result;
+                }
+
+                var inside = await feed.ReadUntilAsync(
+                    new BarrierRoundEnded(name.Value, round),
+                    state => state.Barriers.Get(name.Value)?.Inside(round) ?? 0,
+                    count => count == 0,
+                    wait,
+                    context.RequestAborted);
+                return left with { Inside = inside };
             },
             (BarrierResult.Left left, LeaseCalendar _) => new LeaveBarrierResponse(name.Value, request.Party, left.Generation, left.Inside));
     }

@@ -48,7 +48,11 @@ internal static class ElectionEndpoints
                 var result = await cluster.ExecuteAsync(command, headers, context);
                 return result is CommandResult.ElectionStanding { Token: null }
                     ? await feed.ReadUntilAsync(
-                        state => state.Elections.Standing(name.Value, request.Candidate), standing => standing is not { Token: null }, wait, context.RequestAborted) ?? result
+                        new CandidateDequeued(name.Value, request.Candidate),
+                        state => state.Elections.Standing(name.Value, request.Candidate),
+                        standing => standing is not { Token: null },
+                        wait,
+                        context.RequestAborted) ?? result
                     : result;
             },
             Standing(name, request.Candidate));

@@ -1,6 +1,7 @@
 using Quorate.Core.StateMachine.Events;
 using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Gateway.Live;
+using Quorate.Node.Hosting;
 
 namespace Quorate.Gateway.Events;
 
@@ -9,7 +10,7 @@ namespace Quorate.Gateway.Events;
 /// subscriber may resume at any gateway. Local events travel along: they have no number, and one that is away misses them.
 /// One instance serves one subscriber.
 /// </summary>
-public sealed class BusTopic : ITopic, IReplicatedTopic, IDisposable
+public sealed class BusTopic : ITopic, IReplicatedTopic, ISelectiveTopic, IDisposable
 {
     private const int ShownEvents = 100;
 
@@ -19,11 +20,12 @@ public sealed class BusTopic : ITopic, IReplicatedTopic, IDisposable
     private const long MaxBytes = 1L << 20;
 
     /// <summary>After so many events without interest the subscriber is told how far it is, so that it can resume from there.</summary>
-    private const long Quiet = EventTable.KeptEvents / 4;
+    internal const long Quiet = EventTable.KeptEvents / 4;
 
     private readonly string _pattern;
     private readonly ClusterClient _cluster;
     private readonly EventBus _bus;
+    private PrefixWatchers.Watcher? _watcher;
     private long _local;
 
     public BusTopic(string name, string pattern, ClusterClient cluster, EventBus bus)
@@ -37,13 +39,12 @@ public sealed class BusTopic : ITopic, IReplicatedTopic, IDisposable
 
     public long Version => _cluster.Peek(state => state.Events.LastSequence);
 
-    public TopicRead Snapshot() => _cluster.Peek(state => All(state, missed: null));
+    public TopicRead Snapshot() => _cluster.Peek(state => Idle(All(state, missed: null), 0, state)!);
 
     public TopicRead? Since(long version)
     {
-        var (local, last) = _bus.LocalAfter(_local, _pattern);
-        var read = _cluster.Peek(state => Since(version, local, state));
-        _local = last;
+        (var local, _local) = _bus.LocalAfter(_local, _pattern);
+        var read = _cluster.Peek(state => Idle(Since(version, local, state), version, state));
         if (read is { IsDelta: true, Payload: BusPayload { Events.Count: var count } })
         {
             _bus.Deliver(count);
@@ -56,6 +57,26 @@ public sealed class BusTopic : ITopic, IReplicatedTopic, IDisposable
 
     long IReplicatedTopic.VersionAt(RestorePoint restore) => restore.EventPosition;
 
+    // A pattern such as order.# also matches the topic order, so the prefix omits the last separator.
+    void ISelectiveTopic.WakeThrough(Pulse? subscriber) =>
+        _watcher = _bus.Watchers.Replace(_watcher, _pattern.Split('*', '#')[0].TrimEnd(TopicPattern.Separator), subscriber);
+
+    /// <summary>Waits for the next matching event, unless there is more to read.</summary>
+    private TopicRead? Idle(TopicRead? read, long version, ClusterState state)
+    {
+        if (_watcher is not null && read is not { HasMore: true })
+        {
+            _bus.Watchers.Add(_watcher, read?.Version ?? version, state.Events.LastSequence);
+            if (_bus.LastLocal != _local)
+            {
+                // A local event was published during the read, when the watcher could not be woken.
+                _watcher.Subscriber.Beat();
+            }
+        }
+
+        return read;
+    }
+
     private TopicRead? Since(long version, IReadOnlyList<LocalEvent> local, ClusterState state)
     {
         var events = state.Events;
@@ -64,14 +85,15 @@ public sealed class BusTopic : ITopic, IReplicatedTopic, IDisposable
             return All(state, missed: 0);
         }
 
-        if (version < events.FirstSequence - 1)
+        var from = _watcher is null ? version : _bus.Watchers.UnchangedUntil(_watcher, version);
+        if (from < events.FirstSequence - 1)
         {
-            return All(state, missed: events.FirstSequence - 1 - version);
+            return All(state, missed: events.FirstSequence - 1 - from);
         }
 
         var found = new List<BusEvent>();
-        var (reached, bytes) = (version, 0L);
-        foreach (var item in events.After(version))
+        var (reached, bytes) = (from, 0L);
+        foreach (var item in events.After(from))
         {
             if (found.Count >= MaxEvents || bytes >= MaxBytes)
             {

@@ -16,11 +16,15 @@ public sealed class EventBus(ClusterClient cluster, ChangeFeed feed, TimeProvide
     /// <summary>Local events kept for subscribers who read in larger steps.</summary>
     private const int KeptLocal = 1000;
 
+    private readonly ClusterClient _cluster = cluster;
     private readonly Queue<LocalEvent> _local = new();
     private readonly Lock _gate = new();
     private long _published;
     private long _delivered;
     private int _subscribers;
+
+    /// <summary>The subscribers of the live feed, by the literal beginning of their patterns.</summary>
+    internal PrefixWatchers Watchers { get; } = WatchersOf(cluster);
 
     /// <summary>The newest local event's number.</summary>
     public long LastLocal { get; private set; }
@@ -36,7 +40,7 @@ public sealed class EventBus(ClusterClient cluster, ChangeFeed feed, TimeProvide
     /// <returns>The topics it went to.</returns>
     public IReadOnlyList<string> PublishLocal(string topic, JsonElement payload, string? reason)
     {
-        var targets = cluster.Peek(state => state.Events.Routing).TargetsOf(topic);
+        var targets = _cluster.Peek(state => state.Events.Routing).TargetsOf(topic);
         lock (_gate)
         {
             foreach (var target in targets)
@@ -50,6 +54,11 @@ public sealed class EventBus(ClusterClient cluster, ChangeFeed feed, TimeProvide
         }
 
         Interlocked.Increment(ref _published);
+        foreach (var target in targets)
+        {
+            Watchers.Wake(target);
+        }
+
         feed.Changed.Beat();
         return targets;
     }
@@ -70,4 +79,11 @@ public sealed class EventBus(ClusterClient cluster, ChangeFeed feed, TimeProvide
     public void Left() => Interlocked.Decrement(ref _subscribers);
 
     public void Deliver(int events) => Interlocked.Add(ref _delivered, events);
+
+    private static PrefixWatchers WatchersOf(ClusterClient source)
+    {
+        var watchers = new PrefixWatchers(BusTopic.Quiet);
+        source.Changed += change => watchers.Note(change, change.State.Events.LastSequence, item => (item as StateEvent.EventPublished)?.Event.Topic);
+        return watchers;
+    }
 }

@@ -1,4 +1,5 @@
 using Quorate.Gateway.Live;
+using Quorate.Node.Hosting;
 
 namespace Quorate.Gateway.Kv;
 
@@ -7,24 +8,54 @@ namespace Quorate.Gateway.Kv;
 /// end. Where not all changes are known any more it says so, and begins anew with a snapshot.
 /// </summary>
 /// <remarks>One instance serves one subscriber.</remarks>
-public sealed class KvWatchTopic(string name, string prefix, ClusterClient cluster, KvChangeLog log) : ITopic, IReplicatedTopic
+public sealed class KvWatchTopic(string name, string prefix, ClusterClient cluster, KvChangeLog log) : ITopic, IReplicatedTopic, ISelectiveTopic
 {
     private const int ShownItems = 1000;
 
     private readonly KvWatch _watch = new(prefix, log);
+    private PrefixWatchers.Watcher? _watcher;
+
+    /// <summary>Null if no live feed follows the topic.</summary>
+    internal PrefixWatchers? Watchers { get; init; }
 
     public string Name => name;
 
     public long Version => cluster.Peek(state => state.AppliedIndex.Value);
 
-    public TopicRead Snapshot() => cluster.Peek(state => new TopicRead(state.AppliedIndex.Value, All(state), IsDelta: false));
-
-    public TopicRead? Since(long version) => cluster.Peek(state => _watch.Next(state, version) switch
+    public TopicRead Snapshot() => cluster.Peek(state =>
     {
-        null => null,
-        { Changes: { } changes } step => new TopicRead(step.Version, Delta(changes, state.Calendar), IsDelta: true) { HasMore = step.HasMore },
-        var missed => new TopicRead(missed.Version, All(state), IsDelta: false, Missed: 0),
+        Idle(state.AppliedIndex.Value, state);
+        return new TopicRead(state.AppliedIndex.Value, All(state), IsDelta: false);
     });
+
+    public TopicRead? Since(long version) => cluster.Peek(state =>
+    {
+        var applied = state.AppliedIndex.Value;
+        var step = _watch.Next(state, _watcher is null ? version : Watchers!.UnchangedUntil(_watcher, version))
+            ?? (applied - version >= KvWatch.Quiet ? new KvWatchStep(applied, []) : null);
+        var hasMore = step?.Version < applied || step is { HasMore: true };
+        if (!hasMore)
+        {
+            Idle(step?.Version ?? version, state);
+        }
+
+        return step switch
+        {
+            null => null,
+            { Changes: { } changes } => new TopicRead(step.Version, Delta(changes, state.Calendar), IsDelta: true) { HasMore = hasMore },
+            _ => new TopicRead(step.Version, All(state), IsDelta: false, Missed: 0),
+        };
+    });
+
+    void ISelectiveTopic.WakeThrough(Pulse? subscriber) => _watcher = Watchers?.Replace(_watcher, prefix, subscriber);
+
+    private void Idle(long version, ClusterState state)
+    {
+        if (_watcher is not null)
+        {
+            Watchers!.Add(_watcher, version, state.AppliedIndex.Value);
+        }
+    }
 
     private KvWatchPayload All(ClusterState state)
     {

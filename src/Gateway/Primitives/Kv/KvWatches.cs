@@ -6,12 +6,17 @@ namespace Quorate.Gateway.Kv;
 internal sealed class KvWatches(ClusterClient cluster) : ITopicFamily, IStateFollower
 {
     private readonly KvChangeLog _log = new();
+    private readonly PrefixWatchers _watchers = new(KvWatch.Quiet);
 
     public string Prefix => Topics.KvWatch;
 
     public bool Accepts(string parameter) => true;
 
-    public ITopic Open(string name, string parameter) => new KvWatchTopic(name, parameter, cluster, _log);
+    public ITopic Open(string name, string parameter) => new KvWatchTopic(name, parameter, cluster, _log) { Watchers = _watchers };
 
-    public void Note(MirrorChange change) => _log.Note(change);
+    public void Note(MirrorChange change)
+    {
+        _log.Note(change);
+        _watchers.Note(change, change.Index.Value, item => (item as StateEvent.KvChanged)?.Key);
+    }
 }

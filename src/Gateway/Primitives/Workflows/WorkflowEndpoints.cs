@@ -111,8 +111,12 @@ internal static class WorkflowEndpoints
             var run = await cluster.ReadAsync(Read, cancel);
             if (wait > 0)
             {
-                run = await context.RequestServices.GetRequiredService<ChangeFeed>()
-                    .ReadUntilAsync(Read, found => found is null || found.HasEnded || HasChanged(found), TimeSpan.FromMilliseconds(wait.Value), cancel);
+                run = await context.RequestServices.GetRequiredService<ChangeFeed>().ReadUntilAsync(
+                    new RunChanged(name.Value, id.Value),
+                    Read,
+                    found => found is null || found.HasEnded || HasChanged(found),
+                    TimeSpan.FromMilliseconds(wait.Value),
+                    cancel);
             }
 
             return run is null ? new Refusal(new WorkflowResult.NotFound()) : Answer.Of(WorkflowViews.Of(run, cluster.Calendar));
