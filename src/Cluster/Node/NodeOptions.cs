@@ -10,6 +10,11 @@ namespace Quorate.Node;
 /// <summary>How one node runs.</summary>
 public sealed record NodeOptions
 {
+    /// <summary>During bulk writes, the election timeout grows by this multiple of its minimum, up to <see cref="MaxBusyGraceMs"/>.</summary>
+    private const int BusyGraceTimeouts = 8;
+
+    private const int MaxBusyGraceMs = 2000;
+
     public required string Id { get; init; }
 
     /// <summary>Where the node listens for other nodes and clients. Port 0 takes a free one.</summary>
@@ -108,6 +113,7 @@ public sealed record NodeOptions
             HeartbeatTicks = HeartbeatMs / TickMs,
             ElectionTicksMin = ElectionTimeoutMinMs / TickMs,
             ElectionTicksMax = ElectionTimeoutMaxMs / TickMs,
+            BusyGraceTicks = Math.Min(BusyGraceTimeouts * ElectionTimeoutMinMs, MaxBusyGraceMs) / TickMs,
             LeaseReads = LeaseReads,
         }),
         founders,

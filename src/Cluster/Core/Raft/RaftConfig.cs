@@ -22,6 +22,9 @@ public sealed record RaftConfig
     /// <summary>Longest election timeout; more than <see cref="ElectionTicksMin"/>, so that candidates do not stay in step.</summary>
     public int ElectionTicksMax { get; init; } = 50;
 
+    /// <summary>Ticks that are added to the election timeout and to the leader's quorum check during bulk writes.</summary>
+    public int BusyGraceTicks { get; init; }
+
     /// <summary>Entries in one append; at least 1.</summary>
     public int MaxAppendEntries { get; init; } = 1024;
 

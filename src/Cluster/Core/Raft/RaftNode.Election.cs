@@ -24,6 +24,8 @@ public sealed partial class RaftNode
     /// </summary>
     public void ConnectionLost(NodeId peer)
     {
+        // Load explains silence, but not a closed connection.
+        _recentBytes = peer == Leader ? 0 : _recentBytes;
         if (Role == RaftRole.Leader || peer != Leader || peer.IsNone || _config.LeaseReads || !MayStand || _earlyCampaignIn > 0)
         {
             return;
@@ -82,7 +84,7 @@ public sealed partial class RaftNode
                 CampaignEarly();
             }
         }
-        else if (_electionElapsed >= _electionTimeout && MayStand)
+        else if (_electionElapsed >= _electionTimeout + (Leader.IsNone ? 0 : GraceTicks) && MayStand)
         {
             StartPreVote(_ticksSinceLeader < 0 && _log.LastIndex == LogIndex.Zero ? ElectionCause.Bootstrap : ElectionCause.Timeout);
         }

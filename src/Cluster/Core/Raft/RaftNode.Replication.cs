@@ -49,7 +49,7 @@ public sealed partial class RaftNode
         _heartbeatElapsed++;
         TickTransfer();
         TickLease();
-        if (_electionElapsed >= _config.ElectionTicksMin)
+        if (_electionElapsed >= _config.ElectionTicksMin + GraceTicks)
         {
             _electionElapsed = 0;
             if (!QuorumWasActive())
@@ -217,6 +217,7 @@ public sealed partial class RaftNode
             }
 
             _log.Append(entry);
+            NoteLoad(entry);
             NoteMembership(entry);
         }
 

@@ -17,6 +17,7 @@ public enum RaftRole : byte
 /// <list type="bullet">
 /// <item>Admission: what is not believed.</item>
 /// <item>Election: timeouts, pre-vote, votes, becoming leader, stepping down.</item>
+/// <item>Load: longer timeouts during bulk writes.</item>
 /// <item>Replication: proposals, appends, windows, commit.</item>
 /// <item>Reads: ReadIndex rounds and leases.</item>
 /// <item>Membership: joint changes, learners.</item>
@@ -87,6 +88,7 @@ public sealed partial class RaftNode
     /// <summary>One unit of time has passed.</summary>
     public void Tick()
     {
+        TickLoad();
         if (Role == RaftRole.Leader)
         {
             TickLeader();

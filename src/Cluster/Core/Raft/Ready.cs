@@ -26,7 +26,7 @@ public sealed class Ready
     /// <summary>A leader's appends and heartbeats: they promise nothing about this node's own disk, so they go while it saves.</summary>
     public IReadOnlyList<Message> SendAtOnce { get; init; } = [];
 
-    /// <summary>Votes and acknowledgements: each is a promise that what it says has been saved.</summary>
+    /// <summary>Votes and acknowledgements: each is a promise that what it says has been saved. A heartbeat response promises only the term.</summary>
     public IReadOnlyList<Message> SendAfterSave { get; init; } = [];
 
     /// <summary>Entries that are now known to be committed, in order, each exactly once.</summary>

@@ -24,7 +24,7 @@ internal static class RunCommand
                 console.UseUtcTimestamp = true;
                 console.TimestampFormat = "yyyy-MM-dd'T'HH:mm:ss.fff'Z' ";
             }));
-        using var node = new QuorateNode(settings.Node, loggers.CreateLogger("quorate"));
+        using var node = new QuorateNode(settings.Node, new PlainLogger(loggers.CreateLogger("quorate")));
         node.ClientConnected = new NodeClientListener(node).Serve;
         node.SetPeers(settings.Peers);
         node.Failed += failure => end.TrySetResult(failure);
@@ -34,6 +34,7 @@ internal static class RunCommand
         using var probes = settings.Probes is { } address ? Probes.Serve(address, node) : null;
         node.Start();
         Introduce(settings, node);
+        new Thread(Warmup.CompileFailover) { Name = "warm-up", IsBackground = true }.Start();
 
         if (end.Task.GetAwaiter().GetResult() is { } reason)
         {

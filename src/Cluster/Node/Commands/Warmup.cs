@@ -13,7 +13,7 @@ namespace Quorate.Node.Commands;
 /// commits a write. The runtime compiles code when it is first used, and for most processes the first election they win is the
 /// one after a crash, when every millisecond is one without a leader. Nothing of it is kept.
 /// </summary>
-internal static class Warmup
+internal static partial class Warmup
 {
     private const int MaxMessages = 1_000;
 
@@ -38,7 +38,8 @@ internal static class Warmup
         successor.Take(new ClientRequest.Propose(successor.Engine.Node.Term, 1, CommandCodec.Encode(new CommandEnvelope(default, new KvPut("key", null, null, new byte[1])))));
         successor.Take(new ClientRequest.ReadIndex(2));
         Exchange(nodes, network);
-        return successor.Engine.Node.Role == RaftRole.Leader && successor.HasKey;
+        var isReported = RaftHost.Named(successor.Engine.Node.Members).Count > 0 && RaftHost.Named(successor.RoundTrips).Count > 0;
+        return successor.Engine.Node.Role == RaftRole.Leader && successor.HasKey && isReported;
     }
 
     private static void Exchange(Dictionary<NodeId, MemoryNode> nodes, Queue<Message> network)
@@ -62,6 +63,7 @@ internal static class Warmup
 
             if (nodes.TryGetValue(message.To, out var receiver))
             {
+                receiver.RoundTrips.OnReceived(message);
                 receiver.Engine.OnMessage(message);
             }
         }
@@ -83,15 +85,17 @@ internal static class Warmup
 
         public RaftEngine Engine { get; }
 
+        public RoundTrips RoundTrips { get; } = new(TimeProvider.System);
+
         public bool HasKey => _state.Kv.Count > 0;
 
         public bool HasRoom => true;
 
         public LeaseTime? NextDue => _state.NextDue;
 
-        public IReadOnlyList<RegisteredNode> Wanted => [];
+        public IReadOnlyList<RegisteredNode> Wanted { get; } = [.. Ids.Select(id => new RegisteredNode(id.Value, id.Value, "", Voter: true, Retired: false))];
 
-        public IReadOnlyList<PeerCard> Connected => [];
+        public IReadOnlyList<PeerCard> Connected { get; } = [.. Ids.Select(id => PeerCard.Of(id) with { Address = id.Value })];
 
         public void Take(ClientRequest request)
         {
@@ -120,6 +124,7 @@ internal static class Warmup
 
         public void Send(Message message)
         {
+            RoundTrips.OnSent(message);
             _writer.Clear();
             MessageCodec.Write(_writer, message);
             _network.Enqueue(MessageCodec.Read(_writer.ToArray()));

@@ -104,6 +104,15 @@ internal sealed class Applier : IDisposable
     /// <summary>Queues something that has to come after what is queued already. Left for the caller's next <see cref="Work"/>.</summary>
     public void Add(Action work) => _work.Add(work);
 
+    /// <summary>Leaves what is queued to the applier's own thread.</summary>
+    public void WorkSoon()
+    {
+        if (!_work.IsEmpty)
+        {
+            _work.Wake();
+        }
+    }
+
     /// <summary>Does what is queued, unless another thread is at it; what takes long is left to the applier's own thread.</summary>
     public void Work()
     {

@@ -72,9 +72,15 @@ public sealed class RaftEngine(RaftNode node, IEngineWorld world)
     /// </summary>
     public const long UntoldLeaseMs = 10_000;
 
+    /// <summary>A disk that completes no save for this long counts as failed: the node then no longer answers heartbeats.</summary>
+    internal const long MaxDiskStallMs = 5000;
+
     private readonly Dictionary<long, ReadRequest> _reads = [];
     private long _nextRead;
     private int _savesOutstanding;
+    private int _hardStatesOutstanding;
+    private long _tickedAtUs;
+    private long _diskProgressAtUs;
     private LogIndex _clockEntry;
     private LogIndex _arrivalEntry;
     private (long Bytes, Term Term) _quotaProposed;
@@ -107,6 +113,8 @@ public sealed class RaftEngine(RaftNode node, IEngineWorld world)
     /// <param name="stopwatchUs">See <see cref="RaftNode.ObserveTime"/>.</param>
     public void OnTick(long unixMs, long stopwatchUs)
     {
+        _tickedAtUs = stopwatchUs;
+        _diskProgressAtUs = _savesOutstanding == 0 ? stopwatchUs : _diskProgressAtUs;
         node.ObserveTime(unixMs, stopwatchUs);
         node.Report = new MemberReport(unixMs, world.HasRoom, world.Capacity, world.Format - 1);
         node.Tick();
@@ -177,6 +185,8 @@ public sealed class RaftEngine(RaftNode node, IEngineWorld world)
     public void OnSaved(SaveJob job)
     {
         _savesOutstanding--;
+        _hardStatesOutstanding -= job.HardState is null ? 0 : 1;
+        _diskProgressAtUs = _tickedAtUs;
         foreach (var message in job.SendWhenDurable)
         {
             world.Send(message);
@@ -197,6 +207,35 @@ public sealed class RaftEngine(RaftNode node, IEngineWorld world)
         }
     }
 
+    /// <summary>
+    /// A heartbeat response confirms only the term. Once the term is durable, the response need not wait for the fsync of entries, which would make a slow
+    /// disk look like a partition to the leader.
+    /// </summary>
+    /// <returns>The messages that must still wait.</returns>
+    private IReadOnlyList<Message> SendHeartbeatResponses(IReadOnlyList<Message> messages)
+    {
+        var isDiskUsable = world.HasRoom && _tickedAtUs - _diskProgressAtUs < MaxDiskStallMs * 1000;
+        if (_hardStatesOutstanding > 0 || !isDiskUsable || !messages.Any(message => message is HeartbeatResponse))
+        {
+            return messages;
+        }
+
+        var rest = new List<Message>();
+        foreach (var message in messages)
+        {
+            if (message is HeartbeatResponse)
+            {
+                world.Send(message);
+            }
+            else
+            {
+                rest.Add(message);
+            }
+        }
+
+        return rest;
+    }
+
     private void Carry(Ready ready)
     {
         foreach (var message in ready.SendAtOnce)
@@ -204,14 +243,16 @@ public sealed class RaftEngine(RaftNode node, IEngineWorld world)
             world.Send(message);
         }
 
-        if (ready.MustSave || (ready.SendAfterSave.Count > 0 && _savesOutstanding > 0))
+        _hardStatesOutstanding += ready.HardState is null ? 0 : 1;
+        var afterSave = ready.MustSave || _savesOutstanding > 0 ? SendHeartbeatResponses(ready.SendAfterSave) : ready.SendAfterSave;
+        if (ready.MustSave || (afterSave.Count > 0 && _savesOutstanding > 0))
         {
             _savesOutstanding++;
-            world.Save(new SaveJob(ready.HardState, ready.Snapshot, ready.Entries, ready.SendAfterSave));
+            world.Save(new SaveJob(ready.HardState, ready.Snapshot, ready.Entries, afterSave));
         }
         else
         {
-            foreach (var message in ready.SendAfterSave)
+            foreach (var message in afterSave)
             {
                 world.Send(message);
             }

@@ -44,7 +44,12 @@ public sealed partial class RaftHost
                 _turn.Exit();
             }
 
-            _applier.Work();
+            // On a follower, the caller is the thread that reads the leader's heartbeats. The loop wakes the applier instead.
+            if (_status.Role == RaftRole.Leader)
+            {
+                _applier.Work();
+            }
+
             Interlocked.MemoryBarrier();
             if (!_inbox.IsEmpty)
             {
@@ -59,6 +64,10 @@ public sealed partial class RaftHost
         if (_turn.IsHeldByCurrentThread)
         {
             _applier.Add(action);
+            if (_status.Role != RaftRole.Leader)
+            {
+                _applier.WorkSoon();
+            }
         }
         else
         {
@@ -93,7 +102,8 @@ public sealed partial class RaftHost
                     Round();
                 }
 
-                _applier.Work();
+                // This thread sends the heartbeats, and applying can take arbitrarily long.
+                _applier.WorkSoon();
                 if (_inbox.IsEmpty)
                 {
                     _inbox.Wait(new TimeSpan(Volatile.Read(ref _nextTick)) - BootClock.Now);
@@ -207,8 +217,10 @@ public sealed partial class RaftHost
     }
 
     /// <summary>By name. Of two data directories of one node the one that takes the other's place counts.</summary>
-    private static List<MemberProgress> Named(IEnumerable<MemberProgress> members) =>
+    internal static List<MemberProgress> Named(IEnumerable<MemberProgress> members) =>
         [.. members.GroupBy(member => member.Id.Name).Select(same => same.Last() with { Id = same.Key })];
+
+    internal static List<PeerRoundTrip> Named(RoundTrips trips) => [.. trips.Current().Select(trip => trip with { Peer = trip.Peer.Name })];
 
     private NodeStatus MakeStatus()
     {
@@ -226,7 +238,7 @@ public sealed partial class RaftHost
             Membership: node.Membership.Named(),
             SinceLeader: node.TicksSinceLeader < 0 ? null : TimeSpan.FromMilliseconds((double)node.TicksSinceLeader * _options.Raft.TickMs),
             Members: node.Role == RaftRole.Leader ? Named(node.Members) : [],
-            RoundTrips: node.Role == RaftRole.Leader ? [.. _roundTrips.Current().Select(trip => trip with { Peer = trip.Peer.Name })] : [],
+            RoundTrips: node.Role == RaftRole.Leader ? Named(_roundTrips) : [],
             StartedAt: _startedAt,
             Fsync: default,
             InboxLength: _inbox.Count,
