@@ -1,9 +1,12 @@
 # For `docker compose up` on a machine without the .NET SDK. The same layout as deploy/Image.targets gives, and a HEALTHCHECK, which the SDK cannot write.
 FROM --platform=$BUILDPLATFORM mcr.microsoft.com/dotnet/sdk:10.0 AS build
+ARG BUILDPLATFORM
+ARG TARGETPLATFORM
 WORKDIR /source
 COPY . .
 RUN dotnet publish src/Cluster/Node -o /out/node -p:UseAppHost=false \
- && dotnet publish src/Gateway -o /out/gateway -p:UseAppHost=false
+ && dotnet publish src/Gateway -o /out/gateway -p:UseAppHost=false \
+    -p:Precompile="$([ "$BUILDPLATFORM" = "$TARGETPLATFORM" ] && echo true || echo false)"
 
 FROM mcr.microsoft.com/dotnet/aspnet:10.0 AS base
 RUN install -d -o 1654 -g 1654 -m 700 /data
