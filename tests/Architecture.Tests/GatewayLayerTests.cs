@@ -22,7 +22,7 @@ public sealed class GatewayLayerTests
     public void DatabaseLibraries_AreUsedByOperationsOnly() => AssertNone(
         from source in Sources
         where LevelOf(source.Key) < Array.IndexOf(Layers, "Operations")
-        where source.Value.Contains("EntityFrameworkCore", StringComparison.Ordinal) || source.Value.Contains("Npgsql", StringComparison.Ordinal)
+        where source.Value.Contains("Data.Sqlite", StringComparison.Ordinal) || source.Value.Contains("Npgsql", StringComparison.Ordinal)
         select source.Key);
 
     [Theory]

@@ -1,4 +1,3 @@
-using Microsoft.EntityFrameworkCore;
 using Quorate.Gateway.Api.Binding;
 using Quorate.Gateway.Archive;
 using Quorate.Gateway.History;
@@ -31,7 +30,7 @@ public sealed class ArchiveDatabaseTests(Databases databases) : IDisposable
         Assert.Equal([4, 10, 1, 5], (await ReadAsync(Noon.AddMinutes(1))).Select(point => point.Mean));
         Assert.Equal([new(Noon, 1, 10, 5, 1), new(Noon.AddSeconds(30), 5, 5, 5, 5)], await ReadAsync(Noon.AddHours(2)));
         Assert.Equal([new(Noon, 1, 10, 5, 5)], await ReadAsync(Noon.AddDays(40)));
-        Assert.Equal(4 * 4, await store.UseAsync((database, cancel) => database.Points.SumAsync(point => point.Count, cancel), Limit, default));
+        Assert.Equal([4 * 4], await NumbersAsync(store, $"SELECT sum(count) FROM points"));
         Assert.Equal([10, 60, 3600], await PruneAsync(Noon.AddHours(3)));
         Assert.Equal([3600], await PruneAsync(Noon.AddDays(32)));
 
@@ -42,7 +41,7 @@ public sealed class ArchiveDatabaseTests(Databases databases) : IDisposable
             async (database, cancel) =>
             {
                 await database.PruneAsync(now, days: 30, cancel);
-                return await database.Points.Select(point => point.Step).Distinct().OrderBy(step => step).ToListAsync(cancel);
+                return await database.QueryAsync($"SELECT DISTINCT step FROM points ORDER BY step", row => row.GetInt32(0), cancel);
             },
             default);
     }
@@ -61,6 +60,9 @@ public sealed class ArchiveDatabaseTests(Databases databases) : IDisposable
         var rest = await store.PageAsync<int>(new("numbers", "eu", null, null), new PageQuery(450, first.NextCursor, false), _ => true, default);
         Assert.Equal(Enumerable.Range(0, 600).Reverse(), first.Items.Concat(rest.Items));
         Assert.Null(rest.NextCursor);
+        var firstDay = new RecordRange("numbers", "eu", Noon, Noon.AddDays(1), OldestFirst: true);
+        Assert.Equal(Enumerable.Range(0, 400), (await store.ScanAsync(firstDay, null, default).ToListAsync()).Select(row => row.Read<int>()));
+        Assert.Equal(400, await store.ScanAsync(firstDay with { OldestFirst = false }, null, default).CountAsync());
     }
 
     [PostgresFact]
@@ -71,7 +73,7 @@ public sealed class ArchiveDatabaseTests(Databases databases) : IDisposable
         await Task.WhenAll(Enumerable.Range(0, 4).Select(async _ =>
         {
             using var store = Open(connection);
-            Assert.Equal(0, await store.UseAsync((database, cancel) => database.Records.CountAsync(cancel), Limit, default));
+            Assert.Equal([0], await NumbersAsync(store, $"SELECT count(*) FROM records"));
         }));
     }
 
@@ -114,6 +116,9 @@ public sealed class ArchiveDatabaseTests(Databases databases) : IDisposable
 
         Assert.Equal(Name, SeriesSelector.Parse(new SeriesSelector("depth", [new("queue", Name)]).Text)!.Labels["queue"]);
     }
+
+    private static Task<List<long>> NumbersAsync(ArchiveStore store, FormattableString sql) =>
+        store.UseAsync((database, cancel) => database.QueryAsync(sql, row => row.GetInt64(0), cancel), Limit, default);
 
     private static ArchiveBatch Batch(long number, params (int Second, double Value)[] samples) =>
         new(number, number - 1, [new("eu", "depth", [.. samples.Select(sample => Noon.ToUnixTimeSeconds() + sample.Second)], [.. samples.Select(sample => sample.Value)])], []);

@@ -1,4 +1,3 @@
-using Microsoft.EntityFrameworkCore;
 using Npgsql;
 using Quorate.Gateway.Archive;
 using Quorate.Gateway.Records;
@@ -67,6 +66,6 @@ public sealed class PostgresAccessTests(Databases databases)
         var at = Noon.AddDays(day);
         var batch = new ArchiveBatch(1, 0, [new("eu", "depth", [at.ToUnixTimeSeconds()], [1])], [RecordRow.Of("numbers", "eu", at, "key", day)]);
         await store.UseAsync((database, cancel) => database.AppendAsync($"gateway {day}", new("fence", 1), _ => [batch], cancel), Eventually.Deadline, default);
-        Assert.True(await store.ReadAsync((database, cancel) => database.Points.AnyAsync(cancel), default));
+        Assert.NotEmpty(await store.ReadAsync((database, cancel) => database.SeriesAsync("depth", "eu", 0, at.ToUnixTimeSeconds(), cancel), default));
     }
 }

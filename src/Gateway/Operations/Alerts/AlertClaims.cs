@@ -1,4 +1,3 @@
-using Microsoft.EntityFrameworkCore;
 using Quorate.Gateway.Archive;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Records;
@@ -38,7 +37,7 @@ internal sealed class AlertClaims(ArchiveStore archive, GatewayId gateway)
         RecordKinds.Claim, alert.Problem.Region!, new DateTimeOffset(alert.Problem.Since.UtcDateTime.Date),
         $"{alert.Id} {alert.State} {channel}", gateway.Value);
 
-    /// <returns>The bodies of the rows whose keys begin with this row's key; empty while the database is unavailable.</returns>
+    /// <returns>The bodies of this row and of the row that marks it as sent; empty while the database is unavailable.</returns>
     private async Task<Dictionary<string, string>> InsertAsync(RecordRow note, CancellationToken cancel)
     {
         try
@@ -52,14 +51,15 @@ internal sealed class AlertClaims(ArchiveStore archive, GatewayId gateway)
 
         async Task<Dictionary<string, string>> InsertAndReadAsync(ArchiveDatabase database, CancellationToken limit)
         {
-            await using (var transaction = await database.Database.BeginTransactionAsync(limit))
+            await using (var transaction = await database.BeginTransactionAsync(limit))
             {
                 await database.InsertAsync([note], limit);
                 await transaction.CommitAsync(limit);
             }
 
-            return await database.Records.Where(row => row.Kind == note.Kind && row.Region == note.Region && row.At == note.At && row.Key.StartsWith(note.Key))
-                .ToDictionaryAsync(row => row.Key, row => row.Body, limit);
+            var rows = await database.RecordsAsync(
+                $"kind = {note.Kind} AND region = {note.Region} AND at = {note.At} AND key IN ({note.Key}, {SentRow(note).Key})", limit);
+            return rows.ToDictionary(row => row.Key, row => row.Body);
         }
     }
 }

@@ -1,11 +1,14 @@
-using Microsoft.EntityFrameworkCore;
 using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Archive;
 
-/// <summary>The model of the archive, and the one transaction by which it grows. What SQLite and PostgreSQL do differently is theirs.</summary>
-internal abstract class ArchiveDatabase : DbContext
+/// <summary>The archive's schema migration and its write transaction. Subclasses implement what differs between SQLite and PostgreSQL.</summary>
+internal abstract partial class ArchiveDatabase
 {
+    /// <summary>Earlier releases read this table through Entity Framework Core, so its name and columns must stay.</summary>
+    protected const string MigrationsTable = "\"__EFMigrationsHistory\"";
+
+    private const string TablesMigration = "20261224000000_Tables";
     private const string Keep = "ON CONFLICT DO NOTHING";
 
     /// <summary>Steps that are under way grow with each batch, whichever gateway brings it. That is why no batch may be written twice.</summary>
@@ -18,12 +21,6 @@ internal abstract class ArchiveDatabase : DbContext
             last = CASE WHEN excluded.last_at >= points.last_at THEN excluded.last ELSE points.last END,
             last_at = CASE WHEN excluded.last_at >= points.last_at THEN excluded.last_at ELSE points.last_at END
         """;
-
-    public IQueryable<SeriesRow> Series => Set<SeriesRow>().AsNoTracking();
-
-    public IQueryable<PointRow> Points => Set<PointRow>().AsNoTracking();
-
-    public IQueryable<RecordRow> Records => Set<RecordRow>().AsNoTracking();
 
     /// <summary>Brings the schema up to date; several gateways may do so at once.</summary>
     public abstract Task MigrateAsync(CancellationToken cancel);
@@ -38,14 +35,14 @@ internal abstract class ArchiveDatabase : DbContext
     /// <exception cref="InvalidOperationException">A later writer has been here.</exception>
     public async Task<long> AppendAsync(string gateway, PositionRow? fence, Func<long, List<ArchiveBatch>> after, CancellationToken cancel)
     {
-        await using var transaction = await Database.BeginTransactionAsync(cancel);
+        await using var transaction = await BeginTransactionAsync(cancel);
         await BoundTransactionAsync(cancel);
         if (fence is not null && !await AdvanceAsync(fence, cancel))
         {
             throw new InvalidOperationException("Another gateway has become the archive writer.");
         }
 
-        var position = await Set<PositionRow>().Where(row => row.Name == gateway).MaxAsync(row => (long?)row.Value, cancel) ?? 0;
+        var position = await QueryNumberAsync($"SELECT value FROM positions WHERE name = {gateway}", cancel);
         if (after(position) is [.., var last] batches)
         {
             var series = batches.SelectMany(batch => batch.Series).ToLookup(each => new SeriesRow(RecordRow.HashOf($"{each.Region} {each.Text}"), each.Region, each.Text.Split('{')[0], each.Text));
@@ -78,15 +75,19 @@ internal abstract class ArchiveDatabase : DbContext
     /// <summary>Makes room for points of a step, or records where it is null, at these seconds.</summary>
     protected virtual Task PartitionAsync(IEnumerable<(int? Step, long At)> rows, CancellationToken cancel) => Task.CompletedTask;
 
-    protected override void OnModelCreating(ModelBuilder modelBuilder)
+    /// <summary>Call it only if <see cref="MigrationsTable"/> exists.</summary>
+    protected async Task<bool> IsMigratedAsync(CancellationToken cancel) =>
+        await QueryNumberAsync(Sql($"SELECT count(*) FROM {MigrationsTable} WHERE \"MigrationId\" = {{0}}", TablesMigration), cancel) > 0;
+
+    /// <summary>Creates the tables unless they exist. Call it in a transaction that excludes other writers.</summary>
+    protected async Task CreateTablesAsync(string script, CancellationToken cancel)
     {
-        modelBuilder.Entity<SeriesRow>().ToTable("series").HasKey(row => row.Id);
-        modelBuilder.Entity<PointRow>().ToTable("points").HasKey(row => new { row.Step, row.Series, row.At });
-        modelBuilder.Entity<RecordRow>().ToTable("records").HasKey(row => new { row.Kind, row.Region, row.At, row.Key });
-        modelBuilder.Entity<PositionRow>().ToTable("positions").HasKey(row => row.Name);
-        foreach (var column in modelBuilder.Model.GetEntityTypes().SelectMany(table => table.GetProperties()))
+        const string Columns = """("MigrationId" varchar(150) NOT NULL PRIMARY KEY, "ProductVersion" varchar(32) NOT NULL)""";
+        await ExecuteAsync(Sql($"CREATE TABLE IF NOT EXISTS {MigrationsTable} {Columns}"), cancel);
+        if (!await IsMigratedAsync(cancel))
         {
-            column.SetColumnName(JsonNamingPolicy.SnakeCaseLower.ConvertName(column.Name));
+            await ExecuteAsync(Sql(script), cancel);
+            await ExecuteAsync(Sql($"INSERT INTO {MigrationsTable} VALUES ({{0}}, '10.0.0')", TablesMigration), cancel);
         }
     }
 
@@ -98,6 +99,6 @@ internal abstract class ArchiveDatabase : DbContext
         select step.Aggregate((earlier, later) => earlier.Merge(later));
 
     /// <summary>Holds the row until the transaction ends.</summary>
-    private async Task<bool> AdvanceAsync(PositionRow to, CancellationToken cancel) => await Database.ExecuteSqlAsync(
+    private async Task<bool> AdvanceAsync(PositionRow to, CancellationToken cancel) => await ExecuteAsync(
         $"INSERT INTO positions VALUES ({to.Name}, {to.Value}) ON CONFLICT (name) DO UPDATE SET value = excluded.value WHERE positions.value <= excluded.value", cancel) == 1;
 }

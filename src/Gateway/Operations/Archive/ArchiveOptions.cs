@@ -17,11 +17,7 @@ internal sealed record ArchiveOptions(bool Enabled, string Directory, Func<strin
     {
         var errors = new List<string>();
         var (given, file) = (configuration[Secrets.Archive], configuration[Secrets.FileOf(Secrets.Archive)]);
-        try
-        {
-            _ = new NpgsqlConnectionStringBuilder(given);
-        }
-        catch (ArgumentException)
+        if (!string.IsNullOrEmpty(given) && !IsConnectionString(given))
         {
             errors.Add($"{Secrets.Archive} must be a PostgreSQL connection string, such as Host=db;Database=quorate;Username=quorate;Password=….");
         }
@@ -36,5 +32,19 @@ internal sealed record ArchiveOptions(bool Enabled, string Directory, Func<strin
             AuditWrites: GatewaySettings.ArchiveAuditWrites.Read(configuration, errors));
         options = options with { MaxBytes = GatewaySettings.ArchiveMaxBytes.Read(configuration, errors) };
         return errors.Count == 0 ? options : throw new StartupException(errors);
+    }
+
+    /// <summary>A method of its own, so that a gateway without PostgreSQL does not load the driver.</summary>
+    private static bool IsConnectionString(string text)
+    {
+        try
+        {
+            _ = new NpgsqlConnectionStringBuilder(text);
+            return true;
+        }
+        catch (ArgumentException)
+        {
+            return false;
+        }
     }
 }

@@ -6,6 +6,9 @@ namespace Quorate.Gateway.Archive;
 /// <param name="Text">The name with its labels.</param>
 internal sealed record SeriesRow(long Id, string Region, string Name, string Text);
 
+/// <param name="Peak">The highest value in the requested period.</param>
+internal sealed record SeriesPeak(long Id, string Text, double Peak);
+
 /// <summary>The samples of a series within one step.</summary>
 /// <param name="Step">Seconds.</param>
 /// <param name="At">Seconds since 1970, a multiple of the step.</param>

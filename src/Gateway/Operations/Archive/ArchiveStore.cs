@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Microsoft.EntityFrameworkCore;
 using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Archive;
@@ -76,7 +75,7 @@ internal sealed class ArchiveStore(ArchiveOptions options) : RecordReader, IDisp
         List<RecordRow> rows;
         do
         {
-            rows = await ReadAsync((database, limit) => Behind(database.Records.Where(row => row.Kind == range.Kind && row.Region == range.Region && row.At >= from && row.At < to)).Take(Chunk).ToListAsync(limit), cancel);
+            rows = await ReadAsync((database, limit) => database.RecordsAsync(range.OldestFirst ? Later() : Earlier(), limit), cancel);
             foreach (var row in rows)
             {
                 (at, key) = (row.At, row.Key);
@@ -85,9 +84,15 @@ internal sealed class ArchiveStore(ArchiveOptions options) : RecordReader, IDisp
         }
         while (rows.Count == Chunk);
 
-        IQueryable<RecordRow> Behind(IQueryable<RecordRow> all) => range.OldestFirst
-            ? all.Where(row => row.At >= at && (row.At > at || row.Key.CompareTo(key) > 0)).OrderBy(row => row.At).ThenBy(row => row.Key)
-            : all.Where(row => row.At <= at && (row.At < at || row.Key.CompareTo(key) < 0)).OrderByDescending(row => row.At).ThenByDescending(row => row.Key);
+        FormattableString Later() => $"""
+            kind = {range.Kind} AND region = {range.Region} AND at >= {Math.Max(from, at)} AND at < {to} AND (at > {at} OR key > {key})
+            ORDER BY at, key LIMIT {Chunk}
+            """;
+
+        FormattableString Earlier() => $"""
+            kind = {range.Kind} AND region = {range.Region} AND at >= {from} AND at <= {Math.Min(to - 1, at)} AND (at < {at} OR key < {key})
+            ORDER BY at DESC, key DESC LIMIT {Chunk}
+            """;
     }
 
     public void Dispose()

@@ -1,4 +1,3 @@
-using Microsoft.EntityFrameworkCore;
 using Quorate.Core.StateMachine.Queues;
 using Quorate.Core.StateMachine.Regions;
 using Quorate.Gateway.Archive;
@@ -30,11 +29,13 @@ internal sealed class Pictures(string region, string gateway)
     {
         var to = moment.ToUnixTimeMilliseconds();
         var from = to - (long)LongestAge.TotalMilliseconds;
-        var frames = database.Records.Where(row => row.Kind == RecordKinds.Picture && row.Region == region);
-        foreach (var newest in await frames.Where(row => row.At <= to && row.At >= from).OrderByDescending(row => row.At).Take(4).ToListAsync(cancel))
+        FormattableString candidates = $"kind = {RecordKinds.Picture} AND region = {region} AND at <= {to} AND at >= {from} ORDER BY at DESC LIMIT 4";
+        foreach (var newest in await database.RecordsAsync(candidates, cancel))
         {
             var last = newest.Read<Frame>();
-            var chain = await frames.Where(row => row.Key == newest.Key && row.At >= last.BegunAt && row.At <= newest.At).OrderBy(row => row.At).ToListAsync(cancel);
+            var chain = await database.RecordsAsync(
+                $"kind = {RecordKinds.Picture} AND region = {region} AND key = {newest.Key} AND at >= {last.BegunAt} AND at <= {newest.At} ORDER BY at",
+                cancel);
             if (chain.Count != last.Place + 1)
             {
                 continue;

@@ -1,5 +1,4 @@
 using System.Reflection;
-using Microsoft.EntityFrameworkCore;
 using Microsoft.OpenApi;
 using Quorate.Gateway.Api.OpenApi;
 using Quorate.Gateway.Archive;
@@ -71,23 +70,13 @@ internal sealed record SeriesQuery(SeriesSelector Selector, DateTimeOffset From,
         var (from, to) = (From.ToUnixTimeSeconds() / step * step, To.ToUnixTimeSeconds());
 
         // Only series that were measured then: those of gateways and queues that are long gone must not take the places.
-        var (hour, since) = (PointRow.Tiers[^1].Step, from - PointRow.Tiers[^1].Step);
-        var known = await database.Series.Where(row => row.Name == name && row.Region == region)
-            .Select(row => new
-            {
-                row.Id,
-                row.Text,
-                Peak = database.Points.Where(point => point.Step == hour && point.Series == row.Id && point.At > since && point.At <= to)
-                    .Max(point => (double?)point.Max),
-            })
-            .Where(row => row.Peak != null).ToListAsync(cancel);
+        var known = await database.SeriesAsync(name, region, from, to, cancel);
         var found = known.Select(row => (row.Id, row.Peak, Series: SeriesSelector.Parse(row.Text)!))
             .Where(each => Selector.Matches(each.Series) && rights.Sees(each.Series)).OrderBy(each => each.Series.Text, StringComparer.Ordinal).ToList();
         var ids = found.OrderByDescending(each => each.Peak).Take(MaxLines).Select(each => each.Id).ToList();
-        var inRange = database.Points.Where(row => row.Step == tier && row.At >= from && row.At < to);
-        var points = (await inRange.Where(row => ids.Contains(row.Series)).ToListAsync(cancel)).ToLookup(row => row.Series);
-        var beatIds = await database.Series.Where(row => row.Name == Heartbeat && row.Region == region).Select(row => row.Id).ToListAsync(cancel);
-        var beats = await inRange.Where(row => beatIds.Contains(row.Series)).Select(row => row.At).ToListAsync(cancel);
+        var points = (await database.PointsAsync(tier, ids, from, to, cancel)).ToLookup(row => row.Series);
+        var beatIds = (await database.SeriesAsync(Heartbeat, region, from, to, cancel)).ConvertAll(row => row.Id);
+        var beats = (await database.PointsAsync(tier, beatIds, from, to, cancel)).ConvertAll(row => row.At);
         var lines = found.Where(each => ids.Contains(each.Id))
             .Select(each => new SeriesLine(each.Series.Text, each.Series.Labels, [.. Thin(points[each.Id], step)]));
         return new SeriesView(From, To, step, [.. lines], found.Count) { Gaps = Gaps(beats, tier, now) };
