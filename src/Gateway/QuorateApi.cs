@@ -44,6 +44,7 @@ internal static class QuorateApi
         app.UseMiddleware<Heartbeat>();
         app.UseMiddleware<ProblemMiddleware>();
         app.UseRouting();
+        app.Use(DeferredEndpoints.Substitute);
         app.UseMiddleware<AllowedMethods>();
         app.UseWhen(AnswerCompression.IsFor, branch => branch.UseResponseCompression());
         app.UseMiddleware<NotModified>();
@@ -78,6 +79,7 @@ internal static class QuorateApi
         var api = app.MapGroup("").AnswersHead().WaitsForApprovals().AnswersForRegions().WithMetadata(new RequestSizeLimitAttribute(options.MaxPayloadBytes));
         var sources = ((IEndpointRouteBuilder)app).DataSources;
         var group = sources.Last();
+        DeferredEndpoints.ApplyTo(api);
         Heartbeat.Describe(api);
         InputCheck.ApplyTo(api);
         foreach (var feature in app.Services.GetServices<FeatureRoutes>())
@@ -85,7 +87,7 @@ internal static class QuorateApi
             feature.Map(api);
         }
 
-        // A group compiles all its handlers again for each who asks for its endpoints: routing, authorization, the description of the API.
+        // A group rebuilds its endpoints for each consumer: routing, authorization and the OpenAPI document.
         sources.Remove(group);
         sources.Add(new DefaultEndpointDataSource(group.Endpoints));
         app.MapQuorateOpenApi();

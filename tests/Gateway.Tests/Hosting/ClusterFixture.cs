@@ -68,7 +68,8 @@ public sealed class ClusterFixture : IAsyncLifetime, IAsyncDisposable
 
     internal IEnumerable<QuorateNode> Followers => Nodes.Where(node => node != Leader);
 
-    internal IReadOnlyList<Endpoint> Endpoints => _app.Services.GetRequiredService<EndpointDataSource>().Endpoints;
+    internal IReadOnlyList<Endpoint> Endpoints =>
+        [.. _app.Services.GetRequiredService<EndpointDataSource>().Endpoints.Select(Gateway.Api.DeferredEndpoints.Resolve)];
 
     /// <summary>Starts a cluster that the test has for itself.</summary>
     /// <param name="settings">As on the command line: <c>--Gateway:MaxPayloadBytes=2048</c>. Nobody signs in, unless they say so.</param>

@@ -36,7 +36,7 @@ internal static class FeatureRoutesExtensions
     /// <param name="problems">All that it may answer, but those of every endpoint and of every body.</param>
     public static RouteHandlerBuilder MapOperation(this IEndpointRouteBuilder routes, string method, string pattern, Delegate handler, params IEnumerable<ProblemKind> problems)
     {
-        var endpoint = routes.MapMethods(pattern, [method], handler).WithMetadata(new EndpointProblems([.. problems]));
+        var endpoint = routes.MapLazily(method, pattern, handler).WithMetadata(new EndpointProblems([.. problems]));
         var name = handler.Method.Name;
         endpoint.Finally(builder =>
         {

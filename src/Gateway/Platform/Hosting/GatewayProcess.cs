@@ -1,3 +1,5 @@
+using System.Net.Sockets;
+using System.Text;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 
@@ -60,17 +62,28 @@ internal static class GatewayProcess
         bool IsStarting() => cluster.Leader is null || token is { Value: null } || cluster.Peek(state => state.Formats.Version == 1);
     }
 
-    /// <summary>The first request has every endpoint compiled, which takes a second: it need not be a caller's, and the nodes elect meanwhile.</summary>
+    /// <summary>The first request builds the router while the nodes elect a leader. A plain socket avoids loading the HTTP client.</summary>
     private static async Task WarmUpAsync(Uri gateway)
     {
-        using var http = new HttpClient { Timeout = FirstLeaderWait };
+        if (gateway.Scheme != Uri.UriSchemeHttp)
+        {
+            return;
+        }
+
+        using var limit = new CancellationTokenSource(FirstLeaderWait);
+        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            using var answer = await http.GetAsync(new Uri(gateway, Routes.Live));
+            await socket.ConnectAsync(gateway.IdnHost, gateway.Port, limit.Token);
+            await socket.SendAsync(Encoding.UTF8.GetBytes($"GET {Routes.Live} HTTP/1.0\r\nHost: {gateway.Authority}\r\n\r\n"), limit.Token);
+            var response = new byte[1024];
+            while (await socket.ReceiveAsync(response, limit.Token) > 0)
+            {
+            }
         }
-        catch (Exception error) when (error is HttpRequestException or TaskCanceledException)
+        catch (Exception error) when (error is SocketException or OperationCanceledException)
         {
-            // As with a certificate for another name. Then the first caller waits.
+            // The first caller then waits for the router.
         }
     }
 }

@@ -33,8 +33,9 @@ internal sealed class SignIn(AccessDirectory directory, OwnToken first, TimeProv
         var open = routes.MapGroup("").NeedsNothing().ExcludeFromDescription().WithMetadata(new RequestSizeLimitAttribute(MaxFormBytes));
         var limits = routes.ServiceProvider.GetRequiredService<RequestLimits>();
         var pages = open.MapGroup("").AddEndpointFilter((call, next) => limits.Tries(call.HttpContext) is { } refused ? new(refused) : next(call));
-        pages.MapGet(Routes.SignIn + "/{code}", (string code, SignIn signIn, HttpContext context) => EnterAsync(context, signIn.Use(code), SignInProblems.Token, "/"));
-        pages.MapPost(Routes.SignIn, async (HttpContext context, AccessDirectory directory) =>
+        pages.MapLazily(HttpMethods.Get, Routes.SignIn + "/{code}",
+            (string code, SignIn signIn, HttpContext context) => EnterAsync(context, signIn.Use(code), SignInProblems.Token, "/"));
+        pages.MapLazily(HttpMethods.Post, Routes.SignIn, async (HttpContext context, AccessDirectory directory) =>
         {
             var form = await ReadFormAsync(context);
             return await EnterAsync(context, directory.Find(form["token"].ToString().Trim()), SignInProblems.Token, form["to"]);
@@ -42,14 +43,14 @@ internal sealed class SignIn(AccessDirectory directory, OwnToken first, TimeProv
         UserSignIn.Map(pages);
         if (hasProvider)
         {
-            pages.MapGet(Routes.SignInProvider, (string? to, HttpContext context) => Providers.AskAsync(context, Local(to)));
+            pages.MapLazily(HttpMethods.Get, Routes.SignInProvider, (string? to, HttpContext context) => Providers.AskAsync(context, Local(to)));
 
             // The framework answers there. The audit sees by this that somebody signs in.
-            pages.MapGet(Providers.Callback, () => Results.NotFound());
+            pages.MapLazily(HttpMethods.Get, Providers.Callback, () => Results.NotFound());
         }
 
         // Not limited: whoever cannot sign out stays signed in.
-        open.MapPost(Routes.SignOut, async (HttpContext context) =>
+        open.MapLazily(HttpMethods.Post, Routes.SignOut, async (HttpContext context) =>
         {
             await context.SignOutAsync(CookieAuthenticationDefaults.AuthenticationScheme);
             return Results.LocalRedirect(Routes.SignIn);

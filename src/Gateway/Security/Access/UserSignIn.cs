@@ -51,15 +51,21 @@ internal sealed class UserSignIn(AccessDirectory directory, RequestLimits limits
 
     public static void Map(IEndpointRouteBuilder pages)
     {
-        pages.MapPost(Routes.SignInPassword, (HttpContext context, UserSignIn users, UserManager<User> manager) => users.EnterWithPasswordAsync(context, manager));
-        pages.MapPost(Routes.SignInPasskey, (HttpContext context, UserSignIn users, IPasskeyHandler<User> passkeys) => users.EnterWithPasskeyAsync(context, passkeys));
-        pages.MapPost(Routes.SignInPasskey + Routes.PasskeyOptions, async (HttpContext context, UserSignIn users, IPasskeyHandler<User> passkeys) =>
+        pages.MapLazily(HttpMethods.Post, Routes.SignInPassword,
+            (HttpContext context, UserSignIn users, UserManager<User> manager) => users.EnterWithPasswordAsync(context, manager));
+        pages.MapLazily(HttpMethods.Post, Routes.SignInPasskey,
+            (HttpContext context, UserSignIn users, IPasskeyHandler<User> passkeys) => users.EnterWithPasskeyAsync(context, passkeys));
+        pages.MapLazily(HttpMethods.Post, Routes.SignInPasskey + Routes.PasskeyOptions,
+            async (HttpContext context, UserSignIn users, IPasskeyHandler<User> passkeys) =>
         {
             var made = await passkeys.MakeRequestOptionsAsync(null, context);
             return users.Ask(made.RequestOptionsJson, made.AssertionState!);
         });
-        pages.MapPost(Routes.Credentials, (HttpContext context, UserSignIn users, UserManager<User> manager, IPasskeyHandler<User> passkeys) => users.ChooseAsync(context, manager, passkeys));
-        pages.MapPost(Routes.Credentials + Routes.PasskeyOptions, async (HttpContext context, UserSignIn users, UserManager<User> manager, IPasskeyHandler<User> passkeys) =>
+        pages.MapLazily(HttpMethods.Post, Routes.Credentials,
+            (HttpContext context, UserSignIn users, UserManager<User> manager, IPasskeyHandler<User> passkeys) =>
+                users.ChooseAsync(context, manager, passkeys));
+        pages.MapLazily(HttpMethods.Post, Routes.Credentials + Routes.PasskeyOptions,
+            async (HttpContext context, UserSignIn users, UserManager<User> manager, IPasskeyHandler<User> passkeys) =>
         {
             if (await users.WhoChoosesAsync(context, await SignIn.ReadFormAsync(context), manager) is not { } user)
             {

@@ -58,8 +58,8 @@ internal static class ApprovalFeature
     public static void CheckApprovals(this WebApplication app)
     {
         var (rules, errors) = (app.Services.GetRequiredService<ApprovalRules>(), new List<string>());
-        var known = ((IEndpointRouteBuilder)app).DataSources.SelectMany(source => source.Endpoints)
-            .Where(CanBeHeld)
+        var known = rules.Operations.Count == 0 ? [] : ((IEndpointRouteBuilder)app).DataSources.SelectMany(source => source.Endpoints)
+            .Select(DeferredEndpoints.Resolve).Where(CanBeHeld)
             .Select(endpoint => endpoint.Metadata.GetMetadata<IEndpointNameMetadata>()?.EndpointName).ToHashSet();
         errors.AddRange(rules.Operations.Where(operation => !known.Contains(operation)).Select(operation =>
             $"{GatewaySettings.ApprovalOperations.Key} contains '{operation}', which cannot require approval. "

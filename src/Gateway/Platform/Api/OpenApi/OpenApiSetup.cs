@@ -16,7 +16,14 @@ internal static class OpenApiSetup
 
     public static IServiceCollection AddQuorateOpenApi(this IServiceCollection services)
     {
-        services.AddEndpointsApiExplorer();
+        // The framework's describer would see only the placeholders of deferred endpoints.
+        var describer = services.AddEndpointsApiExplorer().Single(service => service.ServiceType == typeof(IApiDescriptionProvider));
+        services.Remove(describer);
+        services.AddTransient(provider =>
+        {
+            var endpoints = new DefaultEndpointDataSource(provider.GetRequiredService<EndpointDataSource>().Endpoints.Select(DeferredEndpoints.Resolve));
+            return (IApiDescriptionProvider)ActivatorUtilities.CreateInstance(provider, describer.ImplementationType!, endpoints);
+        });
         return services.AddSwaggerGen(Configure);
     }
 
@@ -24,8 +31,9 @@ internal static class OpenApiSetup
     {
         // Made once: it goes through every route and type, and anybody may ask for it.
         var document = new Lazy<Task<string>>(() => app.Services.GetRequiredService<ISwaggerProvider>().GetSwagger(Version).SerializeAsJsonAsync(OpenApiSpecVersion.OpenApi3_0));
-        app.MapMethods(Routes.OpenApi, [HttpMethods.Get, HttpMethods.Head], async (HttpRequest request) =>
-            Results.Text(WithServer(await document.Value, request.PathBase), "application/json; charset=utf-8")).ExcludeFromDescription();
+        app.MapMethods(Routes.OpenApi, [HttpMethods.Get, HttpMethods.Head], async context => await Results
+            .Text(WithServer(await document.Value, context.Request.PathBase), "application/json; charset=utf-8").ExecuteAsync(context))
+            .ExcludeFromDescription();
         app.UseWhen(context => context.Request.Path.StartsWithSegments("/swagger"), branch => branch.UseSwaggerUI(page =>
         {
             page.SwaggerEndpoint($"..{Routes.OpenApi}", "Quorate API, version 1");
