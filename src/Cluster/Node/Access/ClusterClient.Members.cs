@@ -15,7 +15,7 @@ public sealed partial class ClusterClient
     /// <summary>Called now and then, on one thread at a time, without the gate: links call back.</summary>
     private void FollowMembers(long now)
     {
-        if (_connect is null || now - _membersLookedAt < MembersInterval.TotalMilliseconds)
+        if (_connect is null || now - _membersLookedAt < (MembersInterval - SweepInterval).TotalMilliseconds)
         {
             return;
         }

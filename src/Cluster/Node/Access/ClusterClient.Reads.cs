@@ -23,6 +23,7 @@ public sealed partial class ClusterClient
             }
 
             read = new PendingRead(Environment.TickCount64 + (long)_options.Timeout.TotalMilliseconds);
+            ResumeSweeps();
             _unconfirmed.Add(read);
             SendReads();
         }

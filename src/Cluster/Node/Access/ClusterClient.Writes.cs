@@ -182,6 +182,7 @@ public sealed partial class ClusterClient
 
     private void Add(PendingWrite write)
     {
+        ResumeSweeps();
         _pending.Add(write.Number, write);
         _pendingBytes += write.Bytes.Length;
     }

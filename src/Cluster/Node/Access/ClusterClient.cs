@@ -374,6 +374,7 @@ public sealed partial class ClusterClient : ILinkEvents, IAsyncDisposable
             ExpireWrites(now);
             ExpireReads(now);
             SendParked();
+            SlowSweepsIfIdle();
         }
 
         Flush();

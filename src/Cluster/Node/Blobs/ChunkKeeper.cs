@@ -79,7 +79,7 @@ internal sealed class ChunkKeeper(string node, ChunkStore store, IStateReader st
                     pause = Longer(pause);
                 }
 
-                await Task.Delay(got > 0 ? TimeSpan.Zero : pause, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await Task.Delay(got > 0 ? TimeSpan.Zero : Aligned(pause), cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
         catch (OperationCanceledException) when (cancel.IsCancellationRequested)
@@ -91,6 +91,9 @@ internal sealed class ChunkKeeper(string node, ChunkStore store, IStateReader st
             store.FoundDamaged -= OnDamaged;
         }
     }
+
+    /// <summary>Ends at a multiple of <see cref="Pause"/>, so that the nodes in one process share their wake-ups.</summary>
+    private static TimeSpan Aligned(TimeSpan pause) => pause - TimeSpan.FromMilliseconds(Environment.TickCount64 % (long)Pause.TotalMilliseconds);
 
     private static TimeSpan Longer(TimeSpan pause) => pause * 2 < LongestPause ? pause * 2 : LongestPause;
 

@@ -106,7 +106,7 @@ public sealed partial class RaftHost
                 _applier.WorkSoon();
                 if (_inbox.IsEmpty)
                 {
-                    _inbox.Wait(new TimeSpan(Volatile.Read(ref _nextTick)) - BootClock.Now);
+                    _inbox.Wait(new TimeSpan(_loopWakesAt) - BootClock.Now);
                 }
             }
         }
@@ -125,11 +125,13 @@ public sealed partial class RaftHost
         }
 
         _engine.Node.ObserveTime(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), NowUs);
+        PassIdleTicks();
         TakeInputs();
         PassTicks();
         _engine.Drain();
         _flush();
         PublishStatus();
+        PlanIdleTicks();
     }
 
     // Ticks keep to the clock, also when each comes a little late: a lease is counted in them.
@@ -146,7 +148,7 @@ public sealed partial class RaftHost
             _engine.Node.TicksSkipped(late - MaxTicksAtOnce);
         }
 
-        Volatile.Write(ref _nextTick, _nextTick + (late * _tick));
+        _nextTick += late * _tick;
     }
 
     private long TicksLate()

@@ -40,7 +40,7 @@ public sealed class ClusterMonitor(
         var feed = services.GetRequiredService<ChangeFeed>();
         var sentAt = DateTimeOffset.MinValue;
         string? sent = null;
-        using var timer = new PeriodicTimer(Interval);
+        using var timer = new PeriodicTimer(Interval, TimeProvider.System.OnSharedTicks());
         do
         {
             var topology = Refreshed();

@@ -24,7 +24,7 @@ internal sealed class DiskWatch(ITopologySource topology, ChangeFeed feed, TimeP
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(Interval, time);
+        using var timer = new PeriodicTimer(Interval, time.OnSharedTicks());
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
             foreach (var node in topology.Current.Nodes)

@@ -30,6 +30,7 @@ internal sealed partial class OverviewMonitor(
     private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(10);
     private static readonly string[] Followed = [Topics.Locks, Topics.Queues, Topics.Conflicts, Topics.Leaders, Topics.Problems];
 
+    private readonly DateTimeOffset _startedAt = time.GetUtcNow();
     private readonly Lock _gate = new();
     private readonly Pulse _viewerArrived = new();
     private Task _reading = Task.CompletedTask;
@@ -57,7 +58,15 @@ internal sealed partial class OverviewMonitor(
         return _current.Reading;
     }
 
-    protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.WhenAll(RestoreAsync(stoppingToken), FollowAsync(stoppingToken));
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        for (var waited = TimeSpan.Zero; waited < FirstElection && Leaders().Contains(null); waited += Tick)
+        {
+            await Task.Delay(Tick, time, stoppingToken);
+        }
+
+        await Task.WhenAll(RestoreAsync(stoppingToken), FollowAsync(stoppingToken));
+    }
 
     private static string?[] IdsOf(RegionSet regions) => regions.Options.AreOff ? [null] : [.. regions.Options.All];
 
@@ -65,7 +74,7 @@ internal sealed partial class OverviewMonitor(
     {
         try
         {
-            await history.RestoreAsync(_current.Reading.At, stop);
+            await history.RestoreAsync(_startedAt, stop);
         }
         catch (JsonException error)
         {
@@ -79,11 +88,6 @@ internal sealed partial class OverviewMonitor(
 
     private async Task FollowAsync(CancellationToken stop)
     {
-        for (var waited = TimeSpan.Zero; waited < FirstElection && Leaders().Contains(null); waited += Tick)
-        {
-            await Task.Delay(Tick, time, stop);
-        }
-
         var (version, leaders, hadChanged) = (0L, Leaders(), false);
         while (!stop.IsCancellationRequested)
         {

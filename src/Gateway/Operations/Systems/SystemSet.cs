@@ -104,7 +104,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         _fixed.ForEach(watch => watch.Start(Publish));
-        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1));
+        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1), TimeProvider.System.OnSharedTicks());
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
             await FollowAsync();

@@ -1,4 +1,5 @@
 using Quorate.Gateway.Records;
+using Quorate.Node.Hosting;
 
 namespace Quorate.Gateway.Timeline;
 
@@ -22,6 +23,7 @@ public sealed partial class TimelineStore : BackgroundService, ITimeline
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Lock _gate = new();
+    private readonly Pulse _added = new();
     private readonly Queue<EventView> _entries = [];
     private readonly HashSet<EventView> _known = [];
 
@@ -76,9 +78,15 @@ public sealed partial class TimelineStore : BackgroundService, ITimeline
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(WriteInterval, _time);
-        while (await timer.WaitForNextTickAsync(stoppingToken))
+        while (true)
         {
+            var added = _added.Next;
+            if (Interlocked.Read(ref _last) == _written)
+            {
+                await added.WaitAsync(stoppingToken);
+            }
+
+            await Task.Delay(WriteInterval, _time, stoppingToken);
             Write();
         }
     }
@@ -99,6 +107,7 @@ public sealed partial class TimelineStore : BackgroundService, ITimeline
         }
 
         _last = entry.Id;
+        _added.Beat();
         _entries.Enqueue(entry);
         if (_entries.Count > KeptEntries)
         {

@@ -13,7 +13,7 @@ internal static class Sampling
     /// </summary>
     public static async IAsyncEnumerable<double> EachSecondAsync(this TimeProvider time, [EnumeratorCancellation] CancellationToken cancel)
     {
-        using var timer = new PeriodicTimer(Interval, time);
+        using var timer = new PeriodicTimer(Interval, time.OnSharedTicks());
         var last = time.GetTimestamp();
         while (await timer.WaitForNextTickAsync(cancel))
         {

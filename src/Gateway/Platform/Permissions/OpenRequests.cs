@@ -19,7 +19,7 @@ internal sealed class OpenRequests : IRequestEnd, IDisposable
     public OpenRequests(AccessDirectory directory, TimeProvider time)
     {
         (_directory, _time) = (directory, time);
-        _timer = time.CreateTimer(_ => JudgeDue(), null, Interval, Interval);
+        _timer = time.OnSharedTicks().CreateTimer(_ => JudgeDue(), null, Interval, Interval);
         directory.Changed += JudgeAll;
     }
 

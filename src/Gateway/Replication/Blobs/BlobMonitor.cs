@@ -27,7 +27,7 @@ internal sealed class BlobMonitor(BlobRegions regions, BlobArrivals arrivals, Bl
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         BlobStatus? sent = null;
-        using var timer = new PeriodicTimer(Interval, time);
+        using var timer = new PeriodicTimer(Interval, time.OnSharedTicks());
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
             await Task.WhenAll(regions.All.Select(region => AskAsync(region, stoppingToken)));

@@ -7,7 +7,7 @@ public sealed class LagSampler(SyncMonitor sync, ChangeFeed feed, TimeProvider t
 {
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1), time);
+        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1), time.OnSharedTicks());
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
             var status = sync.Status();

@@ -38,7 +38,7 @@ internal sealed class EqualVersionResolver(RegionSet regions, TimeProvider time)
     private async Task WatchAsync(Region region, CancellationToken cancel)
     {
         HashSet<VersionSet> compared = [];
-        using var timer = new PeriodicTimer(Interval, time);
+        using var timer = new PeriodicTimer(Interval, time.OnSharedTicks());
         while (await timer.WaitForNextTickAsync(cancel))
         {
             var open = region.Cluster.Peek(state => state.Regions.Conflicts.Open == 0

@@ -19,7 +19,7 @@ internal sealed class QuorumsElsewhere(RegionsOptions options, RegionsElsewhere 
     {
         var request = new DefaultHttpContext().Request;
         (request.Method, request.Protocol, request.Path) = (HttpMethods.Get, "HTTP/2", Routes.Regions);
-        using var timer = new PeriodicTimer(Interval, time);
+        using var timer = new PeriodicTimer(Interval, time.OnSharedTicks());
         do
         {
             try

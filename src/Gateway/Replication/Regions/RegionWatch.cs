@@ -21,7 +21,7 @@ internal sealed class RegionWatch(RegionSet regions, RegionAgents agents, Region
             return;
         }
 
-        using var timer = new PeriodicTimer(Interval, time);
+        using var timer = new PeriodicTimer(Interval, time.OnSharedTicks());
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
             foreach (var region in monitor.Current.Regions.Where(region => region.Local))

@@ -73,7 +73,7 @@ internal sealed partial class AuditReporter(ClusterClient cluster, ClusterOption
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(Interval, time);
+        using var timer = new PeriodicTimer(Interval, time.OnSharedTicks());
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
             _allowance = Math.Min(MaxReport, _allowance + (PerSecond * Interval.TotalSeconds));

@@ -1,0 +1,28 @@
+namespace Quorate.Core.Raft;
+
+public sealed partial class RaftNode
+{
+    /// <summary>
+    /// How many of the next ticks only advance counters, unless an input arrives first. The host may sleep through them, provided that it reports them
+    /// before the next input.
+    /// </summary>
+    public int IdleTicks => CommitIndex < LastIndex ? 0 : Math.Max(0, (Role == RaftRole.Leader ? TicksUntilLeaderActs() : TicksUntilFollowerActs()) - 1);
+
+    private int TicksUntilLeaderActs()
+    {
+        foreach (var progress in _progress.Values)
+        {
+            if (progress.State == ProgressState.Replicate && progress.CommitSent < LogIndex.Min(CommitIndex, progress.Match))
+            {
+                return 0;
+            }
+        }
+
+        return TransferTarget.IsNone ? Math.Min(_config.HeartbeatTicks - _heartbeatElapsed, _config.ElectionTicksMin - _electionElapsed) : 0;
+    }
+
+    /// <summary>Once a heartbeat is missing, every tick counts, so that the status shows the silence without delay.</summary>
+    private int TicksUntilFollowerActs() => Role != RaftRole.Follower || Leader.IsNone || _earlyCampaignIn > 0
+        ? 0
+        : (int)Math.Min((2 * _config.HeartbeatTicks) - _ticksSinceLeader, _electionTimeout - _electionElapsed);
+}
