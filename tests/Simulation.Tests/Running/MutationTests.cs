@@ -46,6 +46,7 @@ public class MutationTests
         [Mutation.UsedPermitsFree] = [Invariant.RateLimited],
         [Mutation.GrantOutlivesWithdrawal] = [Invariant.NothingForTheGone],
         [Mutation.BoundIgnored] = [Invariant.CountersInBounds],
+        [Mutation.PartialPostCreditsAll] = [Invariant.LedgerBalanced],
         [Mutation.KeyOutlivesSession] = [Invariant.KeysEndWithSessions],
         [Mutation.LateReportAccepted] = [Invariant.Linearizability],
         [Mutation.FinishedStepRunsAgain] = [Invariant.Linearizability],

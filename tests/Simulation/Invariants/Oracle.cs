@@ -33,6 +33,8 @@ internal sealed class Oracle
 
     public CounterWatch Counters { get; } = new();
 
+    public LedgerWatch Ledger { get; } = new();
+
     public ClusterState State { get; } = new();
 
     /// <summary>Whether the state after <paramref name="after"/> is to be compared, when <paramref name="before"/> was the last one.</summary>
@@ -66,6 +68,7 @@ internal sealed class Oracle
         Events.Applied(_events);
         Keys.Applied(_events);
         Counters.Applied(State);
+        Ledger.Applied(result, State);
         _workflows.Applied(State, _events);
     }
 

@@ -97,4 +97,7 @@ internal enum Mutation : byte
 
     /// <summary>A proposal commits without its change.</summary>
     ProposedChangeDropped,
+
+    /// <summary>A partial post credits the whole reserved amount, but debits only the posted part.</summary>
+    PartialPostCreditsAll,
 }

@@ -64,6 +64,14 @@ internal sealed class Simulation
             }
         }
 
+        if (seed % Workloads == 2 || mutation == Mutation.PartialPostCreditsAll)
+        {
+            for (var number = 1; number <= 2; number++)
+            {
+                _ = new SimPayer(_world, number, _world.Gateways[number % _world.Gateways.Count], _random.Fork());
+            }
+        }
+
         if (seed % Others == 0 || mutation == Mutation.FormatNotUnderstood)
         {
             _world.Nodes.Where((_, place) => place % 2 == 0).ToList().ForEach(node => node.Format = 1);

@@ -54,6 +54,9 @@ internal enum Invariant
     /// <summary>A counter does not leave the bounds of those who add to it, and counts each addition once.</summary>
     CountersInBounds,
 
+    /// <summary>Ledger balances sum to zero, only issuers are overdrawn, and a transfer is posted once for each id.</summary>
+    LedgerBalanced,
+
     /// <summary>A key that belongs to a session is gone once the session is over.</summary>
     KeysEndWithSessions,
     ReadsSeeCommitted,

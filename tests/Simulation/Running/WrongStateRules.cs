@@ -6,6 +6,7 @@ using Quorate.Core.StateMachine.Counters;
 using Quorate.Core.StateMachine.Elections;
 using Quorate.Core.StateMachine.Events;
 using Quorate.Core.StateMachine.Kv;
+using Quorate.Core.StateMachine.Ledger;
 using Quorate.Core.StateMachine.Limits;
 using Quorate.Core.StateMachine.Locks;
 using Quorate.Core.StateMachine.Queues;
@@ -51,6 +52,14 @@ internal sealed class WrongStateRules(Mutation mutation) : StateRules
                 return base.Apply(open with { Change = default }, state, context);
             case (Mutation.BoundIgnored, CounterAdd add):
                 return base.Apply(add with { Min = null, Max = null }, state, context);
+            case (Mutation.PartialPostCreditsAll, LedgerPost):
+                var posted = base.Apply(command, state, context);
+                if (posted is LedgerResult.Transferred { Replayed: false, Transfer: var transfer } && state.Ledger.Get(transfer.To) is { } to)
+                {
+                    state.Ledger.Store(to with { Balance = to.Balance + transfer.Amount - transfer.PostedAmount }, to);
+                }
+
+                return posted;
             case (Mutation.KeyOutlivesSession, KvPutInSession put):
                 return state.Kv.Apply(put.Put, context, put.Session);
             case (Mutation.UsedPermitsFree, LimitTake take):
