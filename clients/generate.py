@@ -4,6 +4,7 @@ With --check it writes nothing, and fails when a file is out of date.
 """
 
 import json
+import keyword
 import re
 import sys
 from pathlib import Path
@@ -11,19 +12,27 @@ from pathlib import Path
 CLIENTS = Path(__file__).resolve().parent
 SCHEMAS = json.loads((CLIENTS.parent / "docs/openapi.json").read_text("utf-8"))["components"]["schemas"]
 NOTE = "Generated from docs/openapi.json by clients/generate.py. Do not edit."
+#: The ledger's amounts use all 64 bits. Its other integers, such as revisions and durations, are exact as a JavaScript number.
+LEDGER = re.compile("Ledger|PostTransfer")
+NOT_AMOUNTS = {"revision", "ttlMs"}
 
 TYPESCRIPT = {
     "file": "typescript/src/api.ts", "head": f"// {NOTE}\n", "record": "\nexport interface {name} {{\n{members}}}\n",
     "required": "{comment}  {name}: {type};\n", "optional": "{comment}  {name}?: {type};\n", "comment": "  /** {} */\n",
     "string": "string", "integer": "number", "number": "number", "boolean": "boolean", "any": "unknown", "nullable": "{} | null",
-    "array": "Array<{}>", "object": "Record<string, {}>", "enum": "{}", "or": " | ",
+    "array": "Array<{}>", "object": "Record<string, {}>", "enum": "{}", "or": " | ", "amount": "number | bigint",
 }
 PYTHON = {
     "file": "python/quorate/api.py", "head": f'"""{NOTE}"""\n\nfrom typing import Any, Literal, NotRequired, TypedDict\n',
     "record": "\n\nclass {name}(TypedDict):\n{members}",
     "required": "{comment}    {name}: {type}\n", "optional": "{comment}    {name}: NotRequired[{type}]\n", "comment": "    #: {}\n",
     "string": "str", "integer": "int", "number": "float", "boolean": "bool", "any": "Any", "nullable": "{} | None",
-    "array": "list[{}]", "object": "dict[str, {}]", "enum": "Literal[{}]", "or": ", ",
+    "array": "list[{}]", "object": "dict[str, {}]", "enum": "Literal[{}]", "or": ", ", "amount": "int",
+}
+#: The class syntax cannot declare a member that is a keyword, such as `from`.
+PYTHON_KEYWORDS = {
+    **PYTHON, "record": '\n\n{name} = TypedDict("{name}", {{\n{members}}})\n',
+    "required": '{comment}    "{name}": {type},\n', "optional": '{comment}    "{name}": NotRequired[{type}],\n',
 }
 
 
@@ -33,13 +42,18 @@ def generate(language, names):
     def record(name):
         if name not in records:
             schema = SCHEMAS[name]
-            members = (member(key, value, key in schema.get("required", [])) for key, value in schema["properties"].items())
-            records[name] = language["record"].format(name=name, members="".join(members))
+            syntax = PYTHON_KEYWORDS if language is PYTHON and any(map(keyword.iskeyword, schema["properties"])) else language
+            members = (member(syntax, key, typed(name, key, value), key in schema.get("required", [])) for key, value in schema["properties"].items())
+            records[name] = syntax["record"].format(name=name, members="".join(members))
         return name
 
-    def member(name, schema, required):
+    def typed(owner, name, schema):
+        is_amount = LEDGER.search(owner) and schema.get("format") == "int64" and name not in NOT_AMOUNTS
+        return {**schema, "type": "amount"} if is_amount else schema
+
+    def member(syntax, name, schema, required):
         text = "" if "enum" in schema else " ".join(schema.get("description", "").split())
-        return language["required" if required else "optional"].format(name=name, type=type_of(schema), comment=text and language["comment"].format(text))
+        return syntax["required" if required else "optional"].format(name=name, type=type_of(schema), comment=text and language["comment"].format(text))
 
     def type_of(schema):
         match schema:

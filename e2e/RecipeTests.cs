@@ -68,6 +68,22 @@ public sealed class RecipeTests(Terminal terminal) : IClassFixture<Terminal>
         Assert.Equal(2, (await client.DequeueAsync("reservations", new(Max: 10))).Messages.Count);
     }
 
+    [Fact]
+    public async Task Build_isChargedWhatItUsed_andDoesNotStartWithoutCredit()
+    {
+        await client.PutLedgerAccountAsync("ci/grants", issuer: true);
+        await client.PutLedgerAccountAsync("ci/used");
+        await client.PutLedgerAccountAsync("teams/web");
+        await client.CreateTransferAsync(new("ci/grant-1", "ci/grants", "teams/web", 31));
+
+        Assert.Equal("0 7 65", await terminal.RunAsync("""
+            code build-minutes.sh teams/web true
+            code build-minutes.sh teams/web sh -c 'exit 7'
+            code build-minutes.sh teams/web true
+            """));
+        Assert.Equal(29, (await client.GetLedgerAccountAsync("teams/web")).Available);
+    }
+
     [PostgresFact]
     public async Task Write_withAnEarlierToken_isRefused()
     {

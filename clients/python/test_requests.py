@@ -84,6 +84,16 @@ class RequestTests(GatewayTest):
             self.client.request("PUT", f"counters/{self.name}", {"value": value})
             self.assertEqual(value, self.client.request("POST", f"counters/{self.name}/add", {"delta": 0, "ifValue": value})["value"])
 
+    def test_ledger_amounts_are_exact(self):
+        bank, team, most = f"{self.name}/bank", f"{self.name}/team", 2**63 - 1
+        self.client.put_ledger_account(bank, {"issuer": True})
+        self.client.put_ledger_account(team)
+        self.client.link_transfers([{"id": bank, "from": bank, "to": team, "amount": most, "pending": True}])
+        self.assertEqual(most - 1, self.client.post_transfer(bank, most - 1)["postedAmount"])
+        self.client.transfer({"id": team, "from": team, "to": bank, "amount": 5, "pending": True})
+        self.assertEqual("voided", self.client.void_transfer(team)["status"])
+        self.assertEqual(1 - most, self.client.get_ledger_account(bank)["balance"])
+
     def test_integers_in_values_are_exact(self):
         stop, bodies = Event(), []
         self.client.put(self.name, INTEGERS)

@@ -34,6 +34,12 @@ public sealed class OperationTests
         { """{"op":"proclaim","fencingToken":6,"election":"e","candidate":"me"}""", new Operation.Proclaim("e", "me", 6) },
         { """{"op":"resign","fencingToken":6,"election":"e","candidate":"me"}""", new Operation.Resign("e", "me", 6) },
         { """{"op":"publish","topic":"t","payload":{"a":null}}""", new Operation.Publish("t", Value) },
+        {
+            """{"op":"transfer","id":"t","from":"a","to":"b","amount":2,"pending":true,"ttlMs":500,"memo":"m"}""",
+            new Operation.Transfer("t", "a", "b", 2, true, 500, "m")
+        },
+        { """{"op":"post","id":"t","from":"a","amount":1}""", new Operation.Post("t", "a", 1) },
+        { """{"op":"void","id":"t","from":"a"}""", new Operation.Void("t", "a") },
     };
 
     [Theory]

@@ -35,6 +35,8 @@ internal static class BodyParsers
         """{"op":"set","counter":"c","value":1}""", $$"""{"op":"enqueue","queue":"q","messages":[{{Message}}]}""",
         """{"op":"ack","queue":"q","receipts":["1-2"]}""", """{"op":"nack","queue":"q","receipts":["1-2"],"delayMs":5}""",
         """{"op":"release","lock":"l","owner":"o","fencingToken":3}""", """{"op":"publish","topic":"a.b","payload":null}""",
+        """{"op":"transfer","id":"t","from":"a","to":"b","amount":5,"pending":true,"ttlMs":1000,"memo":"m"}""",
+        """{"op":"post","id":"p","from":"a","amount":1}""", """{"op":"void","id":"v","from":"a"}""",
     ];
 
     private static readonly string[] OnlyInBatches =
@@ -52,6 +54,7 @@ internal static class BodyParsers
     [
         """{"key":"k","exists":false}""", """{"key":"k","revision":3}""", """{"key":"k","value":{"a":1}}""", """{"lock":"l","owner":"o","fencingToken":3}""",
         """{"queue":"q","ready":0}""", """{"election":"e","leader":"c"}""", """{"collection":"c","key":"k","exists":true}""", """{"counter":"c","value":1}""",
+        """{"account":"a","available":1}""",
     ];
 
     private static readonly Lazy<IServiceProvider> Services = new(CreateServices);

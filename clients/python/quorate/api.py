@@ -178,6 +178,83 @@ class KvWatchPayload(TypedDict):
     changes: list[KvWatchChange]
 
 
+class LedgerAccountView(TypedDict):
+    #: The item's region, in a list across all regions; otherwise absent.
+    region: NotRequired[str | None]
+    name: str
+    #: Whether the balance may be negative.
+    issuer: bool
+    #: Posted credits minus posted debits.
+    balance: int
+    #: The amount that can be spent: `balance` minus `pendingDebits`.
+    available: int
+    #: The amount that pending transfers from this account have reserved.
+    pendingDebits: int
+    #: The amount of the pending transfers to this account.
+    pendingCredits: int
+    #: The configured alert threshold; null if the default applies.
+    lowBalance: int | None
+    #: The alert threshold in effect; 0 if there is none.
+    lowThreshold: int
+    #: Whether `available` is below `lowThreshold`. Always false for an issuer.
+    low: bool
+    #: The posted debits of the current hour and the 23 hours before it.
+    spentLastDay: int
+    #: Log index of the last change.
+    revision: int
+    modifiedAt: str
+
+
+LedgerTransferRequest = TypedDict("LedgerTransferRequest", {
+    #: Chosen by the caller and unique in the ledger: 1 to 512 bytes of UTF-8. Repeating a transfer with the same id and contents has no further effect. An id is remembered while its transfer is pending and for 7 days afterwards; for less if 1,000,000 newer transfers finish or the state nears its quota.
+    "id": str,
+    #: The account to debit.
+    "from": str,
+    #: The account to credit.
+    "to": str,
+    #: A positive 64-bit integer.
+    "amount": int,
+    #: Reserves the amount until the transfer is posted, is voided or expires. Default false.
+    "pending": NotRequired[bool | None],
+    #: For a pending transfer: milliseconds until it expires, 100 to 2,592,000,000. Default 3,600,000.
+    "ttlMs": NotRequired[int | None],
+    #: A note for the statements of both accounts: at most 256 bytes of UTF-8.
+    "memo": NotRequired[str | None],
+})
+
+
+LedgerTransferView = TypedDict("LedgerTransferView", {
+    "id": str,
+    "from": str,
+    "to": str,
+    #: The requested amount.
+    "amount": int,
+    "status": Literal["pending", "posted", "voided", "expired"],
+    #: The amount that has moved: 0 unless the transfer is posted, and less than `amount` after a partial post.
+    "postedAmount": int,
+    "memo": str | None,
+    #: Log index of the last change.
+    "revision": int,
+    "createdAt": str,
+    #: When a pending transfer expires; otherwise null.
+    "expiresAt": str | None,
+    #: In the response to a write: true if an earlier request had already applied it, so that this one changed nothing.
+    "replayed": NotRequired[bool | None],
+    #: In the response to a write: the amount that the debited account can still spend.
+    "available": NotRequired[int | None],
+})
+
+
+class LinkedTransfersRequest(TypedDict):
+    #: 1 to 1,000 transfers with different ids. They are applied in order, so one can spend what an earlier one credited.
+    transfers: list[LedgerTransferRequest]
+
+
+class LinkedTransfersResponse(TypedDict):
+    #: The transfers, in request order.
+    transfers: list[LedgerTransferView]
+
+
 class LiveMessage(TypedDict):
     #: The topic as named in the subscription.
     topic: str
@@ -196,6 +273,11 @@ class NackRequest(TypedDict):
     delayMs: NotRequired[int | None]
     #: If true, this delivery does not count toward `maxDeliveries`. Use it when the consumer is shutting down. Cannot be combined with a delay.
     uncounted: NotRequired[bool | None]
+
+
+class PostTransferRequest(TypedDict):
+    #: The part of the reserved amount to move, at least 1. The rest is released. Default: the whole amount.
+    amount: NotRequired[int | None]
 
 
 class Problem(TypedDict):
@@ -226,6 +308,13 @@ class PutKeyResponse(TypedDict):
     #: Log index of the write; every later write of any key has a higher one.
     revision: int
     created: bool
+
+
+class PutLedgerAccountRequest(TypedDict):
+    #: Lets the balance go negative, which is how credits are created. Setting or clearing it needs `manage`. Default false.
+    issuer: NotRequired[bool | None]
+    #: Raises an alert while less than this amount is available; 0 disables the alert. Default: the alert is raised at 10% of the account's highest balance.
+    lowBalance: NotRequired[int | None]
 
 
 class QueueConfiguration(TypedDict):

@@ -64,6 +64,28 @@ class Quorate(Connection):
         """All of the messages, or none."""
         return cast(api.EnqueueResponse, self.request("POST", f"queues/{segment(queue)}/messages", api.EnqueueRequest(messages=messages), headers=headers))
 
+    def put_ledger_account(self, name: str, settings: api.PutLedgerAccountRequest | None = None) -> api.LedgerAccountView:
+        """Creates an account with balance 0, or replaces the settings of an existing one."""
+        return cast(api.LedgerAccountView, self.request("PUT", f"ledger/accounts/{segment(name)}", settings or {}))
+
+    def get_ledger_account(self, name: str) -> api.LedgerAccountView:
+        return cast(api.LedgerAccountView, self.request("GET", f"ledger/accounts/{segment(name)}"))
+
+    def transfer(self, transfer: api.LedgerTransferRequest) -> api.LedgerTransferView:
+        """Moves or reserves an amount, once for each id."""
+        return cast(api.LedgerTransferView, self.request("POST", "ledger/transfers", transfer))
+
+    def link_transfers(self, transfers: list[api.LedgerTransferRequest]) -> api.LinkedTransfersResponse:
+        """Applies transfers in order, either all or none."""
+        return cast(api.LinkedTransfersResponse, self.request("POST", "ledger/linked-transfers", api.LinkedTransfersRequest(transfers=transfers)))
+
+    def post_transfer(self, transfer_id: str, amount: int | None = None) -> api.LedgerTransferView:
+        """Posts a pending transfer. With `amount`, moves that part and releases the rest."""
+        return cast(api.LedgerTransferView, self.request("POST", f"ledger/transfers/{segment(transfer_id)}/post", api.PostTransferRequest(amount=amount)))
+
+    def void_transfer(self, transfer_id: str) -> api.LedgerTransferView:
+        return cast(api.LedgerTransferView, self.request("POST", f"ledger/transfers/{segment(transfer_id)}/void"))
+
     @scope
     def lock(self, name: str, *, ttl: float = TTL, wait: float = math.inf, shared: bool = False, permits: int | None = None, take: int | None = None) -> Iterator[Lock]:
         """Holds a lock for a `with` block. Raises `lock_held` after `wait`, and LeaseLostError when it was not held to the end."""

@@ -175,6 +175,81 @@ export interface KvWatchPayload {
   changes: Array<KvWatchChange>;
 }
 
+export interface LedgerAccountView {
+  /** The item's region, in a list across all regions; otherwise absent. */
+  region?: string | null;
+  name: string;
+  /** Whether the balance may be negative. */
+  issuer: boolean;
+  /** Posted credits minus posted debits. */
+  balance: number | bigint;
+  /** The amount that can be spent: `balance` minus `pendingDebits`. */
+  available: number | bigint;
+  /** The amount that pending transfers from this account have reserved. */
+  pendingDebits: number | bigint;
+  /** The amount of the pending transfers to this account. */
+  pendingCredits: number | bigint;
+  /** The configured alert threshold; null if the default applies. */
+  lowBalance: number | bigint | null;
+  /** The alert threshold in effect; 0 if there is none. */
+  lowThreshold: number | bigint;
+  /** Whether `available` is below `lowThreshold`. Always false for an issuer. */
+  low: boolean;
+  /** The posted debits of the current hour and the 23 hours before it. */
+  spentLastDay: number | bigint;
+  /** Log index of the last change. */
+  revision: number;
+  modifiedAt: string;
+}
+
+export interface LedgerTransferRequest {
+  /** Chosen by the caller and unique in the ledger: 1 to 512 bytes of UTF-8. Repeating a transfer with the same id and contents has no further effect. An id is remembered while its transfer is pending and for 7 days afterwards; for less if 1,000,000 newer transfers finish or the state nears its quota. */
+  id: string;
+  /** The account to debit. */
+  from: string;
+  /** The account to credit. */
+  to: string;
+  /** A positive 64-bit integer. */
+  amount: number | bigint;
+  /** Reserves the amount until the transfer is posted, is voided or expires. Default false. */
+  pending?: boolean | null;
+  /** For a pending transfer: milliseconds until it expires, 100 to 2,592,000,000. Default 3,600,000. */
+  ttlMs?: number | null;
+  /** A note for the statements of both accounts: at most 256 bytes of UTF-8. */
+  memo?: string | null;
+}
+
+export interface LedgerTransferView {
+  id: string;
+  from: string;
+  to: string;
+  /** The requested amount. */
+  amount: number | bigint;
+  status: "pending" | "posted" | "voided" | "expired";
+  /** The amount that has moved: 0 unless the transfer is posted, and less than `amount` after a partial post. */
+  postedAmount: number | bigint;
+  memo: string | null;
+  /** Log index of the last change. */
+  revision: number;
+  createdAt: string;
+  /** When a pending transfer expires; otherwise null. */
+  expiresAt: string | null;
+  /** In the response to a write: true if an earlier request had already applied it, so that this one changed nothing. */
+  replayed?: boolean | null;
+  /** In the response to a write: the amount that the debited account can still spend. */
+  available?: number | bigint | null;
+}
+
+export interface LinkedTransfersRequest {
+  /** 1 to 1,000 transfers with different ids. They are applied in order, so one can spend what an earlier one credited. */
+  transfers: Array<LedgerTransferRequest>;
+}
+
+export interface LinkedTransfersResponse {
+  /** The transfers, in request order. */
+  transfers: Array<LedgerTransferView>;
+}
+
 export interface LiveMessage {
   /** The topic as named in the subscription. */
   topic: string;
@@ -193,6 +268,11 @@ export interface NackRequest {
   delayMs?: number | null;
   /** If true, this delivery does not count toward `maxDeliveries`. Use it when the consumer is shutting down. Cannot be combined with a delay. */
   uncounted?: boolean | null;
+}
+
+export interface PostTransferRequest {
+  /** The part of the reserved amount to move, at least 1. The rest is released. Default: the whole amount. */
+  amount?: number | bigint | null;
 }
 
 export interface Problem {
@@ -223,6 +303,13 @@ export interface PutKeyResponse {
   /** Log index of the write; every later write of any key has a higher one. */
   revision: number;
   created: boolean;
+}
+
+export interface PutLedgerAccountRequest {
+  /** Lets the balance go negative, which is how credits are created. Setting or clearing it needs `manage`. Default false. */
+  issuer?: boolean | null;
+  /** Raises an alert while less than this amount is available; 0 disables the alert. Default: the alert is raised at 10% of the account's highest balance. */
+  lowBalance?: number | bigint | null;
 }
 
 export interface QueueConfiguration {

@@ -70,6 +70,34 @@ export class Quorate extends Connection {
     await this.request("PUT", `queues/${segment(queue)}`, settings, options);
   }
 
+  /** Creates an account with balance 0, or replaces the settings of an existing one. */
+  async putLedgerAccount(name: string, settings: api.PutLedgerAccountRequest = {}, options?: RequestOptions): Promise<api.LedgerAccountView> {
+    return this.request("PUT", `ledger/accounts/${segment(name)}`, settings, options);
+  }
+
+  async getLedgerAccount(name: string, options?: RequestOptions): Promise<api.LedgerAccountView> {
+    return this.request("GET", `ledger/accounts/${segment(name)}`, undefined, options);
+  }
+
+  /** Moves or reserves an amount, once for each id. An amount outside the safe range is a `bigint`. */
+  async transfer(transfer: api.LedgerTransferRequest, options?: RequestOptions): Promise<api.LedgerTransferView> {
+    return this.request("POST", "ledger/transfers", transfer, options);
+  }
+
+  /** Applies transfers in order, either all or none. */
+  async linkTransfers(transfers: api.LedgerTransferRequest[], options?: RequestOptions): Promise<api.LinkedTransfersResponse> {
+    return this.request("POST", "ledger/linked-transfers", { transfers } satisfies api.LinkedTransfersRequest, options);
+  }
+
+  /** Posts a pending transfer. With `amount`, moves that part and releases the rest. */
+  async postTransfer(id: string, options: RequestOptions & api.PostTransferRequest = {}): Promise<api.LedgerTransferView> {
+    return this.request("POST", `ledger/transfers/${segment(id)}/post`, { amount: options.amount }, options);
+  }
+
+  async voidTransfer(id: string, options?: RequestOptions): Promise<api.LedgerTransferView> {
+    return this.request("POST", `ledger/transfers/${segment(id)}/void`, undefined, options);
+  }
+
   /** All of the messages, or none. */
   async enqueue(queue: string, messages: api.NewQueueMessage[], options?: RequestOptions): Promise<api.EnqueueResponse> {
     return this.request("POST", `queues/${segment(queue)}/messages`, { messages } satisfies api.EnqueueRequest, options);

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import type * as api from "./api.js";
 import { encodeHeader } from "./headers.js";
-import { checkCounters, parse, stringify } from "./json.js";
+import { checkOperands, parse, stringify } from "./json.js";
 import { fetchBypassingProxy, type HttpRequest } from "./proxy.js";
 import { Deadline, pause } from "./signals.js";
 
@@ -20,7 +20,7 @@ export interface Options {
   /** How long a request is repeated after its first failure. Default 30,000. */
   retryMs?: number;
   /**
-   * Whether every integer outside the safe range is read as a `bigint`, as counters always are.
+   * Whether every integer outside the safe range is read as a `bigint`, as counters and ledger amounts always are.
    * Default false: one that JavaScript prints with the same digits, such as 1e20, remains a `number`.
    */
   alwaysBigInt?: boolean;
@@ -78,7 +78,7 @@ export class Connection {
   /** Any JSON operation, by its path below `/api/v1/`. All attempts of a write have the same idempotency key, so it happens once. */
   async request<T = unknown>(method: string, path: string, body?: unknown, options: RequestOptions = {}): Promise<T> {
     const { signal, timeoutMs = this.timeoutMs, retryMs = this.retryMs, idempotencyKey = method === "GET" ? null : randomUUID() } = options;
-    const alwaysBigInt = checkCounters(path, body) || this.#alwaysBigInt;
+    const alwaysBigInt = checkOperands(path, body) || this.#alwaysBigInt;
     const request = { method, body: stringify(body), headers: this.#headers(options.headers) };
     if (body !== undefined) request.headers.set("Content-Type", "application/json");
     if (idempotencyKey && !request.headers.has("Idempotency-Key")) request.headers.set("Idempotency-Key", encodeHeader("Idempotency-Key", idempotencyKey));

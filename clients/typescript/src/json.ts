@@ -6,7 +6,9 @@ import { randomUUID } from "node:crypto";
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 /** Every integer with fewer digits is safe. */
 const LONG_INTEGER = /^-?\d{16,}$/;
-const COUNTER_OPERANDS = ["value", "delta", "min", "max", "ifValue"];
+const OPERANDS = ["value", "delta", "min", "max", "ifValue", "amount", "lowBalance", "pricePerByte", "balance", "available"];
+/** An operation or condition with one of these members involves a counter or the ledger. */
+const SUBJECTS = ["counter", "from", "account"];
 
 /**
  * Reads an integer outside the safe range as a `bigint`.
@@ -30,13 +32,13 @@ export function stringify(body: unknown): string | undefined {
 }
 
 /**
- * Returns whether a request involves counters.
+ * Returns whether a request involves counters or the ledger.
  * @throws RangeError if an operand is a `number` that may already have been rounded. Up to 15 significant digits, as in 1e18, are always preserved.
  */
-export function checkCounters(path: string, body: unknown): boolean {
-  const operations = counterOperations(path, membersOf(body));
+export function checkOperands(path: string, body: unknown): boolean {
+  const operations = integerOperations(path, membersOf(body));
   for (const operation of operations) {
-    for (const name of COUNTER_OPERANDS) {
+    for (const name of OPERANDS) {
       const value = operation[name];
       if (typeof value === "number" && Math.abs(value) > Number.MAX_SAFE_INTEGER && Number(value.toPrecision(15)) !== value) {
         throw new RangeError(`'${name}' is ${value}, which is outside the safe integer range and may have been rounded. Pass a bigint.`);
@@ -46,11 +48,12 @@ export function checkCounters(path: string, body: unknown): boolean {
   return operations.length > 0;
 }
 
-function counterOperations(path: string, body: Record<string, unknown>): Record<string, unknown>[] {
+function integerOperations(path: string, body: Record<string, unknown>): Record<string, unknown>[] {
   if (/^counters\b/.test(path)) return [body];
+  if (/^ledger\b/.test(path)) return [body, body.transfers].flat().map(membersOf);
   if (!/^(txn|batch|proposals)\b/.test(path)) return [];
   const { compare, then, else: otherwise, operations } = membersOf(body.change ?? body);
-  return [compare, then, otherwise, operations].flat().map(membersOf).filter(operation => typeof operation.counter === "string");
+  return [compare, then, otherwise, operations].flat().map(membersOf).filter(operation => SUBJECTS.some(name => typeof operation[name] === "string"));
 }
 
 const membersOf = (value: unknown) => (value ?? {}) as Record<string, unknown>;

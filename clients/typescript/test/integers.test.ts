@@ -40,6 +40,21 @@ it("a number that may have been rounded is rejected as a counter operand", async
   equal((await client.request("POST", `counters/${counter}/add`, { delta: 1, max: 1e18 })).value, 1);
 });
 
+it("ledger amounts are exact, and a rounded number is rejected", async () => {
+  for (const amount of [2n ** 53n + 1n, 9000000000000000000n, 2n ** 63n - 1n]) {
+    const [from, to, id] = [randomUUID(), randomUUID(), randomUUID()];
+    await client.putLedgerAccount(from, { issuer: true });
+    await client.putLedgerAccount(to);
+    await client.linkTransfers([{ id, from, to, amount, pending: true }]);
+    equal((await client.postTransfer(id, { amount })).postedAmount, amount);
+    equal((await client.getLedgerAccount(from)).balance, -amount);
+    const back = { op: "transfer", id: randomUUID(), from: to, to: from, amount, pending: true };
+    equal((await client.request("POST", "txn", { then: [back] })).results[0].transfer.amount, amount);
+    equal((await client.voidTransfer(back.id)).available, amount);
+    await rejects(client.transfer({ id: randomUUID(), from, to, amount: Number(2n ** 53n + 1n) }), RangeError);
+  }
+});
+
 it("integers in values are exact in keys, watches and messages", async () => {
   const [name, stop, value] = [randomUUID(), new AbortController(), { integers, nested: [{ huge: 10n ** 40n + 1n }] }];
   await client.put(name, value);
