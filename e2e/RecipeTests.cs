@@ -71,6 +71,7 @@ public sealed class RecipeTests(Terminal terminal) : IClassFixture<Terminal>
     [Fact]
     public async Task Build_isChargedWhatItUsed_andDoesNotStartWithoutCredit()
     {
+        var client = terminal.Gateway.Client;
         await client.PutLedgerAccountAsync("ci/grants", issuer: true);
         await client.PutLedgerAccountAsync("ci/used");
         await client.PutLedgerAccountAsync("teams/web");

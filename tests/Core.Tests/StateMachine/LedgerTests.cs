@@ -178,7 +178,7 @@ public sealed class LedgerTests
     {
         _replica.Apply(Move("p", "a", "b", 5, ttlMs: MinuteMs));
         _replica.Apply(new QuotaSet(50_000));
-        for (var i = 0; i < 300; i++)
+        for (var i = 0; i < 600; i++)
         {
             Assert.IsType<LedgerResult.Transferred>(_replica.Apply(Move($"t{i}", "bank", "b", 1)));
         }
@@ -187,6 +187,26 @@ public sealed class LedgerTests
         _replica.Apply(new QuotaSet(1000));
         Assert.IsType<CommandResult.QuotaExceeded>(_replica.Apply(Move("new", "bank", "b", 1)));
         Assert.IsType<LedgerResult.Transferred>(_replica.Apply(new LedgerPost("p", "a", null)));
+    }
+
+    [Fact]
+    public void FrozenState_IsUnchanged_WhileTheJournalGrowsAndEvictsPages()
+    {
+        _replica.Apply(new QuotaSet(100_000));
+        var frozen = new List<(FrozenState State, string Hash)>();
+        for (var i = 0; i < 2000; i++)
+        {
+            _replica.Apply(Move($"t{i}", "bank", i % 2 == 0 ? "a" : "b", 1));
+            if (i % 150 == 0)
+            {
+                frozen.Add((_replica.State.Freeze(), _replica.Restarted().State.Freeze().Hash()));
+            }
+        }
+
+        Assert.All(frozen, each => Assert.Equal(each.Hash, each.State.Hash()));
+        var kept = Ledger.Journal.Count;
+        Assert.InRange(kept, 300, 1000);
+        Assert.All(Enumerable.Range(0, 2000), i => Assert.Equal(i >= 2000 - kept ? $"t{i}" : null, Ledger.GetTransfer($"t{i}")?.Id));
     }
 
     [Fact]

@@ -13,17 +13,7 @@ internal sealed class LedgerOperations : IOperations
     /// <summary><see cref="OperationBody.Name"/> checks the caller's permission for <c>from</c>.</summary>
     public Command? ToCommand(OperationBody operation) => operation.Op switch
     {
-        OperationNames.Transfer => LedgerRequests.ToCommand(
-            new LedgerTransferRequest(
-                operation.Name("id"),
-                operation.Name("from"),
-                operation.Name("to"),
-                operation.Integer("amount") ?? throw operation.Invalid("amount", "is required."),
-                IsPending(operation),
-                operation.Integer("ttlMs"),
-                operation.Text("memo")),
-            operation.Field(""),
-            Rights.All),
+        OperationNames.Transfer => ToTransfer(operation),
         OperationNames.Post => new LedgerPost(
             operation.Name("id"), operation.Name("from"), LedgerRequests.OptionalAmount(operation.Field("amount"), operation.Integer("amount"))),
         OperationNames.Void => new LedgerVoid(operation.Name("id"), operation.Name("from")),
@@ -42,6 +32,27 @@ internal sealed class LedgerOperations : IOperations
 
     public OperationResult? ViewOf(OperationResult about, CommandResult result, LeaseCalendar calendar) =>
         result is LedgerResult.Transferred done ? about with { Transfer = LedgerViews.Of(done, calendar) } : null;
+
+    private static LedgerTransfer ToTransfer(OperationBody operation)
+    {
+        var request = new LedgerTransferRequest(
+            operation.Name("id"),
+            operation.Name("from"),
+            operation.Name("to"),
+            operation.Integer("amount") ?? throw operation.Invalid("amount", "is required."),
+            IsPending(operation),
+            operation.Integer("ttlMs"),
+            operation.Text("memo"));
+        try
+        {
+            return LedgerRequests.ToCommand(request, at: "", Rights.All);
+        }
+        catch (InvalidArgumentException)
+        {
+            // Fails again with the full paths of the members, which are too costly to build for every operation.
+            return LedgerRequests.ToCommand(request, operation.Field(""), Rights.All);
+        }
+    }
 
     private static bool IsPending(OperationBody operation) =>
         operation.Has("pending") && JsonElement.Parse(operation.RequireJson("pending")).ValueKind switch

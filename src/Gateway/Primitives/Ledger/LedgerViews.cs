@@ -20,12 +20,15 @@ internal static class LedgerViews
             Buckets(account, query.Minutes, query.Count, time),
             bucket => new LedgerSpendBucket(DateTimeOffset.UnixEpoch.AddMinutes(bucket.Minute), bucket.Amount)));
 
-    public static LedgerTransferView Of(Transfer transfer, LeaseCalendar calendar) => new(
+    public static LedgerTransferView Of(Transfer transfer, LeaseCalendar calendar, LedgerResult.Transferred? written = null) => new(
         transfer.Id, transfer.From, transfer.To, transfer.Amount, NameOf(transfer.Status), transfer.PostedAmount, transfer.Memo, transfer.Revision,
-        Times.Of(transfer.CreatedAt), transfer.Status == TransferStatus.Pending ? Times.Of(transfer.Until, calendar) : null);
+        Times.Of(transfer.CreatedAt), transfer.Status == TransferStatus.Pending ? Times.Of(transfer.Until, calendar) : null)
+    {
+        Replayed = written?.Replayed,
+        Available = written?.Available,
+    };
 
-    public static LedgerTransferView Of(LedgerResult.Transferred done, LeaseCalendar calendar) =>
-        Of(done.Transfer, calendar) with { Replayed = done.Replayed, Available = done.Available };
+    public static LedgerTransferView Of(LedgerResult.Transferred done, LeaseCalendar calendar) => Of(done.Transfer, calendar, done);
 
     public static LedgerStatementLine Of(StatementLine line, LeaseCalendar calendar) => new(
         line.Transfer is null ? "metering" : "transfer", Times.Of(line.At), line.Change, line.Balance, line.Transfer is { } own ? Of(own, calendar) : null);

@@ -60,12 +60,12 @@ public sealed record Transfer(
     HlcTimestamp CreatedAt,
     LeaseTime Until)
 {
-    private const int EntryBytes = 64;
+    /// <summary>The size while the transfer is pending. Its journal entry is smaller, so finishing it never needs quota.</summary>
+    internal long Size => SizeOf(Id, From, To, Memo);
 
-    /// <summary>The same whether the transfer is pending or in the journal, so that finishing it never needs quota.</summary>
-    internal long Size => SizeOf(Id, Memo);
-
-    internal static long SizeOf(string id, string? memo) => StateSize.Of(id) + EntryBytes + (2L * (memo?.Length ?? 0));
+    /// <summary>A character takes at most 3 bytes of UTF-8.</summary>
+    internal static long SizeOf(string id, string from, string to, string? memo) =>
+        StateSize.Item + (3L * (id.Length + from.Length + to.Length + (memo?.Length ?? 0)));
 }
 
 /// <summary>A change of two accounts by the same amounts. Every balance changes through one, which keeps the sum of all balances at zero.</summary>

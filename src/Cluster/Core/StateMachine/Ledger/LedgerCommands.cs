@@ -38,7 +38,9 @@ public abstract record TransferCommand(string Id, string From) : Command
 /// <param name="TtlMs">Makes the transfer pending for this long. Null: it is posted immediately.</param>
 public sealed record LedgerTransfer(string Id, string From, string To, long Amount, long? TtlMs, string? Memo) : TransferCommand(Id, From)
 {
-    internal override long Growth(ClusterState state, in ApplyContext context) => state.Ledger.GetTransfer(Id) is null ? Transfer.SizeOf(Id, Memo) : 0;
+    internal override long? MaxGrowth => Transfer.SizeOf(Id, From, To, Memo);
+
+    internal override long Growth(ClusterState state, in ApplyContext context) => state.Ledger.GetTransfer(Id) is null ? MaxGrowth!.Value : 0;
 }
 
 /// <summary>Completes a pending transfer. It needs no funds and no quota, because both were reserved.</summary>

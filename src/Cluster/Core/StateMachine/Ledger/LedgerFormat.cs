@@ -105,7 +105,7 @@ internal static class LedgerFormat
         reader.String(), reader.String(), reader.String(), reader.VarInt(), reader.OptionalInt64(), reader.OptionalString(),
         reader.OneOf<TransferStatus>(), reader.VarInt(), reader.VarInt(), reader.Time(), reader.Lease());
 
-    public static void Write(ByteWriter writer, JournalEntry entry) => writer
+    public static void Write(ByteWriter writer, in JournalEntry entry) => writer
         .VarInt(entry.Sequence).Item(entry.Transfer, Write).Time(entry.At)
         .VarInt(entry.FromBalance).VarInt(entry.ToBalance).VarInt(entry.FromPrevious).VarInt(entry.ToPrevious);
 

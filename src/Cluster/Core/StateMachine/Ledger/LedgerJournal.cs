@@ -3,7 +3,8 @@ namespace Quorate.Core.StateMachine.Ledger;
 /// <summary>A finished transfer. The entries of an account form a linked list, so a statement needs no index.</summary>
 /// <param name="FromBalance">The balance of the debited account afterwards.</param>
 /// <param name="FromPrevious">The sequence number of that account's previous entry; 0: none.</param>
-internal sealed record JournalEntry(long Sequence, Transfer Transfer, HlcTimestamp At, long FromBalance, long ToBalance, long FromPrevious, long ToPrevious);
+internal readonly record struct JournalEntry(
+    long Sequence, Transfer Transfer, HlcTimestamp At, long FromBalance, long ToBalance, long FromPrevious, long ToPrevious);
 
 /// <summary>A line of an account's statement.</summary>
 /// <param name="Position">Decreases from each line to the next older one.</param>
@@ -22,10 +23,13 @@ public sealed class LedgerJournal
     /// <summary>Bounds the work of one log entry after an idle period.</summary>
     private const int MaxExpiredPerEntry = 1000;
 
-    private readonly CowTree<long, JournalEntry> _entries = new(Comparer<long>.Default, entry => entry.Transfer.Size);
+    /// <summary>What an entry counts for beside its encoding: its offset and its place in the index.</summary>
+    private const int EntryBytes = 48;
 
-    // Looked up, never enumerated.
-    private readonly Dictionary<string, Transfer> _byId = new(StringComparer.Ordinal);
+    private readonly JournalPages _entries = new();
+
+    // A set of sequence numbers that is searched by transfer id, and so holds no object for an entry. Looked up, never enumerated.
+    private Dictionary<long, bool>.AlternateLookup<string> _byId;
 
     private JournalEntry? _oldest;
 
@@ -37,7 +41,7 @@ public sealed class LedgerJournal
     /// <summary>When the oldest retained transfer finished; null if none is retained.</summary>
     public HlcTimestamp? OldestAt => _oldest?.At;
 
-    internal long Bytes => _entries.Bytes;
+    internal long Bytes => _entries.Bytes + ((long)Count * EntryBytes);
 
     internal long LastSequence { get; private set; }
 
@@ -51,7 +55,7 @@ public sealed class LedgerJournal
     {
         long? newer = before is null ? account.Balance : null;
         var sequence = before / 2 ?? account.LastEntry;
-        while (_entries.TryGet(sequence, out var entry) && (entry.Transfer.From == account.Name || entry.Transfer.To == account.Name))
+        while (Read(sequence) is { } entry && (entry.Transfer.From == account.Name || entry.Transfer.To == account.Name))
         {
             var (change, balance, previous) = entry.Transfer.From == account.Name
                 ? (-entry.Transfer.PostedAmount, entry.FromBalance, entry.FromPrevious)
@@ -75,13 +79,28 @@ public sealed class LedgerJournal
         }
     }
 
-    internal Transfer? Get(string id) => _byId.GetValueOrDefault(id);
+    internal Transfer? Get(string id) => Count > 0 && _byId.TryGetValue(id, out var sequence, out _) ? Read(sequence)!.Value.Transfer : null;
 
-    internal void Append(JournalEntry entry)
+    /// <exception cref="FormatException">The entry does not follow the last one, or repeats an id, as only a corrupt snapshot can.</exception>
+    internal void Append(in JournalEntry entry)
     {
-        _entries.Set(entry.Sequence, entry);
-        _byId[entry.Transfer.Id] = entry.Transfer;
+        if (Count > 0 && entry.Sequence != LastSequence + 1)
+        {
+            throw new FormatException($"journal entry {entry.Sequence} does not follow {LastSequence}");
+        }
+
+        if (_byId.Dictionary is null)
+        {
+            _byId = new Dictionary<long, bool>(new IdComparer(this)).GetAlternateLookup<string>();
+        }
+
+        _entries.Append(entry);
         LastSequence = entry.Sequence;
+        if (!_byId.TryAdd(entry.Transfer.Id, true))
+        {
+            throw new FormatException($"journal entry {entry.Sequence} repeats an id");
+        }
+
         _oldest ??= entry;
         if (Count > Capacity)
         {
@@ -92,7 +111,7 @@ public sealed class LedgerJournal
     /// <summary>Old transfers are evicted when other entries are applied. They never cause a clock entry.</summary>
     internal void ExpireDue(LeaseTime now)
     {
-        for (var i = 0; _oldest is not null && _oldest.Transfer.Until <= now && i < MaxExpiredPerEntry; i++)
+        for (var i = 0; _oldest?.Transfer.Until <= now && i < MaxExpiredPerEntry; i++)
         {
             EvictOldest(isEarly: false);
         }
@@ -110,18 +129,50 @@ public sealed class LedgerJournal
     internal IEnumerable<SnapshotRecord> Freeze()
     {
         var (last, isShortened) = (LastSequence, IsShortened);
-        return last == 0 ? [] : SnapshotRecord.Of(LedgerFormat.EntryTag, _entries.Freeze(), LedgerFormat.Write)
+        return last == 0 ? [] : _entries.Freeze()
+            .Select(entry => new SnapshotRecord(LedgerFormat.EntryTag, writer => writer.Raw(entry.Span)))
             .Append(new SnapshotRecord(LedgerFormat.JournalTag, writer => writer.VarInt(last).Bool(isShortened)));
     }
 
-    internal void Restore(long lastSequence, bool isShortened) => (LastSequence, IsShortened) = (lastSequence, isShortened);
+    /// <exception cref="FormatException">The restored entries end at another sequence number.</exception>
+    internal void Restore(long lastSequence, bool isShortened) => (LastSequence, IsShortened) = Count == 0 || lastSequence == LastSequence
+        ? (lastSequence, isShortened)
+        : throw new FormatException($"the journal ends at {LastSequence} instead of {lastSequence}");
+
+    /// <returns>Null if the entry was evicted or does not exist.</returns>
+    private JournalEntry? Read(long sequence)
+    {
+        if (sequence > LastSequence || sequence <= LastSequence - Count)
+        {
+            return null;
+        }
+
+        var reader = new ByteReader(_entries[(int)(sequence - LastSequence + Count - 1)]);
+        return LedgerFormat.ReadEntry(ref reader);
+    }
 
     private void EvictOldest(bool isEarly)
     {
-        var oldest = _oldest!;
-        _entries.Remove(oldest.Sequence);
+        var oldest = _oldest!.Value;
         _byId.Remove(oldest.Transfer.Id);
-        _oldest = _entries.TryGet(oldest.Sequence + 1, out var next) ? next : null;
-        IsShortened = isEarly;
+        _entries.EvictOldest();
+        (_oldest, IsShortened) = (Read(oldest.Sequence + 1), isEarly);
+    }
+
+    /// <summary>Compares a sequence number with an id by reading its entry. Hash codes differ between processes, and affect only the speed of a lookup.</summary>
+    private sealed class IdComparer(LedgerJournal journal) : IEqualityComparer<long>, IAlternateEqualityComparer<string, long>
+    {
+        public bool Equals(long x, long y) => x == y;
+
+        public int GetHashCode(long obj) => GetHashCode(IdOf(obj));
+
+        public bool Equals(string alternate, long other) => IdOf(other) == alternate;
+
+        public int GetHashCode(string alternate) => StringComparer.Ordinal.GetHashCode(alternate);
+
+        /// <summary>An id is added immediately after its entry.</summary>
+        public long Create(string alternate) => journal.LastSequence;
+
+        private string IdOf(long sequence) => journal.Read(sequence)!.Value.Transfer.Id;
     }
 }

@@ -53,7 +53,7 @@ public sealed partial class LedgerTable
         else
         {
             transfer = new Transfer(
-                create.Id, from!.Name, to!.Name, create.Amount, create.TtlMs, create.Memo,
+                create.Id, create.From, create.To, create.Amount, create.TtlMs, create.Memo,
                 create.TtlMs is null ? TransferStatus.Posted : TransferStatus.Pending,
                 movement.Posted, context.Index, context.Time, context.Lease.AddMs(create.TtlMs ?? LedgerJournal.KeptMs));
         }

@@ -7,7 +7,7 @@ namespace Quorate.Core.StateMachine.Ledger;
 /// </remarks>
 public sealed partial class LedgerTable : StateTable
 {
-    private readonly CowTree<string, LedgerAccount> _accounts = new(StringComparer.Ordinal, account => LedgerAccount.SizeOf(account.Name));
+    private readonly AccountMap _accounts = new();
     private readonly SortedSet<string> _low = new(StringComparer.Ordinal);
 
     public LedgerJournal Journal { get; } = new();
@@ -23,10 +23,10 @@ public sealed partial class LedgerTable : StateTable
 
     internal override StateFormat? Format => LedgerFormat.Declare;
 
-    public LedgerAccount? Get(string name) => _accounts.TryGet(name, out var account) ? account : null;
+    public LedgerAccount? Get(string name) => _accounts.Get(name);
 
     /// <summary>Accounts with a prefix, by name, from <paramref name="from"/> (excluded) on. The table must not change meanwhile.</summary>
-    public IEnumerable<LedgerAccount> Range(string prefix, string? from = null) => Range(_accounts, prefix, from);
+    public IEnumerable<LedgerAccount> Range(string prefix, string? from = null) => Range(_accounts.Sorted, prefix, from).Select(stale => Get(stale.Name)!);
 
     internal LedgerResult Apply(LedgerAccountPut put, in ApplyContext context)
     {
@@ -68,14 +68,13 @@ public sealed partial class LedgerTable : StateTable
 
     internal void Store(LedgerAccount account, LedgerAccount? before)
     {
-        _accounts.Set(account.Name, account);
+        _accounts.Set(account);
         if (account.IsLow != (before?.IsLow ?? false))
         {
             _ = account.IsLow ? _low.Add(account.Name) : _low.Remove(account.Name);
         }
     }
 
-    /// <summary>Accounts come first, so that restored transfers can share their names.</summary>
     internal override IEnumerable<SnapshotRecord> Freeze() => Count == 0 && Journal.LastSequence == 0 ? [] :
         SnapshotRecord.Of(LedgerFormat.AccountTag, _accounts.Freeze(), LedgerFormat.Write)
             .Concat(SnapshotRecord.Of(LedgerFormat.MeterTag, _meters.Freeze(), LedgerFormat.Write))
@@ -93,11 +92,10 @@ public sealed partial class LedgerTable : StateTable
                 Store(LedgerFormat.ReadMeter(ref reader));
                 return true;
             case LedgerFormat.PendingTag:
-                AddPending(ShareNames(LedgerFormat.ReadTransfer(ref reader)));
+                AddPending(LedgerFormat.ReadTransfer(ref reader));
                 return true;
             case LedgerFormat.EntryTag:
-                var entry = LedgerFormat.ReadEntry(ref reader);
-                Journal.Append(entry with { Transfer = ShareNames(entry.Transfer) });
+                Journal.Append(LedgerFormat.ReadEntry(ref reader));
                 return true;
             case LedgerFormat.JournalTag:
                 Journal.Restore(reader.VarInt(), reader.Bool());
@@ -112,8 +110,4 @@ public sealed partial class LedgerTable : StateTable
         .TakeWhile(pair => pair.Key.StartsWith(prefix, StringComparison.Ordinal))
         .Where(pair => pair.Key != from)
         .Select(pair => pair.Value);
-
-    /// <summary>The size of a transfer does not include the names of its accounts.</summary>
-    private Transfer ShareNames(Transfer transfer) =>
-        transfer with { From = Get(transfer.From)?.Name ?? transfer.From, To = Get(transfer.To)?.Name ?? transfer.To };
 }
