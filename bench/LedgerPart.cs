@@ -34,7 +34,8 @@ internal static class LedgerPart
         await using var postgres = new LocalPostgres(fsync: true);
         await postgres.StartAsync();
         await postgres.QueryAsync(PostgresTransferClient.Schema);
-        await postgres.QueryAsync($"insert into accounts select n, case when n < {Payers} then {Funds} else 0 end from generate_series(0, {(2 * Payers) - 1}) n");
+        await postgres.QueryAsync(
+            $"insert into accounts select n, case when n < {Payers} then {Funds} else 0 end from generate_series(0, {(2 * Payers) - 1}) n");
         await using var single = new AllInOne(workspace, "-ledger-1", [.. GatewayProcess.SignIn, "--Cluster:Embedded:Nodes", "1"]);
         await using var three = new AllInOne(workspace, "-ledger-3", GatewayProcess.SignIn);
 

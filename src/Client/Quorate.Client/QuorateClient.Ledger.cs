@@ -19,7 +19,8 @@ public sealed partial class QuorateClient
     /// <param name="lowBalance">Raises an alert while less than this is available; 0: never. Null: at 10% of the highest balance.</param>
     public Task<LedgerAccountView> PutLedgerAccountAsync(
         string name, bool issuer = false, long? lowBalance = null, string? reason = null, CancellationToken cancellation = default) =>
-        SendAsync<LedgerAccountView>(Request(HttpMethod.Put, Routes.LedgerAccount(name), new PutLedgerAccountRequest(issuer, lowBalance), reason), cancellation);
+        SendAsync<LedgerAccountView>(
+            Request(HttpMethod.Put, Routes.LedgerAccount(name), new PutLedgerAccountRequest(issuer, lowBalance), reason), cancellation);
 
     /// <exception cref="QuorateException"><c>ledger_account_in_use</c>.</exception>
     public Task<DeletedResponse> DeleteLedgerAccountAsync(string name, string? reason = null, CancellationToken cancellation = default) =>

@@ -20,6 +20,7 @@ public static class Addresses
     public const string Workflows = "/workflows";
     public const string Definitions = "/definitions";
     public const string TaskQueues = "/task-queues";
+    internal const string Ledger = "/ledger";
     public const string Conflicts = "/conflicts";
     public const string Elections = "/elections";
     public const string Events = "/events";
@@ -72,6 +73,8 @@ public static class Addresses
         With("/procedures/edit", ("procedure", name), ("version", version is { } number ? Format.Id(number) : null));
 
     public static string TaskQueue(string name) => With(TaskQueues, ("queue", name));
+
+    internal static string LedgerAccount(string name) => With(Ledger + "/detail", ("account", name));
 
     public static string Proposal(long id) => With(Proposals, ("proposal", Format.Id(id)));
 

@@ -78,7 +78,8 @@ public sealed class LedgerMeteringTests
 
         var lines = Ledger.Journal.Statement(Ledger.Get("a")!).ToList();
 
-        Assert.Equal([(null, -8, 79), ("more", 7, 87), (null, -20, 80), ("fund", 100, 100)], lines.Select(line => (line.Transfer?.Id, line.Change, line.Balance)));
+        Assert.Equal(
+            [(null, -8, 79), ("more", 7, 87), (null, -20, 80), ("fund", 100, 100)], lines.Select(line => (line.Transfer?.Id, line.Change, line.Balance)));
         Assert.All(lines, (line, i) => Assert.Equal(lines.Skip(i + 1), Ledger.Journal.Statement(Ledger.Get("a")!, line.Position)));
     }
 

@@ -52,7 +52,9 @@ public sealed class LedgerTests
                 }
 
                 Assert.All(model, each => Assert.Equal(each.Value, replica.State.Ledger.Get(each.Key)?.Balance ?? 0));
-                Assert.DoesNotContain(PartsOf(result), part => result is CommandResult.TransactionDone && part is not (CommandResult.KvWritten or LedgerResult.Transferred));
+                Assert.All(
+                    (result as CommandResult.TransactionDone)?.Results ?? [],
+                    part => Assert.True(part is CommandResult.KvWritten or LedgerResult.Transferred, $"a transaction was applied with {part}"));
             }
         }, times: 100);
 

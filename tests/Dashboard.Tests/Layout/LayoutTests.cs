@@ -246,7 +246,7 @@ public class LayoutTests : ConsoleContext
         var layout = Frame();
 
         Assert.Equal(
-            ["locks", "queues", "workflows", "kv", "documents", "blobs", "events", "cache"],
+            ["locks", "queues", "workflows", "kv", "documents", "blobs", "events", "cache", "ledger"],
             Query(layout, "[data-testid=pages] a").Select(page => page.GetAttribute("data-testid")!["nav-".Length..]));
         Assert.Equal("true", Find(layout, "nav-data").GetAttribute("aria-current"));
         Assert.Equal("page", Find(layout, "nav-queues").GetAttribute("aria-current"));

@@ -61,7 +61,8 @@ public sealed class LedgerTests(ClusterFixture cluster) : IAsyncLifetime
         await _client.CreateTransferAsync(new(Id("most"), Bank, Payer, long.MaxValue - 100));
 
         Assert.Equal("9223372036854775807", (await cluster.Api.GetAsync(Routes.LedgerAccount(Payer)))["balance"].GetRawText());
-        (await PostAsync($$"""{"id":"{{Id("more")}}","from":"{{Bank}}","to":"{{Payer}}","amount":1}""")).Problem(HttpStatusCode.Conflict, ErrorCodes.AmountOverflow);
+        (await PostAsync($$"""{"id":"{{Id("more")}}","from":"{{Bank}}","to":"{{Payer}}","amount":1}"""))
+            .Problem(HttpStatusCode.Conflict, ErrorCodes.AmountOverflow);
     }
 
     [Theory]
@@ -130,7 +131,8 @@ public sealed class LedgerTests(ClusterFixture cluster) : IAsyncLifetime
     {
         var (put, pay) = ($$"""{"op":"put","key":"{{_prefix}}","value":1}""", $$"""{"op":"transfer",{{Transfer("2", 101)[1..]}}""");
 
-        (await cluster.Api.PostAsync(Routes.Transactions, $$"""{"then":[{{put}},{{pay}}]}""")).Problem(HttpStatusCode.Conflict, ErrorCodes.InsufficientFunds, "then[1]");
+        (await cluster.Api.PostAsync(Routes.Transactions, $$"""{"then":[{{put}},{{pay}}]}"""))
+            .Problem(HttpStatusCode.Conflict, ErrorCodes.InsufficientFunds, "then[1]");
         Assert.Equal(HttpStatusCode.NotFound, (await cluster.Api.GetAsync(Routes.Key(_prefix))).Status);
         var batch = (await cluster.Api.PostAsync(Routes.Batch, $$"""{"operations":[{{put}},{{pay}}]}""")).Ok()["results"];
         Assert.Equal((true, ErrorCodes.InsufficientFunds), (batch[0].GetProperty("ok").GetBoolean(), batch[1].GetProperty("code").GetString()));

@@ -74,7 +74,7 @@ internal static class LedgerAccountEndpoints
     private static Execute<DeletedResponse> DeleteLedgerAccount(SegmentName name) =>
         Execute.Command(new LedgerAccountDelete(name.Value), (LedgerResult.Deleted deleted) => new DeletedResponse(name.Value, deleted.Existed));
 
-    /// <summary>Returns an account's statement, newest first: its finished transfers that are still remembered, and the metering charges between them.</summary>
+    /// <summary>Returns an account's statement, newest first: its remembered transfers, and the metering charges between them.</summary>
     private static Query<Page<LedgerStatementLine>> GetLedgerStatement(SegmentName name, PageQuery page)
     {
         var before = page.AfterNumber;

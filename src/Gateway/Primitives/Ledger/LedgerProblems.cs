@@ -25,7 +25,8 @@ internal static class LedgerProblems
     public static readonly ProblemKind NotPending = OfTransfer(ErrorCodes.TransferNotPending, Status409Conflict, "The transfer is not pending");
 
     /// <summary>The errors of transfers and metered writes in a transaction.</summary>
-    public static readonly ProblemKind[] OfTransfers = [AccountNotFound, ApiProblems.InsufficientFunds, Overflow, Conflict, Exists, TransferNotFound, NotPending];
+    public static readonly ProblemKind[] OfTransfers =
+        [AccountNotFound, ApiProblems.InsufficientFunds, Overflow, Conflict, Exists, TransferNotFound, NotPending];
 
     public static ProblemResult? Of(CommandResult result, LeaseCalendar calendar) => result switch
     {

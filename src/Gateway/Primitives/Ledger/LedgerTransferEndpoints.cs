@@ -29,7 +29,8 @@ internal static class LedgerTransferEndpoints
     /// <summary>Applies transfers in order, either all or none. If one fails, the response is its error, and <c>transferId</c> identifies it.</summary>
     private static Execute<LinkedTransfersResponse> CreateLinkedTransfers(LinkedTransfersRequest request, HttpContext context) => Execute.Command(
         LedgerRequests.ToCommand(request, context.Rights()),
-        (LedgerResult.Linked linked, LeaseCalendar calendar) => new LinkedTransfersResponse([.. linked.Results.Select(done => LedgerViews.Of(done, calendar))]));
+        (LedgerResult.Linked linked, LeaseCalendar calendar) =>
+            new LinkedTransfersResponse([.. linked.Results.Select(done => LedgerViews.Of(done, calendar))]));
 
     /// <summary>Returns a transfer that is pending or still remembered. The caller needs permission to read one of its accounts.</summary>
     private static Query<LedgerTransferView> GetTransfer(SegmentName id, HttpContext context)

@@ -159,7 +159,7 @@ public sealed class LedgerJournal
         (_oldest, IsShortened) = (Read(oldest.Sequence + 1), isEarly);
     }
 
-    /// <summary>Compares a sequence number with an id by reading its entry. Hash codes differ between processes, and affect only the speed of a lookup.</summary>
+    /// <summary>Compares a sequence number with an id by reading its entry. Hash codes differ between processes, but affect only speed.</summary>
     private sealed class IdComparer(LedgerJournal journal) : IEqualityComparer<long>, IAlternateEqualityComparer<string, long>
     {
         public bool Equals(long x, long y) => x == y;

@@ -145,7 +145,8 @@ public sealed partial class LedgerTable
 
         var (status, posted) = command is LedgerPost post ? (TransferStatus.Posted, post.Amount ?? known.Amount) : (TransferStatus.Voided, 0);
         movement = new Movement(known.From, known.To, posted, -known.Amount);
-        return known.Status == TransferStatus.Pending ? (posted >= 0 && posted <= known.Amount ? null : new LedgerResult.ExceedsReservation(known.Id, known.Amount))
+        return known.Status == TransferStatus.Pending
+                ? (posted >= 0 && posted <= known.Amount ? null : new LedgerResult.ExceedsReservation(known.Id, known.Amount))
             : known.TtlMs is not null && known.Status == status && known.PostedAmount == posted ? Replay(known)
             : new LedgerResult.NotPending(known.Id, known.Status);
     }

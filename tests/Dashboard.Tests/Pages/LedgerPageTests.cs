@@ -1,0 +1,47 @@
+using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Model;
+
+namespace Quorate.Dashboard.Tests.Pages;
+
+public class LedgerPageTests : ConsoleContext
+{
+    private static readonly DateTimeOffset At = new(2026, 1, 1, 12, 0, 0, TimeSpan.Zero);
+    private static readonly LedgerAccountView Team = new("team", false, long.MaxValue, 5, long.MaxValue - 5, 0, 10, 10, Low: true, 7, 12, At);
+
+    [Fact]
+    public void List_NamesTheAccountThatIsRunningOut()
+    {
+        Gateway.List(Routes.LedgerAccounts, () => (LedgerAccountView[])[Team]);
+
+        var page = Open<LedgerPage>("/ledger");
+
+        Eventually(page, () => Assert.Equal("team is running out", Find(page, "headline").TextContent));
+        Eventually(page, () => Assert.Contains("9,223,372,036,854,775,807", Line(Find(page, "ledger-account-row")).TextContent));
+    }
+
+    [Fact]
+    public void Account_ShowsItsSpendAndStatement_AndThatIdsAreEvictedEarly()
+    {
+        var paid = new LedgerTransferView("job-1", "team", "shop", 7, TransferStatuses.Posted, 7, "<b>memo</b>", 12, At, null);
+        Gateway.Answer("GET", Routes.Ledger, new LedgerSummary(1, 1, At, 1000, 1, Shortened: true));
+        Gateway.Answer("GET", Routes.LedgerAccount("team"), Team);
+        Gateway.Answer(
+            "GET", Routes.LedgerAccount("team") + "/spend", new LedgerSpendView("team", SpendIntervals.Minute, [new(At, 0), new(At.AddMinutes(1), 7)]));
+        Gateway.Answer(
+            "GET", Routes.LedgerAccount("team") + "/statement",
+            new Page<LedgerStatementLine>([new("metering", null, -2, 91, null), new("transfer", At, -7, 93, paid)], null));
+
+        var page = Open<LedgerAccountPage>("/ledger/detail?account=team");
+
+        Eventually(page, () => Assert.Collection(
+            All(page, "ledger-statement-row"),
+            row => Assert.Contains("Metered writes", Line(row).TextContent),
+            row => Assert.Matches("(?s)job-1.*shop.*<b>memo</b>.*93", Line(row).TextContent)));
+        Eventually(page, () => Assert.Contains("Spent per minute 7", Find(page, "ledger-spend-chart").TextContent));
+        Eventually(page, () => Assert.Contains("less than 7 days", Find(page, "ledger-shortened").TextContent));
+    }
+
+    [Fact]
+    public void LowAccountProblem_LeadsToTheAccount() => Assert.Equal(
+        "/ledger/detail?account=a%2Fb", ProblemPlaces.AddressOf(new(ProblemKinds.LedgerAccountLow, "", "a/b", default, null, null, "", "")));
+}
