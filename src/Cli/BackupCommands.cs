@@ -1,11 +1,9 @@
-using System.Diagnostics;
-using System.Security.Cryptography;
-using Quorate.Node.Commands;
 using static Quorate.Cli.Syntax;
 
 namespace Quorate.Cli;
 
-internal static class BackupCommands
+/// <summary>Declares <c>backup</c> and <c>restore</c>. Their actions need the node's storage code, and are in <c>Server</c>.</summary>
+internal static partial class BackupCommands
 {
     private static readonly Argument<string> Place = Word("place", "A directory, s3://bucket/folder, or a .tar file in either.");
     private static readonly Option<int?> Keep = Flag<int?>("--keep", "After a successful backup, keep only the newest N. Default: keep all.");
@@ -14,116 +12,9 @@ internal static class BackupCommands
         { Description = "The empty data directory of the node that bootstraps the restored cluster.", Required = true };
     private static readonly Option<bool> Offline = Flag<bool>("--offline", "Skip authorization by the running cluster. The data directory records this.");
 
-    public static Command Backup() => new Command("backup", "Saves and verifies the whole state, including blobs.") { Place, Keep, Every }.Runs(async call =>
-    {
-        if (call.Get(Keep) < 1 || call.Get(Every) is { TotalSeconds: < 1 } or { TotalDays: > 31 })
-        {
-            throw new ExitException(Exit.Usage, "--keep must be at least 1, and --every from 1s to 31d.");
-        }
-
-        var (store, name) = Open(call.Get(Place));
-        if (call.Get(Every) is { TotalHours: >= 24 })
-        {
-            Call.Complain("By default, the backup_old alert fires after 24 hours. Use a shorter interval such as 12h, or raise the alert's limit.");
-        }
-
-        while (call.Get(Every) is { } pause)
-        {
-            var began = Stopwatch.GetTimestamp();
-            try
-            {
-                await BackUpAsync(call, store, name);
-                pause = TimeSpan.FromTicks(Math.Max(0, (pause - Stopwatch.GetElapsedTime(began)).Ticks));
-            }
-            catch (Exception error) when (ExitException.CodeOf(error) is Exit.Unavailable or Exit.Failed)
-            {
-                Call.Complain(error.Message);
-                pause = TimeSpan.FromMinutes(Math.Min(1, pause.TotalMinutes));
-            }
-
-            await Task.Delay(pause, call.Stop);
-        }
-
-        await BackUpAsync(call, store, name);
-    });
+    public static Command Backup() => new Command("backup", "Saves and verifies the whole state, including blobs.") { Place, Keep, Every }.Runs(RunBackupAsync);
 
     public static Command Restore() => new Command(
-        "restore", "Prepares one node's data directory from the newest backup. Other nodes start empty and join.") { Place, Data, Offline }.Runs(async call =>
-    {
-        var (store, name) = Open(call.Get(Place));
-        name ??= (await store.BackupsAsync(call.Stop)).FirstOrDefault() ?? throw new ExitException(Exit.NotFound, $"There is no backup in {call.Get(Place)}.");
-        var directory = Path.GetFullPath(call.Get(Data)!);
-        RestoreCommand.RequireEmpty(directory);
-        await store.ReadAsync(name, RestoreAsync, call.Stop);
-
-        async Task RestoreAsync(string file)
-        {
-            await using var backup = File.OpenRead(file);
-            var consent = call.Get(Offline) ? "no cluster was asked" : await AskAsync(call, Convert.ToHexStringLower(await SHA256.HashDataAsync(backup, call.Stop)), directory);
-            call.Exit = RestoreCommand.Run(file, directory, Console.Error, $"{call.Reason ?? name} ({consent})") == ExitCode.Fine ? Exit.Done : Exit.Failed;
-            if (call.Exit == Exit.Done)
-            {
-                call.Print(new { Name = name, Data = directory }, name);
-            }
-        }
-    });
-
-    /// <summary>Where the cluster still runs, a restore makes a second one that gives out the same locks: it has a say.</summary>
-    /// <returns>What came of it, for the record.</returns>
-    private static async Task<string> AskAsync(Call call, string backup, string directory)
-    {
-        try
-        {
-            await call.Client.RequireReadyAsync(call.Stop);
-        }
-        catch (Exception error) when (ExitException.CodeOf(error) is Exit.Unavailable)
-        {
-            Call.Complain("No cluster with a quorum responded, so the restore is recorded only in the data directory.");
-            return "no cluster answered";
-        }
-
-        try
-        {
-            await call.Client.AskToRestoreAsync(backup, new($"{Environment.MachineName}:{directory}"), call.Reason, call.Stop);
-            return "the cluster agreed";
-        }
-        catch (QuorateException refused) when (refused.Problem.Status is 401 or 403 or 404)
-        {
-            throw new ExitException(
-                Exit.Denied, $"The running cluster denied the restore: {refused.Message} If the backup is from another cluster, add --offline.");
-        }
-    }
-
-    private static (BackupStore Store, string? Name) Open(string place) => Path.GetFileName(place) is [.., '.', 't', 'a', 'r'] name
-        ? (BackupStore.At(place == name ? "." : place[..^name.Length]), name)
-        : (BackupStore.At(place), null);
-
-    private static async Task BackUpAsync(Call call, BackupStore store, string? name)
-    {
-        name ??= BackupStore.NewName();
-        await store.WriteAsync(name, file => call.Client.BackUpUnconfirmedAsync(file, call.Stop), call.Stop);
-        await ConfirmAsync(call, name);
-        foreach (var old in call.Get(Keep) is { } keep ? (await store.BackupsAsync(call.Stop)).Where(each => each != name).Skip(keep - 1) : [])
-        {
-            await store.DeleteAsync(old, call.Stop);
-        }
-
-        call.Print(new { Name = name }, name);
-    }
-
-    private static async Task ConfirmAsync(Call call, string name)
-    {
-        try
-        {
-            await call.Client.ConfirmBackupAsync(call.Stop);
-        }
-        catch (QuorateException error) when (error.Problem.Status == 404)
-        {
-            // A gateway of an earlier release, which has counted the download.
-        }
-        catch (Exception error) when (ExitException.CodeOf(error) is { } code)
-        {
-            throw new ExitException(code, $"{name} is stored and verified, but the cluster has not recorded it: {error.Message}");
-        }
-    }
+        "restore", "Prepares one node's data directory from the newest backup. Other nodes start empty and join.") { Place, Data, Offline }
+        .Runs(RunRestoreAsync);
 }

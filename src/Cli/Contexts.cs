@@ -1,4 +1,4 @@
-using System.Text.Json.Serialization;
+using System.Text;
 using Quorate.Node.Storage;
 
 namespace Quorate.Cli;
@@ -10,21 +10,18 @@ internal sealed record Context(string Url, string? Token = null, string? TokenFi
     public QuorateClient Connect()
     {
         var connection = QuorateConnection.Parse(Url);
-        var http = connection.CreateHttpClient();
-        http.DefaultRequestHeaders.Add("Prefer", "handling=strict");
-        return new(http, TokenFor(connection));
+        return new(Transport.CreateHttpClient(connection), TokenFor(connection));
     }
 
     /// <summary>Members that this version does not know. They are written back.</summary>
-    [JsonExtensionData]
-    public Dictionary<string, JsonElement>? Other { get; set; }
+    public Dictionary<string, object?>? Other { get; set; }
 
     private string? TokenFor(QuorateConnection connection)
     {
         var (text, source) = File.Exists(TokenFile) ? (File.ReadAllText(TokenFile), $"The token in {TokenFile}")
             : (Token ?? connection.Token) is { } given ? (given, "The token")
             : (Environment.GetEnvironmentVariable("QUORATE_TOKEN"), "QUORATE_TOKEN");
-        return (text is null ? null : SavedText.Secret(text)) switch
+        return (text?.Trim() is var word && !word.AsSpan().ContainsAnyExceptInRange('!', '~') ? word : SavedText.Secret(text!)) switch
         {
             { } token when token.Contains('\n') => throw new ExitException(Exit.Usage, $"{source} has several lines. Comments must begin with '# '."),
             { } token when token.AsSpan().ContainsAnyExceptInRange(' ', '~') =>
@@ -35,17 +32,13 @@ internal sealed record Context(string Url, string? Token = null, string? TokenFi
 }
 
 /// <summary>The contexts of this user.</summary>
-internal sealed record Contexts(string? Current, SortedDictionary<string, Context> All)
+internal sealed record Contexts(string? Current, Dictionary<string, Context> All)
 {
     private const int LockAttempts = 500;
     private const int LockPauseMs = 20;
 
-    private static readonly JsonSerializerOptions Edited =
-        new(ContractJson.Options) { ReadCommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true };
-
     /// <summary>Members that this version does not know. They are written back.</summary>
-    [JsonExtensionData]
-    public Dictionary<string, JsonElement>? Other { get; set; }
+    public Dictionary<string, object?>? Other { get; set; }
 
     public static string Home => Environment.GetEnvironmentVariable("QUORATE_HOME") ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".quorate");
 
@@ -55,10 +48,8 @@ internal sealed record Contexts(string? Current, SortedDictionary<string, Contex
     {
         try
         {
-            var text = File.Exists(FileName) ? SavedText.Read(FileName) : "";
-            return string.IsNullOrWhiteSpace(text) ? new(null, [])
-                : JsonSerializer.Deserialize<Contexts>(text, Edited) is { All: { } all } loaded && all.Values.All(context => context?.Url is not null) ? loaded
-                : throw new FormatException("It must have the member 'all', and each context in it must have a 'url'.");
+            var text = File.Exists(FileName) ? ReadText(FileName) : "";
+            return string.IsNullOrWhiteSpace(text) ? new(null, []) : ContextsFormat.Parse(text);
         }
         catch (Exception error) when (error is JsonException or FormatException)
         {
@@ -72,7 +63,7 @@ internal sealed record Contexts(string? Current, SortedDictionary<string, Contex
     {
         await using var held = await LockAsync();
         var changed = change(Load());
-        await PrivateFile.WriteAsync(FileName, file => JsonSerializer.SerializeAsync(file, changed, ContractJson.Options));
+        await PrivateFile.WriteAsync(FileName, file => file.WriteAsync(Encoding.UTF8.GetBytes(ContextsFormat.Of(changed))).AsTask());
         return changed;
     }
 
@@ -81,6 +72,12 @@ internal sealed record Contexts(string? Current, SortedDictionary<string, Contex
         ? new("http://localhost:5080")
         : All.GetValueOrDefault(chosen) ?? throw new ExitException(
             Exit.NotFound, $"There is no context '{chosen}'. List contexts with 'quorate context', or create one with 'quorate login'.");
+
+    /// <summary>Plain ASCII, the usual case, needs no decoder from the node's assembly.</summary>
+    private static string ReadText(string path) =>
+        File.ReadAllBytes(path) is var bytes && !bytes.AsSpan().ContainsAnyExceptInRange((byte)'\t', (byte)'~')
+            ? Encoding.UTF8.GetString(bytes)
+            : SavedText.Read(path);
 
     private static async Task<FileStream> LockAsync()
     {

@@ -34,7 +34,7 @@ internal sealed class ExitException(Exit code, string message) : Exception(messa
         QuorateException { Problem.Status: 409 or 412 } => Exit.Conflict,
         QuorateException { Problem.Status: 429 or >= 502 } or HttpRequestException => Exit.Unavailable,
         LockLostException => Exit.LeaseLost,
-        QuorateException or IOException or UnauthorizedAccessException or JsonException or InvalidDataException or Amazon.Runtime.AmazonServiceException or Amazon.Runtime.AmazonClientException => Exit.Failed,
+        QuorateException or IOException or UnauthorizedAccessException or JsonException or InvalidDataException => Exit.Failed,
         _ => null,
     };
 }

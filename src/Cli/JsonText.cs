@@ -1,4 +1,8 @@
+using System.Buffers;
+using System.Collections;
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
+using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.RegularExpressions;
 using Quorate.Node.Storage;
@@ -8,15 +12,12 @@ namespace Quorate.Cli;
 /// <summary>Converts between JSON values and the text that users type and read.</summary>
 internal static partial class JsonText
 {
-    private static readonly JsonDocumentOptions Commented = new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true };
-
-    private static readonly JsonSerializerOptions Options = new(ContractJson.Options) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    /// <summary>For files that users edit.</summary>
+    public static JsonDocumentOptions Commented => new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true };
 
     /// <summary>One line of JSON in which only quotes, backslashes and control characters are escaped.</summary>
-    /// <remarks>Even the most relaxed encoder escapes emoji and some spaces.</remarks>
-    public static string Of(object? value) => Escape().Replace(
-        JsonSerializer.Serialize(value, Options),
-        escape => escape.Length == 2 ? escape.Value : $"{(char)int.Parse(escape.ValueSpan[2..], NumberStyles.HexNumber, CultureInfo.InvariantCulture)}");
+    /// <param name="value">JSON, a type of <see cref="ClientJson"/>, a record or anonymous object of this assembly, or a list or dictionary of these.</param>
+    public static string Of(object? value) => value is JsonElement json && json.GetRawText() is var raw && IsFinal(raw) ? raw : Written(value);
 
     /// <summary>Parses JSON, and takes other text as a string. Text that resembles JSON is an error: a broken file must not become a string.</summary>
     /// <param name="isLine">The caller names the line in errors.</param>
@@ -48,6 +49,80 @@ internal static partial class JsonText
 
     /// <summary>The parser's message without its own position, which counts from 0.</summary>
     public static string CauseOf(JsonException error) => error.Message.Split([" Path: ", " LineNumber: "], StringSplitOptions.None)[0];
+
+    /// <summary>Whether rewriting would change nothing, because the text is ASCII without white space or escapes.</summary>
+    private static bool IsFinal(string json)
+    {
+        foreach (var character in json)
+        {
+            if (character is <= ' ' or '\\' or > '~')
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    /// <remarks>Even the most relaxed encoder escapes emoji and some spaces.</remarks>
+    private static string Written(object? value)
+    {
+        var bytes = new ArrayBufferWriter<byte>();
+        using (var writer = new Utf8JsonWriter(bytes, new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping }))
+        {
+            Write(writer, value);
+        }
+
+        var text = Encoding.UTF8.GetString(bytes.WrittenSpan);
+        return text.Contains("\\u", StringComparison.Ordinal) ? Unescaped(text) : text;
+    }
+
+    private static string Unescaped(string json) => Escape().Replace(
+        json, escape => escape.Length == 2 ? escape.Value : $"{(char)int.Parse(escape.ValueSpan[2..], NumberStyles.HexNumber, CultureInfo.InvariantCulture)}");
+
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "The native build keeps this assembly whole.")]
+    private static void Write(Utf8JsonWriter writer, object? value)
+    {
+        switch (value)
+        {
+            case null:
+                writer.WriteNullValue();
+                break;
+            case string text:
+                writer.WriteStringValue(text);
+                break;
+            case JsonElement json:
+                json.WriteTo(writer);
+                break;
+            case IDictionary members:
+                writer.WriteStartObject();
+                foreach (DictionaryEntry member in members)
+                {
+                    writer.WritePropertyName($"{member.Key}");
+                    Write(writer, member.Value);
+                }
+
+                writer.WriteEndObject();
+                break;
+            case IEnumerable items:
+                writer.WriteStartArray();
+                foreach (var item in items)
+                {
+                    Write(writer, item);
+                }
+
+                writer.WriteEndArray();
+                break;
+            case var own when own.GetType().Assembly == typeof(JsonText).Assembly:
+                var properties = own.GetType().GetProperties();
+                Write(writer, properties.ToDictionary(each => JsonNamingPolicy.CamelCase.ConvertName(each.Name), each => each.GetValue(own)));
+                break;
+            default:
+                // Parsed again, because the client's metadata writes a JSON value with the gateway's escapes.
+                JsonSerializer.SerializeToElement(value, ClientJson.Contract.GetTypeInfo(value.GetType())).WriteTo(writer);
+                break;
+        }
+    }
 
     private static bool IsCommentedJson(string text)
     {

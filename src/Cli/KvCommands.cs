@@ -73,7 +73,7 @@ internal static class KvCommands
                 continue;
             }
 
-            var payload = message.Payload.Deserialize<KvWatchPayload>(ContractJson.Options)!;
+            var payload = message.Payload.Deserialize(ClientJson.Of<KvWatchPayload>())!;
             foreach (var key in message.Kind == LiveKinds.Snapshot && payload.Total > payload.Items.Count ? await KeysAsync(call) : payload.Items)
             {
                 call.PrintRow(key, key.Revision, "is", key.Key, Shown(key));

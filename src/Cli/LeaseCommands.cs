@@ -30,8 +30,10 @@ internal static class LeaseCommands
         return new Command("lock", Description) { Name, Guarded, Try, Wait, Ttl, permits }.Runs(async call =>
         {
             var options = new LockOptions { Ttl = TtlOf(call.Get(Ttl)), Permits = call.Get(permits) };
+            using var supervisor = new Supervisor(call.Get(Guarded));
             await using var held = await WaitForAsync(call, LockOptions.LongestWait, (wait, cancel) => call.Client.Locks.TryAcquireAsync(call.Get(Name), options with { Wait = wait }, cancel));
-            call.Exit = (Exit)await Supervisor.GuardAsync(held, options.Ttl, call.Get(Guarded), new() { ["QUORATE_LOCK"] = held.Name, [TokenVariable] = held.Fence.Token }, call.Signals);
+            call.Exit = (Exit)await supervisor.GuardAsync(
+                held, options.Ttl, new() { ["QUORATE_LOCK"] = held.Name, [TokenVariable] = held.Fence.Token }, call.Signals);
         });
     }
 
@@ -39,6 +41,7 @@ internal static class LeaseCommands
     {
         var (client, name, ttl, sentAt) = (call.Client, call.Get(Name), TtlOf(call.Get(Ttl)), 0L);
         var stand = new CampaignRequest($"{Environment.MachineName}/{Environment.ProcessId}/{Guid.NewGuid():N}", TtlMs: (long)ttl.TotalMilliseconds);
+        using var supervisor = new Supervisor(call.Get(Guarded));
         try
         {
             var won = await WaitForAsync(call, TimeSpan.FromSeconds(Math.Min(ttl.TotalSeconds / 3, 20)), async (wait, cancel) =>
@@ -49,7 +52,7 @@ internal static class LeaseCommands
             var token = won.FencingToken!.Value;
             await using var term = new RenewedLease(new(name, token), ttl, sentAt, async cancel => await client.RenewTermAsync(name, new(stand.Candidate, token), cancel) is not null);
             await term.StartAsync(call.Stop);
-            call.Exit = (Exit)await Supervisor.GuardAsync(term, ttl, call.Get(Guarded), new() { ["QUORATE_ELECTION"] = name, [TokenVariable] = token }, call.Signals);
+            call.Exit = (Exit)await supervisor.GuardAsync(term, ttl, new() { ["QUORATE_ELECTION"] = name, [TokenVariable] = token }, call.Signals);
         }
         finally
         {

@@ -139,7 +139,8 @@ internal static class MessageCommands
 
             var variables = new Dictionary<string, object?> { ["QUORATE_MESSAGE_ID"] = message.Id, ["QUORATE_DELIVERIES"] = message.Deliveries, ["TRACEPARENT"] = message.Headers.GetValueOrDefault("traceparent") };
             string[] shell = OperatingSystem.IsWindows() ? ["cmd.exe", "/c", command] : ["/bin/sh", "-c", command];
-            if (await Supervisor.GuardAsync(lease, options.Lease, shell, variables, call.Signals, Call.TextOf(message.Body)) is not 0 and var code)
+            using var supervisor = new Supervisor(shell, Call.TextOf(message.Body));
+            if (await supervisor.GuardAsync(lease, options.Lease, variables, call.Signals) is not 0 and var code)
             {
                 throw new ExitException(Exit.Failed, $"Message {message.Id} was returned to the queue: the command exited with {code}.");
             }

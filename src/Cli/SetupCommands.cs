@@ -1,5 +1,3 @@
-using Quorate.Gateway;
-using Quorate.Gateway.Hosting;
 using Quorate.Node.Storage;
 using Spectre.Console;
 using static Quorate.Cli.Syntax;
@@ -7,7 +5,7 @@ using static Quorate.Cli.Syntax;
 namespace Quorate.Cli;
 
 /// <summary>Getting a cluster to talk to.</summary>
-internal static class SetupCommands
+internal static partial class SetupCommands
 {
     private static readonly Dictionary<string, string> Completions = new()
     {
@@ -18,14 +16,7 @@ internal static class SetupCommands
 
     public static Command Dev() => new Command("dev", "Starts a local three-node cluster and the console, as the context 'dev' or --context. "
         + "Accepts gateway options, such as --demo, --urls and --data.") { TreatUnmatchedTokensAsErrors = false }
-        .Runs(async call => call.Exit = (Exit)await GatewayProcess.RunAsync(["--data", Path.Combine(Contexts.Home, NameOfDev(call)), .. call.Rest], arguments =>
-        {
-            var app = GatewayApplication.CreateBuilder(arguments, "quorate").BuildGateway();
-            call.Stop.Register(app.Lifetime.StopApplication);
-            var tokenFile = Path.GetFullPath(Path.Combine(GatewayConfiguration.DataDirectory(app.Configuration), "admin-token"));
-            app.Lifetime.ApplicationStarted.Register(() => SaveDev(NameOfDev(call), new(app.Urls.First(), TokenFile: tokenFile)));
-            return app;
-        }));
+        .Runs(RunDevAsync);
 
     public static Command Login()
     {
@@ -63,7 +54,8 @@ internal static class SetupCommands
         }.Runs(call =>
         {
             var contexts = Contexts.Load();
-            var rows = contexts.All.Select(each => new { Name = each.Key, Url = each.Value.Url.Split(';')[0], Current = each.Key == contexts.Current }).ToList();
+            var rows = contexts.All.OrderBy(each => each.Key, StringComparer.OrdinalIgnoreCase)
+                .Select(each => new { Name = each.Key, Url = each.Value.Url.Split(';')[0], Current = each.Key == contexts.Current }).ToList();
             call.PrintTable(rows, ["NAME", "URL", "CURRENT"], rows.Select(row => new object?[] { row.Name, row.Url, row.Current ? "*" : "" }));
             return Task.CompletedTask;
         });
@@ -91,25 +83,4 @@ internal static class SetupCommands
         saved.All.GetValueOrDefault(gateways[0].Host) is { } other && !QuorateConnection.Parse(other.Url).Gateways.Intersect(gateways).Any()
             ? $"{gateways[0].Host}:{gateways[0].Port}"
             : gateways[0].Host;
-
-    /// <summary>Never replaces a context from <c>quorate login</c>, whose token may be the only copy.</summary>
-    private static void SaveDev(string name, Context dev)
-    {
-        var contexts = Contexts.UpdateAsync(saved =>
-        {
-            var earlier = saved.All.GetValueOrDefault(name);
-            saved.All[name] = earlier is { TokenFile: null } ? earlier : dev with { Other = earlier?.Other };
-            return saved with { Current = saved.Current ?? name };
-        }).GetAwaiter().GetResult();
-        if (contexts.All[name].TokenFile is null)
-        {
-            Call.Complain($"The context '{name}' was created by 'quorate login' and is unchanged. Choose another name for this cluster with --context.");
-        }
-        else if (contexts.Current != name)
-        {
-            Call.Complain($"The current context is still '{contexts.Current}'. Run 'quorate context use {name}' to switch.");
-        }
-    }
-
-    private static string NameOfDev(Call call) => call.Get(Call.ContextName) ?? "dev";
 }

@@ -17,8 +17,12 @@ internal sealed class Signals : IDisposable
 
     public Signals()
     {
-        int[] users = OperatingSystem.IsWindows() ? [] : OperatingSystem.IsLinux() ? [10, 12] : [30, 31];
-        _registrations = [On(PosixSignal.SIGHUP, 1), On(PosixSignal.SIGINT, Interrupt), On(PosixSignal.SIGQUIT, 3), On(PosixSignal.SIGTERM, Terminate), .. users.Select(number => On((PosixSignal)number, number))];
+        _registrations = [On(PosixSignal.SIGHUP, 1), On(PosixSignal.SIGINT, Interrupt), On(PosixSignal.SIGQUIT, 3), On(PosixSignal.SIGTERM, Terminate)];
+        if (!OperatingSystem.IsWindows())
+        {
+            var (user1, user2) = OperatingSystem.IsLinux() ? (10, 12) : (30, 31);
+            _registrations = [.. _registrations, On((PosixSignal)user1, user1), On((PosixSignal)user2, user2)];
+        }
     }
 
     public event Action<int>? Received;
@@ -34,11 +38,28 @@ internal sealed class Signals : IDisposable
 
     /// <summary>To a leader's group, and first to the other groups of its session, such as <c>timeout</c> makes.</summary>
     /// <returns>Whether anybody is in it.</returns>
-    public static bool SendToSession(int leader, int number) =>
-        SessionOf(leader).Select(getpgid).Where(group => group > 1 && group != leader).Distinct().Append(leader).Count(group => Send(-group, number)) > 0;
+    public static bool SendToSession(int leader, int number)
+    {
+        var (groups, found) = (new List<int>(), false);
+        foreach (var process in SessionOf(leader))
+        {
+            if (getpgid(process) is > 1 and var group && group != leader && !groups.Contains(group))
+            {
+                groups.Add(group);
+                found |= Send(-group, number);
+            }
+        }
+
+        return Send(-leader, number) || found;
+    }
 
     /// <summary>The processes of a session, its leader among them.</summary>
-    public static IEnumerable<int> SessionOf(int leader) => OperatingSystem.IsWindows() ? [] : Process.GetProcesses().Select(each => each.Id).Where(each => getsid(each) == leader);
+    public static List<int> SessionOf(int leader)
+    {
+        var processes = OperatingSystem.IsWindows() ? [] : OperatingSystem.IsLinux() ? LinuxProcesses() : AllProcesses();
+        processes.RemoveAll(each => getsid(each) != leader);
+        return processes;
+    }
 
     /// <summary>A shell ends its loop only when a command has died of the interrupt.</summary>
     public static void DieOfInterrupt()
@@ -68,6 +89,23 @@ internal sealed class Signals : IDisposable
     }
 
     public void Dispose() => Array.ForEach(_registrations, registration => registration.Dispose());
+
+    private static List<int> AllProcesses() => [.. Process.GetProcesses().Select(each => each.Id)];
+
+    /// <summary><see cref="Process.GetProcesses()"/> would read several files for every process and thread of the machine.</summary>
+    private static List<int> LinuxProcesses()
+    {
+        var processes = new List<int>();
+        foreach (var entry in Directory.EnumerateDirectories("/proc"))
+        {
+            if (int.TryParse(Path.GetFileName(entry), out var process))
+            {
+                processes.Add(process);
+            }
+        }
+
+        return processes;
+    }
 
     [DllImport("libc")]
     private static extern int getsid(int process);

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics;
 using System.IO.Pipes;
 using System.Runtime.InteropServices;
@@ -9,7 +8,10 @@ namespace Quorate.Cli;
 /// A process between <c>quorate</c> and the command that it guards, and the leader of the command's process group. It stops the group by the last deadlines that it was told, so the command
 /// ends before the lease even when <c>quorate</c> is paused or killed.
 /// </summary>
-internal static class Supervisor
+/// <remarks>
+/// The process starts while the lease is still being acquired, and runs nothing until the pipe has delivered the command's variables and first deadlines.
+/// </remarks>
+internal sealed partial class Supervisor : IDisposable
 {
     public const string Verb = "[supervise]";
 
@@ -18,31 +20,52 @@ internal static class Supervisor
     /// <summary>For what the command leaves running, and for the command itself when its lease is gone without notice.</summary>
     private const int LastGraceMs = 2000;
 
-    private static readonly string[] Unchanged = ["nice", "-n", "0"];
+    private readonly IEnumerable<string> _command;
+    private readonly string? _input;
+    private Task<Child> _child;
+    private bool _hasLease;
+
+    /// <param name="input">Null: this process's.</param>
+    public Supervisor(IEnumerable<string> command, string? input = null)
+    {
+        (_command, _input) = (command, input);
+        _child = Task.Factory.StartNew(Start, TaskCreationOptions.LongRunning);
+    }
+
+    /// <summary>Ends the process if it was never given a lease.</summary>
+    public void Dispose()
+    {
+        var (process, pipe) = _child.GetAwaiter().GetResult();
+        if (!_hasLease)
+        {
+            process.Kill();
+        }
+
+        process.Dispose();
+        pipe.Dispose();
+    }
 
     /// <summary>Runs a command while a lease is held. It gets SIGTERM when a quarter of the time to live is left, and SIGKILL at the lease's end by this machine's clock.</summary>
-    /// <param name="input">Null: this process's.</param>
     /// <returns>Its exit code.</returns>
     /// <exception cref="ExitException">It was stopped.</exception>
-    public static async Task<int> GuardAsync(Lease lease, TimeSpan ttl, IEnumerable<string> command, Dictionary<string, object?> variables, Signals signals, string? input = null)
+    public async Task<int> GuardAsync(Lease lease, TimeSpan ttl, Dictionary<string, object?> variables, Signals signals)
     {
         signals.Stop.ThrowIfCancellationRequested();
-        await using var pipe = new AnonymousPipeServerStream(PipeDirection.Out, HandleInheritability.Inheritable);
-        string[] assembly = Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "dotnet" ? [Environment.GetCommandLineArgs()[0]] : [];
-        var start = new ProcessStartInfo(Environment.ProcessPath!, [.. assembly, Verb, pipe.GetClientHandleAsString(), .. command]) { RedirectStandardInput = input is not null };
-        start.StandardInputEncoding = input is null ? null : StandardStreams.Utf8;
-        foreach (var (name, value) in variables)
+        if ((await _child).Process.HasExited)
         {
-            start.Environment[name] = value?.ToString();
+            // It was killed during the wait for the lease.
+            Dispose();
+            _child = Task.FromResult(Start());
         }
+
+        var (supervisor, pipe) = await _child;
+        _hasLease = true;
 
         // Ctrl+Z would stop the renewals, and not the command.
         using var awake = OperatingSystem.IsWindows() ? null : PosixSignalRegistration.Create(PosixSignal.SIGTSTP, context => context.Cancel = true);
-        using var supervisor = Process.Start(start)!;
-        pipe.DisposeLocalCopyOfClientHandle();
         signals.Received += Forward;
-        _ = input is null ? null : FeedAsync(supervisor.StandardInput, input);
-        var wasLate = await TellAsync(new BinaryWriter(pipe), lease, ttl / 4, supervisor.WaitForExitAsync());
+        _ = _input is null ? null : FeedAsync(supervisor.StandardInput, _input);
+        var wasLate = await TellAsync(new BinaryWriter(pipe, StandardStreams.Utf8), variables, lease, ttl / 4, supervisor.WaitForExitAsync());
 
         Signals.SendToSession(supervisor.Id, Signals.Terminate);
         for (var waited = 0; waited < LastGraceMs && lease.IsHeld && Signals.SendToSession(supervisor.Id, 0); waited += TickMs)
@@ -60,66 +83,37 @@ internal static class Supervisor
         void Forward(int number) => _ = Signals.SendToSession(supervisor.Id, number) || Signals.Send(supervisor.Id, number);
     }
 
-    /// <summary>The supervisor's own side.</summary>
-    public static async Task<int> RunAsync(string pipe, string[] command)
+    private Child Start()
     {
-        using var signals = new Signals();
-        Signals.LeadGroup();
-        var deadlines = new BinaryReader(new AnonymousPipeClientStream(PipeDirection.In, pipe));
-        var (terminateAt, killAt) = (deadlines.ReadInt64(), deadlines.ReadInt64());
-        var listening = Task.Factory.StartNew(
-            () =>
-            {
-                while (true)
-                {
-                    (terminateAt, killAt) = (deadlines.ReadInt64(), deadlines.ReadInt64());
-                }
-            },
-            TaskCreationOptions.LongRunning);
-        if (signals.Last > 0 || Environment.TickCount64 >= terminateAt)
+        var pipe = new AnonymousPipeServerStream(PipeDirection.Out, HandleInheritability.Inheritable);
+        string[] assembly = Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "dotnet" ? [Environment.GetCommandLineArgs()[0]] : [];
+        var process = Process.Start(new ProcessStartInfo(Environment.ProcessPath!, [.. assembly, Verb, pipe.GetClientHandleAsString(), .. _command])
         {
-            return signals.Last > 0 ? (int)Exit.Signalled + signals.Last : (int)Exit.LeaseLost;
-        }
+            RedirectStandardInput = _input is not null,
+            StandardInputEncoding = _input is null ? null : StandardStreams.Utf8,
+        })!;
+        pipe.DisposeLocalCopyOfClientHandle();
+        return new(process, pipe);
+    }
 
-        try
+    private static void WriteVariables(BinaryWriter pipe, Dictionary<string, object?> variables)
+    {
+        pipe.Write(variables.Count);
+        foreach (var (name, value) in variables)
         {
-            // Found on the path. .NET would prefer a file of that name in the working directory, a shell would drop variables such as Section:Key, and env takes a path with '=' for one.
-            using var child = OperatingSystem.IsWindows() ? Process.Start(command[0], command[1..]) : Process.Start("/usr/bin/env", ["--", .. command[0].Contains('=') ? Unchanged : [], .. command]);
-            var exit = child.WaitForExitAsync();
-            while (!listening.IsCompleted && Environment.TickCount64 < terminateAt)
-            {
-                if (await Task.WhenAny(exit, Task.Delay(TickMs)) == exit)
-                {
-                    return child.ExitCode;
-                }
-            }
-
-            Signals.SendToSession(Environment.ProcessId, Signals.Terminate);
-            var end = listening.IsCompleted ? Math.Min(killAt, Environment.TickCount64 + LastGraceMs) : killAt;
-            while (Environment.TickCount64 + TickMs < end && (!exit.IsCompleted || Signals.SessionOf(Environment.ProcessId).Skip(1).Any()))
-            {
-                Thread.Sleep(TickMs);
-            }
-
-            Signals.SendToSession(Environment.ProcessId, Signals.Kill);
-
-            // Only Windows, which has no process groups, comes this far.
-            child.Kill(entireProcessTree: true);
-            return (int)Exit.Signalled + Signals.Kill;
-        }
-        catch (Win32Exception error)
-        {
-            Call.Complain($"{command[0]}: {error.Message}");
-            return (int)Exit.CannotRun;
+            pipe.Write(name);
+            pipe.Write(value is not null);
+            pipe.Write(value?.ToString() ?? "");
         }
     }
 
     /// <returns>Whether a deadline passed, or the lease was lost, before the exit.</returns>
-    private static async Task<bool> TellAsync(BinaryWriter deadlines, Lease lease, TimeSpan grace, Task exit)
+    private static async Task<bool> TellAsync(BinaryWriter deadlines, Dictionary<string, object?> variables, Lease lease, TimeSpan grace, Task exit)
     {
         var wasLate = false;
         try
         {
+            WriteVariables(deadlines, variables);
             while (!exit.IsCompleted && Environment.TickCount64 + (long)lease.Remaining.TotalMilliseconds is var killAt && lease.IsHeld)
             {
                 var terminateAt = killAt - (long)grace.TotalMilliseconds;
@@ -148,4 +142,6 @@ internal static class Supervisor
             await command.WriteLineAsync(input);
         }
     }
+
+    private sealed record Child(Process Process, AnonymousPipeServerStream Pipe);
 }

@@ -27,6 +27,9 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
     /// <summary>How often a silent gateway is asked whether it lives, and how long it has to say so.</summary>
     public TimeSpan ProbeInterval { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>False in a short-lived process without listeners, which saves the creation of the instruments.</summary>
+    internal bool IsObserved { get; init; } = true;
+
     protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         // Each gateway may have another sub-path, and retries and telemetry classify a request by its route alone.
@@ -36,7 +39,9 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
             request.RequestUri = new Uri(url, url.PathAndQuery[(basePath.Length - 1)..]);
         }
 
-        return QuorateTelemetry.ObserveAsync(request, () => SendUntilAnsweredAsync(request, cancellationToken));
+        return IsObserved
+            ? QuorateTelemetry.ObserveAsync(request, () => SendUntilAnsweredAsync(request, cancellationToken))
+            : SendUntilAnsweredAsync(request, cancellationToken);
     }
 
     private async Task<HttpResponseMessage> SendUntilAnsweredAsync(HttpRequestMessage request, CancellationToken cancellation)

@@ -63,7 +63,7 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
     {
         using var request = message;
         using var response = await AnswerAsync(request, cancellation);
-        return await response.Content.ReadFromJsonAsync(ClientJson.Of<T>(), cancellation)
+        return JsonSerializer.Deserialize(await response.Content.ReadAsByteArrayAsync(cancellation), ClientJson.Of<T>())
             ?? throw new JsonException($"{request.Method} {request.RequestUri} returned null instead of {typeof(T).Name}.");
     }
 

@@ -19,7 +19,7 @@ internal readonly record struct Repetition(bool IsSafe, bool NeedsKey, bool IsRe
         var (url, isPost) = (request.RequestUri!, request.Method == HttpMethod.Post);
         if (request.Method == HttpMethod.Get)
         {
-            return new(IsSafe: true, NeedsKey: false, IsRenewal: false, WaitOf(long.TryParse(HttpUtility.ParseQueryString(url.Query)["waitMs"], out var asked) ? asked : null));
+            return new(IsSafe: true, NeedsKey: false, IsRenewal: false, url.Query.Length == 0 ? TimeSpan.Zero : WaitIn(url.Query));
         }
 
         var isSafe = request.Content is null or JsonContent && !Acts.Any(IsBelow);
@@ -30,6 +30,8 @@ internal readonly record struct Repetition(bool IsSafe, bool NeedsKey, bool IsRe
 
         bool IsBelow(string route) => url.AbsolutePath.StartsWith(route, StringComparison.Ordinal);
     }
+
+    private static TimeSpan WaitIn(string query) => WaitOf(long.TryParse(HttpUtility.ParseQueryString(query)["waitMs"], out var asked) ? asked : null);
 
     private static TimeSpan WaitOf(long? ms) => TimeSpan.FromMilliseconds(Math.Clamp(ms ?? 0, 0, int.MaxValue));
 }

@@ -21,8 +21,7 @@ internal sealed class S3BackupStore(string bucket, string prefix) : BackupStore
 
     private static readonly TimeSpan AbortLimit = TimeSpan.FromSeconds(10);
 
-    private readonly AmazonS3Client _s3 =
-        new(new AmazonS3Config { ForcePathStyle = true, RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED });
+    private readonly AmazonS3Client _s3 = Connect();
 
     private readonly bool _usesSha256 =
         string.Equals(Environment.GetEnvironmentVariable("AWS_REQUEST_CHECKSUM_CALCULATION"), "when_supported", StringComparison.OrdinalIgnoreCase);
@@ -54,6 +53,19 @@ internal sealed class S3BackupStore(string bucket, string prefix) : BackupStore
         await CallAsync("list", "", async () => names = await _s3.Paginators.ListObjectsV2(new() { BucketName = bucket, Prefix = prefix, Delimiter = "/" })
             .S3Objects.Select(item => item.Key[prefix.Length..]).ToListAsync(stop));
         return names;
+    }
+
+    private static AmazonS3Client Connect()
+    {
+        LoopbackBypass.Begin();
+        try
+        {
+            return new(new AmazonS3Config { ForcePathStyle = true, RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED });
+        }
+        catch (Exception error) when (error is AmazonServiceException or AmazonClientException)
+        {
+            throw new ExitException(Exit.Failed, error.Message);
+        }
     }
 
     private static async Task WithTemporaryFileAsync(Func<string, Task> use)

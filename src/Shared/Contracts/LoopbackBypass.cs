@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Quorate.Gateway.Hosting;
+namespace Quorate.Contracts;
 
 /// <summary>
 /// The machine's proxy, for everything but the machine itself. With <c>HTTP_PROXY</c> set, .NET would hand it what this process asks on loopback, in plain text and with its tokens.

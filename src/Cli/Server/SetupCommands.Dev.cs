@@ -1,0 +1,39 @@
+using Quorate.Gateway;
+using Quorate.Gateway.Hosting;
+
+namespace Quorate.Cli;
+
+/// <summary><c>quorate dev</c>, the only command that loads the gateway.</summary>
+internal static partial class SetupCommands
+{
+    private static async Task RunDevAsync(Call call) =>
+        call.Exit = (Exit)await GatewayProcess.RunAsync(["--data", Path.Combine(Contexts.Home, NameOfDev(call)), .. call.Rest], arguments =>
+        {
+            var app = GatewayApplication.CreateBuilder(arguments, "quorate").BuildGateway();
+            call.Stop.Register(app.Lifetime.StopApplication);
+            var tokenFile = Path.GetFullPath(Path.Combine(GatewayConfiguration.DataDirectory(app.Configuration), "admin-token"));
+            app.Lifetime.ApplicationStarted.Register(() => SaveDev(NameOfDev(call), new(app.Urls.First(), TokenFile: tokenFile)));
+            return app;
+        });
+
+    /// <summary>Never replaces a context from <c>quorate login</c>, whose token may be the only copy.</summary>
+    private static void SaveDev(string name, Context dev)
+    {
+        var contexts = Contexts.UpdateAsync(saved =>
+        {
+            var earlier = saved.All.GetValueOrDefault(name);
+            saved.All[name] = earlier is { TokenFile: null } ? earlier : dev with { Other = earlier?.Other };
+            return saved with { Current = saved.Current ?? name };
+        }).GetAwaiter().GetResult();
+        if (contexts.All[name].TokenFile is null)
+        {
+            Call.Complain($"The context '{name}' was created by 'quorate login' and is unchanged. Choose another name for this cluster with --context.");
+        }
+        else if (contexts.Current != name)
+        {
+            Call.Complain($"The current context is still '{contexts.Current}'. Run 'quorate context use {name}' to switch.");
+        }
+    }
+
+    private static string NameOfDev(Call call) => call.Get(Call.ContextName) ?? "dev";
+}

@@ -1,0 +1,4 @@
+using Quorate.Cli;
+
+// The server runs with the runtime's defaults. Every other command is set up for a short life.
+return CommandName.In(args) == "dev" ? CommandTree.Run(args) : ClientStartup.Run(args);

@@ -1,0 +1,95 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Globalization;
+using Microsoft.Win32.SafeHandles;
+
+namespace Quorate.Cli;
+
+/// <summary>The code that runs in the supervisor's process.</summary>
+internal sealed partial class Supervisor
+{
+    /// <param name="pipe">The inherited handle that delivers the variables, and then the deadlines.</param>
+    public static int Run(string pipe, string[] command)
+    {
+        using var signals = new Signals();
+        Signals.LeadGroup();
+        var start = StartOf(command);
+        var parent = new BinaryReader(new FileStream(new SafeFileHandle(nint.Parse(pipe, CultureInfo.InvariantCulture), ownsHandle: true), FileAccess.Read));
+        long terminateAt, killAt;
+        try
+        {
+            ReadVariables(parent, start.Environment);
+            (terminateAt, killAt) = (parent.ReadInt64(), parent.ReadInt64());
+        }
+        catch (IOException)
+        {
+            // The parent ended without a lease.
+            return (int)Exit.LeaseLost;
+        }
+
+        var listening = Task.Factory.StartNew(
+            () =>
+            {
+                while (true)
+                {
+                    (terminateAt, killAt) = (parent.ReadInt64(), parent.ReadInt64());
+                }
+            },
+            TaskCreationOptions.LongRunning);
+        if (signals.Last > 0 || Environment.TickCount64 >= terminateAt)
+        {
+            return signals.Last > 0 ? (int)Exit.Signalled + signals.Last : (int)Exit.LeaseLost;
+        }
+
+        try
+        {
+            using var child = Process.Start(start)!;
+            while (!listening.IsCompleted && Environment.TickCount64 < terminateAt)
+            {
+                if (child.WaitForExit(TickMs))
+                {
+                    return child.ExitCode;
+                }
+            }
+
+            Signals.SendToSession(Environment.ProcessId, Signals.Terminate);
+            var end = listening.IsCompleted ? Math.Min(killAt, Environment.TickCount64 + LastGraceMs) : killAt;
+            while (Environment.TickCount64 + TickMs < end && (!child.HasExited || Signals.SessionOf(Environment.ProcessId).Count > 1))
+            {
+                Thread.Sleep(TickMs);
+            }
+
+            Signals.SendToSession(Environment.ProcessId, Signals.Kill);
+
+            // Only Windows, which has no process groups, comes this far.
+            child.Kill(entireProcessTree: true);
+            return (int)Exit.Signalled + Signals.Kill;
+        }
+        catch (Win32Exception error)
+        {
+            StandardStreams.UseUtf8();
+            Call.Complain($"{command[0]}: {error.Message}");
+            return (int)Exit.CannotRun;
+        }
+    }
+
+    /// <summary>
+    /// <c>env</c> finds the program on the path. .NET would prefer a file of that name in the working directory, and a shell would drop variables such as
+    /// Section:Key. <c>env</c> takes a path with '=' for a variable, so <c>nice</c> starts such a program.
+    /// </summary>
+    private static ProcessStartInfo StartOf(string[] command)
+    {
+        string[] prefix = OperatingSystem.IsWindows() ? [] : command[0].Contains('=') ? ["/usr/bin/env", "--", "nice", "-n", "0"] : ["/usr/bin/env", "--"];
+        string[] words = [.. prefix, .. command];
+        return new(words[0], words[1..]);
+    }
+
+    private static void ReadVariables(BinaryReader parent, IDictionary<string, string?> environment)
+    {
+        for (var left = parent.ReadInt32(); left > 0; left--)
+        {
+            var (name, isSet, value) = (parent.ReadString(), parent.ReadBoolean(), parent.ReadString());
+            environment[name] = isSet ? value : null;
+        }
+    }
+}
