@@ -45,7 +45,9 @@ internal sealed partial class Supervisor : IDisposable
         pipe.Dispose();
     }
 
-    /// <summary>Runs a command while a lease is held. It gets SIGTERM when a quarter of the time to live is left, and SIGKILL at the lease's end by this machine's clock.</summary>
+    /// <summary>
+    /// Runs the command while a lease is held. It gets SIGTERM when a quarter of the TTL is left, and SIGKILL at the lease's end by this machine's clock.
+    /// </summary>
     /// <returns>Its exit code.</returns>
     /// <exception cref="ExitException">It was stopped.</exception>
     public async Task<int> GuardAsync(Lease lease, TimeSpan ttl, Dictionary<string, object?> variables, Signals signals)

@@ -6,7 +6,7 @@ namespace Quorate.Architecture.Tests;
 internal sealed record ProjectFile(
     string Path, string Name, string AssemblyName, IReadOnlyList<string> Projects, IReadOnlyList<string> Packages, IReadOnlyList<string> Usings)
 {
-    private static readonly string[] Folders = ["src", "tests", "e2e", "bench", "samples"];
+    private static readonly string[] Folders = ["src", "tests", "e2e", "bench", "samples", "deploy"];
 
     public static IReadOnlyList<ProjectFile> All { get; } =
         [.. Folders.SelectMany(folder => Repository.Files(folder, "*.csproj")).Select(Load)];

@@ -50,7 +50,8 @@ internal static partial class BackupCommands
         async Task RestoreAsync(string file)
         {
             await using var backup = File.OpenRead(file);
-            var consent = call.Get(Offline) ? "no cluster was asked" : await AskAsync(call, Convert.ToHexStringLower(await SHA256.HashDataAsync(backup, call.Stop)), directory);
+            var consent = call.Get(Offline) ? "no cluster was asked"
+                : await AskAsync(call, Convert.ToHexStringLower(await SHA256.HashDataAsync(backup, call.Stop)), directory);
             call.Exit = RestoreCommand.Run(file, directory, Console.Error, $"{call.Reason ?? name} ({consent})") == ExitCode.Fine ? Exit.Done : Exit.Failed;
             if (call.Exit == Exit.Done)
             {

@@ -1,0 +1,1 @@
+return Quorate.Cli.CommandTree.Run(args);
