@@ -34,7 +34,7 @@ public sealed class ProcessTests(ClusterFixture cluster) : IDisposable
             dotnet "$CLI" lock {{name}} -- echo ran & waiter=$!
             until supervisor=$(pgrep -P $waiter); do sleep 0.02; done
             kill -KILL {{killed}}
-            while ps -o stat= -p $supervisor | grep -qv Z; do sleep 0.02; done
+            while pgrep -P $waiter >&2 || ps -o stat= -p $supervisor | grep -qv Z; do sleep 0.02; done
             curl -sf -o /dev/null --oauth2-bearer "${QUORATE_TOKEN:-none}" $QUORATE_URL{{Routes.Lock(name)}}/release \
               --json '{"owner":"test","fencingToken":{{held["fencingToken"]}} }'
             wait $waiter || true
