@@ -19,6 +19,7 @@ public sealed class ProcedureTests(ClusterFixture cluster)
             .Problem(HttpStatusCode.PreconditionFailed, ErrorCodes.RevisionMismatch);
 
         Assert.Equal("{}", (await Api.CallAsync("versions/p")).Result());
+        Assert.Equal("{}", (await Api.PostAsync(path + "/call")).Result());
         Assert.Contains("return 1", (await Api.GetAsync(path + "/versions/1")).Ok()["source"].GetString());
         var newest = (await Api.GetAsync(path + "/versions?limit=1")).Ok();
         var older = (await Api.GetAsync($"{path}/versions?cursor={newest["nextCursor"]}")).Ok();

@@ -86,20 +86,5 @@ public sealed class SandboxTests(ClusterFixture cluster)
         (await endless).Problem(HttpStatusCode.UnprocessableEntity, ErrorCodes.ProcedureLimitExceeded);
     }
 
-    [Fact]
-    [Trait("Category", "Slow")]
-    public async Task Watchdog_AbortsARunThatReachesNoCheck()
-    {
-        using var lane = new ScriptLane(ScriptLimits.Full, maxWaiting: 1);
-        var watchdog = new ScriptWatchdog(new ScriptBudget(ScriptLimits.Full));
-
-        var error = await lane.RunAsync("stuck", _ => Record.Exception(() => watchdog.Run(Spin)), default).WaitAsync(Eventually.Deadline);
-
-        Assert.IsType<OperationCanceledException>(error);
-        Assert.True(await lane.RunAsync("next", _ => watchdog.HasAborted, default));
-
-        static void Spin() => SpinWait.SpinUntil(() => false);
-    }
-
     private static IEnumerable<string> Cases(string file) => File.ReadLines(Path.Combine(AppContext.BaseDirectory, "Procedures", file)).Skip(1);
 }

@@ -20,6 +20,8 @@ internal sealed partial class BuiltInGuards(Engine engine, ScriptBudget budget)
     /// <summary>More digits than any number needs. Parsing takes more than linear time.</summary>
     private const int MaxDigits = 4096;
 
+    private readonly JsValue _set = engine.GetValue("Set");
+
     /// <param name="label">The built-in's path, such as <c>String.prototype.repeat</c>.</param>
     public JsValue Guard(string label, JsValue original)
     {
@@ -83,8 +85,7 @@ internal sealed partial class BuiltInGuards(Engine engine, ScriptBudget budget)
         "Function.prototype.apply" => (self, arguments) => call(self, [arguments.At(0), CheckArrayLike(arguments.At(1))]),
 
         // A bound constructor is the only way for built-ins to call each other with arguments and without a guard.
-        "Function.prototype.bind" => (self, arguments) =>
-            call(self is not ScriptFunction && self.IsCallable() ? Guard("bound", self) : self, arguments),
+        "Function.prototype.bind" => (self, arguments) => call(GuardCallback(self), arguments),
         "Array.from" => (self, arguments) => call(self, [CheckArrayLike(arguments.At(0)), arguments.At(1), arguments.At(2)]),
         "Array.prototype.concat" => (self, arguments) => call(self, CheckConcat(self, arguments)),
         "Array.prototype.join" => (self, arguments) => call(self, [CheckJoin(self, arguments.At(0))]),
@@ -93,11 +94,23 @@ internal sealed partial class BuiltInGuards(Engine engine, ScriptBudget budget)
         "Array.prototype.sort" or "Array.prototype.toSorted" => (self, arguments) =>
             call(CheckArrayLike(self), arguments.At(0).IsUndefined() ? [new ClrFunction(engine, "compare", CompareAsText)] : arguments),
         _ when label.StartsWith("Array.prototype.", StringComparison.Ordinal) => (self, arguments) => call(CheckArrayLike(self), arguments),
+
+        // These follow an iterator without checking the budget.
+        "Object.groupBy" or "Map.groupBy" => (self, arguments) => call(self, [arguments.At(0), GuardCallback(arguments.At(1))]),
+        "Set.prototype.union" or "Set.prototype.intersection" or "Set.prototype.difference" or "Set.prototype.symmetricDifference"
+            or "Set.prototype.isSubsetOf" or "Set.prototype.isSupersetOf" or "Set.prototype.isDisjointFrom" =>
+            (self, arguments) => call(self, [CopyKeys(arguments.At(0))]),
         "Object.is" or "Object.hasOwn" => call,
         _ when label.StartsWith("Object.", StringComparison.Ordinal) && !label.StartsWith("Object.prototype.", StringComparison.Ordinal) =>
             (self, arguments) => call(self, Array.ConvertAll(arguments, CheckSpread)),
         _ => StringRuleOf(label, call) ?? call,
     };
+
+    /// <summary>Constructors have no guard of their own.</summary>
+    private JsValue GuardCallback(JsValue function) => function is not ScriptFunction && function.IsCallable() ? Guard("callback", function) : function;
+
+    private JsValue CopyKeys(JsValue set) =>
+        set is ObjectInstance other && other.Get("keys").IsCallable() ? engine.Construct(_set, engine.Call(other.Get("keys"), other, [])) : set;
 
     private Exception BigIntTooLarge() => budget.Stop("memory", $"a BigInt has more than {ScriptLimits.BigIntBits} bits");
 

@@ -112,8 +112,8 @@ internal sealed class ProcedureCall(
         // The commit is proposed on the lane, so that commits enter the log in the order in which they read each other's writes.
         Run Execute(ScriptLane lane)
         {
-            var (sandbox, read, startedAt) = (lane.Sandbox, (Func<ObjectName, StoredValue>)Read, Stopwatch.GetTimestamp());
-            var transaction = new ProcedureTransaction(each => sandbox.Read(read, each), RightsOf(procedure), runtime.MaxWrittenBytes);
+            var (sandbox, startedAt) = (lane.Sandbox, Stopwatch.GetTimestamp());
+            var transaction = new ProcedureTransaction(Read, RightsOf(procedure), runtime.MaxWrittenBytes);
             var outcome = sandbox.Run(procedure, arguments, transaction);
             var holdMs = (FirstHoldMs << Math.Min(Retries, 7)) + (2 * (long)Stopwatch.GetElapsedTime(startedAt).TotalMilliseconds);
             var run = new Run(procedure, transaction, outcome, new Contender(_isHeavy ? 0 : runtime.Pipeline.Origin, _id, _since, holdMs));

@@ -10,8 +10,6 @@ namespace Quorate.Gateway.Procedures;
 /// <summary>The routes of stored procedures.</summary>
 internal static class ProcedureEndpoints
 {
-    private static readonly byte[] NoArguments = "{}"u8.ToArray();
-
     public static IServiceCollection AddProcedures(this IServiceCollection services) => services
         .AddSingleton<ProcedureRuntime>()
         .AddSingleton<ProcedureMeter>()
@@ -106,21 +104,24 @@ internal static class ProcedureEndpoints
     /// Runs the current version of a procedure as one atomic, linearizable transaction. The gateway runs it again after a conflict. If the procedure throws or
     /// exceeds a limit, nothing is changed.
     /// </summary>
-    private static Execute<CallProcedureResponse> CallProcedure(SegmentName name, CallProcedureRequest request, ProcedureRuntime runtime, ProcedureMeter meter)
+    private static Execute<CallProcedureResponse> CallProcedure(SegmentName name, CallBody body, ProcedureRuntime runtime, ProcedureMeter meter)
     {
-        var arguments = ArgumentsOf(request.Args);
         return Execute.By(
             CallAsync,
             (ProcedureResult.Called called, LeaseCalendar _) => new CallProcedureResponse(Payloads.ViewOf(called.Result), called.Revision, called.Version));
 
         async Task<CommandResult> CallAsync(ClusterClient cluster, WriteHeaders headers, HttpContext context)
         {
-            var call = new ProcedureCall(runtime, name.Value, arguments, context.Rights(), headers.Options, context.RequestAborted);
+            var call = new ProcedureCall(runtime, name.Value, body.Arguments, context.Rights(), headers.Options, context.RequestAborted);
             CommandResult? result = null;
             try
             {
                 result = WithoutPosition(await call.ExecuteAsync());
-                Report(context.RequestServices.GetRequiredService<ResultViews>().WordOf(result, cluster.Calendar));
+                if (!call.IsLogged)
+                {
+                    Report(context.RequestServices.GetRequiredService<ResultViews>().WordOf(result, cluster.Calendar));
+                }
+
                 return result;
             }
             catch (RefusedRequestException refused)
@@ -138,7 +139,7 @@ internal static class ProcedureEndpoints
 
             void Report(string outcome)
             {
-                if (call is { IsLogged: false, Procedure: { } procedure } && headers.Options.Audit is { } audit)
+                if (call.Procedure is { } procedure && headers.Options.Audit is { } audit)
                 {
                     context.RequestServices.GetService<IAuditReporter>()?.Note(ProcedureRuntime.AuditOf(audit, procedure), outcome, headers.Options.Reason);
                 }
@@ -180,7 +181,8 @@ internal static class ProcedureEndpoints
     /// <summary>The position of a rejected write in the transaction means nothing to the caller, which did not send the transaction.</summary>
     private static CommandResult WithoutPosition(CommandResult result) => result is CommandResult.TransactionRefused refused ? refused.Refusal : result;
 
-    private static byte[] ArgumentsOf(JsonElement? args) => args is { } json ? JsonBody.Checked(JsonMarshal.GetRawUtf8Value(json), "args") : NoArguments;
+    private static byte[] ArgumentsOf(JsonElement? args) =>
+        args is { } json ? JsonBody.Checked(JsonMarshal.GetRawUtf8Value(json), "args") : CallBody.Empty.Arguments;
 
     private static string RequireSource(string? source)
     {

@@ -36,14 +36,12 @@ internal sealed partial class Sandbox
     private readonly Engine _engine;
     private readonly ScriptBudget _budget;
     private readonly TransactionObject _tx;
-    private readonly ScriptWatchdog _watchdog;
     private readonly GlobalSnapshot _globals;
     private int? _failedAt;
 
     public Sandbox(ScriptLimits limits)
     {
         _budget = new ScriptBudget(limits);
-        _watchdog = new ScriptWatchdog(_budget);
         _engine = new Engine(options =>
         {
             options.DisableStringCompilation().LimitRecursion(ScriptLimits.Recursion).Constraint(_budget);
@@ -65,55 +63,15 @@ internal sealed partial class Sandbox
             name, new PropertyDescriptor(_tx.Freeze(new ClrFunction(_engine, name, (_, operand) => check(operand.At(0)))), PropertyFlag.AllForbidden));
     }
 
-    public bool IsWornOut => _watchdog.HasAborted || GC.GetAllocatedBytesForCurrentThread() - _allocatedBefore > LifetimeBytes;
-
-    /// <summary>Reads shared state for the running script, which cannot be aborted meanwhile.</summary>
-    public StoredValue Read(Func<ObjectName, StoredValue> read, ObjectName name)
-    {
-        _watchdog.IsPaused = true;
-        try
-        {
-            return read(name);
-        }
-        finally
-        {
-            _watchdog.IsPaused = false;
-        }
-    }
+    public bool IsWornOut => GC.GetAllocatedBytesForCurrentThread() - _allocatedBefore > LifetimeBytes;
 
     /// <param name="arguments">JSON.</param>
     /// <exception cref="RefusedRequestException">The source is not a valid procedure.</exception>
     public RunOutcome Run(Procedure procedure, ReadOnlyMemory<byte> arguments, ProcedureTransaction transaction)
     {
         var script = Scripts.GetValue(procedure, static each => ScriptCompiler.Compile(each.Source));
-        if (script.WasAborted && _budget.Limits != ScriptLimits.Full)
-        {
-            return new(default, ProcedureProblems.Exceeded("time", "an earlier run was aborted", script.RunLine), 0);
-        }
-
-        var outcome = default(RunOutcome);
         (_tx.Current, _failedAt) = (transaction, null);
         _budget.Begin();
-        try
-        {
-            _watchdog.Run(() => outcome = Execute(script, arguments));
-            _engine.Advanced.ResetCallStack();
-            _engine.Advanced.RestoreGlobalSnapshot(_globals);
-            return outcome;
-        }
-        catch (Exception) when (_watchdog.HasAborted)
-        {
-            script.WasAborted = true;
-            return new(default, FailureOf(_budget.OutOfTime(), _failedAt ?? script.RunLine), _budget.Statements);
-        }
-        finally
-        {
-            _tx.Current = null;
-        }
-    }
-
-    private RunOutcome Execute(CompiledScript script, ReadOnlyMemory<byte> arguments)
-    {
         try
         {
             var run = _engine.Call(_factories.GetValue(script, each => _engine.Evaluate(each.Factory)));
@@ -130,13 +88,19 @@ internal sealed partial class Sandbox
             // A script can make the interpreter throw anything. None of it may end the lane.
             return new(default, FailureOf(error, _failedAt ?? script.RunLine), _budget.Statements);
         }
+        finally
+        {
+            _tx.Current = null;
+            _engine.Advanced.ResetCallStack();
+            _engine.Advanced.RestoreGlobalSnapshot(_globals);
+        }
     }
 
     /// <summary>An exception filter: Jint's own limit exceptions have no location, but the call stack is intact until a handler is chosen.</summary>
     private bool NoteLine(Exception error)
     {
         _failedAt = LineOf(error) ?? LineOf(_engine.Advanced.StackTrace);
-        return error is not ThreadAbortException;
+        return true;
     }
 
     private static int? LineOf(string? stack) =>

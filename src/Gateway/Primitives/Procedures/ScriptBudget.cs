@@ -13,25 +13,25 @@ internal sealed class ScriptBudget(ScriptLimits limits) : Constraint
     /// <summary>Stops recursion that Jint does not count, such as built-ins that call each other. Far below the stack size of a lane.</summary>
     private const int MaxStackBytes = 4 << 20;
 
+    /// <summary>Reading the CPU time takes a system call, which most runs end too early to need.</summary>
+    private static readonly TimeSpan UncountedTime = TimeSpan.FromMilliseconds(1);
+
     private long _deadline = long.MaxValue;
     private long _allocationEnd = long.MaxValue;
-    private TimeSpan _startedAt;
+    private TimeSpan? _startedAt;
     private nint _stackTop;
 
     public ScriptLimits Limits => limits;
 
     public long Statements { get; private set; }
 
-    /// <summary>Grows as long as scripts reach checks.</summary>
-    public long Checks { get; private set; }
-
     /// <summary>The first limit that the run exceeded. Jint may wrap the exception, so the sandbox reads this instead.</summary>
     public (string Limit, string Reason)? Exceeded { get; private set; }
 
     public void Begin()
     {
-        (Statements, Exceeded, _stackTop, _startedAt) = (0, null, StackPosition(), ThreadClock.Now);
-        _deadline = After(limits.Time);
+        (Statements, Exceeded, _stackTop, _startedAt) = (0, null, StackPosition(), null);
+        _deadline = After(UncountedTime);
         _allocationEnd = GC.GetAllocatedBytesForCurrentThread() + limits.Bytes;
     }
 
@@ -54,7 +54,6 @@ internal sealed class ScriptBudget(ScriptLimits limits) : Constraint
     /// <param name="bytes">What the next step is about to allocate.</param>
     public void Require(double bytes)
     {
-        Checks++;
         if (GC.GetAllocatedBytesForCurrentThread() + bytes > _allocationEnd)
         {
             throw OutOfMemory();
@@ -62,8 +61,8 @@ internal sealed class ScriptBudget(ScriptLimits limits) : Constraint
 
         if (Stopwatch.GetTimestamp() > _deadline)
         {
-            // Reading the CPU time takes a system call, so it waits until the elapsed time has reached the limit.
-            var left = limits.Time - (ThreadClock.Now - _startedAt);
+            var now = ThreadClock.Now;
+            var left = limits.Time - (now - (_startedAt ??= now));
             _deadline = left > TimeSpan.Zero ? After(left) : throw OutOfTime();
         }
 

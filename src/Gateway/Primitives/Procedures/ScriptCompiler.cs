@@ -9,11 +9,7 @@ namespace Quorate.Gateway.Procedures;
 
 /// <param name="Factory">Evaluates to a function that runs the source's top level in a new scope and returns <c>run</c>.</param>
 /// <param name="RunLine">The line that declares <c>run</c>.</param>
-internal sealed record CompiledScript(Prepared<Script> Factory, int RunLine)
-{
-    /// <summary>Whether the watchdog has ended a run. Such a script no longer runs on the quick lane.</summary>
-    public bool WasAborted { get; set; }
-}
+internal sealed record CompiledScript(Prepared<Script> Factory, int RunLine);
 
 /// <summary>Validates the source of a procedure and prepares it for the <see cref="Sandbox"/>.</summary>
 /// <remarks>

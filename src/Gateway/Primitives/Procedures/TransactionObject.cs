@@ -23,11 +23,12 @@ internal sealed class TransactionObject
     private readonly Engine _engine;
     private readonly BuiltInGuards _guards;
     private readonly JsValue _freeze;
+    private readonly Jint.Native.Json.JsonParser _parser;
 
     public TransactionObject(Engine engine, BuiltInGuards guards)
     {
         (_engine, _guards, _freeze) = (engine, guards, engine.Intrinsics.Object.Get("freeze"));
-        Instance = new JsObject(engine);
+        (_parser, Instance) = (new(engine), new JsObject(engine));
         Query("get", (tx, given) => tx.Get(Text(given.At(0), "key")) is { IsEmpty: false } json ? Parse(json.Span) : JsValue.Null);
         Command("put", (tx, given) => tx.Put(Text(given.At(0), "key"), Serialize(given.At(1), "value"), TtlOf(given.At(2))));
         Command("delete", (tx, given) => tx.Delete(Text(given.At(0), "key")));
@@ -53,12 +54,13 @@ internal sealed class TransactionObject
     {
         // A large value must not be parsed within the quick limits.
         _guards.CheckJson(json.Length);
-        return new Jint.Native.Json.JsonParser(_engine).Parse(json);
+        return _parser.Parse(json);
     }
 
     /// <exception cref="InvalidArgumentException">The value cannot be stored as JSON.</exception>
-    public byte[] Serialize(JsValue value, string field) => _guards.Stringify(value, JsValue.Undefined, JsValue.Undefined, isStored: true) is JsString json
-        ? JsonBody.Checked(Encoding.UTF8.GetBytes(json.ToString()), field)
+    public byte[] Serialize(JsValue value, string field) => value is JsNumber && double.IsFinite(value.AsNumber())
+        ? Encoding.UTF8.GetBytes(TypeConverter.ToString(value))
+        : _guards.Stringify(value, JsValue.Undefined, JsValue.Undefined, isStored: true) is JsString json ? JsonBody.Checked(Encoding.UTF8.GetBytes(json.ToString()), field)
         : throw new InvalidArgumentException(field, $"'{field}' must be a JSON value, but is {(value.IsUndefined() ? "undefined" : "a function or symbol")}.");
 
     private static string Text(JsValue value, string field) =>

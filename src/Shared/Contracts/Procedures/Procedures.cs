@@ -72,7 +72,10 @@ public sealed record DryRunProcedureResponse(
     JsonElement? Result, long Revision, IReadOnlyList<ProcedureOperation> Reads, IReadOnlyList<ProcedureOperation> Writes, long Statements);
 
 /// <summary>A read or write of a dry run.</summary>
-/// <param name="Op">The <c>tx</c> function, such as <c>get</c> or <c>put</c>. Every change of a counter is a <c>setCounter</c>.</param>
+/// <param name="Op">
+/// One of <c>get</c>, <c>counter</c>, <c>fence</c>, <c>put</c>, <c>delete</c>, <c>setCounter</c>, <c>enqueue</c>, <c>transfer</c>, <c>postTransfer</c>,
+/// <c>voidTransfer</c>. An addition to a counter appears as a read and a write.
+/// </param>
 /// <param name="Name">The key, counter, lock or queue, or the id of a transfer.</param>
 /// <param name="Value">The value, fencing token, message or transfer; null for a missing or deleted key.</param>
 public sealed record ProcedureOperation(string Op, string Name, JsonElement? Value);

@@ -167,6 +167,7 @@ public sealed partial class DocumentTests(ClusterFixture cluster) : IAsyncLifeti
             where schema.Value.TryGetProperty("properties", out _)
             from member in schema.Value.GetProperty("properties").EnumerateObject()
             where $"{schema.Name}.{member.Name}" is not ("CodedMessage.code" or "EventView.code") // Message codes are open, unlike error codes.
+            where !(schema.Name.Contains("Procedure", StringComparison.Ordinal) && member.Name == "source") // Source code, not the origin of a value.
             where member.Name != "name" && member.Value.TryGetProperty("type", out var type) && type.GetString() == "string"
             group (Name: $"{schema.Name}.{member.Name}", IsClosed: member.Value.TryGetProperty("enum", out _)) by member.Name;
 
