@@ -102,7 +102,7 @@ public static class GatewayFeatures
         services.AddSingleton(region.Options);
         services.AddSingleton(region.Cluster);
         services.AddSingleton(first.GetRequiredService<BlobRegions>().Of(region));
-        services.AddSingleton(first.GetRequiredService<ChangeFeed>().Find(Topics.Blobs)!);
+        services.AddBlobTopic();
         services.AddSingleton(new CacheOptions());
         if (region.Embedded is { } nodes)
         {

@@ -4,6 +4,8 @@ using Microsoft.Extensions.DependencyInjection;
 using Quorate.Client;
 using Quorate.Gateway.Evaluation;
 using Quorate.Gateway.Health;
+using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Live;
 using Quorate.Gateway.Regions;
 using Quorate.Gateway.Systems;
 
@@ -141,6 +143,7 @@ public sealed class EvaluationTests
         foreach (var (system, reason) in ((string, string)[])[("shop", UnknownReasons.Denied), ("gone", UnknownReasons.Unreachable)])
         {
             await Eventually.HoldsAsync(() => gateway.Service<SystemSet>().Require(system).View.Freshness != SystemFreshness.Connecting);
+            (await gateway.Api.GetAsync(Routes.OfSystem(system))).Ok();
             var page = await client.ListSystemRowsAsync<SystemLock>(system);
             Assert.Empty(page.Items);
             Assert.Equal([(system, reason)], page.Missing!.Select(missing => (missing.System!, missing.Reason!)));
@@ -164,6 +167,23 @@ public sealed class EvaluationTests
 
         Assert.Equal([(SystemView.Own, UnknownReasons.Stale), ("shop", UnknownReasons.Stale)], state.Unknown.Select(scope => (scope.System, scope.Reason)));
         Assert.Equal([SystemStates.Unknown, SystemStates.Unknown], state.Rows.Select(row => row.State));
+    }
+
+    [Fact]
+    public async Task BlobTopic_ReportsTheNodesOfItsOwnRegion()
+    {
+        await using var gateway = await ClusterFixture.StartAsync("--Regions:Embedded=eu,us", "--Regions:NodesPerRegion=3");
+        using var http = new HttpClient { BaseAddress = gateway.Address };
+
+        await new QuorateClient(http).In("us").ActOnNodeAsync("n1", FaultActions.Stop);
+
+        await Eventually.HoldsAsync(() => (ReachableIn("eu"), ReachableIn("us")) == (3, 2));
+
+        int ReachableIn(string region)
+        {
+            var feed = gateway.Service<RegionServices>().Of(gateway.Service<RegionSet>().Require(region)).GetRequiredService<ChangeFeed>();
+            return ((BlobStatus)feed.Find(Topics.Blobs)!.Snapshot().Payload).Nodes.Count(node => node.Reachable);
+        }
     }
 
     [Fact]

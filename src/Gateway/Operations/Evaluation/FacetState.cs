@@ -77,7 +77,7 @@ internal sealed record FacetState(
         Rows.Count(row => RowSeverities.IsTroubled(row.Severity)),
         Rows.CountBy(row => row.State).ToDictionary(),
         [.. Problems.OrderByDescending(problem => RowSeverities.Rank(problem.Severity)).Take(SummarizedProblems)],
-        Unknown,
+        [.. Unknown.OrderBy(scope => scope.Reason == UnknownReasons.Partial)],
         Systems);
 
     private static bool IsVisible(Rights rights, string system) => system == SystemView.Own || rights.Reads(AccessAreas.Systems, system);

@@ -1,3 +1,4 @@
+using Quorate.Engines.Connections;
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Alerts;
 using Quorate.Gateway.Health;
@@ -152,6 +153,9 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
             SystemFreshness.Denied => UnknownReasons.Denied,
             SystemFreshness.Down => UnknownReasons.Unreachable,
             _ when watch.IsStaleAt(time.GetUtcNow()) => UnknownReasons.Stale,
+
+            // Kafka has neither locks nor conflicts, so a failed request cannot hide any.
+            _ when view.Kind == ConnectionString.Kafka && (facet is SystemFacets.Locks or SystemFacets.Conflicts) => null,
             _ => gap is null ? null : UnknownReasons.Partial,
         };
         var detail = reason == UnknownReasons.Stale ? "A reading is overdue."

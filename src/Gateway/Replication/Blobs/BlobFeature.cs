@@ -25,8 +25,12 @@ internal static class BlobFeature
         .AddRoutes(BlobEndpoints.Map)
         .AddRoutes(ChunkEndpoints.Map)
         .AddResults(BlobProblems.Of, (result, _) => OutcomeOf(result))
-        .AddTopic(_ => new ValueTopic<BlobStatus>(Topics.Blobs, new BlobStatus(DateTimeOffset.UnixEpoch, 0, 0, [], [])))
+        .AddBlobTopic()
         .AddInstruments<BlobMeter>();
+
+    /// <summary>Each region has its own topic, which the process's one monitor fills.</summary>
+    public static IServiceCollection AddBlobTopic(this IServiceCollection services) =>
+        services.AddTopic(_ => new ValueTopic<BlobStatus>(Topics.Blobs, new BlobStatus(DateTimeOffset.UnixEpoch, 0, 0, [], [])));
 
     private static Outcome? OutcomeOf(CommandResult result) => result switch
     {

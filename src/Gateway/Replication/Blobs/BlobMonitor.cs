@@ -6,7 +6,8 @@ using Quorate.Node.Blobs;
 namespace Quorate.Gateway.Blobs;
 
 /// <summary>Puts together how blobs do, and tells the live feed when it changed.</summary>
-internal sealed class BlobMonitor(BlobRegions regions, BlobArrivals arrivals, BlobTransfers transfers, ChangeFeed feed, TimeProvider time) : BackgroundService
+internal sealed class BlobMonitor(BlobRegions regions, BlobArrivals arrivals, BlobTransfers transfers, RegionServices services, TimeProvider time)
+    : BackgroundService
 {
     /// <summary>Blobs that arrive and are told of one by one.</summary>
     private const int MaxArrivals = 100;
@@ -26,16 +27,19 @@ internal sealed class BlobMonitor(BlobRegions regions, BlobArrivals arrivals, Bl
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        BlobStatus? sent = null;
+        var sent = new Dictionary<string, BlobStatus>();
         using var timer = new PeriodicTimer(Interval, time.OnSharedTicks());
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
             await Task.WhenAll(regions.All.Select(region => AskAsync(region, stoppingToken)));
-            var status = Current(regions.First);
-            if (sent is null || Differs(sent, status))
+            foreach (var region in regions.All)
             {
-                feed.Publish(status);
-                sent = status;
+                var status = Current(region);
+                if (!sent.TryGetValue(region.Id, out var before) || Differs(before, status))
+                {
+                    services.Of(region.Region).GetRequiredService<ChangeFeed>().Publish(status);
+                    sent[region.Id] = status;
+                }
             }
         }
     }
