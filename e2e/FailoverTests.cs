@@ -46,7 +46,7 @@ public sealed class FailoverTests(Chromium browser)
         await tab.ExpectNotReloadedAsync();
         await FrameAsync(4);
 
-        // For the README: convert -delay 200 failover-?.png -resize 1100x -layers Optimize failover.gif
+        // For docs/images: convert -delay 200 failover-?.png -resize 1100x -layers Optimize failover.gif
         Task FrameAsync(int number) => tab.ShootAsync($"failover-{number}");
     }
 

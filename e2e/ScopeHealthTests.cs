@@ -41,6 +41,8 @@ public sealed class ScopeHealthTests(Chromium browser)
         await Expect(tab.Row("queue-row", "poison").GetByTestId("sparkline")).ToBeVisibleAsync();
         await Expect(tab.Row("system-queues-row", "shop-redis/mails")).ToHaveCountAsync(1);
         await Expect(tab.Row("system-queues-row", "bus-kafka/orders")).ToHaveCountAsync(1);
+        await tab.GoAsync("/");
+        await Expect(tab.Row("overview-source", "bus-kafka").GetByTestId("overview-node")).ToHaveCountAsync(3);
         await CheckGroupAsync(tab);
 
         await Task.WhenAll((await us.GetClusterAsync()).Nodes.Take(2).Select(node => us.ActOnNodeAsync(node.Id, FaultActions.Stop)));

@@ -103,7 +103,7 @@ public sealed class ScreenshotTests(Chromium browser)
         await using var tab = await browser.OpenAsync(gateway, "/");
         await Deadlines.EventuallyAsync(
             async () => (await gateway.Client.GetClusterAsync()).Nodes.Max(node => node.UptimeMs) > SecondsOfLife * 1000, "the demo has run for a while");
-        await tab.GoAsync("/queues/detail?queue=demo/orders");
+        await tab.GoAsync("/queues/detail?queue=demo/mails&view=delayed");
         await Expect(tab.TestId("queue-message").First).ToBeVisibleAsync();
         await KeepAsync(tab, "queue");
         await tab.GoAsync("/faults");

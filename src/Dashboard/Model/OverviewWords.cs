@@ -11,6 +11,12 @@ internal static class OverviewWords
         var (critical, warnings, notices) = (Of(ProblemSeverities.Critical), Of(ProblemSeverities.Warning), Of(ProblemSeverities.Info));
         var unknown = view.Sources.Select(source => source.Unknown).OfType<UnknownScope>().ToList();
 
+        // The alert for a lost quorum fires after some seconds. Until then, the headline reports it.
+        var unalerted = unknown.FindAll(scope => scope.Reason == UnknownReasons.NoQuorum
+            && !view.Problems.Any(group => group.Items[0].Kind == ProblemKinds.NoQuorum && group.Items[0].Region == scope.Region));
+        var regions = string.Join(text["Board.Comma"], unalerted.Select(scope => scope.Region));
+        var quorum = unalerted.Count == 0 ? null : regions.Length == 0 ? text["Quorum.None"] : text["Scope.NoQuorumIn", regions];
+
         // A notice already reports the open conflicts. It must not hide a failure whose alert has not fired yet.
         var unhealthy = new OverviewPanel[] { view.Topology, view.Leaders, view.Locks, view.Queues, view.Lag }.Sum(panel => panel.Unhealthy)
             + (notices.Exists(group => group.Items[0].Kind == ProblemKinds.ConflictsOpen) ? 0 : view.Conflicts.Unhealthy);
@@ -19,9 +25,9 @@ internal static class OverviewWords
             critical.Count > 0 ? text.Count("Problems.Now", critical.Count) : null,
             warnings.Count == 0 ? null : text.Count(warnings.Exists(group => group.Count > 1) ? "Board.WarningGroups" : "Problems.Later", warnings.Count),
             notices.Count > 0 && critical.Count + warnings.Count == 0 ? text.Count("Board.Notices", notices.Count) : null,
-            critical.Count + warnings.Count == 0 && unhealthy > 0 ? text.Count("Board.Unhealthy", unhealthy) : null,
+            critical.Count + warnings.Count + unalerted.Count == 0 && unhealthy > 0 ? text.Count("Board.Unhealthy", unhealthy) : null,
         ];
-        string?[] clauses = [string.Join(text["Board.Comma"], parts.OfType<string>()), text.Unknown(unknown)];
+        string?[] clauses = [quorum, string.Join(text["Board.Comma"], parts.OfType<string>()), text.Unknown([.. unknown.Except(unalerted)])];
         return string.Join(" · ", clauses.Where(clause => !string.IsNullOrEmpty(clause))) is { Length: > 0 } found ? found
             : view.Sources.Count == 0 ? text["Board.NoSource"]
             : view.Severity == RowSeverities.Unknown ? text["Board.PartlyUnknown"]
@@ -34,9 +40,10 @@ internal static class OverviewWords
     public static string? Unknown(this Text text, IReadOnlyList<UnknownScope> scopes) => scopes.Count switch
     {
         0 => null,
-        <= NamedSources => text[
-            scopes.All(scope => scope.Reason == UnknownReasons.Partial) ? "Board.Incomplete" : "Board.Unknown",
-            text.Join([.. scopes.Select(scope => text.Source(scope.System, scope.Region))])],
+        <= NamedSources => string.Join(
+            text["Board.Comma"],
+            scopes.GroupBy(scope => scope.Reason == UnknownReasons.Partial).OrderBy(same => same.Key).Select(same => text[
+                same.Key ? "Board.Incomplete" : "Board.Unknown", text.Join([.. same.Select(scope => text.Source(scope.System, scope.Region))])])),
         _ => text["Board.UnknownSources", Format.Number(scopes.Count)],
     };
 

@@ -35,6 +35,20 @@ public class AlertingTests : ConsoleContext
     }
 
     [Fact]
+    public void Alerts_OfARegionWithACriticalProblem_ComeFirst()
+    {
+        ShowRegions();
+        Gateway.List(Routes.Alerts, () => Array.Empty<AlertView>());
+        FeedOf("us").Snapshot(Topics.Problems, new ProblemsView(Now, [], [new(ProblemKinds.NoQuorum, ProblemSeverities.Critical, 1)]));
+        var page = Open<AlertsPage>("/alerts");
+        Find(page, "of-region");
+
+        Feed.Snapshot(Topics.Problems, Examples.Problems((ProblemKinds.DeadLetters, 1)));
+
+        Eventually(page, () => Assert.Equal(["us", "eu", "ap"], All(page, "of-region").Select(region => region.GetAttribute("data-key"))));
+    }
+
+    [Fact]
     public void Rules_ShowWhyOneCannotFire_AndLinkBuiltInOnesToTheRunbook()
     {
         Gateway.List(Routes.AlertRules, () => (AlertRuleView[])

@@ -59,7 +59,7 @@ public class OverviewBoardTests : ConsoleContext
             Queues = new(null, null, null, null) { Unknown = [UsIsUnknown] },
         });
 
-        Assert.Equal("us unknown", Find(page, "problems-title").TextContent);
+        Assert.Equal("No quorum in us", Find(page, "problems-title").TextContent);
         Assert.Equal("us unknown", Find(page, "overview-unknown").TextContent.Trim());
         Assert.Equal("–", All(page, "overview-figure")[3].TextContent);
         Assert.Equal("2", Find(page, "overview-chart").GetAttribute("data-gaps"));

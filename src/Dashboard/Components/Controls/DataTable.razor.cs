@@ -143,7 +143,7 @@ public partial class DataTable<TRow>(Browser browser, NavigationManager navigati
 
     private long Known => Read is null ? _held.Count : _total ?? 0;
 
-    private bool IsWaiting => Pages is not null && !_loaded && _failure is null;
+    private bool IsWaiting => _failure is null && (Pages is not null ? !_loaded : Read is not null && _total is null);
 
     private bool HasNone => Known == 0 && (Read is not null ? _total is not null : Pages is null || _loaded);
 
