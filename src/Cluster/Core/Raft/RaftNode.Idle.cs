@@ -24,5 +24,5 @@ public sealed partial class RaftNode
     /// <summary>Once a heartbeat is missing, every tick counts, so that the status shows the silence without delay.</summary>
     private int TicksUntilFollowerActs() => Role != RaftRole.Follower || Leader.IsNone || _earlyCampaignIn > 0
         ? 0
-        : (int)Math.Min((2 * _config.HeartbeatTicks) - _ticksSinceLeader, _electionTimeout - _electionElapsed);
+        : (int)Math.Min((5 * _config.HeartbeatTicks / 2) - _ticksSinceLeader, _electionTimeout - _electionElapsed);
 }

@@ -6,11 +6,9 @@ namespace Quorate.Node.Access;
 public sealed partial class ClusterClient
 {
     private bool _isIdle;
-    private bool _hadRequest;
 
     private void ResumeSweeps()
     {
-        _hadRequest = true;
         if (_isIdle)
         {
             _isIdle = false;
@@ -20,14 +18,12 @@ public sealed partial class ClusterClient
 
     private void SlowSweepsIfIdle()
     {
-        if (!_isIdle && !_hadRequest && _pending.Count + _waiting.Count + _unconfirmed.Count + _confirming.Count + _confirmed.Count == 0)
+        if (!_isIdle && _pending.Count + _waiting.Count + _unconfirmed.Count + _confirming.Count + _confirmed.Count == 0)
         {
             _isIdle = true;
 
             // At multiples of the interval, when other timers of the process are due too.
             _sweeper.Change(MembersInterval - TimeSpan.FromMilliseconds(Environment.TickCount64 % (long)MembersInterval.TotalMilliseconds), MembersInterval);
         }
-
-        _hadRequest = false;
     }
 }

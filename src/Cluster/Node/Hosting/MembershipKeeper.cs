@@ -17,7 +17,7 @@ public static class MembershipKeeper
     /// <param name="format">The version of the log's format that the cluster writes: nor does one that does not understand it.</param>
     public static void Reconcile(RaftNode node, IReadOnlyList<RegisteredNode> wanted, long stateBytes = 0, int format = 1)
     {
-        if (node.Role != RaftRole.Leader || wanted.Count == 0 || node.Membership.IsJoint)
+        if (node.Role != RaftRole.Leader || wanted.Count == 0 || node.Membership.IsJoint || IsSettled(node.Membership, wanted))
         {
             return;
         }
@@ -79,6 +79,11 @@ public static class MembershipKeeper
         {
             var (name, incarnation) = (card.Id.Name, card.Id.Incarnation);
             var known = wanted.FirstOrDefault(member => member.Id == name.Value);
+            if (known is not null && (known.Incarnation, known.Address, known.Region, known.Run) == (incarnation, card.Address, card.Region, card.Run))
+            {
+                continue;
+            }
+
             var isWanted = known is { Retired: false } || (known is null && node.Membership.All().Any(member => member.Name == name));
 
             // Who does not say where it listens is where it was registered. Of two that say the same the one that has it keeps it: they would take it from each other for ever.
@@ -99,6 +104,10 @@ public static class MembershipKeeper
 
         return null;
     }
+
+    /// <summary>The usual case, which a leader checks at every tick.</summary>
+    private static bool IsSettled(Membership current, IReadOnlyList<RegisteredNode> wanted) =>
+        current.Learners.Count == 0 && wanted.All(member => !member.Retired && current.Contains(member.Member));
 
     private static bool HasCaughtUp(RaftNode node, NodeId id, long stateBytes, int format)
     {

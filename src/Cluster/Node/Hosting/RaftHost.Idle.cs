@@ -7,7 +7,7 @@ namespace Quorate.Node.Hosting;
 public sealed partial class RaftHost
 {
     /// <summary>Bounds the delay of the checks in <see cref="RaftEngine.OnTick"/> when heartbeats are rare.</summary>
-    private const int MaxIdleTicks = 9;
+    private const int MaxIdleTicks = 11;
 
     private static readonly Action<RaftNode> Nothing = _ => { };
 

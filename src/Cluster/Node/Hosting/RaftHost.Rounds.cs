@@ -17,6 +17,8 @@ public sealed partial class RaftHost
     /// <summary>What does not change by itself is said this seldom.</summary>
     private static readonly TimeSpan WarnAgain = TimeSpan.FromMinutes(10);
 
+    private (Membership? Of, Membership Names) _named;
+
     /// <summary>
     /// Handles what is in the inbox on the caller's thread, unless another thread is at it. One round: when more has come meanwhile it
     /// is left to the loop's thread, so that nobody else's is kept for long. Does not wait for disk or network.
@@ -237,7 +239,7 @@ public sealed partial class RaftHost
             AppliedIndex: _applier.AppliedIndex,
             LastIndex: node.LastIndex,
             SnapshotIndex: _snapshots.Latest?.Index ?? node.Snapshot.Index,
-            Membership: node.Membership.Named(),
+            Membership: _named.Of == node.Membership ? _named.Names : (_named = (node.Membership, node.Membership.Named())).Names,
             SinceLeader: node.TicksSinceLeader < 0 ? null : TimeSpan.FromMilliseconds((double)node.TicksSinceLeader * _options.Raft.TickMs),
             Members: node.Role == RaftRole.Leader ? Named(node.Members) : [],
             RoundTrips: node.Role == RaftRole.Leader ? Named(_roundTrips) : [],

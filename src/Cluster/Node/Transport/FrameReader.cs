@@ -9,6 +9,9 @@ internal sealed class FrameReader(Stream stream, int maxFrameBytes, Socket? dire
 {
     public const int PrefixSize = sizeof(uint);
 
+    /// <summary>After a wait of this length, as between heartbeats, the reader sleeps without spinning first.</summary>
+    private const int IdleMs = 30;
+
     private const int InitialCapacity = 64 << 10;
 
     /// <summary>A buffer that a large frame has blown up beyond this is given back.</summary>
@@ -17,6 +20,7 @@ internal sealed class FrameReader(Stream stream, int maxFrameBytes, Socket? dire
     private byte[] _buffer = new byte[InitialCapacity];
     private int _start;
     private int _end;
+    private bool _isIdle;
 
     /// <summary>Whether the next <see cref="Read"/> has all it needs and will not wait.</summary>
     public bool HasNext =>
@@ -50,7 +54,7 @@ internal sealed class FrameReader(Stream stream, int maxFrameBytes, Socket? dire
         while (_end - _start < needed)
         {
             MakeRoom(needed);
-            var read = TryReceiveSoon() is > 0 and var received ? received : stream.Read(_buffer, _end, _buffer.Length - _end);
+            var read = TryReceiveSoon() is > 0 and var received ? received : Receive();
             if (read == 0)
             {
                 return _end == _start ? false : throw new EndOfStreamException("the connection ended inside a frame");
@@ -62,9 +66,17 @@ internal sealed class FrameReader(Stream stream, int maxFrameBytes, Socket? dire
         return true;
     }
 
+    private int Receive()
+    {
+        var began = Environment.TickCount64;
+        var read = stream.Read(_buffer, _end, _buffer.Length - _end);
+        _isIdle = Environment.TickCount64 - began >= IdleMs;
+        return read;
+    }
+
     private int TryReceiveSoon()
     {
-        if (direct is null || !DirectSocket.IsSupported)
+        if (_isIdle || direct is null || !DirectSocket.IsSupported)
         {
             return 0;
         }

@@ -66,7 +66,7 @@ internal sealed class AlertKeeper(
     {
         while (true)
         {
-            await Task.Delay(pause, time, stop);
+            await Task.Delay(pause, time.OnSharedTicks(), stop);
             await round(stop);
         }
     }

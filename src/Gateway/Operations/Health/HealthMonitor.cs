@@ -70,7 +70,7 @@ internal sealed class HealthMonitor(
                 feed.Publish(now);
             }
 
-            await Task.Delay(Interval, time, stoppingToken);
+            await Task.Delay(Interval, time.OnSharedTicks(), stoppingToken);
         }
     }
 

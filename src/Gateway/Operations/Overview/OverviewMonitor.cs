@@ -65,6 +65,13 @@ internal sealed partial class OverviewMonitor(
             await Task.Delay(Tick, time, stoppingToken);
         }
 
+        // The first reading loads much code. Without a viewer, it yields to the first requests.
+        var arrival = _viewerArrived.Next;
+        if (Read is null)
+        {
+            await arrival.WaitAsync(WatchedInterval, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
         await Task.WhenAll(RestoreAsync(stoppingToken), FollowAsync(stoppingToken));
     }
 
@@ -107,7 +114,7 @@ internal sealed partial class OverviewMonitor(
                 await Task.Delay(IdleInterval, time, stop);
             }
 
-            await (isWatched ? Task.Delay(Tick, time, stop) : arrival.WaitAsync(WatchedInterval, time, stop))
+            await (isWatched ? Task.Delay(Tick, time, stop) : arrival.WaitAsync(WatchedInterval, time.OnSharedTicks(), stop))
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }

@@ -1,8 +1,8 @@
 namespace Quorate.Gateway.Api;
 
 /// <summary>
-/// Periodic timers that tick at multiples of 100 ms on the system's timer clock. An idle process spends more CPU on waking threads than on its periodic
-/// work, and timers that are due together share one wake-up. The first tick comes up to 100 ms early.
+/// Timers that fire at multiples of 100 ms on the system's timer clock. An idle process spends more CPU on waking threads than on its periodic
+/// work, and timers that are due together share one wake-up. A delay or a first tick ends up to 100 ms early.
 /// </summary>
 internal static class SharedTicks
 {

@@ -12,7 +12,7 @@ internal sealed class BlobMonitor(BlobRegions regions, BlobArrivals arrivals, Bl
     /// <summary>Blobs that arrive and are told of one by one.</summary>
     private const int MaxArrivals = 100;
 
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(300);
 
     /// <summary>How long a node may take to say how it is.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
@@ -22,7 +22,7 @@ internal sealed class BlobMonitor(BlobRegions regions, BlobArrivals arrivals, Bl
     /// <summary>Every region that is served here.</summary>
     public IEnumerable<(string Region, BlobStatus Status)> All => regions.All.Select(region => (region.Id, Current(region)));
 
-    /// <summary>A region as it is now; what nodes said may be a quarter of a second old.</summary>
+    /// <summary>A region as it is now; what nodes said may be 300 ms old.</summary>
     public BlobStatus Current(RegionBlobs region) => region.Region.Cluster.Peek(state => Compose(region, state));
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
