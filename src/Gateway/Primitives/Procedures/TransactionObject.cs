@@ -60,8 +60,9 @@ internal sealed class TransactionObject
     /// <exception cref="InvalidArgumentException">The value cannot be stored as JSON.</exception>
     public byte[] Serialize(JsValue value, string field) => value is JsNumber && double.IsFinite(value.AsNumber())
         ? Encoding.UTF8.GetBytes(TypeConverter.ToString(value))
-        : _guards.Stringify(value, JsValue.Undefined, JsValue.Undefined, isStored: true) is JsString json ? JsonBody.Checked(Encoding.UTF8.GetBytes(json.ToString()), field)
-        : throw new InvalidArgumentException(field, $"'{field}' must be a JSON value, but is {(value.IsUndefined() ? "undefined" : "a function or symbol")}.");
+        : _guards.Stringify(value, JsValue.Undefined, JsValue.Undefined, isStored: true) is JsString json
+            ? JsonBody.Checked(Encoding.UTF8.GetBytes(json.ToString()), field)
+            : throw new InvalidArgumentException(field, $"'{field}' must be a JSON value, and not undefined, a function or a symbol.");
 
     private static string Text(JsValue value, string field) =>
         value.IsString() ? value.AsString() : throw new InvalidArgumentException(field, $"'{field}' must be a string.");
