@@ -10,10 +10,23 @@ internal static class Recovery
     public static (RestoredState Raft, ClusterState State) Restore(
         RaftHostOptions options, WriteAheadLog log, SnapshotStore snapshots, ILogger logger)
     {
-        // What the log had before the snapshot is let go first: both together may be more than there is memory for.
-        using var reader = snapshots.TryOpenLatest();
-        var restored = Restore(options, log, reader?.Meta, logger);
-        return (restored, ReadState(reader));
+        var (latest, state) = LoadLatest(snapshots);
+        return (Restore(options, log, latest, logger), state);
+    }
+
+    private static (SnapshotMeta? Meta, ClusterState State) LoadLatest(SnapshotStore snapshots)
+    {
+        try
+        {
+            using var reader = snapshots.TryOpenLatest(verifyFirst: false);
+            return (reader?.Meta, reader is null ? new ClusterState() : StateSnapshot.Read(reader.Records()));
+        }
+        catch (Exception error) when (error is FormatException or IOException)
+        {
+            // The store sets a corrupt file aside and opens the one before it, or reports why it cannot read the file.
+            using var reader = snapshots.TryOpenLatest();
+            return (reader?.Meta, ReadState(reader));
+        }
     }
 
     /// <param name="latest">The newest usable snapshot; null when there is none.</param>

@@ -33,12 +33,16 @@ internal sealed class Snapshotter(
     /// <summary>After a snapshot that the disk refused.</summary>
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
 
+    /// <summary>The writer does not rest once no entry has been applied for this long.</summary>
+    private const long IdleMs = 100;
+
     private readonly FaultNews _news = new();
     private Thread? _writer;
     private volatile bool _stopping;
     private int _entries;
     private long _bytes;
     private long _notBefore;
+    private long _appliedAt;
 
     public bool IsDue(IReadOnlyList<Entry> applied)
     {
@@ -49,7 +53,12 @@ internal sealed class Snapshotter(
             bytes += entry.Size;
         }
 
-        Interlocked.Add(ref _bytes, bytes);
+        if (bytes > 0)
+        {
+            Interlocked.Add(ref _bytes, bytes);
+            Volatile.Write(ref _appliedAt, Environment.TickCount64);
+        }
+
         return IsNextDue && Environment.TickCount64 >= Volatile.Read(ref _notBefore) && _writer is not { IsAlive: true };
     }
 
@@ -132,7 +141,7 @@ internal sealed class Snapshotter(
             }
 
             // The log in memory grows until the snapshot is done: when the next one is due already there is no time to rest.
-            if (!IsNextDue)
+            if (!IsNextDue && Environment.TickCount64 - Volatile.Read(ref _appliedAt) < IdleMs)
             {
                 Thread.Sleep(RestPerWork * Stopwatch.GetElapsedTime(began));
             }

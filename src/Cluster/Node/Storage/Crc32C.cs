@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Numerics;
+using System.Runtime.CompilerServices;
 
 namespace Quorate.Node.Storage;
 
@@ -7,6 +8,8 @@ namespace Quorate.Node.Storage;
 internal static class Crc32C
 {
     /// <param name="seed">The checksum of what comes before <paramref name="data"/>, or any number that a foreign record must not match.</param>
+    // Precompiled code makes a call for every 8 bytes, and recovery reads the whole log before the runtime would optimize it.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static uint Compute(ReadOnlySpan<byte> data, uint seed = 0)
     {
         var crc = ~seed;

@@ -32,7 +32,7 @@ public sealed class SnapshotReader : IDisposable
     public long BlockOffset { get; private set; }
 
     /// <summary>The records in the order written. Each is valid until the next is asked for.</summary>
-    /// <exception cref="FormatException">The file is damaged, which the store has checked before; the disk has changed since.</exception>
+    /// <exception cref="FormatException">The file is corrupt.</exception>
     public IEnumerable<ReadOnlyMemory<byte>> Records()
     {
         var buffer = new byte[4096];

@@ -99,7 +99,10 @@ public sealed partial class SnapshotStore : IDisposable
     /// Null when there is none.
     /// </summary>
     /// <exception cref="StorageException">A file cannot be read.</exception>
-    public SnapshotReader? TryOpenLatest()
+    public SnapshotReader? TryOpenLatest() => TryOpenLatest(verifyFirst: true);
+
+    /// <param name="verifyFirst">False saves a pass over the file. The reader still verifies each block, and throws when it reaches a corrupt one.</param>
+    internal SnapshotReader? TryOpenLatest(bool verifyFirst)
     {
         while (true)
         {
@@ -114,7 +117,7 @@ public sealed partial class SnapshotStore : IDisposable
                 file = _files[^1];
             }
 
-            if (Guarded(file.Path, () => TryOpen(file)) is { } reader)
+            if (Guarded(file.Path, () => TryOpen(file, verifyFirst)) is { } reader)
             {
                 return reader;
             }
@@ -250,12 +253,13 @@ public sealed partial class SnapshotStore : IDisposable
         }
     }
 
-    private SnapshotReader? TryOpen(SnapshotFile file)
+    private SnapshotReader? TryOpen(SnapshotFile file, bool verifyFirst)
     {
         try
         {
-            using (var check = new SnapshotReader(File.OpenRead(file.Path)))
+            if (verifyFirst)
             {
+                using var check = new SnapshotReader(File.OpenRead(file.Path));
                 check.Verify();
             }
 

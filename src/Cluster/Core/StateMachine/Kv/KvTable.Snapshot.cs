@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text;
 
 namespace Quorate.Core.StateMachine.Kv;
@@ -147,6 +148,7 @@ public sealed partial class KvTable
         return new KvPast(until, change, record);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void RestoreKey(ref ByteReader reader)
     {
         var key = reader.Bytes().Span;

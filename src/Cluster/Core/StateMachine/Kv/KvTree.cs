@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Unicode;
 
@@ -85,6 +86,7 @@ internal sealed class KvTree
 
     /// <summary>Bulk loading: adds a key without a search, and fills each page completely.</summary>
     /// <returns>False if the key is not valid UTF-8 or does not follow all other keys. Nothing was added.</returns>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public bool TryAppend(ReadOnlySpan<byte> key, in KvRecord record)
     {
         var (bound, page) = _pages.Last;

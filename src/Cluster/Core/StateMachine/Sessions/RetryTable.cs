@@ -26,7 +26,7 @@ public sealed class RetryTable : StateTable
 
     private const long ExpiryStride = 256;
 
-    private readonly CowTree<string, KeyedReply> _replies = new(StringComparer.Ordinal);
+    private readonly CowTree<string, KeyedReply> _replies = new(StringComparer.Ordinal, reply => reply.Bytes);
     private readonly CowTree<long, string> _byAge = new(Comparer<long>.Default);
 
     // Replies that say "waiting", by ticket. Looked up, never enumerated.
@@ -38,7 +38,7 @@ public sealed class RetryTable : StateTable
     public int Count => _replies.Count;
 
     /// <summary>What the answers count for.</summary>
-    public long Bytes { get; private set; }
+    public long Bytes => _replies.Bytes;
 
     public KeyedReply? Get(string key) => _replies.TryGet(key, out var reply) ? reply : null;
 
@@ -57,7 +57,12 @@ public sealed class RetryTable : StateTable
         return true;
     }
 
-    internal static ReadOnlyMemory<byte> Fingerprint(ReadOnlyMemory<byte> command) => SHA256.HashData(command.Span)[..8];
+    internal static ReadOnlyMemory<byte> Fingerprint(ReadOnlyMemory<byte> command)
+    {
+        Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
+        SHA256.HashData(command.Span, hash);
+        return hash[..8].ToArray();
+    }
 
     /// <summary>What a command with a known key is answered; null when the key is new.</summary>
     internal CommandResult? Refuse(string key, ReadOnlyMemory<byte> fingerprint)
@@ -94,9 +99,7 @@ public sealed class RetryTable : StateTable
             {
                 if (_replies.TryGet(key, out var reply) && reply.Result is IQueuedResult queued && queued.Ticket == ticket)
                 {
-                    var revised = Measured(reply with { Result = result });
-                    Bytes += revised.Bytes - reply.Bytes;
-                    _replies.Set(key, revised);
+                    _replies.Set(key, Measured(reply with { Result = result }));
                 }
             }
         }
@@ -127,7 +130,6 @@ public sealed class RetryTable : StateTable
     private void Store(KeyedReply reply)
     {
         reply = Measured(reply);
-        Bytes += reply.Bytes;
         _replies.Set(reply.Key, reply);
         _byAge.Set(reply.Index, reply.Key);
         if (reply.Result is IQueuedResult { Ticket: var ticket })
@@ -148,7 +150,6 @@ public sealed class RetryTable : StateTable
 
     private void Drop(KeyValuePair<long, string> aged)
     {
-        Bytes -= _replies.TryGet(aged.Value, out var reply) ? reply.Bytes : 0;
         _replies.Remove(aged.Value);
         _byAge.Remove(aged.Key);
     }
