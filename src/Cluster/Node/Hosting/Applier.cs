@@ -35,6 +35,7 @@ internal sealed class Applier : IDisposable
     private volatile bool _stopping;
     private ClusterState _state;
     private Membership _membership;
+    private StartupReplay? _replay;
     private long _appliedIndex;
     private long _appliedTerm;
     private long _nextDue;
@@ -49,8 +50,10 @@ internal sealed class Applier : IDisposable
         Membership membership,
         ISnapshotTaker snapshotter,
         Action<IReadOnlyList<RegisteredNode>, ClusterId> wantedChanged,
-        Action<Exception> failed)
+        Action<Exception> failed,
+        StartupReplay? replay = null)
     {
+        _replay = replay;
         _wantedChanged = wantedChanged;
         _name = name;
         _state = state;
@@ -157,21 +160,28 @@ internal sealed class Applier : IDisposable
         Publish();
         var frozen = Freeze();
         _subscribers.ForEach(subscriber => subscriber.OnState(frozen));
+        EndReplayIfOver();
     });
 
     /// <summary>Lets a subscriber follow the log from the entry after <paramref name="after"/> on.</summary>
     public void Subscribe(ILogSubscriber subscriber, LogIndex after) => _work.Post(() =>
     {
-        _subscribers.Remove(subscriber);
+        Remove(subscriber);
         if (after < AppliedIndex && !_recent.TryResume(subscriber, after))
         {
+            if (_replay is not null)
+            {
+                _replay.Waiting.Add(subscriber);
+                return;
+            }
+
             subscriber.OnState(Freeze());
         }
 
         _subscribers.Add(subscriber);
     });
 
-    public void Unsubscribe(ILogSubscriber subscriber) => _work.Post(() => _subscribers.Remove(subscriber));
+    public void Unsubscribe(ILogSubscriber subscriber) => _work.Post(() => Remove(subscriber));
 
     public void Dispose()
     {
@@ -251,7 +261,30 @@ internal sealed class Applier : IDisposable
             subscriber.OnEntries(entries);
         }
 
+        EndReplayIfOver();
         TakeSnapshotIfDue(entries);
+    }
+
+    private void Remove(ILogSubscriber subscriber)
+    {
+        _subscribers.Remove(subscriber);
+        _replay?.Waiting.Remove(subscriber);
+    }
+
+    private void EndReplayIfOver()
+    {
+        if (_replay is not { } replay || !replay.IsOver(_state))
+        {
+            return;
+        }
+
+        _replay = null;
+        StartupReplay.ReleaseMemory();
+        foreach (var subscriber in replay.Waiting)
+        {
+            subscriber.OnState(Freeze());
+            _subscribers.Add(subscriber);
+        }
     }
 
     private void TakeSnapshotIfDue(IReadOnlyList<Entry> applied)

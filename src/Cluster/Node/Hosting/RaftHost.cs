@@ -79,7 +79,14 @@ public sealed partial class RaftHost : IEngineWorld, IStateReader, IDisposable
         FitLogToSnapshot(_engine.Node);
         _flusher = new Flusher(log, name, _inbox.Add, OnSettled, Fail);
         _snapshotter = new Snapshotter(snapshots, options.Snapshots, name, logger, () => log.HasRoom, () => SnapshotPolicy.IsSent(Status.Members), OnSnapshotTaken);
-        _applier = new Applier(name, state, restored.Snapshot.Membership, _snapshotter, (wanted, cluster) => WantedChanged?.Invoke(wanted, cluster), Fail);
+        _applier = new Applier(
+            name,
+            state,
+            restored.Snapshot.Membership,
+            _snapshotter,
+            (wanted, cluster) => WantedChanged?.Invoke(wanted, cluster),
+            Fail,
+            StartupReplay.Of(restored.Entries));
         _loop = new Thread(Run) { Name = $"raft-{name}", IsBackground = true, Priority = ThreadPriority.AboveNormal };
         _membership = _engine.Node.Membership;
         _status = MakeStatus();

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 
 namespace Quorate.Node.Storage;
 
@@ -77,6 +78,7 @@ public sealed class SnapshotReader : IDisposable
     private bool AtEnd() => _used == _length && !NextBlock();
 
     /// <returns>False if the next record continues in the next block.</returns>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private bool TryTakeFromBlock(out ReadOnlyMemory<byte> record)
     {
         var rest = _block.AsSpan(_used.._length);

@@ -185,19 +185,19 @@ internal sealed class KvTree
     {
         if (page.IsFull)
         {
-            var split = index == page.Count && _pages.Last.Value == page ? page.Count : page.Count / 2;
+            var isAtEnd = index == page.Count;
+            var split = isAtEnd && _pages.Last.Value == page ? page.Count : page.Count / 2;
             var left = page.TakeFirst(split);
             _pages.Set(bound, left);
             _pages.Set(page.Count == 0 ? KvSlot.Decode(key) : new KvSlot(page, 0).Key, page);
-            if (index > split || left.IsFull)
-            {
-                index -= split;
-            }
-            else
+
+            // Only ascending keys will fill the rest of the buffer soon.
+            if (!isAtEnd)
             {
                 page.Trim();
-                page = left;
             }
+
+            (page, index) = isAtEnd || index > split ? (page, index - split) : (left, index);
         }
 
         page.Insert(index, TagOf(key), _writer.WrittenSpan, attachment);
