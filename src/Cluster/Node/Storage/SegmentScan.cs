@@ -35,7 +35,8 @@ internal sealed class SegmentScan(SegmentWindow window, uint salt, int start, lo
     {
         var header = window.Read(Position, WalRecord.HeaderSize).Span;
         var length = header.Length < WalRecord.HeaderSize ? 0L : BinaryPrimitives.ReadUInt32LittleEndian(header[WalRecord.LengthOffset..]);
-        if (!WalRecord.TryRead(window.Read(Position, WalRecord.HeaderSize + length), 0, salt, out record) || record.Batch != (_batchEnded ? _batch + 1 : _batch))
+        var bytes = window.Read(Position, WalRecord.HeaderSize + length);
+        if (!WalRecord.TryRead(bytes, 0, salt, out record) || record.Batch != (_batchEnded ? _batch + 1 : _batch))
         {
             return false;
         }
