@@ -9,6 +9,12 @@ namespace Quorate.Dashboard;
 
 public static class DashboardServiceCollectionExtensions
 {
+    /// <summary>
+    /// Live pages reach the default of 10 whenever the browser is briefly busy, and the framework then defers renders. A deferred navigation can be rendered
+    /// while the framework enumerates the subscribers of query parameters, which ends the circuit.
+    /// </summary>
+    private const int MaxUnacknowledgedRenders = 100;
+
     /// <summary>How often a quiet circuit says that it is there: several times in what <c>dashboard.js</c> takes for silence.</summary>
     private static readonly TimeSpan KeepAlive = TimeSpan.FromSeconds(2);
 
@@ -17,7 +23,8 @@ public static class DashboardServiceCollectionExtensions
     {
         services.Configure(configure);
         services.TryAddSingleton(TimeProvider.System);
-        services.AddRazorComponents().AddInteractiveServerComponents().AddHubOptions(options =>
+        var components = services.AddRazorComponents();
+        components.AddInteractiveServerComponents(circuit => circuit.MaxBufferedUnacknowledgedRenderBatches = MaxUnacknowledgedRenders).AddHubOptions(options =>
         {
             var console = new DashboardOptions();
             configure(console);
