@@ -2,7 +2,7 @@ using Quorate.Node.Hosting;
 
 namespace Quorate.Gateway.Live;
 
-/// <summary>Waiters grouped by what they wait for. Adding, removing and waking cost O(1) for each waiter, and a key without waiters costs one look-up.</summary>
+/// <summary>Waiters grouped by what they wait for. Each operation costs O(1) for each waiter, and a key without waiters costs one look-up.</summary>
 /// <remarks>Waking removes a waiter, so it adds itself again before each read. Thread-safe.</remarks>
 internal sealed class WaitSet<TKey>
     where TKey : notnull
