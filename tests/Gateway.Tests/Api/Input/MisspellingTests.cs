@@ -94,7 +94,8 @@ public sealed partial class MisspellingTests(ClusterFixture cluster)
     [Fact]
     public async Task EveryFilterOfAnyOperation_OnAnOperationWithoutIt_IsRejected()
     {
-        string[] notFilters = ["region", "cursor", "position", "waitMs", "format", "width", "list", "blobs", "follower", "missingChunks", "forMs", "record"];
+        string[] notFilters =
+            ["interval", "region", "cursor", "position", "waitMs", "format", "width", "list", "blobs", "follower", "missingChunks", "forMs", "record"];
         var deletion = Operations.Single(operation => operation.Name == "DELETE /api/v1/queues/{name}");
         foreach (var filter in Operations.SelectMany(ParametersOf).Distinct().Except(notFilters))
         {
