@@ -26,7 +26,8 @@ public class LedgerPageTests : ConsoleContext
         Gateway.Answer("GET", Routes.Ledger, new LedgerSummary(1, 1, At, 1000, 1, Shortened: true));
         Gateway.Answer("GET", Routes.LedgerAccount("team"), Team);
         Gateway.Answer(
-            "GET", Routes.LedgerAccount("team") + "/spend", new LedgerSpendView("team", SpendIntervals.Minute, [new(At, 0), new(At.AddMinutes(1), 7)]));
+            "GET", Routes.LedgerAccount("team") + "/spend?interval=minute",
+            new LedgerSpendView("team", SpendIntervals.Minute, [new(At, 0), new(At.AddMinutes(1), 7)]));
         Gateway.Answer(
             "GET", Routes.LedgerAccount("team") + "/statement",
             new Page<LedgerStatementLine>([new("metering", null, -2, 91, null), new("transfer", At, -7, 93, paid)], null));
