@@ -5,13 +5,12 @@ using Quorate.Core.Raft;
 using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Kv;
 using Quorate.Node.Access;
-using Quorate.Node.Hosting;
 
 namespace Quorate.Bench.Measure;
 
 /// <summary>
 /// What writes feel of a snapshot of a large state: their latency, started at a fixed pace, while all nodes write one and while none
-/// does. Snapshots are what the nodes decide for themselves, by default every 50,000 entries.
+/// does. The nodes decide when to take a snapshot.
 /// </summary>
 internal static class SnapshotStall
 {
@@ -22,11 +21,7 @@ internal static class SnapshotStall
     /// <summary>A write is started every two milliseconds, whether or not earlier ones have been answered.</summary>
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(2);
 
-    /// <summary>Entries at the usual pace before the one that makes the snapshot due, so that the rush before it has passed.</summary>
-    private const int CalmEntries = 1000;
-
     private static readonly TimeSpan SnapshotLimit = TimeSpan.FromMinutes(2);
-    private static readonly int EntriesPerSnapshot = new SnapshotPolicy().EveryEntries;
 
     /// <param name="rounds">Snapshots to look at.</param>
     public static async Task<SnapshotStallFigures> MeasureAsync(QuorateCluster cluster, int keys, int rounds, TimeSpan quiet, CancellationToken cancel)
@@ -42,9 +37,11 @@ internal static class SnapshotStall
             before.AddRange(await PacedAsync(client, until: started => Stopwatch.GetElapsedTime(started) > quiet, cancel));
 
             var snapshots = Snapshots(client);
-            var due = snapshots.Min() + EntriesPerSnapshot;
-            await ApproachAsync(client, due - CalmEntries, cancel);
-            await PacedAsync(client, until: _ => client.AppliedIndex.Value >= due, cancel);
+            await Wait.UntilAsync("a node takes a snapshot", SnapshotLimit, async attempt =>
+            {
+                await ForAllAsync(BatchSize, WritesUnderWay, _ => WriteAsync(client, attempt));
+                return cluster.IsTakingSnapshot;
+            }, cancel);
             var begun = Stopwatch.GetTimestamp();
             during.AddRange(await PacedAsync(client, until: _ => Snapshots(client).Zip(snapshots).All(pair => pair.First > pair.Second), cancel));
             lasted.Add(Stopwatch.GetElapsedTime(begun).TotalSeconds);
@@ -87,13 +84,6 @@ internal static class SnapshotStall
                 throw new BenchException("the nodes take snapshots without end");
             }
         }
-    }
-
-    /// <summary>Writes at full speed until the log ends at <paramref name="index"/>, where snapshots begin.</summary>
-    private static async Task ApproachAsync(ClusterClient client, long index, CancellationToken cancel)
-    {
-        var missing = (int)Math.Max(0, index - client.AppliedIndex.Value);
-        await ForAllAsync(missing, WritesUnderWay, _ => WriteAsync(client, cancel));
     }
 
     private static async Task<IReadOnlyList<double>> PacedAsync(ClusterClient client, Func<long, bool> until, CancellationToken cancel)
@@ -146,5 +136,5 @@ internal static class SnapshotStall
 
 /// <param name="Before">Latencies in milliseconds of all writes while no snapshot was written.</param>
 /// <param name="During">The same while the nodes wrote one.</param>
-/// <param name="Seconds">From the entry that made a snapshot due until all nodes had it.</param>
+/// <param name="Seconds">From the beginning of a snapshot until all nodes had it.</param>
 internal sealed record SnapshotStallFigures(int Keys, Figures Before, Figures During, Figures Seconds);

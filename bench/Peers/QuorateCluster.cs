@@ -37,6 +37,9 @@ internal sealed class QuorateCluster : GatewayPeer, IFailoverPeer
         new PeerProcess("gateway", Gateway.Id, false),
     ];
 
+    public bool IsTakingSnapshot =>
+        _ports.Keys.Any(node => Directory.EnumerateFiles(Path.Combine(_workspace.Folder(_prefix + node), "data", "snapshots"), "taking-*").Any());
+
     private string Members => string.Join(',', _ports.Select(node => $"{node.Key}=127.0.0.1:{node.Value}"));
 
     private string Program => _workspace.Executable("src/Cluster/Node", "quorate-node");
