@@ -218,6 +218,12 @@ groups:
           condition: "task_queue.unattended_tasks > 0"
           description: "Start a worker for the task queue, or cancel the runs."
           runbook: "docs/operations/runbook.md#tasks_unattended"
+      - alert: quorate_ledger_account_low
+        expr: max without (instance, pod) (quorate_problems{kind="ledger_account_low"} > 0)
+        annotations:
+          condition: "ledger_account.is_low"
+          description: "Transfer credits to the account, or lower its alert threshold."
+          runbook: "docs/operations/runbook.md#ledger_account_low"
       - alert: quorate_approvals_open
         expr: max without (instance, pod) (quorate_problems{kind="approvals_open"} > 0)
         annotations:
