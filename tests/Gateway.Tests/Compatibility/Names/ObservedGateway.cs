@@ -76,6 +76,9 @@ public sealed class ObservedGateway : IAsyncLifetime
             await api.PutAsync(
                 Routes.AlertRule("pins-a-lock"), """{"severity":"info","advice":"None.","expression":"quorate_lock_held_seconds{lock=\"cron\"} > 60"}"""),
             await api.PostAsync("/api/v1/collections", """{"name":"orders"}"""),
+            await api.PutAsync("/api/v1/procedures/answer", """{"source":"function run() { return 42; }"}"""),
+            await api.PostAsync("/api/v1/procedures/answer/call", "{}"),
+            await api.PutAsync("/api/v1/ledger/accounts/bank", """{"issuer":true}"""),
         ];
         Assert.All(writes, write => Assert.True(write.Status is HttpStatusCode.OK or HttpStatusCode.Created, write.Text));
     }
