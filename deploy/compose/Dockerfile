@@ -4,9 +4,10 @@ ARG BUILDPLATFORM
 ARG TARGETPLATFORM
 WORKDIR /source
 COPY . .
-RUN dotnet publish src/Cluster/Node -o /out/node -p:UseAppHost=false \
- && dotnet publish src/Gateway -o /out/gateway -p:UseAppHost=false \
-    -p:Precompile="$([ "$BUILDPLATFORM" = "$TARGETPLATFORM" ] && echo true || echo false)"
+# Precompiled code runs only on the build machine's platform.
+RUN precompile=$([ "$BUILDPLATFORM" = "$TARGETPLATFORM" ] && echo true || echo false) \
+ && dotnet publish src/Cluster/Node -o /out/node -p:UseAppHost=false -p:Precompile="$precompile" \
+ && dotnet publish src/Gateway -o /out/gateway -p:UseAppHost=false -p:Precompile="$precompile"
 
 FROM mcr.microsoft.com/dotnet/aspnet:10.0 AS base
 RUN install -d -o 1654 -g 1654 -m 700 /data
