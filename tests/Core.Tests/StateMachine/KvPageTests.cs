@@ -44,6 +44,10 @@ public sealed class KvPageTests
             Assert.Equal(model, kv.Range("").Select(item => KeyValuePair.Create(item.Key, Convert.ToHexString(item.Value.Span))));
             Assert.Equal(model.Keys.SkipWhile(key => key != from).Skip(1), kv.Range("", from).Select(item => item.Key));
             Assert.Equal(model.Keys.Count(key => key[0] == from[0]), kv.CountOf(from[..1]));
+            Assert.All(Letters, prefix => Assert.Equal(
+                model.Keys.Where(key => key.StartsWith(prefix, StringComparison.Ordinal) && string.CompareOrdinal(key, from) > 0),
+                kv.Range(prefix, from).Select(item => item.Key),
+                StringComparer.Ordinal));
             Assert.DoesNotContain(model.Keys, key => kv.Get(key) is null);
             replica = round % 5 == 4 ? replica.Restarted() : replica;
             Assert.Equal(frozen[^1].Hash, replica.State.Freeze().Hash());
@@ -64,6 +68,40 @@ public sealed class KvPageTests
 
         Assert.Equal("1"u8.ToArray(), item.Value.ToArray());
         Assert.Equal("1"u8.ToArray(), revision.Value.ToArray());
+    }
+
+    [Fact]
+    public void Handles_KeysChangedAfterwards_KeepWhatWasListed()
+    {
+        var replica = new Replica();
+        var keys = Enumerable.Range(0, 200).Select(i => $"k{i:000}").ToList();
+        replica.Apply(new Batch([.. keys.Select(key => new KvPut(key, null, null, "1"u8.ToArray()))]));
+        var listed = replica.State.Kv.Handles("k").ToList();
+
+        replica.Apply(new Batch([.. keys.Select(key => new KvPut(key, null, null, "22"u8.ToArray()))]));
+        replica.Apply(new Batch([.. keys.Select(key => new KvPut(key + "/", null, null, "3"u8.ToArray()))]));
+        replica.Apply(new Batch([.. keys.Select(key => new KvDelete(key, null))]));
+
+        Assert.Equal(keys, listed.Select(handle => handle.Key));
+        Assert.All(listed, handle => Assert.Equal("1"u8.ToArray(), handle.ToItem().Value.ToArray()));
+        Assert.Equal(keys.Select(key => key + "/"), replica.State.Kv.Range("").Select(item => item.Key));
+    }
+
+    [Fact]
+    public void Handles_OfManyKeys_AllocateLessThanAnObjectForEach()
+    {
+        const int keys = 10_000;
+        var replica = new Replica();
+        foreach (var chunk in Enumerable.Range(0, keys).Chunk(1000))
+        {
+            replica.Apply(new Batch([.. chunk.Select(i => new KvPut($"k{i}", null, null, new byte[100]))]));
+        }
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        var bytes = replica.State.Kv.Handles("k").Sum(handle => handle.ValueLength);
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 16 * keys);
+        Assert.Equal(100 * keys, bytes);
     }
 
     [Fact]

@@ -21,7 +21,7 @@ internal sealed class RecordPage(int epoch)
     // Record i spans _offsets[i] to _offsets[i + 1].
     private Offsets _offsets;
 
-    public int Epoch { get; } = epoch;
+    public int Epoch { get; private set; } = epoch;
 
     public int Count { get; private set; }
 
@@ -90,6 +90,9 @@ internal sealed class RecordPage(int epoch)
     }
 
     public RecordPage Clone(int epoch) => Copy(Count, epoch, _bytes.Length);
+
+    /// <summary>Takes the page out of every epoch, so that its owner clones it before the next change.</summary>
+    public void Freeze() => Epoch = -1;
 
     /// <summary>Releases the unused part of the buffer.</summary>
     public void Trim() => _bytes = CopyBytes(Length, Length);

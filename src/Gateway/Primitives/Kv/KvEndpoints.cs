@@ -20,8 +20,8 @@ internal static class KvEndpoints
     }
 
     /// <summary>Lists keys in key order. Values larger than 4 KiB are omitted.</summary>
-    private static Query<Page<KeyView>> ListKeys(TableQuery<KvItem, KeysTable> query) =>
-        query.Answer((state, prefix, after) => state.Kv.Range(prefix, after), (item, calendar) => KvViews.Of(item, preview: true, calendar));
+    private static Query<Page<KeyView>> ListKeys(TableQuery<KvHandle, KeysTable> query) =>
+        query.Answer((state, prefix, after) => state.Kv.Handles(prefix, after), (key, calendar) => KvViews.Of(key.ToItem(), preview: true, calendar));
 
     /// <summary>Lists the folders directly below a key prefix. A folder is a shared key prefix that ends at the next slash.</summary>
     private static Query<Page<KeyFolderView>> ListKeyFolders(PageQuery page, PrefixQuery prefix) => Query.ByName(

@@ -28,7 +28,7 @@ public sealed partial class KvTable
 
         var changes = new List<StateEvent.KvChanged>();
         var history = default(KvHistory);
-        foreach (var (key, slot) in Slots(prefix, prefix))
+        foreach (var slot in _items.From(prefix, prefix))
         {
             var record = slot.Read(_revisions.First, ref history);
             if (record.Revision <= revision)
@@ -36,6 +36,7 @@ public sealed partial class KvTable
                 continue;
             }
 
+            var key = slot.Key;
             if (!TryTell(key, history, revision, record.CreateRevision, changes))
             {
                 return null;

@@ -44,13 +44,13 @@ public sealed partial class KvTable : StateTable
     public KvItem? Get(string key) => _items.Find(key) is { Exists: true } at ? at.Slot.Read().ToItem(at.Key) : null;
 
     /// <summary>Keys with a prefix, in order, from <paramref name="from"/> (excluded) on. The table must not change meanwhile.</summary>
-    public IEnumerable<KvItem> Range(string prefix, string? from = null) =>
-        Slots(prefix, from is not null && string.CompareOrdinal(from, prefix) > 0 ? from : prefix)
-            .Where(each => each.Key != from)
-            .Select(each => each.Slot.Read().ToItem(each.Key));
+    public IEnumerable<KvItem> Range(string prefix, string? from = null) => SlotsAfter(prefix, from).Select(slot => slot.Read().ToItem(slot.Key));
+
+    /// <summary>As <see cref="Range"/>, but copies no keys or values. The table must not change or be read by another thread during the enumeration.</summary>
+    public IEnumerable<KvHandle> Handles(string prefix, string? from = null) => SlotsAfter(prefix, from).Select(slot => new KvHandle(slot));
 
     /// <summary>The number of keys with a prefix. Reads no values.</summary>
-    public int CountOf(string prefix) => prefix.Length == 0 ? Count : Slots(prefix, prefix).Count();
+    public int CountOf(string prefix) => prefix.Length == 0 ? Count : _items.From(prefix, prefix).Count();
 
     /// <summary>What keys with a prefix have in common up to their next slash: each once, in order, from <paramref name="from"/> (excluded) on.</summary>
     /// <remarks>Keys within a folder cost nothing; those that lie beside folders are passed one by one.</remarks>
@@ -65,8 +65,9 @@ public sealed partial class KvTable : StateTable
     /// <summary>The first folder below a prefix that has a key at <paramref name="start"/> or behind.</summary>
     private string? FolderAt(string prefix, string start)
     {
-        foreach (var (key, _) in Slots(prefix, string.CompareOrdinal(start, prefix) > 0 ? start : prefix))
+        foreach (var slot in _items.From(prefix, start))
         {
+            var key = slot.Key;
             if (key.IndexOf('/', prefix.Length) is >= 0 and var slash)
             {
                 return key[..(slash + 1)];
@@ -76,20 +77,7 @@ public sealed partial class KvTable : StateTable
         return null;
     }
 
-    /// <summary>The keys with a prefix that are not before <paramref name="start"/>.</summary>
-    private IEnumerable<(string Key, KvSlot Slot)> Slots(string prefix, string start)
-    {
-        foreach (var slot in _items.From(start))
-        {
-            var key = slot.Key;
-            if (!key.StartsWith(prefix, StringComparison.Ordinal))
-            {
-                yield break;
-            }
-
-            yield return (key, slot);
-        }
-    }
+    private IEnumerable<KvSlot> SlotsAfter(string prefix, string? after) => _items.From(prefix, after is null ? prefix : after + '\0');
 
     /// <summary>The first string that follows all those that begin with <paramref name="text"/>.</summary>
     private static string Behind(string text) => text[..^1] + (char)(text[^1] + 1);

@@ -37,9 +37,33 @@ internal sealed class KvTree
         return Slots(_pages.Freeze().All());
     }
 
-    /// <summary>The keys that are not before <paramref name="start"/>, in order. The tree must not change during the enumeration.</summary>
-    public IEnumerable<KvSlot> From(string start) =>
-        Slots(_pages.From(_pages.Floor(start).Key)).SkipWhile(slot => string.CompareOrdinal(slot.Key, start) < 0);
+    /// <summary>The keys with a prefix that are not before <paramref name="start"/>, in order. The tree must not change during the enumeration.</summary>
+    public IEnumerable<KvSlot> From(string prefix, string start)
+    {
+        start = string.CompareOrdinal(start, prefix) > 0 ? start : prefix;
+        foreach (var (bound, page) in _pages.From(_pages.Floor(start).Key))
+        {
+            // Only the pages at the two ends of the range have their keys decoded.
+            var isWithin = page.Count > 0 && string.CompareOrdinal(bound, start) >= 0 && HasPrefix(new KvSlot(page, page.Count - 1));
+            for (var i = 0; i < page.Count; i++)
+            {
+                var slot = new KvSlot(page, i);
+                if (!isWithin && string.CompareOrdinal(slot.Key, start) < 0)
+                {
+                    continue;
+                }
+
+                if (!isWithin && !HasPrefix(slot))
+                {
+                    yield break;
+                }
+
+                yield return slot;
+            }
+        }
+
+        bool HasPrefix(KvSlot slot) => prefix.Length == 0 || slot.Key.StartsWith(prefix, StringComparison.Ordinal);
+    }
 
     /// <summary>Locates a key. An unpaired surrogate is read as U+FFFD, which is how the log stores it.</summary>
     public Cursor Find(string key)
