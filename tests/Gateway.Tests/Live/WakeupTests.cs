@@ -95,16 +95,19 @@ public sealed class WakeupTests(ClusterFixture cluster)
     [Fact]
     public async Task Followers_WhoseStateMachinesAreBlocked_StillAcknowledgeWrites()
     {
+        // A blocked follower that won an election could not apply the writes, so a pause of the machine must not cause one.
+        await using var own = await ClusterFixture.StartAsync("--Cluster:ElectionTimeoutMs=3000-4000");
+        var write = new ElectionCampaign(_name, "leader", default, 600_000, null);
         using var release = new ManualResetEventSlim();
         var blocked = 0;
-        var readers = cluster.Followers.Select(node => new Thread(() => node.Host!.ReadState(_ => Block()))).ToList();
+        var readers = own.Followers.Select(node => new Thread(() => node.Host!.ReadState(_ => Block()))).ToList();
         readers.ForEach(reader => reader.Start());
         try
         {
             await Eventually.HoldsAsync(() => Volatile.Read(ref blocked) == readers.Count);
             for (var i = 0; i < 50; i++)
             {
-                Assert.IsType<CommandResult.ElectionStanding>(await CampaignAsync("leader"));
+                Assert.IsType<CommandResult.ElectionStanding>(await own.Cluster.ExecuteAsync(write, WriteOptions.None, CancellationToken.None));
             }
         }
         finally
