@@ -1,6 +1,7 @@
 #!/bin/sh
 # Runs a build on a team's budget: reserves 30 minutes, and charges the minutes that the build used. Without enough credit, the build does not start.
 # If this machine dies, the reservation expires and the team pays nothing.
+# It needs the ledger account "ci/used", and an account with credits for the team.
 #   build-minutes.sh teams/web make test
 set -eu
 team=$1

@@ -1,5 +1,6 @@
 #!/bin/sh
 # Reserves stock and prints what is left. Callers need permission to call "reserve", and none for the counters or the queue.
+# It needs the queue "reservations", and the stock in a counter for each item, such as "stock/lamp".
 #   reserve.sh install        once, by an account that may manage the procedure and holds its grants
 #   reserve.sh 1042 lamp 2    order, item, quantity; repeating an order reserves nothing more
 set -eu
