@@ -63,6 +63,8 @@ public sealed class UnknownInputTests(ClusterFixture cluster)
     [InlineData("GET workflow-runs?workflow=w", null, "workflow", "mean 'prefix'")]
     [InlineData("DELETE queues/q?onlyIfEmpty=true", null, "onlyIfEmpty", Unsupported)]
     [InlineData("PUT kv/k", """{"value":1,"leaseId":5}""", "leaseId", "mean 'sessionId'")]
+    [InlineData("POST procedures/p/call", """{"arguments":{"item":"lamp"}}""", "arguments", "mean 'args'")]
+    [InlineData("POST procedures/p/dry-run", """{"input":{"item":"lamp"}}""", "input", "mean 'args'")]
     [InlineData("POST limits/l/acquire", """{"tokens":5}""", "tokens", "mean 'permits'")]
     [InlineData("PUT alerts/rules/no_quorum", """{"threshold":5}""", "threshold", "mean 'expression'")]
     public async Task NearMiss_IsRejectedByName(string request, string? body, string field, string hint)

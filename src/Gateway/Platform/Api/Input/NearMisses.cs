@@ -57,7 +57,7 @@ internal static partial class NearMisses
         ("mode", "shared exclusive readOnly"), ("kind", "type"), ("voter", "learner isLearner nonVoter"), ("enabled", "disabled paused"),
         ("delta", "by amount increment"), ("permits", "cost weight tokens amount count"), ("quorum", "minApprovals requiredApprovals"),
         ("headers", "attributes messageAttributes properties"), ("input", Payloads), ("payload", Payloads), ("output", "result"),
-        ("pending", "flags reserve hold twoPhase"), ("issuer", "allowNegative overdraft"),
+        ("pending", "flags reserve hold twoPhase"), ("issuer", "allowNegative overdraft"), ("args", Payloads),
         ("dryRun", "preview validate check validateOnly whatIf simulate"),
     ];
 
