@@ -74,6 +74,9 @@ public sealed class SandboxTests(ClusterFixture cluster)
     {
         (await Api.StoreAsync("light", "return 1")).Ok();
         (await Api.StoreAsync("endless", "for (;;) {}")).Ok();
+
+        // Compiling the interpreter counts as CPU time, and could send the first call of the process to the heavy lane.
+        (await Api.CallAsync("light")).Ok();
         using var release = new ManualResetEventSlim();
         var busy = cluster.Service<ProcedureRuntime>().Heavy.RunAsync("busy", _ => release.Wait(Eventually.Deadline), default);
         var endless = Api.CallAsync("endless");

@@ -16,7 +16,7 @@ internal sealed partial class BuiltInGuards
     /// <param name="isStored">Whether the JSON leaves the procedure. <c>NaN</c> and infinities are then errors instead of <c>null</c>.</param>
     public JsValue Stringify(JsValue value, JsValue replacer, JsValue space, bool isStored = false)
     {
-        var names = replacer is JsArray listed ? ((JsArray)CheckArrayLike(listed)).Select(TypeConverter.ToString).Distinct().ToArray() : null;
+        var names = replacer is JsArray listed ? CheckScan([.. (JsArray)CheckArrayLike(listed)]).Select(TypeConverter.ToString).Distinct().ToArray() : null;
         var length = 0L;
         var guard = new ClrFunction(engine, "replacer", (holder, pair) =>
         {

@@ -20,6 +20,9 @@ internal sealed partial class BuiltInGuards(Engine engine, ScriptBudget budget)
     /// <summary>More digits than any number needs. Parsing takes more than linear time.</summary>
     private const int MaxDigits = 4096;
 
+    /// <summary>What parsing or hashing a character costs, in comparisons.</summary>
+    private const int ScanCost = 32;
+
     private readonly JsValue _set = engine.GetValue("Set");
 
     /// <param name="label">The built-in's path, such as <c>String.prototype.repeat</c>.</param>
@@ -29,7 +32,7 @@ internal sealed partial class BuiltInGuards(Engine engine, ScriptBudget budget)
         return new ClrFunction(engine, label[(label.LastIndexOf('.') + 1)..], (self, arguments) =>
         {
             budget.Require(0);
-            return CheckValue(guarded(self, arguments));
+            return CheckValue(guarded(self, CheckScan(arguments)));
         });
     }
 
@@ -42,6 +45,12 @@ internal sealed partial class BuiltInGuards(Engine engine, ScriptBudget budget)
 
         budget.RequireString(value is JsString text ? text.Length : 0);
         return value;
+    }
+
+    public JsValue CheckStringLength(JsValue length)
+    {
+        budget.RequireString(length.AsNumber());
+        return length;
     }
 
     /// <summary>Checks the right operand of <c>**</c> or a shift.</summary>
@@ -86,13 +95,22 @@ internal sealed partial class BuiltInGuards(Engine engine, ScriptBudget budget)
 
         // A bound constructor is the only way for built-ins to call each other with arguments and without a guard.
         "Function.prototype.bind" => (self, arguments) => call(GuardCallback(self), arguments),
-        "Array.from" => (self, arguments) => call(self, [CheckArrayLike(arguments.At(0)), arguments.At(1), arguments.At(2)]),
+        "Array.from" => (self, arguments) => call(self, [CheckArrayLike(arguments.At(0)), GuardCallback(arguments.At(1)), arguments.At(2)]),
         "Array.prototype.concat" => (self, arguments) => call(self, CheckConcat(self, arguments)),
         "Array.prototype.join" => (self, arguments) => call(self, [CheckJoin(self, arguments.At(0))]),
         "Array.prototype.flat" => (self, arguments) => Flatten(self, arguments.At(0).IsUndefined() ? 1 : TypeConverter.ToIntegerOrInfinity(arguments[0])),
         "Array.prototype.flatMap" => (self, arguments) => Flatten(engine.Call(engine.Intrinsics.Array.Get("prototype").Get("map"), self, arguments), 1),
         "Array.prototype.sort" or "Array.prototype.toSorted" => (self, arguments) =>
-            call(CheckArrayLike(self), arguments.At(0).IsUndefined() ? [new ClrFunction(engine, "compare", CompareAsText)] : arguments),
+            call(CheckArrayLike(self), [arguments.At(0).IsUndefined() ? new ClrFunction(engine, "compare", CompareAsText) : GuardCallback(arguments[0])]),
+        "Array.prototype.indexOf" or "Array.prototype.lastIndexOf" or "Array.prototype.includes" => (self, arguments) =>
+        {
+            RequireComparisons(LengthOf(CheckArrayLike(self)) * (arguments.At(0) is JsString wanted ? wanted.Length : 0));
+            return call(self, arguments);
+        },
+        "Array.prototype.map" or "Array.prototype.forEach" or "Array.prototype.filter" or "Array.prototype.some" or "Array.prototype.every"
+            or "Array.prototype.find" or "Array.prototype.findIndex" or "Array.prototype.findLast" or "Array.prototype.findLastIndex"
+            or "Array.prototype.reduce" or "Array.prototype.reduceRight" =>
+            (self, arguments) => call(CheckArrayLike(self), [GuardCallback(arguments.At(0)), .. arguments.Skip(1)]),
         _ when label.StartsWith("Array.prototype.", StringComparison.Ordinal) => (self, arguments) => call(CheckArrayLike(self), arguments),
 
         // These follow an iterator without checking the budget.
@@ -108,6 +126,19 @@ internal sealed partial class BuiltInGuards(Engine engine, ScriptBudget budget)
 
     /// <summary>Constructors have no guard of their own.</summary>
     private JsValue GuardCallback(JsValue function) => function is not ScriptFunction && function.IsCallable() ? Guard("callback", function) : function;
+
+    /// <summary>A list can repeat one long string at no cost in memory, and a built-in would parse or hash it each time.</summary>
+    private JsValue[] CheckScan(JsValue[] values)
+    {
+        var characters = 0.0;
+        foreach (var value in values)
+        {
+            characters += value is JsString text ? text.Length : 0;
+        }
+
+        RequireComparisons(characters * ScanCost);
+        return values;
+    }
 
     private JsValue CopyKeys(JsValue set) =>
         set is ObjectInstance other && other.Get("keys").IsCallable() ? engine.Construct(_set, engine.Call(other.Get("keys"), other, [])) : set;

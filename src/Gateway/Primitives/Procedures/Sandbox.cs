@@ -54,6 +54,7 @@ internal sealed partial class Sandbox
         _tx = new TransactionObject(_engine, guards);
         _engine.Call(_engine.Evaluate(Intrinsics.Harden), new ClrFunction(_engine, "guard", (_, pair) => guards.Guard(pair[0].AsString(), pair[1])));
         Define(ScriptCompiler.CheckValue, guards.CheckValue);
+        Define(ScriptCompiler.CheckLength, guards.CheckStringLength);
         Define(ScriptCompiler.CheckExponent, guards.CheckExponent);
         Define(ScriptCompiler.CheckText, guards.CheckText);
         Define(ScriptCompiler.CheckSpread, guards.CheckSpread);

@@ -22,6 +22,7 @@ internal static class ScriptCompiler
     public const string Reserved = "$quorate";
 
     public const string CheckValue = Reserved + "Value";
+    public const string CheckLength = Reserved + "Length";
     public const string CheckExponent = Reserved + "Exponent";
     public const string CheckText = Reserved + "Text";
     public const string CheckSpread = Reserved + "Spread";
@@ -94,8 +95,14 @@ internal static class ScriptCompiler
                 throw Invalid(reason, node.Location.Start);
             }
 
+            // Jint appends to a string in place, but copies it to pass it to a guard. A loop of 's += x' would allocate quadratically.
+            var appended = parent is ExpressionStatement && node is AssignmentExpression { Operator: Operator.AdditionAssignment, Left: Identifier variable }
+                ? variable.Name
+                : null;
+
             // The inner parentheses keep a sequence expression one argument. The space separates the guard from a keyword.
-            string[] guards = [.. new[] { GuardOfOperand(node, parent, isTagged), HasCostlyResult(node) ? CheckValue : null }.OfType<string>()];
+            var ofResult = appended is null && HasCostlyResult(node) ? CheckValue : null;
+            string[] guards = [.. new[] { GuardOfOperand(node, parent, isTagged), ofResult }.OfType<string>()];
             insertions.AddRange(guards.Select(guard => (node.Start, $" {guard}((")));
             foreach (var child in node.ChildNodes)
             {
@@ -103,6 +110,10 @@ internal static class ScriptCompiler
             }
 
             insertions.AddRange(guards.Select(_ => (node.End, "))")));
+            if (appended is not null)
+            {
+                insertions.Add((node.End, $", typeof {appended} === 'string' ? {CheckLength}({appended}.length) : {CheckValue}({appended})"));
+            }
         }
     }
 
