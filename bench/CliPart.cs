@@ -19,7 +19,8 @@ internal static class CliPart
     public static async Task<Section> MeasureAsync(Lineup lineup, IReadOnlyList<Workspace> versions, BenchOptions options, CancellationToken cancel)
     {
         var key = lineup.Etcd.Keys.Latest.Key;
-        var etcd = new Dictionary<string, string> { ["ETCDCTL_API"] = "3", ["ETCDCTL_ENDPOINTS"] = (await lineup.Etcd.LeaderApiAsync(cancel)).Address.Authority };
+        var leader = await lineup.Etcd.LeaderApiAsync(cancel);
+        var etcd = new Dictionary<string, string> { ["ETCDCTL_API"] = "3", ["ETCDCTL_ENDPOINTS"] = leader.Address.Authority };
         Tool[] tools =
         [
             new("etcdctl", "etcdctl", etcd, ["get", key]),

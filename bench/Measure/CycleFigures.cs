@@ -32,5 +32,6 @@ internal sealed record CycleFigures(IReadOnlyList<Round> Rounds, WarmUp WarmUp)
     private Figures PerOperation(Func<Usage, double> quantity) =>
         Of(Rounds.Where(round => round.Used is not null).Select(round => quantity(round.Used!.Value) / round.Load.Done));
 
-    private Figures Of(IEnumerable<double> values) => Figures.Median(values, Rounds.Select(round => round.Invalid).FirstOrDefault(reason => reason is not null));
+    private Figures Of(IEnumerable<double> values) =>
+        Figures.Median(values, Rounds.Select(round => round.Invalid).FirstOrDefault(reason => reason is not null));
 }

@@ -10,7 +10,8 @@ internal sealed class Lineup(IReadOnlyList<Workspace> versions) : IAsyncDisposab
     public EtcdCluster Etcd { get; } = new(versions[0]);
 
     /// <summary>By version.</summary>
-    public IReadOnlyList<QuorateCluster> Clusters { get; } = [.. versions.Select(version => new QuorateCluster(version) { GatewaySettings = GatewayProcess.SignIn })];
+    public IReadOnlyList<QuorateCluster> Clusters { get; } =
+        [.. versions.Select(version => new QuorateCluster(version) { GatewaySettings = GatewayProcess.SignIn })];
 
     /// <summary>By version.</summary>
     public IReadOnlyList<AllInOne> AllInOnes { get; } = [.. versions.Select(version => new AllInOne(version, "", GatewayProcess.SignIn))];
@@ -20,7 +21,8 @@ internal sealed class Lineup(IReadOnlyList<Workspace> versions) : IAsyncDisposab
     public IReadOnlyList<IPeer> All => [Etcd, .. Gateways];
 
     /// <summary>Each form of the current version, with the same form of the earlier version if there is one.</summary>
-    public IEnumerable<(GatewayPeer Current, GatewayPeer? Earlier)> Forms => [(Clusters[0], Clusters.ElementAtOrDefault(1)), (AllInOnes[0], AllInOnes.ElementAtOrDefault(1))];
+    public IEnumerable<(GatewayPeer Current, GatewayPeer? Earlier)> Forms =>
+        [(Clusters[0], Clusters.ElementAtOrDefault(1)), (AllInOnes[0], AllInOnes.ElementAtOrDefault(1))];
 
     /// <summary>Starts the systems and writes each of their keys once.</summary>
     public async Task StartAsync(CancellationToken cancel)

@@ -85,7 +85,8 @@ internal sealed record ScriptStep(string Kind, int A, int B, int C, int PassMs)
                 new([new CounterCondition("calls", CounterField.Value, Relation.Equal, B % 3)], [new CounterSet("calls", C % 3, null, null)], []),
                 [], new[] { (byte)C }, new Contender(1, A, B, C)),
             "quota" => new QuotaSet(3_000 + (40 * A)),
-            _ => (Command?)QueueSteps.Resolve(this, state) ?? DocumentSteps.Resolve(this, state) ?? BlobSteps.Resolve(this, state) ?? WorkflowSteps.Resolve(this, state)
+            _ => (Command?)QueueSteps.Resolve(this, state) ?? DocumentSteps.Resolve(this, state) ?? BlobSteps.Resolve(this, state)
+                ?? WorkflowSteps.Resolve(this, state)
                 ?? LedgerSteps.Resolve(this, state),
         };
     }
