@@ -58,9 +58,9 @@ public sealed class LedgerPermissionTests(PermissionCluster cluster) : IAsyncLif
     }
 
     [Fact]
-    public async Task RoleWithAllData_HasNoAccessToTheLedger()
+    public async Task RoleOfAnotherArea_HasNoAccessToTheLedger()
     {
-        using var existing = await cluster.WithAsync(AccessAreas.Data, AccessLevels.Manage, "");
+        using var existing = await cluster.WithAsync(AccessAreas.Counters, AccessLevels.Manage, "");
 
         (await existing.GetAsync(Routes.LedgerAccount(_own))).Problem(HttpStatusCode.Forbidden, ErrorCodes.Forbidden);
         (await existing.PostAsync(Routes.Batch, $$"""{"operations":[{"op":"transfer",{{Transfer("t", _bank, _own)[1..]}}]}"""))

@@ -25,12 +25,26 @@ public sealed class ProcedureAccessTests(GuardedFixture gateways)
     }
 
     [Fact]
-    public async Task CustomRole_WithAllData_GainsNothing()
+    public async Task CustomRole_WithDataAndAccess_CanStillAssignABuiltInRole()
     {
-        (await Admin.StoreAsync("not-data", "return 1")).Ok();
-        using var api = await WithAsync("all-data", new AccessGrant(AccessAreas.Data, AccessLevels.Manage));
+        using var api = await WithAsync(
+            "onboarding",
+            new AccessGrant(AccessAreas.Data, AccessLevels.Read),
+            new AccessGrant(AccessAreas.Cluster, AccessLevels.Read),
+            new AccessGrant(AccessAreas.Access, AccessLevels.Manage));
 
-        Assert.All([await api.CallAsync("not-data"), await api.StoreAsync("not-data", ""), await api.GetAsync(Routes.Procedure("not-data"))], Denied);
+        var created = await api.PutAsync(Routes.Account("onboarded"), """{"roles":["viewer"]}""");
+
+        Assert.True(created.Status is HttpStatusCode.OK or HttpStatusCode.Created, created.Text);
+    }
+
+    [Fact]
+    public async Task CustomRole_OfAnotherArea_GainsNothing()
+    {
+        (await Admin.StoreAsync("not-keys", "return 1")).Ok();
+        using var api = await WithAsync("all-keys", new AccessGrant(AccessAreas.Keys, AccessLevels.Manage));
+
+        Assert.All([await api.CallAsync("not-keys"), await api.StoreAsync("not-keys", ""), await api.GetAsync(Routes.Procedure("not-keys"))], Denied);
     }
 
     [Theory]

@@ -61,9 +61,8 @@ internal sealed record CallerElsewhere(string Account, string? Provider, string 
     private static readonly CallerElsewhere Nobody = new("", "region", "", [new(AccessAreas.Cluster, AccessLevels.Read)]);
 
     /// <summary>The header of a gateway that reads a region's rows once for all of its callers, and filters them by each caller's permissions.</summary>
-    public static string Monitor { get; } = Uri.EscapeDataString(JsonSerializer.Serialize(
-        Nobody with { Grants = [.. Nobody.Grants, new(AccessAreas.Data, AccessLevels.Read), new(AccessAreas.Ledger, AccessLevels.Read)] },
-        ContractJson.Options));
+    public static string Monitor { get; } = Uri.EscapeDataString(
+        JsonSerializer.Serialize(Nobody with { Grants = [.. Nobody.Grants, new(AccessAreas.Data, AccessLevels.Read)] }, ContractJson.Options));
 
     /// <returns>Null where nobody signs in.</returns>
     public static string? Of(HttpContext context) => context.Caller() is { } caller

@@ -16,9 +16,9 @@ internal sealed class Rights(string? account, IReadOnlyList<string> roles, IRead
     {
         [AccessRoles.BreakGlass] = [],
         [AccessRoles.Admin] = [new(AccessAreas.Everything, AccessLevels.Manage)],
-        ["operator"] = OfData(AccessLevels.Manage, cluster: AccessLevels.Manage),
-        ["developer"] = OfData(AccessLevels.Write, cluster: AccessLevels.Read),
-        ["viewer"] = OfData(AccessLevels.Read, cluster: AccessLevels.Read),
+        ["operator"] = [new(AccessAreas.Data, AccessLevels.Manage), new(AccessAreas.Cluster, AccessLevels.Manage)],
+        ["developer"] = [new(AccessAreas.Data, AccessLevels.Write), new(AccessAreas.Cluster, AccessLevels.Read)],
+        ["viewer"] = [new(AccessAreas.Data, AccessLevels.Read), new(AccessAreas.Cluster, AccessLevels.Read)],
         [AccessRoles.Metrics] = [new(AccessAreas.Cluster, AccessLevels.Read), new(AccessAreas.Metrics, AccessLevels.Read)],
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
@@ -74,9 +74,6 @@ internal sealed class Rights(string? account, IReadOnlyList<string> roles, IRead
         var parts = View.Grants.Select(grant => grant.Prefix).Where(prefix => prefix.StartsWith(asked, StringComparison.Ordinal) && Allows(area, level, prefix)).ToHashSet();
         return [.. parts.Where(part => !parts.Any(other => other != part && part.StartsWith(other, StringComparison.Ordinal))).Order(StringComparer.Ordinal)];
     }
-
-    private static AccessGrant[] OfData(string level, string cluster) =>
-        [new(AccessAreas.Data, level), new(AccessAreas.Cluster, cluster), new(AccessAreas.Ledger, level), new(AccessAreas.Procedures, level)];
 
     public static AccessGrant Parse(string text) => text.Split(':', 3) is [var area, var level, var prefix] ? new(area, level, prefix) : new("", "");
 }
