@@ -17,7 +17,7 @@ public static partial class Routes
 
 public static partial class AccessAreas
 {
-    /// <summary>Ledger accounts by name. Writing an account means debiting it. <see cref="Data"/> does not include this area.</summary>
+    /// <summary>Ledger accounts by name. Writing an account means debiting it.</summary>
     public const string Ledger = "ledger";
 }
 

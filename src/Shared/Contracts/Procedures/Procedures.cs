@@ -11,7 +11,7 @@ public static partial class Routes
 
 public static partial class AccessAreas
 {
-    /// <summary>Stored procedures, by name. Calling one needs write, and storing one needs manage. Not part of <see cref="Data"/>.</summary>
+    /// <summary>Stored procedures, by name. Calling one needs write, and storing one needs manage.</summary>
     public const string Procedures = "procedures";
 }
 
