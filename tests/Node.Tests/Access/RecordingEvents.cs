@@ -10,6 +10,9 @@ namespace Quorate.Node.Tests.Access;
 internal sealed class RecordingEvents : ILinkEvents
 {
     private readonly ManualResetEventSlim _open = new(initialState: true);
+
+    /// <summary>A test that has waited for one effect of a delivery must see the others too.</summary>
+    private readonly Lock _gate = new();
     private int _downs;
     private int _states;
     private long _last;
@@ -24,12 +27,12 @@ internal sealed class RecordingEvents : ILinkEvents
 
     public ClusterState? State { get; private set; }
 
-    public int States => Volatile.Read(ref _states);
+    public int States => Read(() => _states);
 
     public int Downs => Volatile.Read(ref _downs);
 
     /// <summary>The last entry that came, by itself or in a state.</summary>
-    public long Last => Interlocked.Read(ref _last);
+    public long Last => Read(() => _last);
 
     /// <summary>Whether an entry was left out or came twice.</summary>
     public bool HasGap { get; private set; }
@@ -42,20 +45,26 @@ internal sealed class RecordingEvents : ILinkEvents
     public void OnEntries(INodeLink link, IReadOnlyList<Entry> entries)
     {
         _open.Wait();
-        foreach (var entry in entries)
+        lock (_gate)
         {
-            HasGap |= Last > 0 && entry.Index.Value != Last + 1;
-            Interlocked.Exchange(ref _last, entry.Index.Value);
-            Entries.Enqueue(entry);
+            foreach (var entry in entries)
+            {
+                HasGap |= _last > 0 && entry.Index.Value != _last + 1;
+                _last = entry.Index.Value;
+                Entries.Enqueue(entry);
+            }
         }
     }
 
     public void OnState(INodeLink link, ClusterState state)
     {
         _open.Wait();
-        State = state;
-        Interlocked.Exchange(ref _last, state.AppliedIndex.Value);
-        Interlocked.Increment(ref _states);
+        lock (_gate)
+        {
+            State = state;
+            _last = state.AppliedIndex.Value;
+            _states++;
+        }
     }
 
     public void OnRefused(INodeLink link, long number, ProposeStatus status) => Refused.Enqueue((number, status));
@@ -65,4 +74,12 @@ internal sealed class RecordingEvents : ILinkEvents
     public void OnStatus(INodeLink link, NodeStatus status) => Statuses.Enqueue(status);
 
     public void OnDown(INodeLink link) => Interlocked.Increment(ref _downs);
+
+    private T Read<T>(Func<T> read)
+    {
+        lock (_gate)
+        {
+            return read();
+        }
+    }
 }
