@@ -140,9 +140,6 @@ public sealed class AccessibilityTests(SharedGateway shared, Chromium browser)
         foreach (var (scheme, rules) in new[] { (ColorScheme.Dark, ColourRules), (ColorScheme.Light, null) })
         {
             await tab.Page.EmulateMediaAsync(new() { ColorScheme = scheme });
-            await Deadlines.EventuallyAsync(
-                () => tab.Page.EvaluateAsync<bool>("!document.getAnimations().some(each => each.transitionProperty?.endsWith('color'))"),
-                "the colour transitions have ended");
             var grave = await Axe.ViolationsAsync(tab, rules, Grave);
             Assert.True(grave.Length == 0, $"{page}, {scheme}:\n{string.Join('\n', grave)}");
         }

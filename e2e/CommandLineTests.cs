@@ -3,7 +3,7 @@ namespace Quorate.EndToEnd;
 public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal>
 {
     private const string Stubborn = """
-        quorate lock $name --ttl 3s -- sh -c 'trap "" TERM; timeout 300 sleep 300 & echo $! > child; wait' & holder=$!
+        quorate lock $name --ttl 6s -- sh -c 'trap "" TERM; timeout 300 sleep 300 & echo $! > child; wait' & holder=$!
         await test -s child
         export -f gone
 

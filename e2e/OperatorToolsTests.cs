@@ -90,8 +90,10 @@ public sealed class OperatorToolsTests(SignInGateway shared, Chromium browser) :
         await using var tab = await OpenAsync("/access");
         await tab.TestId("scoped-token").ClickAsync();
         await tab.TestId("scoped-name").FillAsync("orders-service");
-        await tab.ChooseAsync("scoped-area", AccessAreas.Keys);
         await tab.TestId("scoped-prefix").FillAsync("orders/");
+
+        // Last, because a select field takes the focus back after it has closed.
+        await tab.ChooseAsync("scoped-area", AccessAreas.Keys);
         await Expect(tab.TestId("scoped-summary")).ToContainTextAsync("orders/");
         await CheckAsync(tab, "token");
         await tab.ConfirmAsync();

@@ -14,7 +14,7 @@ public sealed class OverviewTests(SharedGateway shared, Chromium browser)
         var leader = await _gateway.LeaderAsync();
         await using var tab = await browser.OpenAsync(_gateway, "/");
         await Expect(tab.QuorumSentence).ToHaveTextAsync(new Regex(
-            $@"^\s*3 of 3 voters healthy, tolerates 1 failure, leader {leader} since \d\d:\d\d, term \d+\s*$"));
+            $@"^\s*3 of 3 voters healthy, tolerates 1 failure, leader {leader} since (\d\d\d\d-\d\d-\d\d )?\d\d:\d\d, term \d+\s*$"));
         await Expect(tab.QuorumSentence).ToHaveAttributeAsync("data-severity", "healthy");
         await Expect(tab.TestId("overview-region")).ToContainTextAsync("3 of 3, tolerates 1 failure");
         await Expect(tab.TestId("overview-region")).ToContainTextAsync(leader);

@@ -29,6 +29,7 @@ public sealed class SignInTests(Chromium browser)
         await Expect(tab.TestId("account-passkey")).ToContainTextAsync("phone");
         Assert.Equal("phone", Assert.Single((await admin.GetAccountAsync("ada")).Passkeys).Label);
 
+        await tab.ExpectLiveAsync();
         await tab.TestId("sign-out").ClickAsync();
         await tab.TestId("sign-in-passkey").ClickAsync();
         await tab.ExpectLiveAsync();

@@ -48,7 +48,7 @@ public sealed class TimedTasksTests(Chromium browser)
         await Expect(tab.TestId("lock-holder")).ToHaveCountAsync(0);
 
         await tab.GoAsync("/");
-        await tab.TestId("problem-row").GetByRole(AriaRole.Link).ClickAsync();
+        await ProblemLink(tab, ProblemKinds.DeadLetters).ClickAsync();
         await tab.TestId("queue-dead-notice").GetByRole(AriaRole.Link).ClickAsync();
         await tab.TestId("queue-redrive").ClickAsync();
         await tab.ConfirmAsync();
@@ -69,13 +69,17 @@ public sealed class TimedTasksTests(Chromium browser)
         await Deadlines.EventuallyAsync(async () => (await eu.ListConflictsAsync(ConflictStatuses.Open)).Items.Count == 1, "the conflict is found");
         await using var tab = await browser.OpenAsync(gateway, "/");
 
-        await AskAsync(tab, "which version lost", [tab.TestId("problem-row").GetByRole(AriaRole.Link), tab.TestId("conflict-row")], tab.TestId("conflict-story"), "eu", "us");
+        await AskAsync(tab, "which version lost", [ProblemLink(tab, ProblemKinds.ConflictsOpen), tab.TestId("conflict-row")],
+            tab.TestId("conflict-story"), "eu", "us");
         var shown = (await eu.GetDocumentAsync("customers", "alice")).Region;
         var lost = shown == "eu" ? "us" : "eu";
         await tab.TestId($"conflict-take-{lost}").ClickAsync();
         await tab.ConfirmAsync();
         await Deadlines.EventuallyAsync(async () => (await eu.GetDocumentAsync("customers", "alice")).Value!.Value.GetString() == (lost == "eu" ? "Oslo" : "Boston"), "the version that lost is back");
     }
+
+    /// <summary>A busy machine can add problems of its own, such as a slow disk.</summary>
+    private static ILocator ProblemLink(Tab tab, string kind) => tab.Page.Locator($"[data-testid=problem-row][data-kind={kind}]").GetByRole(AriaRole.Link);
 
     /// <param name="clicks">From the start page; what is clicked after a search field has opened is found by typing.</param>
     private static async Task AskAsync(Tab tab, string question, ILocator[] clicks, ILocator answer, params string[] words)

@@ -57,7 +57,7 @@ public sealed class UpgradeTests : IAsyncLifetime
     public async Task DataDirectoryOfAReleasedGateway_goesForwardAndBack_withAccountsAuditAndHistory()
     {
         var released = await Release.BuildGatewayAsync();
-        await using var gateway = await Gateway.StartVersionAsync(released, "--Archive:IntervalMs", "200");
+        await using var gateway = await Gateway.StartVersionAsync(released, "--Archive:IntervalMs", "200", "--urls", $"http://127.0.0.1:{FreePort.Next()}");
         var steps = new List<(string Name, string Token, DateTimeOffset Measured)>();
         await WriteAndVerifyAsync("before-upgrade");
 

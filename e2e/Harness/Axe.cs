@@ -14,6 +14,9 @@ internal static class Axe
           .flatMap(violation => violation.nodes.map(node => `${violation.id}: ${violation.help}: ${node.html}`))
         """;
 
+    /// <summary>Text that is fading in or changing its colour has too little contrast.</summary>
+    private const string IsStill = "!document.getAnimations().some(each => each.playState === 'running' && each.effect.getComputedTiming().endTime < Infinity)";
+
     private static readonly string Load = $"() => {{ {new BundledAxeScriptProvider().GetScript()}\n}}";
 
     /// <param name="rules">Null runs the default rules.</param>
@@ -26,6 +29,7 @@ internal static class Axe
             await tab.Page.EvaluateAsync(Load);
         }
 
+        await Deadlines.EventuallyAsync(() => tab.Page.EvaluateAsync<bool>(IsStill), "the animations have ended");
         return await tab.Page.EvaluateAsync<string[]>(Run, new[] { rules, impacts });
     }
 }

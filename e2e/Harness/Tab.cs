@@ -52,6 +52,7 @@ internal sealed partial class Tab : IAsyncDisposable
     {
         await TestId(testId).ClickAsync();
         await Page.Locator($"[data-testid=select-value][data-key='{value}']").ClickAsync();
+        await Expect(Page.Locator(".mud-popover-open [data-testid=select-value]")).ToHaveCountAsync(0);
     }
 
     public Task ExpectUrlAsync(string part) => Expect(Page).ToHaveURLAsync(new Regex(Regex.Escape(part)));
