@@ -27,7 +27,7 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
 
     /// <summary>A client whose writes happen only while the lock is held with the token: each is checked in the step that writes.</summary>
     /// <remarks>A write that comes too late throws <see cref="QuorateException"/> with <c>stale_token</c>.</remarks>
-    public QuorateClient With(LockFence fence) => new(http, accessToken) { _fence = fence, _region = _region };
+    public QuorateClient With(LockFence fence) => new(http, accessToken) { _fence = fence, _region = _region, _onReceipt = _onReceipt };
 
     private Task<T> GetAsync<T>(string path, CancellationToken cancellation) =>
         SendAsync<T>(Request(HttpMethod.Get, path), cancellation);
@@ -85,6 +85,11 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
             request.Headers.TryAddWithoutValidation(Headers.Fencing, fence.ToString());
         }
 
+        if (_onReceipt is not null && request.Method != HttpMethod.Get)
+        {
+            request.Headers.TryAddWithoutValidation(Headers.Receipt, "true");
+        }
+
         if (_region is not null)
         {
             request.RequestUri = new Uri(WithQuery(request.RequestUri!.OriginalString, ("region", _region)), UriKind.RelativeOrAbsolute);
@@ -103,6 +108,11 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
             response.Dispose();
             var detail = $"The request was not executed: it was redirected to {last.RequestUri}. Use that address for the gateway.";
             throw new QuorateException(QuorateException.ProblemOf(302, "The request was redirected", detail, QuorateException.Redirected));
+        }
+
+        if (_onReceipt is not null && response.Headers.TryGetValues(Headers.Receipt, out var receipts))
+        {
+            _onReceipt(receipts.First());
         }
 
         if (response.IsSuccessStatusCode && !response.Headers.Contains(Headers.Approval))

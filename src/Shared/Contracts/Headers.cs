@@ -36,6 +36,9 @@ public static class Headers
     /// <summary>Of an answer with status 202: the number of the approval that the request needs.</summary>
     public const string Approval = "Quorate-Approval";
 
+    /// <summary>In Byzantine mode, <c>true</c> requests a receipt for a write. The response header of the same name contains the receipt's id.</summary>
+    public const string Receipt = "Quorate-Receipt";
+
     /// <summary>Of answers of a gateway that reaches no leader: see <see cref="IdentityView.PermissionsAsOf"/>.</summary>
     public const string PermissionsAsOf = "Quorate-Permissions-As-Of";
 }

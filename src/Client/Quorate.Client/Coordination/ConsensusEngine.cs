@@ -14,7 +14,7 @@ internal sealed class ConsensusEngine(QuorateClient client) : IConsensusEngine
 
     public async Task TriggerElectionAsync(CancellationToken cancellation = default)
     {
-        if (await client.GetClusterAsync(cancellation) is { Voters: > 1, Engine: null })
+        if (await client.GetClusterAsync(cancellation) is { Voters: > 1, Engine: null, Consortium: null })
         {
             await client.HoldElectionAsync(cancellation: cancellation);
         }

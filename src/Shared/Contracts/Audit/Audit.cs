@@ -52,7 +52,12 @@ public sealed record AuditEntry(
     string Address,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Trace,
     int Count = 1,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] long? PreviousRevision = null);
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] long? PreviousRevision = null)
+{
+    /// <summary>The member that signed the entry. The account is that member's own claim. Present only in Byzantine mode.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Member { get; init; }
+}
 
 /// <summary>The result of an integrity check of the audit log files.</summary>
 /// <param name="Entries">The number of entries checked.</param>

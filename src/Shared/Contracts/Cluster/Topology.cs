@@ -59,6 +59,10 @@ public sealed record Topology(
     /// <summary>The log backend, whose brokers or members are listed as the nodes. Absent if Quorate nodes store the log.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EngineView? Engine { get; init; }
+
+    /// <summary>The state of consensus in Byzantine mode, whose members are listed as the nodes. Absent in other modes.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ConsortiumView? Consortium { get; init; }
 }
 
 /// <summary>The log backend: the etcd or Kafka cluster that stores the log.</summary>
@@ -158,6 +162,14 @@ public sealed record NodeView(
 
     /// <summary>Whether the node's wall clock differs from the others by more than the allowed offset.</summary>
     public bool IsClockOff => Math.Abs(WallClockAheadMs ?? 0) > ClockBudgetMs;
+
+    /// <summary>The organization that operates this member. Present only in Byzantine mode.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Organization { get; init; }
+
+    /// <summary>The member's voting weight. Present only in Byzantine mode.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Weight { get; init; }
 }
 
 /// <summary>The disk of a node's data directory.</summary>

@@ -281,4 +281,22 @@ public static class ErrorCodes
 
     /// <summary>The change proposal has ended or lacks its quorum, or the voter has already voted differently.</summary>
     public const string ProposalConflict = "proposal_conflict";
+
+    /// <summary>The operation exists only in Byzantine mode.</summary>
+    public const string NeedsConsortium = "needs_consortium";
+
+    /// <summary>This member may not make the change: a policy excludes it, or the object belongs to another member.</summary>
+    public const string MemberDenied = "member_denied";
+
+    /// <summary>Other members must agree. The write is applied when <c>motion</c> has enough votes; nothing has been changed yet.</summary>
+    public const string AgreementRequired = "agreement_required";
+
+    /// <summary>The motion does not exist, has expired or has been decided.</summary>
+    public const string MotionNotFound = "motion_not_found";
+
+    /// <summary>The change conflicts with the current members or policies.</summary>
+    public const string MotionConflict = "motion_conflict";
+
+    /// <summary>The log has no such result, or its block is no longer retained.</summary>
+    public const string ReceiptNotFound = "receipt_not_found";
 }

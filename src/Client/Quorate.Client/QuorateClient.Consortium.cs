@@ -1,0 +1,47 @@
+using System.Text.Json;
+
+namespace Quorate.Client;
+
+public sealed partial class QuorateClient
+{
+    private Action<string>? _onReceipt;
+
+    /// <summary>A client that requests a receipt for each write, in Byzantine mode.</summary>
+    /// <param name="onReceipt">Receives the receipt's id for <see cref="GetReceiptAsync"/>, before the write returns or throws its refusal.</param>
+    public QuorateClient WithReceipts(Action<string> onReceipt) => new(http, accessToken) { _fence = _fence, _region = _region, _onReceipt = onReceipt };
+
+    /// <summary>Fetches a receipt. <c>quorate verify</c> reads its JSON.</summary>
+    /// <param name="id">From <see cref="WithReceipts"/>, or the revision of any write.</param>
+    public Task<ReceiptView> GetReceiptAsync(string id, CancellationToken cancellation = default) => GetAsync<ReceiptView>(Routes.Receipt(id), cancellation);
+
+    /// <summary>The state of consensus in Byzantine mode. Needs no quorum.</summary>
+    /// <exception cref="QuorateException"><c>needs_consortium</c> in another mode.</exception>
+    public Task<ConsortiumView> GetConsortiumAsync(CancellationToken cancellation = default) => GetAsync<ConsortiumView>(Routes.Consortium, cancellation);
+
+    /// <summary>The genesis file. A verifier must obtain its copy from a source that it trusts.</summary>
+    public Task<JsonElement> GetGenesisAsync(CancellationToken cancellation = default) => GetAsync<JsonElement>(Routes.Genesis, cancellation);
+
+    /// <summary>All policies, ordered by area and prefix.</summary>
+    public Task<Page<PolicySpec>> ListPoliciesAsync(CancellationToken cancellation = default) => GetAsync<Page<PolicySpec>>(Routes.Policies, cancellation);
+
+    /// <summary>The open motions, oldest first.</summary>
+    public Task<Page<MotionView>> ListMotionsAsync(int? limit = null, string? cursor = null, CancellationToken cancellation = default) =>
+        ListAsync<MotionView>(Routes.Motions, prefix: null, limit, cursor, cancellation);
+
+    /// <exception cref="QuorateException"><c>motion_not_found</c> also after the motion has passed or expired.</exception>
+    public Task<MotionView> GetMotionAsync(long id, CancellationToken cancellation = default) => GetAsync<MotionView>(Routes.Motion(id), cancellation);
+
+    /// <summary>Opens a motion with this member's vote, or votes for the open motion that has the same change.</summary>
+    public Task<MotionResponse> ProposeMotionAsync(MotionRequest request, string? reason = null, CancellationToken cancellation = default) =>
+        SendAsync<MotionResponse>(Request(HttpMethod.Post, Routes.Motions, request, reason), cancellation);
+
+    /// <param name="request">Null votes for the motion as the gateway's own member.</param>
+    public Task<MotionResponse> VoteOnMotionAsync(
+        long id, MotionVoteRequest? request = null, string? reason = null, CancellationToken cancellation = default) =>
+        SendAsync<MotionResponse>(Request(HttpMethod.Post, $"{Routes.Motion(id)}/vote", request ?? new(), reason), cancellation);
+
+    /// <summary>Makes a member of the gateway's own process misbehave until it is healed with <see cref="ActOnNodeAsync"/>.</summary>
+    /// <param name="behavior">One of <see cref="Misbehaviors"/>.</param>
+    public Task<MemberFault> MisbehaveAsync(string member, string behavior, string? reason = null, CancellationToken cancellation = default) =>
+        SendAsync<MemberFault>(Request(HttpMethod.Post, Routes.NodeFault(member, FaultActions.Misbehave), new MisbehaveRequest(behavior), reason), cancellation);
+}

@@ -1,0 +1,94 @@
+using System.Text.Json;
+
+namespace Quorate.Contracts;
+
+public static partial class Routes
+{
+    public const string Policies = Consortium + "/policies";
+    public const string Motions = Consortium + "/motions";
+
+    public static string Motion(long id) => $"{Motions}/{id}";
+}
+
+/// <summary>A change that needs the votes of members. Set exactly one of the changes.</summary>
+/// <param name="Admit">Admits a member.</param>
+/// <param name="Update">Replaces a member's keys, weight or organization.</param>
+/// <param name="Remove">The name of a member to remove.</param>
+/// <param name="SetPolicy">Creates or replaces a policy.</param>
+/// <param name="DeletePolicy">Deletes a policy.</param>
+/// <param name="QuotaBytes">The new state quota in bytes.</param>
+/// <param name="Format">The new log format. Raising the format cannot be undone.</param>
+/// <param name="Member">The proposing member. Default: the gateway's own. Another member must run in the gateway's process.</param>
+/// <example>{ "setPolicy": { "area": "keys", "prefix": "releases/", "members": ["m1", "m2", "m3"], "required": 2 } }</example>
+public sealed record MotionRequest(
+    MemberSpec? Admit = null,
+    MemberUpdate? Update = null,
+    string? Remove = null,
+    PolicySpec? SetPolicy = null,
+    PolicyScope? DeletePolicy = null,
+    long? QuotaBytes = null,
+    int? Format = null,
+    string? Member = null);
+
+/// <param name="Name">The member's permanent name.</param>
+/// <param name="Key">The voting key, as a libp2p peer id.</param>
+/// <param name="Weight">The voting weight. Default 1.</param>
+/// <param name="GatewayKeys">The keys of further gateways, which submit and follow but do not vote.</param>
+public sealed record MemberSpec(string Name, string Organization, string Key, long? Weight = null, IReadOnlyList<string>? GatewayKeys = null);
+
+/// <summary>New values for a member. An omitted value stays as it is.</summary>
+/// <param name="Key">The voting key, as a libp2p peer id.</param>
+/// <param name="GatewayKeys">The keys of all further gateways.</param>
+public sealed record MemberUpdate(string Name, string? Organization = null, string? Key = null, long? Weight = null, IReadOnlyList<string>? GatewayKeys = null);
+
+/// <summary>The names to which a policy applies.</summary>
+/// <param name="Area">The area, as in a role's grant, such as <c>keys</c> or <c>locks</c>.</param>
+/// <param name="Prefix">The beginning of the names. Empty: the entire area.</param>
+public sealed record PolicyScope(string Area, string Prefix = "");
+
+/// <summary>Which members may write under a prefix, and how many of them must agree.</summary>
+/// <param name="Area">The area, as in a role's grant, such as <c>keys</c> or <c>locks</c>.</param>
+/// <param name="Members">The members that may write.</param>
+/// <param name="Prefix">The beginning of the names. Empty: the entire area.</param>
+/// <param name="Required">The number of those members that must agree to each write. Default 1.</param>
+public sealed record PolicySpec(string Area, IReadOnlyList<string> Members, string Prefix = "", int Required = 1);
+
+/// <param name="Agrees">False withdraws the member's earlier vote. Default true.</param>
+/// <param name="Member">The voting member. Default: the gateway's own. Another member must run in the gateway's process.</param>
+/// <example>{ "agrees": true }</example>
+public sealed record MotionVoteRequest(bool? Agrees = null, string? Member = null);
+
+/// <param name="Status">One of <see cref="MotionStatuses"/>.</param>
+/// <param name="Missing">The weight that is still required, or the number of members if a policy requires the motion.</param>
+public sealed record MotionResponse(long Id, string Status, long Missing);
+
+/// <summary>An open motion: a change that is applied when enough members have voted for it.</summary>
+/// <param name="Kind">The kind of change, such as <c>admit</c>, <c>set_policy</c> or <c>write</c>.</param>
+/// <param name="Summary">The change in one line.</param>
+/// <param name="Change">Everything that the change does, decoded from the bytes that the members vote for.</param>
+/// <param name="Proposer">The member that voted first.</param>
+/// <param name="Agreed">The members that have voted for it.</param>
+/// <param name="Awaited">The members that may still vote for it.</param>
+/// <param name="Missing">The weight that is still required, or the number of members if a policy requires the motion.</param>
+/// <param name="ExpiresAt">When the motion expires unless it passes.</param>
+public sealed record MotionView(
+    long Id,
+    string Kind,
+    string Summary,
+    JsonElement Change,
+    string Proposer,
+    IReadOnlyList<string> Agreed,
+    IReadOnlyList<string> Awaited,
+    long Missing,
+    DateTimeOffset? ExpiresAt);
+
+public static class MotionStatuses
+{
+    public const string Pending = "pending";
+
+    /// <summary>This vote completed the motion, and the change has been applied.</summary>
+    public const string Passed = "passed";
+
+    /// <summary>The last vote has been withdrawn.</summary>
+    public const string Withdrawn = "withdrawn";
+}
