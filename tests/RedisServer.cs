@@ -41,6 +41,16 @@ internal sealed class RedisServer(string program, int port, string[] options)
         return (low, high);
     }
 
+    /// <summary>Waits until this sentinel is connected to the only replica of a primary and has read its state. Until then it rejects a failover.</summary>
+    public async Task AwaitReplicaAsync(string name)
+    {
+        using var deadline = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        while (await SayAsync($"SENTINEL REPLICAS {name}") is var replica && !(replica.Contains("\nflags\nslave\n") && replica.Contains("link-status\nok")))
+        {
+            await Task.Delay(20, deadline.Token);
+        }
+    }
+
     /// <summary>Gives the user <c>quorate</c>, with the password <c>secret</c>, exactly the rules that a page of the manual lists for some purposes.</summary>
     /// <returns>The credentials and address, for a URL.</returns>
     public async Task<string> GrantAsync(string page, params string[] purposes)

@@ -210,9 +210,12 @@ public sealed class RedisCompatibilityTests(GuardedFixture gateways)
         Assert.Equal(["primary", "replica", "sentinel"], (await system.RowsAsync<SystemMember>(rows => rows.Count == 3)).Select(row => row.Type).Order());
         Assert.Equal(["lock:a"], (await system.RowsAsync<SystemLock>()).Select(row => row.Name));
         Assert.Empty(system.Watch.View.Gaps);
-        await Eventually.HoldsAsync(async () => (await sentinel.SayAsync("SENTINEL REPLICAS shop")).Contains("master-link-status\nok"));
+        await sentinel.AwaitReplicaAsync("shop");
         await system.ActAsync(SystemActions.Failover, "shop");
-        await Eventually.HoldsAsync(async () => (await replica.SayAsync("ROLE")).StartsWith("master", StringComparison.Ordinal));
+
+        // The promotion disconnects every client of the replica. Sentinel announces the new address only afterwards.
+        await Eventually.HoldsAsync(async () => await sentinel.SayAsync("SENTINEL GET-MASTER-ADDR-BY-NAME shop") == $"127.0.0.1\n{replica.Port}");
+        Assert.StartsWith("master", await replica.SayAsync("ROLE"), StringComparison.Ordinal);
     }
 
     private async Task GroupAsync(string program)

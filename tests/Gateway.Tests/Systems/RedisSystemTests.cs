@@ -134,6 +134,7 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
         await system.RowsAsync<SystemLag>(rows => rows is [{ Unit: "bytes", Behind: > 10_000 }]);
         replica.Continue();
         await system.RowsAsync<SystemLeader>(rows => rows is [{ State: SystemStates.Ok }]);
+        await sentinel.AwaitReplicaAsync("shop");
 
         Assert.Equal([new("shop", primary.Address, replica.Address)], await system.ActAsync(SystemActions.Failover, "shop"));
         await system.RowsAsync<SystemConflict>(rows => rows is [{ Name: "shop", Type: "two_primaries" }]);
