@@ -34,8 +34,10 @@ internal sealed class CompatibilityGateway : IAsyncDisposable
         return new CompatibilityGateway(app);
     }
 
+    /// <summary>Also lets later requests wait for the quorum as long as those of a <see cref="ClusterFixture"/>.</summary>
     public Task AwaitQuorumAsync()
     {
+        ClusterFixture.UseLongTimeout(Services);
         var cluster = Services.GetRequiredService<ClusterClient>();
         return Eventually.HoldsAsync(() => cluster.Leader is { } leader
             && cluster.Peek(state => state.Formats.Version > 1 && state.AppliedTerm == leader.Term)

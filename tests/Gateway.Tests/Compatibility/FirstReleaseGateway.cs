@@ -51,6 +51,7 @@ public sealed class FirstReleaseGateway : IAsyncLifetime, IAsyncDisposable
             ["--urls=http://127.0.0.1:0", $"--Cluster:DataDirectory={DataDirectory}", "--Cluster:Embedded:Nodes=1", .. settings]);
         builder.Logging.ClearProviders();
         _app = builder.BuildGateway();
+        ClusterFixture.UseLongTimeout(_app.Services);
         _app.Services.GetRequiredService<RegionSet>().Start();
         await _app.StartAsync();
         var address = _app.Services.GetRequiredService<OwnAddress>();

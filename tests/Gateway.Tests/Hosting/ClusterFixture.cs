@@ -62,11 +62,20 @@ public sealed class ClusterFixture : IAsyncLifetime, IAsyncDisposable
 
     internal string DataOf(QuorateNode node) => Path.Combine(_directory, node.Id.Value);
 
-    internal QuorateNode Leader => Nodes.Single(node => node.Id == Cluster.Leader!.Value.Link.Id);
+    /// <summary>Waits for the end of an election, which a pause of the machine can cause at any time.</summary>
+    internal QuorateNode Leader
+    {
+        get
+        {
+            var leader = Cluster.Leader;
+            Assert.True(SpinWait.SpinUntil(() => (leader ??= Cluster.Leader) is not null, Eventually.Deadline), "The cluster has no leader.");
+            return Nodes.Single(node => node.Id == leader!.Value.Link.Id);
+        }
+    }
 
     internal FollowerWorker FollowerCopy(string id) => _app.Services.GetRequiredService<EmbeddedFollowers>().Find(id)!;
 
-    internal IEnumerable<QuorateNode> Followers => Nodes.Where(node => node != Leader);
+    internal IEnumerable<QuorateNode> Followers => Nodes.Except([Leader]);
 
     internal IReadOnlyList<Endpoint> Endpoints =>
         [.. _app.Services.GetRequiredService<EndpointDataSource>().Endpoints.Select(Gateway.Api.DeferredEndpoints.Resolve)];
@@ -111,7 +120,10 @@ public sealed class ClusterFixture : IAsyncLifetime, IAsyncDisposable
         Service<OwnAddress>().Set(addresses);
         Address = Service<OwnAddress>().Url;
         var asks = GatewayConfiguration.AsksWhoItIs(_app.Configuration);
-        await Eventually.HoldsAsync(() => Cluster.Leader is not null && Cluster.Peek(state => state.Formats.Version == FormatTable.Newest) && (Token is not null || !asks));
+
+        // Each region elects its leader and raises its log format independently. Until then it rejects newer commands.
+        await Eventually.HoldsAsync(() => (Token is not null || !asks) && Service<RegionSet>().Served.All(region =>
+            region.Cluster.Leader is not null && region.Cluster.Peek(state => state.Formats.Version == FormatTable.Newest)));
 
         // The topology is a snapshot, which may still be from before the election.
         await Eventually.HoldsAsync(() => Service<ClusterOptions>().EmbeddedNodes == 0
@@ -120,9 +132,12 @@ public sealed class ClusterFixture : IAsyncLifetime, IAsyncDisposable
     }
 
     /// <summary>Call this before taking the quorum away, or each request that fails for lack of one takes 30 seconds.</summary>
-    internal void UseProductionTimeout() => SetTimeout(ProductionTimeout);
+    internal void UseProductionTimeout() => SetTimeout(_app.Services, ProductionTimeout);
 
-    internal void UseLongTimeout() => SetTimeout(LongTimeout);
+    internal void UseLongTimeout() => UseLongTimeout(_app.Services);
+
+    /// <summary>For a gateway that a test has built without this fixture.</summary>
+    internal static void UseLongTimeout(IServiceProvider gateway) => SetTimeout(gateway, LongTimeout);
 
     /// <summary>Ends the process, as far as one can from within, and starts it again with the same data.</summary>
     public async Task RestartAsync()
@@ -147,9 +162,9 @@ public sealed class ClusterFixture : IAsyncLifetime, IAsyncDisposable
 
     async ValueTask IAsyncDisposable.DisposeAsync() => await DisposeAsync();
 
-    private void SetTimeout(TimeSpan timeout)
+    private static void SetTimeout(IServiceProvider gateway, TimeSpan timeout)
     {
-        foreach (var region in Service<RegionSet>().Served)
+        foreach (var region in gateway.GetRequiredService<RegionSet>().Served)
         {
             ClientOptions.SetValue(region.Cluster, (ClusterClientOptions)ClientOptions.GetValue(region.Cluster)! with { Timeout = timeout });
         }

@@ -31,12 +31,18 @@ internal sealed class Receiver : IDisposable
     {
         while (await _listener.GetContextAsync() is var context)
         {
-            using var answer = context.Response;
-            var body = await new StreamReader(context.Request.InputStream, Encoding.Latin1).ReadToEndAsync();
-            if ((answer.StatusCode = Refuses ? 503 : 200) == 200)
-            {
-                _taken.Enqueue((context.Request.Url!.AbsolutePath, body));
-            }
+            // A sender that stops in the middle of a request must not end the loop.
+            await ReceiveAsync(context).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task ReceiveAsync(HttpListenerContext context)
+    {
+        using var answer = context.Response;
+        var body = await new StreamReader(context.Request.InputStream, Encoding.Latin1).ReadToEndAsync();
+        if ((answer.StatusCode = Refuses ? 503 : 200) == 200)
+        {
+            _taken.Enqueue((context.Request.Url!.AbsolutePath, body));
         }
     }
 }
