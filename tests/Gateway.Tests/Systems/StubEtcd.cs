@@ -65,6 +65,9 @@ internal sealed class StubEtcd : IAsyncDisposable
             VersionPolicy = HttpVersionPolicy.RequestVersionExact,
             Content = new DuplexContent(context.Request.Body) { Headers = { { "Content-Type", "application/grpc" } } },
         };
+
+        // etcd can respond to a unary call before it has seen the end of a streamed request, and the call then fails in this proxy.
+        await (context.Request.Path.Value!.EndsWith("/Watch", StringComparison.Ordinal) ? Task.CompletedTask : request.Content.LoadIntoBufferAsync());
         request.Headers.TryAddWithoutValidation("token", context.Request.Headers["token"].AsEnumerable());
         using var response = await _upstream.SendAsync(request, context.RequestAborted);
         response.Headers.ToList().ForEach(header => context.Response.Headers[header.Key] = header.Value.First());
