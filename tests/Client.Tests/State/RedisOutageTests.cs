@@ -128,10 +128,10 @@ public sealed class RedisOutageTests : IAsyncLifetime
     {
         var options = new LeaderElectorOptions { Ttl = TimeSpan.FromSeconds(1), RetryInterval = TimeSpan.FromMilliseconds(20) };
         await using var backend = await ConnectAsync();
+        await using var otherBackend = await ConnectAsync();
         await using var first = new LeaderElector(backend, "leader", options);
         first.Start();
         var leadership = await first.WaitAsync().WaitAsync(Limit);
-        await using var otherBackend = await ConnectAsync();
         await using var second = new LeaderElector(otherBackend, "leader", options);
         second.Start();
         var waiting = second.WaitAsync();

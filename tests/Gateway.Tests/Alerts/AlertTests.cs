@@ -63,6 +63,7 @@ public sealed class AlertTests(Databases databases) : IDisposable
         (await first.Api.PutAsync(Routes.AlertRule(ProblemKinds.NoQuorum), """{"severity":"critical","advice":"Call us.","forMs":2000}""")).Ok();
 
         await ActAsync("stop");
+        var stopped = DateTimeOffset.UtcNow;
         await Eventually.HoldsAsync(() => new[] { first, second }.All(gateway => gateway.Service<AlertLedger>().Read().Values.Any(alert => alert.Value.Told.ContainsValue(AlertStates.Firing))));
         var without = DateTimeOffset.UtcNow;
         Assert.Equal("Call us.", Assert.Single(Told()).Problem.Advice);
@@ -70,7 +71,7 @@ public sealed class AlertTests(Databases databases) : IDisposable
 
         await Eventually.HoldsAsync(() => new[] { first, second }.All(gateway => gateway.Service<AlertLedger>().Read().Values.Any(alert => alert.Value.Told.ContainsValue(AlertStates.Resolved))));
         Assert.Equal([AlertStates.Firing, AlertStates.Resolved], Told().Select(alert => alert.State));
-        await AwaitAsync(first, $"{Routes.Series}?query=quorate_has_quorum&from={without.AddSeconds(-2).UtcDateTime:O}&to={without.UtcDateTime:O}", "\"max\":0");
+        await AwaitAsync(first, $"{Routes.Series}?query=quorate_has_quorum&from={stopped.UtcDateTime:O}&to={without.UtcDateTime:O}", "\"max\":0");
 
         Task ActAsync(string action) => Task.WhenAll(first.Api.PostAsync(Routes.NodeFault("n1", action)), first.Api.PostAsync(Routes.NodeFault("n2", action)));
     }

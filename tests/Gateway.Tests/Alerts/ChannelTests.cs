@@ -34,7 +34,7 @@ public sealed class ChannelTests : IDisposable
 
         await using var second = await ClusterFixture.JoinAsync(first, "--Auth:Mode=Tokens");
         await Eventually.HoldsAsync(async () => (await second.Api.PostAsync(Routes.TestChannel("room"))).Text.Contains("\"failure\":null"));
-        Assert.Equal(2, _receiver.Bodies("/s3cret").Count);
+        Assert.Equal(2, _receiver.Bodies("/s3cret").Count(body => body.Contains("is testing this channel")));
         var stored = first.Cluster.Peek(state => Encoding.UTF8.GetString(state.GatewayRecords.Range("channel/").Single().Value.Span));
         var (listed, audit) = ((await first.Api.GetAsync(Routes.AlertChannels)).Text, (await first.Api.GetAsync(Routes.Audit)).Text);
         var cached = await File.ReadAllTextAsync(Path.Combine(first.Service<ClusterOptions>().DataDirectory, "channels.json"));

@@ -39,7 +39,8 @@ public sealed class GapTests(Databases databases) : IDisposable
     [Fact]
     public async Task Term_BeforeARestart_EndsWhenItsLeaderWasLastSeen()
     {
-        await using var cluster = await ClusterFixture.StartAsync();
+        // With several nodes, an election just before the restart would begin a term that the gateway has not seen yet.
+        await using var cluster = await ClusterFixture.StartAsync("--Cluster:Embedded:Nodes=1");
         var file = Path.Combine(cluster.Service<Quorate.Gateway.Hosting.ClusterOptions>().DataDirectory, "leaders-seen.json");
         await Eventually.HoldsAsync(() => File.Exists(file));
 

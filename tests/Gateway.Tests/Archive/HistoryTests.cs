@@ -29,6 +29,7 @@ public sealed class HistoryTests(Databases databases)
         string[] paths = [Routes.Changes, $"{Routes.Series}?query=quorate_queue_messages", $"{Routes.Events}?{Ever}", $"{Routes.Past}?at={held.UtcDateTime:O}"];
         await Task.WhenAll(paths.Select(path => AwaitAsync(cluster, path, "secret")));
         await AwaitAsync(cluster, Routes.Annotations, "deployed");
+        await AwaitAsync(cluster, $"{Routes.Changes}?search=secret", "system.audit.act");
         await Eventually.HoldsAsync(async () => (await cluster.Api.GetAsync(Routes.Past))["locks"].GetArrayLength() == 0);
 
         await cluster.RestartAsync();

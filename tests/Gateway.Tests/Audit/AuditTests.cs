@@ -173,6 +173,7 @@ public sealed class AuditTests : IAsyncLifetime
         await browser.GetAsync($"{Routes.SignIn}/guessed");
 
         await FindAsync(account: "admin", operation: "signOut");
+        await Eventually.HoldsAsync(async () => (await _admin.ListAuditAsync(operation: "signIn")).Items.Count >= 2);
         Assert.Single((await _admin.ListAuditAsync(operation: "signOut")).Items);
         Assert.Equal(["unauthorized", "done"], (await _admin.ListAuditAsync(operation: "signIn")).Items.Select(entry => entry.Result));
     }

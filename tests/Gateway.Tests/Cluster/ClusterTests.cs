@@ -9,8 +9,8 @@ public sealed class ClusterTests(ClusterFixture cluster)
     [Fact]
     public async Task GetCluster_AllWell_SurvivesOneFailure()
     {
-        await Eventually.HoldsAsync(async () => (await cluster.Api.GetAsync(Routes.Cluster)).Ok()["healthyVoters"].GetInt32() == 3);
-        var topology = (await cluster.Api.GetAsync(Routes.Cluster)).Ok();
+        Answer topology = null!;
+        await Eventually.HoldsAsync(async () => (topology = await cluster.Api.GetAsync(Routes.Cluster)).Ok()["healthyVoters"].GetInt32() == 3);
 
         Assert.Equal(["n1", "n2", "n3"], topology["nodes"].EnumerateArray().Select(node => node.GetProperty("id").GetString()));
         Assert.True(topology["hasQuorum"].GetBoolean());

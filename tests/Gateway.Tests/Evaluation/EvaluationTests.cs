@@ -142,7 +142,9 @@ public sealed class EvaluationTests
 
         foreach (var (system, reason) in ((string, string)[])[("shop", UnknownReasons.Denied), ("gone", UnknownReasons.Unreachable)])
         {
-            await Eventually.HoldsAsync(() => gateway.Service<SystemSet>().Require(system).View.Freshness != SystemFreshness.Connecting);
+            // The first reading competes with the gateway's start, and can time out before Redis has rejected the password.
+            var freshness = reason == UnknownReasons.Denied ? SystemFreshness.Denied : SystemFreshness.Down;
+            await Eventually.HoldsAsync(() => gateway.Service<SystemSet>().Require(system).View.Freshness == freshness);
             (await gateway.Api.GetAsync(Routes.OfSystem(system))).Ok();
             var page = await client.ListSystemRowsAsync<SystemLock>(system);
             Assert.Empty(page.Items);
