@@ -15,6 +15,7 @@ public sealed class DependencyTests
     private const string Extensions = "Quorate.Extensions";
     private const string AspireHosting = "Quorate.Aspire.Hosting";
     private const string Engines = "Quorate.Engines";
+    private const string Tendermint = "Quorate.Tendermint";
     private const string Node = "Quorate.Node";
     private const string Gateway = "Quorate.Gateway";
     private const string Dashboard = "Quorate.Dashboard";
@@ -29,6 +30,7 @@ public sealed class DependencyTests
         [ClientRedis] = [Client, Contracts],
         [Extensions] = [Client, Contracts],
         [AspireHosting] = [],
+        [Tendermint] = [Core],
         [Node] = [Core, Contracts],
         [Engines] = [Core, Contracts, Node],
         [ClientKafka] = [Client, Contracts, Core, Node, Engines],

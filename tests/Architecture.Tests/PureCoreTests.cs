@@ -11,6 +11,7 @@ public sealed class PureCoreTests
         var banned = new BannedSymbols(Repository.Lines("src/Cluster/Core/BannedSymbols.txt"));
         Assert.True(banned.Count > 20, "the list of banned symbols was not read");
         Assert.Empty(banned.UsedBy(CoreAssembly));
+        Assert.Empty(banned.UsedBy(Path.Combine(AppContext.BaseDirectory, "Quorate.Tendermint.dll")));
     }
 
     [Fact]
