@@ -16,6 +16,7 @@ public sealed class DependencyTests
     private const string AspireHosting = "Quorate.Aspire.Hosting";
     private const string Engines = "Quorate.Engines";
     private const string Tendermint = "Quorate.Tendermint";
+    private const string Peers = "Quorate.Peers";
     private const string Node = "Quorate.Node";
     private const string Gateway = "Quorate.Gateway";
     private const string Dashboard = "Quorate.Dashboard";
@@ -31,6 +32,7 @@ public sealed class DependencyTests
         [Extensions] = [Client, Contracts],
         [AspireHosting] = [],
         [Tendermint] = [Core],
+        [Peers] = [],
         [Node] = [Core, Contracts],
         [Engines] = [Core, Contracts, Node],
         [ClientKafka] = [Client, Contracts, Core, Node, Engines],
