@@ -14,12 +14,14 @@ internal static class Headlines
         var clusters = regions.Select(region => region.Topology).OfType<Topology>().ToList();
         var nodes = clusters.SelectMany(cluster => cluster.Nodes).ToList();
         return clusters.Exists(cluster => !cluster.HasQuorum) ? WithoutQuorum(regions, text)
+            : clusters is [{ Consortium: { } consortium }] ? ConsensusWords.Sentence(consortium, text).Sentence
             : nodes.Count(node => node.Health != NodeHealths.Healthy) is > 0 and var unwell ? text.Count("Topology.Unwell", unwell, nodes.Count)
             : text.Count(clusters.TrueForAll(cluster => cluster.FaultTolerance > 0) ? "Topology.Tolerant" : "Topology.Fragile", nodes.Count);
     }
 
     public static string? Leaders(IReadOnlyList<LiveStore> regions, Text text) =>
         regions.Any(region => region.Topology?.Leader is null) ? WithoutQuorum(regions, text)
+        : regions is [{ Topology.Consortium: not null }] ? text["Consensus.NoLeader"]
         : regions is [{ Topology: { } only }] ? text["Leaders.Leads", only.Leader, Format.Number(only.Term)]
         : text["Leaders.Everywhere"];
 

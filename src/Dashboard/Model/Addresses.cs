@@ -8,6 +8,8 @@ public static class Addresses
     public const string Overview = "/";
     public const string Topology = "/topology";
     public const string Leaders = "/leaders";
+    internal const string Consensus = "/consensus";
+    internal const string Motions = "/motions";
     public const string Locks = "/locks";
     public const string Queues = "/queues";
     public const string KeyValue = "/kv";
@@ -36,6 +38,8 @@ public static class Addresses
     public static string TimelineOf(string? who = null, string? subject = null) => With(Timeline, ("object", subject), ("who", who));
 
     public static string Node(string id) => With(Topology, ("node", id));
+
+    internal static string ConsensusMember(string name) => With(Consensus, ("member", name));
 
     public static string TopologyView(string? view, string? node = null) => With(Topology, ("view", view), ("node", node));
 

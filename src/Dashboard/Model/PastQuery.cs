@@ -30,6 +30,7 @@ public sealed record PastQuery(string Path, string? Range, TimeWindow Window, Da
         Addresses.Overview => ["quorate_commands_total", "quorate_write_p99_seconds", "quorate_messages", "quorate_lock_waiters", "quorate_fault_tolerance", "quorate_state_bytes"],
         Addresses.Topology => ["quorate_node_up", "quorate_node_is_leader", "quorate_node_fsync_p99_seconds", "quorate_node_disk_free_bytes"],
         Addresses.Leaders => ["quorate_node_is_leader", "quorate_fault_tolerance"],
+        Addresses.Consensus => ["quorate_member_voting", "quorate_member_missed_votes", "quorate_consensus_round", "quorate_fault_tolerance"],
         Addresses.Locks => ["quorate_locks", "quorate_lock_waiters"],
         Addresses.Queues => ["quorate_messages", "quorate_queue_oldest_age_seconds"],
         Addresses.Queues + "/detail" => [OfQueue("quorate_queue_messages"), OfQueue("quorate_queue_enqueued_total"), OfQueue("quorate_queue_acked_total"), OfQueue("quorate_queue_oldest_age_seconds")],

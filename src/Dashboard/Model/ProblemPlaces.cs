@@ -8,6 +8,7 @@ public static class ProblemPlaces
     {
         ProblemKinds.NoQuorum or ProblemKinds.NoSpareVoter or ProblemKinds.NodeAway or ProblemKinds.NodeTooSmall or ProblemKinds.ClockOff
             or ProblemKinds.DiskFull or ProblemKinds.DiskLow or ProblemKinds.DiskSlow or ProblemKinds.QuotaFull or ProblemKinds.QuotaNear => Addresses.Topology,
+        ProblemKinds.DoubleSigning or ProblemKinds.StateDiverged or ProblemKinds.ConsensusStalled or ProblemKinds.MemberMissingVotes => Addresses.Consensus,
         ProblemKinds.LeadersLost => Addresses.Leaders,
         ProblemKinds.QueueFull or ProblemKinds.QueueAbandoned or ProblemKinds.QueueUnattended or ProblemKinds.QueueBehind or ProblemKinds.DeadLetters
             or ProblemKinds.QueueGrowing => Addresses.Queues,
@@ -40,6 +41,7 @@ public static class ProblemPlaces
         (Addresses.Queues, { } queue) when problem.Kind == ProblemKinds.DeadLetters => Addresses.Queue(queue, MessageStates.Dead),
         (Addresses.Alerts, _) when problem.Kind == ProblemKinds.ChannelFailing => Addresses.With(Addresses.Alerts, ("view", "channels")),
         (Addresses.Conflicts, _) => Addresses.With(Addresses.Conflicts, ("status", ConflictStatuses.Open)),
+        (Addresses.Consensus, { } member) => Addresses.ConsensusMember(member),
         (Addresses.Topology, { } node) => Addresses.Node(node),
         (Addresses.Queues, { } queue) => Addresses.Queue(queue),
         (Addresses.TaskQueues, { } queue) => Addresses.TaskQueue(queue),

@@ -7,9 +7,12 @@ public sealed record ScopeHealth(string Severity, string Sentence)
     private const int MaxNamed = 4;
 
     /// <returns>Null if every row is known and none has a problem.</returns>
-    public static ScopeHealth? Of(FacetSummary summary, Text text)
+    public static ScopeHealth? Of(FacetSummary summary, Text text) => Of(summary, text, isConsortium: false);
+
+    /// <param name="isConsortium">Whether all rows belong to a cluster in Byzantine mode, which has no partitions or replicas.</param>
+    internal static ScopeHealth? Of(FacetSummary summary, Text text, bool isConsortium)
     {
-        var rows = summary.Troubled > 0 ? Troubled(summary, text) : Worst(summary.Problems, summary.Unknown, text) ?? Undecided(summary, text);
+        var rows = summary.Troubled > 0 ? Troubled(summary, text, isConsortium) : Worst(summary.Problems, summary.Unknown, text) ?? Undecided(summary, text);
 
         // Without a quorum, the states of nodes and leaders are still known.
         var scopes = summary.Unknown.ToLookup(scope => IsObserved(summary.Facet, scope));
@@ -32,12 +35,13 @@ public sealed record ScopeHealth(string Severity, string Sentence)
     private static ScopeHealth? Join(string severity, string?[] parts) =>
         parts.OfType<string>().ToList() is { Count: > 0 } said ? new ScopeHealth(severity, string.Join(" · ", said)) : null;
 
-    private static string Troubled(FacetSummary summary, Text text)
+    private static string Troubled(FacetSummary summary, Text text, bool isConsortium)
     {
         var (count, total) = (summary.Troubled, Format.Number(summary.Total));
         var (down, leaderless) = (summary.States.GetValueOrDefault(SystemStates.Unreachable), summary.States.GetValueOrDefault(SystemStates.Leaderless));
         return summary.Facet switch
         {
+            SystemFacets.Leaders or SystemFacets.Lag when isConsortium => text["Consensus.Degraded"],
             SystemFacets.Members when down == count => text.Count("Scope.Down", count, total),
             SystemFacets.Leaders when leaderless == count => text.Count("Scope.Leaderless", count, total),
             SystemFacets.Conflicts => text.Count("Conflicts.Headline", count),

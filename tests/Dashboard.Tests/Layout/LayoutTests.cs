@@ -274,7 +274,7 @@ public class LayoutTests : ConsoleContext
     public void Palette_EveryPageOfTheMenu_IsFound()
     {
         var layout = Frame();
-        var pages = MenuPage.All.Select(page => new Text()[page.Title]).ToArray();
+        var pages = MenuPage.Offered(null).Select(page => new Text()[page.Title]).ToArray();
         Press(layout, "command-palette-open");
 
         Assert.All(pages, page =>

@@ -13,6 +13,7 @@ internal static class MetricsReference
         ("Cluster", [""]),
         ("Gateway requests", ["quorate_reads_", "quorate_pending_", "quorate_write_", "quorate_ignored_"]),
         ("Nodes", ["quorate_node_"]),
+        ("Byzantine mode", ["quorate_consensus_", "quorate_member_"]),
         ("Locks", ["quorate_lock"]),
         ("Queues", ["quorate_queue_", "quorate_queues_"]),
         ("Procedures", ["quorate_procedure_"]),
@@ -51,7 +52,7 @@ internal static class MetricsReference
         [.., "seconds"] => "seconds",
         [.., "bytes"] => "bytes",
         [.., "ratio"] => "0 to 1",
-        [.., "index" or "offset" or "term"] => "position",
+        [.., "index" or "offset" or "term" or "height" or "round"] => "position",
         [.., "system", "lag"] => "records or bytes",
         _ => metric.Description?.StartsWith("1 ", StringComparison.Ordinal) is true ? "0 or 1" : "count",
     };

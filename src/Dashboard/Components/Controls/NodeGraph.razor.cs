@@ -44,6 +44,10 @@ public partial class NodeGraph(Browser browser, Clock clock)
         ? GraphLayout.PlaceNarrow(Topology.Nodes, (CardWidth / 2) + 2, (CardHeight / 2) + 2)
         : GraphLayout.Place(Topology.Nodes, Width, Height, (CardWidth / 2) + 2, (CardHeight / 2) + 2);
 
+    /// <summary>A member of a consortium observes only its own connections.</summary>
+    private IReadOnlyList<LinkView> ObservedLinks =>
+        Topology.Consortium is { } view ? [.. Topology.Links.Where(link => link.From == view.Member || link.To == view.Member)] : Topology.Links;
+
     protected override void OnParametersSet() => _narrow |= Narrow;
 
     protected override async Task OnAfterRenderAsync(bool firstRender)
@@ -68,16 +72,24 @@ public partial class NodeGraph(Browser browser, Clock clock)
         }
     }
 
-    private string ShortId(NodeView node) => GraphLabels.Fit(node.Id, CardWidth - 52 - GraphLabels.WidthOf(Text.Word("Role", node.Role)), IdLetterWidth);
+    private string ShortId(NodeView node) => GraphLabels.Fit(node.Id, CardWidth - 52 - GraphLabels.WidthOf(RoleOf(node)), IdLetterWidth);
 
-    private string Position(NodeView node) =>
+    /// <summary>The members of a consortium have equal roles.</summary>
+    private string LookOf(NodeView node) => Topology.Consortium is null ? node.Role : NodeRoles.Follower;
+
+    private string RoleOf(NodeView node) => Topology.Consortium is null ? Text.Word("Role", node.Role) : Text["Consensus.WeightOf", Format.Number(node.Weight)];
+
+    private string? StandingOf(NodeView node) =>
+        Topology.Consortium is { } view && view.Members.FirstOrDefault(member => member.Name == node.Id) is { } known ? view.StandingOf(known) : null;
+
+    private string Position(NodeView node) => Topology.Consortium is not null ? Format.Name(node.Organization ?? "") :
         Topology.Engine is null ? Text["Graph.TermApplied", Format.Number(node.Term), Format.Number(node.AppliedIndex)] : node.Address;
 
-    private string Health(NodeView node) =>
+    private string Health(NodeView node) => StandingOf(node) is { } standing ? Text.Word("Standing", standing) :
         (RowOf?.Invoke(node) is { } row ? RowWords.Of(row, Text, clock.Now) : Text.Word("Health", node.Health)) + LagSuffix(node);
 
     /// <summary>Only the evaluation can show that a node is healthy.</summary>
-    private string SeverityOf(NodeView node) =>
+    private string SeverityOf(NodeView node) => StandingOf(node) is { } standing and not MemberStandings.Voting ? MemberStandings.SeverityOf(standing) :
         RowOf?.Invoke(node)?.Severity ?? (node.Health == NodeHealths.Healthy ? RowSeverities.Unknown : SeverityNames.Of(node).Name());
 
     private string EdgeLabel(GraphEdge edge) =>

@@ -82,7 +82,7 @@ public partial class CommandPalette(LiveState live, QuorateClient own, ShownRegi
 
     private IEnumerable<PaletteEntry> Entries() =>
     [
-        .. MenuPage.All.Select(page => new PaletteEntry("Palette.Page", page.Icon, Text[page.Title], page.Address)),
+        .. MenuPage.Offered(live.Store.Topology).Select(page => new PaletteEntry("Palette.Page", page.Icon, Text[page.Title], page.Address)),
         new("Palette.Page", "cluster", Text["Charts.Title"], Addresses.TopologyView(TopologyViews.Charts)),
         new("Palette.Page", "replication", Text["Regions.Title"], Addresses.Regions()),
         new("Palette.Page", "events", Text["Events.Routing"], Addresses.EventsView(EventViews.Routing)),

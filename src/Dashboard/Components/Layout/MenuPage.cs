@@ -81,6 +81,11 @@ internal sealed record MenuPage(MenuGroup Group, string Path, string? View, stri
             .MaxBy(page => page.View is not null);
     }
 
+    /// <summary>The pages that the cluster's mode has. The node charts show Raft's queues and round trips.</summary>
+    public static IEnumerable<MenuPage> Offered(Topology? topology) => All.Where(page => topology?.Consortium is null
+        ? page.Path is not (Addresses.Consensus or Addresses.Motions)
+        : page is not { Path: Addresses.Topology, View: TopologyViews.Charts });
+
     /// <summary>The page's address, with the system filter of the current address.</summary>
     public string AddressFrom(string current) => HasSystems ? Addresses.With(Path, (SystemPlaces.SystemField, SystemPlaces.Chosen(current))) : Address;
 

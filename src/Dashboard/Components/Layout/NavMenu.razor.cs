@@ -11,6 +11,8 @@ public partial class NavMenu(ShownRegion shown, OtherRegions others)
 
     private MenuGroup? Current => MenuPage.At(Address)?.Group;
 
+    private int Healthy => Store.Topology is { } topology ? topology.Consortium?.VotingMembers().Count ?? VoterGroups.Counting(topology).Count : 0;
+
     private bool IsCritical(MenuPage page, ProblemsView? all) => page.View is null && page.ProblemsFrom(Address, all) is { } problems
         && (problems.Counts.Any(count => count.Severity == ProblemSeverities.Critical && page.Has(count.Kind))
             || problems.Items.Any(item => item is { Severity: ProblemSeverities.Critical, Facet: { } facet } && page.Facet == facet));

@@ -7,11 +7,11 @@ public partial class PageTabs(ShownRegion shown, OtherRegions others)
     [Parameter, EditorRequired]
     public required string Address { get; set; }
 
-    protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Problems, Topics.Lag];
+    protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Problems, Topics.Lag, Topics.Topology];
 
     private MenuPage? Current { get; set; }
 
-    private ILookup<string, MenuPage> Tabs => MenuPage.All.Where(page => page.Group == Current?.Group).ToLookup(page => page.Tab);
+    private ILookup<string, MenuPage> Tabs => MenuPage.Offered(Store.Topology).Where(page => page.Group == Current?.Group).ToLookup(page => page.Tab);
 
     protected override void OnParametersSet() => Current = MenuPage.At(Address);
 }

@@ -23,6 +23,8 @@ internal sealed class OwnCluster(ClusterClient cluster, ITopologySource topology
     /// <summary>The number of objects read in one step. Writes are applied between steps.</summary>
     private const int Step = 1000;
 
+    private readonly ConsortiumRows _consortium = new();
+
     /// <summary>Why the mirror may be out of date; null while it is current.</summary>
     public UnknownScope? Unknown => topology.Current switch
     {
@@ -45,6 +47,10 @@ internal sealed class OwnCluster(ClusterClient cluster, ITopologySource topology
     /// <summary>Returns every row of a facet, before health problems are applied.</summary>
     public IEnumerable<SystemRow> Rows(string facet) => facet switch
     {
+        SystemFacets.Members when topology.Current is { Consortium: { } view } now => ConsortiumRows.Members(now, view),
+        SystemFacets.Leaders when topology.Current.Consortium is { } view => [ConsortiumRows.Consensus(view)],
+        SystemFacets.Lag when topology.Current is { Consortium: { } view } now =>
+            [.. _consortium.Lag(view, now.At), .. sync.Status().Followers.Select(RowOf)],
         SystemFacets.Members => Members(topology.Current),
         SystemFacets.Leaders => [Leader(topology.Current)],
         SystemFacets.Locks => Scan((state, after) => state.Locks.Range("", after).Select(item => RowOf(LockViews.Of(item, state.Calendar)))),

@@ -15,6 +15,7 @@ internal static class HealthFeature
         .AddHostedService(provider => provider.GetRequiredService<HealthMonitor>())
         .AddRoutes(routes => routes.MapOperation(HttpMethods.Get, Routes.Problems, ListProblems).WithTags("Cluster").Needs(AccessAreas.Cluster))
         .AddTopic(_ => new ValueTopic<ProblemsView>(Topics.Problems, ProblemsView.None))
+        .AddInstruments<ConsortiumMeter>()
         .AddInstruments<ProblemMeter>();
 
     /// <summary>Lists the health problems that need an operator's attention, most severe first. Works without a quorum.</summary>

@@ -40,6 +40,8 @@ internal static partial class HealthRules
 
     private static IEnumerable<Finding> UntrimmedLog(HealthFacts facts) => facts.Topology.Engine is { SnapshotFailure: { } why } engine
         ? [new(null, $"The log in {engine.Address} cannot be trimmed and keeps growing. {why}", Detail: why)]
+        : facts.Topology.Consortium?.Blocks.SnapshotFailure is { } error
+        ? [new(null, $"Old blocks cannot be trimmed, because the snapshot failed. {error}", Detail: error)]
         : [];
 
     private static IEnumerable<TRow> RowsOf<TRow>(HealthFacts facts) => facts.Systems.SelectMany(system => system.Rows[SystemFacets.Of(typeof(TRow))]).Cast<TRow>();

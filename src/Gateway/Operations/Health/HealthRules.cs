@@ -41,6 +41,12 @@ internal static partial class HealthRules
     [
         new(ProblemKinds.NoQuorum, ProblemSeverities.Critical, Restart, NoQuorum,
             "not cluster.has_quorum", "Start the stopped voters or restore the network to them. The cluster then recovers automatically."),
+        new(ProblemKinds.ConsensusStalled, ProblemSeverities.Critical, TenSeconds, StalledConsensus,
+            "consensus.round is at least the number of members", "Check the network between the members, and their disks and load."),
+        new(ProblemKinds.DoubleSigning, ProblemSeverities.Critical, AtOnce, DoubleSigners,
+            "member.has_signed_twice", "Contact the member's organization. Vote to replace its key or to remove it."),
+        new(ProblemKinds.StateDiverged, ProblemSeverities.Critical, AtOnce, DivergedMembers,
+            "member.has_diverged", "Have the member check its version and hardware and then restart. If it diverges again, vote to remove it."),
         new(ProblemKinds.QuotaFull, ProblemSeverities.Critical, AtOnce, facts => Quota(facts, RoomLevels.Full, "Writes that add data are rejected"),
             "state.level is full", "Delete unneeded data, or give every node more memory."),
         new(ProblemKinds.DiskFull, ProblemSeverities.Critical, AtOnce, facts => Disks(facts, DiskStates.Full, "full and accepts no new entries"),
@@ -57,6 +63,8 @@ internal static partial class HealthRules
             "not cluster.has_spare_voter", "Restore the failed voter, or add another voter."),
         new(ProblemKinds.NodeAway, ProblemSeverities.Warning, Restart, NodesAway,
             "node.health is unreachable, stopped or isolated", "Start the node or check its network. If the node is permanently lost, remove it."),
+        new(ProblemKinds.MemberMissingVotes, ProblemSeverities.Warning, Restart, MissingVotes,
+            "member.is_connected_and_not_voting", "Have the member check its log, disk and load. If it does not resume, vote to remove it."),
         new(ProblemKinds.LeadersLost, ProblemSeverities.Warning, AtOnce, LeadersLost,
             "cluster.leaders_lost_in_10_minutes >= 3", "Check the former leaders for a slow disk, an overloaded machine or an unreliable network."),
         new(ProblemKinds.DiskLow, ProblemSeverities.Warning, AtOnce, facts => Disks(facts, DiskStates.Low, "nearly full"),
@@ -126,7 +134,7 @@ internal static partial class HealthRules
     ];
 
     private static IEnumerable<Finding> NoQuorum(HealthFacts facts) => facts.Topology is { HasQuorum: false }
-        ? [new(null, facts.Topology.Engine is { } engine
+        ? [facts.Topology.Consortium is { } view ? Halted(view) : new(null, facts.Topology.Engine is { } engine
             ? $"Writes are blocked by the log backend at {engine.Address}. {engine.Failure}".TrimEnd()
             : "The cluster has no quorum, so writes are rejected.")]
         : [];
@@ -142,12 +150,13 @@ internal static partial class HealthRules
         select new Finding(node.Id, Invariant($"The disk of {node.Id} is {words}: {node.Disk!.FreeBytes >> 20:N0} MiB free."), node.Disk!.FreeBytes);
 
     /// <summary>A cluster of one or two voters never has one to spare; that is how it was set up.</summary>
-    private static IEnumerable<Finding> NoSpareVoter(HealthFacts facts) => facts.Topology is { HasQuorum: true, FaultTolerance: 0, Voters: > 2 } cluster
+    private static IEnumerable<Finding> NoSpareVoter(HealthFacts facts) => facts.Topology.Consortium is { } view ? NoToleranceLeft(view)
+        : facts.Topology is { HasQuorum: true, FaultTolerance: 0, Voters: > 2 } cluster
         ? [new(null, $"One more failure will stop writes: {cluster.HealthyVoters} of {cluster.Voters} voters are healthy.", cluster.HealthyVoters)]
         : [];
 
     /// <summary>Without a quorum nobody hears from a leader: that is one problem, and not one for each node.</summary>
-    private static IEnumerable<Finding> NodesAway(HealthFacts facts) =>
+    private static IEnumerable<Finding> NodesAway(HealthFacts facts) => facts.Topology.Consortium is { } view ? MembersAway(view) :
         from node in facts.Topology.Nodes
         let words = node.Health switch
         {

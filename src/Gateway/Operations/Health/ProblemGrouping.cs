@@ -21,7 +21,8 @@ internal sealed record ProblemGroup(string Key, IReadOnlyList<HealthProblem> Mem
 
     /// <summary>The failed nodes behind a lost or endangered quorum.</summary>
     public IReadOnlyList<string> Nodes =>
-        [.. Consequences.Where(each => each.Kind == ProblemKinds.NodeAway).Select(each => each.Subject).OfType<string>().Order(StringComparer.Ordinal)];
+        [.. Consequences.Where(each => each.Kind is ProblemKinds.NodeAway or ProblemKinds.MemberMissingVotes)
+            .Select(each => each.Subject).OfType<string>().Order(StringComparer.Ordinal)];
 
     /// <summary>Summarizes the group in English.</summary>
     public string Message => (Cause.Kind, Members.Count, Nodes.Count) switch
@@ -115,6 +116,7 @@ internal static class ProblemGrouping
         (ProblemKinds.NoQuorum, ProblemKinds.RegionAway or ProblemKinds.RegionBehind) =>
             cause.Region is { } region && (other.Subject == region || (other.Kind == ProblemKinds.RegionBehind && other.Detail == region)),
         (ProblemKinds.NoQuorum, ProblemKinds.NodeAway or ProblemKinds.NoSpareVoter or ProblemKinds.LeadersLost) => other.Region == cause.Region,
+        (ProblemKinds.NoQuorum or ProblemKinds.NoSpareVoter, ProblemKinds.MemberMissingVotes) => other.Region == cause.Region,
         (ProblemKinds.NoQuorum, var kind) => other.Region == cause.Region && NeedWrites.Contains(kind) && other.Since >= cause.Since - DetectionDelay,
         (ProblemKinds.NoSpareVoter, ProblemKinds.NodeAway) => other.Region == cause.Region,
         (ProblemKinds.SystemAway, _) => SystemOf(other) is { } system && system == cause.Subject,

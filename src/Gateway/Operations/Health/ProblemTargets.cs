@@ -19,7 +19,9 @@ internal static class ProblemTargets
     {
         ProblemKinds.NodeAway or ProblemKinds.NodeTooSmall or ProblemKinds.ClockOff or ProblemKinds.DiskFull or ProblemKinds.DiskLow or ProblemKinds.DiskSlow
             or ProblemKinds.QuotaFull or ProblemKinds.QuotaNear or ProblemKinds.LogUntrimmed => Own(SystemFacets.Members, subject),
-        ProblemKinds.NoQuorum or ProblemKinds.NoSpareVoter or ProblemKinds.LeadersLost => Own(SystemFacets.Leaders, OwnCluster.Log),
+        ProblemKinds.DoubleSigning or ProblemKinds.StateDiverged or ProblemKinds.MemberMissingVotes => Own(SystemFacets.Members, subject),
+        ProblemKinds.NoQuorum or ProblemKinds.NoSpareVoter or ProblemKinds.LeadersLost or ProblemKinds.ConsensusStalled =>
+            Own(SystemFacets.Leaders, OwnCluster.Log),
         ProblemKinds.LockAwaited => Own(SystemFacets.Locks, subject),
         ProblemKinds.QueueFull or ProblemKinds.QueueAbandoned or ProblemKinds.QueueUnattended or ProblemKinds.QueueBehind or ProblemKinds.QueueGrowing
             or ProblemKinds.DeadLetters => Own(SystemFacets.Queues, subject),
@@ -51,8 +53,8 @@ internal static class ProblemTargets
             _ when Label("queue") is not null && Is("quorate_queue") => Own(SystemFacets.Queues, Label("queue")),
             _ when Is("quorate_messages") => Own(SystemFacets.Queues),
             _ when Is("quorate_lock") => Own(SystemFacets.Locks, Label("lock")),
-            _ when Label("node") is { } node => Own(SystemFacets.Members, node),
-            _ when Is("quorate_has_quorum") || Is("quorate_fault_tolerance") => Own(SystemFacets.Leaders, OwnCluster.Log),
+            _ when (Label("node") ?? Label("member")) is { } node => Own(SystemFacets.Members, node),
+            _ when Is("quorate_has_quorum") || Is("quorate_fault_tolerance") || Is("quorate_consensus_") => Own(SystemFacets.Leaders, OwnCluster.Log),
             _ when Label("follower") is { } replica => Own(SystemFacets.Lag, $"{replica}/{OwnCluster.Documents}"),
             _ when Label("to") is { } to && Label("from") is { } origin => Own(SystemFacets.Lag, $"{to}/{Uri.EscapeDataString(origin)}"),
             _ when Is("sync_conflicts") || Is("conflicts_") => Own(SystemFacets.Conflicts),

@@ -34,6 +34,10 @@ internal static class RuleBook
         {
             ProblemKinds.Custom => problem.Subject!.Split(' ', 2)[1],
             ProblemKinds.NoQuorum or ProblemKinds.NoSpareVoter or ProblemKinds.NodeAway => "quorate_node_up",
+            ProblemKinds.ConsensusStalled => "quorate_consensus_round",
+            ProblemKinds.DoubleSigning => With("quorate_member_double_signed", "member"),
+            ProblemKinds.StateDiverged => With("quorate_member_diverged", "member"),
+            ProblemKinds.MemberMissingVotes => With("quorate_member_missed_votes", "member"),
             ProblemKinds.LeadersLost => "quorate_node_is_leader",
             ProblemKinds.QuotaFull or ProblemKinds.QuotaNear => "quorate_state_bytes",
             ProblemKinds.LockAwaited => "quorate_lock_waiters",

@@ -172,6 +172,18 @@ public static class ProblemKinds
     /// <summary>The log in an etcd or a Kafka grows, because it cannot be trimmed. Detail: why.</summary>
     public const string LogUntrimmed = "log_untrimmed";
 
+    /// <summary>In Byzantine mode, a member signed two conflicting messages. Subject: the member. Value: the height. Detail: the kind of message.</summary>
+    public const string DoubleSigning = "double_signing";
+
+    /// <summary>In Byzantine mode, a member's state differs from the cluster's. Subject: the member. Value: the log index of the entry.</summary>
+    public const string StateDiverged = "state_diverged";
+
+    /// <summary>In Byzantine mode, a quorum is present but commits no block. Value: the current round.</summary>
+    public const string ConsensusStalled = "consensus_stalled";
+
+    /// <summary>In Byzantine mode, a connected member does not vote. Subject: the member. Value: the consecutive blocks without its vote.</summary>
+    public const string MemberMissingVotes = "member_missing_votes";
+
     /// <summary>Found by a rule that somebody wrote; the subject is its name and the series.</summary>
     public const string Custom = "custom";
 }

@@ -140,7 +140,7 @@ public sealed record SystemQueue(string Name, string Type, string State, long? D
 /// <summary>The lag of a consumer group or replica.</summary>
 /// <param name="State">One of <see cref="SystemStates"/>.</param>
 /// <param name="Reads">The source that the group or replica reads from.</param>
-/// <param name="Unit">One of <c>records</c>, <c>bytes</c>.</param>
+/// <param name="Unit">One of <c>records</c>, <c>bytes</c>, <c>blocks</c>.</param>
 /// <param name="Members">The number of consumers or, for a replica, whether it is connected; null if unknown.</param>
 public sealed record SystemLag(string Name, string Type, string State, string Reads, string Unit, int? Members, IReadOnlyList<SystemPosition> Parts) : SystemRow(Name, Type, State)
 {

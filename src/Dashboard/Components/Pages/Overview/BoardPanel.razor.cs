@@ -42,6 +42,9 @@ public partial class BoardPanel
                 Text["Overview.HealthyOf", Format.Number(nodes.Up), Format.Number(nodes.Nodes)],
                 null,
                 nodes.Down > 0 ? Text["Board.NodesUpAndDown", Format.Number(nodes.Down)] : Text["Board.NodesUp"]),
+            OverviewLeaders { Rows: [{ Type: ConsortiumRowNames.Consensus, State: not SystemStates.Unknown } only] } => only.Detail is null
+                ? Summary(Text["Consensus.HaltedShort"], "critical", Text["Overview.WritesStopped"])
+                : Summary(Text["Consensus.RotatingShort"], null, Text["Consensus.RotatingNote"]),
             OverviewLeaders { Leaderless: > 0 } leaders => Summary(
                 Text["Board.Leaderless", Format.Number(leaders.Leaderless)], "critical", Text.Count("Board.Changes", leaders.Changes, period)),
             OverviewLeaders { Led: > 0 } leaders => Summary(

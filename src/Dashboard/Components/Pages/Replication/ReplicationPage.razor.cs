@@ -33,7 +33,10 @@ public partial class ReplicationPage
 
     protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Lag];
 
-    private bool ShowsRegions => View == RegionsView;
+    /// <summary>Byzantine mode has neither regions nor read replicas.</summary>
+    private bool IsConsortium => Store.Topology?.Consortium is not null;
+
+    private bool ShowsRegions => View == RegionsView && !IsConsortium;
 
     private IEnumerable<Choice> Views =>
     [
@@ -45,6 +48,7 @@ public partial class ReplicationPage
     {
         var stores = SystemPlaces.ShowsOnlyOwn(Navigation.Uri, summary) || ShowsRegions ? Others.Current(Topics.Lag) : null;
         return stores is null ? summary.Total == 0 ? null : Text["Facet.lag.Well"]
+            : IsConsortium ? Text["Consensus.AllCurrent"]
             : ShowsRegions ? Headlines.Regions(stores, Text)
             : Headlines.Followers(stores, Text) ?? Headlines.Regions(stores, Text);
     }

@@ -26,6 +26,8 @@ public partial class TopologyPage(OtherRegions others, ShownRegion shown)
 
     private Topology? View => Store.Topology;
 
+    private ConsortiumView? Consortium => View?.Consortium;
+
     private bool ShowsAll => !others.All.IsEmpty;
 
     private IEnumerable<Topology> Clusters => ShowsAll ? others.All.Select(each => each.Live.Store.Topology).OfType<Topology>() : View is { } own ? [own] : [];
@@ -61,6 +63,11 @@ public partial class TopologyPage(OtherRegions others, ShownRegion shown)
     private QuorumPreflight? IfStopped(NodeView node) =>
         node.Health is not (NodeHealths.Stopped or NodeHealths.Unreachable) && Clusters.FirstOrDefault(cluster => cluster.Nodes.Any(each => (each.Region, each.Id) == (node.Region, node.Id))) is { } view
             ? QuorumPreflight.Of(view, node, FaultActions.Stop)
+            : null;
+
+    private string? IfMemberStops(SystemRow row) =>
+        row.System == SystemView.Own && Consortium?.VotingMembers().FirstOrDefault(member => member.Name == row.Name) is { } voting
+            ? ConsensusWords.Without(Consortium, voting, Text).Sentence
             : null;
 
     private string? Headline(FacetSummary summary) =>

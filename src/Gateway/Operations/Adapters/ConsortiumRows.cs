@@ -1,0 +1,70 @@
+using System.Collections.Concurrent;
+
+namespace Quorate.Gateway.Adapters;
+
+/// <summary>The members of a cluster in Byzantine mode as rows. A faulty member's row is unhealthy before its alert fires.</summary>
+internal sealed class ConsortiumRows
+{
+    /// <summary>When each absent member was first seen to lack blocks.</summary>
+    private readonly ConcurrentDictionary<string, DateTimeOffset> _behindSince = [];
+
+    public static IEnumerable<SystemRow> Members(Topology now, ConsortiumView view) =>
+        from member in view.Members
+        let state = view.HasQuorum ? SystemStates.Ok : SystemStates.NoQuorum
+        let row = new SystemMember(member.Name, ConsortiumRowNames.Member, state, member.Address ?? "", member.Organization, Bytes: now.State.Bytes)
+        {
+            Node = now.Nodes.FirstOrDefault(node => node.Id == member.Name),
+        }
+        select WithStanding(row, view.StandingOf(member), SystemStates.Unreachable);
+
+    public static SystemLeader Consensus(ConsortiumView view)
+    {
+        var row = SystemLeader.Of(
+            OwnCluster.Log,
+            ConsortiumRowNames.Consensus,
+            view.HasQuorum ? ConsortiumRowNames.Rotating : null,
+            [.. view.VotingMembers().Select(member => member.Name)],
+            view.Members.Count);
+        return row.State == SystemStates.Ok && view.FaultTolerance is null ? row with { State = SystemStates.Unknown } : row;
+    }
+
+    public List<SystemRow> Lag(ConsortiumView view, DateTimeOffset now)
+    {
+        var rows = new List<SystemRow>();
+        foreach (var member in view.Members)
+        {
+            // A member of unknown height may lack every block.
+            var (standing, behind) = (view.StandingOf(member), view.BlocksBehind(member) ?? view.Height);
+            var isBehind = behind > 0 && standing != MemberStandings.Voting;
+            if (!isBehind)
+            {
+                _behindSince.TryRemove(member.Name, out _);
+            }
+
+            var row = new SystemLag(
+                member.Name, ConsortiumRowNames.Member, SystemStates.Ok, ConsortiumRowNames.Blocks, ConsortiumRowNames.Blocks, member.IsConnected ? 1 : 0,
+                [new(0, view.Height - behind, view.Height)])
+            {
+                BehindSeconds = isBehind ? Math.Max((now - _behindSince.GetOrAdd(member.Name, now)).TotalSeconds, 0) : 0,
+                IsAtLeast = isBehind,
+            };
+            rows.Add(WithStanding(row, standing, SystemStates.Stopped));
+        }
+
+        return rows;
+    }
+
+    private static SystemRow WithStanding(SystemRow row, string standing, string stateIfAway)
+    {
+        return standing switch
+        {
+            MemberStandings.Voting => row,
+            MemberStandings.Stopped or MemberStandings.Unreachable => row with { State = stateIfAway },
+            MemberStandings.DoubleSigned => Alerting(ProblemKinds.DoubleSigning),
+            MemberStandings.Diverged => Alerting(ProblemKinds.StateDiverged),
+            _ => Alerting(ProblemKinds.MemberMissingVotes),
+        };
+
+        SystemRow Alerting(string kind) => row with { State = SystemStates.Alerting, Severity = MemberStandings.SeverityOf(standing), Problems = [kind] };
+    }
+}

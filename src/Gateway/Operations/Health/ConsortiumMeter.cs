@@ -1,0 +1,38 @@
+using System.Diagnostics.Metrics;
+using Quorate.Gateway.Cluster;
+using Quorate.Gateway.Metrics;
+
+namespace Quorate.Gateway.Health;
+
+/// <summary>The instruments of Byzantine mode. They have no series in other modes, or while their value is unknown.</summary>
+internal sealed class ConsortiumMeter(ITopologySource topology) : IInstruments
+{
+    public void Register(Meter meter)
+    {
+        Consensus("quorate_consensus_height", view => view.Height, "Number of the last committed block.");
+        Consensus("quorate_consensus_round", view => view.Round, "Round of the next block. Above 0, a proposal has failed.");
+        Consensus("quorate_consensus_voting_weight", view => view.VotingWeight(), "Total weight of the members that vote correctly.");
+        Consensus("quorate_consensus_quorum_weight", view => view.QuorumWeight, "Weight that is required to commit a block.");
+        Consensus("quorate_consensus_stored_bytes", view => view.Blocks.Bytes, "Size of the blocks that this gateway retains.");
+        Member("quorate_member_voting", (view, member) => view.StandingOf(member) == MemberStandings.Voting ? 1 : 0, "1 while the member votes correctly.");
+        Member("quorate_member_missed_votes", (_, member) => member.MissedVotes, "Consecutive blocks without a vote from the member.");
+        Member("quorate_member_lag_blocks", (view, member) => view.BlocksBehind(member), "Committed blocks that the member lacks.");
+        Member(
+            "quorate_member_double_signed", (view, member) => view.EvidenceAgainst(member).Any() ? 1 : 0,
+            "1 while there is evidence that the member's voting key signed conflicting messages.");
+        Member("quorate_member_diverged", (view, member) => view.HasDiverged(member) ? 1 : 0, "1 while the member's state differs from the cluster's.");
+
+        void Consensus(string name, Func<ConsortiumView, long> value, string description) => Gauge(name, view => [new(value(view))], description);
+
+        void Member(string name, Func<ConsortiumView, ConsortiumMemberView, long?> value, string description) => Gauge(
+            name,
+            view => from member in view.Members
+                    let known = value(view, member)
+                    where known is not null
+                    select new Measurement<long>(known.Value, new("member", member.Name), new("organization", member.Organization)),
+            description);
+
+        void Gauge(string name, Func<ConsortiumView, IEnumerable<Measurement<long>>> read, string description) =>
+            meter.CreateObservableGauge<long>(name, () => topology.Current.Consortium is { } view ? read(view) : [], description: description);
+    }
+}

@@ -1,0 +1,179 @@
+using System.Text.Json;
+using Microsoft.AspNetCore.Components;
+using Quorate.Dashboard.Components.Layout;
+using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Tests.Fakes;
+
+namespace Quorate.Dashboard.Tests.Pages;
+
+/// <summary>The console in Byzantine mode.</summary>
+public class ConsortiumPagesTests : ConsoleContext
+{
+    private static readonly ConsortiumView Healthy = ConsortiumExamples.Healthy;
+
+    private static readonly MotionView Motion = new(
+        12, "remove", "Remove the member m4", JsonElement.Parse("""{"remove":"m4"}"""), "m2", ["m2"], ["m1", "m3", "m4"], 2, null);
+
+    [Fact]
+    public void Consensus_ListsMembersByOrganization_WithHeightRoundAndTolerance()
+    {
+        var page = Show<ConsensusPage>("/consensus", Healthy with { Round = 2 });
+
+        Eventually(page, () => Assert.Equal(["m2", "m4", "m1", "m3"], All(page, "consortium-member-row").Select(row => row.GetAttribute("data-key"))));
+        Assert.Equal(
+            ("1,200", "2", "1"),
+            (Find(page, "consensus-height").TextContent, Find(page, "consensus-round").TextContent, Find(page, "consensus-tolerance").TextContent));
+        Eventually(page, () => Assert.Equal("healthy", Find(page, "headline").GetAttribute("data-severity")));
+        Assert.Empty(All(page, "organization-dominant"));
+    }
+
+    [Fact]
+    public void Consensus_BeforeAnyAlert_NamesTheFaultyMembersAndTheEntry()
+    {
+        var view = Healthy.Faulty("m2", member => member with { MissedVotes = 37 }) with
+        {
+            Evidence = [new("m4", "key-m4", 1190, 1, "precommit", "AAAA")],
+            Divergences = [new("m3", 1100, 48211, "<b>kv</b>")],
+        };
+
+        var page = Show<ConsensusPage>("/consensus", view);
+
+        Eventually(page, () => Assert.Equal(
+            ["missing_votes", "double_signed", "voting", "diverged"], All(page, "member-standing").Select(each => each.GetAttribute("data-state"))));
+        Assert.Equal("critical", Find(page, "headline").GetAttribute("data-severity"));
+        Assert.Contains("37", Line(Find(page, "consortium-member-row")).TextContent);
+        Assert.Matches(@"m4\s*precommit\s*1,190", Line(Find(page, "evidence-row")).TextContent);
+        Assert.Matches(@"m3\s*48,211\s*1,100\s*<b>kv</b>", Line(Find(page, "divergence-row")).TextContent);
+    }
+
+    [Fact]
+    public void Consensus_NamesAnOrganizationThatCanHaltTheCluster()
+    {
+        var page = Show<ConsensusPage>("/consensus", Healthy with { Members = [.. Healthy.Members.Select(Merged)] });
+
+        Assert.Contains("Acme holds 50%", Find(page, "organization-dominant").TextContent);
+
+        static ConsortiumMemberView Merged(ConsortiumMemberView member) => member.Name == "m3" ? member with { Organization = "Acme" } : member;
+    }
+
+    [Fact]
+    public void Pages_UnderRaft_AreNotInTheMenuAndExplainThemselves()
+    {
+        var page = Open<ConsensusPage>("/consensus");
+        ShowCluster(Examples.Cluster());
+
+        Assert.Contains("does not run in Byzantine mode", Find(page, "empty-state").TextContent);
+        Assert.Equal(["/consensus", "/motions"], MenuPage.All.Except(MenuPage.Offered(Examples.Cluster())).Select(each => each.Path));
+        Assert.Equal(["/topology?view=charts"], MenuPage.All.Except(MenuPage.Offered(Healthy.AsTopology())).Select(each => each.Address));
+    }
+
+    [Fact]
+    public void Leaders_OffersNoElectionOrTerms()
+    {
+        var page = Show<LeadersPage>("/leaders", Healthy);
+
+        Find(page, "consensus-figures");
+        Assert.Empty(All(page, "transfer-leadership").Concat(All(page, "leaders-tile")));
+    }
+
+    [Fact]
+    public void Topology_ShowsStandings_AndLeadsToMotionsForMembershipChanges()
+    {
+        var page = Show<TopologyPage>("/topology?view=members&node=m4", Healthy.Faulty("m4"));
+
+        Find(page, "members-by-motion");
+        Assert.Equal("warning", Find(page, "node-card-m4").GetAttribute("data-severity"));
+        Assert.DoesNotMatch("(?i)follower|leader|term ", Find(page, "node-graph").TextContent + Find(page, "node-panel").TextContent);
+        Assert.Empty(All(page, "member-remove-m4"));
+    }
+
+    [Fact]
+    public void Motion_IsApprovedAsTheChosenMember_AfterItsChangeIsShown()
+    {
+        Gateway.Answer("POST", "/api/v1/consortium/motions/12/vote", new MotionResponse(12, MotionStatuses.Pending, 1));
+        var page = ShowMotions(Healthy with { ActsAs = ["m1", "m2", "m3", "m4"] });
+
+        Press(page, "motion-approve");
+        Assert.Contains("\"remove\": \"m4\"", Find(page, "motion-change").TextContent);
+        Choose(page, "motion-member", "m3");
+        Eventually(page, () => Assert.Contains("the vote of m3", Find(page, "confirm-consequences").TextContent));
+        Submit(page, "confirm-dialog");
+
+        Assert.Equal("pending", Find(page, "motion-outcome").GetAttribute("data-state"));
+        Assert.Equal(new MotionVoteRequest(true, "m3"), Posted<MotionVoteRequest>());
+    }
+
+    [Fact]
+    public void Motion_ThatTheOwnMemberApproved_CanOnlyBeWithdrawn()
+    {
+        var page = ShowMotions(Healthy with { ActsAs = ["m2"] });
+
+        Find(page, "motion-withdraw");
+        Assert.Empty(All(page, "motion-approve"));
+        Assert.Matches(@"releases/\s*m1, m2\s*2", Line(Find(page, "policy-row")).TextContent);
+    }
+
+    [Fact]
+    public void Propose_SendsThePolicy_AndRejectsAnInvalidCount()
+    {
+        Gateway.Answer("POST", Routes.Motions, new MotionResponse(13, MotionStatuses.Pending, 2));
+        var page = ShowMotions(Healthy);
+        Press(page, "motion-propose");
+        Choose(page, "motion-kind", "set_policy");
+        Type(page, "motion-prefix", "config/");
+        Type(page, "motion-writers", "m1,m3");
+
+        Type(page, "motion-required", "two");
+        Eventually(page, () => Assert.True(Find(page, "confirm-submit").HasAttribute("disabled")));
+        Type(page, "motion-required", "2");
+        Eventually(page, () => Assert.False(Find(page, "confirm-submit").HasAttribute("disabled")));
+        Submit(page, "confirm-dialog");
+
+        Find(page, "motion-outcome");
+        Assert.Equivalent(new MotionRequest(SetPolicy: new("keys", ["m1", "m3"], "config/", 2)), Posted<MotionRequest>(), strict: true);
+    }
+
+    [Fact]
+    public void Faults_StoppingASecondMember_WarnsThatConsensusHalts()
+    {
+        var page = Show<FaultsPage>("/faults", Healthy.Faulty("m4", member => member with { InjectedFault = Misbehaviors.Silent }));
+
+        Press(page, "node-stop-m3");
+
+        Assert.Contains("Consensus halts", Find(page, "confirm-consequences").TextContent);
+        Assert.Equal((false, true), (Find(page, "node-heal-m4").HasAttribute("disabled"), Find(page, "node-heal-m3").HasAttribute("disabled")));
+    }
+
+    [Fact]
+    public void Faults_Misbehave_PostsTheChosenBehavior()
+    {
+        Gateway.Answer("POST", "/api/v1/lab/nodes/m4/misbehave", new MemberFault("m4", Misbehaviors.Diverge));
+        var page = Show<FaultsPage>("/faults", Healthy);
+
+        Press(page, "node-misbehave-m4");
+        Choose(page, "misbehavior", Misbehaviors.Diverge);
+        Eventually(page, () => Assert.Contains("computes a wrong result", Find(page, "confirm-consequences").TextContent));
+        Submit(page, "confirm-dialog");
+
+        Eventually(page, () => Assert.Equal(Misbehaviors.Diverge, Posted<MisbehaveRequest>().Behavior));
+    }
+
+    private T Posted<T>() => JsonSerializer.Deserialize<T>(
+        Assert.Single(Gateway.Requests, request => request.Asked.StartsWith("POST", StringComparison.Ordinal)).Body!, ContractJson.Options)!;
+
+    private IRenderedComponent<MotionsPage> ShowMotions(ConsortiumView view)
+    {
+        Gateway.List<MotionView>(Routes.Motions, () => [Motion]);
+        Gateway.List<PolicySpec>(Routes.Policies, () => [new("keys", ["m1", "m2"], "releases/", 2)]);
+        return Show<MotionsPage>("/motions", view);
+    }
+
+    private IRenderedComponent<TPage> Show<TPage>(string address, ConsortiumView view)
+        where TPage : IComponent
+    {
+        var page = Open<TPage>(address);
+        Feed.Snapshot(Topics.Problems, ProblemsView.None);
+        ShowCluster(view.AsTopology());
+        return page;
+    }
+}
