@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography;
 
 namespace Quorate.Peers.Tests;
@@ -111,6 +113,37 @@ public sealed class DiscoveryTests : LoopbackTest
 
         Assert.Equal(host.Id, Assert.Single(await ExchangeAsync(connection, valid)).Peer);
         Assert.Empty(host.AddressesOf(absent.Id).Concat(host.AddressesOf(unadmitted.Id)));
+    }
+
+    [Fact]
+    public async Task RecordsOfOneKey_CauseOneDialAtATime()
+    {
+        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        silent.Start();
+        var (host, member, absent) = (Start(), PeerKey.Generate(), PeerKey.Generate());
+        host.Admit([member.Id, absent.Id]);
+        var connection = await ConnectAsAsync(host, member);
+        var addresses = Enumerable.Repeat(Multiaddress.Parse($"{silent.LocalEndpoint}"), AddressRecord.MaxAddresses).ToArray();
+        await ExchangeAsync(connection, AddressRecord.Sign(absent, Network, 1, addresses).Bytes);
+        using var dial = await silent.AcceptSocketAsync(Deadline);
+
+        for (var sequence = 2ul; sequence < 20; sequence++)
+        {
+            await ExchangeAsync(connection, AddressRecord.Sign(absent, Network, sequence, addresses).Bytes);
+        }
+
+        Assert.False(silent.Pending());
+    }
+
+    [Fact]
+    public async Task BootstrapNode_CanBeAName()
+    {
+        var host = Start(Patient with { Listen = Multiaddress.Parse("/dns4/localhost/tcp/0") });
+        var other = Start(Through(host));
+        AdmitEachOther(host, other);
+
+        await UntilMeshAsync(host, other);
+        await UntilAsync(() => other.AddressesOf(host.Id) is [{ Host: "localhost" }]);
     }
 
     /// <summary>Returns the host's records.</summary>

@@ -160,6 +160,19 @@ public sealed class StreamTests : LoopbackTest
         });
     }
 
+    [Fact]
+    public void MessagesQueuedDuringAWrite_ShareTheNextWrite()
+    {
+        var transport = new FakeTransport();
+        var stream = new YamuxSession(transport, isDialer: true).Open(ignoresLimit: false);
+        transport.DuringFirstWrite = () => Assert.True(stream.TrySend([new byte[] { 2 }], 100) && stream.TrySend([new byte[] { 3 }], 100));
+
+        stream.TrySend([new byte[] { 1 }], 100);
+
+        // The first write opens the stream and carries one message. The second has one frame with two messages.
+        Assert.Equal(["000100010000000100000000" + "000000000000000100000002" + "0101", "000000000000000100000004" + "01020103"], transport.Writes);
+    }
+
     /// <summary>Both ends of a stream whose handler leaves the reading to the test.</summary>
     private async Task<(PeerStream Sender, PeerStream Receiver)> OpenHeldAsync()
     {
@@ -171,5 +184,23 @@ public sealed class StreamTests : LoopbackTest
             return Task.Delay(Timeout.Infinite, stream.Connection.Closed);
         });
         return (await connection.OpenAsync(Held, Deadline), await accepted.Task.WaitAsync(Deadline));
+    }
+
+    private sealed class FakeTransport : MemoryStream
+    {
+        public List<string> Writes { get; } = [];
+
+        public Action? DuringFirstWrite { get; set; }
+
+        public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            Writes.Add(Convert.ToHexString(buffer.Span));
+            if (Writes.Count == 1)
+            {
+                DuringFirstWrite?.Invoke();
+            }
+
+            return default;
+        }
     }
 }
