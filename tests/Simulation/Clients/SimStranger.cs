@@ -1,4 +1,5 @@
 using Quorate.Core.StateMachine;
+using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Events;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Grants;
@@ -21,7 +22,7 @@ internal sealed class SimStranger
     private static readonly Type[] Commands =
     [
         .. Samples.TypesOf<Command>().Where(type =>
-            type.Namespace != typeof(NodeRegister).Namespace
+            type.Namespace != typeof(NodeRegister).Namespace && type.Namespace != typeof(MemberPut).Namespace
             && type != typeof(QuotaSet) && type != typeof(FormatRaise) && type != typeof(RequestWithdraw) && type != typeof(SessionClose) && type != typeof(EventRoute)
             && type != typeof(ReplicaReset)),
     ];

@@ -30,6 +30,9 @@ public sealed record Entry(Term Term, LogIndex Index, HlcTimestamp Time, EntryKi
     /// <summary>By how many milliseconds lease time may be ahead where no single leader stamps it: whatever ends, ends so much later. Never stored.</summary>
     public short SlackMs { get; init; }
 
+    /// <summary>In a Byzantine cluster, the member whose record became this entry; otherwise null. Never stored.</summary>
+    public string? Signer { get; init; }
+
     public LeaseTime Lease => OwnLease ?? new LeaseTime(Time.Value);
 
     /// <summary>Bytes that this entry counts for in limits on batches and memory: its data and a fixed share for the header.</summary>

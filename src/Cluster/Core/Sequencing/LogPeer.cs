@@ -1,4 +1,5 @@
 using Quorate.Core.Raft;
+using Quorate.Core.StateMachine.Consortium;
 
 namespace Quorate.Core.Sequencing;
 
@@ -23,6 +24,8 @@ public sealed class LogPeer(WriterCard card, int partBytes)
     /// <summary>The longest silence of the log, so that lease time loses nothing to <see cref="Sequencer.MaxElapsedMs"/>.</summary>
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
 
+    private static readonly TimeSpan EarlyTick = TimeSpan.FromMilliseconds(25);
+
     /// <summary>The longest silence of a writer.</summary>
     private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(1);
 
@@ -37,6 +40,13 @@ public sealed class LogPeer(WriterCard card, int partBytes)
     // When this peer's own count of lease time stood at that of the last entry: up to the slack before it was read, or a busy log would lose each record's travel time.
     private TimeSpan? _leaseAt;
 
+    // Among members: when the next regular record is due, and the highest lease time that this peer has claimed.
+    private TimeSpan _tickAt;
+    private long _claimedMs;
+
+    /// <summary>In a Byzantine cluster, the member that signs this peer's records; otherwise null.</summary>
+    public string? Member { get; set; }
+
     public WriterCard Card { get; set; } = card;
 
     public Sequencer Log { get; private set; } = new();
@@ -47,7 +57,7 @@ public sealed class LogPeer(WriterCard card, int partBytes)
     /// <returns>False when too much waits already.</returns>
     public bool Propose(long number, ReadOnlyMemory<byte> command)
     {
-        if (new ByteBound(MaxWaitingBytes).Refuses(command.Length, _waitingBytes))
+        if (new ByteBound(MaxWaitingBytes).Refuses(command.Length, _waitingBytes) || (Member is not null && command.Length > Sequencer.MaxCommandBytes))
         {
             return false;
         }
@@ -80,6 +90,16 @@ public sealed class LogPeer(WriterCard card, int partBytes)
             return TimeSpan.Zero;
         }
 
+        if (Member is not null)
+        {
+            // Lease time needs the claims of several members, so no member's record stands in for another's.
+            var endMs = due?.MsRoundedUp + Log.Slack + 2;
+            var endAt = endMs > _claimedMs && endMs - Log.Lease.Ms <= Log.Slack
+                ? _leaseAt!.Value + (TimeSpan.FromMilliseconds(endMs.Value - Log.Lease.Ms + 1) / Pace)
+                : _tickAt;
+            return (endAt < _tickAt ? endAt : _tickAt) - now;
+        }
+
         // Writers differ by some milliseconds, so that one record usually does for all.
         var tick = Math.Clamp(due?.MsRoundedUp - Log.Lease.Ms + Sequencer.SlackMs + 2 ?? long.MaxValue, 1, (long)Tick.TotalMilliseconds) + (Card.Id & 15);
         return TimeSpan.FromTicks(Math.Min((_leaseAt!.Value + TimeSpan.FromMilliseconds(tick)).Ticks, (_readBackAt.Value + Heartbeat).Ticks)) - now;
@@ -91,7 +111,10 @@ public sealed class LogPeer(WriterCard card, int partBytes)
         var (batch, offset, _, offers) = _sending ??= Begin();
         var part = batch.Slice(offset, Math.Min(partBytes, batch.Length - offset));
         var isLast = offset + part.Length == batch.Length;
-        var elapsed = (long)Math.Min((now - (_leaseAt ?? now)).TotalMilliseconds * Pace, Sequencer.MaxElapsedMs);
+        var elapsed = (long)Math.Min((now - (_leaseAt ?? now)).TotalMilliseconds * Pace, Member is null ? Sequencer.MaxElapsedMs : Log.Slack);
+
+        // Members tick at the same wall times, so that their records share a block. A timer that fires a little early does not cause a second tick.
+        (_tickAt, _claimedMs) = (now + Tick + EarlyTick - TimeSpan.FromMilliseconds((wallMs + EarlyTick.Milliseconds) % Tick.Milliseconds), Log.Lease.Ms + elapsed);
         return new Submission(Card, _number, Log.Index, Log.Lease, elapsed, wallMs, offers && isLast, offset, isLast, part).Encode();
     }
 
@@ -102,22 +125,26 @@ public sealed class LogPeer(WriterCard card, int partBytes)
     public ReadBack? Read(ReadOnlyMemory<byte> data, TimeSpan now, ICollection<Entry> entries)
     {
         var before = Log.Lease;
-        if (Submission.Decode(data) is not { } record || !Log.Take(record, entries))
-        {
-            return null;
-        }
+        return Submission.Decode(data) is { } record && Log.Take(record, entries) ? Follow(record, signer: null, before, now) : null;
+    }
 
+    /// <summary>Begins the log of a Byzantine cluster; see <see cref="Sequencer.Found"/>.</summary>
+    /// <exception cref="NotSupportedException">The genesis is of a later version.</exception>
+    public void Found(GenesisState genesis, TimeSpan now, ICollection<Entry> entries)
+    {
+        Log.Found(genesis, entries);
         RequireFormat(Log);
-        var counted = (_leaseAt ?? now) + (TimeSpan.FromMilliseconds(Math.Min(Log.Lease.Ms - before.Ms, Sequencer.ForgottenMs)) / Pace);
-        _leaseAt = TimeSpan.FromTicks(Math.Clamp(counted.Ticks, now.Ticks - (Sequencer.SlackMs * TimeSpan.TicksPerMillisecond), now.Ticks));
-        if (record.Writer.Id != Card.Id || record.Number != _number || _sending is not { } sent)
-        {
-            return null;
-        }
+        _leaseAt = now;
+    }
 
-        (_number, _readBackAt) = (_number + 1, now);
-        _sending = record.IsLast ? null : sent with { Offset = sent.Offset + record.Part.Length, Read = null };
-        return new ReadBack(Log.Index, sent.Read, record.TakesSnapshot ? Log.SnapshotIndex == Log.Index : null);
+    /// <summary>Reads the next record of a Byzantine cluster's log. No record makes it throw.</summary>
+    /// <param name="signer">The member whose key signed the record.</param>
+    /// <param name="roster">The current members. Every reader must pass the same for this record.</param>
+    /// <returns>Null unless it is this peer's own.</returns>
+    public ReadBack? Read(ReadOnlyMemory<byte> data, string signer, Roster roster, TimeSpan now, ICollection<Entry> entries)
+    {
+        var before = Log.Lease;
+        return Submission.TryDecode(data) is { } record && Log.Take(record, signer, roster, entries) ? Follow(record, signer, before, now) : null;
     }
 
     /// <summary>Goes on from a snapshot. The record under way may be a part of it, and is not sent again.</summary>
@@ -127,6 +154,21 @@ public sealed class LogPeer(WriterCard card, int partBytes)
         RequireFormat(log);
         (_read, _offersSnapshot) = (_read ?? _sending?.Read, _offersSnapshot || _sending is { OffersSnapshot: true });
         (Log, _leaseAt, _sending, _number, _readBackAt) = (log, now, null, _number + 1, null);
+    }
+
+    private ReadBack? Follow(Submission record, string? signer, LeaseTime before, TimeSpan now)
+    {
+        RequireFormat(Log);
+        var counted = (_leaseAt ?? now) + (TimeSpan.FromMilliseconds(Math.Min(Log.Lease.Ms - before.Ms, Sequencer.ForgottenMs)) / Pace);
+        _leaseAt = TimeSpan.FromTicks(Math.Clamp(counted.Ticks, now.Ticks - (Log.Slack * TimeSpan.TicksPerMillisecond), now.Ticks));
+        if (signer != Member || record.Writer.Id != Card.Id || record.Number != _number || _sending is not { } sent)
+        {
+            return null;
+        }
+
+        (_number, _readBackAt) = (_number + 1, now);
+        _sending = record.IsLast ? null : sent with { Offset = sent.Offset + record.Part.Length, Read = null };
+        return new ReadBack(Log.Index, sent.Read, record.TakesSnapshot ? Log.SnapshotIndex == Log.Index : null);
     }
 
     private void RequireFormat(Sequencer log)
@@ -140,7 +182,7 @@ public sealed class LogPeer(WriterCard card, int partBytes)
     private Sending Begin()
     {
         var (commands, bytes) = (new List<ReadOnlyMemory<byte>>(), 0);
-        while (bytes < partBytes / 2 && _proposed.TryDequeue(out var next))
+        while (bytes < partBytes / 2 && (Member is null || commands.Count < Sequencer.MaxCommandsPerBatch) && _proposed.TryDequeue(out var next))
         {
             commands.Add(next.Command);
             _waitingBytes -= next.Command.Length;

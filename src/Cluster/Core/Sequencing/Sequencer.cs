@@ -10,7 +10,11 @@ namespace Quorate.Core.Sequencing;
 /// <param name="Last">Its last record; the part is all that has come of a batch that is not complete.</param>
 /// <param name="Index">The last entry that this record became.</param>
 /// <param name="ClockAheadMs">How far its wall clock was ahead of the log's time.</param>
-public sealed record KnownWriter(Submission Last, LogIndex Index, LeaseTime Lease, long ClockAheadMs);
+public sealed record KnownWriter(Submission Last, LogIndex Index, LeaseTime Lease, long ClockAheadMs)
+{
+    /// <summary>In a Byzantine cluster, the member that signed its records.</summary>
+    public string? Member { get; init; }
+}
 
 /// <summary>
 /// Does for a log that an engine keeps what a leader does for ours: turns records into entries with an index and two times. It is a function of the records alone,
@@ -23,7 +27,7 @@ public sealed record KnownWriter(Submission Last, LogIndex Index, LeaseTime Leas
 /// entries it counts for <see cref="SlackMs"/> at most. So between any two entries lease time grows by no more than the time that passed and that slack, and the state
 /// ends everything by the slack later.</para>
 /// </remarks>
-public sealed class Sequencer
+public sealed partial class Sequencer
 {
     public const short SlackMs = 100;
 
@@ -62,7 +66,7 @@ public sealed class Sequencer
 
     public long BytesSinceSnapshot { get; private set; }
 
-    public IEnumerable<KnownWriter> Writers => _writers.Values;
+    public IEnumerable<KnownWriter> Writers => _members is null ? _writers.Values : _members.Values.SelectMany(member => member.Writers.Values);
 
     /// <summary>Takes the next record of the log.</summary>
     /// <param name="entries">Receives what it becomes: one entry at least.</param>
@@ -70,7 +74,7 @@ public sealed class Sequencer
     public bool Take(Submission record, ICollection<Entry> entries)
     {
         var known = _writers.GetValueOrDefault(record.Writer.Id)?.Last;
-        if (record.Number <= known?.Number || record.Seen < _horizon || record.Seen > Index || record.SeenLease > Lease)
+        if (_members is not null || record.Number <= known?.Number || record.Seen < _horizon || record.Seen > Index || record.SeenLease > Lease)
         {
             return false;
         }
@@ -95,7 +99,7 @@ public sealed class Sequencer
 
     public byte[] Encode() => new ByteWriter()
         .VarInt(Index.Value).Time(Time).Lease(Lease).VarInt(Format).VarInt(SnapshotIndex.Value).VarInt(BytesSinceSnapshot).VarInt(_horizon.Value).VarInt(_quota)
-        .List([.. Writers], (to, writer) => to.Item(writer.Last, Submission.Write).VarInt(writer.Index.Value).Lease(writer.Lease).Int64(writer.ClockAheadMs))
+        .List([.. _writers.Values], Write).Item(this, (to, _) => WriteMembers(to))
         .ToArray();
 
     /// <exception cref="FormatException">The bytes are damaged.</exception>
@@ -113,7 +117,7 @@ public sealed class Sequencer
             _horizon = new(reader.VarInt()),
             _quota = reader.VarInt(),
         };
-        foreach (var writer in reader.List((ref each) => new KnownWriter(Submission.Read(ref each), new(each.VarInt()), each.Lease(), each.Int64())))
+        foreach (var writer in reader.List(ReadWriter))
         {
             if (!sequencer._writers.TryAdd(writer.Last.Writer.Id, writer))
             {
@@ -121,8 +125,18 @@ public sealed class Sequencer
             }
         }
 
+        if (reader.Remaining > 0)
+        {
+            sequencer.ReadMembers(ref reader);
+        }
+
         return sequencer;
     }
+
+    private static void Write(ByteWriter to, KnownWriter writer) =>
+        to.Item(writer.Last, Submission.Write).VarInt(writer.Index.Value).Lease(writer.Lease).Int64(writer.ClockAheadMs);
+
+    private static KnownWriter ReadWriter(ref ByteReader reader) => new(Submission.Read(ref reader), new(reader.VarInt()), reader.Lease(), reader.Int64());
 
     private void Forget()
     {

@@ -43,6 +43,10 @@ public sealed record Submission(
         }
     }
 
+    /// <summary>As <see cref="Decode"/>, for a log in which any writer can claim a later version.</summary>
+    /// <returns>Null also for a record of a later version.</returns>
+    public static Submission? TryDecode(ReadOnlyMemory<byte> record) => record.Span is [_, _, _, _, Version, ..] ? Decode(record) : null;
+
     internal static void Write(ByteWriter writer, Submission it) => writer
         .Int64(it.Writer.Id).String(it.Writer.Name).VarInt(it.Writer.Format).VarInt(it.Writer.QuotaBytes).VarInt(it.Writer.MarkIndex).String(it.Writer.MarkHash)
         .VarInt(it.Number).VarInt(it.Seen.Value).Lease(it.SeenLease).VarInt(it.ElapsedMs).VarInt(it.WallMs).Bool(it.TakesSnapshot).VarInt(it.Offset).Bool(it.IsLast).Bytes(it.Part.Span);

@@ -45,4 +45,7 @@ public sealed record Batch(IReadOnlyList<Command> Commands) : Command
 
     internal override IEnumerable<Command> Undo(CommandResult result) =>
         result is CommandResult.Batched { Results: var results } ? Commands.Zip(results, (command, each) => command.Undo(each)).SelectMany(undo => undo) : [];
+
+    internal override void Declare(Footprint footprint) =>
+        footprint.Alone().Each(Commands, 1, MaxCommands, "operations", command => footprint.Includes(command));
 }

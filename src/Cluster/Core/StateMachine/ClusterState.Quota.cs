@@ -97,7 +97,9 @@ public sealed partial class ClusterState
     /// Answers to numbered requests may hold values and messages, and the newest of each session stay. When they take a large part of a state that is nearly full, of a long one only that it was
     /// given is kept: whoever asks again does not learn it, and nothing is done twice.
     /// </summary>
-    private bool HasRoomForAnswers => Formats.Version < FormatTable.ForgetsAnswers || !AnswersAreMany || Fits(Quota.Bytes - Quota.NearAt, reserve: 0);
+    private bool HasRoomForAnswers => Consortium.IsFounded
+        ? Sessions.Size <= Consortium.ShareOf(Quota.Bytes) / 2
+        : Formats.Version < FormatTable.ForgetsAnswers || !AnswersAreMany || Fits(Quota.Bytes - Quota.NearAt, reserve: 0);
 
     private bool AnswersAreMany => Quota.Bytes > 0 && Sessions.Size > Quota.Bytes / LeastAnswers;
 

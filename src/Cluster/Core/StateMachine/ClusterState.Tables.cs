@@ -3,6 +3,7 @@ using Quorate.Core.StateMachine.Approvals;
 using Quorate.Core.StateMachine.Barriers;
 using Quorate.Core.StateMachine.Blobs;
 using Quorate.Core.StateMachine.Cache;
+using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Counters;
 using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Elections;
@@ -43,10 +44,12 @@ public sealed partial class ClusterState
         Events = new EventTable(GatewayRecords);
         Grants = new GrantTable(Elections);
         Workflows = new WorkflowTable(Approvals);
+        Consortium = new ConsortiumTable(this);
+        _unowned = (Access, GatewayRecords, Retries);
         _tables =
         [
             Terms, Nodes, Quota, Sessions, Retries, Grants, Locks, Queues, Elections, Events, Documents, Sync, Blobs, Regions, Outbox, Inbox, Coordinator, Kv, Cache,
-            Formats, Counters, Limits, Barriers, Access, Approvals, GatewayRecords, Workflows, Ledger, Procedures,
+            Formats, Counters, Limits, Barriers, Access, Approvals, GatewayRecords, Workflows, Ledger, Procedures, Consortium,
         ];
     }
 
@@ -62,15 +65,17 @@ public sealed partial class ClusterState
 
     public BarrierTable Barriers { get; } = new();
 
-    public AccessTable Access { get; } = new();
+    public AccessTable Access { get; private set; } = new();
 
     public ApprovalTable Approvals { get; } = new();
 
-    public GatewayRecordTable GatewayRecords { get; } = new();
+    public GatewayRecordTable GatewayRecords { get; private set; } = new();
 
     public WorkflowTable Workflows { get; }
 
     public ProcedureTable Procedures { get; } = new();
+
+    public ConsortiumTable Consortium { get; }
 
     public EventTable Events { get; }
 
@@ -90,7 +95,7 @@ public sealed partial class ClusterState
 
     public SessionTable Sessions { get; } = new();
 
-    public RetryTable Retries { get; } = new();
+    public RetryTable Retries { get; private set; } = new();
 
     public GrantTable Grants { get; }
 

@@ -79,7 +79,10 @@ public sealed partial class ClusterState
     /// <param name="events">Receives what changed.</param>
     /// <param name="request">Whose request it was; default for entries that are no requests.</param>
     /// <exception cref="InvalidOperationException">The entry does not follow the last one applied.</exception>
-    public CommandResult Apply(Entry entry, ICollection<StateEvent> events, out RequestId request)
+    public CommandResult Apply(Entry entry, ICollection<StateEvent> events, out RequestId request) =>
+        Consortium.IsFounded ? ApplyAmongMembers(entry, events, out request) : ApplyEntry(entry, events, out request);
+
+    private CommandResult ApplyEntry(Entry entry, ICollection<StateEvent> events, out RequestId request)
     {
         if (entry.Index != AppliedIndex.Next)
         {
@@ -99,7 +102,7 @@ public sealed partial class ClusterState
         switch (entry.Kind)
         {
             case EntryKind.Command:
-                result = ApplyCommand(entry, context, out request);
+                result = entry.Signer is { } signer ? ApplySigned(signer, entry, context, out request) : ApplyCommand(entry, context, out request);
                 break;
             case EntryKind.TermStart:
                 Terms.Apply(RaftDataCodec.DecodeTermStart(entry.Data), entry.Term, context);
@@ -152,12 +155,12 @@ public sealed partial class ClusterState
         }
 
         request = envelope.Request;
-        if (Formats.Refuse(envelope.Command) is { } tooNew)
-        {
-            return tooNew;
-        }
+        return Formats.Refuse(envelope.Command) ?? ApplyDecoded(envelope, body, audit, context);
+    }
 
-        if (envelope.Withdrawable && Grants.TakeWithdrawn(request))
+    private CommandResult ApplyDecoded(CommandEnvelope envelope, ReadOnlyMemory<byte> body, ReadOnlyMemory<byte> audit, in ApplyContext context)
+    {
+        if (envelope.Withdrawable && Grants.TakeWithdrawn(envelope.Request))
         {
             return new CommandResult.Done();
         }
@@ -184,16 +187,16 @@ public sealed partial class ClusterState
         }
 
         var result = (envelope.Session is null ? null : NoRoomToRemember(envelope.Command, context)) ?? ApplyAudited(envelope, audit, context);
-        if (result is CommandResult.QuotaExceeded or ProcedureResult.Conflict)
+        if (result.IsTransient)
         {
-            // Nothing was applied, so a retry counts as a new request.
             return result;
         }
 
         if (envelope.Session is { } applied)
         {
             var write = new NumberedWrite(fingerprint, envelope.Command.CanBeWithdrawn ? envelope.Command : null);
-            Sessions.Remember(applied, result, Formats.Version >= FormatTable.KeepsWrites ? write : null, HasRoomForAnswers, context);
+            var hasRoom = Signer is null ? HasRoomForAnswers : Consortium.Gate.HasRoomForAnswers;
+            Sessions.Remember(applied, result, Formats.Version >= FormatTable.KeepsWrites ? write : null, hasRoom, context);
         }
 
         if (envelope.IdempotencyKey is { } remembered)
@@ -217,7 +220,7 @@ public sealed partial class ClusterState
 
     /// <summary>A fence is checked in the step that writes: nothing comes between.</summary>
     private CommandResult ApplyFenced(CommandEnvelope envelope, in ApplyContext context) =>
-        envelope.Fence is { } fence && Locks.Check(fence, context) is { } stale ? stale : Admit(envelope.Command, context);
+        envelope.Fence is { } fence && Locks.Check(fence, context) is { } stale ? stale : AdmitFor(Signer, envelope.Command, context);
 
     /// <summary>Carries a command out, whatever room there is.</summary>
     internal CommandResult Carry(Command command, in ApplyContext context) => Rules.Apply(command, this, context);
@@ -252,7 +255,7 @@ public sealed partial class ClusterState
         var result = ApplyNoted(envelope, context);
         if (isTold && result is not ProcedureResult.Conflict)
         {
-            context.Events.Add(new CommandAudited(context.Index, audit, envelope.Command, result, envelope.Reason));
+            context.Events.Add(new CommandAudited(context.Index, audit, envelope.Command, result, envelope.Reason) { Member = Signer });
         }
 
         return result;

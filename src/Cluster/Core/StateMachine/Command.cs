@@ -39,6 +39,12 @@ public abstract record Command
     /// <summary>Carries it out.</summary>
     internal abstract CommandResult Apply(ClusterState state, in ApplyContext context);
 
+    /// <summary>Declares its limits and what it touches. A Byzantine cluster rejects a command that declares nothing.</summary>
+    internal virtual void Declare(Footprint footprint) => footprint.Unsupported = "command";
+
+    /// <summary>The items that it created and that only its result identifies. Also asked with the result that ends its wait.</summary>
+    internal virtual IEnumerable<StateItem> Created(CommandResult result) => [];
+
     /// <summary>By how much it would let the state grow (<see cref="StateSize"/>), what gives way by itself left out; less than nothing: it makes room.</summary>
     internal virtual long Growth(ClusterState state, in ApplyContext context) => 0;
 
@@ -141,6 +147,21 @@ public static class CommandCodec
         var writer = new ByteWriter { IsCanonical = isCanonical };
         StateFormats.Commands.Write(writer, command);
         return writer.ToArray();
+    }
+
+    /// <summary>The inverse of <see cref="Body"/>; null if the bytes are not a command of this version.</summary>
+    internal static Command? TryDecodeBody(ReadOnlyMemory<byte> body)
+    {
+        try
+        {
+            var reader = new ByteReader(body);
+            var command = StateFormats.Commands.Read(ref reader);
+            return reader.Remaining == 0 ? command : null;
+        }
+        catch (FormatException)
+        {
+            return null;
+        }
     }
 
     public static void Write(ByteWriter writer, CommandEnvelope envelope)

@@ -10,6 +10,9 @@ namespace Quorate.Core.StateMachine;
 /// </summary>
 public abstract partial record CommandResult
 {
+    /// <summary>Nothing was applied and the result is not remembered, so a retry counts as a new request.</summary>
+    internal virtual bool IsTransient => false;
+
     /// <summary>Nothing to say: an entry that is no command.</summary>
     public sealed record Done : CommandResult;
 
@@ -106,7 +109,10 @@ public abstract partial record CommandResult
 
     /// <summary>The state has no room for what the command would add. Nothing was done.</summary>
     /// <param name="Bytes">What the state counts for.</param>
-    public sealed record QuotaExceeded(long Bytes, long Quota) : CommandResult;
+    public sealed record QuotaExceeded(long Bytes, long Quota) : CommandResult
+    {
+        internal override bool IsTransient => true;
+    }
 
     /// <summary>Not every member understands the command yet. Nothing was done.</summary>
     /// <param name="Since">The version of the log's format that it came with.</param>

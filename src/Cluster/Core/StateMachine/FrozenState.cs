@@ -7,6 +7,8 @@ namespace Quorate.Core.StateMachine;
 /// <summary>The state as it was after one entry: what a snapshot is written from, and the state hash taken over.</summary>
 public sealed class FrozenState
 {
+    internal const int DigestBytes = 8;
+
     private readonly IEnumerable<SnapshotRecord>[] _tables;
 
     internal FrozenState(ClusterState state)
@@ -61,6 +63,26 @@ public sealed class FrozenState
         }
 
         return Convert.ToHexStringLower(hash.GetHashAndReset());
+    }
+
+    /// <summary>A short hash of each table, in the order of the tables. It shows where two states with different hashes differ.</summary>
+    public byte[] TableDigests()
+    {
+        var (digests, writer) = (new byte[_tables.Length * DigestBytes], new ByteWriter());
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        for (var i = 0; i < _tables.Length; i++)
+        {
+            foreach (var (tag, write) in _tables[i])
+            {
+                writer.Clear();
+                write(writer.Byte(tag));
+                hash.AppendData(writer.WrittenSpan);
+            }
+
+            hash.GetHashAndReset().AsSpan(0, DigestBytes).CopyTo(digests.AsSpan(i * DigestBytes));
+        }
+
+        return digests;
     }
 
     private void WriteHeader(ByteWriter writer)

@@ -12,6 +12,12 @@ public abstract class StateTable
     /// <summary>When something in it ends next by itself; null: nothing does. Somebody writes an entry of the log then, if nobody else does.</summary>
     internal virtual LeaseTime? NextDue => null;
 
+    /// <summary>What policies and grants call the names in it; null if it has none.</summary>
+    internal virtual string? Area => null;
+
+    /// <summary>What an item counts for in its member's share of the quota; null if the item does not exist. See <see cref="Footprint"/>.</summary>
+    internal virtual long? Measure(StateItem item) => null;
+
     /// <summary>Ends what has ended by now; comes before every entry.</summary>
     internal virtual void ExpireDue(in ApplyContext context)
     {

@@ -61,7 +61,7 @@ public sealed partial class ClusterClient
     private void DiscardMirror()
     {
         (_hasCaughtUp, _isReloading, _catchUpTarget, _lastRestore) = (false, true, null, null);
-        _mirror = new ClusterState();
+        _mirror = new ClusterState { LocalMember = _mirror.LocalMember };
         _leader?.Unfollow();
         _leader = null;
         _leaderTerm = Term.Zero;

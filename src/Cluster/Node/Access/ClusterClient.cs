@@ -142,6 +142,16 @@ public sealed partial class ClusterClient : ILinkEvents, IAsyncDisposable
     /// </summary>
     public event Action<MirrorChange>? Changed;
 
+    /// <summary>Each entry with its result, before its request is answered. Called with the mirror locked: must be quick and must not call back.</summary>
+    public event Action<AppliedEntry>? Applied;
+
+    /// <summary>In a Byzantine cluster, the member that signs this client's commands; see <see cref="ClusterState.LocalMember"/>.</summary>
+    public string? Member
+    {
+        get => Peek(state => state.LocalMember);
+        set => Peek(state => state.LocalMember = value);
+    }
+
     /// <summary>Reads the mirror as it is: the latest this client knows, which may lag the leader by moments.</summary>
     public T Peek<T>(Func<ClusterState, T> query)
     {
@@ -277,6 +287,7 @@ public sealed partial class ClusterClient : ILinkEvents, IAsyncDisposable
                 return;
             }
 
+            state.LocalMember = _mirror.LocalMember;
             _mirror = state;
             _lastRestore = state.LastRestore;
             ForgetEvents();
@@ -304,7 +315,12 @@ public sealed partial class ClusterClient : ILinkEvents, IAsyncDisposable
 
     private void Apply(Entry entry)
     {
+        var firstEvent = _events.Count;
         var result = ApplyOrDiscard(entry, out var request);
+
+        // Any member of a Byzantine cluster can copy a request id, but it cannot sign as this client's member.
+        var isOwn = request.Client == _clientId && entry.Signer == _mirror.LocalMember;
+        Applied?.Invoke(new AppliedEntry(entry, request, result, _events[firstEvent..]) { IsOwn = isOwn });
         while (_times.Count < _events.Count)
         {
             _times.Add(entry.Time);
@@ -315,7 +331,7 @@ public sealed partial class ClusterClient : ILinkEvents, IAsyncDisposable
             Interlocked.Increment(ref _commands);
         }
 
-        if (request.Client == _clientId)
+        if (isOwn)
         {
             if (result is AccessResult or LimitResult.Written)
             {

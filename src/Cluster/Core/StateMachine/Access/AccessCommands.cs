@@ -50,11 +50,20 @@ public sealed record AccessPut(AccessKind Kind, string Name, IReadOnlyList<strin
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Access.Apply(this, context);
 
     internal override long Growth(ClusterState state, in ApplyContext context) => AccessTable.SizeOf(Name, Values) - (state.Access.Get(Kind, Name) is { } former ? AccessTable.SizeOf(former.Name, former.Values) : 0);
+
+    internal override void Declare(Footprint footprint)
+    {
+        // Every member could read the hash and guess the password offline.
+        footprint.Unsupported = Kind == AccessKind.Password ? "password" : null;
+        footprint.Alone().Text(Name, Footprint.MaxLabelLength, "name").Require(!(TtlMs < 0), "ttlMs");
+    }
 }
 
 public sealed record AccessDelete(AccessKind Kind, string Name) : Command
 {
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Access.Apply(this, context);
+
+    internal override void Declare(Footprint footprint) => footprint.Alone().Work += footprint.State.Access.Size;
 }
 
 /// <summary>Shares a key of one gateway with the others.</summary>
@@ -66,6 +75,8 @@ public sealed record GatewayKeyPut(string Id, IReadOnlyList<string> Copies, long
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Access.Apply(Entry, context);
 
     internal override long Growth(ClusterState state, in ApplyContext context) => Entry.Growth(state, context);
+
+    internal override void Declare(Footprint footprint) => Entry.Declare(footprint);
 }
 
 /// <summary>What became of a command about access. A closed hierarchy; <see cref="AccessFormat"/> knows every case.</summary>
@@ -81,4 +92,8 @@ public abstract record AccessResult : CommandResult
 
 /// <summary>Somebody may do more or less than before.</summary>
 /// <param name="Account">Whose it was, where something that belongs to an account has ended.</param>
-public sealed record AccessChanged(AccessKind Kind, string Name, string? Account = null) : StateEvent;
+public sealed record AccessChanged(AccessKind Kind, string Name, string? Account = null) : StateEvent
+{
+    /// <summary>In a Byzantine cluster, the member whose table changed.</summary>
+    public string? Member { get; init; }
+}

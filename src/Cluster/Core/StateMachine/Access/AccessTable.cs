@@ -15,6 +15,9 @@ public sealed class AccessTable : StateTable
     private readonly CowTree<(AccessKind Kind, string Name), AccessEntry> _entries = new(Order, entry => SizeOf(entry.Name, entry.Values));
     private readonly ExpiryIndex<(AccessKind Kind, string Name)> _expiry = new(Order);
 
+    /// <summary>In a Byzantine cluster, the member whose table it is.</summary>
+    internal string? Member { get; init; }
+
     internal override long Size => _entries.Bytes;
 
     internal override LeaseTime? NextDue => _expiry.NextDue;
@@ -65,7 +68,7 @@ public sealed class AccessTable : StateTable
 
         var former = Remove(put.Kind, put.Name);
         Store(new AccessEntry(put.Kind, put.Name, put.Values, former?.CreatedAt ?? context.Time, put.TtlMs is { } ttl ? context.Lease.AddMs(ttl) : null));
-        context.Events.Add(new AccessChanged(put.Kind, put.Name));
+        context.Events.Add(new AccessChanged(put.Kind, put.Name) { Member = Member });
         return new AccessResult.Written(former is not null);
     }
 
@@ -99,7 +102,7 @@ public sealed class AccessTable : StateTable
     private void End(AccessEntry entry, in ApplyContext context)
     {
         Remove(entry.Kind, entry.Name);
-        context.Events.Add(new AccessChanged(entry.Kind, entry.Name, entry.Kind.IsOwned() ? entry.Values[0] : null));
+        context.Events.Add(new AccessChanged(entry.Kind, entry.Name, entry.Kind.IsOwned() ? entry.Values[0] : null) { Member = Member });
     }
 
     private void Store(AccessEntry entry)

@@ -11,21 +11,34 @@ namespace Quorate.Core.StateMachine.Approvals;
 public sealed record ApprovalOpen(
     string Account, string Subject, ReadOnlyMemory<byte> Content, string Fingerprint, IReadOnlyList<string> Voters, int Quorum, long TtlMs) : Command
 {
+    /// <summary>Finding a request reads all of them.</summary>
+    private const int MaxOpen = 4096;
+
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Approvals.Apply(this, context);
 
     internal override long Growth(ClusterState state, in ApplyContext context) => ApprovalTable.SizeOf(Subject, Content);
+
+    internal override void Declare(Footprint footprint) => footprint.Alone().Limited(footprint.State.Approvals, ItemKind.Part, MaxOpen)
+        .Text(Account + Fingerprint, Footprint.MaxLabelLength, "account").Range(TtlMs, 1, Footprint.YearMs, "ttlMs");
+
+    internal override IEnumerable<StateItem> Created(CommandResult result) =>
+        result is ApprovalResult.Waits waits ? [ApprovalTable.ItemOf(waits.Id, isProposal: false)] : [];
 }
 
 /// <summary>Agrees, or says no. One no ends a request; a proposal ends when its quorum is out of reach.</summary>
 public sealed record ApprovalVote(long Id, string Account, bool Agrees) : Command
 {
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Approvals.Apply(this, state, context);
+
+    internal override void Declare(Footprint footprint) => footprint.Alone().Text(Account, Footprint.MaxLabelLength, "voter");
 }
 
 /// <summary>Makes use of an approval, which is good once.</summary>
 public sealed record ApprovalUse(string Account, string Fingerprint) : Command
 {
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Approvals.Apply(this, context);
+
+    internal override void Declare(Footprint footprint) => footprint.Alone();
 }
 
 /// <summary>What became of a command about approvals. A closed hierarchy; <see cref="ApprovalFormat"/> knows every case.</summary>

@@ -57,7 +57,15 @@ internal static class ApprovalFormat
         ReadNames(ref reader), reader.OptionalString(), reader.Time(), reader.Lease());
 
     public static void WriteProposal(ByteWriter writer, Approval approval) => writer.Item(approval, Write).Item(approval.Proposal!, (_, proposal) => writer
-        .Byte((byte)proposal.Status).Bytes(proposal.Change.Span).Bool(proposal.CommitsByItself).List(proposal.Refused, WriteName).Optional(proposal.Refusal, StateFormats.Results.Write));
+        .Byte((byte)proposal.Status).Bytes(proposal.Change.Span).Bool(proposal.CommitsByItself).List(proposal.Refused, WriteName).Optional(proposal.Refusal, StateFormats.Results.Write))
+        .Item(approval.Member, WriteMember);
+
+    public static void WriteRequest(ByteWriter writer, Approval approval) => writer.Item(approval, Write).Item(approval.Member, WriteMember);
+
+    /// <summary>Ends a snapshot record of a Byzantine cluster. In other clusters it takes no bytes.</summary>
+    public static void WriteMember(ByteWriter writer, string? member) => _ = member is null ? writer : writer.String(member);
+
+    public static string? ReadMember(ref ByteReader reader) => reader.Remaining > 0 ? reader.String() : null;
 
     public static Proposal ReadProposal(ref ByteReader reader) =>
         new(reader.OneOf<ProposalStatus>(), reader.Bytes().ToArray(), reader.Bool(), ReadNames(ref reader), reader.Optional(StateFormats.Results.Read));

@@ -22,11 +22,12 @@ public sealed partial class ApprovalTable
     /// <summary>Oldest first. The table must not change meanwhile.</summary>
     public IEnumerable<Approval> Proposals(long after = 0) => _proposals.From(after + 1).Select(pair => pair.Value);
 
-    internal Approval Open(ProposalOpen open, in ApplyContext context) => Change(
+    internal Approval Open(ProposalOpen open, string? member, in ApplyContext context) => Change(
         new Approval(NextId(context), open.Account, open.Subject, open.Content, Fingerprint: "", open.Voters, open.Quorum, [], context.Reason, context.Time,
             context.Lease.AddMs(open.TtlMs))
         {
             Proposal = new Proposal(ProposalStatus.Pending, open.Change, open.CommitsByItself, [], Refusal: null),
+            Member = member,
         },
         context);
 
@@ -62,7 +63,7 @@ public sealed partial class ApprovalTable
 
     private static ApprovalResult.Stands Standing(Approval approval) => new(approval.Id, approval.Proposal!.Status, approval.Missing);
 
-    private static CommandResult Carry(ReadOnlyMemory<byte> change, ClusterState state, in ApplyContext context)
+    private static CommandResult Carry(ReadOnlyMemory<byte> change, string? member, ClusterState state, in ApplyContext context)
     {
         Command command;
         try
@@ -80,7 +81,7 @@ public sealed partial class ApprovalTable
             return new CommandResult.Malformed("the change is no transaction with one branch");
         }
 
-        var result = state.Formats.Refuse(transaction) ?? state.Admit(transaction, context);
+        var result = state.Formats.Refuse(transaction) ?? state.AdmitFor(member, transaction, context);
         if (result is CommandResult.TransactionDone { Succeeded: true })
         {
             context.Events.Add(new ProposalCommitted(context.Index, transaction));
@@ -101,7 +102,8 @@ public sealed partial class ApprovalTable
     }
 
     private ApprovalResult.Stands Commit(Approval approval, ClusterState state, in ApplyContext context) =>
-        approval.Proposal is { Change.IsEmpty: false } proposal && Carry(proposal.Change, state, context with { Reason = approval.Reason }) is not CommandResult.TransactionDone { Succeeded: true } and var refusal
+        approval.Proposal is { Change.IsEmpty: false } proposal
+        && Carry(proposal.Change, approval.Member, state, context with { Reason = approval.Reason }) is not CommandResult.TransactionDone { Succeeded: true } and var refusal
             ? Decide(approval with { Proposal = proposal with { Refusal = refusal } }, ProposalStatus.Failed, context)
             : Decide(approval, ProposalStatus.Committed, context);
 

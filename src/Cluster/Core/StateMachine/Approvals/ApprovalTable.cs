@@ -23,6 +23,19 @@ public sealed record Approval(
     /// <summary>Null: it is for a request, which whoever asked sends again.</summary>
     public Proposal? Proposal { get; init; }
 
+    /// <summary>In a Byzantine cluster, the member that opened it, or that defined the workflow that did.</summary>
+    public string? Member { get; init; }
+
+    /// <summary>
+    /// The name under which a person of a member votes; null if the person has no vote. In a proposal, <c>member::person</c> names a person of any member,
+    /// and a plain name a person of <see cref="Member"/>.
+    /// </summary>
+    public string? VoterFor(string? member, string person) =>
+        Member is null || Proposal is null ? (MayVote(person) ? person : null)
+        : $"{member}::{person}" is var qualified && MayVote(qualified) ? qualified
+        : member == Member && !person.Contains("::", StringComparison.Ordinal) && MayVote(person) ? person
+        : null;
+
     /// <summary>Nobody is the second person for a request of their own.</summary>
     public bool MayVote(string account) => Proposal is null ? account != Account && (Voters.Count == 0 || Voters.Contains(account)) : Voters.Contains(account);
 }
@@ -30,6 +43,8 @@ public sealed record Approval(
 /// <summary>What several people have to agree to, before it is done: a request that a gateway holds up, or a proposal.</summary>
 public sealed partial class ApprovalTable : StateTable
 {
+    private const string AreaName = "proposals";
+
     private readonly CowTree<long, Approval> _approvals = new(Comparer<long>.Default, approval => SizeOf(approval.Subject, approval.Content));
     private readonly ExpiryIndex<long> _expiry = new(Comparer<long>.Default);
 
@@ -39,17 +54,20 @@ public sealed partial class ApprovalTable : StateTable
 
     internal override StateFormat? Format => ApprovalFormat.Declare;
 
-    public Approval? Get(long id) => _approvals.TryGet(id, out var approval) ? approval : null;
+    /// <summary>In a Byzantine cluster, the member whose requests are visible. All members share the proposals.</summary>
+    internal string? Member { get; set; }
+
+    public Approval? Get(long id) => _approvals.TryGet(id, out var approval) && approval.Member == Member ? approval : null;
 
     /// <summary>Oldest first. The table must not change meanwhile.</summary>
-    public IEnumerable<Approval> All() => _approvals.From(0).Select(pair => pair.Value);
+    public IEnumerable<Approval> All() => _approvals.From(0).Select(pair => pair.Value).Where(approval => approval.Member == Member);
 
     /// <summary>What somebody has asked for; null when he has not.</summary>
     public Approval? Find(string account, string fingerprint) => All().FirstOrDefault(approval => approval.Account == account && approval.Fingerprint == fingerprint);
 
     internal static long SizeOf(string subject, ReadOnlyMemory<byte> content) => StateSize.Of(subject) + content.Length;
 
-    internal override IEnumerable<SnapshotRecord> Freeze() => SnapshotRecord.Of(ApprovalFormat.ApprovalTag, _approvals.Freeze(), ApprovalFormat.Write)
+    internal override IEnumerable<SnapshotRecord> Freeze() => SnapshotRecord.Of(ApprovalFormat.ApprovalTag, _approvals.Freeze(), ApprovalFormat.WriteRequest)
         .Concat(SnapshotRecord.Of(ApprovalFormat.ProposalTag, _proposals.Freeze(), ApprovalFormat.WriteProposal)).Concat(SnapshotRecord.OfCounter(ApprovalFormat.LastIdTag, _lastId));
 
     internal override bool Restore(byte tag, ref ByteReader reader)
@@ -57,7 +75,11 @@ public sealed partial class ApprovalTable : StateTable
         switch (tag)
         {
             case ApprovalFormat.ApprovalTag or ApprovalFormat.ProposalTag:
-                Store(ApprovalFormat.ReadApproval(ref reader) with { Proposal = tag == ApprovalFormat.ProposalTag ? ApprovalFormat.ReadProposal(ref reader) : null });
+                Store(ApprovalFormat.ReadApproval(ref reader) with
+                {
+                    Proposal = tag == ApprovalFormat.ProposalTag ? ApprovalFormat.ReadProposal(ref reader) : null,
+                    Member = ApprovalFormat.ReadMember(ref reader),
+                });
                 return true;
             case ApprovalFormat.LastIdTag:
                 _lastId = reader.VarInt();
@@ -75,7 +97,10 @@ public sealed partial class ApprovalTable : StateTable
         }
 
         var id = context.Format < ApprovalFormat.ProposalsSince ? context.Index : NextId(context);
-        Change(new Approval(id, open.Account, open.Subject, open.Content, open.Fingerprint, open.Voters, open.Quorum, [], context.Reason, context.Time, context.Lease.AddMs(open.TtlMs)), context);
+        var approval = new Approval(
+            id, open.Account, open.Subject, open.Content, open.Fingerprint, open.Voters, open.Quorum, [], context.Reason, context.Time,
+            context.Lease.AddMs(open.TtlMs));
+        Change(approval with { Member = Member }, context);
         return new ApprovalResult.Waits(id);
     }
 
@@ -86,14 +111,14 @@ public sealed partial class ApprovalTable : StateTable
             return new ApprovalResult.NotFound();
         }
 
-        if (!approval.MayVote(vote.Account))
+        if (approval.VoterFor(Member, vote.Account) is not { } voter)
         {
             return new ApprovalResult.NoVote();
         }
 
         if (approval.Proposal is { } proposal)
         {
-            return Vote(approval, proposal, vote, state, context);
+            return Vote(approval, proposal, vote with { Account = voter }, state, context);
         }
 
         if (!vote.Agrees)
@@ -129,12 +154,23 @@ public sealed partial class ApprovalTable : StateTable
             {
                 Decide(open, ProposalStatus.Expired, context);
             }
-            else if ((Get(id) ?? GetProposal(id)) is { } over)
+            else if (OfAnyMember(id) is { } over)
             {
                 End(over, context);
             }
         }
     }
+
+    internal override string Area => AreaName;
+
+    internal static StateItem ItemOf(long id, bool isProposal) => new(AreaName, "", isProposal ? ItemKind.Whole : ItemKind.Part, Number: id);
+
+    internal override long? Measure(StateItem item) => OfAnyMember(item.Number) is { } found
+        ? SizeOf(found.Subject + found.Reason, found.Content) + found.Voters.Concat(found.Agreed).Sum(voter => 4L * voter.Length)
+            + (found.Proposal?.Change.Length ?? 0) + (found.Proposal?.Refusal is { } refusal ? ResultCodec.Measure(new ByteWriter(), refusal) : 0)
+        : null;
+
+    private Approval? OfAnyMember(long id) => _approvals.TryGet(id, out var approval) ? approval : GetProposal(id);
 
     private CowTree<long, Approval> TreeOf(Approval approval) => approval.Proposal is null ? _approvals : _proposals;
 

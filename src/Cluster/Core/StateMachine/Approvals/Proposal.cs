@@ -37,17 +37,37 @@ public sealed record Proposal(ProposalStatus Status, ReadOnlyMemory<byte> Change
 public sealed record ProposalOpen(
     string Account, string Subject, ReadOnlyMemory<byte> Content, ReadOnlyMemory<byte> Change, IReadOnlyList<string> Voters, int Quorum, long TtlMs, bool CommitsByItself) : Command
 {
+    private const int MaxVoters = 100;
+
     public static ReadOnlyMemory<byte> Encode(Transaction change) => CommandCodec.Body(change);
 
-    internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Approvals.Count(state.Approvals.Open(this, context), state, context);
+    internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Approvals.Count(state.Approvals.Open(this, state.Signer, context), state, context);
 
     internal override long Growth(ClusterState state, in ApplyContext context) => ApprovalTable.SizeOf(Subject, Content) + Change.Length;
+
+    internal override void Declare(Footprint footprint)
+    {
+        DeclareBallot(footprint, Voters, Quorum).Alone().Writes(footprint.State.Approvals, Subject).Text(Account, Footprint.MaxLabelLength, "account")
+            .Json(Content, "content").Require(Content.Span is [(byte)'{', ..], "content").Range(TtlMs, 1, Footprint.YearMs, "ttlMs");
+
+        // The proposer chooses the voters, so their votes add nothing to the proposer's own rights.
+        _ = CommandCodec.TryDecodeBody(Change) is Transaction { Else: [] } change ? footprint.Includes(change) : footprint.Require(Change.IsEmpty, "change");
+    }
+
+    internal override IEnumerable<StateItem> Created(CommandResult result) =>
+        result is ApprovalResult.Stands opened ? [ApprovalTable.ItemOf(opened.Id, isProposal: true)] : [];
+
+    internal static Footprint DeclareBallot(Footprint footprint, IReadOnlyList<string> voters, int quorum) => footprint
+        .Each(voters, 0, MaxVoters, "voters", voter => footprint.Name(voter, "voters"))
+        .Require(voters.Distinct().Count() == voters.Count, "voters").Range(quorum, Math.Min(voters.Count, 1), voters.Count, "quorum");
 }
 
 /// <summary>Commits a proposal that has its quorum, or withdraws one that is open.</summary>
 public sealed record ProposalClose(long Id, bool Commits) : Command
 {
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Approvals.Apply(this, state, context);
+
+    internal override void Declare(Footprint footprint) => footprint.Alone().BelongsTo(footprint.State.Approvals.GetProposal(Id)?.Member, "proposal");
 }
 
 /// <summary>The change of a proposal was carried out. The state keeps it no longer.</summary>

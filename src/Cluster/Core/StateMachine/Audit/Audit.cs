@@ -35,16 +35,30 @@ public sealed record AuditNote(long AtMs, AuditContext Context, string Result, s
 /// <summary>Tells all gateways what one of them saw. Nothing of it stays in the state.</summary>
 public sealed record AuditReport(IReadOnlyList<AuditNote> Notes) : Command
 {
+    private const int MaxNotes = 1000;
+    private const int MaxTextLength = 16 << 10;
+
+    /// <summary>The end of the year 9999, the latest time that a gateway can show.</summary>
+    private const long LatestMs = 253_402_300_799_999;
+
     internal override CommandResult Apply(ClusterState state, in ApplyContext context)
     {
-        context.Events.Add(new AuditReported(context.Index, Notes));
+        context.Events.Add(new AuditReported(context.Index, Notes) { Member = state.Signer });
         return new CommandResult.Done();
     }
+
+    internal override void Declare(Footprint footprint) => footprint.Alone().Each(Notes, 0, MaxNotes, "notes", note => footprint
+        .Range(note.AtMs, 0, LatestMs, "at").Require(note.Count > 0, "count").Text(note.Result + note.Reason, MaxTextLength, "result")
+        .Require(AuditFormat.Write(new ByteWriter(), note.Context).Length <= MaxTextLength, "context"));
 }
 
 /// <summary>Somebody did something, or tried to.</summary>
 /// <param name="Index">Its place in the log, which is the revision of what it changed.</param>
-public abstract record AuditEvent(long Index) : StateEvent;
+public abstract record AuditEvent(long Index) : StateEvent
+{
+    /// <summary>In a Byzantine cluster, the member that signed the entry. Only that member vouches for the account.</summary>
+    public string? Member { get; init; }
+}
 
 /// <summary>A command was carried out, or refused, for somebody who is known.</summary>
 /// <param name="Encoded">The context as a slice of the entry: nodes have no use for it, and do not decode it.</param>

@@ -25,6 +25,9 @@ public sealed record BarrierEnter(string Name, string Party, int Parties, long W
     /// <summary>Once the barrier has opened, the others count on the party: there is nothing to take back.</summary>
     internal override IEnumerable<Command> Undo(CommandResult result) =>
         result is BarrierResult.Waiting waiting ? [new BarrierCancelWait(Name, waiting.Ticket)] : [];
+
+    internal override void Declare(Footprint footprint) => footprint.Alone().Writes(footprint.State.Barriers, Name).Holds(Party, "party")
+        .Range(Parties, 1, BarrierTable.MaxParties, "parties").Lease(TtlMs, Session).Waits(WaitMs);
 }
 
 /// <summary>Leaves a barrier, be it before it opened or after.</summary>
@@ -33,6 +36,8 @@ public sealed record BarrierLeave(string Name, string Party) : Command
     public override string? Caller => Party;
 
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Barriers.Apply(this, context);
+
+    internal override void Declare(Footprint footprint) => footprint.On(footprint.State.Barriers, Name).Holds(Party, "party");
 }
 
 /// <summary>Tells everybody who waits at a barrier that it will not open.</summary>
@@ -40,6 +45,8 @@ public sealed record BarrierLeave(string Name, string Party) : Command
 public sealed record BarrierBreak(string Name, bool Delete) : Command
 {
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Barriers.Apply(this, context);
+
+    internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Barriers, Name).Clears();
 }
 
 /// <summary>Withdraws a waiting request, because its caller went away.</summary>

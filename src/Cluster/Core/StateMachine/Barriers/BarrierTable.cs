@@ -156,6 +156,10 @@ public sealed class BarrierTable : StateTable
         return new CommandResult.Done();
     }
 
+    internal override string Area => "barriers";
+
+    internal override long? Measure(StateItem item) => Get(item.Name)?.Find(item.Part) is null ? null : StateSize.Of(item.Name) + StateSize.Of(item.Part);
+
     /// <summary>The last party has come: a round begins for all who wait.</summary>
     private BarrierResult.Opened Open(BarrierState barrier, BarrierParty last, in ApplyContext context)
     {

@@ -11,12 +11,18 @@ public abstract record CacheCommand(string Key) : Command
     internal override IEnumerable<Claim>? Claims => Expected is null ? [new("cached key", Key)] : null;
 
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Cache.Apply(this, context);
+
+    internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Cache, Key);
 }
 
 /// <summary>Writes a key of the cache.</summary>
 /// <param name="TtlMs">Null: until it gives way to newer ones.</param>
 /// <param name="Value">UTF-8 JSON of at most <see cref="CacheTable.MaxValueBytes"/>; the table does not look inside.</param>
-public sealed record CachePut(string Key, long? TtlMs, ReadOnlyMemory<byte> Value) : CacheCommand(Key);
+public sealed record CachePut(string Key, long? TtlMs, ReadOnlyMemory<byte> Value) : CacheCommand(Key)
+{
+    internal override void Declare(Footprint footprint) =>
+        footprint.Writes(footprint.State.Cache, Key).Range(TtlMs, 1, Footprint.YearMs, "ttlMs").Json(Value, "value", CacheTable.MaxValueBytes);
+}
 
 /// <summary>Takes a key out of the cache, everywhere.</summary>
 public sealed record CacheDelete(string Key) : CacheCommand(Key);

@@ -96,6 +96,8 @@ public sealed class CacheTable : StateTable
         }
     }
 
+    internal override string Area => "cache";
+
     private CommandResult.CacheWritten Put(CachePut put, in ApplyContext context)
     {
         if (Get(put.Key) is { } former)

@@ -14,6 +14,8 @@ public abstract record CounterCommand(string Name, long? IfValue, long? IfRevisi
     internal override long Growth(ClusterState state, in ApplyContext context) => state.Counters.Growth(this);
 
     internal override CommandResult? Refusal(ClusterState state, in ApplyContext context) => state.Counters.Refusal(this);
+
+    internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Counters, Name).Changes();
 }
 
 /// <summary>Adds to a counter, if what comes of it is a 64-bit number within the bounds. Adding 0 only reads.</summary>

@@ -82,6 +82,10 @@ public sealed class CounterTable : StateTable
         _ => 0,
     };
 
+    internal override string Area => "counters";
+
+    internal override long? Measure(StateItem item) => Get(item.Name) is null ? null : StateSize.Of(item.Name);
+
     private CounterResult.Counted Store(string name, long value, in ApplyContext context)
     {
         _counters.Set(name, new Counter(name, value, context.Index, context.Time));

@@ -5,6 +5,9 @@ namespace Quorate.Core.StateMachine.Documents;
 /// <summary>A command about a collection or a document in it.</summary>
 public abstract record DocumentCommand(string Collection) : Command
 {
+    /// <summary>Each region that has written a document stays in its vector clock.</summary>
+    private const int MaxRegions = 8;
+
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Documents.Apply(this, context);
 
     internal override long Growth(ClusterState state, in ApplyContext context) => state.Documents.Growth(this);
@@ -13,13 +16,28 @@ public abstract record DocumentCommand(string Collection) : Command
 
     /// <remarks>Documents take room on their way to other regions, which was asked for before the first of them took any.</remarks>
     internal override CommandResult Carry(ClusterState state, in ApplyContext context) => state.Documents.Carry(this, context);
+
+    private protected Footprint Touches(Footprint footprint, string key, string region)
+    {
+        var clock = footprint.State.Documents.Get(Collection)?.Get(key)?.Clock ?? VectorClock.Empty;
+        return footprint.Writes(footprint.State.Documents, Collection).Name(key, "key").Name(region, "region", Raft.NodeId.MaxLength)
+            .Require(clock[region] > 0 || clock.Counters.Count < MaxRegions, "region");
+    }
 }
 
 /// <summary>Creates a collection. One that exists with the same strategy stays as it is.</summary>
-public sealed record CollectionCreate(string Collection, ConflictStrategy Strategy) : DocumentCommand(Collection);
+public sealed record CollectionCreate(string Collection, ConflictStrategy Strategy) : DocumentCommand(Collection)
+{
+    internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Documents, Collection).Changes()
+        .Require(!Collection.StartsWith("_system/", StringComparison.Ordinal), "name")
+        .Limited(footprint.State.Documents, ItemKind.Whole, DocumentTable.MaxCollections, when: footprint.State.Documents.Get(Collection) is null);
+}
 
 /// <summary>Drops a collection with everything in it.</summary>
-public sealed record CollectionDrop(string Collection) : DocumentCommand(Collection);
+public sealed record CollectionDrop(string Collection) : DocumentCommand(Collection)
+{
+    internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Documents, Collection).Changes();
+}
 
 /// <summary>Writes a document.</summary>
 /// <param name="Expected">
@@ -31,6 +49,8 @@ public sealed record DocumentPut(string Collection, string Key, string? Expected
     internal override bool HasLongAnswer => Expected is not null;
 
     internal override IEnumerable<Claim> Claims => [new("document", Collection, Key)];
+
+    internal override void Declare(Footprint footprint) => Touches(footprint, Key, Region).Stores(ItemKind.Part, Key).Json(Value, "value");
 }
 
 /// <param name="Expected">As in <see cref="DocumentPut"/>.</param>
@@ -40,4 +60,6 @@ public sealed record DocumentDelete(string Collection, string Key, string? Expec
     internal override bool HasLongAnswer => Expected is not null;
 
     internal override IEnumerable<Claim> Claims => [new("document", Collection, Key)];
+
+    internal override void Declare(Footprint footprint) => Touches(footprint, Key, Region).Changes(ItemKind.Part, Key);
 }

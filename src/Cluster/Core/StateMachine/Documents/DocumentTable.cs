@@ -102,6 +102,13 @@ public sealed partial class DocumentTable(SyncTable sync, RegionTable regions, B
         };
     }
 
+    internal override string Area => "documents";
+
+    internal override long? Measure(StateItem item) => Get(item.Name) is not { } collection ? null
+        : item.Kind == ItemKind.Whole ? StateSize.Of(item.Name)
+        : collection.Get(item.Part) is { } document ? DocumentCollection.SizeOf(document)
+        : null;
+
     private DocumentResult Create(CollectionCreate create, in ApplyContext context)
     {
         if (Get(create.Collection) is { } existing)

@@ -7,6 +7,8 @@ namespace Quorate.Core.StateMachine.Elections;
 /// <param name="TtlMs">How long the candidacy lasts unless renewed; null with a session: as long as the session.</param>
 public sealed record ElectionCampaign(string Name, string Candidate, ReadOnlyMemory<byte> Value, long? TtlMs, long? Session) : Command, ISessionBound
 {
+    internal const int MaxValueBytes = 4096;
+
     public override string? Caller => Candidate;
 
     internal override bool CanBeWithdrawn => true;
@@ -28,6 +30,9 @@ public sealed record ElectionCampaign(string Name, string Candidate, ReadOnlyMem
 
     internal override IEnumerable<Command> Undo(CommandResult result) =>
         result is CommandResult.ElectionStanding ? [new ElectionResign(Name, Candidate, null)] : [];
+
+    internal override void Declare(Footprint footprint) => footprint.Alone().Writes(footprint.State.Elections, Name).Changes()
+        .Holds(Candidate, "candidate").Lease(TtlMs, Session).OptionalJson(Value, "value", MaxValueBytes);
 }
 
 /// <summary>Lets the leader's term last anew.</summary>
@@ -40,6 +45,8 @@ public sealed record ElectionRenew(string Name, string Candidate, long Token) : 
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Elections.Apply(this, context);
 
     internal override CommandResult AsOfNow(CommandResult answer, ClusterState state) => state.Elections.AsOfNow(Name, Candidate, answer);
+
+    internal override void Declare(Footprint footprint) => footprint.On(footprint.State.Elections, Name).Holds(Candidate, "candidate");
 }
 
 /// <summary>Changes what the leader tells everybody.</summary>
@@ -57,6 +64,9 @@ public sealed record ElectionProclaim(string Name, string Candidate, long Token,
     internal override CommandResult? Refusal(ClusterState state, in ApplyContext context) => state.Elections.Refusal(this);
 
     internal override CommandResult AsOfNow(CommandResult answer, ClusterState state) => state.Elections.AsOfNow(Name, Candidate, answer);
+
+    internal override void Declare(Footprint footprint) =>
+        footprint.Writes(footprint.State.Elections, Name).Holds(Candidate, "candidate").OptionalJson(Value, "value", ElectionCampaign.MaxValueBytes);
 }
 
 /// <summary>Stands no longer, be it as leader or in the queue.</summary>
@@ -70,4 +80,6 @@ public sealed record ElectionResign(string Name, string Candidate, long? Token) 
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Elections.Apply(this, context);
 
     internal override CommandResult? Refusal(ClusterState state, in ApplyContext context) => state.Elections.Refusal(this);
+
+    internal override void Declare(Footprint footprint) => footprint.On(footprint.State.Elections, Name).Holds(Candidate, "candidate").Changes();
 }

@@ -152,6 +152,12 @@ public sealed partial class ElectionTable : StateTable
         : Standing(name, candidate) is { } current && (standing.Token is null || standing.Token == current.Token) ? current
         : Lost(name);
 
+    internal override string Area => "elections";
+
+    internal override long? Measure(StateItem item) => Get(item.Name) is not { } election ? null
+        : item.Kind == ItemKind.Whole ? StateSize.Of(item.Name) + election.Past.Sum(term => StateSize.Of(term.Leader + term.Reason) + term.Value.Length)
+        : StateSize.Of(item.Part) + election.Find(item.Part)?.Value.Length;
+
     private CommandResult.ElectionLost Lost(string name) => new(Get(name)?.Leader?.Token);
 
     private ElectionState? LedBy(string name, string candidate, long token) =>

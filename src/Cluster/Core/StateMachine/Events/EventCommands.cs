@@ -7,6 +7,18 @@ public sealed record EventPublish(string Topic, ReadOnlyMemory<byte> Payload) : 
     internal override IEnumerable<Claim> Claims => [];
 
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Events.Apply(this, context);
+
+    internal override void Declare(Footprint footprint)
+    {
+        // A rule must not carry an event into a topic that its publisher may not write.
+        var (events, targets) = (footprint.State.Events, footprint.State.Events.Routing.TargetsOf(Topic));
+        footprint.Writes(events, Topic).Require(MayPublish(Topic), "topic").Json(Payload, "payload")
+            .Each(targets, 0, int.MaxValue, "topic", target => footprint.Writes(events, target));
+        footprint.Work += (long)Payload.Length * targets.Count;
+    }
+
+    /// <summary>Gateways publish the cluster's own events under <c>system</c>.</summary>
+    internal static bool MayPublish(string topic) => TopicPattern.IsTopic(topic) && !TopicPattern.Matches("system.#", topic);
 }
 
 /// <summary>Replaces the routing rules.</summary>
@@ -14,6 +26,14 @@ public sealed record EventPublish(string Topic, ReadOnlyMemory<byte> Payload) : 
 public sealed record EventRoute(IReadOnlyList<RoutingRule> Rules, long? Expected) : Command
 {
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Events.Apply(this, context);
+
+    internal override void Declare(Footprint footprint)
+    {
+        footprint.WholeArea = footprint.State.Events.Area;
+        footprint.Each(Rules, 0, EventRouting.MaxRules, "rules", rule => footprint
+            .Name(rule.Pattern, "pattern").Require(TopicPattern.IsPattern(rule.Pattern), "pattern").Name(rule.Target, "target")
+            .Require(rule.Action == RoutingAction.Drop ? rule.Target is null : EventPublish.MayPublish(rule.Target ?? ""), "target"));
+    }
 }
 
 public enum RoutingAction : byte

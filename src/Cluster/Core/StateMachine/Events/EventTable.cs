@@ -156,6 +156,8 @@ public sealed partial class EventTable(GatewayRecordTable records) : StateTable
         return new CommandResult.EventRouted(context.Index);
     }
 
+    internal override string Area => "events";
+
     private void Add(BusEvent item)
     {
         LastSequence = item.Sequence;

@@ -8,6 +8,9 @@ namespace Quorate.Core.StateMachine.Formats;
 public sealed record FormatRaise(int Version) : Command
 {
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Formats.Apply(this);
+
+    internal override void Declare(Footprint footprint) =>
+        footprint.Governs("format").Range(Version, footprint.State.Formats.Version, byte.MaxValue, "version");
 }
 
 /// <summary>Which commands may stand in the log: those that every member understands.</summary>
@@ -41,6 +44,9 @@ public sealed class FormatTable : StateTable
 
     /// <summary>From this version on, a lock, an election or a barrier admits 10,000 or more waiters.</summary>
     internal const int AdmitsManyWaiters = 7;
+
+    /// <summary>From this version on, a cluster can have members that do not trust each other.</summary>
+    internal const int HasMembers = 7;
 
     /// <summary>The newest version that this program understands.</summary>
     public static int Newest => Math.Max(ComparesJsonByValue, StateFormats.Commands.Newest);

@@ -8,6 +8,8 @@ public sealed record GatewayRecord(string Name, ReadOnlyMemory<byte> Value, long
 public sealed record GatewayRecordPut(string Name, ReadOnlyMemory<byte> Value, long Expected) : Command
 {
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.GatewayRecords.Apply(this, context);
+
+    internal override void Declare(Footprint footprint) => footprint.Alone();
 }
 
 /// <param name="IsFull">There is no room; otherwise the record has another revision.</param>

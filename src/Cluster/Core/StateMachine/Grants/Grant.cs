@@ -35,6 +35,8 @@ public sealed record RequestWithdraw(IReadOnlyList<RequestId> Requests) : Comman
 
         return new CommandResult.Done();
     }
+
+    internal override void Declare(Footprint footprint) => footprint.Alone().Range(Requests.Count, 1, MaxRequests, "requests");
 }
 
 /// <summary>What requests got, or wait for.</summary>

@@ -31,6 +31,9 @@ public sealed class GrantTable(ElectionTable elections) : StateTable
     /// <summary>Requests that could be withdrawn, or were before they came.</summary>
     public int Count => _byRequest.Count;
 
+    /// <summary>Further requests share a grant without being noted. Only a Byzantine cluster sets a limit.</summary>
+    internal int MaxSharers { get; set; } = int.MaxValue;
+
     internal override StateFormat? Format => GrantFormat.Declare;
 
     internal override IEnumerable<SnapshotRecord> Freeze() => SnapshotRecord.Of(GrantFormat.GrantTag, _grants.Freeze(), GrantFormat.Write);
@@ -143,7 +146,7 @@ public sealed class GrantTable(ElectionTable elections) : StateTable
 
     private void Share((long Place, Grant Grant)? shared, Sharer sharer)
     {
-        if (shared is var (place, grant) && !_byRequest.ContainsKey(sharer.Request))
+        if (shared is var (place, grant) && grant.Sharers.Count < MaxSharers && !_byRequest.ContainsKey(sharer.Request))
         {
             Remove(place, grant);
             Store(grant with { Sharers = [.. grant.Sharers, sharer] });

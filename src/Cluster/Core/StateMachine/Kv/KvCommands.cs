@@ -8,6 +8,9 @@ namespace Quorate.Core.StateMachine.Kv;
 /// </param>
 public sealed record KvPut(string Key, long? TtlMs, long? Expected, ReadOnlyMemory<byte> Value) : Command
 {
+    /// <summary>A name, after the prefix under which gateways keep shared state.</summary>
+    internal const int MaxKeyBytes = Footprint.MaxNameBytes + 64;
+
     internal override bool HasLongAnswer => Expected is not null;
 
     internal override IEnumerable<Claim>? Claims => Expected is null ? [new("key", Key)] : null;
@@ -18,6 +21,9 @@ public sealed record KvPut(string Key, long? TtlMs, long? Expected, ReadOnlyMemo
 
     // A replaced value moves into the history, where its overhead is less than that of a new key.
     internal override long? MaxGrowth => KvTable.SizeOf(Key, Value);
+
+    internal override void Declare(Footprint footprint) =>
+        footprint.Writes(footprint.State.Kv, Key, MaxKeyBytes).Stores().Range(TtlMs, 1, Footprint.YearMs, "ttlMs").Json(Value, "value");
 }
 
 /// <summary>Writes a key that belongs to a session: it is deleted in the entry that ends the session, unless a later write of the key has another session or none.</summary>
@@ -35,6 +41,8 @@ public sealed record KvPutInSession(KvPut Put, long Session) : Command
 
     internal override CommandResult AsOfNow(CommandResult answer, ClusterState state) =>
         answer is CommandResult.KvWritten ? state.Sessions.Missing(Session) ?? answer : answer;
+
+    internal override void Declare(Footprint footprint) => footprint.UsesSession(Session).Includes(Put);
 }
 
 /// <param name="Expected">As in <see cref="KvPut"/>.</param>
@@ -47,6 +55,8 @@ public sealed record KvDelete(string Key, long? Expected) : Command
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Kv.Apply(this, context);
 
     internal override long Growth(ClusterState state, in ApplyContext context) => state.Kv.Growth(this);
+
+    internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Kv, Key, KvPut.MaxKeyBytes).Changes();
 }
 
 /// <summary>Reads a key at the entry's own place in the log; for reads among writes. A read alone needs no entry.</summary>
@@ -57,4 +67,10 @@ public sealed record KvRead(string Key) : Command
     internal override IEnumerable<Claim> Claims => [];
 
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => new CommandResult.KvFound(state.Kv.Get(Key));
+
+    internal override void Declare(Footprint footprint)
+    {
+        footprint.Name(Key, "name", KvPut.MaxKeyBytes);
+        footprint.Work += Math.Max(footprint.State.Kv.Get(Key)?.Value.Length ?? 0, footprint.LongestValue);
+    }
 }

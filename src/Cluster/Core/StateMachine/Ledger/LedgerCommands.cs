@@ -10,12 +10,24 @@ public sealed record LedgerAccountPut(string Name, bool? IsIssuer, long? LowBala
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Ledger.Apply(this, context);
 
     internal override long Growth(ClusterState state, in ApplyContext context) => state.Ledger.Get(Name) is null ? LedgerAccount.SizeOf(Name) : 0;
+
+    internal override void Declare(Footprint footprint)
+    {
+        // Any member may repeat a request that changes nothing, as applications do when they start.
+        var known = footprint.State.Ledger.Get(Name);
+        if (known is null || (IsIssuer ?? known.IsIssuer, LowBalance) != (known.IsIssuer, known.LowBalance))
+        {
+            footprint.Writes(footprint.State.Ledger, Name).Owns().Governs("issuers", when: IsIssuer == true && known?.IsIssuer != true);
+        }
+    }
 }
 
 /// <summary>Deletes an account that has no balance, no pending transfer and no meter.</summary>
 public sealed record LedgerAccountDelete(string Name) : Command
 {
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Ledger.Apply(this);
+
+    internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Ledger, Name).Owns();
 }
 
 /// <summary>A command about one transfer.</summary>
@@ -32,15 +44,32 @@ public abstract record TransferCommand(string Id, string From) : Command
         && state.Ledger.GetTransfer(Id) is { } current && current.CreatedAt == first.Transfer.CreatedAt
             ? first with { Transfer = current }
             : answer;
+
+    internal override void Declare(Footprint footprint) =>
+        footprint.Writes(footprint.State.Ledger, From).Owns().On(footprint.State.Ledger, Id).Changes(ItemKind.Part);
 }
 
 /// <summary>Moves or reserves an amount, once for each id.</summary>
 /// <param name="TtlMs">Makes the transfer pending for this long. Null: it is posted immediately.</param>
 public sealed record LedgerTransfer(string Id, string From, string To, long Amount, long? TtlMs, string? Memo) : TransferCommand(Id, From)
 {
+    private const int MaxMemoLength = 256;
+
     internal override long? MaxGrowth => Transfer.SizeOf(Id, From, To, Memo);
 
     internal override long Growth(ClusterState state, in ApplyContext context) => state.Ledger.GetTransfer(Id) is null ? MaxGrowth!.Value : 0;
+
+    internal override void Declare(Footprint footprint)
+    {
+        base.Declare(footprint);
+        footprint.Name(To, "to").Require(To != From, "to").Require(Amount > 0, "amount").Range(TtlMs, 1, 30 * Footprint.DayMs, "ttlMs")
+            .Text(Memo, MaxMemoLength, "memo");
+        if (footprint.State.Ledger is var ledger && ledger.GetTransfer(Id) is null)
+        {
+            // A policy keeps other members from taking an id first. A procedure needs no grant for the id.
+            footprint.Writes(ledger, Id, needsGrant: false).Governs("credit", when: ledger.Get(From)?.IsIssuer == true);
+        }
+    }
 }
 
 /// <summary>Completes a pending transfer. It needs no funds and no quota, because both were reserved.</summary>
@@ -73,6 +102,8 @@ public sealed record LedgerLink(IReadOnlyList<LedgerTransfer> Transfers) : Comma
     internal override CommandResult AsOfNow(CommandResult answer, ClusterState state) => answer is LedgerResult.Linked linked
         ? new LedgerResult.Linked([.. Transfers.Zip(linked.Results, (transfer, result) => (LedgerResult.Transferred)transfer.AsOfNow(result, state))])
         : answer;
+
+    internal override void Declare(Footprint footprint) => footprint.Each(Transfers, 1, MaxTransfers, "transfers", transfer => footprint.Includes(transfer));
 }
 
 /// <summary>Creates a meter, or replaces its settings. Its totals are kept.</summary>
@@ -81,11 +112,16 @@ public sealed record LedgerMeterPut(string Prefix, string Account, string To, lo
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Ledger.Apply(this);
 
     internal override long Growth(ClusterState state, in ApplyContext context) => state.Ledger.GetMeter(Prefix) is null ? StateSize.Of(Prefix) : 0;
+
+    internal override void Declare(Footprint footprint) =>
+        footprint.Governs("meters").Text(Prefix, Footprint.MaxNameBytes, "prefix").Name(Account, "account").Name(To, "to");
 }
 
 public sealed record LedgerMeterDelete(string Prefix) : Command
 {
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Ledger.Apply(this);
+
+    internal override void Declare(Footprint footprint) => footprint.Governs("meters");
 }
 
 public enum LedgerField : byte

@@ -90,6 +90,9 @@ public sealed partial class LedgerTable
         return result;
     }
 
+    /// <summary>The account that a meter would charge for a command; null if the command is free.</summary>
+    internal string? PayerOf(Command command, ClusterState state, in ApplyContext context) => ChargeFor(command, state, context)?.Meter.Account;
+
     private static long BytesOf(string name, ReadOnlyMemory<byte> value) => Encoding.UTF8.GetByteCount(name) + (long)value.Length;
 
     /// <returns>Null if the command is free.</returns>

@@ -105,6 +105,12 @@ public sealed partial class LedgerTable : StateTable
         }
     }
 
+    internal override string Area => "ledger";
+
+    internal override long? Measure(StateItem item) => item.Kind == ItemKind.Whole
+        ? (Get(item.Name) is null ? null : LedgerAccount.SizeOf(item.Name))
+        : (_pending.TryGet(item.Name, out var transfer) ? transfer.Size : null);
+
     private static IEnumerable<T> Range<T>(CowTree<string, T> items, string prefix, string? from) => items
         .From(from is not null && string.CompareOrdinal(from, prefix) > 0 ? from : prefix)
         .TakeWhile(pair => pair.Key.StartsWith(prefix, StringComparison.Ordinal))

@@ -49,12 +49,17 @@ public sealed record LimitPut(string Name, int Permits, long WindowMs) : Command
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Limits.Apply(this, context);
 
     internal override long Growth(ClusterState state, in ApplyContext context) => state.Limits.Get(Name) is null ? StateSize.Of(Name) : 0;
+
+    internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Limits, Name).Changes()
+        .Range(Permits, 1, RateLimit.MaxPermits, "permits").Range(WindowMs, RateLimit.MinWindowMs, RateLimit.MaxWindowMs, "windowMs");
 }
 
 /// <summary>Removes a rate limit and forgets what was used of it.</summary>
 public sealed record LimitDelete(string Name) : Command
 {
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Limits.Apply(this, context);
+
+    internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Limits, Name).Changes();
 }
 
 /// <summary>
@@ -72,6 +77,19 @@ public sealed record LimitTake(string Name, string Key, long Block, int Used, lo
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Limits.Apply(this, context);
 
     internal override long Growth(ClusterState state, in ApplyContext context) => Need > 0 && !state.Limits.IsUsed(Name, Key) ? StateSize.Of(Name + Key) : 0;
+
+    internal override void Declare(Footprint footprint)
+    {
+        var limits = footprint.State.Limits;
+        footprint.Alone().Writes(limits, Name).Text(Key, Footprint.MaxNameBytes, "key").Changes(ItemKind.Part, Key).Owns(ItemKind.Delivery, Key, Block)
+            .Limited(limits, ItemKind.Part, LimitTable.MaxKeys, when: Need > 0 && !limits.IsUsed(Name, Key));
+
+        // Each take copies and searches the key's blocks several times.
+        footprint.Work += 16 * (limits.Measure(new StateItem(limits.Area, Name, ItemKind.Part, Key)) ?? 0);
+    }
+
+    internal override IEnumerable<StateItem> Created(CommandResult result) =>
+        result is LimitResult.Taken { Permits: > 0 } taken ? [new StateItem(LimitTable.AreaName, Name, ItemKind.Delivery, Key, taken.Block)] : [];
 }
 
 /// <summary>A rate limit was created, deleted, or got other values.</summary>

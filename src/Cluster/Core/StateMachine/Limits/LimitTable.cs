@@ -29,6 +29,8 @@ public sealed class LimitTable : StateTable
     /// <summary>Keys of all limits together of which something counts.</summary>
     public const int MaxKeys = 100_000;
 
+    internal const string AreaName = "limits";
+
     /// <summary>What counts no more is forgotten within this time: one look for many keys.</summary>
     private const long ForgetMs = 1000;
 
@@ -181,6 +183,15 @@ public sealed class LimitTable : StateTable
 
         return true;
     }
+
+    internal override string Area => AreaName;
+
+    internal override long? Measure(StateItem item) =>
+        item.Kind == ItemKind.Whole ? (Get(item.Name) is null ? null : StateSize.Of(item.Name))
+        : !_uses.TryGet((item.Name, item.Part), out var use) ? null
+        : item.Kind == ItemKind.Part ? use.Size
+        : item.Number != 0 && use.Shares.Any(share => share.Block == item.Number) ? 0
+        : null;
 
     /// <summary>What was used of the block that a gateway gives back counts from then; the rest is free.</summary>
     private static void Settle(RateLimit limit, List<LimitShare> shares, LimitTake take, LeaseTime now)

@@ -56,6 +56,9 @@ public sealed record LockAcquire(
         : answer;
 
     internal override IEnumerable<Command> Undo(CommandResult result) => LockGiveBack.Undo(this, result);
+
+    internal override void Declare(Footprint footprint) =>
+        footprint.Writes(footprint.State.Locks, Name).Holds(Owner, "owner").Lease(TtlMs, Session).Waits(WaitMs);
 }
 
 /// <summary>Asks for several locks at once: all are granted in one step, or none. It waits as one request and holds nothing meanwhile.</summary>
@@ -80,6 +83,9 @@ public sealed record LockAcquireAll(IReadOnlyList<LockPart> Parts, string Owner,
         answer is CommandResult.LocksGranted granted ? state.Locks.AsOfNow(granted) : answer;
 
     internal override IEnumerable<Command> Undo(CommandResult result) => LockGiveBack.Undo(this, result);
+
+    internal override void Declare(Footprint footprint) => footprint.Lease(TtlMs, Session).Waits(WaitMs)
+        .Each(Parts, 1, MaxLocks, "locks", part => footprint.Writes(footprint.State.Locks, part.Name).Holds(Owner, "owner"));
 }
 
 /// <param name="TtlMs">The new time to live from now; null: the one asked for when it was granted.</param>
@@ -98,6 +104,9 @@ public sealed record LockRenew(string Name, string Owner, long Token, long? TtlM
     internal override CommandResult AsOfNow(CommandResult answer, ClusterState state) => answer is CommandResult.LockRenewed { Hold: var renewed }
         ? state.Locks.Current(Name, renewed) is { } hold ? new CommandResult.LockRenewed(hold) : state.Locks.NotHeld(Name)
         : answer;
+
+    internal override void Declare(Footprint footprint) =>
+        footprint.On(footprint.State.Locks, Name).Holds(Owner, "owner").Range(TtlMs, 1, Footprint.DayMs, "ttlMs");
 }
 
 public sealed record LockRelease(string Name, string Owner, long Token) : Command
@@ -118,12 +127,23 @@ public sealed record LockRelease(string Name, string Owner, long Token) : Comman
     }
 
     internal override CommandResult? Refusal(ClusterState state, in ApplyContext context) => state.Locks.Refusal(Name, Owner, Token);
+
+    internal override void Declare(Footprint footprint) => footprint.On(footprint.State.Locks, Name).Holds(Owner, "owner");
 }
 
 /// <summary>Takes the lock away from everybody who holds it: an operator's last resort.</summary>
 public sealed record LockForceRelease(string Name) : Command
 {
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Locks.Apply(this, context);
+
+    internal override void Declare(Footprint footprint)
+    {
+        footprint.Writes(footprint.State.Locks, Name);
+        foreach (var hold in footprint.State.Locks.Get(Name)?.Holds ?? [])
+        {
+            footprint.Holds(hold.Owner, "owner");
+        }
+    }
 }
 
 /// <summary>Withdraws a waiting request, because its caller went away.</summary>

@@ -46,6 +46,8 @@ public sealed record StateMark : Command
         context.Events.Add(new StateEvent.Marked(context.Index));
         return new CommandResult.StateMarked(context.Index);
     }
+
+    internal override void Declare(Footprint footprint) => footprint.Alone();
 }
 
 /// <summary>One start of a data directory. A copy of the directory goes on counting from where it was taken, with other marks.</summary>

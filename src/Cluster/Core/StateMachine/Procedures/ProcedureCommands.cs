@@ -9,15 +9,23 @@ namespace Quorate.Core.StateMachine.Procedures;
 /// <param name="Expected">The version that must be current, as in <see cref="Kv.KvPut.Expected"/>.</param>
 public sealed record ProcedureDefine(string Name, string Source, IReadOnlyList<string> Grants, string? Author, long? Expected) : Command
 {
+    private const int MaxGrants = 32;
+
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Procedures.Apply(this, context);
 
     internal override long Growth(ClusterState state, in ApplyContext context) => state.Procedures.Growth(this);
+
+    internal override void Declare(Footprint footprint) => footprint.Governs("procedures").Name(Name, "name")
+        .Text(Source, Footprint.MaxPayloadBytes, "source").Text(Author, Footprint.MaxLabelLength, "author")
+        .Each(Grants, 0, MaxGrants, "grants", grant => footprint.Text(grant, Footprint.MaxLabelLength, "grants"));
 }
 
 /// <summary>Deletes a procedure with all its versions.</summary>
 public sealed record ProcedureDelete(string Name) : Command
 {
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Procedures.Apply(this);
+
+    internal override void Declare(Footprint footprint) => footprint.Governs("procedures");
 }
 
 /// <summary>Identifies a call across its attempts, so that gateways let the oldest conflicting call go first. The state does not store it.</summary>
@@ -33,9 +41,19 @@ public sealed record Contender(long Origin, long Call, long Since, long HoldMs);
 /// <param name="Result">The JSON that a retry gets. Empty if the request cannot be retried.</param>
 public sealed record ProcedureCommit(
     string Name, ReadOnlyMemory<byte> Arguments, long Definition, Transaction Effects, IReadOnlyList<Fence> Fences, ReadOnlyMemory<byte> Result,
-    Contender Contender) : Command
+    Contender Contender) : Command, IWaitingCommand
 {
+    /// <summary>In a Byzantine cluster, how long the effects wait for other members to confirm them.</summary>
+    internal const long ConfirmationMs = 10_000;
+
     private const int DigestBytes = 16;
+    private const int MaxArgumentBytes = 1 << 20;
+    private const long MaxHoldMs = 60_000;
+
+    long IWaitingCommand.WaitMs => ConfirmationMs;
+
+    (LeaseTime Until, CommandResult Refusal)? IWaitingCommand.Waiting(ClusterState state, long ticket) =>
+        state.Consortium.GetMotion(ticket) is { Missing: { } missing } motion ? (motion.ExpiresAt, missing) : null;
 
     internal override bool HasLongAnswer => true;
 
@@ -79,6 +97,15 @@ public sealed record ProcedureCommit(
         var result = new Transaction([], Effects.Then, []).Apply(state, context);
         return result is CommandResult.TransactionDone ? new ProcedureResult.Called(context.Index, state.Procedures.Get(Name)!.Version, Result) : result;
     }
+
+    internal override void Declare(Footprint footprint)
+    {
+        footprint.Alone().Writes(footprint.State.Procedures, Name).Require(Arguments.Length <= MaxArgumentBytes, "args").OptionalJson(Result, "result", int.MaxValue)
+            .Require(Effects.Else.Count == 0, "effects").Range(Contender.HoldMs, 0, MaxHoldMs, "holdMs")
+            .Each(Fences, 0, Transaction.MaxOperations, "fences", fence => footprint.Name(fence.Lock, "fences"));
+        footprint.Grants = footprint.State.Procedures.Get(Name)?.Grants is { Count: > 0 } grants ? grants : null;
+        footprint.Includes(Effects);
+    }
 }
 
 /// <summary>A <see cref="ProcedureCommit"/> was applied.</summary>
@@ -101,5 +128,8 @@ public abstract record ProcedureResult : CommandResult
     public sealed record Called(long Revision, long Version, ReadOnlyMemory<byte> Result) : ProcedureResult;
 
     /// <summary>Something that the run read has changed. The gateway runs the call again, so this result is neither remembered nor audited.</summary>
-    public sealed record Conflict : ProcedureResult;
+    public sealed record Conflict : ProcedureResult
+    {
+        internal override bool IsTransient => true;
+    }
 }

@@ -70,6 +70,8 @@ public sealed class ProcedureTable : StateTable
         : SizeOf(define.Name, define.Source, define.Grants)
             - Versions(define.Name).Skip(KeptVersions - 1).Sum(evicted => SizeOf(evicted.Name, evicted.Source, evicted.Grants));
 
+    internal override string Area => "procedures";
+
     private static long SizeOf(string name, string source, IReadOnlyList<string> grants) =>
         StateSize.Of(name) + (2L * source.Length) + grants.Sum(grant => 2L * grant.Length);
 

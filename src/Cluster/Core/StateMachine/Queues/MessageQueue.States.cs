@@ -12,6 +12,7 @@ public sealed partial class MessageQueue
         {
             case MessageState.Ready:
                 _ready.Set(message.Place, message);
+                _readyById?.Add(message.Id, message);
                 _readyByPriority[message.Priority]++;
                 _readyBytes += message.Size;
                 break;
@@ -38,6 +39,7 @@ public sealed partial class MessageQueue
         {
             case MessageState.Ready:
                 _ready.Remove(message.Place);
+                _readyById?.Remove(message.Id);
                 _readyByPriority[message.Priority]--;
                 _readyBytes -= message.Size;
                 break;
@@ -65,6 +67,7 @@ public sealed partial class MessageQueue
         {
             case MessageState.Ready:
                 _ready = NewReady();
+                _readyById = null;
                 Array.Clear(_readyByPriority);
                 _readyBytes = 0;
                 break;

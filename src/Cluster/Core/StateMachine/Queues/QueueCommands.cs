@@ -5,6 +5,9 @@ namespace Quorate.Core.StateMachine.Queues;
 /// <summary>A command about one queue.</summary>
 public abstract record QueueCommand(string Name) : Command
 {
+    private protected const int MaxItems = 1000;
+    private protected const long MaxDelayMs = 30 * Footprint.DayMs;
+
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Queues.Apply(this, context);
 
     internal override CommandResult? Refusal(ClusterState state, in ApplyContext context) =>
@@ -15,25 +18,61 @@ public abstract record QueueCommand(string Name) : Command
 
     private protected IEnumerable<Claim> ClaimsOf(IReadOnlyList<Receipt> receipts) =>
         receipts.Select(receipt => new Claim("message", Name, receipt.Message.ToString(CultureInfo.InvariantCulture)));
+
+    /// <summary>A receipt that is no longer current gets its usual result, also when another member has the message now.</summary>
+    private protected Footprint Settles(Footprint footprint, IReadOnlyList<Receipt> receipts) => footprint
+        .On(footprint.State.Queues, Name).Range(receipts.Count, 1, MaxItems, "receipts")
+        .Each(footprint.State.Queues.Get(Name)?.Current(receipts) ?? [], 0, MaxItems, "receipts", message => footprint
+            .Owns(ItemKind.Delivery, number: message.Id).Changes(ItemKind.Message, number: message.Id));
+
+    private protected Footprint Moves(Footprint footprint, MessageState from, IReadOnlyList<long>? ids, int? max)
+    {
+        footprint.Writes(footprint.State.Queues, Name).Range(ids?.Count, 1, MaxItems, "ids").Range(max, 1, MessageQueue.MaxMoved, "max");
+        footprint.Work += StateSize.Item * Math.Min(footprint.State.Queues.Get(Name)?.CountOf(from) ?? 0, ids?.Count ?? max ?? MessageQueue.MaxMoved);
+        return from != MessageState.InFlight ? footprint
+            : ids is null ? footprint.Clears()
+            : footprint.Each(ids, 1, MaxItems, "ids", id => footprint.Owns(ItemKind.Delivery, number: id));
+    }
 }
 
 /// <summary>Creates a queue, or changes how it behaves from now on.</summary>
 public sealed record QueueConfigure(string Name, QueueSettings Settings) : QueueCommand(Name)
 {
     internal override long Growth(ClusterState state, in ApplyContext context) => state.Queues.Get(Name) is null ? StateSize.Of(Name) : 0;
+
+    internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Queues, Name).Changes()
+        .Require(Settings.MaxDeliveries > 0, "maxDeliveries").Range(Settings.VisibilityMs, 1, Footprint.DayMs, "visibilityMs")
+        .Require(!(Settings.MaxLength < 1), "maxLength").Require(!(Settings.MaxBytes < 1), "maxBytes")
+        .Range(Settings.DedupWindowMs, 0, 7 * Footprint.DayMs, "dedupWindowMs");
 }
 
 /// <summary>Deletes a queue with everything in it.</summary>
-public sealed record QueueDelete(string Name) : QueueCommand(Name);
+public sealed record QueueDelete(string Name) : QueueCommand(Name)
+{
+    internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Queues, Name).Changes().Clears();
+}
 
 /// <summary>Adds messages, all of them or, when a full queue rejects, none.</summary>
 public sealed record QueueEnqueue(string Name, IReadOnlyList<NewMessage> Messages) : QueueCommand(Name)
 {
+    private const int MaxHeaders = 32;
+    private const int MaxHeaderLength = 4096;
+
     internal override IEnumerable<Claim> Claims => [new("queue", Name)];
 
     internal override long Growth(ClusterState state, in ApplyContext context) => state.Queues.Get(Name)?.Growth(Messages, context) ?? 0;
 
     private protected override QueueResult? Refusal(MessageQueue queue, in ApplyContext context) => queue.Refuse(Messages, context);
+
+    internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Queues, Name).Each(Messages, 1, MaxItems, "messages", message =>
+        (message.DedupId is { } id ? footprint.Stores(ItemKind.Part, id) : footprint)
+            .Text(message.DedupId, Footprint.MaxNameBytes, "dedupId").Json(message.Body, "body").Range(message.DelayMs, 0, MaxDelayMs, "delayMs")
+            .Each(message.Headers, 0, MaxHeaders, "headers", header => footprint.Text(header.Key + header.Value, 2 * MaxHeaderLength, "headers"))
+            .Require(message.Headers.DistinctBy(header => header.Key).Count() == message.Headers.Count, "headers"));
+
+    internal override IEnumerable<StateItem> Created(CommandResult result) => result is QueueResult.Enqueued enqueued
+        ? enqueued.Messages.Where(each => !each.Duplicate).Select(each => new StateItem(QueueTable.AreaName, Name, ItemKind.Message, Number: each.Id))
+        : [];
 }
 
 /// <summary>Takes messages: the highest priority first, first in first out within one.</summary>
@@ -57,6 +96,14 @@ public sealed record QueueDequeue(string Name, string Consumer, int Max, long? V
 
     internal override IEnumerable<Command> Undo(CommandResult result) =>
         result is QueueResult.Waiting waiting ? [new QueueCancelWait(Name, waiting.Ticket)] : QueueGiveBack.Of(Name, result);
+
+    internal override void Declare(Footprint footprint) => footprint
+        .Writes(footprint.State.Queues, Name).Stores(ItemKind.Consumer, Consumer).Stores(ItemKind.Wait, number: footprint.Index).Waits(WaitMs)
+        .Name(Consumer, "consumer", Footprint.MaxLabelLength).Range(Max, 1, MaxItems, "max").Range(VisibilityMs, 1, Footprint.DayMs, "visibilityMs");
+
+    internal override IEnumerable<StateItem> Created(CommandResult result) => result is QueueResult.Delivered delivered
+        ? delivered.Messages.Select(message => new StateItem(QueueTable.AreaName, Name, ItemKind.Delivery, Number: message.Id))
+        : [];
 }
 
 /// <summary>Withdraws a waiting request, because its caller went away.</summary>
@@ -73,6 +120,8 @@ public sealed record QueueAck(string Name, IReadOnlyList<Receipt> Receipts) : Qu
     internal override IEnumerable<Claim> Claims => ClaimsOf(Receipts);
 
     private protected override QueueResult? Refusal(MessageQueue queue, in ApplyContext context) => queue.Refuse(Receipts, context);
+
+    internal override void Declare(Footprint footprint) => Settles(footprint, Receipts);
 }
 
 /// <summary>Gives messages back.</summary>
@@ -82,6 +131,8 @@ public sealed record QueueNack(string Name, IReadOnlyList<Receipt> Receipts, lon
     internal override IEnumerable<Claim> Claims => ClaimsOf(Receipts).Prepend(new Claim("queue", Name));
 
     private protected override QueueResult? Refusal(MessageQueue queue, in ApplyContext context) => queue.Refuse(Receipts, context);
+
+    internal override void Declare(Footprint footprint) => Settles(footprint, Receipts).Range(DelayMs, 0, MaxDelayMs, "delayMs");
 }
 
 /// <summary>Takes back a delivery that its consumer was never told of: the messages go to their old places, and it does not count.</summary>
@@ -91,6 +142,8 @@ public sealed record QueueGiveBack(string Name, IReadOnlyList<Receipt> Receipts)
     internal static IEnumerable<Command> Of(string name, CommandResult result) => result is QueueResult.Delivered { Messages: { Count: > 0 } messages }
         ? [new QueueGiveBack(name, [.. messages.Select(message => message.Receipt)])]
         : [];
+
+    internal override void Declare(Footprint footprint) => Settles(footprint, Receipts);
 }
 
 /// <param name="VisibilityMs">The new timeout from now; null: as the queue is configured.</param>
@@ -100,19 +153,30 @@ public sealed record QueueExtend(string Name, IReadOnlyList<Receipt> Receipts, l
 
     internal override CommandResult AsOfNow(CommandResult answer, ClusterState state) =>
         answer is not QueueResult.Extended { Count: > 0 } || state.Queues.Get(Name)?.Current(Receipts) is { Count: > 0 } ? answer : new QueueResult.Settled(0, Receipts);
+
+    internal override void Declare(Footprint footprint) => Settles(footprint, Receipts).Range(VisibilityMs, 1, Footprint.DayMs, "visibilityMs");
 }
 
 /// <summary>Removes messages for good: the next to be delivered, or the oldest, first.</summary>
 /// <param name="Max">At most <see cref="MessageQueue.MaxMoved"/>; null: all, however many.</param>
-public sealed record QueuePurge(string Name, MessageState State, int? Max) : QueueCommand(Name);
+public sealed record QueuePurge(string Name, MessageState State, int? Max) : QueueCommand(Name)
+{
+    internal override void Declare(Footprint footprint) => Moves(footprint, State, ids: null, Max);
+}
 
 /// <summary>Makes dead messages ready again, with no deliveries counted, at the end of their priorities.</summary>
 /// <param name="Ids">Which; null: the oldest.</param>
 /// <param name="Max">At most, and never more than <see cref="MessageQueue.MaxMoved"/> in one command.</param>
-public sealed record QueueRedrive(string Name, IReadOnlyList<long>? Ids, int? Max) : QueueCommand(Name);
+public sealed record QueueRedrive(string Name, IReadOnlyList<long>? Ids, int? Max) : QueueCommand(Name)
+{
+    internal override void Declare(Footprint footprint) => Moves(footprint, MessageState.Dead, Ids, Max);
+}
 
 /// <summary>Makes delayed or in-flight messages ready now. A consumer that has one loses it: its receipt is void.</summary>
 /// <param name="From"><see cref="MessageState.Delayed"/> or <see cref="MessageState.InFlight"/>.</param>
 /// <param name="Ids">Which; null: the oldest.</param>
 /// <param name="Max">As in <see cref="QueueRedrive"/>.</param>
-public sealed record QueueRequeue(string Name, MessageState From, IReadOnlyList<long>? Ids, int? Max) : QueueCommand(Name);
+public sealed record QueueRequeue(string Name, MessageState From, IReadOnlyList<long>? Ids, int? Max) : QueueCommand(Name)
+{
+    internal override void Declare(Footprint footprint) => Moves(footprint, From, Ids, Max);
+}

@@ -14,6 +14,8 @@ public sealed class QueueTable : StateTable
     /// </summary>
     public const int MaxDuePerEntry = 10_000;
 
+    internal const string AreaName = "queues";
+
     private readonly CowTree<string, MessageQueue> _queues = new(StringComparer.Ordinal);
     private readonly ExpiryIndex<string> _due = new(StringComparer.Ordinal);
     private readonly MessageQueue.Sequence _sequence = new();
@@ -96,6 +98,10 @@ public sealed class QueueTable : StateTable
         Schedule(_restored);
         return true;
     }
+
+    internal override string Area => AreaName;
+
+    internal override long? Measure(StateItem item) => Get(item.Name)?.Measure(item);
 
     private QueueResult Configure(QueueConfigure configure, in ApplyContext context)
     {

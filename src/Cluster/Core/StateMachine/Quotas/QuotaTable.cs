@@ -4,7 +4,12 @@ namespace Quorate.Core.StateMachine.Quotas;
 /// <param name="Bytes">From 1.</param>
 public sealed record QuotaSet(long Bytes) : Command
 {
+    internal const long MinVotedBytes = 64 << 10;
+    internal const long MaxVotedBytes = 1L << 50;
+
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Quota.Apply(this);
+
+    internal override void Declare(Footprint footprint) => footprint.Governs("quota").Range(Bytes, MinVotedBytes, MaxVotedBytes, "bytes");
 }
 
 /// <summary>How the state stands to its quota. Part of the snapshot's format: never reuse a number.</summary>

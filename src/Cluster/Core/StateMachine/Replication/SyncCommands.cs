@@ -19,7 +19,11 @@ public sealed record FollowerLeave(string Id) : SyncCommand;
 /// <summary>Sets how much of the log is kept for followers that do not keep up.</summary>
 /// <param name="MaxEntries">From 1.</param>
 /// <param name="MaxBytes">From 1.</param>
-public sealed record SyncRetain(long MaxEntries, long MaxBytes) : SyncCommand;
+public sealed record SyncRetain(long MaxEntries, long MaxBytes) : SyncCommand
+{
+    internal override void Declare(Footprint footprint) =>
+        footprint.Governs("retention").Require(MaxEntries > 0, "maxEntries").Require(MaxBytes > 0, "maxBytes");
+}
 
 /// <summary>A command to a follower about what was committed at its source.</summary>
 public abstract record ReplicaCommand : SyncCommand

@@ -100,6 +100,10 @@ public sealed class RetryTable : StateTable
                 if (_replies.TryGet(key, out var reply) && reply.Result is IQueuedResult queued && queued.Ticket == ticket)
                 {
                     _replies.Set(key, Measured(reply with { Result = result }));
+                    if (result.IsTransient)
+                    {
+                        Forget(reply.Index);
+                    }
                 }
             }
         }

@@ -12,6 +12,11 @@ public sealed record SessionOpen(long TtlMs, string? Name) : Command
     internal override CommandResult AsOfNow(CommandResult answer, ClusterState state) => answer is CommandResult.SessionOpened { Session.Id: var id }
         ? state.Sessions.Get(id) is { } session ? new CommandResult.SessionOpened(session) : new CommandResult.SessionUnknown(id)
         : answer;
+
+    internal override void Declare(Footprint footprint) => footprint.Alone().Lease(TtlMs, session: null).Text(Name, Footprint.MaxLabelLength, "name");
+
+    internal override IEnumerable<StateItem> Created(CommandResult result) =>
+        result is CommandResult.SessionOpened opened ? [SessionTable.ItemOf(opened.Session.Id)] : [];
 }
 
 public sealed record SessionKeepAlive(long Session) : Command
@@ -23,6 +28,8 @@ public sealed record SessionKeepAlive(long Session) : Command
     internal override CommandResult AsOfNow(CommandResult answer, ClusterState state) => answer is CommandResult.SessionRenewed
         ? state.Sessions.Get(Session) is { } session ? new CommandResult.SessionRenewed(session.ExpiresAt) : new CommandResult.SessionUnknown(Session)
         : answer;
+
+    internal override void Declare(Footprint footprint) => footprint.UsesSession(Session);
 }
 
 public sealed record SessionClose(long Session) : Command
@@ -38,4 +45,6 @@ public sealed record SessionClose(long Session) : Command
         state.EndSession(Session, context);
         return new CommandResult.SessionClosed();
     }
+
+    internal override void Declare(Footprint footprint) => footprint.Items.Add((SessionTable.ItemOf(Session), ItemUse.Owns));
 }

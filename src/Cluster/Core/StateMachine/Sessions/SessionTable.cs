@@ -43,6 +43,8 @@ public sealed class SessionTable : StateTable
     /// <summary>So many are kept however little room there is: a client may have that many requests under way.</summary>
     private const int LeastReplies = 32;
 
+    private const string AreaName = "sessions";
+
     /// <summary>Bytes. Beyond it an answer holds a value or a message.</summary>
     private const int LongAnswer = 256;
 
@@ -196,6 +198,10 @@ public sealed class SessionTable : StateTable
                 if (_replies.TryGet(number, out var reply) && reply.Result is IQueuedResult queued && queued.Ticket == ticket)
                 {
                     _replies.Set(number, Measured(reply with { Result = Kept(number.Sequence, result, hasRoom) }));
+                    if (result.IsTransient)
+                    {
+                        DropReply(number);
+                    }
                 }
             }
         }
@@ -248,6 +254,15 @@ public sealed class SessionTable : StateTable
 
         return ended;
     }
+
+    internal override string Area => AreaName;
+
+    internal static StateItem ItemOf(long session) => new(AreaName, "", ItemKind.Holder, Number: session);
+
+    internal override long? Measure(StateItem item) => Get(item.Number) is { } session
+        ? StateSize.Of(session.Name ?? "") + _replies.From((session.Id, long.MinValue)).TakeWhile(pair => pair.Key.Session == session.Id)
+            .Sum(pair => StateSize.Item + pair.Value.Bytes)
+        : null;
 
     private IEnumerable<long> RepliesOf(long session) =>
         _replies.From((session, long.MinValue)).TakeWhile(pair => pair.Key.Session == session).Select(pair => pair.Key.Sequence);

@@ -45,6 +45,7 @@ public sealed record Transaction(IReadOnlyList<Condition> Compare, IReadOnlyList
             results[i] = state.Ledger.ApplyMetered(branch[i], isInTransaction: true, state, context);
         }
 
+        state.NoteOperations(branch, results);
         return new CommandResult.TransactionDone(context.Index, succeeded, results);
     }
 
@@ -65,4 +66,16 @@ public sealed record Transaction(IReadOnlyList<Condition> Compare, IReadOnlyList
     internal override CommandResult AsOfNow(CommandResult answer, ClusterState state) => answer is CommandResult.TransactionDone done
         ? done with { Results = [.. (done.Succeeded ? Then : Else).Zip(done.Results, (command, result) => command.AsOfNow(result, state))] }
         : answer;
+
+    internal override void Declare(Footprint footprint)
+    {
+        foreach (var condition in Compare.OfType<KvValueCondition>())
+        {
+            // Comparing JSON by value parses both sides.
+            footprint.Work += 4L * (condition.Value.Length + (footprint.State.Kv.Get(condition.Key)?.Value.Length ?? 0));
+        }
+
+        footprint.Work += StateSize.Item * Compare.Count;
+        footprint.Each([.. Then, .. Else], 0, MaxOperations, "operations", (Command command) => footprint.Includes(command));
+    }
 }

@@ -6,6 +6,9 @@ internal static class TransactionFormat
     /// <summary>Declared here because that command contains a transaction, and so must not be part of one.</summary>
     public const byte ProcedureCommitTag = 82;
 
+    /// <summary>Declared here because that result contains another, and so must not be part of one.</summary>
+    public const byte VotedTag = 93;
+
     private const byte BatchTag = 40;
     private const byte TransactionTag = 90;
     private const byte BatchedTag = 42;
@@ -107,7 +110,7 @@ internal static class TransactionFormat
         : StateFormats.Commands.Read(ref reader);
 
     /// <summary>As <see cref="ReadCommand"/>.</summary>
-    private static CommandResult ReadResult(ref ByteReader reader) => reader.Peek() is BatchedTag or DoneTag or RefusedTag
+    private static CommandResult ReadResult(ref ByteReader reader) => reader.Peek() is BatchedTag or DoneTag or RefusedTag or VotedTag
         ? throw new FormatException("the result of several commands holds one of several")
         : StateFormats.Results.Read(ref reader);
 }

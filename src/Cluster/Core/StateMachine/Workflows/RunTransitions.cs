@@ -169,7 +169,7 @@ internal sealed class RunTransitions(WorkflowRun run, Func<long> nextNumber, App
             case StepKind.Approval:
                 var asked = new ProposalOpen(
                     Account: "", $"{Run.Workflow.Name}/{Run.Id}/{definition.Name}", Run.Input, Change: default, definition.Voters, definition.Quorum, definition.TimeoutMs ?? 0, CommitsByItself: true);
-                Set(step, Run.Steps[step] with { Proposal = approvals.Open(asked, context with { Reason = null }).Id });
+                Set(step, Run.Steps[step] with { Proposal = approvals.Open(asked, Run.Workflow.Member, context with { Reason = null }).Id });
                 Move(step, StepStatus.Waiting);
                 break;
             default:

@@ -39,6 +39,9 @@ public sealed record Workflow(string Name, IReadOnlyList<WorkflowStep> Steps, lo
 {
     public const int MaxSteps = 100;
 
+    /// <summary>In a Byzantine cluster, the member that defined this version. The voters of its approval steps are named from that member's view.</summary>
+    public string? Member { get; init; }
+
     internal long Size { get; } = StateSize.Of(Name) + Steps.Sum(step => StateSize.Of(step.Name + step.Queue + step.Compensation) + step.Voters.Sum(voter => 2L * voter.Length));
 
     internal bool IsValid => Steps.Count is > 0 and <= MaxSteps && Steps.Index().All(step => step.Item.After.All(before => before >= 0 && before < step.Index));

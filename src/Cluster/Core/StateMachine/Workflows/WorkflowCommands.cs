@@ -1,18 +1,42 @@
+using System.Globalization;
+using Quorate.Core.StateMachine.Approvals;
+
 namespace Quorate.Core.StateMachine.Workflows;
 
 /// <summary>Defines a workflow for the runs that start from now on. The same definition again changes nothing.</summary>
 /// <param name="Workflow">Its version is not read.</param>
 public sealed record WorkflowDefine(Workflow Workflow) : Command
 {
-    internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Workflows.Apply(this, context);
+    private const int MaxAttempts = 30;
+
+    internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Workflows.Apply(this, state.Actor, context);
 
     internal override long Growth(ClusterState state, in ApplyContext context) => Workflow.Size - (state.Workflows.Get(Workflow.Name)?.Size ?? 0);
+
+    internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Workflows, Workflow.Name).Stores()
+        .Range(Workflow.TimeoutMs, 1, Footprint.YearMs, "timeoutMs").Range(Workflow.KeepMs, 1, Footprint.YearMs, "keepMs")
+        .Require(Workflow.Steps.DistinctBy(step => step.Name).Count() == Workflow.Steps.Count, "steps")
+        .Each(Workflow.Steps, 1, Workflow.MaxSteps, "steps", step => Declare(footprint, step));
+
+    /// <summary>A step puts tasks into its queues, so the policies of those queues apply.</summary>
+    private static void Declare(Footprint footprint, WorkflowStep step)
+    {
+        ProposalOpen.DeclareBallot(footprint, step.Voters, step.Quorum).Name(step.Name, "steps").Range(step.MaxAttempts, 1, MaxAttempts, "maxAttempts")
+            .Range(step.DelayMs, 0, Footprint.YearMs, "delayMs").Range(step.TimeoutMs, 1, Footprint.YearMs, "timeoutMs")
+            .Require(step.After.Distinct().Count() == step.After.Count, "after")
+            .Require(step.Kind == StepKind.Approval ? step is { Voters.Count: > 0, TimeoutMs: not null } : step.Voters.Count == 0, "voters");
+        _ = step.Kind == StepKind.Task
+            ? footprint.Writes(footprint.State.Workflows, step.Queue).Writes(footprint.State.Workflows, step.Compensation ?? step.Queue)
+            : footprint.Require(step is { Queue: "", Compensation: null }, "queue");
+    }
 }
 
 /// <summary>Forgets a definition. Its runs go on.</summary>
 public sealed record WorkflowDelete(string Name) : Command
 {
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Workflows.Apply(this, context);
+
+    internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Workflows, Name).Changes();
 }
 
 /// <summary>Starts a run, unless there is one of that id.</summary>
@@ -23,6 +47,11 @@ public sealed record RunStart(string Workflow, string? Id, ReadOnlyMemory<byte> 
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Workflows.Apply(this, context);
 
     internal override long Growth(ClusterState state, in ApplyContext context) => StateSize.Of(Workflow + Id) + (state.Workflows.Get(Workflow)?.GrowthOfRun(Input.Length) ?? 0);
+
+    internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Workflows, Workflow).Changes(ItemKind.Part, IdAt(footprint.Index))
+        .Name(Id, "id").OptionalJson(Input, "input").Range(Proposals.Count, 0, Workflows.Workflow.MaxSteps, "proposals");
+
+    internal string IdAt(long index) => Id ?? string.Create(CultureInfo.InvariantCulture, $"~{index}");
 }
 
 public sealed record AwaitedProposal(string Step, long Id);
@@ -31,12 +60,20 @@ public sealed record AwaitedProposal(string Step, long Id);
 public abstract record RunCommand(string Workflow, string Id) : Command
 {
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Workflows.Apply(this, context);
+
+    internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Workflows, Workflow).Name(Id, "id");
 }
 
 /// <summary>Completes a step of <see cref="StepKind.Signal"/>: now, or when its turn comes.</summary>
 public sealed record RunSignal(string Workflow, string Id, string Step, ReadOnlyMemory<byte> Payload) : RunCommand(Workflow, Id)
 {
     internal override long Growth(ClusterState state, in ApplyContext context) => Payload.Length;
+
+    internal override void Declare(Footprint footprint)
+    {
+        base.Declare(footprint);
+        footprint.Name(Step, "step").OptionalJson(Payload, "payload");
+    }
 }
 
 public sealed record RunCancel(string Workflow, string Id) : RunCommand(Workflow, Id);
@@ -72,6 +109,13 @@ public sealed record TaskTake(string Queue, string Worker, long LeaseMs, long Wa
 
     internal override IEnumerable<Command> Undo(CommandResult result) =>
         result is WorkflowResult.Waiting waiting ? [new TaskCancelWait(Queue, waiting.Ticket)] : TaskGiveBack.Of(Queue, result);
+
+    internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Workflows, Queue).Stores(ItemKind.Wait, number: footprint.Index)
+        .Name(Worker, "worker", Footprint.MaxLabelLength).Range(LeaseMs, 1, Footprint.DayMs, "leaseMs").Waits(WaitMs)
+        .Limited(footprint.State.Workflows, ItemKind.Wait, WorkflowTable.MaxWaiters, when: WaitMs > 0);
+
+    internal override IEnumerable<StateItem> Created(CommandResult result) =>
+        result is WorkflowResult.Taken taken ? [new StateItem(WorkflowTable.AreaName, Queue, ItemKind.Delivery, Number: taken.Token)] : [];
 }
 
 /// <summary>Withdraws a waiting request, because its caller went away.</summary>
@@ -90,22 +134,33 @@ public abstract record TaskReport(string Queue, long Token) : Command
     internal override bool IsLease => true;
 
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Workflows.Apply(this, context);
+
+    internal override void Declare(Footprint footprint) => Reports(footprint);
+
+    private protected Footprint Reports(Footprint footprint) => footprint.On(footprint.State.Workflows, Queue).Owns(ItemKind.Delivery, number: Token);
 }
 
 public sealed record TaskComplete(string Queue, long Token, ReadOnlyMemory<byte> Output) : TaskReport(Queue, Token)
 {
     internal override long Growth(ClusterState state, in ApplyContext context) => Output.Length;
+
+    internal override void Declare(Footprint footprint) => Reports(footprint).OptionalJson(Output, "output");
 }
 
 /// <param name="Retry">False: further attempts are of no use.</param>
 /// <param name="HadEffect">It may have left something to undo.</param>
-public sealed record TaskFail(string Queue, long Token, string Error, bool Retry, bool HadEffect) : TaskReport(Queue, Token);
+public sealed record TaskFail(string Queue, long Token, string Error, bool Retry, bool HadEffect) : TaskReport(Queue, Token)
+{
+    internal override void Declare(Footprint footprint) => Reports(footprint).Text(Error, Footprint.MaxLabelLength, "error");
+}
 
 public sealed record TaskRenew(string Queue, long Token, long LeaseMs) : TaskReport(Queue, Token)
 {
     public override bool IsRenewal => true;
 
     internal override CommandResult AsOfNow(CommandResult answer, ClusterState state) => state.Workflows.IsLeased(Queue, Token) ? answer : new WorkflowResult.LeaseLost();
+
+    internal override void Declare(Footprint footprint) => Reports(footprint).Range(LeaseMs, 1, Footprint.DayMs, "leaseMs");
 }
 
 /// <summary>Leaves a task to another worker. The attempt does not count.</summary>

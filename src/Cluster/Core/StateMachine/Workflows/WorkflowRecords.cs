@@ -11,7 +11,8 @@ internal static class WorkflowRecords
     public const byte WaitTag = 110;
 
     public static IEnumerable<SnapshotRecord> Of(long lastNumber, CowTree<string, Workflow>.Frozen workflows, CowTree<string, WorkflowRun>.Frozen runs, CowTree<QueuePlace, TaskWait>.Frozen waits) =>
-        SnapshotRecord.OfCounter(NumberTag, lastNumber).Concat(SnapshotRecord.Of(WorkflowTag, workflows, Write)).Concat(SnapshotRecord.Of(RunTag, runs, Write)).Concat(SnapshotRecord.Of(WaitTag, waits, Write));
+        SnapshotRecord.OfCounter(NumberTag, lastNumber).Concat(SnapshotRecord.Of(WorkflowTag, workflows, WriteDefinition))
+            .Concat(SnapshotRecord.Of(RunTag, runs, Write)).Concat(SnapshotRecord.Of(WaitTag, waits, Write));
 
     public static Workflow ReadWorkflow(ref ByteReader reader) => new(
         reader.String(), reader.List(ReadStep), reader.OptionalInt64(), reader.VarInt(), reader.VarInt());
@@ -19,19 +20,26 @@ internal static class WorkflowRecords
     public static void Write(ByteWriter writer, Workflow workflow) => writer
         .String(workflow.Name).List(workflow.Steps, Write).OptionalInt64(workflow.TimeoutMs).VarInt(workflow.KeepMs).VarInt(workflow.Version);
 
-    public static WorkflowRun ReadRun(ref ByteReader reader) => new(
-        ReadWorkflow(ref reader), reader.String(), reader.VarInt(), reader.Bytes().ToArray(), reader.Time(), [.. reader.List(ReadState)],
-        reader.OneOf<RunStatus>(), reader.VarInt(), reader.Time(), reader.Bool(), reader.OptionalString(), reader.OptionalLease());
+    public static WorkflowRun ReadRun(ref ByteReader reader)
+    {
+        var run = new WorkflowRun(
+            ReadWorkflow(ref reader), reader.String(), reader.VarInt(), reader.Bytes().ToArray(), reader.Time(), [.. reader.List(ReadState)],
+            reader.OneOf<RunStatus>(), reader.VarInt(), reader.Time(), reader.Bool(), reader.OptionalString(), reader.OptionalLease());
+        return ApprovalFormat.ReadMember(ref reader) is { } member ? run with { Workflow = run.Workflow with { Member = member } } : run;
+    }
 
     public static void Write(ByteWriter writer, WorkflowRun run) => writer
         .Item(run.Workflow, Write).String(run.Id).VarInt(run.Number).Bytes(run.Input.Span).Time(run.StartedAt).List(run.Steps, Write).Byte((byte)run.Status)
-        .VarInt(run.Revision).Time(run.ChangedAt).Bool(run.IsCancelled).OptionalString(run.Error).OptionalLease(run.Due);
+        .VarInt(run.Revision).Time(run.ChangedAt).Bool(run.IsCancelled).OptionalString(run.Error).OptionalLease(run.Due)
+        .Item(run.Workflow.Member, ApprovalFormat.WriteMember);
 
     public static TaskWait ReadWait(ref ByteReader reader) => new(
         reader.VarInt(), reader.String(), reader.String(), reader.VarInt(), reader.Time(), reader.Lease());
 
     public static void Write(ByteWriter writer, TaskWait wait) => writer
         .VarInt(wait.Ticket).String(wait.Queue).String(wait.Worker).VarInt(wait.LeaseMs).Time(wait.Since).Lease(wait.Until);
+
+    private static void WriteDefinition(ByteWriter writer, Workflow workflow) => writer.Item(workflow, Write).Item(workflow.Member, ApprovalFormat.WriteMember);
 
     private static WorkflowStep ReadStep(ref ByteReader reader) => new(
         reader.String(), reader.OneOf<StepKind>(), reader.List((ref each) => (int)each.VarInt()), reader.String(), reader.OptionalString(),

@@ -15,7 +15,7 @@ internal readonly record struct QueuePlace(string Queue, long Number) : ICompara
 public sealed partial class WorkflowTable
 {
     /// <summary>Workers that may wait, at all queues together.</summary>
-    private const int MaxWaiters = 50_000;
+    internal const int MaxWaiters = 50_000;
 
     private readonly CowTree<QueuePlace, (string Run, int Step)> _ready = new(QueuePlace.Order);
     private readonly CowTree<QueuePlace, (string Run, int Step)> _leased = new(QueuePlace.Order);

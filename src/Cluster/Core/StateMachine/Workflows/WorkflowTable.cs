@@ -1,4 +1,3 @@
-using System.Globalization;
 using Quorate.Core.StateMachine.Approvals;
 
 namespace Quorate.Core.StateMachine.Workflows;
@@ -6,6 +5,8 @@ namespace Quorate.Core.StateMachine.Workflows;
 /// <summary>Workflows and their runs. Only these are stored, and who waits for a task; queues, leases and timers are indexes over the steps, and so cannot disagree with them.</summary>
 public sealed partial class WorkflowTable : StateTable
 {
+    internal const string AreaName = "workflows";
+
     /// <summary>Runs whose time comes within one entry. The rest follows with the next, so that they do not hold up everything else.</summary>
     private const int MaxDuePerEntry = 1000;
 
@@ -59,7 +60,7 @@ public sealed partial class WorkflowTable : StateTable
                 _lastNumber = reader.VarInt();
                 return true;
             case WorkflowRecords.WorkflowTag:
-                var workflow = WorkflowRecords.ReadWorkflow(ref reader);
+                var workflow = WorkflowRecords.ReadWorkflow(ref reader) with { Member = ApprovalFormat.ReadMember(ref reader) };
                 _workflows.Set(workflow.Name, workflow);
                 return true;
             case WorkflowRecords.RunTag:
@@ -74,7 +75,7 @@ public sealed partial class WorkflowTable : StateTable
         }
     }
 
-    internal CommandResult Apply(WorkflowDefine define, in ApplyContext context)
+    internal CommandResult Apply(WorkflowDefine define, string? member, in ApplyContext context)
     {
         if (!define.Workflow.IsValid)
         {
@@ -84,7 +85,7 @@ public sealed partial class WorkflowTable : StateTable
         var known = Get(define.Workflow.Name);
         if (known is null || !CommandCodec.Body(new WorkflowDefine(known with { Version = define.Workflow.Version })).SequenceEqual(CommandCodec.Body(define)))
         {
-            known = define.Workflow with { Version = (known?.Version ?? 0) + 1 };
+            known = define.Workflow with { Version = (known?.Version ?? 0) + 1, Member = member };
             _workflows.Set(known.Name, known);
             context.Events.Add(new WorkflowChanged(known.Name));
         }
@@ -105,7 +106,7 @@ public sealed partial class WorkflowTable : StateTable
 
     internal CommandResult Apply(RunStart start, in ApplyContext context)
     {
-        var id = start.Id ?? string.Create(CultureInfo.InvariantCulture, $"~{context.Index}");
+        var id = start.IdAt(context.Index);
         if (GetRun(start.Workflow, id) is { } known)
         {
             return known.Input.Span.SequenceEqual(start.Input.Span) ? Accepted(known, changed: false) : new WorkflowResult.Conflict("A run of this id was started with another input.");
@@ -186,6 +187,18 @@ public sealed partial class WorkflowTable : StateTable
             Apply(new TaskCancelWait(wait.Queue, wait.Number), context);
         }
     }
+
+    internal override string Area => AreaName;
+
+    /// <summary>A run that has not ended counts for the approvals that it can still open.</summary>
+    internal override long? Measure(StateItem item) => item.Kind switch
+    {
+        ItemKind.Whole => Get(item.Name)?.Size,
+        ItemKind.Part when GetRun(item.Name, item.Part) is { } run => Math.Max(run.Size, run.HasEnded ? 0 : run.Workflow.GrowthOfRun(run.Input.Length)),
+        ItemKind.Wait when WaitOf(item.Name, item.Number) is { } wait => StateSize.Of(wait.Queue + wait.Worker),
+        ItemKind.Delivery when IsLeased(item.Name, item.Number) => 0,
+        _ => null,
+    };
 
     private static WorkflowResult.Accepted Accepted(WorkflowRun run, bool changed) => new(run.Workflow.Name, run.Id, run.Status, changed);
 

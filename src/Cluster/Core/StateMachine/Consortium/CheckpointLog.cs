@@ -1,0 +1,123 @@
+using Quorate.Core.StateMachine.Nodes;
+
+namespace Quorate.Core.StateMachine.Consortium;
+
+/// <summary>One member's <see cref="StateReport"/>.</summary>
+public sealed record MemberDigest(string Member, long Length, ReadOnlyMemory<byte> Hash, ReadOnlyMemory<byte> Tables)
+{
+    public bool Matches(MemberDigest other) => Length == other.Length && Hash.Span.SequenceEqual(other.Hash.Span);
+}
+
+/// <summary>A <see cref="StateMark"/> with the members' reports.</summary>
+/// <param name="Mark">Its log index.</param>
+/// <param name="Member">The member that wrote the mark.</param>
+/// <param name="Agreed">A report that over two thirds of the weight match; null while there is none.</param>
+public sealed record Checkpoint(long Mark, string Member, LeaseTime At, IReadOnlyList<MemberDigest> Reports, MemberDigest? Agreed);
+
+/// <summary>A member reported another state than the supermajority. The cause is an entry after <paramref name="LastMatch"/>, up to <paramref name="Mark"/>.</summary>
+/// <param name="LastMatch">The last mark for which it reported the agreed state; 0 if there is none.</param>
+/// <param name="Tables">The tables that differ; empty if the reports do not show them.</param>
+public sealed record Divergence(string Member, long Mark, long LastMatch, IReadOnlyList<string> Tables);
+
+/// <summary>The latest marks of each member, and the latest agreed mark. One member's marks cannot evict another's.</summary>
+internal sealed class CheckpointLog(ClusterState state, ConsortiumTable table)
+{
+    private const int KeptPerMember = 2;
+
+    /// <summary>How long a mark without agreement stands in for its member's next marks.</summary>
+    private const long PatienceMs = 10_000;
+
+    /// <summary>Every mark makes every member hash its state, so the time between a member's marks grows with the state.</summary>
+    private const long PauseMsPerMiB = 64;
+
+    public IReadOnlyList<Checkpoint> All { get; private set; } = [];
+
+    public CommandResult Apply(StateMark mark, string member, in ApplyContext context)
+    {
+        var own = All.Where(each => each.Member == member).ToList();
+        if (own is [.., var last] && context.Lease < last.At.AddMs(Math.Max(last.Agreed is null ? PatienceMs : 0, (state.Bytes >> 20) * PauseMsPerMiB)))
+        {
+            return new CommandResult.StateMarked(last.Mark);
+        }
+
+        var evicted = own.SkipLast(KeptPerMember - 1).ToList();
+        Evict(evicted.Contains);
+        All = [.. All, new Checkpoint(context.Index, member, context.Lease, [], null)];
+        return state.Carry(mark, context);
+    }
+
+    public CommandResult Apply(StateReport report, string member, in ApplyContext context)
+    {
+        if (All.FirstOrDefault(each => each.Mark == report.Mark) is not { } checkpoint)
+        {
+            return ConsortiumResult.Reject(RejectionKind.Invalid, "mark");
+        }
+
+        var own = checkpoint.Reports.FirstOrDefault(each => each.Member == member);
+        if (own is null)
+        {
+            own = new MemberDigest(member, report.Length, report.Hash, report.Tables);
+            checkpoint = Add(checkpoint, own);
+            context.Events.Add(new CheckpointChanged(report.Mark));
+        }
+
+        return checkpoint.Agreed?.Matches(own) == true
+            ? new ConsortiumResult.StateAgreed(report.Mark, own.Length, own.Hash)
+            : new ConsortiumResult.Reported(report.Mark);
+    }
+
+    public void Remove(string member)
+    {
+        Evict(each => each.Member == member);
+        All = [.. All.Select(each => each with { Reports = [.. each.Reports.Where(report => report.Member != member)] })];
+    }
+
+    public void Write(ByteWriter writer) => writer.List(All, (to, each) => to
+        .VarInt(each.Mark).String(each.Member).Lease(each.At).List(each.Reports, Write).Optional(each.Agreed, Write));
+
+    public void Read(ref ByteReader reader) => All = reader.List(
+        (ref each) => new Checkpoint(each.VarInt(), each.String(), each.Lease(), each.List(ReadDigest), each.Optional(ReadDigest)));
+
+    private static void Write(ByteWriter writer, MemberDigest digest) =>
+        writer.String(digest.Member).VarInt(digest.Length).Bytes(digest.Hash.Span).Bytes(digest.Tables.Span);
+
+    private static MemberDigest ReadDigest(ref ByteReader reader) => new(reader.String(), reader.VarInt(), reader.Bytes().ToArray(), reader.Bytes().ToArray());
+
+    private void Evict(Func<Checkpoint, bool> isOld)
+    {
+        var agreed = All.LastOrDefault(each => each.Agreed is not null);
+        All = [.. All.Where(each => ReferenceEquals(each, agreed) || !isOld(each))];
+    }
+
+    private Checkpoint Add(Checkpoint checkpoint, MemberDigest report)
+    {
+        MemberDigest[] reports = [.. checkpoint.Reports, report];
+        var matching = reports.Where(report.Matches).ToList();
+
+        // A faulty member can report the right hash with wrong table digests.
+        var agreed = checkpoint.Agreed ?? (table.Roster.ExceedsTwoThirds(matching.Select(each => each.Member))
+            ? matching.MaxBy(each => table.Roster.WeightOf(matching.Where(other => other.Tables.Span.SequenceEqual(each.Tables.Span)).Select(other => other.Member)))
+            : null);
+        var updated = checkpoint with { Reports = reports, Agreed = agreed };
+        All = [.. All.Select(each => each.Mark == updated.Mark ? updated : each)];
+        if (agreed is not null)
+        {
+            Array.ForEach(reports, each => Compare(each, agreed, updated.Mark));
+        }
+
+        return updated;
+    }
+
+    private void Compare(MemberDigest report, MemberDigest agreed, long mark)
+    {
+        if (table.StateOf(report.Member) is not { } member || mark <= Math.Max(member.LastMatch, member.Diverged.Mark))
+        {
+            return;
+        }
+
+        const int Width = FrozenState.DigestBytes;
+        var count = report.Tables.Length == agreed.Tables.Length ? Math.Min(report.Tables.Length / Width, state.Tables.Length) : 0;
+        var differing = Enumerable.Range(0, count).Where(i => !report.Tables.Span.Slice(i * Width, Width).SequenceEqual(agreed.Tables.Span.Slice(i * Width, Width)));
+        (member.LastMatch, member.Diverged) = report.Matches(agreed) ? (mark, (0L, Array.Empty<byte>())) : (member.LastMatch, (mark, differing.Select(i => (byte)i).ToArray()));
+    }
+}

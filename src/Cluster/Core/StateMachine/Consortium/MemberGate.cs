@@ -1,0 +1,323 @@
+using Quorate.Core.StateMachine.Grants;
+using Quorate.Core.StateMachine.Nodes;
+using Quorate.Core.StateMachine.Procedures;
+using Quorate.Core.StateMachine.Sessions;
+using Quorate.Core.StateMachine.Transactions;
+using Quorate.Core.StateMachine.Workflows;
+
+namespace Quorate.Core.StateMachine.Consortium;
+
+/// <summary>
+/// Every signed command passes here before a table sees it.
+/// <code>
+///   envelope ─▶ footprint ─▶ valid? ─▶ allowed by policies and owners? ─▶ within the member's share? ─▶ table ─▶ record the owners
+/// </code>
+/// </summary>
+/// <remarks>
+/// A short command can return or compare many bytes. Each member therefore has a budget of work, counted in bytes, that refills with lease time.
+/// </remarks>
+internal sealed class MemberGate(ClusterState state, ConsortiumTable table)
+{
+    private const long MaxWorkPerCommand = 64 << 20;
+    private const long MaxWorkBurst = 256 << 20;
+    private const long WorkPerMs = 128 << 10;
+    private const int WorkPerItem = 256;
+
+    private const int MaxEnvelopeText = 4096;
+    private const int MaxAuditBytes = 32 << 10;
+    private const int RequestNumberBits = 48;
+
+    /// <summary>Identical requests that can be withdrawn one by one. Each further one copies the list.</summary>
+    private const int MaxSharers = 256;
+
+    private readonly ByteWriter _measure = new();
+
+    private int _eventsSeen;
+
+    /// <summary>Collects the events of the current entry.</summary>
+    public List<StateEvent> Events { get; } = [];
+
+    /// <summary>Whether the signer's sessions may keep a long result. Results are charged, and must leave most of the share for data.</summary>
+    public bool HasRoomForAnswers => state.Signer is { } signer && table.UsageOf(signer) <= Share / 2;
+
+    private long Share => table.ShareOf(state.Quota.Bytes);
+
+    private OwnerIndex Owners => table.Owners;
+
+    /// <summary>Checks what accompanies a command, before a remembered result is looked up.</summary>
+    public CommandResult? Refuse(CommandEnvelope envelope, int auditBytes, string signer)
+    {
+        var field = envelope.IdempotencyKey?.Length > MaxEnvelopeText ? "idempotencyKey"
+            : envelope.Reason?.Length > MaxEnvelopeText ? "reason"
+            : envelope.Fence?.Lock.Length > Footprint.MaxNameBytes ? "fence"
+            : envelope.Session?.Sequence is < 1 or long.MaxValue ? "sequence"
+            : auditBytes > MaxAuditBytes ? "audit"
+            : null;
+        return table.StateOf(signer) is null ? ConsortiumResult.Reject(RejectionKind.NotAMember, signer)
+            : field is not null ? ConsortiumResult.Reject(RejectionKind.Invalid, field)
+            : RefuseWork(envelope.Command, signer) is { } busy ? busy
+            : envelope.Session is not { } number ? null
+            : table.SessionOwner(number.Session) is { } owner && owner != signer ? NotOwner("session", owner)
+            : state.Sessions.Reply(number) is null ? RefuseBeyondCeiling(signer)
+            : null;
+    }
+
+    /// <summary>Moves request ids into the signer's range, so that a member cannot withdraw or share another member's request.</summary>
+    public CommandEnvelope Bind(CommandEnvelope envelope, string signer)
+    {
+        var range = table.StateOf(signer)!.Number << RequestNumberBits;
+        state.Grants.MaxSharers = MaxSharers;
+        return envelope with
+        {
+            Request = Scoped(envelope.Request),
+            Command = envelope.Command switch
+            {
+                RequestWithdraw withdraw => new RequestWithdraw([.. withdraw.Requests.Select(Scoped)]),
+
+                // The effects are applied in a later entry, and the fence must hold then.
+                ProcedureCommit commit when envelope.Fence is { } fence => commit with { Fences = [.. commit.Fences, fence] },
+                var other => other,
+            },
+        };
+
+        RequestId Scoped(RequestId request) => request with { Number = range | (request.Number & ((1L << RequestNumberBits) - 1)) };
+    }
+
+    /// <summary>Applies a command with the rights of one member.</summary>
+    public CommandResult Run(Command command, string member, in ApplyContext context, bool isNested = false)
+    {
+        if (command is Batch batch)
+        {
+            // An operation can create what the next one uses, so each is checked when its turn comes.
+            var results = new CommandResult[batch.Commands.Count];
+            for (var i = 0; i < results.Length; i++)
+            {
+                results[i] = RefuseWork(batch.Commands[i], member) ?? Run(batch.Commands[i].WithoutWaiting, member, context, isNested: true);
+            }
+
+            return new CommandResult.Batched(results);
+        }
+
+        var footprint = Declare(command, context);
+        var refusal = table.StateOf(member) is null ? ConsortiumResult.Reject(RejectionKind.NotAMember, member) : Validate(footprint, isNested);
+        if (refusal is not null)
+        {
+            return refusal;
+        }
+
+        // The conditions of a call are checked when its effects are applied, so it may depend on a call that still waits for votes.
+        var isStale = command is ProcedureCommit call && state.Procedures.Get(call.Name)?.Revision != call.Definition;
+        refusal = isStale ? null : Authorize(footprint, [member]);
+        Spend(member, footprint.Work);
+        return refusal ?? command switch
+        {
+            ProcedureCommit commit when !isStale && !table.Roster.ExceedsOneThird([member]) => table.Votes.Confirm(commit, member, context),
+            StateMark mark => table.Marks.Apply(mark, member, context),
+            _ => Apply(command, footprint, member, context),
+        };
+    }
+
+    public Footprint Declare(Command command, in ApplyContext context)
+    {
+        NoteEvents();
+        var footprint = new Footprint(state, context).Includes(command);
+        footprint.Work += WorkPerItem * (footprint.Items.Count + ((long)footprint.Written.Count * (1 + (table.Policies.Count / 16))));
+        return footprint;
+    }
+
+    /// <summary>The rejection that no vote can lift; null if there is none.</summary>
+    public static ConsortiumResult.Rejected? Validate(Footprint footprint, bool isNested) =>
+        footprint.Unsupported is { } subject ? ConsortiumResult.Reject(RejectionKind.Unsupported, subject)
+        : (footprint.InvalidField ?? (isNested && footprint.IsAlone ? "operation" : footprint.Work > MaxWorkPerCommand ? "operations" : null)) is { } field
+            ? ConsortiumResult.Reject(RejectionKind.Invalid, field)
+        : null;
+
+    /// <summary>The first requirement that these members do not meet together; null if they may apply the command.</summary>
+    /// <param name="voters">Distinct members.</param>
+    public ConsortiumResult.Rejected? Authorize(Footprint footprint, IReadOnlyList<string> voters)
+    {
+        if (footprint.NotGranted is { } outside)
+        {
+            return ConsortiumResult.Reject(RejectionKind.NotGranted, outside);
+        }
+
+        if (table.Roster.ExceedsTwoThirds(voters))
+        {
+            return null;
+        }
+
+        if (footprint.Governed is { } subject)
+        {
+            return ConsortiumResult.Reject(RejectionKind.NeedsSupermajority, subject);
+        }
+
+        foreach (var (area, name, isGranted) in footprint.Written)
+        {
+            var owner = ConsortiumTable.PrivateOwner(name);
+            if (owner is not null && !voters.Contains(owner))
+            {
+                return NotOwner($"{area}:{name}", owner);
+            }
+
+            if (owner is null && !isGranted && table.PolicyOf(area, name) is { } policy && !policy.IsMetBy(voters))
+            {
+                return Unmet(policy);
+            }
+        }
+
+        return footprint.WholeArea is { } whole && table.Policies.FirstOrDefault(policy => policy.IsIn(whole) && !policy.IsMetBy(voters)) is { } unmet
+            ? Unmet(unmet)
+            : OwnersOf(footprint).Where(each => !voters.Contains(each.Member)).Select(each => NotOwner(each.Subject, each.Member)).FirstOrDefault();
+    }
+
+    /// <summary>Applies an authorized command within the member's limits, and records what the member owns afterwards.</summary>
+    public CommandResult Apply(Command command, Footprint footprint, string member, in ApplyContext context)
+    {
+        if (RefuseGrowth(command, footprint, member, context) is { } full)
+        {
+            return full;
+        }
+
+        var before = footprint.Items.ConvertAll(each => Owners.Measure(each.Item));
+        var (outer, events) = (state.Actor, Events.Count);
+        state.Actor = member;
+        var result = state.Admit(command, context);
+        foreach (var ((item, use), size) in footprint.Items.Zip(before))
+        {
+            var isNew = size is null || (use == ItemUse.Stores && Owners.Measure(item) != size);
+            Owners.Update(item, isNew ? member : null, item.Kind == ItemKind.Wait ? command : null);
+        }
+
+        NoteCreated(command, result, member);
+        state.Actor = outer;
+        Spend(member, ResultCodec.Measure(_measure, result) + (WorkPerItem * (1L + Events.Count - events)));
+        return result;
+    }
+
+    public void NoteCreated(Command command, CommandResult result, string member)
+    {
+        foreach (var item in command.Created(result))
+        {
+            Owners.Update(item, member);
+        }
+    }
+
+    /// <summary>Charges a remembered result to its session now. The sweep measures the session exactly.</summary>
+    public void ChargeAnswer(SessionSequence? number, long bytes)
+    {
+        if (number is { Session: var id } && Owners.Get(SessionTable.ItemOf(id)) is { } session)
+        {
+            Owners.Store(session with { Bytes = Math.Max(session.Bytes + bytes, StateSize.Item) });
+        }
+    }
+
+    public void Spend(string member, long work)
+    {
+        if (table.StateOf(member) is { } own)
+        {
+            own.BusyUntil = Math.Max(own.BusyUntil, state.Lease.Ms * WorkPerMs) + Math.Min(work, MaxWorkBurst);
+        }
+    }
+
+    /// <summary>Passes the entry's events on.</summary>
+    public void EndEntry(ICollection<StateEvent> target)
+    {
+        NoteEvents();
+        Owners.Sweep();
+        for (var i = 0; i < table.Members.Count; i++)
+        {
+            table.Members[i].Retries.Shorten(Math.Min(RetryTable.MaxBytes, Share / 6));
+        }
+
+        Events.ForEach(target.Add);
+        Events.Clear();
+        _eventsSeen = 0;
+    }
+
+    private static ConsortiumResult.Rejected NotOwner(string subject, string owner) => new(RejectionKind.NotOwner, subject, [owner], 1);
+
+    private static ConsortiumResult.Rejected Unmet(MemberPolicy policy) =>
+        new(RejectionKind.Policy, $"{policy.Area}:{policy.Prefix}", policy.Members, policy.Required);
+
+    private static long GrowthOf(Command command, ClusterState state, ApplyContext context) => command switch
+    {
+        ProcedureCommit commit => GrowthOf(commit.Effects, state, context),
+        Transaction both => Math.Max(both.Then.Sum(each => each.Growth(state, context)), both.Else.Sum(each => each.Growth(state, context))),
+        _ => command.Growth(state, context),
+    };
+
+    private IEnumerable<(string Member, string Subject)> OwnersOf(Footprint footprint)
+    {
+        var leases = footprint.Cleared.SelectMany(each => Owners.LeasesOf(each.Area, each.Name)).Select(holding => holding.Item);
+        foreach (var item in footprint.Items.Where(each => each.Use == ItemUse.Owns).Select(each => each.Item).Concat(leases))
+        {
+            footprint.Work += WorkPerItem;
+            if (Owners.OwnerOf(item) is { } owner)
+            {
+                yield return (owner, $"{item.Area}:{item.Name}");
+            }
+        }
+
+        foreach (var named in footprint.Owners)
+        {
+            yield return named;
+        }
+    }
+
+    /// <summary>Renewals are exempt: a busy member must not lose its leases.</summary>
+    private ConsortiumResult.Rejected? RefuseWork(Command command, string member) =>
+        table.StateOf(member)?.BusyUntil - (state.Lease.Ms * WorkPerMs) > MaxWorkBurst && !command.IsRenewal
+            ? ConsortiumResult.Reject(RejectionKind.LimitReached, "work")
+            : null;
+
+    private CommandResult? RefuseGrowth(Command command, Footprint footprint, string member, in ApplyContext context)
+    {
+        if (footprint.Cap is var (area, kind, total) && Owners.CountOf(member, area, kind) >= total / table.Roster.Members.Count)
+        {
+            return ConsortiumResult.Reject(RejectionKind.LimitReached, area);
+        }
+
+        // What the supermajority adds, such as a procedure, is charged to no member.
+        var (usage, growth) = (table.UsageOf(member), footprint.Governed is null ? GrowthOf(command, state, context) : 0);
+        return growth > 0 && usage + growth > Share + (command.IsLease ? Share / 8 : 0) ? new CommandResult.QuotaExceeded(usage, Share)
+            : footprint.Items.Exists(each => each.Use == ItemUse.Stores) ? RefuseBeyondCeiling(member)
+            : null;
+    }
+
+    /// <summary>Some commands add a little without declaring growth, such as a new consumer. They stay possible until the share is exceeded by a quarter.</summary>
+    private CommandResult.QuotaExceeded? RefuseBeyondCeiling(string member) =>
+        table.UsageOf(member) is var usage && usage > Share + (Share / 4) ? new(usage, Share) : null;
+
+    /// <summary>Records the items that tables created without a command: what a waiting request got, and the proposals that a run opened.</summary>
+    private void NoteEvents()
+    {
+        for (; _eventsSeen < Events.Count; _eventsSeen++)
+        {
+            if (Events[_eventsSeen] is IWaitEnded ended)
+            {
+                for (var i = 0; i < table.Members.Count; i++)
+                {
+                    table.Members[i].Retries.Revise(ended.Ticket, ended.Result);
+                }
+
+                if (Owners.WaitOf(ended.Ticket) is { Waiter: { } waiter } wait)
+                {
+                    NoteCreated(waiter, ended.Result, wait.Member);
+                    Owners.Update(wait.Item, member: null);
+                }
+            }
+            else if (Events[_eventsSeen] is RunChanged changed
+                && Owners.Get(new StateItem(state.Workflows.Area, changed.Workflow, ItemKind.Part, changed.Id)) is { } run)
+            {
+                Owners.Update(run.Item, member: null);
+                foreach (var step in state.Workflows.GetRun(changed.Workflow, changed.Id)?.Steps ?? [])
+                {
+                    if (step.Proposal is { } id && Approvals.ApprovalTable.ItemOf(id, isProposal: true) is var item && Owners.Get(item) is null)
+                    {
+                        Owners.Update(item, run.Member);
+                    }
+                }
+            }
+        }
+    }
+}
