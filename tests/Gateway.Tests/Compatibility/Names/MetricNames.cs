@@ -19,8 +19,11 @@ internal static class MetricNames
         do
         {
             await gateway.ChangeDocumentAsync();
-            var families = Exposition.Read(await gateway.Http.GetStringAsync("/metrics"), isOpenMetrics: false).Values;
-            names.UnionWith(families.SelectMany(Names));
+            foreach (var http in (HttpClient[])[gateway.Http, gateway.Byzantine])
+            {
+                names.UnionWith(Exposition.Read(await http.GetStringAsync("/metrics"), isOpenMetrics: false).Values.SelectMany(Names));
+            }
+
             await Task.Delay(100);
         }
         while ((Silent().Count > 0 || !listed.IsSubsetOf(names)) && watch.Elapsed < Eventually.Deadline);

@@ -14,12 +14,16 @@ public sealed class ObservedGateway : IAsyncLifetime
     private readonly MockKafka _kafka = new("orders");
     private readonly TcpListener _silentRedis = new(IPAddress.Loopback, 0);
     private CompatibilityGateway _gateway = null!;
+    private CompatibilityGateway _byzantine = null!;
 
     public IServiceProvider Services => _gateway.Services;
 
     public string DataDirectory => _directory.FullName;
 
     public HttpClient Http { get; private set; } = null!;
+
+    /// <summary>A second gateway, for the settings and series that only Byzantine mode has.</summary>
+    public HttpClient Byzantine { get; private set; } = null!;
 
     public async Task InitializeAsync()
     {
@@ -49,6 +53,15 @@ public sealed class ObservedGateway : IAsyncLifetime
         Http = _gateway.Browser();
         Http.DefaultRequestHeaders.Authorization = new("Bearer", _gateway.Token);
         await UseAsync(_gateway.Api(_gateway.Token));
+        _byzantine = await CompatibilityGateway.StartAsync(
+            Path.Combine(DataDirectory, "byzantine"),
+            TimeProvider.System,
+            SettingRecorder.Argument,
+            "--Deployment:Mode=P2P",
+            "--Consensus:Algorithm=Byzantine",
+            "--Archive:Enabled=false",
+            "--Auth:Mode=None");
+        Byzantine = _byzantine.Browser();
     }
 
     /// <summary>Some series exist only while changes travel between regions.</summary>
@@ -57,6 +70,7 @@ public sealed class ObservedGateway : IAsyncLifetime
 
     public async Task DisposeAsync()
     {
+        await _byzantine.DisposeAsync();
         await _gateway.DisposeAsync();
         await _provider.DisposeAsync();
         _kafka.Dispose();
