@@ -8,6 +8,24 @@ groups:
           condition: "not cluster.has_quorum"
           description: "Start the stopped voters or restore the network to them. The cluster then recovers automatically."
           runbook: "docs/operations/runbook.md#no_quorum"
+      - alert: quorate_consensus_stalled
+        expr: max without (instance, pod) (quorate_problems{kind="consensus_stalled"} > 0)
+        annotations:
+          condition: "consensus.round is at least the number of members"
+          description: "Check the network between the members, and their disks and load."
+          runbook: "docs/operations/runbook.md#consensus_stalled"
+      - alert: quorate_double_signing
+        expr: max without (instance, pod) (quorate_problems{kind="double_signing"} > 0)
+        annotations:
+          condition: "member.has_signed_twice"
+          description: "Contact the member's organization. Vote to replace its key or to remove it."
+          runbook: "docs/operations/runbook.md#double_signing"
+      - alert: quorate_state_diverged
+        expr: max without (instance, pod) (quorate_problems{kind="state_diverged"} > 0)
+        annotations:
+          condition: "member.has_diverged"
+          description: "Have the member check its version and hardware and then restart. If it diverges again, vote to remove it."
+          runbook: "docs/operations/runbook.md#state_diverged"
       - alert: quorate_quota_full
         expr: max without (instance, pod) (quorate_problems{kind="quota_full"} > 0)
         annotations:
@@ -56,6 +74,12 @@ groups:
           condition: "node.health is unreachable, stopped or isolated"
           description: "Start the node or check its network. If the node is permanently lost, remove it."
           runbook: "docs/operations/runbook.md#node_away"
+      - alert: quorate_member_missing_votes
+        expr: max without (instance, pod) (quorate_problems{kind="member_missing_votes"} > 0)
+        annotations:
+          condition: "member.is_connected_and_not_voting"
+          description: "Have the member check its log, disk and load. If it does not resume, vote to remove it."
+          runbook: "docs/operations/runbook.md#member_missing_votes"
       - alert: quorate_leaders_lost
         expr: max without (instance, pod) (quorate_problems{kind="leaders_lost"} > 0)
         annotations:

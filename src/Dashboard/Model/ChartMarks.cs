@@ -11,7 +11,8 @@ public static class ChartMarks
     /// <param name="subject">The queue or other object that the chart shows; null for all objects of the page.</param>
     public static IReadOnlyList<ChartMark> Of(LiveStore store, Text text, string? page = null, string? subject = null) =>
     [
-        .. store.Terms.Select(term => new ChartMark(term.From, text["Overview.ElectionMark", term.Leader, term.Term])),
+        .. store.Terms.Where(_ => store.Topology?.Consortium is null)
+            .Select(term => new ChartMark(term.From, text["Overview.ElectionMark", term.Leader, term.Term])),
         .. (store.Problems?.Items ?? []).Where(problem => Concerns(problem.Kind, problem.Subject, page, subject)).DistinctBy(problem => problem.Kind)
             .Select(problem => new ChartMark(problem.Since, text["Mark.system.alert.fired", problem.Subject ?? problem.Kind])),
         .. store.Events.Where(item => Concerns(item, page, subject))
@@ -38,7 +39,7 @@ public static class ChartMarks
 
     private static string? TopicOf(string? page) => page switch
     {
-        Addresses.Leaders => Addresses.Topology,
+        Addresses.Leaders or Addresses.Consensus => Addresses.Topology,
         Addresses.Systems => Addresses.Replication,
         _ => page,
     };

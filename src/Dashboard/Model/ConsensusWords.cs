@@ -40,7 +40,9 @@ internal static class ConsensusWords
     public static QuorumSentence Without(ConsortiumView view, ConsortiumMemberView member, Text text)
     {
         var weights = view.VotingMembers().Where(other => other.Name != member.Name).Select(other => other.Weight).ToList();
-        return weights.Sum() < view.QuorumWeight ? new(Severity.Critical, text["Consensus.WouldHalt"])
+        var untrusted = view.Members.Where(other => other.Name != member.Name && other.IsConnected && view.EvidenceAgainst(other).Any());
+        return weights.Sum() + untrusted.Sum(other => other.Weight) < view.QuorumWeight ? new(Severity.Critical, text["Consensus.WouldHalt"])
+            : weights.Sum() < view.QuorumWeight ? new(Severity.Critical, text["Consensus.WouldDependOnFaulty"])
             : weights.Sum() - weights.Max() < view.QuorumWeight ? new(Severity.Warning, text["Consensus.WouldBeFragile"])
             : new(Severity.Healthy, text["Consensus.WouldContinue"]);
     }

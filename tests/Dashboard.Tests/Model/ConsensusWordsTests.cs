@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Quorate.Dashboard.Model;
 using Quorate.Dashboard.Resources;
 using Quorate.Dashboard.Tests.Fakes;
@@ -26,6 +27,16 @@ public class ConsensusWordsTests
         ];
 
         Assert.All(cases, each => Assert.Equal(new QuorumSentence(each.Severity, each.Sentence), ConsensusWords.Sentence(each.View, new Text())));
+    }
+
+    [Fact]
+    public void MotionText_ShowsSourceByLine_AndRevealsHiddenCharacters()
+    {
+        var blocks = MotionText.Blocks(JsonElement.Parse("""{"by":"甲","define":{"source":"if (a < 1) {\n  pay(\u202e);\n}"}}""")).ToList();
+
+        Assert.Contains("\n  \"by\": \"甲\"", blocks[0]);
+        Assert.DoesNotContain('\u202e', blocks[0]);
+        Assert.Equal("if (a < 1) {\n  pay(⟨U+202E⟩);\n}", blocks[1]);
     }
 
     /// <summary>The weights are 1, 1, 1, 1, 3 and 3, so a block needs 7.</summary>

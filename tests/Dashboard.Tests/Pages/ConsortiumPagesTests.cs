@@ -134,6 +134,16 @@ public class ConsortiumPagesTests : ConsoleContext
     }
 
     [Fact]
+    public void Write_ThatBecameAVote_LinksToTheMotions()
+    {
+        var words = new Dashboard.Resources.Text().Refusal(ErrorCodes.AgreementRequired, "Motion 12 is open.");
+
+        var notice = Render<Components.Controls.Failure>(parameters => parameters.Add(each => each.Words, words).Add(each => each.TestId, "error"));
+
+        Assert.Equal("/motions", First(notice, ".notice:not(.critical) a").GetAttribute("href"));
+    }
+
+    [Fact]
     public void Faults_StoppingASecondMember_WarnsThatConsensusHalts()
     {
         var page = Show<FaultsPage>("/faults", Healthy.Faulty("m4", member => member with { InjectedFault = Misbehaviors.Silent }));
