@@ -17,6 +17,7 @@ public sealed class DependencyTests
     private const string Engines = "Quorate.Engines";
     private const string Tendermint = "Quorate.Tendermint";
     private const string Peers = "Quorate.Peers";
+    private const string Byzantine = "Quorate.Byzantine";
     private const string Node = "Quorate.Node";
     private const string Gateway = "Quorate.Gateway";
     private const string Dashboard = "Quorate.Dashboard";
@@ -35,6 +36,7 @@ public sealed class DependencyTests
         [Peers] = [],
         [Node] = [Core, Contracts],
         [Engines] = [Core, Contracts, Node],
+        [Byzantine] = [Core, Contracts, Node, Engines, Tendermint, Peers],
         [ClientKafka] = [Client, Contracts, Core, Node, Engines],
         [Gateway] = [Core, Contracts, Client, Node, Engines, Dashboard],
         [Dashboard] = [Client, Contracts],

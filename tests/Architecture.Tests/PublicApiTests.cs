@@ -16,7 +16,8 @@ public sealed class PublicApiTests
     private const BindingFlags Declared =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
-    private static readonly string[] Implementation = ["Quorate.Cli", "Quorate.Dashboard", "Quorate.Engines", "Quorate.Peers", "Quorate.Tendermint"];
+    private static readonly string[] Implementation =
+        ["Quorate.Byzantine", "Quorate.Cli", "Quorate.Dashboard", "Quorate.Engines", "Quorate.Peers", "Quorate.Tendermint"];
 
     /// <summary>Only the members in their baselines are promised.</summary>
     private static readonly string[] MostlyImplementation = ["Quorate.Core", "Quorate.Node"];

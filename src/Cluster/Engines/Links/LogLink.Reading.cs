@@ -90,17 +90,7 @@ public sealed partial class LogLink
         }
 
         _entries.Clear();
-        var own = WithPeer(peer =>
-        {
-            var own = peer.Read(record.Data, BootClock.Now, _entries);
-            if (own is not null && _sentAt is { } sent)
-            {
-                RoundTrip.Add(BootClock.Now - sent);
-                _sentAt = null;
-            }
-
-            return own;
-        });
+        var own = WithPeer(peer => Measured(peer.Read(record.Data, BootClock.Now, _entries)));
         _last = record;
         if (_entries.Count > 0)
         {
@@ -112,6 +102,18 @@ public sealed partial class LogLink
         {
             Confirm(own);
         }
+    }
+
+    /// <summary>Only with the gate held.</summary>
+    private ReadBack? Measured(ReadBack? own)
+    {
+        if (own is not null && _sentAt is { } sent)
+        {
+            RoundTrip.Add(BootClock.Now - sent);
+            _sentAt = null;
+        }
+
+        return own;
     }
 
     private void Confirm(ReadBack own)

@@ -36,6 +36,7 @@ public sealed partial class LogLink : INodeLink
     // Held while the client is told that the link is up or down, so that it hears both in their order.
     private readonly Lock _telling = new();
     private volatile bool _isUp;
+    private string? _failure;
 
     /// <param name="engine">Belongs to the link.</param>
     public LogLink(ILogEngine engine, LogLinkOptions options)
@@ -57,7 +58,11 @@ public sealed partial class LogLink : INodeLink
     public LogHealth Health { get; private set; } = new([], 1);
 
     /// <summary>What went wrong last; null once a record was read back.</summary>
-    public string? Failure { get; private set; }
+    public string? Failure
+    {
+        get => (_engine as IBlockEngine)?.Problem ?? _failure;
+        private set => _failure = value;
+    }
 
     /// <summary>From the first attempt to append a record until it is read back.</summary>
     public LatencyWindow RoundTrip { get; } = new();
@@ -92,6 +97,10 @@ public sealed partial class LogLink : INodeLink
 
     public void ReadIndex(long number) => WithPeer(peer => peer.ReadIndex(number));
 
+    /// <summary>Publishes the hash of this process's state at a mark with its next records.</summary>
+    public void ReportMark(long index, string hash) =>
+        WithPeer(peer => peer.Card = peer.Card.MarkIndex > index ? peer.Card : peer.Card with { MarkIndex = index, MarkHash = hash });
+
     public void Flush(bool crowded) => _work.Beat();
 
     // It has one client, which hears every entry from the start.
@@ -118,6 +127,7 @@ public sealed partial class LogLink : INodeLink
             await _stop.CancelAsync();
             await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await _snapshot;
+            await (_engine is IBlockEngine blocks ? blocks.DisposeAsync() : ValueTask.CompletedTask);
             _engine.Dispose();
         }
     }
@@ -143,7 +153,8 @@ public sealed partial class LogLink : INodeLink
             }
         });
         await _options.Start.WaitAsync(_stop.Token);
-        await Task.WhenAll(RetryAsync(ReadAsync), RetryAsync(WriteAsync), WatchAsync(_stop.Token), CheckAsync(_stop.Token));
+        var reading = _engine is IBlockEngine blocks ? ReadBlocksAsync(blocks, _stop.Token) : RetryAsync(ReadAsync);
+        await Task.WhenAll(reading, RetryAsync(WriteAsync), WatchAsync(_stop.Token), CheckAsync(_stop.Token));
     }
 
     /// <summary>Until it succeeds or the link ends, with growing pauses.</summary>
@@ -204,15 +215,11 @@ public sealed partial class LogLink : INodeLink
     private void OnChanged(MirrorChange change)
     {
         WithPeer(_ => (_due, _stateBytes) = (change.State.NextDue, change.State.Bytes));
-        if (change.Events.OfType<StateEvent.Marked>().LastOrDefault() is { } mark)
+        if (_engine is not IBlockEngine && change.Events.OfType<StateEvent.Marked>().LastOrDefault() is { } mark)
         {
             // Every process applies a record as a whole, so all stand at the same entry here.
             var state = change.State.Freeze();
-            _ = Task.Run(() =>
-            {
-                var hash = state.Hash();
-                WithPeer(peer => peer.Card = peer.Card.MarkIndex > mark.Index ? peer.Card : peer.Card with { MarkIndex = mark.Index, MarkHash = hash });
-            });
+            _ = Task.Run(() => ReportMark(mark.Index, state.Hash()));
         }
     }
 

@@ -38,7 +38,11 @@ public interface ILogEngine : IDisposable
     Task<LogHealth> CheckAsync(CancellationToken cancel);
 }
 
-public readonly record struct LogRecord(long Position, ReadOnlyMemory<byte> Data);
+public readonly record struct LogRecord(long Position, ReadOnlyMemory<byte> Data)
+{
+    /// <summary>The member whose key signed the record. Null if the writers trust each other, or if the key is no longer admitted.</summary>
+    public string? Member { get; init; }
+}
 
 /// <param name="Needed">Copies that must be in sync for a write.</param>
 public sealed record LogHealth(IReadOnlyList<LogCopy> Copies, int Needed)

@@ -20,6 +20,15 @@ public sealed partial class ClusterClient
 
     private bool IsAtTarget => _mirror.AppliedIndex > LogIndex.Zero && _catchUpTarget is { } target && _mirror.AppliedIndex >= target;
 
+    /// <summary>Discards the mirror, because it may be wrong, and fails all requests in flight. The client then waits for a link to supply a state.</summary>
+    public void Discard()
+    {
+        lock (_gate)
+        {
+            DiscardMirror();
+        }
+    }
+
     /// <param name="target">Includes every entry that was committed when this client started.</param>
     private void CatchUpTo(LogIndex target)
     {

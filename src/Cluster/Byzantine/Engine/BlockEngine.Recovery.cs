@@ -1,0 +1,194 @@
+namespace Quorate.Byzantine;
+
+// Starting from the disk, catching up from a peer's snapshot, and halting.
+internal sealed partial class BlockEngine
+{
+    /// <summary>A new member prefers a snapshot that saves it at least this many blocks. An existing one replays, and keeps its receipts.</summary>
+    private const int MinSkippedBlocks = 256;
+    private const int MaxLocateAttempts = 20;
+
+    private static readonly TimeSpan FetchPause = TimeSpan.FromMilliseconds(250);
+
+    private Task _fetching = Task.CompletedTask;
+    private volatile string? _fetchFailure;
+    private int _fetchTurn;
+    private bool _isNew;
+    private bool _hasStarted;
+
+    // Why the member serves no requests; null while it does.
+    private volatile Exception? _halt;
+
+    private void Recover()
+    {
+        if (!_hasStarted)
+        {
+            _log.WaitForReader();
+            _hasStarted = true;
+        }
+
+        _checkpoints.Clear();
+        _executor.Restore(_resources.TakeSnapshot());
+        Link.Cluster.Member = _executor.OwnerOf(OwnKey);
+        var blocks = _resources.Blocks;
+        while (_executor.Chain.Height is var height && height < blocks.Next)
+        {
+            _stop.Token.ThrowIfCancellationRequested();
+            if (blocks.Read(height) is not { } stored)
+            {
+                MemberLog.BlockDiscarded(_logger, height);
+                blocks.Truncate(height);
+                break;
+            }
+
+            var certified = stored.Decode();
+            if (_executor.Chain.Mismatch(certified.Block.Header) is { } field)
+            {
+                throw Diverged(certified.Block.Header, field);
+            }
+
+            Execute(certified, stored);
+            if (NowMs >= _maintainAtMs)
+            {
+                Maintain();
+            }
+        }
+
+        _isNew = blocks.Next == 1;
+        StartNode();
+        Admit();
+    }
+
+    private void StartNode()
+    {
+        var config = new TendermintConfig
+        {
+            // Lease time loses nothing to a faulty proposer if the slack covers two timeouts.
+            ProposeTimeoutMs = _genesis.State.SlackMs / 2,
+            Censors = record => Misbehavior == Misbehavior.Censor && record.Signer != OwnKey,
+        };
+        var (signer, signing) = (_resources.Signer, _resources.Signing);
+        _node = new TendermintNode(config, _executor.Chain, signing?.Last, signer, signer, NowMs)
+        {
+            IsVoting = signing is not null,
+            FirstHeight = _resources.Blocks.First,
+        };
+        _submittedAtHeight = 0;
+        foreach (var link in _network.Links)
+        {
+            _node.Connected(link.Key);
+        }
+    }
+
+    private void Maintain()
+    {
+        _maintainAtMs = NowMs + MaintenanceMs;
+        if (_halt is null)
+        {
+            _checkpoints.Advance();
+        }
+
+        ForgetPardoned();
+        if (_node is { } node)
+        {
+            _log.Trim(before: (_resources.Snapshots.Current?.File.Height ?? 0) + 1);
+            node.FirstHeight = _resources.Blocks.First;
+            if (_status is { Phase: MemberPhase.Running, HasQuorum: true, Member: { } member })
+            {
+                (_isNew, _fetchFailure) = (false, null);
+                if (node.Chain.Validators.IndexOf(OwnKey) is >= 0 and var position)
+                {
+                    _checkpoints.Report(member, position);
+                }
+            }
+
+            if (_fetching.IsCompleted && (node.NeedsSnapshot || (_isNew && node.IsBehind)) && NextPeer() is { } peer)
+            {
+                var minHeight = node.Height + (node.NeedsSnapshot ? 0 : MinSkippedBlocks);
+                _fetching = Task.Run(() => FetchSnapshotAsync(peer, minHeight));
+            }
+        }
+
+        PublishStatus();
+    }
+
+    /// <summary>Peers take turns, so a faulty one delays a download by one attempt.</summary>
+    private PeerConnection? NextPeer() => _network.Links.OrderBy(link => link.Stream.Peer).ToArray() is [_, ..] links
+        ? links[(uint)Interlocked.Increment(ref _fetchTurn) % links.Length].Stream.Connection
+        : null;
+
+    private async Task FetchSnapshotAsync(PeerConnection peer, long minHeight)
+    {
+        try
+        {
+            if (await _sync.FetchSnapshotAsync(peer, minHeight) is { } snapshot)
+            {
+                Post(() => Install(snapshot, peer.Peer));
+            }
+        }
+        catch (IOException error) when (!_stop.IsCancellationRequested)
+        {
+            if (_fetchFailure != error.Message)
+            {
+                MemberLog.SnapshotFailed(_logger, error.Message);
+            }
+
+            _fetchFailure = error.Message;
+        }
+
+        await Task.Delay(FetchPause, _stop.Token);
+    }
+
+    private void Install(LoadedSnapshot snapshot, PeerId source)
+    {
+        if (_node is null || snapshot.Chain.Height <= _executor.Chain.Height)
+        {
+            File.Delete(snapshot.Source.File.Path);
+            return;
+        }
+
+        _checkpoints.Clear();
+        Persist(() => _resources.Snapshots.Adopt(snapshot.Source));
+        _resources.Blocks.Reset(snapshot.Chain.Height);
+        _executor.Restore(snapshot);
+        _node.FirstHeight = snapshot.Chain.Height;
+        _node.Restore(snapshot.Chain);
+        Admit();
+        (_isNew, _fetchFailure) = (false, null);
+        MemberLog.SnapshotInstalled(_logger, snapshot.Source.File.Height, source.ToString());
+    }
+
+    private DivergedException Diverged(Header committed, string field) => field == nameof(Header.Results)
+        ? new(committed.Height - 1, _executor.FirstIndex, "Its results differ from those that a quorum signed.") { Agreed = committed }
+        : new(committed.Height - 1, _executor.FirstIndex, $"The field {field} of header {committed.Height} does not continue its chain.");
+
+    /// <summary>Discards the mirror, so that no request is answered from a state that may be wrong. The member stays connected and reports why.</summary>
+    private void Halt(Exception error)
+    {
+        (_node, _halt) = (null, error);
+        Link.Halt();
+        Admit();
+        PublishStatus();
+        MemberLog.Halted(_logger, _status.Problem!, error is DivergedException or NotSupportedException ? null : error);
+        if (error is DivergedException { Agreed: not null } diverged)
+        {
+            var results = _executor.Results.Encoded;
+            _ = Task.Run(() => LocateAsync(diverged, results));
+        }
+    }
+
+    /// <summary>Narrows a divergence from a block to an entry.</summary>
+    private async Task LocateAsync(DivergedException diverged, ReadOnlyMemory<byte> ownResults)
+    {
+        for (var attempt = 0; attempt < MaxLocateAttempts && _halt == diverged && !_stop.IsCancellationRequested; attempt++)
+        {
+            if (NextPeer() is { } peer && await _sync.FetchResultsAsync(peer, diverged.Agreed!) is { } agreed)
+            {
+                var located = new DivergedException(diverged.Height, BlockResults.FirstDifference(ownResults, agreed) ?? diverged.Entry, diverged.Message);
+                Post(() => _halt = _halt == diverged ? located : _halt);
+                return;
+            }
+
+            await Task.Delay(FetchPause, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+}

@@ -1,0 +1,151 @@
+using System.Collections.Concurrent;
+using System.Runtime.InteropServices;
+
+namespace Quorate.Byzantine;
+
+/// <summary>Serves and fetches snapshots and the hashes of results. The host offers the protocol to admitted keys only, and the client trusts no response.</summary>
+internal sealed class StateSync(MemberNetwork network, SnapshotFiles snapshots, BlockStore blocks, CancellationToken stop)
+{
+    public const string Protocol = "/quorate/sync/1.0.0";
+
+    internal const byte SnapshotRequest = 1;
+    internal const int ChunkBytes = 256 << 10;
+
+    private const byte ResultsRequest = 2;
+    private const int MaxRequestBytes = 16;
+    private const int MaxResponseBytes = 16 << 20;
+
+    /// <summary>The time for each message. Chunks have a fixed size, so this also sets the lowest rate that a peer must sustain.</summary>
+    private static readonly TimeSpan MessageTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly ConcurrentDictionary<PeerId, bool> _serving = new();
+
+    public async Task ServeAsync(PeerStream stream)
+    {
+        if (network.IsMuted || !_serving.TryAdd(stream.Peer, true))
+        {
+            return;
+        }
+
+        try
+        {
+            var request = await ReadAsync(stream, MaxRequestBytes);
+            var (kind, height) = ChainCodec.Decode(request, (ref reader) => (reader.Byte(), reader.Int64()));
+            if (kind == SnapshotRequest && snapshots.Current is { } snapshot && snapshot.File.Height >= height)
+            {
+                await SendSnapshotAsync(stream, snapshot);
+            }
+            else if (kind == ResultsRequest && blocks.Read(height) is { } block)
+            {
+                await SendAsync(stream, new ByteWriter().List([.. BlockResults.Decode(block.Results).Select(leaf => leaf.Hash)], Hash.Write).WrittenMemory);
+            }
+        }
+        catch (FormatException)
+        {
+            stream.Reset();
+        }
+        finally
+        {
+            _serving.TryRemove(stream.Peer, out _);
+        }
+    }
+
+    /// <summary>Verifies the certificate from the genesis file, downloads the length that it states, and compares the hash before parsing.</summary>
+    /// <returns>A snapshot in a temporary file; null if the peer has none of at least this height.</returns>
+    /// <exception cref="IOException">The transfer failed, or the peer sent something invalid.</exception>
+    public async Task<LoadedSnapshot?> FetchSnapshotAsync(PeerConnection peer, long minHeight)
+    {
+        var (path, isValid) = (snapshots.NewTemporaryPath(), false);
+        try
+        {
+            using var stream = await RequestAsync(peer, SnapshotRequest, minHeight);
+            if (await ReadAsync(stream, MaxResponseBytes) is not { } offer)
+            {
+                return null;
+            }
+
+            var certificate = Receipt.Decode(offer);
+            var agreed = snapshots.Verify(certificate);
+            await using (var file = new FileStream(path, FileMode.CreateNew, FileAccess.Write))
+            {
+                for (var left = agreed.Length; left > 0; left -= ChunkBytes)
+                {
+                    var chunk = await ReadAsync(stream, ChunkBytes);
+                    file.Write(chunk?.Length == Math.Min(left, ChunkBytes) ? chunk : throw new FormatException("it is incomplete"));
+                }
+
+                file.Flush(flushToDisk: true);
+            }
+
+            var loaded = SnapshotFiles.Load(path, agreed, certificate);
+            isValid = loaded.Source.File.Height >= minHeight;
+            return isValid ? loaded : throw new FormatException("it is older than requested");
+        }
+        catch (Exception error) when (error is FormatException or InvalidReceiptException or IOException or OperationCanceledException)
+        {
+            var reason = error is OperationCanceledException ? "the transfer timed out" : error.Message.TrimEnd('.');
+            throw new IOException($"The snapshot from {peer.Peer} was rejected: {reason}.", error);
+        }
+        finally
+        {
+            if (!isValid)
+            {
+                File.Delete(path);
+            }
+        }
+    }
+
+    /// <summary>The hashes of the leaves whose root is in a committed header; null if the peer does not supply them.</summary>
+    public async Task<List<Hash>?> FetchResultsAsync(PeerConnection peer, Header header)
+    {
+        try
+        {
+            using var stream = await RequestAsync(peer, ResultsRequest, header.Height);
+            List<Hash> hashes = [.. ChainCodec.Decode(await ReadAsync(stream, MaxResponseBytes), (ref it) => it.List(MaxResponseBytes / Hash.Length, Hash.Read))];
+            return Merkle.Root(CollectionsMarshal.AsSpan(hashes)) == header.Results ? hashes : null;
+        }
+        catch (Exception error) when (error is FormatException or IOException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
+
+    private async Task SendSnapshotAsync(PeerStream stream, CertifiedSnapshot snapshot)
+    {
+        await using var file = new FileStream(snapshot.File.Path, FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete, bufferSize: 0);
+        await SendAsync(stream, snapshot.Certificate.Encode());
+        for (var left = snapshot.File.Length; left > 0; left -= ChunkBytes)
+        {
+            var chunk = new byte[Math.Min(left, ChunkBytes)];
+            await file.ReadExactlyAsync(chunk, stop);
+            await SendAsync(stream, chunk);
+        }
+    }
+
+    private async Task<PeerStream> RequestAsync(PeerConnection peer, byte kind, long height)
+    {
+        using var deadline = Deadline();
+        var stream = await peer.OpenAsync(Protocol, deadline.Token);
+        stream.TrySend(new ByteWriter(MaxRequestBytes).Byte(kind).Int64(height).WrittenMemory);
+        return stream;
+    }
+
+    private async Task<byte[]?> ReadAsync(PeerStream stream, int maxLength)
+    {
+        using var deadline = Deadline();
+        return await stream.ReadMessageAsync(maxLength, deadline.Token);
+    }
+
+    private async Task SendAsync(PeerStream stream, ReadOnlyMemory<byte> message)
+    {
+        using var deadline = Deadline();
+        await stream.SendAsync(message, deadline.Token);
+    }
+
+    private CancellationTokenSource Deadline()
+    {
+        var deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        deadline.CancelAfter(MessageTimeout);
+        return deadline;
+    }
+}

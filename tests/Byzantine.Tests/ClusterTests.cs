@@ -1,0 +1,116 @@
+namespace Quorate.Byzantine.Tests;
+
+public sealed class ClusterTests
+{
+    [Fact]
+    public async Task Every_process_writes_and_reads_the_same_state()
+    {
+        await using var cluster = await TestCluster.StartAsync();
+        cluster.Start("a2");
+        string[] names = [.. TestCluster.Initial, "a2"];
+        await Task.WhenAll(from name in names from number in Enumerable.Range(0, 50) select cluster.PutAsync(name, $"{name}/{number}", name));
+
+        foreach (var (reader, writer) in names.Zip(names.Reverse()))
+        {
+            Assert.Equal(writer, await cluster.GetAsync(reader, $"{writer}/49"));
+        }
+
+        await cluster.UntilHealthyAsync();
+        Assert.Equal(("a", false), (cluster["a2"].Status.Member, cluster["a2"].Status.Votes));
+        Assert.Equal(["org-a", "org-b", "org-c", "org-d"], cluster["b"].Status.Members.Select(member => member.Organization));
+        Assert.Same(cluster["b"], ByzantineMember.Of(cluster["b"].Cluster));
+    }
+
+    [Fact]
+    public async Task Four_members_survive_one_failure_and_report_the_second()
+    {
+        await using var cluster = await TestCluster.StartAsync();
+        await cluster.StopAsync("d");
+        await cluster.PutAsync("a", "one");
+        await cluster.UntilAsync(() => cluster["a"].Status is { HasQuorum: true, FaultTolerance: 0, Members: [_, _, _, { IsConnected: false, MissedVotes: > 0 }] });
+
+        await cluster.StopAsync("c");
+        var waiting = cluster.PutAsync("a", "two");
+        await cluster.UntilAsync(() => cluster["a"].Status is { HasQuorum: false, FaultTolerance: 0 } && !cluster["a"].Cluster.HasLeader);
+        Assert.Contains("c, d", cluster["a"].Status.Problem);
+        Assert.False(waiting.IsCompleted);
+
+        cluster.Start("d");
+        await waiting;
+        Assert.Equal("v", await cluster.GetAsync("d", "one"));
+    }
+
+    [Fact]
+    public async Task A_restart_of_all_members_keeps_the_writes_before_and_after_a_snapshot()
+    {
+        await using var cluster = await TestCluster.StartAsync(TestCluster.Trimming);
+        await cluster.PutAsync("a", "before");
+        await cluster.TrimAsync();
+        await cluster.PutAsync("b", "after");
+        await cluster.StopAsync(TestCluster.Initial);
+
+        Array.ForEach(TestCluster.Initial, name => cluster.Start(name));
+        Assert.Equal(("v", "v"), (await cluster.GetAsync("c", "before"), await cluster.GetAsync("d", "after")));
+        await cluster.UntilHealthyAsync();
+    }
+
+    [Fact]
+    public async Task Members_that_lost_their_last_blocks_fetch_them_and_do_not_sign_twice()
+    {
+        await using var cluster = await TestCluster.StartAsync();
+        for (var number = 0; number < 20; number++)
+        {
+            await cluster.PutAsync("a", "key", $"{number}");
+        }
+
+        await cluster.StopAsync(TestCluster.Initial);
+        foreach (var name in TestCluster.Initial[1..])
+        {
+            using var file = File.OpenWrite(Assert.Single(Directory.GetFiles(cluster.PathOf(name, "blocks"))));
+            file.Position = file.Length / 2;
+            file.Write(new byte[64]);
+            file.SetLength(file.Length - 7);
+        }
+
+        // These three have a quorum, and would decide the lost heights differently if they had forgotten their votes.
+        Array.ForEach(TestCluster.Initial[1..], name => cluster.Start(name));
+        await cluster.UntilAsync(() => TestCluster.Initial[1..].All(name => cluster[name].Status.Members.Count(member => member.Phase is not null) == 3));
+        var write = cluster.PutAsync("b", "other");
+        await cluster.UntilAsync(() => cluster["b"].Status.Members.Count(member => member.Phase == MemberPhase.Running) == 3);
+        cluster.Start("a");
+
+        await write;
+        Assert.Equal("19", await cluster.GetAsync("b", "key"));
+        await cluster.UntilHealthyAsync();
+    }
+
+    [Fact]
+    public async Task An_idle_cluster_trims_its_blocks()
+    {
+        await using var cluster = await TestCluster.StartAsync(options => options with { RetainedBytes = 0, Link = options.Link with { SnapshotBytes = 8192 } });
+
+        await cluster.UntilAsync(() => TestCluster.Initial.All(name => cluster[name].Status is { OldestHeight: > 1, SnapshotHeight: > 0 }));
+        await cluster.UntilAsync(() => Directory.GetFiles(cluster.PathOf("a", "snapshots")).Length == 2);
+        Assert.False(File.Exists(cluster.PathOf("a", "blocks/0000000000000001.blocks")));
+    }
+
+    [Fact]
+    public async Task A_key_without_its_signing_record_follows_but_does_not_vote_until_it_is_replaced()
+    {
+        await using var cluster = await TestCluster.StartAsync();
+        await cluster.StopAsync("d");
+        Directory.Delete(cluster.PathOf("d", "signing"), recursive: true);
+
+        cluster.Start("d");
+        await cluster.PutAsync("d", "key");
+        await cluster.UntilAsync(() => cluster["d"].Status is { Phase: MemberPhase.Running, Votes: false } && cluster["a"].Status.FaultTolerance == 0);
+        await cluster.UntilAsync(() => cluster["d"].Status.Problem?.Contains("signing record") == true);
+
+        await cluster.AdmitAsync("d", keyOf: "new");
+        await cluster.UntilAsync(() => cluster["d"].Status.Phase == MemberPhase.NotAdmitted || !cluster["d"].Status.HasQuorum);
+        await cluster.StopAsync("d");
+        cluster.Start("new");
+        await cluster.UntilHealthyAsync();
+        Assert.Equal(("d", true), (cluster["new"].Status.Member, cluster["new"].Status.Votes));
+    }
+}

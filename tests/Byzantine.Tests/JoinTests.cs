@@ -1,0 +1,89 @@
+namespace Quorate.Byzantine.Tests;
+
+public sealed class JoinTests
+{
+    [Fact]
+    public async Task A_newcomer_waits_for_admission_and_then_joins_from_a_snapshot()
+    {
+        await using var cluster = await TestCluster.StartAsync(TestCluster.Trimming);
+        await cluster.PutAsync("a", "secret", new string('s', 600_000));
+        await cluster.TrimAsync();
+
+        var newcomer = cluster.Start("e");
+        await cluster.UntilAsync(() => newcomer.Status.Phase == MemberPhase.NotAdmitted);
+        Assert.Contains(newcomer.Key, newcomer.Status.Problem);
+        Assert.Equal((0L, false, (int?)null), (newcomer.Status.Height, newcomer.Status.HasQuorum, newcomer.Status.FaultTolerance));
+
+        await cluster.AdmitAsync("e");
+        Assert.Equal(600_000, (await cluster.GetAsync("e", "secret"))?.Length);
+        await cluster.UntilAsync(() => newcomer.Status is { Member: "e", Votes: true, OldestHeight: > 1 } && cluster["a"].Status.Members is [.., { IsHealthy: true, Name: "e" }]);
+
+        // Five members need four votes, so the newcomer's counts.
+        await cluster.StopAsync("d", "e");
+        cluster.Start("e");
+        await cluster.PutAsync("e", "joined");
+    }
+
+    [Fact]
+    public async Task A_newcomer_joins_through_a_member_that_is_not_in_the_genesis()
+    {
+        await using var cluster = await TestCluster.StartAsync(TestCluster.Trimming);
+        await cluster.AdmitAsync("e");
+        cluster.Start("e");
+        await cluster.PutAsync("e", "key");
+        await cluster.AdmitAsync("f", null, "a", "b", "c", "d");
+        await cluster.TrimAsync();
+
+        cluster.Start("f", bootstrap: "e");
+        var (_, request) = await cluster["f"].Cluster.RequestAsync(TestCluster.Put("own"), WriteOptions.None, CancellationToken.None);
+        var receipt = await cluster["f"].ReceiptAsync(cluster["f"].Locate(request)!.Value, CancellationToken.None);
+
+        Assert.Equal("v", await cluster.GetAsync("f", "key"));
+        Assert.Equal(2, receipt!.Changes.Count);
+        Assert.Equal("f", receipt.Verify(cluster.Genesis, TestCluster.Verifier).Request!.Member);
+    }
+
+    [Fact]
+    public async Task A_snapshot_with_another_hash_is_rejected_and_the_next_peer_is_tried()
+    {
+        await using var cluster = await TestCluster.StartAsync(TestCluster.Trimming);
+        await cluster.StopAsync("d");
+        await cluster.PutAsync("a", "key", "genuine");
+        await cluster.TrimAsync();
+        string[] peers = ["a", "b", "c"];
+        await cluster.UntilAsync(() => peers.All(name => Directory.GetFiles(cluster.PathOf(name, "snapshots")).Length == 2)
+            && peers.Select(name => cluster[name].Status.SnapshotHeight).Distinct().Count() == 1);
+        var files = Array.ConvertAll(peers, name => Assert.Single(Directory.GetFiles(cluster.PathOf(name, "snapshots"), "*.snapshot")));
+        var genuine = await File.ReadAllBytesAsync(files[0]);
+        var forged = genuine.ToArray();
+        "forgery"u8.CopyTo(forged.AsSpan(forged.AsSpan().IndexOf("genuine"u8)));
+        Array.ForEach(files, file => File.WriteAllBytes(file, forged));
+
+        cluster.Start("d");
+        await cluster.UntilAsync(() => cluster["d"].Status is { Phase: MemberPhase.CatchingUp, SnapshotFailure: { } failure } && failure.Contains("hash"));
+        Assert.Null(cluster["d"].Cluster.Peek(state => state.Kv.Get("key")));
+
+        await File.WriteAllBytesAsync(files[1], genuine);
+        Assert.Equal("genuine", await cluster.GetAsync("d", "key"));
+    }
+
+    [Fact]
+    public async Task A_removed_key_loses_access_to_blocks_and_snapshots()
+    {
+        await using var cluster = await TestCluster.StartAsync(TestCluster.Trimming);
+        await cluster.TrimAsync();
+        using var key = PeerKey.Load(Path.Combine(cluster.PathOf("a2"), MemberDirectory.KeyFile));
+        await using var host = new PeerHost(key, new() { Network = cluster.Genesis.ClusterId.Value, BootstrapNodes = [Multiaddress.Parse(cluster["b"].Addresses[0])] });
+        host.Start();
+        await cluster.UntilAsync(() => host.BootstrapConnections.Count > 0);
+        var connection = host.BootstrapConnections[0];
+        (await connection.OpenAsync(StateSync.Protocol, CancellationToken.None)).Dispose();
+
+        await cluster.AdmitAsync("a");
+        await cluster.UntilAsync(() => connection.Closed.IsCancellationRequested);
+
+        Assert.Empty(host.BootstrapConnections);
+        await Assert.ThrowsAnyAsync<IOException>(() => connection.OpenAsync(StateSync.Protocol, CancellationToken.None));
+        await cluster.UntilAsync(() => cluster["b"].Status.Members[0].GatewayKeys.Count == 0);
+    }
+}
