@@ -47,6 +47,15 @@ public sealed class GrowthTests : IDisposable
             "dotnet", ports[number - 1], [Paths.NodeAssembly, "--id", $"n{number}", "--listen", $"127.0.0.1:{ports[number - 1]}", "--peers", members, "--data", Path.Combine(_data.Path, $"n{number}")]);
     }
 
+    [Fact]
+    public async Task Sample_runsInByzantineMode_bySettingsAlone()
+    {
+        string[] settings = ["--Deployment:Mode=P2P", "--Consensus:Algorithm=Byzantine"];
+
+        Assert.Contains("do ship for a\na is completed; orders: 1, nodes: 4", await RunAsync("a", settings));
+        Assert.Contains("b is completed; orders: 2, nodes: 4", await RunAsync("b", settings));
+    }
+
     private static Task ThreeVoteAsync(Gateway gateway) => Deadlines.EventuallyAsync(async () => (await gateway.Client.GetClusterAsync()) is { HealthyVoters: 3, FaultTolerance: 1 }, "three nodes vote");
 
     private async Task BeginAloneAsync()

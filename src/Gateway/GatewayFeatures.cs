@@ -5,6 +5,7 @@ using Quorate.Gateway.Barriers;
 using Quorate.Gateway.Blobs;
 using Quorate.Gateway.Cache;
 using Quorate.Gateway.Cluster;
+using Quorate.Gateway.Consortium;
 using Quorate.Gateway.Counters;
 using Quorate.Gateway.Demo;
 using Quorate.Gateway.Documents;
@@ -65,6 +66,7 @@ public static class GatewayFeatures
     private static IServiceCollection AddRegionFeatures(this IServiceCollection services, bool faults) => services
         .AddLiveFeed()
         .AddClusterViews()
+        .AddConsortium()
         .AddBackups()
         .AddKv()
         .AddCache()

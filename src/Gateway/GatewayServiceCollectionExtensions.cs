@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.SignalR.Protocol;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using Quorate.Gateway.Cache;
+using Quorate.Gateway.Consortium;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Http;
 using Quorate.Gateway.Live;
@@ -46,10 +47,20 @@ public static class GatewayServiceCollectionExtensions
             services.AddSingleton(provider => RemoteLinks.Create(cluster, provider.GetRequiredService<ILoggerFactory>()));
         }
 
-        services.AddSingleton(provider => cluster.Log is not null ? RemoteLinks.OnLog(cluster, provider.GetRequiredService<GatewayId>(), provider.GetRequiredService<IHostApplicationLifetime>()) : new ClusterClient(
-            provider.GetRequiredService<IReadOnlyList<INodeLink>>(),
-            new ClusterClientOptions(),
-            RemoteLinks.Connector(cluster, provider.GetService<EmbeddedCluster>(), provider.GetRequiredService<ILoggerFactory>())));
+        if (cluster.Consortium is not null)
+        {
+            services.AddMembers(GatewayConfiguration.FaultInjectionEnabled(builder.Configuration));
+        }
+
+        services.AddSingleton(provider => cluster switch
+        {
+            { Consortium: not null } => provider.GetRequiredService<IConsortium>().Cluster,
+            { Log: not null } => RemoteLinks.OnLog(cluster, provider.GetRequiredService<GatewayId>(), provider.GetRequiredService<IHostApplicationLifetime>()),
+            _ => new ClusterClient(
+                provider.GetRequiredService<IReadOnlyList<INodeLink>>(),
+                new ClusterClientOptions(),
+                RemoteLinks.Connector(cluster, provider.GetService<EmbeddedCluster>(), provider.GetRequiredService<ILoggerFactory>())),
+        });
         services.AddSingleton(provider => new RegionSet(
             regions,
             configured,

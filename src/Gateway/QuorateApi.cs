@@ -19,7 +19,7 @@ internal static class QuorateApi
     private static readonly string[] ReadableHeaders =
     [
         HeaderNames.ETag, HeaderNames.Location, HeaderNames.RetryAfter, HeaderNames.ContentRange, Headers.UploadOffset, Headers.ReprDigest, Headers.Approval, Headers.PermissionsAsOf,
-        HeaderNames.Warning,
+        HeaderNames.Warning, Headers.Receipt,
     ];
 
     /// <summary>Registers what the API needs of its own; its routes come from the features.</summary>

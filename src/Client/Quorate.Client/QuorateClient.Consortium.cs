@@ -28,7 +28,7 @@ public sealed partial class QuorateClient
     public Task<Page<MotionView>> ListMotionsAsync(int? limit = null, string? cursor = null, CancellationToken cancellation = default) =>
         ListAsync<MotionView>(Routes.Motions, prefix: null, limit, cursor, cancellation);
 
-    /// <exception cref="QuorateException"><c>motion_not_found</c> also after the motion has passed or expired.</exception>
+    /// <summary>A motion that is pending or has ended recently.</summary>
     public Task<MotionView> GetMotionAsync(long id, CancellationToken cancellation = default) => GetAsync<MotionView>(Routes.Motion(id), cancellation);
 
     /// <summary>Opens a motion with this member's vote, or votes for the open motion that has the same change.</summary>

@@ -36,6 +36,11 @@ public abstract class Application : IAsyncLifetime
         protected override Task<string[]> SettingsAsync() => Task.FromResult<string[]>(["Deployment:Mode=Cluster", "Consensus:Algorithm=Raft"]);
     }
 
+    public sealed class Byzantine : Application
+    {
+        protected override Task<string[]> SettingsAsync() => Task.FromResult<string[]>(["Deployment:Mode=P2P", "Consensus:Algorithm=Byzantine"]);
+    }
+
     /// <summary>Of its two gateways the first is dead.</summary>
     public sealed class Gateways : Application
     {

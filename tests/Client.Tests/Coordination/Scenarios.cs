@@ -14,6 +14,8 @@ public sealed class GatewaysScenarios(Application.Gateways application) : Scenar
 
 public sealed class LogScenarios(Application.Log application) : Scenarios(application), IClassFixture<Application.Log>;
 
+public sealed class ByzantineScenarios(Application.Byzantine application) : Scenarios(application), IClassFixture<Application.Byzantine>;
+
 /// <summary>What the interfaces promise in every mode.</summary>
 public abstract class Scenarios(Application application) : IDisposable
 {
@@ -213,7 +215,7 @@ public abstract class Scenarios(Application application) : IDisposable
         await Client.CreateCollectionAsync("orders");
         await Client.PutDocumentAsync("orders", "a", One);
         Assert.Equal("ttlMs", (await Assert.ThrowsAsync<QuorateException>(() => Client.PutKeyAsync("k", One, ttlMs: -1))).Problem.Field);
-        if (application is Application.Log)
+        if (application is Application.Log or Application.Byzantine)
         {
             // Blobs need nodes.
             return;

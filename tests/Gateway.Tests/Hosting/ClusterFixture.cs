@@ -126,7 +126,7 @@ public sealed class ClusterFixture : IAsyncLifetime, IAsyncDisposable
             region.Cluster.Leader is not null && region.Cluster.Peek(state => state.Formats.Version == FormatTable.Newest)));
 
         // The topology is a snapshot, which may still be from before the election.
-        await Eventually.HoldsAsync(() => Service<ClusterOptions>().EmbeddedNodes == 0
+        await Eventually.HoldsAsync(() => !Service<ClusterOptions>().IsAllInOne
             || Service<ITopologySource>().Current is { HasQuorum: true } topology && topology.HealthyVoters == topology.Voters);
         Api = new ApiClient(Address, token: Token);
     }

@@ -23,6 +23,9 @@ internal sealed class AllInOneProcess : IAsyncDisposable
     /// <summary>Sockets included.</summary>
     public int OpenFiles => Directory.GetFileSystemEntries($"/proc/{_process.Id}/fd").Length;
 
+    /// <summary>The process's memory map, which names every assembly and native library that it has loaded.</summary>
+    public string MappedFiles => File.ReadAllText($"/proc/{_process.Id}/maps");
+
     /// <summary>The most memory that the process ever had resident.</summary>
     public long PeakResidentBytes => 1024 * long.Parse(
         File.ReadLines($"/proc/{_process.Id}/status").Single(line => line.StartsWith("VmHWM:", StringComparison.Ordinal)).Split(' ', StringSplitOptions.RemoveEmptyEntries)[1],

@@ -7,6 +7,9 @@ public enum DeploymentMode
     /// <summary>One durable node in this process.</summary>
     SingleNode,
     Cluster,
+
+    /// <summary>Members of several organizations, which connect peer to peer and do not trust each other.</summary>
+    P2P,
 }
 
 public enum ConsensusAlgorithm
@@ -17,6 +20,9 @@ public enum ConsensusAlgorithm
 
     /// <summary>An etcd or a Kafka keeps the log.</summary>
     Log,
+
+    /// <summary>Tendermint: tolerates members with less than a third of the weight that fail or lie.</summary>
+    Byzantine,
 }
 
 /// <summary>Where the state is kept: <c>Deployment:Mode</c> and <c>Consensus:Algorithm</c>, for applications and gateways alike.</summary>
@@ -28,6 +34,9 @@ public sealed record Deployment(DeploymentMode Mode, ConsensusAlgorithm Algorith
     /// <summary>An application that talks to gateways has their addresses here.</summary>
     public const string GatewayKey = "ConnectionStrings:Quorate";
 
+    /// <summary>The genesis file of a member in <see cref="DeploymentMode.P2P"/>.</summary>
+    public const string GenesisKey = "Consensus:Genesis";
+
     private const string LogKey = "Cluster:Log";
 
     /// <summary>What is left out follows from the rest.</summary>
@@ -37,6 +46,22 @@ public sealed record Deployment(DeploymentMode Mode, ConsensusAlgorithm Algorith
     {
         var (named, algorithm) = (Word<DeploymentMode>(ModeKey), Word<ConsensusAlgorithm>(AlgorithmKey));
         var hasLog = Has(LogKey) || Has(LogKey + "File");
+        if (named is DeploymentMode.P2P || algorithm is ConsensusAlgorithm.Byzantine || Has(GenesisKey))
+        {
+            var cause = named is DeploymentMode.P2P ? $"{ModeKey}=P2P" : algorithm is ConsensusAlgorithm.Byzantine ? $"{AlgorithmKey}=Byzantine" : GenesisKey;
+            var conflict = named is not (null or DeploymentMode.P2P) ? $"{ModeKey}={named}. Use P2P with Byzantine"
+                : algorithm is not (null or ConsensusAlgorithm.Byzantine) ? $"{AlgorithmKey}={algorithm}. Use P2P with Byzantine"
+                : hasLog ? $"{LogKey}. The members store the log themselves"
+                : Has("Cluster:Members") ? $"Cluster:Members. The members come from {GenesisKey}"
+                : null;
+            if (conflict is not null)
+            {
+                errors.Add($"{cause} cannot be combined with {conflict}.");
+            }
+
+            return new(DeploymentMode.P2P, ConsensusAlgorithm.Byzantine);
+        }
+
         var others = hasLog ? LogKey : Array.Find([GatewayKey, "Cluster:Members", "Cluster:Embedded:Nodes"], key => Has(key) && configuration[key] != "1");
         var mode = named ?? (algorithm is ConsensusAlgorithm.None ? DeploymentMode.SingleNode : algorithm is null && others is null ? otherwise : DeploymentMode.Cluster);
         var deployment = new Deployment(mode, algorithm ?? (mode == DeploymentMode.SingleNode ? ConsensusAlgorithm.None : hasLog ? ConsensusAlgorithm.Log : ConsensusAlgorithm.Raft));

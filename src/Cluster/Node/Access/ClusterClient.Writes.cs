@@ -83,7 +83,9 @@ public sealed partial class ClusterClient
         await using var registration = cancel.CanBeCanceled
             ? cancel.UnsafeRegister(static (state, token) => ((PendingWrite)state!).Abandon(token), write)
             : default;
-        return (await write.Task, write.Number);
+        var result = await write.Task;
+        options.Answered?.Invoke(write.Number);
+        return (result, write.Number);
     }
 
     private PendingWrite Begin(Command command, WriteOptions options)
@@ -397,4 +399,7 @@ public sealed partial class ClusterClient
 public sealed record WriteOptions(SessionSequence? Session = null, string? IdempotencyKey = null, string? Reason = null, Fence? Fence = null, AuditContext? Audit = null)
 {
     public static readonly WriteOptions None = new();
+
+    /// <summary>Receives the request's number when the log has answered it.</summary>
+    public Action<long>? Answered { get; init; }
 }

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Mvc;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Quorate.Gateway.Cluster;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
@@ -9,8 +10,19 @@ namespace Quorate.Gateway.FaultInjection;
 /// <summary>Failures on demand. All of it answers 404 where fault injection is off.</summary>
 internal static class FaultInjectionEndpoints
 {
-    public static IServiceCollection AddFaultInjection(this IServiceCollection services, bool enabled) =>
-        (enabled ? services.AddSingleton<IFaultInjector, FaultInjector>() : services).AddRoutes(Map);
+    private static readonly string[] Behaviors =
+        [Misbehaviors.Equivocate, Misbehaviors.Silent, Misbehaviors.Censor, Misbehaviors.LieAboutTime, Misbehaviors.Diverge];
+
+    public static IServiceCollection AddFaultInjection(this IServiceCollection services, bool enabled)
+    {
+        if (enabled)
+        {
+            // Byzantine mode has registered its own.
+            services.TryAddSingleton<IFaultInjector, FaultInjector>();
+        }
+
+        return services.AddRoutes(Map);
+    }
 
     private static void Map(IEndpointRouteBuilder routes)
     {
@@ -22,6 +34,7 @@ internal static class FaultInjectionEndpoints
         nodes.MapOperation(HttpMethods.Post, "/" + FaultActions.Start, StartNode, ofNodes);
         nodes.MapOperation(HttpMethods.Post, "/" + FaultActions.Isolate, IsolateNode, ofNodes);
         nodes.MapOperation(HttpMethods.Post, "/" + FaultActions.Heal, HealNode, ofNodes);
+        nodes.MapOperation(HttpMethods.Post, "/" + FaultActions.Misbehave, Misbehave, [.. ofNodes, ConsortiumRoutes.Needed]);
 
         var links = routes.MapGroup(Routes.FaultInjection + "/links/{from}/{to}").WithTags("Fault injection").Needs(AccessAreas.Cluster, AccessLevels.Manage);
         ProblemKind[] ofLinks = [ApiProblems.InvalidArgument, ApiProblems.NotFound];
@@ -44,7 +57,26 @@ internal static class FaultInjectionEndpoints
         SegmentName id, ReasonHeader reason, [FromServices] IFaultInjector? faults, CancellationToken cancel) =>
         Answer(id, faults?.IsolateAsync(id.Value, reason.Value, cancel));
 
-    /// <summary>Ends a simulated network partition by reconnecting an isolated node to the other nodes.</summary>
+    /// <summary>Makes a member in Byzantine mode deviate from the protocol until it is healed.</summary>
+    private static async Task<Results<Ok<MemberFault>, ProblemResult>> Misbehave(
+        SegmentName id, MisbehaveRequest? request, ReasonHeader reason, [FromServices] IFaultInjector? faults, HttpContext context)
+    {
+        var behavior = request?.Behavior ?? Misbehaviors.Equivocate;
+        if (!Behaviors.Contains(behavior))
+        {
+            throw new InvalidArgumentException("behavior", $"'behavior' must be one of {string.Join(", ", Behaviors)}, but is '{behavior}'.");
+        }
+
+        if (faults is null)
+        {
+            return Off();
+        }
+
+        context.Consortium();
+        return await ((IMisbehaviorInjector)faults).MisbehaveAsync(id.Value, behavior, reason.Value) is { } fault ? TypedResults.Ok(fault) : NoNode(id);
+    }
+
+    /// <summary>Reconnects an isolated node to the other nodes. In Byzantine mode, also ends a member's misbehavior.</summary>
     private static Task<Results<Ok<NodeFault>, ProblemResult>> HealNode(
         SegmentName id, ReasonHeader reason, [FromServices] IFaultInjector? faults, CancellationToken cancel) =>
         Answer(id, faults?.HealAsync(id.Value, reason.Value, cancel));
@@ -79,8 +111,8 @@ internal static class FaultInjectionEndpoints
             return Off();
         }
 
-        return await action is { } node
-            ? TypedResults.Ok(node)
-            : new ProblemResult(ClusterProblems.NodeNotFound, $"This process has no node '{id.Value}'.") { Field = "id" };
+        return await action is { } node ? TypedResults.Ok(node) : NoNode(id);
     }
+
+    private static ProblemResult NoNode(SegmentName id) => new(ClusterProblems.NodeNotFound, $"This process has no node '{id.Value}'.") { Field = "id" };
 }

@@ -21,3 +21,11 @@ public interface IFaultInjector
     /// <summary>Cuts or heals the link between two regions, both directions.</summary>
     LinkFault SetLink(string from, string to, bool cut, string? reason);
 }
+
+/// <summary>The fault injector of Byzantine mode also implements this.</summary>
+internal interface IMisbehaviorInjector
+{
+    /// <param name="behavior">One of <see cref="Misbehaviors"/>.</param>
+    /// <returns>Null if this process has no such member.</returns>
+    Task<MemberFault?> MisbehaveAsync(string id, string behavior, string? reason);
+}

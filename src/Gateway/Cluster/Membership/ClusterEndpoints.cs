@@ -9,6 +9,7 @@ namespace Quorate.Gateway.Cluster;
 internal static class ClusterEndpoints
 {
     private const string Instead = "The log backend elects its own leaders: use etcdctl move-leader, or kafka-leader-election.";
+    private const string InConsortium = "Members take turns to propose blocks.";
 
     public static void Map(IEndpointRouteBuilder routes)
     {
@@ -21,9 +22,9 @@ internal static class ClusterEndpoints
         cluster.MapOperation(
             HttpMethods.Post, Routes.Leadership, TransferLeadership,
             ApiProblems.InvalidArgument, ClusterProblems.NodeNotFound, ClusterProblems.TransferFailed, ApiProblems.NoQuorum).Needs(AccessAreas.Cluster, AccessLevels.Manage)
-            .NeedsNodes(Instead);
+            .NeedsNodes(Instead, InConsortium);
         cluster.MapOperation(HttpMethods.Post, Routes.Election, HoldElection, ApiProblems.InvalidArgument, ApiProblems.NoQuorum).Needs(AccessAreas.Cluster, AccessLevels.Manage)
-            .NeedsNodes(Instead);
+            .NeedsNodes(Instead, InConsortium);
     }
 
     /// <summary>Returns the cluster topology: the nodes, the current leader, and how many more node failures the cluster can tolerate.</summary>

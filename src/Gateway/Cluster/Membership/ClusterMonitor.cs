@@ -23,6 +23,7 @@ public sealed class ClusterMonitor(
     private const long LagLimit = 2000;
 
     private readonly EmbeddedCluster? _embedded = services.GetService<EmbeddedCluster>();
+    private readonly IConsortium? _consortium = services.GetService<IConsortium>();
     private readonly Dictionary<string, NodeStatus> _lastSeen = new(StringComparer.Ordinal);
     private readonly Lock _gate = new();
     private volatile Topology? _current;
@@ -69,7 +70,10 @@ public sealed class ClusterMonitor(
                 }
             }
 
-            var topology = LogLink.Of(cluster) is { } log ? EngineTopology.Of(Compose(links, statuses), log) : Compose(links, statuses);
+            var ofLinks = Compose(links, statuses);
+            var topology = _consortium is not null ? ConsortiumTopology.Of(ofLinks, _consortium.View)
+                : LogLink.Of(cluster) is { } log ? EngineTopology.Of(ofLinks, log)
+                : ofLinks;
             _leaderlessSince = topology.Leader is null ? _leaderlessSince ?? topology.At : null;
             return _current = topology with { LeaderlessSince = _leaderlessSince };
         }
@@ -259,6 +263,7 @@ public sealed class ClusterMonitor(
         topology.HealthyVoters,
         topology.State.Level,
         topology.State.QuotaBytes,
+        ConsortiumTopology.Fingerprint(topology.Consortium),
         string.Join(',', topology.Nodes.Select(node => $"{node.Id}:{node.Role}:{node.Health}:{node.CommitIndex}:{node.AppliedIndex}")),
         string.Join(',', topology.Links.Select(link => link.State)));
 }

@@ -1,3 +1,4 @@
+using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Nodes;
 using Quorate.Engines.Links;
 
@@ -39,7 +40,8 @@ internal sealed class ConsistencyCheck(ClusterClient cluster, TimeProvider time)
 
     private async Task<ConsistencyReport> CompareAsync(WriteOptions write)
     {
-        var marked = (CommandResult.StateMarked)await cluster.ExecuteAsync(new StateMark(), write, CancellationToken.None);
+        // A member that has used up its budget of work is rejected.
+        var marked = await cluster.ExecuteAsync(new StateMark(), write, CancellationToken.None) as CommandResult.StateMarked ?? throw new OverloadedException();
         var started = time.GetTimestamp();
         while (Array.FindAll(Copies(marked.Index), copy => copy.Hash is null) is [_, ..] missing)
         {
@@ -57,8 +59,17 @@ internal sealed class ConsistencyCheck(ClusterClient cluster, TimeProvider time)
         return new ConsistencyReport(marked.Index, known.Length < 2 ? null : known.Distinct().Count() == 1, hashes);
     }
 
-    /// <summary>Whoever holds the state: the nodes, or on an engine's log the gateways.</summary>
-    private (string Id, long Applied, string? Hash)[] Copies(long index) => LogLink.Of(cluster) is { } log
+    /// <summary>The members report their hashes through the log. They get the same time as a node that has not reached the mark.</summary>
+    private static (string, long, string?)[]? OfMembers(ConsortiumTable table, long index) => !table.IsFounded ? null :
+    [
+        .. from member in table.Roster.Members
+           let report = table.Checkpoints.FirstOrDefault(each => each.Mark == index)?.Reports.FirstOrDefault(each => each.Member == member.Name)
+           select (member.Name, 0L, report is null ? null : Convert.ToHexStringLower(report.Hash.Span)),
+    ];
+
+    /// <summary>Whoever holds the state: the nodes, the members, or on an engine's log the gateways.</summary>
+    private (string Id, long Applied, string? Hash)[] Copies(long index) => cluster.Peek(state => OfMembers(state.Consortium, index)) is { } members ? members
+        : LogLink.Of(cluster) is { } log
         ? [.. from writer in log.Writers let card = writer.Last.Writer select (card.Name, writer.Last.Seen.Value, card.MarkIndex == index ? card.MarkHash : null)]
         : [.. from link in cluster.Links let status = link.Status select (link.Id.Value, status?.AppliedIndex.Value ?? 0, status?.Mark is { } mark && mark.Index.Value == index ? mark.Hash : null)];
 }

@@ -49,6 +49,12 @@ internal static class HealthEndpoints
             return NotReady(cluster, "This gateway has run out of memory. Raise its memory limit, or lower Cluster:QuotaBytes and delete data.");
         }
 
+        if (topology.Current.Consortium is { } view && (view.Phase != MemberPhases.Running || cluster.Leader is null))
+        {
+            var missing = string.Join(", ", view.Members.Where(member => !member.IsHealthy).Select(member => member.Name));
+            return NotReady(cluster, view.Problem ?? $"Writes are waiting for members with over two thirds of the weight. Missing: {missing}.");
+        }
+
         if (cluster.Leader is null)
         {
             return NotReady(cluster, LogLink.Of(cluster) is { } log ? $"Writes are waiting for {log.Address}. {log.Failure}".TrimEnd()

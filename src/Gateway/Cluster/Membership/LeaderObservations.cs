@@ -72,7 +72,7 @@ internal sealed class LeaderObservations(ClusterClient cluster, ITopologySource 
     private bool Observe()
     {
         var (seen, term) = (topology.Current, cluster.Peek(state => state.Terms.All().LastOrDefault()));
-        if (seen is not { HasQuorum: true, Engine: null } || term?.Term.Value != seen.Term)
+        if (seen is not { HasQuorum: true, Engine: null, Consortium: null } || term?.Term.Value != seen.Term)
         {
             return false;
         }

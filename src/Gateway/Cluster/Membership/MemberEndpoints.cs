@@ -9,6 +9,7 @@ namespace Quorate.Gateway.Cluster;
 internal static class MemberEndpoints
 {
     private const string Instead = "Add and remove members with the log backend's own tools. A gateway joins by starting with the same Cluster:Log.";
+    private const string InConsortium = $"Admit and remove members by a motion: POST {Routes.Motions}.";
 
     /// <summary>What it does to add or remove one depends on all the others.</summary>
     private static readonly RevisionOf Revision = new((state, _, _) => state.Nodes.All().Select(node => new { node.Id, node.Incarnation, node.Voter, node.Retired }));
@@ -18,9 +19,9 @@ internal static class MemberEndpoints
         var members = routes.MapGroup("").WithTags("Cluster").WithMetadata(Revision).Needs(AccessAreas.Cluster);
         members.MapOperation(HttpMethods.Get, Routes.Members, ListMembers).Needs(AccessAreas.Members);
         members.MapCommand(HttpMethods.Post, Routes.Members, AddMember, ClusterProblems.NodeExists, ClusterProblems.NodeAddressTaken).Needs(AccessAreas.Everything, AccessLevels.Manage)
-            .NeedsNodes(Instead);
+            .NeedsNodes(Instead, InConsortium);
         members.MapCommand(HttpMethods.Delete, Routes.Members + "/{id}", RemoveMember, ClusterProblems.NodeNotFound, ClusterProblems.UnsafeChange).Needs(AccessAreas.Members, AccessLevels.Manage)
-            .NeedsNodes(Instead);
+            .NeedsNodes(Instead, InConsortium);
         members.MapCommand(HttpMethods.Get, Routes.Consistency, CheckConsistency).WithMetadata(new ActsOnRead());
     }
 

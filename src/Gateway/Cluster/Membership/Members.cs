@@ -24,6 +24,11 @@ public sealed class Members(ClusterClient cluster, ITopologySource topology, ISe
     /// <summary>The members and those that are to become or stop being ones, by id.</summary>
     public IReadOnlyList<MemberView> List()
     {
+        if (topology.Current is { Consortium: not null } current)
+        {
+            return [.. current.Nodes.Select(node => new MemberView(node.Id, node.Address, node.Region, MemberStates.Voter))];
+        }
+
         var membership = Membership();
         var wanted = cluster.Peek(state => state.Nodes.All().ToDictionary(node => node.Id, StringComparer.Ordinal));
         var ids = membership.All().Select(node => node.Value).Union(wanted.Values.Where(node => !node.Retired).Select(node => node.Id));

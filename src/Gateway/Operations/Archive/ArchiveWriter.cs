@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Elections;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Records;
@@ -105,6 +106,9 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
         }
     }
 
+    /// <summary>In Byzantine mode each member has an archive of its own.</summary>
+    private string OwnElection() => region.Cluster.Peek(state => state.LocalMember) is { } member ? ConsortiumTable.PrivatePrefix(member) + Election : Election;
+
     private async Task TakeTurnAsync(ArchiveBuffer buffer, CancellationToken stop)
     {
         // Who cannot reach the database finds out here, and does not keep the others waiting.
@@ -130,7 +134,8 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
         {
             if (fence is not null)
             {
-                await region.Cluster.ExecuteAsync(new ElectionResign(Election, gateway.Value, fence.Value), WriteOptions.None, CancellationToken.None);
+                await region.Cluster.ExecuteAsync(
+                    new ElectionResign(OwnElection(), gateway.Value, fence.Value), WriteOptions.None, CancellationToken.None);
             }
         }
     }
@@ -138,7 +143,7 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
     /// <summary>Candidates lead in the order in which they came, each for a turn at most.</summary>
     private async Task<PositionRow> CampaignAsync(CancellationToken stop)
     {
-        var campaign = new ElectionCampaign(Election, gateway.Value, "null"u8.ToArray(), (long)Turn.TotalMilliseconds, null);
+        var campaign = new ElectionCampaign(OwnElection(), gateway.Value, "null"u8.ToArray(), (long)Turn.TotalMilliseconds, null);
         var began = time.GetTimestamp();
         while (true)
         {
@@ -147,7 +152,7 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
                 case CommandResult.ElectionStanding { Token: { } token }:
                     return new PositionRow($"fence {region.Cluster.Peek(state => state.Nodes.Cluster)}", token);
                 case CommandResult.ElectionStanding standing when time.GetElapsedTime(began) > 2 * Turn:
-                    throw new InvalidOperationException($"{standing.Leader} has not resigned from the election {Election}.");
+                    throw new InvalidOperationException($"{standing.Leader} has not resigned from the election {campaign.Name}.");
                 case CommandResult.ElectionStanding:
                     await Task.Delay(options.Interval / 10, time, stop);
                     break;

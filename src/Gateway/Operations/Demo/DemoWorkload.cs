@@ -62,8 +62,11 @@ internal sealed class DemoWorkload(
                     Forever(elsewhere.HoldLock, TimeSpan.FromSeconds(3), stoppingToken),
                 ]
                 : (Task[])[],
-            .. Products.Select((product, number) => Forever(cancel => files.TakePicture(product, cancel), TimeSpan.FromSeconds(3 + (12 * number)), stoppingToken)),
-            Forever(files.SendFilm, TimeSpan.FromSeconds(4), stoppingToken),
+            .. regions.First.Options is { Log: null, Consortium: null }
+                ? Products
+                    .Select((product, number) => Forever(cancel => files.TakePicture(product, cancel), TimeSpan.FromSeconds(3 + (12 * number)), stoppingToken))
+                    .Append(Forever(files.SendFilm, TimeSpan.FromSeconds(4), stoppingToken))
+                : [],
             Forever(workflows.Start, TimeSpan.FromSeconds(4), stoppingToken),
             .. DemoWorkflows.Queues.Select(queue => Forever(cancel => workflows.Work(queue, cancel), TimeSpan.FromMilliseconds(200), stoppingToken)),
             Forever(crew.Tell, TimeSpan.FromSeconds(1), stoppingToken),

@@ -118,7 +118,8 @@ internal sealed class HealthMonitor(
             Known = Known,
             Systems = [.. systems.Others],
             Samples = sampler.Latest,
-            BackedUpAt = Backup.Last.Read(cluster).Values.FirstOrDefault()?.Value.At ?? cluster.Peek(state => Times.Of(state.Terms.All().FirstOrDefault()?.From)),
+            BackedUpAt = topology.Current.Consortium is not null ? null
+                : Backup.Last.Read(cluster).Values.FirstOrDefault()?.Value.At ?? cluster.Peek(state => Times.Of(state.Terms.All().FirstOrDefault()?.From)),
             Certificates = certificates.Ends(),
             Archive = archive.Status,
             Channels = [.. channels.All.Where(channel => now - channel.RetryAt < HealthRules.Recently).Select(channel => channel.View)],

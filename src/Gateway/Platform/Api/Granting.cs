@@ -35,6 +35,6 @@ internal static class Granting
             });
         }
 
-        return result;
+        return await result.OrAgreedAsync(command, headers, context);
     }
 }

@@ -5,23 +5,30 @@ namespace Quorate.Gateway.Hosting;
 /// <summary>What the process says when it is up: what runs where, and which link to open.</summary>
 internal static class Banner
 {
-    public static string Text(RegionSet regions, IEnumerable<string> urls, IConfiguration configuration, string? signIn)
+    public static string Text(RegionSet regions, IEnumerable<string> urls, IConfiguration configuration, string? signIn, ConsortiumView? consortium = null)
     {
-        var embedded = regions.First.Embedded;
+        var isAllInOne = regions.First.Options.IsAllInOne;
         var version = typeof(Banner).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0];
         var url = Reachable(urls.FirstOrDefault() ?? "");
         var data = GatewayConfiguration.DataDirectory(configuration);
         return $"""
 
-            Quorate {version}{(embedded is null ? "" : ", all in one")}{(GatewaySettings.DemoEnabled.Read(configuration) ? ", with the demo workload" : "")}
-            {string.Join(Environment.NewLine, regions.Served.Select(region => Nodes(region, regions.Options)))}
-              data     {(embedded is not null ? data : regions.First.Options.Log?.ToString() ?? "on the nodes")}
+            Quorate {version}{(isAllInOne ? ", all in one" : "")}{(GatewaySettings.DemoEnabled.Read(configuration) ? ", with the demo workload" : "")}
+            {string.Join(Environment.NewLine, consortium is null ? regions.Served.Select(region => Nodes(region, regions.Options)) : Members(consortium))}
+              data     {(isAllInOne || consortium is not null ? data : regions.First.Options.Log?.ToString() ?? "on the nodes")}
               API      curl {(signIn is null ? "" : $"-K '{Path.Combine(data, "curlrc")}' ")}{url}{Routes.Cluster}    (reference at {url}/swagger)
               console  {url}{(signIn is null ? "" : $"{signIn}    (single-use sign-in link, valid for 10 minutes)")}
             Press Ctrl+C to stop; the data is kept.
 
             """;
     }
+
+    private static IEnumerable<string> Members(ConsortiumView view) =>
+    [
+        $"  members  {string.Join("  ", view.Members.Select(member => $"{member.Name} ({member.Organization})"))}",
+        $"  acts as  {view.Member ?? $"no member yet; a motion must admit the key {view.Key}"}",
+        $"  peer     {string.Join("  ", view.Addresses)}",
+    ];
 
     private static string Nodes(Region region, RegionsOptions options)
     {

@@ -33,6 +33,12 @@ public sealed record ClusterOptions(
     /// <summary>The etcd or Kafka that keeps the log instead of nodes, <c>Cluster:Log</c>; null: nodes do.</summary>
     public ConnectionString? Log { get; init; }
 
+    /// <summary>Null unless the cluster runs in Byzantine mode.</summary>
+    internal ConsortiumOptions? Consortium { get; init; }
+
+    /// <summary>Whether the nodes or members run in this process, so that faults can be injected.</summary>
+    internal bool IsAllInOne => EmbeddedNodes > 0 || Consortium is { GenesisFile: null };
+
     /// <summary>Certificates for the way to nodes run elsewhere, <c>Cluster:Tls</c>; null: it is not encrypted.</summary>
     public TlsFiles? Tls { get; init; }
 
@@ -59,14 +65,15 @@ public sealed record ClusterOptions(
     {
         var members = ReadMembers(configuration, errors);
         var log = Secrets.ReadConnection(configuration, Secrets.Log, errors, ConnectionString.Etcd, ConnectionString.Kafka);
-        var isSingle = Deployment.Read(configuration, DeploymentMode.Cluster, errors).Mode == DeploymentMode.SingleNode;
-        var embedded = (int)(GatewaySettings.EmbeddedNodes.Find(configuration, errors)
+        var mode = Deployment.Read(configuration, DeploymentMode.Cluster, errors).Mode;
+        var (isSingle, isByzantine) = (mode == DeploymentMode.SingleNode, mode == DeploymentMode.P2P);
+        var embedded = isByzantine ? 0 : (int)(GatewaySettings.EmbeddedNodes.Find(configuration, errors)
             ?? (members.Count > 0 || log is not null ? 0 : isSingle ? 1 : GatewaySettings.EmbeddedNodes.Preset!.Value));
         Require(
             log is null || embedded + members.Count == 0,
             "Cluster:Log replaces nodes, and cannot be combined with Cluster:Members or Cluster:Embedded:Nodes.");
         Require(
-            log is not null || embedded > 0 != members.Count > 0,
+            log is not null || isByzantine || embedded > 0 != members.Count > 0,
             "Cluster:Members (external nodes) and Cluster:Embedded:Nodes cannot both be set.");
         var directory = GatewaySettings.DataDirectory.Text(configuration) ?? GatewaySettings.DataDirectory.Read(configuration);
         Require(!string.IsNullOrWhiteSpace(directory), "Cluster:DataDirectory must not be empty.");
@@ -74,6 +81,7 @@ public sealed record ClusterOptions(
             embedded == 0 || !File.Exists(Path.Combine(directory, DirectoryIdentity.FileName)),
             $"Cluster:DataDirectory is a node's data directory, so an empty cluster would start beside its data. "
                 + $"Move its contents to {Path.Combine(directory, "n1")}.");
+        var consortium = ConsortiumOptions.Read(configuration, mode, directory, errors);
         var heartbeat = (int)GatewaySettings.HeartbeatMs.Read(configuration, errors);
         var quota = GatewaySettings.QuotaBytes.Find(configuration, errors);
         Require(quota is null || members.Count == 0, "Cluster:QuotaBytes applies only to embedded nodes. Start external nodes with --quota-bytes.");
@@ -83,7 +91,7 @@ public sealed record ClusterOptions(
         var secret = Secrets.Read(configuration, "Cluster:Secret", errors);
         var tls = Secrets.ReadTls(configuration, "Cluster:Tls", errors);
         Require(tls is null || members.Count > 0, "Cluster:Tls applies only to external nodes. Embedded nodes are reachable only from this machine.");
-        var followers = GatewaySettings.DemoEnabled.Read(configuration, errors) && GatewaySettings.Followers.Text(configuration) is null
+        var followers = !isByzantine && GatewaySettings.DemoEnabled.Read(configuration, errors) && GatewaySettings.Followers.Text(configuration) is null
             ? DemoFollowers.Split(',')
             : GatewaySettings.Followers.Read(configuration, errors);
         Require(
@@ -122,6 +130,7 @@ public sealed record ClusterOptions(
             Format = format,
             Tls = tls,
             Log = log,
+            Consortium = consortium,
             Grows = embedded > 1 && !string.IsNullOrEmpty(configuration[Deployment.ModeKey]),
         };
 

@@ -15,7 +15,7 @@ internal static class DemoLayout
     private static readonly string[] LayoutKeys =
     [
         "Regions:Embedded", "Regions:Self", "Cluster:Members", "Cluster:Embedded:Nodes", Secrets.Log, Secrets.FileOf(Secrets.Log),
-        Deployment.ModeKey, Deployment.AlgorithmKey,
+        Deployment.ModeKey, Deployment.AlgorithmKey, Deployment.GenesisKey,
     ];
 
     public static bool Applies(IConfiguration configuration)

@@ -1,4 +1,5 @@
 using System.Net;
+using Quorate.Client.Coordination;
 
 namespace Quorate.Gateway.Hosting;
 
@@ -11,6 +12,8 @@ internal static class GatewayConfiguration
 
     /// <summary>Whether callers sign in. With <c>Auth:Mode=None</c> everybody may do everything.</summary>
     public static bool AsksWhoItIs(IConfiguration configuration) => configuration[ModeKey] != None;
+
+    public static bool IsByzantine(IConfiguration configuration) => Deployment.Read(configuration, DeploymentMode.Cluster, []).Mode == DeploymentMode.P2P;
 
     /// <summary>Requests of one account in a second, <c>Auth:RequestsPerSecond</c>.</summary>
     public static int RequestsPerSecond(IConfiguration configuration) => (int)GatewaySettings.RequestsPerSecond.Read(configuration);
@@ -30,7 +33,8 @@ internal static class GatewayConfiguration
     public static string DataDirectory(IConfiguration configuration) => Path.GetFullPath(GatewaySettings.DataDirectory.Read(configuration));
 
     public static bool FaultInjectionEnabled(IConfiguration configuration) => GatewaySettings.FaultInjectionEnabled.Find(configuration)
-        ?? !(IsBehindProxy(configuration) || GatewaySettings.Members.IsSet(configuration) || GatewaySettings.Log.IsSet(configuration));
+        ?? !(IsBehindProxy(configuration) || GatewaySettings.Members.IsSet(configuration) || GatewaySettings.Log.IsSet(configuration)
+            || GatewaySettings.Genesis.IsSet(configuration));
 
     public static void Apply(IConfiguration configuration, ClusterOptions cluster, GatewayOptions options)
     {
@@ -38,7 +42,7 @@ internal static class GatewayConfiguration
         options.AllowedOrigins = AllowedOrigins.Read(configuration, []);
         options.EnvironmentName = GatewaySettings.EnvironmentName.Text(configuration) is { Length: > 0 } name ? name : options.EnvironmentName;
         options.EnvironmentColor = GatewaySettings.EnvironmentColor.Text(configuration) is { Length: > 0 } color ? color : options.EnvironmentColor;
-        options.FaultInjectionEnabled = cluster.EmbeddedNodes > 0 && FaultInjectionEnabled(configuration);
+        options.FaultInjectionEnabled = cluster.IsAllInOne && FaultInjectionEnabled(configuration);
     }
 
     /// <param name="errors">Gets everything that is wrong, each with its key.</param>
@@ -46,7 +50,7 @@ internal static class GatewayConfiguration
     {
         SettingsCheck.Values(configuration, errors);
         ProviderConfiguration.Validate(configuration, errors);
-        if (errors.Count == 0 && cluster.EmbeddedNodes == 0 && GatewaySettings.FaultInjectionEnabled.Read(configuration))
+        if (errors.Count == 0 && !cluster.IsAllInOne && GatewaySettings.FaultInjectionEnabled.Read(configuration))
         {
             errors.Add($"{configuration.KeyInUse(DeprecatedSettings.FaultInjection)} requires embedded nodes. The gateway cannot stop external nodes.");
         }

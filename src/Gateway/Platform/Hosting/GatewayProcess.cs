@@ -28,7 +28,8 @@ internal static class GatewayProcess
                 app.Services.GetRequiredService<RegionSet>(),
                 app.Urls,
                 app.Configuration,
-                app.Services.GetService<ISignInLinks>()?.MakeLink()));
+                app.Services.GetService<ISignInLinks>()?.MakeLink(),
+                app.Services.GetService<IConsortium>()?.View));
             await app.WaitForShutdownAsync();
             return 0;
         }

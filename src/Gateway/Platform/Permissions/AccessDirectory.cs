@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 using Quorate.Core.StateMachine.Access;
+using Quorate.Core.StateMachine.Consortium;
 
 namespace Quorate.Gateway.Permissions;
 
@@ -204,7 +205,7 @@ internal sealed class AccessDirectory : IDisposable
     private void OnChanged(MirrorChange change)
     {
         var hasCaughtUp = _cluster.HasCaughtUp;
-        if (change.Restored || hasCaughtUp != _hadCaughtUp || change.Events.Any(changed => changed is AccessChanged))
+        if (change.Restored || hasCaughtUp != _hadCaughtUp || change.Events.Any(IsOwnChange))
         {
             (_hadCaughtUp, _recalled) = (hasCaughtUp, hasCaughtUp ? null : _recalled);
             Volatile.Write(ref _known, new());
@@ -212,6 +213,9 @@ internal sealed class AccessDirectory : IDisposable
             Changed?.Invoke();
         }
     }
+
+    /// <summary>A member that is admitted or removed gains or loses its accounts.</summary>
+    private bool IsOwnChange(StateEvent item) => item is MembersChanged || (item is AccessChanged changed && changed.Member == _cluster.Member);
 
     private sealed record Known(string Secret, Caller Caller);
 

@@ -33,6 +33,9 @@ internal static class AuditContexts
             isOne ? route.ResourceOf(request) : "");
     }
 
+    /// <summary>In Byzantine mode, an account's name is unique only within its member.</summary>
+    public static string ActorOf(string? member, string account) => member is null ? account : $"{member}::{account}";
+
     public static string ResourceOf(string path) => path.StartsWith(Root, StringComparison.Ordinal) ? path[Root.Length..] : path;
 
     /// <summary>Signing in or out, for which nobody needs to be allowed anything.</summary>

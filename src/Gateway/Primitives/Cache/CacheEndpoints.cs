@@ -43,7 +43,7 @@ internal static class CacheEndpoints
 
         var put = new CachePut(key.Value, body.TtlMs, body.Value) { Expected = precondition.Expected };
         return Execute.By(
-            (_, headers, context) => cache.PutAsync(put, headers.Options, context.RequestAborted),
+            async (_, headers, context) => await (await cache.PutAsync(put, headers.Options, context.RequestAborted)).OrAgreedAsync(put, headers, context),
             (CommandResult.CacheWritten written, LeaseCalendar calendar) => new PutCacheResponse(key.Value, written.Revision, Times.Of(written.ExpiresAt, calendar)),
             written => KeyResult.ETag(written.Revision));
     }
@@ -52,6 +52,10 @@ internal static class CacheEndpoints
     /// Deletes a cache key from every layer and every gateway. Deleting a missing key succeeds unless the request specifies an expected revision.
     /// </summary>
     private static Execute<DeleteCacheResponse> DeleteCached(SegmentName key, Precondition precondition, CacheService cache) => Execute.By(
-        (_, headers, context) => cache.DeleteAsync(new CacheDelete(key.Value) { Expected = precondition.Expected }, headers.Options, context.RequestAborted),
+        async (_, headers, context) =>
+        {
+            var delete = new CacheDelete(key.Value) { Expected = precondition.Expected };
+            return await (await cache.DeleteAsync(delete, headers.Options, context.RequestAborted)).OrAgreedAsync(delete, headers, context);
+        },
         (CommandResult.CacheDeleted deleted, LeaseCalendar _) => new DeleteCacheResponse(key.Value, deleted.Revision, deleted.Existed));
 }

@@ -20,7 +20,8 @@ internal sealed class ElectionTopic(ClusterClient cluster) : KeyedTopic<Election
 
     /// <summary>What operators are told.</summary>
     public static Notice? Tell(StateEvent item) =>
-        item is not StateEvent.ElectionTermEnded { Term: var ended, Name: not IRecordWriter.Election } election ? null : new(
+        item is not StateEvent.ElectionTermEnded { Term: var ended } election
+        || election.Name.EndsWith(IRecordWriter.Election, StringComparison.Ordinal) ? null : new(
         "system.election.decided",
         ended.Cause == TermEnd.Resigned ? Notice.Info : Notice.Warning,
         election.Name,

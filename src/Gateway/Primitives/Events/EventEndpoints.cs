@@ -44,13 +44,13 @@ internal static class EventEndpoints
     /// gateway's current subscribers.
     /// </summary>
     private static async Task<Results<Answer<PublishEventResponse>, Refusal>> PublishEvent(
-        SegmentName topic, PublishEventRequest request, WriteHeaders headers, ClusterClient cluster, EventBus bus, CancellationToken cancel)
+        SegmentName topic, PublishEventRequest request, WriteHeaders headers, ClusterClient cluster, EventBus bus, HttpContext context)
     {
         var name = EventRequests.RequireTopic("topic", topic.Value);
         switch (request.Scope)
         {
             case null or EventScopes.Cluster:
-                var result = await cluster.ExecuteAsync(EventRequests.ToCommand(name, request), headers.Options, cancel);
+                var result = await cluster.ExecuteAsync(EventRequests.ToCommand(name, request), headers, context);
                 return result is CommandResult.EventPublished published
                     ? Answer.Of(new PublishEventResponse(name, EventScopes.Cluster, published.Sequence, published.Sequence is null, published.Forwarded))
                     : new Refusal(result);

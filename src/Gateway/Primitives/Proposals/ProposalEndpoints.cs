@@ -84,7 +84,7 @@ internal static class ProposalEndpoints
     private static Execute<ProposalResponse> Close(NumberSegment id, bool commits, ClusterClient cluster, HttpContext context)
     {
         var proposal = Require(id, cluster, context);
-        if (proposal.Account != context.Caller()?.Person)
+        if (!IsOwn(proposal, context) || proposal.Account != context.Caller()?.Person)
         {
             context.Rights().Require(AccessAreas.Proposals, AccessLevels.Manage, cluster.Peek(state => NameOf(proposal, state)));
         }
@@ -103,7 +103,8 @@ internal static class ProposalEndpoints
     /// <exception cref="RefusedRequestException">He has lost them.</exception>
     private static void RequireProposersRights(Approval proposal, HttpContext context)
     {
-        if (context.Caller() is not { } caller || proposal.Proposal!.Change.IsEmpty)
+        // Another member checks the rights of its own accounts.
+        if (context.Caller() is not { } caller || proposal.Proposal!.Change.IsEmpty || !IsOwn(proposal, context))
         {
             return;
         }
@@ -126,7 +127,23 @@ internal static class ProposalEndpoints
         }
     }
 
-    private static ProposalContent ContentOf(Approval proposal) => JsonSerializer.Deserialize<ProposalContent>(proposal.Content.Span, ContractJson.Options)!;
+    private static ProposalContent ContentOf(Approval proposal)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize<ProposalContent>(proposal.Content.Span, ContractJson.Options)!;
+        }
+        catch (JsonException) when (proposal.Member is not null)
+        {
+            // Another member's gateway can store any object.
+            return new(null, Payloads.ViewOf(proposal.Content));
+        }
+    }
+
+    /// <summary>Null outside of Byzantine mode.</summary>
+    private static string? MemberOf(HttpContext context) => context.RequestServices.GetRequiredService<ClusterClient>().Member;
+
+    private static bool IsOwn(Approval proposal, HttpContext context) => proposal.Member is null || proposal.Member == MemberOf(context);
 
     /// <summary>What rights are judged by. The subject of a workflow's approval is <c>workflow/run/step</c>, each of which may have slashes: it belongs to whom the workflow does.</summary>
     private static string NameOf(Approval proposal, ClusterState state)
@@ -153,10 +170,14 @@ internal static class ProposalEndpoints
     private static Approval? Find(ClusterState state, NumberSegment id, HttpContext context) => state.Approvals.GetProposal(id.Value) is { } found && Sees(context, found, state) ? found : null;
 
     public static bool Sees(HttpContext context, Approval proposal, ClusterState state) =>
-        context.Rights().Reads(AccessAreas.Proposals, NameOf(proposal, state)) || proposal.Voters.Append(proposal.Account).Contains(context.Caller()?.Person);
+        context.Rights().Reads(AccessAreas.Proposals, NameOf(proposal, state))
+        || (context.Caller()?.Person is { } person
+            && (proposal.VoterFor(state.LocalMember, person) is not null || (proposal.Account == person && proposal.Member == state.LocalMember)));
 
     private static IEnumerable<string> MayVoteAs(HttpContext context, Approval approval) => approval.Proposal is { Status: ProposalStatus.Pending } proposal
-        ? approval.Voters.Where(voter => (context.Caller()?.Person ?? voter) == voter && !approval.Agreed.Contains(voter) && !proposal.Refused.Contains(voter))
+        ? (context.Caller() is { } caller ? [caller.Person] : approval.Voters.Select(voter => approval.Member is null ? voter : voter.Split("::", 2)[^1]))
+            .Distinct()
+            .Where(person => approval.VoterFor(MemberOf(context), person) is { } voter && !approval.Agreed.Contains(voter) && !proposal.Refused.Contains(voter))
         : [];
 
     private static string WordOf(ProposalStatus status) => status.ToString().ToLowerInvariant();
@@ -167,6 +188,7 @@ internal static class ProposalEndpoints
     {
         var (proposal, isOfWorkflow) = (approval.Proposal!, approval.Account.Length == 0);
         var content = isOfWorkflow ? new(null, Payloads.ViewOf(approval.Content)) : ContentOf(approval);
+        var proposer = isOfWorkflow ? null : AuditContexts.ActorOf(IsOwn(approval, context) ? null : approval.Member, approval.Account);
         var error = proposal.Refusal switch
         {
             null => null,
@@ -176,7 +198,7 @@ internal static class ProposalEndpoints
             var refusal => $"The change was rejected: {context.RequestServices.GetRequiredService<ResultViews>().WordOf(refusal, calendar)}.",
         };
         return new(
-            approval.Id, approval.Subject, WordOf(proposal.Status), isOfWorkflow ? null : approval.Account, approval.Reason, content.Change, content.Payload, approval.Voters, approval.Quorum,
+            approval.Id, approval.Subject, WordOf(proposal.Status), proposer, approval.Reason, content.Change, content.Payload, approval.Voters, approval.Quorum,
             approval.Agreed, proposal.Refused, Times.Of(approval.CreatedAt), proposal.IsOpen ? Times.Of(approval.ExpiresAt, calendar) : null, error, [.. MayVoteAs(context, approval)]);
     }
 

@@ -153,7 +153,7 @@ internal sealed class ChunkReplicas(Region region) : IDisposable
     /// <summary>One for each node that the cluster's client talks to.</summary>
     private List<Replica> Current()
     {
-        var links = region.Options.Log is null ? region.Cluster.Links : [];
+        var links = region.Options is { Log: null, Consortium: null } ? region.Cluster.Links : [];
         lock (_gate)
         {
             foreach (var gone in _replicas.Keys.Where(id => links.All(link => link.Id != id)).ToArray())

@@ -13,9 +13,12 @@ internal static class PullEndpoints
 
     public static void Map(IEndpointRouteBuilder sync)
     {
-        sync.MapCommand(HttpMethods.Put, "/followers/{id}", ReportFollower, ApiProblems.LimitReached, SyncProblems.SnapshotRequired);
-        sync.MapQuery("/log", PullSyncLog, SyncProblems.FollowerNotFound, SyncProblems.SnapshotRequired).WithMetadata(new ActsOnRead());
-        sync.MapQuery("/snapshot", GetSyncSnapshot, SyncProblems.FollowerNotFound).WithMetadata(new ActsOnRead());
+        const string InConsortium = "It has no read replicas. Add a gateway key to a member instead.";
+        sync.MapCommand(HttpMethods.Put, "/followers/{id}", ReportFollower, ApiProblems.LimitReached, SyncProblems.SnapshotRequired)
+            .NeedsNodes(null, InConsortium);
+        sync.MapQuery("/log", PullSyncLog, SyncProblems.FollowerNotFound, SyncProblems.SnapshotRequired).WithMetadata(new ActsOnRead())
+            .NeedsNodes(null, InConsortium);
+        sync.MapQuery("/snapshot", GetSyncSnapshot, SyncProblems.FollowerNotFound).WithMetadata(new ActsOnRead()).NeedsNodes(null, InConsortium);
     }
 
     /// <summary>

@@ -23,7 +23,9 @@ internal static partial class AccessFeature
             services.AddSingleton<RequestLimits>().AddSingleton<OpenRequests>().AddSingleton<IRequestEnd>(provider => provider.GetRequiredService<OpenRequests>());
             UserSignIn.Register(services);
             services.AddSingleton<SignIn>().AddSingleton<ISignInLinks>(provider => provider.GetRequiredService<SignIn>()).AddHostedService<KeptAccess>().AddHostedService<FirstAccount>();
-            if (Secrets.Read(builder.Configuration, "Cluster:Secret", []) is { } secret)
+
+            // In Byzantine mode, other members could read the encrypted keys and guess the secret offline.
+            if (Secrets.Read(builder.Configuration, "Cluster:Secret", []) is { } secret && !GatewayConfiguration.IsByzantine(builder.Configuration))
             {
                 services.AddSingleton<RenewableKeys>().AddSingleton<IKeyManager>(provider => provider.GetRequiredService<RenewableKeys>());
                 services.AddHostedService(provider => ActivatorUtilities.CreateInstance<SharedKeys>(provider, secret));
@@ -68,7 +70,14 @@ internal static partial class AccessFeature
                 });
             }
 
-            if (Listeners.ServeOthers(app.Configuration) && app.Services.GetService<RenewableKeys>() is null)
+            if (GatewayConfiguration.IsByzantine(app.Configuration))
+            {
+                if (GatewaySettings.ClusterSecrets.IsSet(app.Configuration))
+                {
+                    SecretNotUsed(app.Logger);
+                }
+            }
+            else if (Listeners.ServeOthers(app.Configuration) && app.Services.GetService<RenewableKeys>() is null)
             {
                 KeysNotShared(app.Logger);
             }
@@ -92,4 +101,8 @@ internal static partial class AccessFeature
     [LoggerMessage(3242, LogLevel.Warning,
         "Browser sessions of this gateway are not valid at other gateways. Behind a load balancer, give all gateways the same Cluster:SecretFile.")]
     private static partial void KeysNotShared(ILogger logger);
+
+    [LoggerMessage(3341, LogLevel.Warning,
+        "Cluster:Secret has no effect in Byzantine mode. To share browser sessions among a member's gateways, give them the same 'keys' directory.")]
+    private static partial void SecretNotUsed(ILogger logger);
 }

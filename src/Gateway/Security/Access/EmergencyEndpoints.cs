@@ -17,13 +17,16 @@ internal static class EmergencyEndpoints
 
     public static Notice? Tell(StateEvent item) => item switch
     {
-        CommandAudited { Command: AccessPut { Kind: AccessKind.Emergency }, Result: AccessResult.Written, Context.Account: var who } broken =>
+        CommandAudited { Command: AccessPut { Kind: AccessKind.Emergency }, Result: AccessResult.Written } broken when ActorOf(broken) is var who =>
             new("system.glass.broken", ProblemSeverities.Critical, who,
                 CodedMessage.Of("break_glass.started", ("account", who), ("reason", broken.Reason)), who),
-        CommandAudited { Command: AccessDelete { Kind: AccessKind.Emergency }, Result: AccessResult.Deleted { Existed: true }, Context.Account: var who } =>
+        CommandAudited { Command: AccessDelete { Kind: AccessKind.Emergency }, Result: AccessResult.Deleted { Existed: true } } ended
+            when ActorOf(ended) is var who =>
             new("system.glass.ended", Notice.Info, who, CodedMessage.Of("break_glass.ended", ("account", who)), who),
         _ => null,
     };
+
+    private static string ActorOf(CommandAudited audited) => AuditContexts.ActorOf(audited.Member, audited.Context.Account);
 
     /// <summary>
     /// Starts break-glass access: makes the caller an administrator, exempt from approvals, for 30 minutes. Requires the <c>break-glass</c> role and an

@@ -147,6 +147,12 @@ internal sealed class UserSignIn(AccessDirectory directory, RequestLimits limits
 
         if (form["password"].ToString() is { Length: > 0 } password)
         {
+            if (context.RequestServices.GetService<IConsortium>() is not null)
+            {
+                // Every member would receive the hash, even if the state then rejected it.
+                return Results.LocalRedirect($"{back}wrong={SignInProblems.NoPasswords}");
+            }
+
             // Identity does not replace one without being shown it, and whoever chooses has shown something better.
             user.PasswordHash = null;
             var set = password.Length <= MaxPasswordLength ? await manager.AddPasswordAsync(user, password) : IdentityResult.Failed();

@@ -12,6 +12,9 @@ internal readonly record struct Seen(string Cluster, long Index, string? Region,
     /// <summary>See <see cref="AuditParts.Of"/>.</summary>
     public IReadOnlyList<string>? Parts { get; init; }
 
+    /// <summary>Whether another member of a Byzantine cluster signed it.</summary>
+    public bool IsForeign { get; init; }
+
     public long? PreviousRevision { get; init; }
 
     /// <summary>See <see cref="AuditParts.Authorizes"/>.</summary>
@@ -53,7 +56,10 @@ internal sealed class AuditFollower : IDisposable
         {
             if (change.Events[i] is AuditEvent heard)
             {
-                var seen = new Seen(cluster, heard.Index, _region, change.Times[i], change.State.Calendar, heard);
+                var seen = new Seen(cluster, heard.Index, _region, change.Times[i], change.State.Calendar, heard)
+                {
+                    IsForeign = heard.Member != change.State.LocalMember,
+                };
                 Pass(heard is CommandAudited ? seen with { Parts = AuditParts.Of(change, i), PreviousRevision = AuditParts.PreviousRevisionOf(change, i), Authorizes = AuditParts.Authorizes(change, i) } : seen);
             }
         }

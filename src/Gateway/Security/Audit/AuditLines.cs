@@ -80,7 +80,7 @@ internal sealed partial class AuditLines
     {
         if (!who.IsEmpty)
         {
-            _models[HashOf(who, entry.Result)] = new Model(who.ToArray(), entry.Result, entry.Region, entry.At.ToUnixTimeMilliseconds(), Count);
+            _models[HashOf(who, entry.Result)] = new Model(who.ToArray(), entry.Result, entry.Region, entry.Member, entry.At.ToUnixTimeMilliseconds(), Count);
         }
 
         JsonSerializer.Serialize(_json, entry, LineJson.Default.AuditEntry);
@@ -94,7 +94,8 @@ internal sealed partial class AuditLines
     /// <param name="resource">UTF-8.</param>
     public bool TryAddAlike(long id, in Seen seen, ReadOnlySpan<byte> who, ReadOnlySpan<byte> resource, string result)
     {
-        if (!_models.TryGetValue(HashOf(who, result), out var model) || !who.SequenceEqual(model.Who) || (result, seen.Region) != (model.Result, model.Region)
+        if (!_models.TryGetValue(HashOf(who, result), out var model) || !who.SequenceEqual(model.Who)
+            || (result, seen.Region, seen.Event?.Member) != (model.Result, model.Region, model.Member)
             || resource.ContainsAnyExcept(Plain) || Math.Abs(seen.At.UnixMs - model.AtMs) > int.MaxValue || !Utf8.TryWrite(
                 _bytes.GetSpan(ShortLineBytes + resource.Length),
                 CultureInfo.InvariantCulture,
@@ -165,7 +166,7 @@ internal sealed partial class AuditLines
     }
 
     /// <param name="Line">Its place among the lines, from 0.</param>
-    private sealed record Model(byte[] Who, string Result, string? Region, long AtMs, int Line);
+    private sealed record Model(byte[] Who, string Result, string? Region, string? Member, long AtMs, int Line);
 
     [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
     [JsonSerializable(typeof(AuditEntry))]

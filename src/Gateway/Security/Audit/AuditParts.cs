@@ -2,6 +2,7 @@ using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Approvals;
 using Quorate.Core.StateMachine.Audit;
 using Quorate.Core.StateMachine.Cache;
+using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Counters;
 using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Elections;
@@ -48,6 +49,8 @@ internal static class AuditParts
 
     private static IEnumerable<string>? PathsOf(CommandAudited audited, in MirrorChange change, int place) => (audited.Command, audited.Result) switch
     {
+        (_, ConsortiumResult.Rejected) => null,
+        (_, ConsortiumResult.Voted voted) => [Routes.Motion(voted.Id)],
         (KvPut put, _) => IfState(put.Key),
         (KvDelete delete, _) => IfState(delete.Key),
         (Batch batch, _) => PathsOf(batch.Commands, change.State),

@@ -1,5 +1,6 @@
 using Quorate.Core.StateMachine.Audit;
 using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Records;
 using Quorate.Node.Diagnostics;
 
@@ -141,7 +142,8 @@ internal sealed partial class AuditRecorder : BackgroundService
     /// <param name="who">As in <see cref="AuditLines.Add"/>.</param>
     private void Add(in Seen seen, Made made, ReadOnlySpan<byte> who = default)
     {
-        var log = made.Authorizes || IsAct(made.Entry) ? Acts : IsRefusal(made.Entry) ? Refusals : Writes;
+        // Another member can write any number of entries, which must not evict this member's administrative actions.
+        var log = seen.IsForeign ? Writes : made.Authorizes || IsAct(made.Entry) ? Acts : IsRefusal(made.Entry) ? Refusals : Writes;
         var isArchived = _archive.ArchivesAuditWrites || made.Authorizes
             || made.Entry is { Level: not AccessLevels.Write } or { Result: ErrorCodes.Forbidden or ErrorCodes.Unauthorized };
         if (isArchived)
@@ -217,8 +219,9 @@ internal sealed partial class AuditRecorder : BackgroundService
         _archive.Add(RecordRow.Of(RecordKinds.Audit, _region, entry.At, $"{RecordRow.KeyOf(entry.Revision)}-{part}-{entry.Region}", entry with { Id = -((entry.Revision << 8) + part) }));
         if (authorizes || (entry.Level is not null && IsAct(entry)))
         {
+            var who = AuditContexts.ActorOf(entry.Member, entry.Account);
             var what = $"{entry.OperationId} {entry.Resource}: {entry.Result}{(entry.Reason is null ? "" : $" ({entry.Reason})")}";
-            _archive.Add(entry.Region ?? _region, new EventView(0, entry.At, "system.audit.act", ProblemSeverities.Info, entry.Resource, what, entry.Account));
+            _archive.Add(entry.Region ?? _region, new EventView(0, entry.At, "system.audit.act", ProblemSeverities.Info, entry.Resource, what, who));
         }
     }
 
@@ -241,7 +244,10 @@ internal sealed partial class AuditRecorder : BackgroundService
 
     private AuditEntry EntryOf(in Seen seen, AuditContext context, DateTimeOffset at, string result, string? reason, int count) => new(
         ++_last, at, context.Account, context.Credential, context.Level.Length > 0 ? context.Level : null, context.Operation, context.Resource, seen.Parts, result, seen.Index, seen.Region, reason, context.Address,
-        context.Trace.Length >= NodeTraces.TraceDigits ? context.Trace[..NodeTraces.TraceDigits] : null, count, seen.PreviousRevision);
+        context.Trace.Length >= NodeTraces.TraceDigits ? context.Trace[..NodeTraces.TraceDigits] : null, count, seen.PreviousRevision)
+    {
+        Member = seen.Event?.Member,
+    };
 
     /// <param name="Part">Its place among those that one entry of the log tells of.</param>
     /// <param name="Authorizes">See <see cref="AuditParts.Authorizes"/>.</param>

@@ -70,6 +70,9 @@ public static class SignInProblems
     /// <summary>What was chosen could not be kept, as without a quorum.</summary>
     public const string NotKept = "not_kept";
 
+    /// <summary>Byzantine mode stores no passwords, because every member could read their hashes.</summary>
+    public const string NoPasswords = "no_passwords";
+
     public static string Of(string problem) => $"{Routes.SignIn}?wrong={problem}";
 }
 

@@ -60,7 +60,10 @@ public sealed record Topology(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EngineView? Engine { get; init; }
 
-    /// <summary>The state of consensus in Byzantine mode, whose members are listed as the nodes. Absent in other modes.</summary>
+    /// <summary>
+    /// The state of consensus in Byzantine mode, whose members are listed as the nodes. Absent in other modes.
+    /// Their indexes are block heights. Members take turns to propose, so the leader is nominal: this gateway's member while it is healthy.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ConsortiumView? Consortium { get; init; }
 }

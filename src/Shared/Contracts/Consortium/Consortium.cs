@@ -19,7 +19,7 @@ public static partial class Routes
 /// <param name="Problem">Why this gateway does not take part normally; null if it does.</param>
 /// <param name="Height">The number of the last committed block.</param>
 /// <param name="Round">The round of the next block, from 0. A later round follows a failed proposal.</param>
-/// <param name="Step">One of <c>propose</c>, <c>prevote</c>, <c>precommit</c>.</param>
+/// <param name="Step">The step of the round: propose, prevote or precommit.</param>
 /// <param name="Proposer">The member that proposes in this round; null if unknown.</param>
 /// <param name="SinceLastBlockMs">Milliseconds since this gateway committed a block; null before the first.</param>
 /// <param name="HasQuorum">Whether members with over two thirds of the weight take part.</param>
@@ -84,7 +84,7 @@ public sealed record ConsortiumMemberView(
     string? InjectedFault);
 
 /// <summary>Evidence that a member signed two conflicting messages in one round.</summary>
-/// <param name="Kind">The kind of both messages, such as <c>prevote</c>.</param>
+/// <param name="Kind">One of <c>proposal</c>, <c>prevote</c>, <c>precommit</c>.</param>
 /// <param name="Proof">Both signed messages, in Base64.</param>
 public sealed record DoubleSigningView(string Member, string Key, long Height, int Round, string Kind, string Proof);
 

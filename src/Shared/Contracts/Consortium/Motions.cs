@@ -19,6 +19,7 @@ public static partial class Routes
 /// <param name="QuotaBytes">The new state quota in bytes.</param>
 /// <param name="Format">The new log format. Raising the format cannot be undone.</param>
 /// <param name="Member">The proposing member. Default: the gateway's own. Another member must run in the gateway's process.</param>
+/// <param name="TtlMs">Milliseconds until the motion expires: 1 second to 30 days. Default 7 days.</param>
 /// <example>{ "setPolicy": { "area": "keys", "prefix": "releases/", "members": ["m1", "m2", "m3"], "required": 2 } }</example>
 public sealed record MotionRequest(
     MemberSpec? Admit = null,
@@ -28,7 +29,8 @@ public sealed record MotionRequest(
     PolicyScope? DeletePolicy = null,
     long? QuotaBytes = null,
     int? Format = null,
-    string? Member = null);
+    string? Member = null,
+    long? TtlMs = null);
 
 /// <param name="Name">The member's permanent name.</param>
 /// <param name="Key">The voting key, as a libp2p peer id.</param>
@@ -42,35 +44,39 @@ public sealed record MemberSpec(string Name, string Organization, string Key, lo
 public sealed record MemberUpdate(string Name, string? Organization = null, string? Key = null, long? Weight = null, IReadOnlyList<string>? GatewayKeys = null);
 
 /// <summary>The names to which a policy applies.</summary>
-/// <param name="Area">The area, as in a role's grant, such as <c>keys</c> or <c>locks</c>.</param>
+/// <param name="Area">One of <see cref="AccessAreas"/>: an area of data, or * for all of them.</param>
 /// <param name="Prefix">The beginning of the names. Empty: the entire area.</param>
 public sealed record PolicyScope(string Area, string Prefix = "");
 
 /// <summary>Which members may write under a prefix, and how many of them must agree.</summary>
-/// <param name="Area">The area, as in a role's grant, such as <c>keys</c> or <c>locks</c>.</param>
-/// <param name="Members">The members that may write.</param>
+/// <param name="Area">One of <see cref="AccessAreas"/>: an area of data, or * for all of them.</param>
+/// <param name="Members">The members that may write. Empty: all members.</param>
 /// <param name="Prefix">The beginning of the names. Empty: the entire area.</param>
 /// <param name="Required">The number of those members that must agree to each write. Default 1.</param>
 public sealed record PolicySpec(string Area, IReadOnlyList<string> Members, string Prefix = "", int Required = 1);
 
-/// <param name="Agrees">False withdraws the member's earlier vote. Default true.</param>
+/// <param name="Agrees">False votes against the motion, or withdraws the member's earlier vote. Default true.</param>
 /// <param name="Member">The voting member. Default: the gateway's own. Another member must run in the gateway's process.</param>
 /// <example>{ "agrees": true }</example>
 public sealed record MotionVoteRequest(bool? Agrees = null, string? Member = null);
 
 /// <param name="Status">One of <see cref="MotionStatuses"/>.</param>
 /// <param name="Missing">The weight that is still required, or the number of members if a policy requires the motion.</param>
-public sealed record MotionResponse(long Id, string Status, long Missing);
+public sealed record MotionResponse(long Id, string Status, long Missing)
+{
+    /// <summary>Why the change could not be applied; null unless the motion failed.</summary>
+    public string? Error { get; init; }
+}
 
-/// <summary>An open motion: a change that is applied when enough members have voted for it.</summary>
-/// <param name="Kind">The kind of change, such as <c>admit</c>, <c>set_policy</c> or <c>write</c>.</param>
+/// <summary>A change that is applied when enough members have voted for it.</summary>
+/// <param name="Kind">One of <see cref="MotionKinds"/>.</param>
 /// <param name="Summary">The change in one line.</param>
 /// <param name="Change">Everything that the change does, decoded from the bytes that the members vote for.</param>
 /// <param name="Proposer">The member that voted first.</param>
 /// <param name="Agreed">The members that have voted for it.</param>
 /// <param name="Awaited">The members that may still vote for it.</param>
 /// <param name="Missing">The weight that is still required, or the number of members if a policy requires the motion.</param>
-/// <param name="ExpiresAt">When the motion expires unless it passes.</param>
+/// <param name="ExpiresAt">When the motion expires unless it passes; null once it has ended.</param>
 public sealed record MotionView(
     long Id,
     string Kind,
@@ -80,15 +86,53 @@ public sealed record MotionView(
     IReadOnlyList<string> Agreed,
     IReadOnlyList<string> Awaited,
     long Missing,
-    DateTimeOffset? ExpiresAt);
+    DateTimeOffset? ExpiresAt)
+{
+    /// <summary>One of <see cref="MotionStatuses"/>.</summary>
+    public string Status { get; init; } = MotionStatuses.Pending;
+
+    /// <summary>The members that have voted against it.</summary>
+    public IReadOnlyList<string> Refused { get; init; } = [];
+
+    /// <summary>The proposer's reason; null if it gave none.</summary>
+    public string? Reason { get; init; }
+
+    public DateTimeOffset CreatedAt { get; init; }
+
+    /// <summary>Why the change could not be applied; null unless the motion failed.</summary>
+    public string? Error { get; init; }
+}
+
+public static class MotionKinds
+{
+    public const string Admit = "admit";
+
+    /// <summary>Sets a member's keys, weight and organization. An admission that has ended also has this kind.</summary>
+    public const string Update = "update";
+    public const string Remove = "remove";
+    public const string SetPolicy = "set_policy";
+    public const string DeletePolicy = "delete_policy";
+    public const string Quota = "quota";
+    public const string Format = "format";
+
+    /// <summary>A write that one member may not make alone.</summary>
+    public const string Write = "write";
+}
 
 public static class MotionStatuses
 {
     public const string Pending = "pending";
 
-    /// <summary>This vote completed the motion, and the change has been applied.</summary>
+    /// <summary>The change has been applied.</summary>
     public const string Passed = "passed";
 
     /// <summary>The last vote has been withdrawn.</summary>
     public const string Withdrawn = "withdrawn";
+
+    /// <summary>So many members voted against it that the others cannot pass it.</summary>
+    public const string Rejected = "rejected";
+    public const string Expired = "expired";
+
+    /// <summary>The change could not be applied. Nothing was changed.</summary>
+    public const string Failed = "failed";
 }

@@ -53,6 +53,7 @@ internal static class MessageTemplates
         ["node.stopped"] = "Fault injection stopped {node}.",
         ["node.started"] = "Fault injection started {node}.",
         ["node.isolated"] = "Fault injection isolated {node}.",
+        ["node.misbehaving"] = "Fault injection made {node} misbehave: {behavior}.",
         ["node.healed"] = "Fault injection reconnected {node} to the other nodes.",
         ["queue.created"] = "The queue {queue} was created.",
         ["queue.deleted"] = "The queue {queue} was deleted.",

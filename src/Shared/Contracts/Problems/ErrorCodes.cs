@@ -291,7 +291,7 @@ public static class ErrorCodes
     /// <summary>Other members must agree. The write is applied when <c>motion</c> has enough votes; nothing has been changed yet.</summary>
     public const string AgreementRequired = "agreement_required";
 
-    /// <summary>The motion does not exist, has expired or has been decided.</summary>
+    /// <summary>The motion does not exist, or has ended and is no longer retained.</summary>
     public const string MotionNotFound = "motion_not_found";
 
     /// <summary>The change conflicts with the current members or policies.</summary>

@@ -4,8 +4,8 @@ namespace Quorate.Core.StateMachine.Quotas;
 /// <param name="Bytes">From 1.</param>
 public sealed record QuotaSet(long Bytes) : Command
 {
-    internal const long MinVotedBytes = 64 << 10;
-    internal const long MaxVotedBytes = 1L << 50;
+    public const long MinVotedBytes = 64 << 10;
+    public const long MaxVotedBytes = 1L << 50;
 
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Quota.Apply(this);
 

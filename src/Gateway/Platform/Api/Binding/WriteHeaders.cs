@@ -25,6 +25,7 @@ internal sealed record WriteHeaders(WriteOptions Options) : IBindable<WriteHeade
         },
         ReasonHeader.Doc,
         FencingHeader.Doc,
+        ReceiptHeader.Doc,
         new(Headers.SessionId, ParameterLocation.Header,
             $"The session that this write belongs to. With {Headers.Sequence}, the write is applied exactly once."),
         new(Headers.Sequence, ParameterLocation.Header, $"The sequence number of this write within its session, starting at 1. Requires {Headers.SessionId}.")
@@ -59,15 +60,16 @@ internal sealed record WriteHeaders(WriteOptions Options) : IBindable<WriteHeade
         var key = ReadIdempotencyKey(headers);
         var reason = ReasonHeader.Read(headers);
         var fence = FencingHeader.Read(headers);
+        var receipt = ReceiptHeader.Read(context);
         var audit = AuditOf(context);
         if (NodeTraces.AreWanted && Activity.Current is { Recorded: true } span)
         {
             audit = (audit ?? Anonymous) with { Trace = $"{span.TraceId}{span.SpanId}" };
         }
 
-        return session is null && key is null && reason is null && fence is null && audit is null
+        return session is null && key is null && reason is null && fence is null && audit is null && receipt is null
             ? None
-            : new WriteHeaders(new WriteOptions(session, key, reason, fence, audit));
+            : new WriteHeaders(new WriteOptions(session, key, reason, fence, audit) { Answered = receipt });
     }
 
     /// <summary>Who asks; null where nobody signs in.</summary>

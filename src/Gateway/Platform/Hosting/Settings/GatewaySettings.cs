@@ -54,16 +54,18 @@ internal static class GatewaySettings
     [Category("Cluster")]
     public static readonly TextSetting DeploymentMode = new(
         Deployment.ModeKey, "Cluster",
-        "`Cluster` or `SingleNode`. Setting `Cluster` explicitly "
+        "`Cluster`, `SingleNode` or `P2P`. Setting `Cluster` explicitly "
         + "[grows a single node's directory](../guides/embedding.md#grow-from-one-node-to-a-cluster) into a cluster.");
 
-    public static readonly TextSetting Algorithm = new(Deployment.AlgorithmKey, "Raft", "`Raft`, `None` for a single node, or `Log` for a log backend.");
+    public static readonly TextSetting Algorithm = new(
+        Deployment.AlgorithmKey, "Raft", "`Raft`, `None` for a single node, `Log` for a log backend, or `Byzantine` with `P2P`.");
 
     public static readonly TextSetting DataDirectory = new("Cluster:DataDirectory", "./data", "Directory for all durable data of this process.")
     { Option = "--data" };
 
     public static readonly NumberSetting EmbeddedNodes = new(
-        "Cluster:Embedded:Nodes", Count, 3, 0, ClusterOptions.MaxEmbeddedNodes, "Nodes in this process. It is 0 with `Cluster:Members` or `Cluster:Log`.")
+        "Cluster:Embedded:Nodes", Count, 3, 0, ClusterOptions.MaxEmbeddedNodes,
+        "Nodes in this process. It is 0 with `Cluster:Members` or `Cluster:Log`. In Byzantine mode: the members of a new cluster, by default 4.")
     { Option = "--nodes" };
 
     public static readonly ListSetting Members = new("Cluster:Members", ',', "External nodes, each as `id=host:port`.", "id=host:port", SettingRules.IsMember)
@@ -97,6 +99,27 @@ internal static class GatewaySettings
     { IsSecret = true, DefaultNote = "None; random with embedded nodes" };
 
     public static readonly TextSetting ClusterTls = new("Cluster:Tls", null, "Certificate directory for mTLS to external nodes.");
+
+    [Category("Byzantine mode")]
+    public static readonly TextSetting Genesis = new(
+        Deployment.GenesisKey, null, "The cluster's [genesis file](../guides/byzantine.md). With it, this process runs one member.")
+    { Option = "--genesis", DefaultNote = "None: all members run in this process" };
+
+    public static readonly TextSetting PeerListen = new(
+        "Deployment:Listen", "127.0.0.1:7400", "Address on which the member accepts other members: `host:port` or a multiaddress.");
+
+    public static readonly ListSetting PeerAdvertise = new("Deployment:Advertise", ',', "Addresses at which other members reach this one.")
+    { DefaultNote = "The listen address" };
+
+    public static readonly ListSetting BootstrapNodes = new(
+        "Deployment:BootstrapNodes", ',', "Addresses of other members. One is enough to discover the rest.")
+    { Option = "--bootstrap" };
+
+    public static readonly NumberSetting DiscoveryInterval = new(
+        "Deployment:DiscoveryInterval", Milliseconds, 30_000, 100, 3_600_000, "Interval at which members exchange addresses.");
+
+    public static readonly NumberSetting RetainedBytes = new(
+        "Consensus:RetainedBytes", Bytes, 256 * MiB, MiB, long.MaxValue, "Size of the blocks retained behind a snapshot. Older receipts cannot be fetched.");
 
     [Category("Authentication")]
     public static readonly TextSetting AuthMode = new(

@@ -1,0 +1,25 @@
+using System.Runtime.CompilerServices;
+using Quorate.Gateway.FaultInjection;
+
+namespace Quorate.Gateway.Consortium;
+
+/// <summary>Byzantine mode. Only <see cref="ConsortiumHost"/>, <see cref="ConsortiumViews"/> and <see cref="MemberFaults"/> may name its assemblies.</summary>
+internal static class ConsortiumFeature
+{
+    /// <summary>The routes exist in every mode, so that the API has one description.</summary>
+    public static IServiceCollection AddConsortium(this IServiceCollection services) => services
+        .AddRoutes(ConsortiumEndpoints.Map)
+        .AddRoutes(MotionEndpoints.Map)
+        .AddResults(ConsortiumProblems.Of, ConsortiumProblems.OutcomeOf);
+
+    /// <summary>Registers the members of this process. It is not inlined, so that other modes do not load its types.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public static void AddMembers(this IServiceCollection services, bool injectsFaults)
+    {
+        services.AddSingleton<ConsortiumHost>().AddSingleton<IConsortium>(provider => provider.GetRequiredService<ConsortiumHost>());
+        if (injectsFaults)
+        {
+            services.AddSingleton<IFaultInjector, MemberFaults>();
+        }
+    }
+}

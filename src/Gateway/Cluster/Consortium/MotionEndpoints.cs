@@ -1,0 +1,106 @@
+using Quorate.Core.StateMachine.Consortium;
+using Quorate.Core.StateMachine.Procedures;
+using Quorate.Gateway.Permissions;
+
+namespace Quorate.Gateway.Consortium;
+
+/// <summary>What the members decide together.</summary>
+internal static class MotionEndpoints
+{
+    public static void Map(IEndpointRouteBuilder routes)
+    {
+        var group = routes.MapGroup("").WithTags(ConsortiumEndpoints.Tag).Needs(AccessAreas.Cluster, byName: false);
+        var needed = ConsortiumRoutes.Needed;
+        group.MapQuery(Routes.Policies, ListPolicies, needed);
+        group.MapQuery(Routes.Motions, ListMotions, needed);
+        group.MapQuery(Routes.Motions + "/{id}", GetMotion, needed, ConsortiumProblems.MotionNotFound);
+
+        var votes = group.MapGroup(Routes.Motions).Needs(AccessAreas.Members, AccessLevels.Manage, byName: false).CatchesUp();
+        votes.MapCommand(HttpMethods.Post, "", ProposeMotion, ConsortiumProblems.MotionConflict);
+        votes.MapCommand(HttpMethods.Post, "/{id}/vote", VoteOnMotion, ConsortiumProblems.MotionNotFound, ConsortiumProblems.MotionConflict);
+    }
+
+    /// <summary>Lists the policies, ordered by area and prefix. The longest matching prefix applies. Without a policy, every member may write.</summary>
+    private static Query<Page<PolicySpec>> ListPolicies(HttpContext context)
+    {
+        context.Consortium();
+        return Query.Of(state => new Page<PolicySpec>(
+            [
+                .. state.Consortium.Policies.Select(MotionViews.SpecOf)
+                    .OrderBy(policy => policy.Area, StringComparer.Ordinal).ThenBy(policy => policy.Prefix, StringComparer.Ordinal),
+            ],
+            null));
+    }
+
+    /// <summary>Lists the pending motions, oldest first. The content of a write is shown only to a caller who may read all data.</summary>
+    private static Query<Page<MotionView>> ListMotions(PageQuery page, HttpContext context)
+    {
+        var views = new MotionViews(context);
+        return Query.ByNumber(
+            page,
+            (state, after) => state.Consortium.Motions()
+                .Where(motion => motion is { Status: MotionStatus.Pending, Command: not ProcedureCommit } && !(motion.Id <= after))
+                .Select(motion => (Motion: motion, state.Consortium.Roster)),
+            (found, calendar) => views.Of(found.Motion, found.Roster, calendar),
+            found => found.Motion.Id);
+    }
+
+    /// <summary>Returns a motion that is pending or has ended recently.</summary>
+    private static Query<MotionView> GetMotion(NumberSegment id, HttpContext context)
+    {
+        var views = new MotionViews(context);
+        return Query.Of(
+            state => Find(state, id.Value) is { } motion ? Tuple.Create(motion, state.Consortium.Roster) : null,
+            (found, calendar) => views.Of(found.Item1, found.Item2, calendar),
+            ConsortiumProblems.NoMotion);
+    }
+
+    /// <summary>
+    /// Opens a motion with this member's vote, or votes for the pending motion that has the same change. The change is applied when members with over two
+    /// thirds of the weight have voted for it. Admitting a member or changing its keys requires <c>manage</c> access to everything.
+    /// </summary>
+    private static Execute<MotionResponse> ProposeMotion(MotionRequest request, ClusterClient cluster, HttpContext context)
+    {
+        var consortium = context.Consortium();
+        var ttlMs = Durations.Require("ttlMs", request.TtlMs, MotionPropose.MinTtlMs, MotionPropose.MaxTtlMs) ?? MotionWrites.DefaultTtlMs;
+        var change = cluster.Peek(state => MotionRequests.ToCommand(request, state, consortium));
+        RequireRightsFor(change, context);
+        return Vote(MotionPropose.Of(change, ttlMs), request.Member, context);
+    }
+
+    /// <summary>
+    /// Votes for or against a motion. A member can change its vote while the motion is pending. Voting for a write requires <c>manage</c> access to all data.
+    /// </summary>
+    private static Execute<MotionResponse> VoteOnMotion(NumberSegment id, MotionVoteRequest? request, ClusterClient cluster, HttpContext context)
+    {
+        context.Consortium();
+        var motion = cluster.Peek(state => Find(state, id.Value)) ?? throw new RefusedRequestException(ConsortiumProblems.NoMotion);
+        var agrees = request?.Agrees ?? true;
+        if (agrees)
+        {
+            RequireRightsFor(motion.Command, context);
+        }
+
+        return Vote(new MotionVote(id.Value, agrees), request?.Member, context);
+    }
+
+    /// <summary>Gateways confirm a procedure's effects by computing them. No person votes on those.</summary>
+    private static Motion? Find(ClusterState state, long id) => state.Consortium.GetMotion(id) is { Command: not ProcedureCommit } motion ? motion : null;
+
+    /// <summary>A key that is admitted receives a copy of everything.</summary>
+    private static void RequireRightsFor(Command change, HttpContext context) => context.Rights().Require(
+        change is MemberPut ? AccessAreas.Everything : MotionViews.IsWrite(change) ? AccessAreas.Data : AccessAreas.Members, AccessLevels.Manage, null);
+
+    private static Execute<MotionResponse> Vote(Command vote, string? member, HttpContext context)
+    {
+        var (consortium, views) = (context.Consortium(), new MotionViews(context));
+        var voter = (member is null ? consortium.Cluster : consortium.ClusterOf(member)) ?? throw new InvalidArgumentException(
+            "member", $"This gateway can act only as {string.Join(", ", consortium.View.ActsAs)}, but 'member' is '{member}'.");
+        return Execute.By(
+            (own, headers, _) => voter == own ? own.ExecuteAsync(vote, headers, context)
+                : headers.Options.Answered is null ? voter.ExecuteAsync(vote, headers.Options, context.RequestAborted)
+                : throw new InvalidArgumentException(Headers.Receipt, $"{Headers.Receipt} cannot be combined with another member's name in 'member'."),
+            (ConsortiumResult.Voted voted, LeaseCalendar calendar) => views.Of(
+                voted, voter.Peek(state => MotionViews.MissingOf(state.Consortium.GetMotion(voted.Id), state.Consortium.Roster)), calendar));
+    }
+}
