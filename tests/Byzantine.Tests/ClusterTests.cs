@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace Quorate.Byzantine.Tests;
 
 public sealed class ClusterTests
@@ -27,7 +29,8 @@ public sealed class ClusterTests
         await using var cluster = await TestCluster.StartAsync();
         await cluster.StopAsync("d");
         await cluster.PutAsync("a", "one");
-        await cluster.UntilAsync(() => cluster["a"].Status is { HasQuorum: true, FaultTolerance: 0, Members: [_, _, _, { IsConnected: false, MissedVotes: > 0 }] });
+        await cluster.UntilAsync(
+            () => cluster["a"].Status is { HasQuorum: true, FaultTolerance: 0, Members: [_, _, _, { IsConnected: false, MissedVotes: > 0 }] });
 
         await cluster.StopAsync("c");
         var waiting = cluster.PutAsync("a", "two");
@@ -74,9 +77,10 @@ public sealed class ClusterTests
 
         // These three have a quorum, and would decide the lost heights differently if they had forgotten their votes.
         Array.ForEach(TestCluster.Initial[1..], name => cluster.Start(name));
-        await cluster.UntilAsync(() => TestCluster.Initial[1..].All(name => cluster[name].Status.Members.Count(member => member.Phase is not null) == 3));
         var write = cluster.PutAsync("b", "other");
         await cluster.UntilAsync(() => cluster["b"].Status.Members.Count(member => member.Phase == MemberPhase.Running) == 3);
+        await Task.WhenAny(write, Task.Delay(TimeSpan.FromSeconds(1)));
+        Assert.False(write.IsCompleted, "The members decided a block while they lacked the blocks for which they had voted.");
         cluster.Start("a");
 
         await write;
@@ -85,9 +89,67 @@ public sealed class ClusterTests
     }
 
     [Fact]
+    public async Task Restarts_under_load_lose_no_acknowledged_write_and_cause_no_double_signing()
+    {
+        await using var cluster = await TestCluster.StartAsync(SnapshotEvery(32 << 10));
+        var (writer, acknowledged, isDone) = (cluster["a"].Cluster, new ConcurrentBag<string>(), false);
+        var load = Task.WhenAll(Enumerable.Range(0, 8).Select(async client =>
+        {
+            for (var number = 0; !Volatile.Read(ref isDone); number++)
+            {
+                try
+                {
+                    var put = TestCluster.Put($"{client}/{number}");
+                    Assert.IsType<CommandResult.KvWritten>(await writer.ExecuteAsync(put, WriteOptions.None, CancellationToken.None));
+                    acknowledged.Add(put.Key);
+                }
+                catch (NoQuorumException)
+                {
+                    // The writer has installed a snapshot, which hides the outcome.
+                }
+            }
+        }));
+
+        foreach (var names in new string[][] { ["b"], ["c", "d"], ["b", "c", "d"], ["d"], ["b", "c"] })
+        {
+            var target = acknowledged.Count + 100;
+            await cluster.UntilAsync(() => acknowledged.Count >= target || load.IsCompleted);
+            await cluster.StopAsync(names);
+            Array.ForEach(names, name => cluster.Start(name, bootstrap: "a"));
+        }
+
+        Volatile.Write(ref isDone, true);
+        await load;
+        await cluster.UntilHealthyAsync();
+        foreach (var name in TestCluster.Initial)
+        {
+            Assert.Empty(await cluster[name].Cluster.ReadAsync(state => acknowledged.Where(key => state.Kv.Get(key) is null).ToList(), CancellationToken.None));
+            Assert.Empty(cluster[name].Status.Evidence);
+        }
+    }
+
+    [Fact]
+    public async Task Writes_beyond_the_backlog_are_rejected_and_earlier_ones_complete()
+    {
+        await using var cluster = await TestCluster.StartAsync();
+        await cluster.StopAsync("c", "d");
+        var put = TestCluster.Put("key", new string('v', 1_000_000));
+        var writes = new List<Task<CommandResult>>();
+        while (writes.Count < 100 && !writes.Exists(write => write.IsFaulted))
+        {
+            writes.Add(cluster.RunAsync("a", put));
+        }
+
+        await Assert.ThrowsAsync<OverloadedException>(() => Task.WhenAny(writes).Unwrap());
+
+        cluster.Start("d");
+        Assert.IsType<CommandResult.KvWritten>(await writes[0]);
+    }
+
+    [Fact]
     public async Task An_idle_cluster_trims_its_blocks()
     {
-        await using var cluster = await TestCluster.StartAsync(options => options with { RetainedBytes = 0, Link = options.Link with { SnapshotBytes = 8192 } });
+        await using var cluster = await TestCluster.StartAsync(SnapshotEvery(8 << 10));
 
         await cluster.UntilAsync(() => TestCluster.Initial.All(name => cluster[name].Status is { OldestHeight: > 1, SnapshotHeight: > 0 }));
         await cluster.UntilAsync(() => Directory.GetFiles(cluster.PathOf("a", "snapshots")).Length == 2);
@@ -113,4 +175,7 @@ public sealed class ClusterTests
         await cluster.UntilHealthyAsync();
         Assert.Equal(("d", true), (cluster["new"].Status.Member, cluster["new"].Status.Votes));
     }
+
+    private static Func<MemberOptions, MemberOptions> SnapshotEvery(long bytes) =>
+        options => TestCluster.Trimming(options) with { Link = options.Link with { SnapshotBytes = bytes } };
 }

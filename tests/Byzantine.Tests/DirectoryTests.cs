@@ -20,6 +20,7 @@ public sealed class DirectoryTests : IDisposable
     [Theory]
     [InlineData("")]
     [InlineData("n1")]
+    [InlineData("region/n1")]
     public void A_raft_directory_is_rejected_unchanged(string node)
     {
         DirectoryIdentity.Start(Path.Combine(Data, node), "n1", hasLog: false, hasSnapshot: false);

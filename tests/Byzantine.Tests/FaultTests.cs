@@ -101,10 +101,10 @@ public sealed class FaultTests : IAsyncLifetime, IDisposable
 
         // A bit flip in memory, which no result reveals.
         Third.Cluster.Peek(state => MemoryMarshal.AsMemory(state.Kv.Get("big")!.Value).Span[1] ^= 1);
-        var mark = Assert.IsType<CommandResult.StateMarked>(await _local.First.Cluster.ExecuteAsync(new StateMark(), WriteOptions.None, CancellationToken.None));
+        var mark = await _local.First.Cluster.ExecuteAsync(new StateMark(), WriteOptions.None, CancellationToken.None);
 
         await UntilAsync(() => Third.Status.Phase == MemberPhase.Diverged && First.Divergences is [{ Member: "m3" }]);
-        Assert.Equal(mark.Index, First.Divergences[0].Entry);
+        Assert.Equal(Assert.IsType<CommandResult.StateMarked>(mark).Index, First.Divergences[0].Entry);
 
         await _local.StartAsync("m3");
         await UntilHealthyAsync();

@@ -16,7 +16,8 @@ public sealed class JoinTests
 
         await cluster.AdmitAsync("e");
         Assert.Equal(600_000, (await cluster.GetAsync("e", "secret"))?.Length);
-        await cluster.UntilAsync(() => newcomer.Status is { Member: "e", Votes: true, OldestHeight: > 1 } && cluster["a"].Status.Members is [.., { IsHealthy: true, Name: "e" }]);
+        await cluster.UntilAsync(() => newcomer.Status is { Member: "e", Votes: true, OldestHeight: > 1 });
+        await cluster.UntilAsync(() => cluster["a"].Status.Members is [.., { IsHealthy: true, Name: "e" }]);
 
         // Five members need four votes, so the newcomer's counts.
         await cluster.StopAsync("d", "e");
@@ -73,7 +74,8 @@ public sealed class JoinTests
         await using var cluster = await TestCluster.StartAsync(TestCluster.Trimming);
         await cluster.TrimAsync();
         using var key = PeerKey.Load(Path.Combine(cluster.PathOf("a2"), MemberDirectory.KeyFile));
-        await using var host = new PeerHost(key, new() { Network = cluster.Genesis.ClusterId.Value, BootstrapNodes = [Multiaddress.Parse(cluster["b"].Addresses[0])] });
+        var bootstrap = Multiaddress.Parse(cluster["b"].Addresses[0]);
+        await using var host = new PeerHost(key, new() { Network = cluster.Genesis.ClusterId.Value, BootstrapNodes = [bootstrap] });
         host.Start();
         await cluster.UntilAsync(() => host.BootstrapConnections.Count > 0);
         var connection = host.BootstrapConnections[0];

@@ -23,8 +23,9 @@ public sealed class ReceiptTests
     public async Task The_receipt_of_a_request_that_waited_proves_the_grant_and_the_request()
     {
         await using var cluster = await TestCluster.StartAsync();
-        var held = Assert.IsType<CommandResult.LockGranted>(await cluster.RunAsync("a", new LockAcquire("door", "first", LockMode.Exclusive, 600_000, 0, null)));
-        var waiting = RequestAsync(cluster["b"], new LockAcquire("door", "second", LockMode.Exclusive, 600_000, 60_000, null));
+        var acquire = new LockAcquire("door", "first", LockMode.Exclusive, TtlMs: 600_000, WaitMs: 60_000, null);
+        var held = Assert.IsType<CommandResult.LockGranted>(await cluster.RunAsync("a", acquire));
+        var waiting = RequestAsync(cluster["b"], acquire with { Owner = "second" });
         await cluster.PutAsync("b", "after the request");
         await cluster.RunAsync("a", new LockRelease("door", "first", held.Hold.Token));
 

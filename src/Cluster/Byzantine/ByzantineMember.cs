@@ -58,7 +58,7 @@ public sealed class ByzantineMember : IAsyncDisposable
     /// <returns>Null if the cluster is not in Byzantine mode.</returns>
     public static ByzantineMember? Of(ClusterClient cluster) => Members.TryGetValue(cluster, out var member) ? member : null;
 
-    /// <summary>Where one of the last 65,536 requests of <see cref="Cluster"/> got its result. For a request that waited, that is the end of the wait.</summary>
+    /// <summary>Where one of the last 65,536 requests of <see cref="Cluster"/> got its result. If it waited, that is the end of the wait.</summary>
     /// <param name="request">As <see cref="ClusterClient.RequestAsync"/> returned it.</param>
     public ReceiptId? Locate(long request) => Engine.Receipts.Locate(request);
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using Quorate.Core.Sequencing;
 using Quorate.Engines.Links;
 using Quorate.Engines.Logs;
 
@@ -19,6 +20,7 @@ internal sealed partial class BlockEngine : IBlockEngine
 {
     private const int MaxInputsPerStep = 256;
     private const int MaintenanceMs = 100;
+    private const int GatherMs = 15;
 
     private static readonly TimeSpan DiskFullPause = TimeSpan.FromSeconds(1);
 
@@ -138,6 +140,12 @@ internal sealed partial class BlockEngine : IBlockEngine
 
         if (_node is { } node)
         {
+            if (GatherTime(node) is > 0 and var waitMs)
+            {
+                _wake.Wait(_inbox.IsEmpty ? waitMs : 0);
+                return;
+            }
+
             node.IsVoting = _resources.Signing is not null && Misbehavior != Misbehavior.Abstain;
             for (var ready = node.TakeReady(); ready != Ready.Nothing && !_stop.IsCancellationRequested; ready = node.TakeReady())
             {
@@ -160,6 +168,13 @@ internal sealed partial class BlockEngine : IBlockEngine
             _wake.Wait((int)Math.Clamp((_node?.WakeAtMs ?? _maintainAtMs) - NowMs, 0, MaintenanceMs));
         }
     }
+
+    /// <summary>Idle members all submit a record at the same wall time. The proposer briefly waits for them, so that they cost one block.</summary>
+    private int GatherTime(TendermintNode node) =>
+        NowMs - _lastBlockAtMs > LogPeer.Tick.TotalMilliseconds / 2 && node is { PendingRecords: > 0, Round: 0, CurrentStep: RoundStep.Propose }
+        && node.Proposer.Key == OwnKey && node.PendingRecords <= _network.Links.Count
+            ? GatherMs - (int)((DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() + (GatherMs / 3)) % (long)LogPeer.Tick.TotalMilliseconds)
+            : 0;
 
     private void Perform(TendermintNode node, Ready ready)
     {

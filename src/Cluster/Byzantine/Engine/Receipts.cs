@@ -33,6 +33,9 @@ internal sealed class Receipts
         };
     }
 
+    /// <summary>During a replay, the changes of members that lead to later stored headers are not known yet.</summary>
+    private long LastHeader => Math.Min(_blocks.Next - 1, _executor.Chain.Height);
+
     public ReceiptId? Locate(long request) =>
         _cluster.Peek<ReceiptId?>(_ => request > 0 && _recent[request % KeptRequests] is var (known, id) && known == request ? id : null);
 
@@ -44,7 +47,7 @@ internal sealed class Receipts
         }
 
         // Each linearizable read adds a block. The first reaches an entry that only other members have applied, and the second commits its result.
-        for (var reads = 0; reads < 2 && !(_blocks.HeightOf(id.Index) + 1 < _blocks.Next || id.Index <= _blocks.FirstIndex); reads++)
+        for (var reads = 0; reads < 2 && !(_blocks.HeightOf(id.Index) < LastHeader || id.Index <= _blocks.FirstIndex); reads++)
         {
             await _cluster.ReadAsync(state => state.AppliedIndex, cancel);
         }
@@ -68,7 +71,7 @@ internal sealed class Receipts
         if (ResultLeaf.Decode(proof.Leaf) is CommandLeaf leaf)
         {
             var height = proof.Header.Header.Height - 1;
-            foreach (var (signer, last) in SubmissionsOf(height).Where(each => each.Submission.IsLast))
+            foreach (var (signer, last) in SubmissionsOf(height).Where(each => each.Submission.IsLast).OrderBy(each => each.Submission.Offset))
             {
                 foreach (var command in CommandsOf(signer, last, height).Where(command => Hash.Of(command.Span) == leaf.CommandHash))
                 {

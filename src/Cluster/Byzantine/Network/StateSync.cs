@@ -1,24 +1,25 @@
 using System.Collections.Concurrent;
-using System.Runtime.InteropServices;
+using System.Diagnostics;
 
 namespace Quorate.Byzantine;
 
-/// <summary>Serves and fetches snapshots and the hashes of results. The host offers the protocol to admitted keys only, and the client trusts no response.</summary>
+/// <summary>Serves and fetches snapshots and the hashes of results. Only admitted keys are served, and no response is trusted.</summary>
 internal sealed class StateSync(MemberNetwork network, SnapshotFiles snapshots, BlockStore blocks, CancellationToken stop)
 {
     public const string Protocol = "/quorate/sync/1.0.0";
 
-    internal const byte SnapshotRequest = 1;
-    internal const int ChunkBytes = 256 << 10;
-
+    private const byte SnapshotRequest = 1;
     private const byte ResultsRequest = 2;
+    private const int ChunkBytes = 256 << 10;
     private const int MaxRequestBytes = 16;
     private const int MaxResponseBytes = 16 << 20;
 
-    /// <summary>The time for each message. Chunks have a fixed size, so this also sets the lowest rate that a peer must sustain.</summary>
     private static readonly TimeSpan MessageTimeout = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<PeerId, bool> _serving = new();
+
+    // Doubles each time that a download exceeds it. A peer that sends slowly on purpose therefore costs about as much time as an honest transfer.
+    private TimeSpan _downloadLimit = TimeSpan.FromSeconds(30);
 
     public async Task ServeAsync(PeerStream stream)
     {
@@ -55,7 +56,7 @@ internal sealed class StateSync(MemberNetwork network, SnapshotFiles snapshots, 
     /// <exception cref="IOException">The transfer failed, or the peer sent something invalid.</exception>
     public async Task<LoadedSnapshot?> FetchSnapshotAsync(PeerConnection peer, long minHeight)
     {
-        var (path, isValid) = (snapshots.NewTemporaryPath(), false);
+        var (path, isValid, began) = (snapshots.NewTemporaryPath(), false, Stopwatch.GetTimestamp());
         try
         {
             using var stream = await RequestAsync(peer, SnapshotRequest, minHeight);
@@ -70,6 +71,12 @@ internal sealed class StateSync(MemberNetwork network, SnapshotFiles snapshots, 
             {
                 for (var left = agreed.Length; left > 0; left -= ChunkBytes)
                 {
+                    if (Stopwatch.GetElapsedTime(began) > _downloadLimit)
+                    {
+                        _downloadLimit *= 2;
+                        throw new OperationCanceledException();
+                    }
+
                     var chunk = await ReadAsync(stream, ChunkBytes);
                     file.Write(chunk?.Length == Math.Min(left, ChunkBytes) ? chunk : throw new FormatException("it is incomplete"));
                 }
@@ -96,13 +103,13 @@ internal sealed class StateSync(MemberNetwork network, SnapshotFiles snapshots, 
     }
 
     /// <summary>The hashes of the leaves whose root is in a committed header; null if the peer does not supply them.</summary>
-    public async Task<List<Hash>?> FetchResultsAsync(PeerConnection peer, Header header)
+    public async Task<Hash[]?> FetchResultsAsync(PeerConnection peer, Header header)
     {
         try
         {
             using var stream = await RequestAsync(peer, ResultsRequest, header.Height);
-            List<Hash> hashes = [.. ChainCodec.Decode(await ReadAsync(stream, MaxResponseBytes), (ref it) => it.List(MaxResponseBytes / Hash.Length, Hash.Read))];
-            return Merkle.Root(CollectionsMarshal.AsSpan(hashes)) == header.Results ? hashes : null;
+            var hashes = ChainCodec.Decode(await ReadAsync(stream, MaxResponseBytes), (ref reader) => reader.List(MaxResponseBytes / Hash.Length, Hash.Read));
+            return Merkle.Root(hashes) == header.Results ? hashes : null;
         }
         catch (Exception error) when (error is FormatException or IOException or OperationCanceledException)
         {

@@ -16,7 +16,7 @@ internal sealed record StoredBlock(ReadOnlyMemory<byte> Message, ReadOnlyMemory<
 /// Consecutive decided blocks, in files that are named after their first height. A quorum holds every block, so a damaged one is discarded and
 /// fetched again. One thread writes, and any thread may read.
 /// </summary>
-/// <remarks>A frame is: CRC-32C of the rest (4 bytes), length of the block (4), length of the results (4), log index before the block (8), block, results.</remarks>
+/// <remarks>docs/internals/byzantine.md describes the frames.</remarks>
 internal sealed class BlockStore : IDisposable
 {
     private const int HeaderBytes = 20;

@@ -34,8 +34,9 @@ public static class MemberDirectory
 
     internal static DirectoryLock Lock(string directory)
     {
-        // A node keeps these in its directory, and a gateway with embedded nodes one level below.
-        if (Directory.Exists(directory) && Directory.GetDirectories(directory).Prepend(directory).Any(IsRaftNode))
+        // A gateway keeps its embedded nodes one level below, or two if it has regions.
+        var below = new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 1 };
+        if (Directory.Exists(directory) && Directory.EnumerateDirectories(directory, "*", below).Prepend(directory).Any(IsRaftNode))
         {
             throw new MemberStartException(
                 $"{Path.GetFullPath(directory)} holds the data of a Raft cluster, which Byzantine mode cannot use. Choose another data directory.");

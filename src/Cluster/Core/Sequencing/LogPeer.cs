@@ -22,7 +22,7 @@ public sealed class LogPeer(WriterCard card, int partBytes)
     private const long MaxWaitingBytes = 16 << 20;
 
     /// <summary>The longest silence of the log, so that lease time loses nothing to <see cref="Sequencer.MaxElapsedMs"/>.</summary>
-    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
+    public static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
 
     private static readonly TimeSpan EarlyTick = TimeSpan.FromMilliseconds(25);
 
