@@ -36,6 +36,9 @@ public sealed class SeparateMemberTests(TwoMembers members) : IClassFixture<TwoM
         Assert.Equal(5, (await _beta.AddToCounterAsync("visits", 3)).Value);
         await _alpha.PutCachedAsync("price", One);
         Assert.Equal("1", $"{(await _beta.GetCachedAsync("price", fresh: true)).Value}");
+        await _alpha.CreateCollectionAsync("orders");
+        await _alpha.PutDocumentAsync("orders", "a", One);
+        (await members.Beta.Api.PutAsync(Routes.Document("orders", "a"), """{"value":2}""", ("If-Match", "*"))).Ok();
         await _alpha.PutLimitAsync("api", new(1, 600_000));
         await _beta.AcquirePermitsAsync("api");
         await GuardedFixture.RefusedAsync(ErrorCodes.RateLimited, _alpha.AcquirePermitsAsync("api"));

@@ -84,7 +84,10 @@ internal static class DocumentEndpoints
     private static async Task<CommandResult> ReplaceAsync(DocumentPut put, ClusterClient cluster, WriteHeaders headers, HttpContext context)
     {
         var exists = new DocumentCondition(put.Collection, put.Key, DocumentTable.Absent, Equal: false);
-        var result = await cluster.ExecuteAsync(new Transaction([exists], [put], [put with { Expected = "*", Value = default }]), headers, context);
+
+        // This write is always refused, but a Byzantine cluster requires every value to be JSON.
+        var refusal = put with { Expected = "*", Value = cluster.Member is null ? default : "null"u8.ToArray() };
+        var result = await cluster.ExecuteAsync(new Transaction([exists], [put], [refusal]), headers, context);
         return result switch
         {
             CommandResult.TransactionDone done => done.Results[0],
