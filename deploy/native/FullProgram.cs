@@ -86,3 +86,14 @@ internal static partial class BackupCommands
 
     private static Task RunRestoreAsync(Call call) => FullProgram.Run();
 }
+
+internal static class OfflineCommands
+{
+    public static Task InitAsync(Call call) => FullProgram.Run();
+
+    public static Task CreateGenesisAsync(Call call) => FullProgram.Run();
+
+    public static Task ShowGenesisAsync(Call call) => FullProgram.Run();
+
+    public static Task VerifyAsync(Call call) => FullProgram.Run();
+}

@@ -23,9 +23,13 @@ internal sealed class Call(ParseResult parsed, Signals signals)
     }.AcceptOnlyFromAmong("table", "json");
 
     /// <summary>A context's token goes to that context's gateways only.</summary>
-    public QuorateClient Client => field ??= ((Get(Url) ?? (Get(ContextName) is null ? Environment.GetEnvironmentVariable("QUORATE_URL") : null)) is { Length: > 0 } url
-        ? new Context(url)
-        : Contexts.Load().Choose(Get(ContextName))).Connect();
+    public QuorateClient Client
+    {
+        get => field ??= ((Get(Url) ?? (Get(ContextName) is null ? Environment.GetEnvironmentVariable("QUORATE_URL") : null)) is { Length: > 0 } url
+            ? new Context(url)
+            : Contexts.Load().Choose(Get(ContextName))).Connect();
+        set;
+    }
 
     public Signals Signals => signals;
 
@@ -65,7 +69,7 @@ internal sealed class Call(ParseResult parsed, Signals signals)
     {
         if (Get(Format) == "json" || headline is not null)
         {
-            Print(answer, headline!);
+            Print(answer, Cell(headline));
         }
 
         if (Get(Format) != "json")
@@ -75,6 +79,14 @@ internal sealed class Call(ParseResult parsed, Signals signals)
             var table = new Table().NoBorder().AddColumns([.. columns.Select(column => new TableColumn($"[bold]{column}[/]").PadRight(2))]);
             AnsiConsole.Write(rows.Aggregate(table, (_, row) => table.AddRow(row.Select(cell => new Text(Cell(cell))))));
         }
+    }
+
+    /// <summary>One object, with a line for each field that has a value. Lines are never wrapped, so keys and hashes can be copied.</summary>
+    public void PrintFields(object answer, string headline, params (string Name, object? Value)[] fields)
+    {
+        var width = fields.Max(each => each.Name.Length);
+        var lines = fields.Where(each => each.Value is not null).Select(each => $"  {each.Name.PadRight(width)}  {Cell(each.Value)}");
+        Print(answer, string.Join(Environment.NewLine, lines.Prepend(Cell(headline))));
     }
 
     /// <summary>What others wrote must not steer the terminal.</summary>

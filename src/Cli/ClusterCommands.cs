@@ -7,6 +7,12 @@ internal static class ClusterCommands
     public static Command Status() => new Command("status", "Shows the status of the nodes. Exits with 69 if there is no quorum.").Runs(async call =>
     {
         var cluster = await call.Client.GetClusterAsync(call.Stop);
+        if (cluster.Consortium is { } consortium)
+        {
+            ConsortiumCommands.PrintStatus(call, consortium with { HasQuorum = cluster.HasQuorum }, cluster);
+            return;
+        }
+
         call.PrintTable(
             cluster, ["NODE", "ADDRESS", "ROLE", "HEALTH", "APPLIED", "BEHIND"],
             cluster.Nodes.Select(node => new object?[] { node.Id, node.Address, node.Role, node.Health, node.AppliedIndex, node.LagEntries }), Summary(cluster));
@@ -18,7 +24,7 @@ internal static class ClusterCommands
         var id = Word("id", "The node id.");
         var address = Word("address", "The node's address as host:port. Default: start an embedded node in the gateway.", isOptional: true);
         var dryRun = Flag<bool>("--dry-run", "Show the effect on the quorum without changing anything.");
-        return new Command("members", "Lists, adds or removes cluster members.")
+        return new Command("members", "Lists, adds or removes cluster members. For Byzantine mode, see 'consortium'.")
         {
             new Command("add", "Adds a node as a learner. It becomes a voter when it has caught up.") { id, address, dryRun }
                 .Runs(async call => Print(call, await call.Client.AddMemberAsync(new(call.Get(id), call.Get(address)), call.Get(dryRun), call.Reason, call.Stop))),
@@ -35,7 +41,7 @@ internal static class ClusterCommands
                 '\n', [$"Tolerated node failures: {change.Before.FaultTolerance} before, {change.After.FaultTolerance} after.", .. change.Warnings]));
     }
 
-    public static string Summary(Topology cluster) =>
+    public static string Summary(Topology cluster) => cluster.Consortium is { } view ? ConsortiumCommands.Summary(view with { HasQuorum = cluster.HasQuorum }) :
         $"{cluster.HealthyVoters} of {cluster.Voters} voters are healthy; "
         + (cluster.HasQuorum ? $"{cluster.Leader} is the leader, and {cluster.FaultTolerance} more can fail." : "there is no quorum.");
 }

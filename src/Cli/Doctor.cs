@@ -54,7 +54,9 @@ internal sealed class Doctor(Call call)
         var skew = (DateTimeOffset.UtcNow - cluster.At).Duration();
         Note(
             "quorum", cluster is { HasQuorum: true, FaultTolerance: > 0 }, cluster.HasQuorum ? ProblemSeverities.Warning : ProblemSeverities.Critical, ClusterCommands.Summary(cluster),
-            "Start the nodes that are down ('quorate status'), or add nodes ('quorate members add').");
+            cluster.Consortium is null
+                ? "Start the nodes that are down ('quorate status'), or add nodes ('quorate members add')."
+                : "Contact the members that are not healthy ('quorate status'), or admit more ('quorate consortium admit').");
         Note(
             "clock", skew.TotalSeconds < 5, ProblemSeverities.Warning,
             $"The clocks of this machine and the gateway differ by {skew.TotalSeconds:0} s.", "Run NTP on both.");
@@ -78,7 +80,9 @@ internal sealed class Doctor(Call call)
         {
             Note(
                 "upgrade", format >= FormatTable.Newest, ProblemSeverities.Info, $"The log format is {format}; this version supports {FormatTable.Newest}.",
-                $"When all nodes are upgraded and you no longer need to downgrade, restart them with --format {FormatTable.Newest}.");
+                cluster.Consortium is null
+                    ? $"When all nodes are upgraded and you no longer need to downgrade, restart them with --format {FormatTable.Newest}."
+                    : $"When all members are upgraded, vote with 'quorate consortium format {FormatTable.Newest}'.");
         }
 
         _findings.AddRange((await ReadAsync("problems", client.GetProblemsAsync(stop)))?.Items.Select(problem => new Finding(problem.Kind, problem.Severity, problem.Message, problem.Advice)) ?? []);

@@ -28,6 +28,7 @@ internal sealed class ExitException(Exit code, string message) : Exception(messa
     {
         ExitException own => own.Code,
         QuorateException { Code: ErrorCodes.LockHeld } => Exit.Busy,
+        QuorateException { Code: ErrorCodes.AgreementRequired } => Exit.Denied,
         QuorateException { Problem.Status: 400 or 413 } or FormatException or ArgumentException => Exit.Usage,
         QuorateException { Problem.Status: 401 or 403 or 202 } => Exit.Denied,
         QuorateException { Problem.Status: 404 } or FileNotFoundException or DirectoryNotFoundException => Exit.NotFound,

@@ -23,13 +23,13 @@ internal static class KvCommands
     {
         new Command("get", "Prints the value of a key.") { Key }.Runs(GetAsync),
         new Command("put", "Writes a value, and prints its revision. Keeps the TTL and session.") { Key, Value, AsString, IfRevision, Ttl, NoTtl, NoSession }
-            .Runs(PutAsync),
+            .Writes(PutAsync),
         new Command("delete", "Deletes a key.") { Key, IfRevision }
-            .Runs(async call => call.Print(await call.Client.DeleteKeyAsync(call.Get(Key), call.Get(IfRevision), call.Reason, call.Stop), "Deleted.")),
+            .Writes(async call => call.Print(await call.Client.DeleteKeyAsync(call.Get(Key), call.Get(IfRevision), call.Reason, call.Stop), "Deleted.")),
         new Command("list", "Lists keys.") { Prefix }.Runs(ListAsync),
         new Command("watch", "Prints the current keys, then each change.") { Prefix }.Runs(WatchAsync),
         new Command("history", "Lists the retained revisions of a key, newest first.") { Key }.Runs(HistoryAsync),
-        new Command("rollback", "Restores an earlier value. Fails if the key is changed concurrently.") { Key, Revision, IfRevision }.Runs(RollBackAsync),
+        new Command("rollback", "Restores an earlier value. Fails if the key is changed concurrently.") { Key, Revision, IfRevision }.Writes(RollBackAsync),
         KeyTransferCommands.Export(),
         KeyTransferCommands.Import(),
     };

@@ -41,8 +41,9 @@ internal static class LedgerCommands
         new Command("list", "Lists accounts.") { Prefix }.Runs(ListAsync),
         new Command("delete", "Deletes an account that has balance 0.") { Account }
             .Runs(async call => PrintDeleted(call, await call.Client.DeleteLedgerAccountAsync(call.Get(Account), call.Reason, call.Stop))),
-        new Command("transfer", "Moves or reserves an amount, and prints the transfer's id.") { From, To, Amount, Id, Pending, Ttl, Memo }.Runs(TransferAsync),
-        new Command("link", "Applies several transfers, either all or none.") { Source }.Runs(LinkAsync),
+        new Command("transfer", "Moves or reserves an amount, and prints the transfer's id.") { From, To, Amount, Id, Pending, Ttl, Memo }
+            .Writes(TransferAsync),
+        new Command("link", "Applies several transfers, either all or none.") { Source }.Writes(LinkAsync),
         new Command("post", "Posts a pending transfer.") { Transfer, Part }.Runs(async call => PrintStatus(
             call, await call.Client.PostTransferAsync(call.Get(Transfer), call.Get(Part) is { } part ? AmountOf(part) : null, call.Reason, call.Stop))),
         new Command("void", "Voids a pending transfer.") { Transfer }

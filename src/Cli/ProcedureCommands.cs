@@ -21,7 +21,7 @@ internal static class ProcedureCommands
     public static Command Create() => new("procedure", "Stored JavaScript procedures, which run as one transaction.")
     {
         new Command("put", "Stores a new version.") { Name, Source, Grants, IfVersion }.Runs(PutAsync),
-        new Command("call", "Calls a procedure, and prints its result.") { Name, Arguments, AsString, DryRun, Key }.Runs(CallAsync),
+        new Command("call", "Calls a procedure, and prints its result.") { Name, Arguments, AsString, DryRun, Key }.Writes(CallAsync),
         new Command("get", "Prints a procedure's source.") { Name, Number }.Runs(GetAsync),
         new Command("list", "Lists procedures, with their calls through one gateway since it started.") { Prefix }.Runs(ListAsync),
         new Command("versions", "Lists the retained versions, newest first.") { Name }.Runs(VersionsAsync),

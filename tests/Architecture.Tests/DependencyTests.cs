@@ -24,7 +24,7 @@ public sealed class DependencyTests
 
     private static readonly Dictionary<string, string[]> Allowed = new()
     {
-        ["Quorate.Cli"] = [Core, Contracts, Client, Node, Gateway],
+        ["Quorate.Cli"] = [Core, Contracts, Client, Node, Gateway, Tendermint, Peers, Byzantine],
         [Core] = [],
         [Contracts] = [],
         [Client] = [Contracts],

@@ -22,7 +22,7 @@ internal static class CommandJson
         return $"{char.ToUpperInvariant(words[0])}{words[1..]} {name}".TrimEnd();
     }
 
-    public static JsonElement Of(Command command)
+    public static JsonElement Of(object command)
     {
         var bytes = new ArrayBufferWriter<byte>();
         using (var writer = new Utf8JsonWriter(bytes))

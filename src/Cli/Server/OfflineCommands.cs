@@ -1,0 +1,119 @@
+using System.Globalization;
+using System.Text;
+using Quorate.Byzantine;
+using Quorate.Node.Storage;
+using Quorate.Peers;
+using Quorate.Tendermint;
+using Quorate.Tendermint.Chain;
+
+namespace Quorate.Cli;
+
+/// <summary>The commands of Byzantine mode that work on local files. Ed25519 needs libsodium, which only the full program contains.</summary>
+internal static class OfflineCommands
+{
+    public static Task InitAsync(Call call)
+    {
+        var directory = Path.GetFullPath(call.Get(ConsortiumCommands.DataDirectory));
+        try
+        {
+            var existing = MemberDirectory.KeyOf(directory);
+            var key = existing ?? MemberDirectory.Initialize(directory);
+            call.Print(new { Key = key, Directory = directory, Created = existing is null }, key);
+            if (existing is not null)
+            {
+                Call.Complain($"{directory} already has this key. Nothing was changed.");
+            }
+
+            return Task.CompletedTask;
+        }
+        catch (MemberStartException error)
+        {
+            throw new ExitException(Exit.Failed, error.Message);
+        }
+    }
+
+    public static async Task CreateGenesisAsync(Call call)
+    {
+        var genesis = new Genesis(
+            call.Get(ConsortiumCommands.ClusterName)!, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), call.Get(ConsortiumCommands.Founders)!.Select(MemberOf),
+            quotaBytes: call.Get(ConsortiumCommands.Quota) ?? Genesis.DefaultQuotaBytes);
+        await using (var file = PrivateFile.CreateNew(call.Get(ConsortiumCommands.GenesisFile), isPrivate: false))
+        {
+            await file.WriteAsync(Encoding.UTF8.GetBytes(genesis.ToJson()));
+            file.Flush(flushToDisk: true);
+        }
+
+        call.Print(JsonElement.Parse(genesis.ToJson()), genesis.Hash.ToString());
+        WarnOfConcentration(genesis);
+    }
+
+    public static Task ShowGenesisAsync(Call call)
+    {
+        var genesis = ReadGenesis(call.Get(ConsortiumCommands.GenesisFile));
+        call.PrintFields(JsonElement.Parse(genesis.ToJson()), $"Genesis of the cluster '{genesis.Name}'.",
+        [
+            ("hash", genesis.Hash), ("created", DateTimeOffset.FromUnixTimeMilliseconds(genesis.State.CreatedAtMs)),
+            ("quota", $"{genesis.QuotaBytes} bytes"), ("format", genesis.Format), ("lease slack", $"{genesis.State.SlackMs} ms"),
+            .. genesis.Members.SelectMany(member => member.GatewayKeys.Select(key => ("gateway", (object?)$"{key} {member.Name}"))
+                .Prepend(("member", $"{member.Key} {member.Name}, weight {member.Weight}, {member.Organization}"))),
+            .. genesis.State.Policies.Select(it => ("policy", (object?)$"{it.Area} '{it.Prefix}': {it.Required} of {MotionCommands.WritersOf(it.Members)}")),
+        ]);
+        WarnOfConcentration(genesis);
+        return Task.CompletedTask;
+    }
+
+    public static async Task VerifyAsync(Call call)
+    {
+        var genesis = ReadGenesis(call.Get(ReceiptCommands.Genesis)!);
+        var path = call.Get(ReceiptCommands.ReceiptFile);
+        var input = path is null or "-" ? await StandardStreams.ReadAllAsync(call.Stop) : null;
+        var receipt = Named(input is null ? path! : "Standard input", () => Receipt.Parse(input ?? SavedText.Read(path!)));
+        try
+        {
+            ReceiptReport.Print(call, genesis, receipt.Changes.Count, receipt.Verify(genesis, new Ed25519Verifier()));
+        }
+        catch (InvalidReceiptException error)
+        {
+            throw new ExitException(Exit.Failed, $"The receipt is not valid. {error.Message}");
+        }
+    }
+
+    private static Genesis ReadGenesis(string path) => Named(path, () => Genesis.Parse(SavedText.Read(path)));
+
+    private static T Named<T>(string source, Func<T> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (FormatException error)
+        {
+            throw new ExitException(Exit.Usage, $"{source}: {error.Message}");
+        }
+    }
+
+    /// <summary>Parses from both ends, because an organization may contain a colon.</summary>
+    private static GenesisMember MemberOf(string text) => text.Split(':') switch
+    {
+        [var name, .. { Length: > 0 } organization, var key, var last]
+            when long.TryParse(last, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var weight) =>
+            new(name, string.Join(':', organization), key.Trim(), weight),
+        [var name, .. { Length: > 0 } organization, var key] => new(name, string.Join(':', organization), key.Trim()),
+        _ => throw new ExitException(Exit.Usage, $"--member must be NAME:ORGANIZATION:KEY or NAME:ORGANIZATION:KEY:WEIGHT, but is '{text}'."),
+    };
+
+    private static void WarnOfConcentration(Genesis genesis)
+    {
+        var (total, shares) = (genesis.Validators.TotalWeight, genesis.Members.GroupBy(member => member.Organization, member => member.Weight));
+        if (shares.MaxBy(share => share.Sum()) is { } largest && !genesis.Validators.IsQuorum(total - largest.Sum()))
+        {
+            Call.Complain($"'{largest.Key}' has a third of the weight or more, so it can stop the cluster alone. Use at least four organizations.");
+        }
+    }
+
+    private sealed class Ed25519Verifier : IVerifier
+    {
+        public bool Verify(PublicKey key, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature) =>
+            PeerId.FromPublicKey(key.ToArray()).Verify(message, signature);
+    }
+}
