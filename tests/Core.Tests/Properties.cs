@@ -8,7 +8,7 @@ namespace Quorate.Core.Tests;
 internal static class Properties
 {
     /// <summary>Runs every property this many times as often: <c>PROPERTY_FACTOR=100 dotnet test …</c> for a long search.</summary>
-    private static readonly int Factor =
+    public static readonly int Factor =
         int.TryParse(Environment.GetEnvironmentVariable("PROPERTY_FACTOR"), NumberStyles.None, CultureInfo.InvariantCulture, out var factor) && factor > 0
             ? factor
             : 1;

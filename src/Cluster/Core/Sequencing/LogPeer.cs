@@ -114,7 +114,8 @@ public sealed class LogPeer(WriterCard card, int partBytes)
         var elapsed = (long)Math.Min((now - (_leaseAt ?? now)).TotalMilliseconds * Pace, Member is null ? Sequencer.MaxElapsedMs : Log.Slack);
 
         // Members tick at the same wall times, so that their records share a block. A timer that fires a little early does not cause a second tick.
-        (_tickAt, _claimedMs) = (now + Tick + EarlyTick - TimeSpan.FromMilliseconds((wallMs + EarlyTick.Milliseconds) % Tick.Milliseconds), Log.Lease.Ms + elapsed);
+        _tickAt = now + Tick + EarlyTick - TimeSpan.FromMilliseconds((wallMs + EarlyTick.Milliseconds) % Tick.Milliseconds);
+        _claimedMs = Log.Lease.Ms + elapsed;
         return new Submission(Card, _number, Log.Index, Log.Lease, elapsed, wallMs, offers && isLast, offset, isLast, part).Encode();
     }
 

@@ -60,7 +60,7 @@ public sealed partial class ClusterState
         }
 
         request = envelope.Request;
-        if (Consortium.Gate.Refuse(envelope, audit.Length, signer) is { } refusal)
+        if (Consortium.Gate.Refuse(envelope, body.Length, audit.Length, signer) is { } refusal)
         {
             return refusal;
         }

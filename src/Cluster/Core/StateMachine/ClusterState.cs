@@ -195,7 +195,7 @@ public sealed partial class ClusterState
         if (envelope.Session is { } applied)
         {
             var write = new NumberedWrite(fingerprint, envelope.Command.CanBeWithdrawn ? envelope.Command : null);
-            var hasRoom = Signer is null ? HasRoomForAnswers : Consortium.Gate.HasRoomForAnswers;
+            var hasRoom = Signer is null ? HasRoomForAnswers : Consortium.Gate.HasRoomFor(result, Signer);
             Sessions.Remember(applied, result, Formats.Version >= FormatTable.KeepsWrites ? write : null, hasRoom, context);
         }
 

@@ -54,7 +54,8 @@ internal sealed class Footprint(ClusterState state, ApplyContext context)
     public const long DayMs = 86_400_000;
     public const long YearMs = 366 * DayMs;
 
-    private static readonly JsonReaderOptions JsonLimits = new() { MaxDepth = 60 };
+    /// <summary>The API's limit of 48, within the object in which a gateway stores a request.</summary>
+    private static readonly JsonReaderOptions JsonLimits = new() { MaxDepth = 50 };
 
     private (string Area, string Name) _subject;
     private bool _isGranted;

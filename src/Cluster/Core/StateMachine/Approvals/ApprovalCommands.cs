@@ -12,14 +12,14 @@ public sealed record ApprovalOpen(
     string Account, string Subject, ReadOnlyMemory<byte> Content, string Fingerprint, IReadOnlyList<string> Voters, int Quorum, long TtlMs) : Command
 {
     /// <summary>Finding a request reads all of them.</summary>
-    private const int MaxOpen = 4096;
+    internal const int MaxOpen = 4096;
 
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Approvals.Apply(this, context);
 
     internal override long Growth(ClusterState state, in ApplyContext context) => ApprovalTable.SizeOf(Subject, Content);
 
     internal override void Declare(Footprint footprint) => footprint.Alone().Limited(footprint.State.Approvals, ItemKind.Part, MaxOpen)
-        .Text(Account + Fingerprint, Footprint.MaxLabelLength, "account").Range(TtlMs, 1, Footprint.YearMs, "ttlMs");
+        .Text(Account + Fingerprint, Footprint.MaxLabelLength, "account").Range(TtlMs, 1, Footprint.YearMs, "ttlMs").Work += 16 * MaxOpen;
 
     internal override IEnumerable<StateItem> Created(CommandResult result) =>
         result is ApprovalResult.Waits waits ? [ApprovalTable.ItemOf(waits.Id, isProposal: false)] : [];
@@ -38,7 +38,7 @@ public sealed record ApprovalUse(string Account, string Fingerprint) : Command
 {
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Approvals.Apply(this, context);
 
-    internal override void Declare(Footprint footprint) => footprint.Alone();
+    internal override void Declare(Footprint footprint) => footprint.Alone().Work += 16 * ApprovalOpen.MaxOpen;
 }
 
 /// <summary>What became of a command about approvals. A closed hierarchy; <see cref="ApprovalFormat"/> knows every case.</summary>

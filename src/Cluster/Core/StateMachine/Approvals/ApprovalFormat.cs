@@ -57,8 +57,8 @@ internal static class ApprovalFormat
         ReadNames(ref reader), reader.OptionalString(), reader.Time(), reader.Lease());
 
     public static void WriteProposal(ByteWriter writer, Approval approval) => writer.Item(approval, Write).Item(approval.Proposal!, (_, proposal) => writer
-        .Byte((byte)proposal.Status).Bytes(proposal.Change.Span).Bool(proposal.CommitsByItself).List(proposal.Refused, WriteName).Optional(proposal.Refusal, StateFormats.Results.Write))
-        .Item(approval.Member, WriteMember);
+        .Byte((byte)proposal.Status).Bytes(proposal.Change.Span).Bool(proposal.CommitsByItself).List(proposal.Refused, WriteName)
+        .Optional(proposal.Refusal, StateFormats.Results.Write)).Item(approval.Member, WriteMember);
 
     public static void WriteRequest(ByteWriter writer, Approval approval) => writer.Item(approval, Write).Item(approval.Member, WriteMember);
 

@@ -103,7 +103,8 @@ public sealed partial class ApprovalTable
 
     private ApprovalResult.Stands Commit(Approval approval, ClusterState state, in ApplyContext context) =>
         approval.Proposal is { Change.IsEmpty: false } proposal
-        && Carry(proposal.Change, approval.Member, state, context with { Reason = approval.Reason }) is not CommandResult.TransactionDone { Succeeded: true } and var refusal
+        && Carry(proposal.Change, approval.Member, state, context with { Reason = approval.Reason })
+            is not CommandResult.TransactionDone { Succeeded: true } and var refusal
             ? Decide(approval with { Proposal = proposal with { Refusal = refusal } }, ProposalStatus.Failed, context)
             : Decide(approval, ProposalStatus.Committed, context);
 

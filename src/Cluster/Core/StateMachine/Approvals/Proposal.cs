@@ -41,7 +41,8 @@ public sealed record ProposalOpen(
 
     public static ReadOnlyMemory<byte> Encode(Transaction change) => CommandCodec.Body(change);
 
-    internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Approvals.Count(state.Approvals.Open(this, state.Signer, context), state, context);
+    internal override CommandResult Apply(ClusterState state, in ApplyContext context) =>
+        state.Approvals.Count(state.Approvals.Open(this, state.Signer, context), state, context);
 
     internal override long Growth(ClusterState state, in ApplyContext context) => ApprovalTable.SizeOf(Subject, Content) + Change.Length;
 

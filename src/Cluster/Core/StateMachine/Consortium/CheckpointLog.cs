@@ -14,7 +14,7 @@ public sealed record MemberDigest(string Member, long Length, ReadOnlyMemory<byt
 /// <param name="Agreed">A report that over two thirds of the weight match; null while there is none.</param>
 public sealed record Checkpoint(long Mark, string Member, LeaseTime At, IReadOnlyList<MemberDigest> Reports, MemberDigest? Agreed);
 
-/// <summary>A member reported another state than the supermajority. The cause is an entry after <paramref name="LastMatch"/>, up to <paramref name="Mark"/>.</summary>
+/// <summary>A member reported a state that differs from the agreed one. The states diverged between the two marks.</summary>
 /// <param name="LastMatch">The last mark for which it reported the agreed state; 0 if there is none.</param>
 /// <param name="Tables">The tables that differ; empty if the reports do not show them.</param>
 public sealed record Divergence(string Member, long Mark, long LastMatch, IReadOnlyList<string> Tables);
@@ -96,7 +96,7 @@ internal sealed class CheckpointLog(ClusterState state, ConsortiumTable table)
 
         // A faulty member can report the right hash with wrong table digests.
         var agreed = checkpoint.Agreed ?? (table.Roster.ExceedsTwoThirds(matching.Select(each => each.Member))
-            ? matching.MaxBy(each => table.Roster.WeightOf(matching.Where(other => other.Tables.Span.SequenceEqual(each.Tables.Span)).Select(other => other.Member)))
+            ? matching.GroupBy(each => Convert.ToHexString(each.Tables.Span)).MaxBy(same => table.Roster.WeightOf(same.Select(each => each.Member)))!.First()
             : null);
         var updated = checkpoint with { Reports = reports, Agreed = agreed };
         All = [.. All.Select(each => each.Mark == updated.Mark ? updated : each)];
@@ -115,9 +115,16 @@ internal sealed class CheckpointLog(ClusterState state, ConsortiumTable table)
             return;
         }
 
-        const int Width = FrozenState.DigestBytes;
-        var count = report.Tables.Length == agreed.Tables.Length ? Math.Min(report.Tables.Length / Width, state.Tables.Length) : 0;
-        var differing = Enumerable.Range(0, count).Where(i => !report.Tables.Span.Slice(i * Width, Width).SequenceEqual(agreed.Tables.Span.Slice(i * Width, Width)));
-        (member.LastMatch, member.Diverged) = report.Matches(agreed) ? (mark, (0L, Array.Empty<byte>())) : (member.LastMatch, (mark, differing.Select(i => (byte)i).ToArray()));
+        if (report.Matches(agreed))
+        {
+            (member.LastMatch, member.Diverged) = (mark, (0, []));
+            return;
+        }
+
+        var count = report.Tables.Length == agreed.Tables.Length ? Math.Min(report.Tables.Length / FrozenState.DigestBytes, state.Tables.Length) : 0;
+        member.Diverged = (mark, [.. Enumerable.Range(0, count).Where(i => !DigestOf(report, i).SequenceEqual(DigestOf(agreed, i))).Select(i => (byte)i)]);
+
+        static ReadOnlySpan<byte> DigestOf(MemberDigest digest, int position) =>
+            digest.Tables.Span.Slice(position * FrozenState.DigestBytes, FrozenState.DigestBytes);
     }
 }

@@ -88,7 +88,8 @@ internal static class ConsortiumFormat
     public static void Write(ByteWriter writer, StateItem item) =>
         writer.String(item.Area).String(item.Name).Byte((byte)item.Kind).String(item.Part).VarInt(item.Number);
 
-    public static StateItem ReadItem(ref ByteReader reader) => new(reader.String(), reader.String(), reader.OneOf<ItemKind>(), reader.String(), reader.VarInt());
+    public static StateItem ReadItem(ref ByteReader reader) =>
+        new(reader.String(), reader.String(), reader.OneOf<ItemKind>(), reader.String(), reader.VarInt());
 
     public static void Write(ByteWriter writer, Holding holding) =>
         writer.Item(holding.Item, Write).String(holding.Member).VarInt(holding.Bytes).Optional(holding.Waiter, StateFormats.Commands.Write);

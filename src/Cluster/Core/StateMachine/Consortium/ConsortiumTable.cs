@@ -73,7 +73,20 @@ public sealed class ConsortiumTable : StateTable
 
     internal override StateFormat? Format => ConsortiumFormat.Declare;
 
-    internal override long Size => IsFounded ? Members.Sum(member => member.Access.Size + member.Retries.Size) : 0;
+    internal override long Size
+    {
+        get
+        {
+            var size = 0L;
+            for (var i = 0; i < _members.Count; i++)
+            {
+                var member = _members.GetValueAtIndex(i);
+                size += member.Access.Size + member.Retries.Size;
+            }
+
+            return size;
+        }
+    }
 
     internal override LeaseTime? NextDue => IsFounded ? Members.Select(member => member.Access.NextDue).Append(Votes.NextDue).Min() : null;
 
@@ -177,11 +190,13 @@ public sealed class ConsortiumTable : StateTable
         }
 
         var head = new ByteWriter().VarInt(_admissions).List(Roster.Members, ConsortiumFormat.Write).List(Policies, ConsortiumFormat.Write)
-            .List([.. Members], ConsortiumFormat.Write).Item(Marks, (writer, marks) => marks.Write(writer)).Item(Owners, (writer, owners) => owners.Write(writer))
-            .ToArray();
+            .List([.. Members], ConsortiumFormat.Write);
+        Marks.Write(head);
+        Owners.Write(head);
         var own = Members.SelectMany(member => member.Tables.Select(table => (member.Name, Records: table.Freeze()))).ToList();
-        return own.SelectMany(table => table.Records.Select(record => RecordOf(Part.MemberRecord, writer => record.Write(writer.String(table.Name).Byte(record.Tag)))))
-            .Prepend(RecordOf(Part.Head, writer => writer.Raw(head)))
+        return own
+            .SelectMany(table => table.Records.Select(record => RecordOf(Part.MemberRecord, writer => record.Write(writer.String(table.Name).Byte(record.Tag)))))
+            .Prepend(RecordOf(Part.Head, writer => writer.Raw(head.WrittenSpan)))
             .Concat(Votes.Freeze().Select(motion => RecordOf(Part.Motion, writer => ConsortiumFormat.Write(writer, motion))))
             .Concat(Owners.Freeze().Select(holding => RecordOf(Part.Holding, writer => ConsortiumFormat.Write(writer, holding))));
     }

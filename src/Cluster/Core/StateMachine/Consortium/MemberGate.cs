@@ -18,8 +18,8 @@ namespace Quorate.Core.StateMachine.Consortium;
 /// </remarks>
 internal sealed class MemberGate(ClusterState state, ConsortiumTable table)
 {
-    private const long MaxWorkPerCommand = 64 << 20;
-    private const long MaxWorkBurst = 256 << 20;
+    private const long MaxWorkPerCommand = 32 << 20;
+    private const long MaxWorkBurst = 64 << 20;
     private const long WorkPerMs = 128 << 10;
     private const int WorkPerItem = 256;
 
@@ -37,15 +37,12 @@ internal sealed class MemberGate(ClusterState state, ConsortiumTable table)
     /// <summary>Collects the events of the current entry.</summary>
     public List<StateEvent> Events { get; } = [];
 
-    /// <summary>Whether the signer's sessions may keep a long result. Results are charged, and must leave most of the share for data.</summary>
-    public bool HasRoomForAnswers => state.Signer is { } signer && table.UsageOf(signer) <= Share / 2;
-
     private long Share => table.ShareOf(state.Quota.Bytes);
 
     private OwnerIndex Owners => table.Owners;
 
     /// <summary>Checks what accompanies a command, before a remembered result is looked up.</summary>
-    public CommandResult? Refuse(CommandEnvelope envelope, int auditBytes, string signer)
+    public CommandResult? Refuse(CommandEnvelope envelope, int bodyBytes, int auditBytes, string signer)
     {
         var field = envelope.IdempotencyKey?.Length > MaxEnvelopeText ? "idempotencyKey"
             : envelope.Reason?.Length > MaxEnvelopeText ? "reason"
@@ -58,7 +55,7 @@ internal sealed class MemberGate(ClusterState state, ConsortiumTable table)
             : RefuseWork(envelope.Command, signer) is { } busy ? busy
             : envelope.Session is not { } number ? null
             : table.SessionOwner(number.Session) is { } owner && owner != signer ? NotOwner("session", owner)
-            : state.Sessions.Reply(number) is null ? RefuseBeyondCeiling(signer)
+            : state.Sessions.Reply(number) is null ? RefuseBeyondCeiling(signer, envelope.Command.CanBeWithdrawn ? bodyBytes : 0)
             : null;
     }
 
@@ -167,6 +164,7 @@ internal sealed class MemberGate(ClusterState state, ConsortiumTable table)
 
         return footprint.WholeArea is { } whole && table.Policies.FirstOrDefault(policy => policy.IsIn(whole) && !policy.IsMetBy(voters)) is { } unmet
             ? Unmet(unmet)
+            : footprint is { Cleared: [], Owners: [] } && !footprint.Items.Exists(each => each.Use == ItemUse.Owns) ? null
             : OwnersOf(footprint).Where(each => !voters.Contains(each.Member)).Select(each => NotOwner(each.Subject, each.Member)).FirstOrDefault();
     }
 
@@ -182,10 +180,13 @@ internal sealed class MemberGate(ClusterState state, ConsortiumTable table)
         var (outer, events) = (state.Actor, Events.Count);
         state.Actor = member;
         var result = state.Admit(command, context);
-        foreach (var ((item, use), size) in footprint.Items.Zip(before))
+        for (var i = 0; i < before.Count; i++)
         {
-            var isNew = size is null || (use == ItemUse.Stores && Owners.Measure(item) != size);
-            Owners.Update(item, isNew ? member : null, item.Kind == ItemKind.Wait ? command : null);
+            var (item, use) = footprint.Items[i];
+            if (Owners.Measure(item) is var bytes && bytes != before[i])
+            {
+                Owners.Update(item, bytes, before[i] is null || use == ItemUse.Stores ? member : null, item.Kind == ItemKind.Wait ? command : null);
+            }
         }
 
         NoteCreated(command, result, member);
@@ -201,6 +202,9 @@ internal sealed class MemberGate(ClusterState state, ConsortiumTable table)
             Owners.Update(item, member);
         }
     }
+
+    /// <summary>Whether a member's session may keep a long result. Results are charged, and must leave room for data.</summary>
+    public bool HasRoomFor(CommandResult result, string member) => table.UsageOf(member) + ResultCodec.Measure(_measure, result) <= Share / 2;
 
     /// <summary>Charges a remembered result to its session now. The sweep measures the session exactly.</summary>
     public void ChargeAnswer(SessionSequence? number, long bytes)
@@ -277,16 +281,22 @@ internal sealed class MemberGate(ClusterState state, ConsortiumTable table)
             return ConsortiumResult.Reject(RejectionKind.LimitReached, area);
         }
 
+        var usage = table.UsageOf(member);
+        if (usage + command.MaxGrowth <= Share)
+        {
+            return null;
+        }
+
         // What the supermajority adds, such as a procedure, is charged to no member.
-        var (usage, growth) = (table.UsageOf(member), footprint.Governed is null ? GrowthOf(command, state, context) : 0);
+        var growth = footprint.Governed is null ? GrowthOf(command, state, context) : 0;
         return growth > 0 && usage + growth > Share + (command.IsLease ? Share / 8 : 0) ? new CommandResult.QuotaExceeded(usage, Share)
-            : footprint.Items.Exists(each => each.Use == ItemUse.Stores) ? RefuseBeyondCeiling(member)
+            : footprint.Items.Exists(each => each.Use == ItemUse.Stores) ? RefuseBeyondCeiling(member, growth: 0)
             : null;
     }
 
-    /// <summary>Some commands add a little without declaring growth, such as a new consumer. They stay possible until the share is exceeded by a quarter.</summary>
-    private CommandResult.QuotaExceeded? RefuseBeyondCeiling(string member) =>
-        table.UsageOf(member) is var usage && usage > Share + (Share / 4) ? new(usage, Share) : null;
+    /// <summary>A new consumer or a remembered result declares no growth. Both stay possible until the share is exceeded by a quarter.</summary>
+    private CommandResult.QuotaExceeded? RefuseBeyondCeiling(string member, long growth) =>
+        table.UsageOf(member) is var usage && usage + growth > Share + (Share / 4) ? new(usage, Share) : null;
 
     /// <summary>Records the items that tables created without a command: what a waiting request got, and the proposals that a run opened.</summary>
     private void NoteEvents()

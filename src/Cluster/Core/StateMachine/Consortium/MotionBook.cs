@@ -45,7 +45,7 @@ public sealed record Motion(
 /// <summary>The motions. They have limits of their own outside of the quota, because a full cluster must be able to vote for a larger quota.</summary>
 internal sealed class MotionBook(ClusterState state, ConsortiumTable table)
 {
-    // Each limit is for one proposer.
+    // Both limits are for one proposer.
     private const int KeptEnded = 64;
     private const long MaxBytes = 8 << 20;
 
@@ -146,7 +146,8 @@ internal sealed class MotionBook(ClusterState state, ConsortiumTable table)
     private ConsortiumResult.Rejected? RefuseBeyondLimits(Motion motion)
     {
         var pending = All().Where(each => each.Proposer == motion.Proposer && each.Status == MotionStatus.Pending && each.IsCall == motion.IsCall).ToList();
-        return pending.Count >= (motion.IsCall ? Motion.MaxPendingCalls : Motion.MaxPending) || pending.Append(motion).Sum(each => (long)each.Change.Length) > MaxBytes
+        return pending.Count >= (motion.IsCall ? Motion.MaxPendingCalls : Motion.MaxPending)
+            || pending.Append(motion).Sum(each => (long)each.Change.Length) > MaxBytes
             ? ConsortiumResult.Reject(RejectionKind.LimitReached, "motions")
             : null;
     }

@@ -31,6 +31,9 @@ internal sealed class OwnerIndex(ClusterState state)
     private StateItem _sweepFrom = Start;
     private LeaseTime _sweptAt;
 
+    // The size of the state when the last pass began. While it stays the same, no further pass is needed.
+    private long _sweptBytes;
+
     // Holdings added since the last sweep. The sweep must outpace them.
     private long _added;
 
@@ -53,14 +56,26 @@ internal sealed class OwnerIndex(ClusterState state)
 
     /// <summary>Charges an item at its current size, or removes its holding if the item no longer exists.</summary>
     /// <param name="member">Null keeps the owner, and creates no holding.</param>
-    public void Update(StateItem item, string? member, Command? waiter = null) => Update(item, Get(item), Measure(item), member, waiter);
+    public void Update(StateItem item, string? member) => Update(item, Measure(item), member, waiter: null);
 
-    public void Store(Holding holding)
+    /// <summary>As the other, with the item's current size.</summary>
+    public void Update(StateItem item, long? bytes, string? member, Command? waiter)
     {
-        Tally(Get(holding.Item), -1);
-        _holdings.Set(holding.Item, holding);
-        Tally(holding, 1);
+        var before = Get(item);
+        member ??= before?.Member;
+        if (bytes is null && before is not null)
+        {
+            _holdings.Remove(item);
+            Tally(before, -1);
+        }
+        else if (bytes is not null && member is not null)
+        {
+            _added += before is null ? 1 : 0;
+            Replace(before, new Holding(item, member, bytes.Value, before?.Waiter ?? waiter));
+        }
     }
+
+    public void Store(Holding holding) => Replace(Get(holding.Item), holding);
 
     /// <summary>Measures the next holdings again: a fixed number four times a second, and two for each new one.</summary>
     public void Sweep()
@@ -69,6 +84,17 @@ internal sealed class OwnerIndex(ClusterState state)
         if (!isDue && _added < SweptPerTurn)
         {
             return;
+        }
+
+        if (_sweepFrom == Start)
+        {
+            if (_added == 0 && state.Bytes == _sweptBytes)
+            {
+                _sweptAt = state.Lease;
+                return;
+            }
+
+            _sweptBytes = state.Bytes;
         }
 
         var (budget, changed) = (SweptPerTurn + (2 * _added), new List<(Holding Holding, long? Bytes)>());
@@ -89,30 +115,23 @@ internal sealed class OwnerIndex(ClusterState state)
             }
         }
 
-        changed.ForEach(each => Update(each.Holding.Item, each.Holding, each.Bytes, member: null, waiter: null));
+        changed.ForEach(each => Update(each.Holding.Item, each.Bytes, member: null, waiter: null));
         (_sweepFrom, _sweptAt, _added) = (next, state.Lease, 0);
     }
 
     public IEnumerable<Holding> Freeze() => _holdings.Freeze().All().Select(pair => pair.Value);
 
     /// <summary>Writes the position of the sweep.</summary>
-    public void Write(ByteWriter writer) => writer.Item(_sweepFrom, ConsortiumFormat.Write).Lease(_sweptAt).VarInt(_added);
+    public void Write(ByteWriter writer) => writer.Item(_sweepFrom, ConsortiumFormat.Write).Lease(_sweptAt).VarInt(_sweptBytes).VarInt(_added);
 
-    public void Read(ref ByteReader reader) => (_sweepFrom, _sweptAt, _added) = (ConsortiumFormat.ReadItem(ref reader), reader.Lease(), reader.VarInt());
+    public void Read(ref ByteReader reader) =>
+        (_sweepFrom, _sweptAt, _sweptBytes, _added) = (ConsortiumFormat.ReadItem(ref reader), reader.Lease(), reader.VarInt(), reader.VarInt());
 
-    private void Update(StateItem item, Holding? before, long? bytes, string? member, Command? waiter)
+    private void Replace(Holding? before, Holding after)
     {
-        member ??= before?.Member;
-        if (bytes is null && before is not null)
-        {
-            _holdings.Remove(item);
-            Tally(before, -1);
-        }
-        else if (bytes is not null && member is not null && (before?.Member, before?.Bytes) != (member, bytes))
-        {
-            _added += before is null ? 1 : 0;
-            Store(new Holding(item, member, bytes.Value, before?.Waiter ?? waiter));
-        }
+        Tally(before, -1);
+        _holdings.Set(after.Item, after);
+        Tally(after, 1);
     }
 
     private void Tally(Holding? holding, int sign)

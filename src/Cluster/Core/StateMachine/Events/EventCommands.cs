@@ -15,6 +15,9 @@ public sealed record EventPublish(string Topic, ReadOnlyMemory<byte> Payload) : 
         footprint.Writes(events, Topic).Require(MayPublish(Topic), "topic").Json(Payload, "payload")
             .Each(targets, 0, int.MaxValue, "topic", target => footprint.Writes(events, target));
         footprint.Work += (long)Payload.Length * targets.Count;
+
+        // No member is charged for events, and the newest one is never evicted.
+        footprint.Range(Payload.Length, 0, footprint.State.Quota.Bytes / 16, "payload");
     }
 
     /// <summary>Gateways publish the cluster's own events under <c>system</c>.</summary>

@@ -13,9 +13,9 @@ public sealed record LedgerAccountPut(string Name, bool? IsIssuer, long? LowBala
 
     internal override void Declare(Footprint footprint)
     {
-        // Any member may repeat a request that changes nothing, as applications do when they start.
+        // Any member may repeat the request for an issuer. For other accounts, success must mean that the caller's member owns the account.
         var known = footprint.State.Ledger.Get(Name);
-        if (known is null || (IsIssuer ?? known.IsIssuer, LowBalance) != (known.IsIssuer, known.LowBalance))
+        if (known is not { IsIssuer: true } || IsIssuer == false || LowBalance != known.LowBalance)
         {
             footprint.Writes(footprint.State.Ledger, Name).Owns().Governs("issuers", when: IsIssuer == true && known?.IsIssuer != true);
         }
@@ -61,11 +61,14 @@ public sealed record LedgerTransfer(string Id, string From, string To, long Amou
 
     internal override void Declare(Footprint footprint)
     {
-        base.Declare(footprint);
         footprint.Name(To, "to").Require(To != From, "to").Require(Amount > 0, "amount").Range(TtlMs, 1, 30 * Footprint.DayMs, "ttlMs")
             .Text(Memo, MaxMemoLength, "memo");
+
+        // A transfer with a known id moves nothing.
         if (footprint.State.Ledger is var ledger && ledger.GetTransfer(Id) is null)
         {
+            base.Declare(footprint);
+
             // A policy keeps other members from taking an id first. A procedure needs no grant for the id.
             footprint.Writes(ledger, Id, needsGrant: false).Governs("credit", when: ledger.Get(From)?.IsIssuer == true);
         }

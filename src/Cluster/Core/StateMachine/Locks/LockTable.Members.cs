@@ -5,7 +5,8 @@ public sealed partial class LockTable
 {
     internal override string Area => "locks";
 
-    internal override long? Measure(StateItem item) => Get(item.Name) is { } found && (found.HoldOf(item.Part) is not null || found.WaitOf(item.Part) is not null)
-        ? StateSize.Of(item.Name) + StateSize.Of(item.Part)
-        : null;
+    internal override long? Measure(StateItem item) =>
+        Get(item.Name) is { } found && (found.HoldOf(item.Part) is not null || found.WaitOf(item.Part) is not null)
+            ? StateSize.Of(item.Name) + StateSize.Of(item.Part)
+            : null;
 }

@@ -100,8 +100,8 @@ public sealed record ProcedureCommit(
 
     internal override void Declare(Footprint footprint)
     {
-        footprint.Alone().Writes(footprint.State.Procedures, Name).Require(Arguments.Length <= MaxArgumentBytes, "args").OptionalJson(Result, "result", int.MaxValue)
-            .Require(Effects.Else.Count == 0, "effects").Range(Contender.HoldMs, 0, MaxHoldMs, "holdMs")
+        footprint.Alone().Writes(footprint.State.Procedures, Name).Require(Arguments.Length <= MaxArgumentBytes, "args")
+            .OptionalJson(Result, "result", int.MaxValue).Require(Effects.Else.Count == 0, "effects").Range(Contender.HoldMs, 0, MaxHoldMs, "holdMs")
             .Each(Fences, 0, Transaction.MaxOperations, "fences", fence => footprint.Name(fence.Lock, "fences"));
         footprint.Grants = footprint.State.Procedures.Get(Name)?.Grants is { Count: > 0 } grants ? grants : null;
         footprint.Includes(Effects);
