@@ -82,11 +82,14 @@ public sealed class MotionTests
     [Fact]
     public void Governance_NeedsOverTwoThirdsOfTheWeight()
     {
+        Fund();
+        _log.Decide(new ProcedureDefine("p", "source", [], null, null));
+        _log.Decide(new LedgerMeterPut("paid/", "alice", "bob", 1, MeteredAreas.Keys));
         Command[] commands =
         [
             new QuotaSet(1 << 20), new FormatRaise(FormatTable.Newest), new MemberPut(Member("e")), new MemberRemove(D), new PolicyDelete("*", "a/"),
-            new PolicyPut(new("keys", "", [D], 1)), new ProcedureDefine("p", "", [], null, null), new ProcedureDelete("p"), new LedgerMeterDelete(""),
-            new LedgerAccountPut("bank", true, null),
+            new PolicyPut(new("keys", "", [D], 1)), new ProcedureDefine("p", "", [], null, null), new ProcedureDelete("p"),
+            new LedgerMeterDelete("paid/"), new LedgerAccountPut("mint", true, null),
         ];
         Assert.All(commands, command => AssertRejected(RejectionKind.NeedsSupermajority, _log.Apply(D, command)));
 

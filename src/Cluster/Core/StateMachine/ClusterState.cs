@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Quorate.Core.Raft;
 using Quorate.Core.StateMachine.Audit;
+using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Elections;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.GatewayRecords;
@@ -253,7 +254,11 @@ public sealed partial class ClusterState
     {
         var isTold = TellsWhoActs && !audit.IsEmpty && !OnlyRenews(envelope.Command);
         var result = ApplyNoted(envelope, context);
-        if (isTold && result is not ProcedureResult.Conflict)
+        if (result is ConsortiumResult.Confirming call)
+        {
+            Consortium.Votes.DeferAudit(call.Ticket, audit);
+        }
+        else if (isTold && result is not ProcedureResult.Conflict)
         {
             context.Events.Add(new CommandAudited(context.Index, audit, envelope.Command, result, envelope.Reason) { Member = Signer });
         }

@@ -109,8 +109,13 @@ internal sealed class Footprint(ClusterState state, ApplyContext context)
     public Footprint Includes(Command command)
     {
         command.Declare(this);
-        return (InvalidField ?? Unsupported) is null && state.Ledger.PayerOf(command, state, context) is { } account ? On(state.Ledger, account).Owns() : this;
+        return (InvalidField ?? Unsupported) is null && state.Ledger.PayerOf(command, state, context) is { } account
+            ? On(state.Ledger, account).Owns().Debits(account)
+            : this;
     }
+
+    /// <summary>A debit of an issuer creates credit.</summary>
+    public Footprint Debits(string account) => Governs("credit", when: state.Ledger.Get(account)?.IsIssuer == true);
 
     /// <summary>Changes a name, so the name's policy applies.</summary>
     public Footprint Writes(StateTable table, string name, int maxBytes = MaxNameBytes, bool needsGrant = true)
@@ -222,7 +227,7 @@ internal sealed class Footprint(ClusterState state, ApplyContext context)
         return this;
     }
 
-    private static bool IsJson(ReadOnlySpan<byte> value)
+    public static bool IsJson(ReadOnlySpan<byte> value)
     {
         try
         {

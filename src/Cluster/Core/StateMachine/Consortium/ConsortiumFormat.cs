@@ -71,7 +71,7 @@ internal static class ConsortiumFormat
     public static void Write(ByteWriter writer, Motion motion) => writer
         .Bytes(motion.Change.Span).VarInt(motion.Id).String(motion.Proposer).List(motion.Agreed, WriteName).List(motion.Refused, WriteName)
         .Byte((byte)motion.Status).OptionalString(motion.Reason).Time(motion.CreatedAt).Lease(motion.ExpiresAt).Optional(motion.Missing, Write)
-        .Optional(motion.Outcome, ResultCodec.Write);
+        .Optional(motion.Outcome, ResultCodec.Write).Bytes(motion.Audit.Span);
 
     public static Motion ReadMotion(ref ByteReader reader)
     {
@@ -82,6 +82,7 @@ internal static class ConsortiumFormat
             reader.Time(), reader.Lease(), reader.Optional(ReadRejection), reader.Optional(ReadOutcome))
         {
             Change = change,
+            Audit = reader.Bytes().ToArray(),
         };
     }
 

@@ -1,3 +1,4 @@
+using Quorate.Core.StateMachine.Audit;
 using Quorate.Core.StateMachine.Procedures;
 
 namespace Quorate.Core.StateMachine.Consortium;
@@ -38,6 +39,9 @@ public sealed record Motion(
 
     /// <summary>The bytes of <see cref="Command"/>.</summary>
     public ReadOnlyMemory<byte> Change { get; init; }
+
+    /// <summary>The audit context of a procedure call, which is recorded with the call's result.</summary>
+    internal ReadOnlyMemory<byte> Audit { get; init; }
 
     internal bool IsCall => Command is ProcedureCommit;
 }
@@ -100,6 +104,8 @@ internal sealed class MotionBook(ClusterState state, ConsortiumTable table)
         Change(motion with { Agreed = [caller], Missing = Unconfirmed(commit) }, context);
         return new ConsortiumResult.Confirming(motion.Id);
     }
+
+    public void DeferAudit(long id, ReadOnlyMemory<byte> audit) => _motions.Set(id, Get(id)! with { Audit = audit.ToArray() });
 
     public void ExpireDue(in ApplyContext context)
     {
@@ -232,6 +238,11 @@ internal sealed class MotionBook(ClusterState state, ConsortiumTable table)
         context.Events.Add(new MotionChanged(motion.Id));
         if (motion.Command is ProcedureCommit call)
         {
+            if (state.TellsWhoActs && !motion.Audit.IsEmpty && outcome is not (null or ProcedureResult.Conflict))
+            {
+                context.Events.Add(new CommandAudited(context.Index, motion.Audit, call, outcome, motion.Reason) { Member = motion.Proposer });
+            }
+
             context.Events.Add(new MotionEnded(motion.Id, outcome ?? Conflict(call, context) ?? Unconfirmed(call)));
         }
     }

@@ -17,7 +17,7 @@ public sealed record LedgerAccountPut(string Name, bool? IsIssuer, long? LowBala
         var known = footprint.State.Ledger.Get(Name);
         if (known is not { IsIssuer: true } || IsIssuer == false || LowBalance != known.LowBalance)
         {
-            footprint.Writes(footprint.State.Ledger, Name).Owns().Governs("issuers", when: IsIssuer == true && known?.IsIssuer != true);
+            footprint.Writes(footprint.State.Ledger, Name).Owns().Governs("issuers", when: IsIssuer == true || known?.IsIssuer == true);
         }
     }
 }
@@ -27,7 +27,8 @@ public sealed record LedgerAccountDelete(string Name) : Command
 {
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Ledger.Apply(this);
 
-    internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Ledger, Name).Owns();
+    internal override void Declare(Footprint footprint) =>
+        footprint.Writes(footprint.State.Ledger, Name).Owns().Governs("issuers", when: footprint.State.Ledger.Get(Name)?.IsIssuer == true);
 }
 
 /// <summary>A command about one transfer.</summary>
@@ -45,8 +46,15 @@ public abstract record TransferCommand(string Id, string From) : Command
             ? first with { Transfer = current }
             : answer;
 
-    internal override void Declare(Footprint footprint) =>
-        footprint.Writes(footprint.State.Ledger, From).Owns().On(footprint.State.Ledger, Id).Changes(ItemKind.Part);
+    internal override void Declare(Footprint footprint)
+    {
+        // A repeated request moves nothing, so it needs neither the account nor a second vote. The ledger decides it before anything can be evicted.
+        var ledger = footprint.State.Ledger;
+        if (ledger.GetTransfer(Id) is not { } known || (this is not LedgerTransfer && known.Status == TransferStatus.Pending))
+        {
+            footprint.Writes(ledger, From).Owns().Debits(From).On(ledger, Id).Changes(ItemKind.Part);
+        }
+    }
 }
 
 /// <summary>Moves or reserves an amount, once for each id.</summary>
@@ -70,7 +78,7 @@ public sealed record LedgerTransfer(string Id, string From, string To, long Amou
             base.Declare(footprint);
 
             // A policy keeps other members from taking an id first. A procedure needs no grant for the id.
-            footprint.Writes(ledger, Id, needsGrant: false).Governs("credit", when: ledger.Get(From)?.IsIssuer == true);
+            footprint.Writes(ledger, Id, needsGrant: false);
         }
     }
 }
@@ -116,15 +124,19 @@ public sealed record LedgerMeterPut(string Prefix, string Account, string To, lo
 
     internal override long Growth(ClusterState state, in ApplyContext context) => state.Ledger.GetMeter(Prefix) is null ? StateSize.Of(Prefix) : 0;
 
-    internal override void Declare(Footprint footprint) =>
-        footprint.Governs("meters").Text(Prefix, Footprint.MaxNameBytes, "prefix").Name(Account, "account").Name(To, "to");
+    internal override void Declare(Footprint footprint)
+    {
+        var known = footprint.State.Ledger.GetMeter(Prefix);
+        footprint.Governs("meters", when: known is null || (known.Account, known.To, known.PricePerByte, known.Areas) != (Account, To, PricePerByte, Areas))
+            .Text(Prefix, Footprint.MaxNameBytes, "prefix").Name(Account, "account").Name(To, "to");
+    }
 }
 
 public sealed record LedgerMeterDelete(string Prefix) : Command
 {
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Ledger.Apply(this);
 
-    internal override void Declare(Footprint footprint) => footprint.Governs("meters");
+    internal override void Declare(Footprint footprint) => footprint.Governs("meters", when: footprint.State.Ledger.GetMeter(Prefix) is not null);
 }
 
 public enum LedgerField : byte

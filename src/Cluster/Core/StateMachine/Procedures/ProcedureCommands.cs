@@ -15,7 +15,8 @@ public sealed record ProcedureDefine(string Name, string Source, IReadOnlyList<s
 
     internal override long Growth(ClusterState state, in ApplyContext context) => state.Procedures.Growth(this);
 
-    internal override void Declare(Footprint footprint) => footprint.Governs("procedures").Name(Name, "name")
+    internal override void Declare(Footprint footprint) => footprint
+        .Governs("procedures", when: footprint.State.Procedures.Unchanged(this) is null).Name(Name, "name")
         .Text(Source, Footprint.MaxPayloadBytes, "source").Text(Author, Footprint.MaxLabelLength, "author")
         .Each(Grants, 0, MaxGrants, "grants", grant => footprint.Text(grant, Footprint.MaxLabelLength, "grants"));
 }
@@ -25,7 +26,7 @@ public sealed record ProcedureDelete(string Name) : Command
 {
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Procedures.Apply(this);
 
-    internal override void Declare(Footprint footprint) => footprint.Governs("procedures");
+    internal override void Declare(Footprint footprint) => footprint.Governs("procedures", when: footprint.State.Procedures.Get(Name) is not null);
 }
 
 /// <summary>Identifies a call across its attempts, so that gateways let the oldest conflicting call go first. The state does not store it.</summary>
@@ -35,19 +36,22 @@ public sealed record ProcedureDelete(string Name) : Command
 public sealed record Contender(long Origin, long Call, long Since, long HoldMs);
 
 /// <summary>The outcome of one run of a procedure on a gateway. Replicas apply its effects and never run code.</summary>
-/// <param name="Arguments">See <see cref="DigestOf"/>. With the name, it identifies the request: a retry may compute other effects.</param>
+/// <param name="Arguments">
+/// See <see cref="DigestOf"/>; in a Byzantine cluster, the JSON itself. With the name, it identifies the request: a retry may compute other effects.
+/// </param>
 /// <param name="Definition">The revision of the version that ran.</param>
 /// <param name="Effects">The reads as conditions and the writes as the first branch.</param>
-/// <param name="Result">The JSON that a retry gets. Empty if the request cannot be retried.</param>
+/// <param name="Result">The JSON that a retry gets. Empty if the request cannot be retried and needs no confirmation.</param>
 public sealed record ProcedureCommit(
     string Name, ReadOnlyMemory<byte> Arguments, long Definition, Transaction Effects, IReadOnlyList<Fence> Fences, ReadOnlyMemory<byte> Result,
     Contender Contender) : Command, IWaitingCommand
 {
     /// <summary>In a Byzantine cluster, how long the effects wait for other members to confirm them.</summary>
-    internal const long ConfirmationMs = 10_000;
+    public const long ConfirmationMs = 10_000;
+
+    public const int MaxArgumentBytes = 1 << 20;
 
     private const int DigestBytes = 16;
-    private const int MaxArgumentBytes = 1 << 20;
     private const long MaxHoldMs = 60_000;
 
     long IWaitingCommand.WaitMs => ConfirmationMs;

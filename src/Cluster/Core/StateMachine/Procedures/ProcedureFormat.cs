@@ -45,9 +45,9 @@ internal static class ProcedureFormat
 
     private static void Write(ByteWriter writer, ProcedureCommit commit)
     {
-        writer.String(commit.Name).Bytes(commit.Arguments.Span);
-
-        // The canonical form is the fingerprint of the request. It must be the same for every attempt.
+        // The canonical form is the fingerprint of the request. It must be the same for every attempt, however the arguments are formatted.
+        var arguments = commit.Arguments.Span;
+        writer.String(commit.Name).Bytes(writer.IsCanonical && Footprint.IsJson(arguments) ? ProcedureCommit.DigestOf(arguments) : arguments);
         if (!writer.IsCanonical)
         {
             var contender = commit.Contender;

@@ -76,7 +76,7 @@ public sealed class ProcedureTable : StateTable
         StateSize.Of(name) + (2L * source.Length) + grants.Sum(grant => 2L * grant.Length);
 
     /// <summary>The result of a definition that stores nothing; null if it stores a version.</summary>
-    private ProcedureResult? Unchanged(ProcedureDefine define) => Get(define.Name) switch
+    internal ProcedureResult? Unchanged(ProcedureDefine define) => Get(define.Name) switch
     {
         var current when !KvTable.AsExpected(current?.Version ?? 0, define.Expected) => new ProcedureResult.Mismatch(current?.Version ?? 0),
         { } current when current.Source == define.Source && current.Grants.SequenceEqual(define.Grants) =>
