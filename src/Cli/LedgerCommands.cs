@@ -147,12 +147,16 @@ internal static class LedgerCommands
 
     private static void PrintAccount(Call call, LedgerAccountView account) => PrintAccounts(call, account, [account]);
 
-    private static void PrintAccounts(Call call, object answer, IEnumerable<LedgerAccountView> accounts) => call.PrintTable(
-        answer, ["ACCOUNT", "BALANCE", "AVAILABLE", "PENDING_DEBITS", "PENDING_CREDITS", "STATE"],
-        accounts.Select(each => new object?[]
+    private static void PrintAccounts(Call call, object answer, IReadOnlyList<LedgerAccountView> accounts)
+    {
+        // Accounts have owners only in Byzantine mode.
+        string[] columns = ["ACCOUNT", "BALANCE", "AVAILABLE", "PENDING_DEBITS", "PENDING_CREDITS", "STATE", "OWNER"];
+        var shown = accounts.Any(each => each.Owner is not null) ? .. : ..^1;
+        call.PrintTable(answer, columns[shown], accounts.Select(each => new object?[]
         {
-            each.Name, each.Balance, each.Available, each.PendingDebits, each.PendingCredits, each.Issuer ? "issuer" : each.Low ? "low" : "ok",
-        }));
+            each.Name, each.Balance, each.Available, each.PendingDebits, each.PendingCredits, each.Issuer ? "issuer" : each.Low ? "low" : "ok", each.Owner,
+        }[shown]));
+    }
 
     private static void PrintTransfers(Call call, object answer, IEnumerable<LedgerTransferView> transfers) => call.PrintTable(
         answer, ["ID", "FROM", "TO", "AMOUNT", "STATUS", "EXPIRES"],

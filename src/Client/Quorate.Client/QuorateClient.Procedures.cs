@@ -44,7 +44,8 @@ public sealed partial class QuorateClient
     /// <summary>Runs the current version of a procedure as one transaction.</summary>
     /// <param name="idempotencyKey">A retry with the same key and arguments returns the first result and changes nothing.</param>
     /// <exception cref="QuorateException">
-    /// <c>procedure_failed</c> or <c>procedure_limit_exceeded</c> with <c>line</c>, <c>procedure_conflict</c>, or the error of a write.
+    /// <c>procedure_failed</c> or <c>procedure_limit_exceeded</c> with <c>line</c>, <c>procedure_conflict</c>, <c>procedure_unconfirmed</c>,
+    /// or the error of a write.
     /// </exception>
     public Task<CallProcedureResponse> CallProcedureAsync(
         string name, JsonElement? args = null, string? idempotencyKey = null, string? reason = null, CancellationToken cancellation = default)

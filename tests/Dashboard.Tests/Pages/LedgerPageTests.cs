@@ -1,5 +1,6 @@
 using Quorate.Dashboard.Components.Pages;
 using Quorate.Dashboard.Model;
+using Quorate.Dashboard.Tests.Fakes;
 
 namespace Quorate.Dashboard.Tests.Pages;
 
@@ -40,6 +41,19 @@ public class LedgerPageTests : ConsoleContext
             row => Assert.Matches("(?s)job-1.*shop.*<b>memo</b>.*93", Line(row).TextContent)));
         Eventually(page, () => Assert.Contains("Spent per minute 7", Find(page, "ledger-spend-chart").TextContent));
         Eventually(page, () => Assert.Contains("less than 7 days", Find(page, "ledger-shortened").TextContent));
+    }
+
+    [Fact]
+    public void Account_InByzantineMode_ShowsItsOwner_AndThatIssuingNeedsAVote()
+    {
+        Gateway.Answer("GET", Routes.LedgerAccount("team"), Team with { Owner = "m2" });
+        var page = Open<LedgerAccountPage>("/ledger/detail?account=team");
+        ShowCluster(ConsortiumExamples.Healthy.AsTopology());
+
+        Eventually(page, () => Assert.Equal("m2", Find(page, "ledger-owner").TextContent));
+        Press(page, "ledger-transfer");
+
+        Eventually(page, () => Assert.Contains("opens a motion", First(page, ".consequence").TextContent));
     }
 
     [Fact]

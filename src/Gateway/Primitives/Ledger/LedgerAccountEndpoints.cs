@@ -33,12 +33,13 @@ internal static class LedgerAccountEndpoints
     }
 
     /// <summary>Lists ledger accounts with their balances, ordered by name.</summary>
-    private static Query<Page<LedgerAccountView>> ListLedgerAccounts(TableQuery<LedgerAccount, LedgerAccountsTable> query, TimeProvider time) =>
-        query.Answer((state, prefix, after) => state.Ledger.Range(prefix, after), (account, _) => LedgerViews.Of(account, time));
+    private static Query<Page<LedgerAccountView>> ListLedgerAccounts(
+        TableQuery<LedgerAccount, LedgerAccountsTable> query, TimeProvider time, HttpContext context) =>
+        query.Answer((state, prefix, after) => state.Ledger.Range(prefix, after), (account, _) => ViewOf(account, time, context));
 
     /// <summary>Returns a ledger account with its balance and pending amounts.</summary>
-    private static Query<LedgerAccountView> GetLedgerAccount(SegmentName name, TimeProvider time) =>
-        Query.Of(state => state.Ledger.Get(name.Value), (account, _) => LedgerViews.Of(account, time), Missing(name));
+    private static Query<LedgerAccountView> GetLedgerAccount(SegmentName name, TimeProvider time, HttpContext context) =>
+        Query.Of(state => state.Ledger.Get(name.Value), (account, _) => ViewOf(account, time, context), Missing(name));
 
     /// <summary>Creates a ledger account with balance 0, or replaces the settings of an existing one. It never changes a balance.</summary>
     private static Execute<LedgerAccountView> PutLedgerAccount(SegmentName name, PutLedgerAccountRequest? request, TimeProvider time, HttpContext context)
@@ -67,7 +68,7 @@ internal static class LedgerAccountEndpoints
                 // Without 'manage', the command cannot demote an account that has become an issuer since the read.
                 return await cluster.ExecuteAsync(new LedgerAccountPut(name.Value, manages ? isIssuer : null, lowBalance), headers, context);
             },
-            (LedgerResult.AccountWritten written, LeaseCalendar _) => LedgerViews.Of(written.Account, time));
+            (LedgerResult.AccountWritten written, LeaseCalendar _) => ViewOf(written.Account, time, context));
     }
 
     /// <summary>Deletes a ledger account that has balance 0, no pending transfer and no meter. Succeeds even if the account does not exist.</summary>
@@ -101,6 +102,9 @@ internal static class LedgerAccountEndpoints
     /// <summary>Returns what an account has spent in each of the last 60 minutes, 48 hours or 30 days.</summary>
     private static Query<LedgerSpendView> GetLedgerSpend(SegmentName name, SpendQuery query, TimeProvider time) =>
         Query.Of(state => state.Ledger.Get(name.Value), (account, _) => LedgerViews.SpendOf(account, query, time), Missing(name));
+
+    private static LedgerAccountView ViewOf(LedgerAccount account, TimeProvider time, HttpContext context) =>
+        LedgerViews.Of(account, time, context.RequestServices.GetService<IConsortium>());
 
     private static Refusal Missing(SegmentName name) => new(new LedgerResult.AccountNotFound(Id: null, name.Value));
 }

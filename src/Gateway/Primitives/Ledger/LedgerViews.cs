@@ -7,11 +7,14 @@ internal static class LedgerViews
 {
     private const int HoursPerDay = 24;
 
-    public static LedgerAccountView Of(LedgerAccount account, TimeProvider time) => new(
+    public static LedgerAccountView Of(LedgerAccount account, TimeProvider time, IConsortium? consortium) => new(
         account.Name, account.IsIssuer, account.Balance, account.Available, account.PendingDebits, account.PendingCredits,
         account.LowBalance, account.LowThreshold, account.IsLow,
         long.CreateSaturating(Buckets(account, SpendHistory.MinutesPerHour, HoursPerDay, time).Aggregate(Int128.Zero, (sum, bucket) => sum + bucket.Amount)),
-        account.Revision, Times.Of(account.ModifiedAt));
+        account.Revision, Times.Of(account.ModifiedAt))
+    {
+        Owner = account.IsIssuer ? null : consortium?.Cluster.Peek(state => state.Consortium.AccountOwner(account.Name)),
+    };
 
     public static LedgerSpendView SpendOf(LedgerAccount account, SpendQuery query, TimeProvider time) => new(
         account.Name,

@@ -12,6 +12,7 @@ namespace Quorate.Gateway.Procedures;
 /// Such a chain would starve other gateways, whose mirrors are always behind it. Every gateway sees every conflict in the log, and treats it as a claim
 /// on what the call read. Younger calls do not write those names until the claimant commits or its claim expires. The oldest call never yields.
 /// </para>
+/// <para>In Byzantine mode a member can invent conflicts. Claims are then limited in number, and a call yields to them only for a short time.</para>
 /// </remarks>
 internal sealed class CommitPipeline : IDisposable
 {
@@ -21,14 +22,18 @@ internal sealed class CommitPipeline : IDisposable
     /// <summary>A larger value in flight is not built upon, because the condition would repeat it in the log.</summary>
     private const int MaxChainedBytes = 2048;
 
+    private const int MaxUntrustedClaims = 256;
+    private const long MaxUntrustedHoldMs = 500;
+
     private readonly Lock _gate = new();
     private readonly Dictionary<ObjectName, PendingWrites> _pending = [];
     private readonly Dictionary<long, Claim> _claims = [];
     private readonly ClusterClient _cluster;
+    private readonly bool _trustsClaims;
 
-    public CommitPipeline(ClusterClient cluster)
+    public CommitPipeline(ClusterClient cluster, bool trustsClaims = true)
     {
-        _cluster = cluster;
+        (_cluster, _trustsClaims) = (cluster, trustsClaims);
         cluster.Changed += OnChanged;
     }
 
@@ -50,7 +55,8 @@ internal sealed class CommitPipeline : IDisposable
     }
 
     /// <summary>What a run must wait for before it starts again; null if it may commit now.</summary>
-    public Task? FindObstacle(ProcedureTransaction run, Contender caller)
+    /// <param name="age">The time since the call arrived.</param>
+    public Task? FindObstacle(ProcedureTransaction run, Contender caller, TimeSpan age = default)
     {
         lock (_gate)
         {
@@ -69,6 +75,11 @@ internal sealed class CommitPipeline : IDisposable
                 {
                     return writes.Drain();
                 }
+            }
+
+            if (!_trustsClaims && age.TotalMilliseconds > MaxUntrustedHoldMs)
+            {
+                return null;
             }
 
             foreach (var claim in _claims.Values)
@@ -160,11 +171,12 @@ internal sealed class CommitPipeline : IDisposable
                 lock (_gate)
                 {
                     Release(contender.Call);
-                    if (attempt.Conflicted is { } conditions)
+                    if (attempt.Conflicted is { } conditions && (_trustsClaims || _claims.Count < MaxUntrustedClaims))
                     {
+                        var holdMs = Math.Clamp(contender.HoldMs, 0, _trustsClaims ? MaxHoldMs : MaxUntrustedHoldMs);
                         _claims[contender.Call] = new Claim(contender.Call, contender.Since, [.. conditions.Select(ObjectName.Of).OfType<ObjectName>()])
                         {
-                            Expiry = new Timer(call => Release((long)call!), contender.Call, Math.Clamp(contender.HoldMs, 0, MaxHoldMs), Timeout.Infinite),
+                            Expiry = new Timer(call => Release((long)call!), contender.Call, holdMs, Timeout.Infinite),
                         };
                     }
                 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Procedures;
 using Quorate.Core.StateMachine.Transactions;
 using Quorate.Gateway.Permissions;
@@ -12,6 +13,7 @@ namespace Quorate.Gateway.Procedures;
 /// A run without writes, including one that failed, adds nothing to the log. It is linearizable if its reads are still current after a quorum has
 /// confirmed the mirror. If they are not, the call takes their current values in one step and runs again on those, so writers cannot starve it.
 /// </para>
+/// <para>In Byzantine mode a commit carries the arguments and the result, and waits for the <see cref="CallChecker"/> of other members.</para>
 /// </remarks>
 /// <param name="arguments">JSON.</param>
 internal sealed class ProcedureCall(
@@ -21,11 +23,17 @@ internal sealed class ProcedureCall(
     private const long FirstHoldMs = 25;
 
     private static readonly TimeSpan MaxRetryTime = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan ConfirmationPoll = TimeSpan.FromMilliseconds(25);
 
     private readonly ClusterClient _cluster = runtime.Cluster;
     private readonly long _startedAt = Stopwatch.GetTimestamp();
     private readonly long _id = Random.Shared.NextInt64(1L << 56);
-    private readonly byte[] _digest = options is { IdempotencyKey: null, Session: null } ? [] : ProcedureCommit.DigestOf(arguments.Span);
+    private readonly bool _isRemembered = options is not { IdempotencyKey: null, Session: null };
+
+    // See ProcedureCommit.Arguments.
+    private readonly ReadOnlyMemory<byte> _identity =
+        runtime.IsByzantine ? arguments : options is { IdempotencyKey: null, Session: null } ? Array.Empty<byte>() : ProcedureCommit.DigestOf(arguments.Span);
+
     private long _since;
     private bool _isHeavy;
 
@@ -45,8 +53,46 @@ internal sealed class ProcedureCall(
     /// <summary>Whether the log has the call's result, so that the audit has it too.</summary>
     public bool IsLogged { get; private set; }
 
+    private TimeSpan Age => Stopwatch.GetElapsedTime(_startedAt);
+
+    /// <summary>Whether the headers ask for the result to be remembered, fenced or certified, which takes a log entry.</summary>
+    private bool NeedsEntry => _isRemembered || options.Fence is not null || options.Answered is not null;
+
     /// <exception cref="RefusedRequestException">The procedure failed, or its conflicts did not end.</exception>
-    public async Task<CommandResult> ExecuteAsync()
+    public Task<CommandResult> ExecuteAsync() => runtime.Slots is { } slots ? ExecuteAmongMembersAsync(slots) : RepeatAsync();
+
+    private async Task<CommandResult> ExecuteAmongMembersAsync(SemaphoreSlim slots)
+    {
+        if (arguments.Length > ProcedureCommit.MaxArgumentBytes)
+        {
+            throw new InvalidArgumentException(
+                "args", $"'args' must have at most {ProcedureCommit.MaxArgumentBytes} bytes in Byzantine mode, but has {arguments.Length}.");
+        }
+
+        if (!await slots.WaitAsync(MaxRetryTime / 2, cancel))
+        {
+            throw new RefusedRequestException(ApiProblems.Overload("Too many procedure calls are waiting for other members."));
+        }
+
+        try
+        {
+            // This is a retry, and the first attempt still waits for other members. The read fails if there is no quorum to end that wait.
+            CommandResult result;
+            while ((result = await RepeatAsync()) is ConsortiumResult.Confirming)
+            {
+                await Task.Delay(ConfirmationPoll, cancel);
+                await _cluster.ReadAsync(state => state.AppliedIndex, cancel);
+            }
+
+            return result;
+        }
+        finally
+        {
+            slots.Release();
+        }
+    }
+
+    private async Task<CommandResult> RepeatAsync()
     {
         try
         {
@@ -75,7 +121,7 @@ internal sealed class ProcedureCall(
                     return result;
                 }
 
-                if (Retries >= MaxRetries || Stopwatch.GetElapsedTime(_startedAt) > MaxRetryTime)
+                if (Retries >= MaxRetries || Age > MaxRetryTime)
                 {
                     throw new RefusedRequestException(ProcedureProblems.Contended(Retries));
                 }
@@ -96,8 +142,8 @@ internal sealed class ProcedureCall(
         return (state.Procedures.Get(name), Remembered(state));
     }
 
-    private CommandResult? Remembered(ClusterState state) => _digest.Length == 0 ? null : state.Remembered(new CommandEnvelope(
-        default, new ProcedureCommit(name, _digest, 0, new([], [], []), [], default, new(0, 0, 0, 0)), options.Session, options.IdempotencyKey));
+    private CommandResult? Remembered(ClusterState state) => !_isRemembered ? null : state.Remembered(new CommandEnvelope(
+        default, new ProcedureCommit(name, _identity, 0, new([], [], []), [], default, new(0, 0, 0, 0)), options.Session, options.IdempotencyKey));
 
     private async Task<Run> RunAsync(Procedure procedure, PinnedView? view)
     {
@@ -113,12 +159,12 @@ internal sealed class ProcedureCall(
         Run Execute(ScriptLane lane)
         {
             var (sandbox, startedAt) = (lane.Sandbox, Stopwatch.GetTimestamp());
-            var transaction = new ProcedureTransaction(Read, RightsOf(procedure), runtime.MaxWrittenBytes);
+            var transaction = new ProcedureTransaction(Read, RightsOf(procedure), runtime.MaxWrittenBytes) { Member = runtime.Member };
             var outcome = sandbox.Run(procedure, arguments, transaction);
             var holdMs = (FirstHoldMs << Math.Min(Retries, 7)) + (2 * (long)Stopwatch.GetElapsedTime(startedAt).TotalMilliseconds);
             var run = new Run(procedure, transaction, outcome, new Contender(_isHeavy ? 0 : runtime.Pipeline.Origin, _id, _since, holdMs));
-            return view is not null || !run.HasEffects ? run
-                : runtime.Pipeline.FindObstacle(transaction, run.Contender) is { } obstacle ? run with { Obstacle = obstacle }
+            return view is not null || !Commits(run) ? run
+                : runtime.Pipeline.FindObstacle(transaction, run.Contender, Age) is { } obstacle ? run with { Obstacle = obstacle }
                 : run with { Commit = runtime.Pipeline.CommitAsync(CommandOf(run, transaction.Conditions()), transaction, OptionsOf(procedure)) };
         }
 
@@ -126,6 +172,9 @@ internal sealed class ProcedureCall(
             : view.Values.TryGetValue(read, out var value) ? value
             : _cluster.Peek(read.ReadFrom);
     }
+
+    /// <summary>Other members can confirm a result only from its reads, so among them a run without writes commits like any other.</summary>
+    private bool Commits(Run run) => run.HasEffects || (runtime.IsByzantine && NeedsEntry && run.Outcome.Failure is null);
 
     private Rights[] RightsOf(Procedure procedure) =>
         procedure.Grants.Count == 0 ? [rights] : IsDryRun ? [rights, ProcedureGrants.RightsOf(procedure)] : [ProcedureGrants.RightsOf(procedure)];
@@ -135,11 +184,11 @@ internal sealed class ProcedureCall(
 
     private ProcedureCommit CommandOf(Run run, Condition[] conditions) => new(
         name,
-        _digest,
+        _identity,
         run.Procedure.Revision,
         new Transaction(conditions, run.HasEffects ? run.Transaction.Effects() : [], []),
         run.Transaction.Fences,
-        _digest.Length == 0 ? default : run.Outcome.Result,
+        _isRemembered || runtime.IsByzantine ? run.Outcome.Result : default,
         run.Contender);
 
     /// <returns>Null after a conflict.</returns>
@@ -154,7 +203,7 @@ internal sealed class ProcedureCall(
     private async Task<CommandResult?> YieldAsync(Run run)
     {
         // The next run will probably touch the same names, so it starts only when all of them are free.
-        for (var obstacle = run.Obstacle; obstacle is { IsCompleted: false }; obstacle = runtime.Pipeline.FindObstacle(run.Transaction, run.Contender))
+        for (var obstacle = run.Obstacle; obstacle is { IsCompleted: false }; obstacle = runtime.Pipeline.FindObstacle(run.Transaction, run.Contender, Age))
         {
             await obstacle.WaitAsync(cancel);
         }
@@ -165,7 +214,7 @@ internal sealed class ProcedureCall(
     /// <returns>The call's result, or else the view for its next run. Without a view, the next run may commit.</returns>
     private async Task<(CommandResult?, PinnedView?)> ValidateAsync(Run run, PinnedView? view)
     {
-        if (run.HasEffects && !IsDryRun)
+        if (Commits(run) && !IsDryRun)
         {
             Retries++;
             return (null, null);
@@ -207,7 +256,7 @@ internal sealed class ProcedureCall(
                 : (Draft is null ? command.IsCurrent(state) : command.AreReadsCurrent(state)) ? state.AppliedIndex.Value
                 : (long?)null;
             return index is null ? (null, Pin(state, reads.Keys))
-                : run.Outcome.Failure is not null || _digest.Length > 0 || options.Fence is not null ? (null, null)
+                : run.Outcome.Failure is not null || NeedsEntry ? (null, null)
                 : (command.Preview(state) ?? new ProcedureResult.Called(index.Value, run.Procedure.Version, run.Outcome.Result), null);
         }
     }

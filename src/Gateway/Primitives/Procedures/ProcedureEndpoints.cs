@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Procedures;
 using Quorate.Gateway.Ledger;
 using Quorate.Gateway.Metrics;
@@ -10,12 +11,20 @@ namespace Quorate.Gateway.Procedures;
 /// <summary>The routes of stored procedures.</summary>
 internal static class ProcedureEndpoints
 {
-    public static IServiceCollection AddProcedures(this IServiceCollection services) => services
-        .AddSingleton<ProcedureRuntime>()
-        .AddSingleton<ProcedureMeter>()
-        .AddSingleton<IInstruments>(provider => provider.GetRequiredService<ProcedureMeter>())
-        .AddRoutes(Map)
-        .AddResults(ProcedureProblems.ProblemOf, ProcedureProblems.OutcomeOf);
+    public static IServiceCollection AddProcedures(this IServiceCollection services)
+    {
+        if (services.Any(service => service.ServiceType == typeof(IConsortium)))
+        {
+            services.AddHostedService<CallCheckers>();
+        }
+
+        return services
+            .AddSingleton<ProcedureRuntime>()
+            .AddSingleton<ProcedureMeter>()
+            .AddSingleton<IInstruments>(provider => provider.GetRequiredService<ProcedureMeter>())
+            .AddRoutes(Map)
+            .AddResults(ProcedureProblems.ProblemOf, ProcedureProblems.OutcomeOf);
+    }
 
     private static void Map(IEndpointRouteBuilder routes)
     {
@@ -38,7 +47,7 @@ internal static class ProcedureEndpoints
         named.MapCommand(HttpMethods.Put, "", PutProcedure, ProcedureProblems.Invalid, ApiProblems.RevisionMismatch)
             .Needs(AccessAreas.Procedures, AccessLevels.Manage).WithMetadata(current).AnswersWithETag();
         named.MapCommand(HttpMethods.Delete, "", DeleteProcedure, notFound).Needs(AccessAreas.Procedures, AccessLevels.Manage).WithMetadata(current);
-        named.MapCommand(HttpMethods.Post, "/call", CallProcedure, ofRuns).WithMetadata(current);
+        named.MapCommand(HttpMethods.Post, "/call", CallProcedure, [.. ofRuns, ProcedureProblems.Unconfirmed]).WithMetadata(current);
         named.MapOperation(
             HttpMethods.Post,
             "/dry-run",
@@ -78,15 +87,17 @@ internal static class ProcedureEndpoints
 
     /// <summary>
     /// Stores a new version of a procedure, which all later calls run. An identical source with identical grants has no effect. A precondition refers to
-    /// the version.
+    /// the version. In Byzantine mode the members vote on it.
     /// </summary>
     private static async Task<Execute<PutProcedureResponse>> PutProcedure(
         SegmentName name, PutProcedureRequest request, Precondition precondition, ProcedureRuntime runtime, HttpContext context)
     {
         var (source, grants) = (RequireSource(request.Source), ProcedureGrants.Require(request.Grants, context.Rights()));
         await runtime.ValidateAsync(source, context.RequestAborted);
+
+        // Members vote for identical bytes, and an account's name means nothing to another member.
         return Execute.Command(
-            new ProcedureDefine(name.Value, source, grants, context.Caller()?.Account, precondition.Expected),
+            new ProcedureDefine(name.Value, source, grants, runtime.IsByzantine ? null : context.Caller()?.Account, precondition.Expected),
             (ProcedureResult.Defined defined) => new PutProcedureResponse(name.Value, defined.Version, defined.Revision, defined.Changed),
             defined => ETag(defined.Version));
     }
@@ -102,7 +113,7 @@ internal static class ProcedureEndpoints
 
     /// <summary>
     /// Runs the current version of a procedure as one atomic, linearizable transaction. The gateway runs it again after a conflict. If the procedure throws or
-    /// exceeds a limit, nothing is changed.
+    /// exceeds a limit, nothing is changed. In Byzantine mode, members with over a third of the weight must compute the same writes and result.
     /// </summary>
     private static Execute<CallProcedureResponse> CallProcedure(SegmentName name, CallBody body, ProcedureRuntime runtime, ProcedureMeter meter)
     {
@@ -117,6 +128,11 @@ internal static class ProcedureEndpoints
             try
             {
                 result = WithoutPosition(await call.ExecuteAsync());
+                if (result is ConsortiumResult.Rejected rejected && ProcedureProblems.OfCall(rejected) is { } problem)
+                {
+                    throw new RefusedRequestException(problem);
+                }
+
                 if (!call.IsLogged)
                 {
                     Report(context.RequestServices.GetRequiredService<ResultViews>().WordOf(result, cluster.Calendar));

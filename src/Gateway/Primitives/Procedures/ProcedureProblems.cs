@@ -1,3 +1,4 @@
+using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Procedures;
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
@@ -13,6 +14,7 @@ internal static class ProcedureProblems
     public static readonly ProblemKind LimitExceeded = new(
         ErrorCodes.ProcedureLimitExceeded, Status422UnprocessableEntity, "The procedure exceeded a limit", ("line", typeof(int)), ("limit", typeof(string)));
     public static readonly ProblemKind Conflict = new(ErrorCodes.ProcedureConflict, Status409Conflict, "Other writes kept changing what the procedure read");
+    public static readonly ProblemKind Unconfirmed = new(ErrorCodes.ProcedureUnconfirmed, Status409Conflict, "Too few members confirmed the call");
 
     public static RefusedRequestException InvalidSource(string reason, int line, int column) =>
         new(new ProblemResult(Invalid, $"{reason} at line {line}, column {column}.") { Field = "source" }.With("line", line).With("column", column));
@@ -26,6 +28,21 @@ internal static class ProcedureProblems
 
     public static ProblemResult Contended(int retries) =>
         new(Conflict, $"Other writes changed what the procedure read in each of {retries} attempts, and nothing was changed. Retry the call.");
+
+    /// <returns>Null if the rejection means the same for a call as for any write.</returns>
+    public static ProblemResult? OfCall(ConsortiumResult.Rejected rejected) => rejected switch
+    {
+        { Kind: RejectionKind.NeedsConfirmation } => new(
+            Unconfirmed,
+            $"{rejected.Message} They disagreed, or did not respond within {ProcedureCommit.ConfirmationMs / 1000} seconds. Nothing was changed. "
+            + "Check the members' health and logs, then retry the call."),
+        { Kind: RejectionKind.NeedsSupermajority } => new(
+            ConsortiumRoutes.MemberDenied, "A procedure cannot debit an issuer, because issuing credit needs a vote. Nothing was changed."),
+        { Kind: RejectionKind.Policy, Required: > 1 } => new(
+            ConsortiumRoutes.MemberDenied,
+            $"{rejected.Message} A call opens no motion. To write there, store the procedure with a grant for that prefix. Nothing was changed."),
+        _ => null,
+    };
 
     public static ProblemResult? ProblemOf(CommandResult result, LeaseCalendar calendar) => result switch
     {

@@ -1,16 +1,29 @@
 using Microsoft.Extensions.Options;
 using Quorate.Core.StateMachine.Audit;
+using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Procedures;
 using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Procedures;
 
 /// <summary>What the calls of one region share. The first request that runs a script creates it, and Jint is not loaded before.</summary>
-internal sealed class ProcedureRuntime(ClusterClient cluster, IOptions<GatewayOptions> options) : IDisposable
+internal sealed class ProcedureRuntime(ClusterClient cluster, IOptions<GatewayOptions> options, IConsortium? consortium = null) : IDisposable
 {
+    /// <summary>Half of what the state machine allows a member, which leaves room for a second gateway.</summary>
+    private const int MaxOpenCalls = Motion.MaxPendingCalls / 2;
+
     public ClusterClient Cluster => cluster;
 
-    public CommitPipeline Pipeline { get; } = new(cluster);
+    /// <summary>Whether other members must confirm each commit.</summary>
+    public bool IsByzantine => consortium is not null;
+
+    /// <summary>The member that this gateway belongs to; null in other modes.</summary>
+    public string? Member => IsByzantine ? cluster.Peek(state => state.LocalMember) : null;
+
+    /// <summary>In Byzantine mode, calls queue here so that they stay within the member's limit. Null in other modes.</summary>
+    public SemaphoreSlim? Slots { get; } = consortium is null ? null : new(MaxOpenCalls);
+
+    public CommitPipeline Pipeline { get; } = new(cluster, trustsClaims: consortium is null);
 
     public ScriptLane Quick { get; } = new(ScriptLimits.Quick, maxWaiting: 8192);
 

@@ -50,6 +50,9 @@ internal sealed class ProcedureTransaction(Func<ObjectName, StoredValue> read, R
     private readonly List<(ProcedureWrite Description, Command Command)> _appended = [];
     private long _bytes;
 
+    /// <summary>The calling member in Byzantine mode; null in other modes.</summary>
+    public string? Member { get; init; }
+
     public OrderedDictionary<ObjectName, StoredValue> Reads { get; } = [];
 
     public OrderedDictionary<ObjectName, StoredValue> Writes { get; } = [];

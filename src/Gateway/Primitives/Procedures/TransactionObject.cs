@@ -41,6 +41,7 @@ internal sealed class TransactionObject
             Text(member("id"), "id"), Text(member("from"), "from"), LedgerRequests.OptionalAmount("amount", OptionalInteger(member("amount"), "amount"))));
         Transfer("voidTransfer", ["id", "from"], member => new LedgerVoid(Text(member("id"), "id"), Text(member("from"), "from")));
         Command("fence", (tx, given) => tx.Fence(Text(given.At(0), "lock"), Integer(given.At(1), "fencingToken")));
+        Query("member", (tx, _) => tx.Member is { } member ? member : JsValue.Null);
         Freeze(Instance);
     }
 

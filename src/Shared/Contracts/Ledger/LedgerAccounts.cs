@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts;
 
 public static partial class Routes
@@ -53,7 +55,12 @@ public sealed record LedgerAccountView(
     bool Low,
     long SpentLastDay,
     long Revision,
-    DateTimeOffset ModifiedAt) : RegionalItem;
+    DateTimeOffset ModifiedAt) : RegionalItem
+{
+    /// <summary>In Byzantine mode, the member that may debit the account. Absent for an issuer, which needs a vote, and in other modes.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Owner { get; init; }
+}
 
 /// <param name="Issuer">Lets the balance go negative, which is how credits are created. Setting or clearing it needs <c>manage</c>. Default false.</param>
 /// <param name="LowBalance">

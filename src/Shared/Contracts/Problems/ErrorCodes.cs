@@ -270,6 +270,9 @@ public static class ErrorCodes
     /// <summary>Other writes changed what the procedure read in every attempt. Nothing was changed.</summary>
     public const string ProcedureConflict = "procedure_conflict";
 
+    /// <summary>In Byzantine mode, too few members computed the same outcome for the call in time. Nothing was changed.</summary>
+    public const string ProcedureUnconfirmed = "procedure_unconfirmed";
+
     /// <summary>The workflow or the run does not exist.</summary>
     public const string WorkflowNotFound = "workflow_not_found";
 

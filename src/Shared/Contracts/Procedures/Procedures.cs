@@ -30,13 +30,13 @@ public sealed record PutProcedureResponse(string Name, long Version, long Revisi
 /// <summary>One version of a stored procedure.</summary>
 /// <param name="Revision">The log index that stored the version.</param>
 /// <param name="Grants">The permissions that calls run with. Empty: the caller's.</param>
-/// <param name="Author">The account that stored the version; null if authentication was disabled.</param>
+/// <param name="Author">The account that stored the version; null if authentication was disabled, and in Byzantine mode.</param>
 public sealed record ProcedureView(
     string Name, long Version, long Revision, string Source, IReadOnlyList<AccessGrant> Grants, string? Author, DateTimeOffset CreatedAt);
 
 /// <summary>The current version of a stored procedure, without its source.</summary>
 /// <param name="Grants">The permissions that calls run with. Empty: the caller's.</param>
-/// <param name="Author">The account that stored the version; null if authentication was disabled.</param>
+/// <param name="Author">The account that stored the version; null if authentication was disabled, and in Byzantine mode.</param>
 /// <param name="Total">The calls through the responding gateway since it started.</param>
 /// <param name="LastMinute">The calls through the responding gateway in the last 60 seconds.</param>
 public sealed record ProcedureSummary(
