@@ -16,6 +16,9 @@ public sealed class DashboardOptions
     /// <summary>The directory on the gateway's machine that has an administrator's token, in <c>admin-token</c> and for <c>curl -K</c> in <c>curlrc</c>; null: nobody signs in.</summary>
     public string? TokenDirectory { get; set; }
 
+    /// <summary>Whether the console offers to set a password or to sign in with one. Byzantine mode stores no passwords.</summary>
+    public bool HasPasswords { get; set; } = true;
+
     /// <summary>Ids of the regions, the gateway's own first; none when there is only one.</summary>
     public IReadOnlyList<string> Regions { get; set; } = [];
 

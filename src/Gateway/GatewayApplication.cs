@@ -33,6 +33,7 @@ internal static class GatewayApplication
             options.MaxPayloadBytes = (int)GatewaySettings.MaxPayloadBytes.Read(builder.Configuration);
         });
         builder.Services.AddOptions<DashboardOptions>().Configure<RegionsOptions>((options, regions) => options.Regions = regions.AreOff ? [] : [regions.Served[0], .. regions.All.Where(region => region != regions.Served[0])]);
+        builder.Services.AddOptions<DashboardOptions>().Configure<ClusterOptions>((options, cluster) => options.HasPasswords = cluster.Consortium is null);
         return builder;
     }
 

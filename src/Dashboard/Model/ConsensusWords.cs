@@ -15,7 +15,7 @@ internal static class ConsensusWords
 
         if (!view.HasQuorum)
         {
-            return new(Severity.Critical, text["Consensus.Halted", voting.Count, view.Members.Count]);
+            return new(Severity.Critical, view.IsAlone() ? text["Consensus.Alone"] : text["Consensus.Halted", voting.Count, view.Members.Count]);
         }
 
         var accused = view.Members.ToLookup(view.StandingOf, member => member.Name);

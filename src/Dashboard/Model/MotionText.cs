@@ -10,6 +10,11 @@ internal static class MotionText
     /// <summary>The JSON, followed by each string that has several lines, such as a procedure's source.</summary>
     public static IEnumerable<string> Blocks(JsonElement change) => Multiline(change).Prepend(JsonSerializer.Serialize(change, Indented)).Select(Visible);
 
+    /// <summary>The permission to propose or vote on a kind of motion. An admitted key receives a copy of everything.</summary>
+    public static Permission Needs(string kind) => Permission.Manage(
+        kind switch { MotionKinds.Admit or MotionKinds.Update => AccessAreas.Everything, MotionKinds.Write => AccessAreas.Data, _ => AccessAreas.Members },
+        name: null);
+
     private static IEnumerable<string> Multiline(JsonElement value) => value.ValueKind switch
     {
         JsonValueKind.Object => value.EnumerateObject().SelectMany(member => Multiline(member.Value)),

@@ -54,9 +54,7 @@ public sealed record QuorumSentence(Severity Severity, string Sentence)
 
     /// <summary>A quorum alone does not make writes work. Only a lost quorum is worse than a full quota or disk.</summary>
     public QuorumSentence With(ProblemsView? problems, Text text) =>
-        Severity == Severity.Critical || problems is null ? this
-        : problems.Counts.Any(count => count.Kind == ProblemKinds.ConsensusStalled) ? new(Severity.Critical, text["Consensus.Stalled"])
-        : problems.Counts.FirstOrDefault(count => count.Kind is ProblemKinds.QuotaFull or ProblemKinds.DiskFull) is { } full
+        Severity != Severity.Critical && problems?.Counts.FirstOrDefault(count => count.Kind is ProblemKinds.QuotaFull or ProblemKinds.DiskFull) is { } full
             ? new(Severity.Critical, full.Kind == ProblemKinds.QuotaFull ? text["Quorum.QuotaFull"] : text["Quorum.DiskFull"])
             : this;
 

@@ -104,13 +104,34 @@ public class ConsortiumPagesTests : ConsoleContext
     }
 
     [Fact]
-    public void Motion_ThatTheOwnMemberApproved_CanOnlyBeWithdrawn()
+    public void Motion_ThatTheOwnMemberApproved_CanOnlyBeRejected()
     {
         var page = ShowMotions(Healthy with { ActsAs = ["m2"] });
 
-        Find(page, "motion-withdraw");
+        Find(page, "motion-reject");
         Assert.Empty(All(page, "motion-approve"));
         Assert.Matches(@"releases/\s*m1, m2\s*2", Line(Find(page, "policy-row")).TextContent);
+    }
+
+    [Fact]
+    public void Motion_ThatPassesButCannotBeApplied_ShowsTheError()
+    {
+        Gateway.Answer("POST", "/api/v1/consortium/motions/12/vote", new MotionResponse(12, MotionStatuses.Failed, 0) { Error = "No such member." });
+        var page = ShowMotions(Healthy);
+
+        Press(page, "motion-approve");
+        Submit(page, "confirm-dialog");
+
+        Assert.Matches(@"Motion 12: failed.*No such member\.", Find(page, "motion-outcome").TextContent);
+    }
+
+    [Fact]
+    public void Backups_AreNotOffered()
+    {
+        var page = Show<BackupsPage>("/backups", Healthy);
+
+        Eventually(page, () => Assert.Equal("Byzantine mode has no backups", Find(page, "headline").TextContent));
+        Assert.Empty(All(page, "backup-download").Concat(All(page, "backup-restore")));
     }
 
     [Fact]

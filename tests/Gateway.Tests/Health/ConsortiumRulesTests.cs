@@ -14,10 +14,15 @@ public sealed class ConsortiumRulesTests
         new(1, 1, 4096, null, null), ["m1"]);
 
     [Theory]
-    [InlineData(3, null)]
-    [InlineData(4, ProblemKinds.ConsensusStalled)]
-    public void Consensus_HasStalled_WhenEveryMemberHasHadATurn(int round, string? kind) =>
-        Assert.Equal(kind, Problems(Healthy with { Round = round }).SingleOrDefault()?.Kind);
+    [InlineData(4, "Consensus has halted after block 100, so writes are rejected. Enough members are connected, but round 2 has not produced a block.")]
+    [InlineData(2, "Consensus has halted after block 100, so writes are rejected. The voting members have a weight of 2, and 3 is required.")]
+    [InlineData(1, "This gateway reaches no other member, so it rejects writes.")]
+    public void NoQuorum_StatesOnlyWhatTheGatewayKnows(int connected, string message)
+    {
+        var members = Healthy.Members.Select((member, index) => index < connected ? member : member with { IsConnected = false, IsHealthy = false });
+
+        Assert.Equal(message, Problems(Healthy with { HasQuorum = false, Round = 2, Members = [.. members] })[0].Message);
+    }
 
     [Theory]
     [InlineData(3, null)]

@@ -8,12 +8,19 @@ internal static partial class HealthRules
     /// <summary>Fewer members never tolerate a faulty one.</summary>
     private const int SmallestTolerantConsortium = 4;
 
-    private static Finding Halted(ConsortiumView view) => new(
-        null,
-        view is { Phase: not MemberPhases.Running, Problem: { } problem }
-            ? $"This gateway takes no part in consensus, so it rejects writes. {problem}"
-            : Invariant($"Consensus has halted after block {view.Height:N0}, so writes are rejected: the voting members have a weight of ")
-                + Invariant($"{view.VotingWeight():N0}, and {view.QuorumWeight:N0} of {view.TotalWeight:N0} is required."));
+    /// <summary>A gateway that is partitioned, or does not run, cannot know whether the other members continue.</summary>
+    private static Finding Halted(ConsortiumView view)
+    {
+        var halted = Invariant($"Consensus has halted after block {view.Height:N0}, so writes are rejected.");
+        var (voting, needed) = (view.VotingWeight(), view.QuorumWeight);
+        return new(null, view switch
+        {
+            { Phase: not MemberPhases.Running } => $"This gateway takes no part in consensus, so it rejects writes. {view.Problem}".TrimEnd(),
+            _ when view.IsAlone() => "This gateway reaches no other member, so it rejects writes.",
+            _ when voting < needed => Invariant($"{halted} The voting members have a weight of {voting:N0}, and {needed:N0} is required."),
+            _ => Invariant($"{halted} Enough members are connected, but round {view.Round:N0} has not produced a block."),
+        });
+    }
 
     private static IEnumerable<Finding> NoToleranceLeft(ConsortiumView view) =>
         view is { HasQuorum: true, FaultTolerance: 0 } && view.VotingMembers().Count is var voting
@@ -26,12 +33,6 @@ internal static partial class HealthRules
         where member is { IsConnected: false } or { InjectedFault: NodeHealths.Stopped }
         let health = member.InjectedFault == NodeHealths.Stopped ? NodeHealths.Stopped : NodeHealths.Unreachable
         select new Finding(member.Name, $"{Named(member)} is {health}, so its votes are missing.", Detail: health);
-
-    /// <summary>Every member has had a turn to propose, so no single faulty proposer explains the delay.</summary>
-    private static IEnumerable<Finding> StalledConsensus(HealthFacts facts) =>
-        facts.Topology.Consortium is { HasQuorum: true } view && view.Round >= view.Members.Count
-            ? [new(null, Invariant($"Block {view.Height + 1:N0} has not been committed in {Many(view.Round, "round")}, so writes are blocked."), view.Round)]
-            : [];
 
     private static IEnumerable<Finding> MissingVotes(HealthFacts facts) =>
         from each in MembersOf(facts)

@@ -41,12 +41,10 @@ internal static partial class HealthRules
     [
         new(ProblemKinds.NoQuorum, ProblemSeverities.Critical, Restart, NoQuorum,
             "not cluster.has_quorum", "Start the stopped voters or restore the network to them. The cluster then recovers automatically."),
-        new(ProblemKinds.ConsensusStalled, ProblemSeverities.Critical, TenSeconds, StalledConsensus,
-            "consensus.round is at least the number of members", "Check the network between the members, and their disks and load."),
         new(ProblemKinds.DoubleSigning, ProblemSeverities.Critical, AtOnce, DoubleSigners,
             "member.has_signed_twice", "Contact the member's organization. Vote to replace its key or to remove it."),
         new(ProblemKinds.StateDiverged, ProblemSeverities.Critical, AtOnce, DivergedMembers,
-            "member.has_diverged", "Have the member check its version and hardware and then restart. If it diverges again, vote to remove it."),
+            "member.has_diverged", "Have the member check its release and hardware, and rebuild its state. If it diverges again, vote to remove it."),
         new(ProblemKinds.QuotaFull, ProblemSeverities.Critical, AtOnce, facts => Quota(facts, RoomLevels.Full, "Writes that add data are rejected"),
             "state.level is full", "Delete unneeded data, or give every node more memory."),
         new(ProblemKinds.DiskFull, ProblemSeverities.Critical, AtOnce, facts => Disks(facts, DiskStates.Full, "full and accepts no new entries"),

@@ -20,8 +20,7 @@ internal static class ProblemTargets
         ProblemKinds.NodeAway or ProblemKinds.NodeTooSmall or ProblemKinds.ClockOff or ProblemKinds.DiskFull or ProblemKinds.DiskLow or ProblemKinds.DiskSlow
             or ProblemKinds.QuotaFull or ProblemKinds.QuotaNear or ProblemKinds.LogUntrimmed => Own(SystemFacets.Members, subject),
         ProblemKinds.DoubleSigning or ProblemKinds.StateDiverged or ProblemKinds.MemberMissingVotes => Own(SystemFacets.Members, subject),
-        ProblemKinds.NoQuorum or ProblemKinds.NoSpareVoter or ProblemKinds.LeadersLost or ProblemKinds.ConsensusStalled =>
-            Own(SystemFacets.Leaders, OwnCluster.Log),
+        ProblemKinds.NoQuorum or ProblemKinds.NoSpareVoter or ProblemKinds.LeadersLost => Own(SystemFacets.Leaders, OwnCluster.Log),
         ProblemKinds.LockAwaited => Own(SystemFacets.Locks, subject),
         ProblemKinds.QueueFull or ProblemKinds.QueueAbandoned or ProblemKinds.QueueUnattended or ProblemKinds.QueueBehind or ProblemKinds.QueueGrowing
             or ProblemKinds.DeadLetters => Own(SystemFacets.Queues, subject),

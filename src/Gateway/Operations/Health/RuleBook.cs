@@ -34,7 +34,6 @@ internal static class RuleBook
         {
             ProblemKinds.Custom => problem.Subject!.Split(' ', 2)[1],
             ProblemKinds.NoQuorum or ProblemKinds.NoSpareVoter or ProblemKinds.NodeAway => "quorate_node_up",
-            ProblemKinds.ConsensusStalled => "quorate_consensus_round",
             ProblemKinds.DoubleSigning => With("quorate_member_double_signed", "member"),
             ProblemKinds.StateDiverged => With("quorate_member_diverged", "member"),
             ProblemKinds.MemberMissingVotes => With("quorate_member_missed_votes", "member"),

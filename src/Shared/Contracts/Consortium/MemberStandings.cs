@@ -34,6 +34,10 @@ internal static class MemberStandings
 
     public static long VotingWeight(this ConsortiumView view) => view.VotingMembers().Sum(member => member.Weight);
 
+    /// <summary>Whether there are other members, and this gateway is connected to none of them.</summary>
+    public static bool IsAlone(this ConsortiumView view) =>
+        view.Members.Count > 1 && !view.Members.Any(member => member.IsConnected && member.Key != view.Key);
+
     /// <summary>The number of blocks that a member lacks; null if its height is unknown.</summary>
     public static long? BlocksBehind(this ConsortiumView view, ConsortiumMemberView member) =>
         (member.Height ?? member.LastVoteHeight) is { } height ? Math.Max(view.Height - height, 0) : null;

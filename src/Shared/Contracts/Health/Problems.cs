@@ -178,9 +178,6 @@ public static class ProblemKinds
     /// <summary>In Byzantine mode, a member's state differs from the cluster's. Subject: the member. Value: the log index of the entry.</summary>
     public const string StateDiverged = "state_diverged";
 
-    /// <summary>In Byzantine mode, a quorum is present but commits no block. Value: the current round.</summary>
-    public const string ConsensusStalled = "consensus_stalled";
-
     /// <summary>In Byzantine mode, a connected member does not vote. Subject: the member. Value: the consecutive blocks without its vote.</summary>
     public const string MemberMissingVotes = "member_missing_votes";
 
