@@ -8,12 +8,6 @@ groups:
           condition: "not cluster.has_quorum"
           description: "Start the stopped voters or restore the network to them. The cluster then recovers automatically."
           runbook: "docs/operations/runbook.md#no_quorum"
-      - alert: quorate_consensus_stalled
-        expr: max without (instance, pod) (quorate_problems{kind="consensus_stalled"} > 0)
-        annotations:
-          condition: "consensus.round is at least the number of members"
-          description: "Check the network between the members, and their disks and load."
-          runbook: "docs/operations/runbook.md#consensus_stalled"
       - alert: quorate_double_signing
         expr: max without (instance, pod) (quorate_problems{kind="double_signing"} > 0)
         annotations:
@@ -24,7 +18,7 @@ groups:
         expr: max without (instance, pod) (quorate_problems{kind="state_diverged"} > 0)
         annotations:
           condition: "member.has_diverged"
-          description: "Have the member check its version and hardware and then restart. If it diverges again, vote to remove it."
+          description: "Have the member check its release and hardware, and rebuild its state. If it diverges again, vote to remove it."
           runbook: "docs/operations/runbook.md#state_diverged"
       - alert: quorate_quota_full
         expr: max without (instance, pod) (quorate_problems{kind="quota_full"} > 0)
