@@ -124,6 +124,47 @@ public sealed class KvPageTests
     }
 
     [Fact]
+    public void History_EvictedPagesReused_KeepsRevisionsAndFrozenStates()
+    {
+        const int keys = 200;
+        var (replica, frozen) = (new Replica(), new List<(FrozenState State, string Hash)>());
+        for (var round = 0; round < 40; round++)
+        {
+            replica.Apply(new Batch([.. Enumerable.Range(0, keys).Select(i => new KvPut($"k{i}", null, null, Value(round, i)))]));
+            replica.State.Kv.ShortenHistory(3 * keys * (KvRevision.Overhead + 20));
+            if (round % 10 == 9)
+            {
+                var state = replica.State.Freeze();
+                frozen.Add((state, state.Hash()));
+            }
+
+            var kept = Enumerable.Range(0, Math.Min(round + 1, 4)).Select(age => round - age).ToList();
+            Assert.All(Enumerable.Range(0, keys), i =>
+                Assert.Equal(kept.Select(each => Value(each, i)), replica.State.Kv.History($"k{i}").Select(revision => revision.Value.ToArray())));
+        }
+
+        Assert.All(frozen, each => Assert.Equal(each.Hash, each.State.Hash()));
+
+        static byte[] Value(int round, int key) => [(byte)round, .. Enumerable.Repeat((byte)key, 19)];
+    }
+
+    [Fact]
+    public void Trim_AfterScatteredInserts_ReleasesRoomAndKeepsTheKeys()
+    {
+        const int keys = 1000;
+        var replica = new Replica();
+        replica.Apply(new Batch([.. Enumerable.Range(0, keys).Select(i => new KvPut($"k{i * 397 % keys:000}", null, null, new byte[100]))]));
+        var before = GC.GetAllocatedBytesForCurrentThread();
+
+        replica.State.Kv.Trim();
+
+        // The copies have exactly the size of the records, which is less than 130 bytes each.
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 50 * keys, 130 * keys);
+        replica.Apply(new KvPut("k500/", null, null, new byte[100]));
+        Assert.Equal(Enumerable.Repeat(100, keys + 1), replica.State.Kv.Range("").Select(item => item.Value.Length));
+    }
+
+    [Fact]
     public void Batch_ThatReachesTheQuota_IsAppliedOnlyAsFarAsItFits()
     {
         var replica = new Replica();

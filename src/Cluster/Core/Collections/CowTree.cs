@@ -13,7 +13,7 @@ namespace Quorate.Core.Collections;
 /// on its path and leaves the originals to the frozen views. One writer; frozen views may be read from any thread.
 /// </remarks>
 /// <param name="measure">What a value counts for in <see cref="Bytes"/>, the same for as long as it is in the tree; null: nothing.</param>
-public sealed class CowTree<TKey, TValue>(IComparer<TKey> comparer, Func<TValue, long>? measure = null)
+public sealed partial class CowTree<TKey, TValue>(IComparer<TKey> comparer, Func<TValue, long>? measure = null)
 {
     private Node _root = new(0, isLeaf: true);
     private int _epoch;

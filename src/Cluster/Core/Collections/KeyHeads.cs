@@ -1,3 +1,6 @@
+using System.Numerics;
+using System.Runtime.CompilerServices;
+
 namespace Quorate.Core.Collections;
 
 /// <summary>
@@ -8,14 +11,22 @@ internal sealed class KeyHeads
 {
     private const int HeadChars = 4;
 
+    /// <summary>A multiple of the length of <see cref="Vector{T}"/> on every processor.</summary>
+    private const int MaxLanes = 8;
+
     private readonly string _prefix;
+    private readonly int _count;
+
+    // Padded with the highest number.
     private readonly ulong[] _heads;
 
     /// <param name="keys">At least one, in ordinal order.</param>
     public KeyHeads(ReadOnlySpan<string> keys)
     {
         _prefix = new string(keys[0].AsSpan(0, keys[0].AsSpan().CommonPrefixLength(keys[^1])));
-        _heads = new ulong[keys.Length];
+        _count = keys.Length;
+        _heads = new ulong[(keys.Length + MaxLanes - 1) / MaxLanes * MaxLanes];
+        _heads.AsSpan(keys.Length).Fill(ulong.MaxValue);
         for (var i = 0; i < keys.Length; i++)
         {
             _heads[i] = HeadOf(keys[i]);
@@ -24,21 +35,24 @@ internal sealed class KeyHeads
 
     /// <summary>The position of the last key that is not after <paramref name="key"/>; -1 if there is none.</summary>
     /// <param name="keys">The keys that this instance was created from.</param>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)] // Code with Vector<T> is not precompiled.
     public int Floor(string[] keys, string key)
     {
         if (!key.StartsWith(_prefix, StringComparison.Ordinal))
         {
-            return string.CompareOrdinal(key, _prefix) < 0 ? -1 : _heads.Length - 1;
+            return string.CompareOrdinal(key, _prefix) < 0 ? -1 : _count - 1;
         }
 
-        // A linear count has no unpredictable branch.
-        var (head, low, high) = (HeadOf(key), 0, 0);
-        foreach (var other in _heads)
+        // A linear count has no unpredictable branch. A comparison yields -1 in each lane where it holds.
+        var (head, below, notAbove) = (new Vector<ulong>(HeadOf(key)), Vector<ulong>.Zero, Vector<ulong>.Zero);
+        for (var i = 0; i < _heads.Length; i += Vector<ulong>.Count)
         {
-            low += other < head ? 1 : 0;
-            high += other <= head ? 1 : 0;
+            var others = new Vector<ulong>(_heads, i);
+            below -= Vector.LessThan(others, head);
+            notAbove -= Vector.LessThanOrEqual(others, head);
         }
 
+        var (low, high) = ((int)Vector.Sum(below), Math.Min((int)Vector.Sum(notAbove), _count));
         while (low < high)
         {
             var middle = (low + high) >>> 1;
@@ -47,6 +61,10 @@ internal sealed class KeyHeads
 
         return low - 1;
     }
+
+    /// <summary>Reads the memory that <see cref="Floor"/> needs. Returns a number without meaning.</summary>
+    public int Prefetch() =>
+        _prefix.Length + (int)(_heads[0] + _heads[_heads.Length / 4] + _heads[_heads.Length / 2] + _heads[_heads.Length * 3 / 4] + _heads[^1]);
 
     private ulong HeadOf(string key)
     {

@@ -14,6 +14,8 @@ internal sealed class RecordPage(int epoch)
 {
     public const int Capacity = 32;
 
+    private const int CacheLineBytes = 64;
+
     private byte[] _bytes = [];
     private ReadOnlyMemory<byte>[]? _attachments;
     private Tags _tags;
@@ -29,6 +31,9 @@ internal sealed class RecordPage(int epoch)
 
     /// <summary>The total length of the records, without attachments.</summary>
     public int Length => _offsets[Count];
+
+    /// <summary>Whether at most a quarter of the buffer is unused.</summary>
+    public bool IsCompact => Length >= _bytes.Length - (_bytes.Length / 4);
 
     /// <summary>Valid until the page changes.</summary>
     public ReadOnlyMemory<byte> this[int slot] => new(_bytes, _offsets[slot], _offsets[slot + 1] - _offsets[slot]);
@@ -75,10 +80,11 @@ internal sealed class RecordPage(int epoch)
         RemoveEmpty(slot, 1);
     }
 
-    /// <summary>Moves the first records into a new page of exactly their size. This page keeps its buffer for the records that follow.</summary>
-    public RecordPage TakeFirst(int count)
+    /// <summary>Moves the first records into a new page. This page keeps its buffer for the records that follow.</summary>
+    /// <param name="withRoom">Whether the new page gets a buffer for as many bytes as this page has now, instead of one of exactly its size.</param>
+    public RecordPage TakeFirst(int count, bool withRoom = false)
     {
-        var (first, length) = (Copy(count, Epoch, _offsets[count]), _offsets[count]);
+        var (first, length) = (Copy(count, Epoch, withRoom ? Length : _offsets[count]), _offsets[count]);
         _bytes.AsSpan(length..Length).CopyTo(_bytes);
         for (var i = 1; i <= Count; i++)
         {
@@ -89,13 +95,45 @@ internal sealed class RecordPage(int epoch)
         return first;
     }
 
+    /// <summary>Removes all records and keeps the buffer.</summary>
+    public void Clear() => (Count, _attachments) = (0, null);
+
+    /// <summary>Reads the page's own fields, as <see cref="Prefetch(int)"/> reads a record.</summary>
+    public int Prefetch() => _tags[0] + _offsets[Capacity / 2] + _offsets[Capacity];
+
+    /// <summary>Reads a byte from each cache line of a record. No read waits for another, so the processor overlaps their misses.</summary>
+    /// <returns>A number without meaning. The caller must use it, or the compiler removes the reads.</returns>
+    public int Prefetch(int slot)
+    {
+        var record = this[slot].Span;
+        int sum = record[^1];
+        for (var i = 0; i < record.Length; i += CacheLineBytes)
+        {
+            sum += record[i];
+        }
+
+        return sum;
+    }
+
+    /// <summary>As <see cref="Prefetch(int)"/>, for the start of each record.</summary>
+    public int PrefetchStarts()
+    {
+        var sum = 0;
+        foreach (var offset in _offsets[..Count])
+        {
+            sum += _bytes[offset];
+        }
+
+        return sum;
+    }
+
     public RecordPage Clone(int epoch) => Copy(Count, epoch, _bytes.Length);
 
     /// <summary>Takes the page out of every epoch, so that its owner clones it before the next change.</summary>
     public void Freeze() => Epoch = -1;
 
     /// <summary>Releases the unused part of the buffer.</summary>
-    public void Trim() => _bytes = CopyBytes(Length, Length);
+    public void Trim() => _bytes = Length == _bytes.Length ? _bytes : CopyBytes(Length, Length);
 
     private RecordPage Copy(int count, int epoch, int capacity)
     {
@@ -118,7 +156,7 @@ internal sealed class RecordPage(int epoch)
         return bytes;
     }
 
-    /// <summary>Moves the records from a slot on by a number of bytes. The buffer grows by a quarter, and shrinks when half of it is unused.</summary>
+    /// <summary>Moves the records from a slot on by a number of bytes. The buffer grows by a quarter, and shrinks when two thirds of it are unused.</summary>
     private void Shift(int from, int distance)
     {
         var length = Length + distance;
@@ -137,7 +175,7 @@ internal sealed class RecordPage(int epoch)
             _offsets[i] += distance;
         }
 
-        if (distance < 0 && length < _bytes.Length / 2)
+        if (distance < 0 && length < _bytes.Length / 3)
         {
             Trim();
         }

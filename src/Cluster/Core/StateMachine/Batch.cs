@@ -32,6 +32,11 @@ public sealed record Batch(IReadOnlyList<Command> Commands) : Command
         var allFit = state.Ledger.MeterCount == 0 && state.HasRoomFor(maxGrowth);
         for (var i = 0; i < results.Length; i++)
         {
+            if (i % Group.Size == 0)
+            {
+                state.Kv.Prefetch(Commands, i);
+            }
+
             var command = Commands[i].WithoutWaiting;
             results[i] = state.Admit(command, allFit || state.HasRoomFor(command.MaxGrowth), context);
         }

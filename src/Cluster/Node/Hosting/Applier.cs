@@ -279,6 +279,11 @@ internal sealed class Applier : IDisposable
         }
 
         _replay = null;
+        lock (_gate)
+        {
+            _state.Kv.Trim();
+        }
+
         StartupReplay.ReleaseMemory();
         foreach (var subscriber in replay.Waiting)
         {

@@ -13,8 +13,14 @@ internal sealed class KvRevisionLog(Action<string, long> endEvicted)
 {
     private const int PerPage = RecordPage.Capacity;
 
+    /// <summary>Enough for the revisions that the largest batch replaces.</summary>
+    private const int MaxSpares = 32;
+
     private readonly CowTree<long, RecordPage> _pages = new(Comparer<long>.Default);
     private readonly ByteWriter _writer = new();
+
+    // Evicted pages that no frozen view shares. A new page would survive two collections, and the collector would copy it in each.
+    private readonly Stack<RecordPage> _spares = [];
 
     // The page for the next revision. It is in the tree unless it is empty, and it is never full.
     private RecordPage _tail = new(epoch: 0);
@@ -61,7 +67,11 @@ internal sealed class KvRevisionLog(Action<string, long> endEvicted)
         }
 
         _tail.Insert(_tail.Count, tag: 0, _writer.WrittenSpan, past.Record.Attachment);
-        if (_tail.IsFull)
+        if (_tail.IsFull && _tail.IsCompact && _spares.TryPop(out var spare))
+        {
+            _tail = spare;
+        }
+        else if (_tail.IsFull)
         {
             _pages.Set(_next / PerPage, _tail.TakeFirst(PerPage));
         }
@@ -125,6 +135,11 @@ internal sealed class KvRevisionLog(Action<string, long> endEvicted)
             }
 
             _pages.Remove(pageNumber);
+            if (page.Epoch == _epoch && _spares.Count < MaxSpares)
+            {
+                page.Clear();
+                _spares.Push(page);
+            }
         }
 
         return evicted ?? throw new InvalidOperationException("the history is empty");

@@ -52,6 +52,9 @@ public sealed partial class KvTable : StateTable
     /// <summary>The number of keys with a prefix. Reads no values.</summary>
     public int CountOf(string prefix) => prefix.Length == 0 ? Count : _items.From(prefix, prefix).Count();
 
+    /// <summary>Releases memory that was reserved for further keys. Copies most keys and small values.</summary>
+    public void Trim() => _items.Trim();
+
     /// <summary>What keys with a prefix have in common up to their next slash: each once, in order, from <paramref name="from"/> (excluded) on.</summary>
     /// <remarks>Keys within a folder cost nothing; those that lie beside folders are passed one by one.</remarks>
     public IEnumerable<string> Folders(string prefix, string? from = null)
@@ -81,6 +84,24 @@ public sealed partial class KvTable : StateTable
 
     /// <summary>The first string that follows all those that begin with <paramref name="text"/>.</summary>
     private static string Behind(string text) => text[..^1] + (char)(text[^1] + 1);
+
+    /// <summary>Loads what the next <see cref="Group.Size"/> commands will read into the processor's cache, if they are puts. Changes nothing.</summary>
+    internal void Prefetch(IReadOnlyList<Command> commands, int from)
+    {
+        var (keys, count) = (default(Group<string>), 0);
+        for (var i = from; i < Math.Min(commands.Count, from + Group.Size); i++)
+        {
+            if (commands[i] is KvPut put)
+            {
+                keys[count++] = put.Key;
+            }
+        }
+
+        if (count > 1)
+        {
+            _items.Prefetch(keys[..count]);
+        }
+    }
 
     /// <param name="session">The session that the key ends with, which is open; null: none.</param>
     internal CommandResult Apply(KvPut put, in ApplyContext context, long? session = null)

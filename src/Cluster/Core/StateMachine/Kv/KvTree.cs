@@ -22,6 +22,11 @@ internal sealed class KvTree
 
     private const int MaxStackChars = 128;
 
+    /// <summary>
+    /// Both halves of a page up to this length keep room for a full page, so that inserts leave no garbage. The quota's overhead per key covers the room.
+    /// </summary>
+    private const int MaxRoomyBytes = RecordPage.Capacity * StateSize.Item;
+
     private readonly CowTree<string, RecordPage> _pages = new(StringComparer.Ordinal);
     private readonly ByteWriter _writer = new();
     private int _epoch;
@@ -86,6 +91,38 @@ internal sealed class KvTree
         return new Cursor(key, bound, new KvSlot(page, index));
     }
 
+    /// <summary>
+    /// Loads the pages and records of several keys into the processor's cache. One lookup is a chain of cache misses. This takes each step for all keys
+    /// before the next step, so that the misses overlap.
+    /// </summary>
+    /// <returns>A number without meaning.</returns>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public int Prefetch(ReadOnlySpan<string> keys)
+    {
+        var found = default(Group<RecordPage?>);
+        var pages = found[..keys.Length];
+        var sum = _pages.PrefetchFloors(keys, pages);
+        foreach (var page in pages)
+        {
+            sum += page?.Prefetch() ?? 0;
+        }
+
+        Span<byte> bytes = stackalloc byte[MaxStackChars];
+        Span<int> slots = stackalloc int[keys.Length];
+        for (var i = 0; i < keys.Length; i++)
+        {
+            Utf8.FromUtf16(keys[i], bytes, out _, out var length);
+            slots[i] = pages[i]?.IndexOf(TagOf(bytes[..length]), 0) ?? -1;
+        }
+
+        for (var i = 0; i < keys.Length; i++)
+        {
+            sum += slots[i] >= 0 ? pages[i]!.Prefetch(slots[i]) : pages[i]?.PrefetchStarts() ?? 0;
+        }
+
+        return sum;
+    }
+
     /// <summary>Inserts or replaces the key at a cursor.</summary>
     public void Set(in Cursor at, in KvRecord record, in KvHistory history)
     {
@@ -124,6 +161,18 @@ internal sealed class KvTree
         default(KvHistory).Write(_writer);
         Insert(bound, Own(bound, page), page.Count, key, record.Attachment);
         return true;
+    }
+
+    /// <summary>Releases the room that pages keep for inserts.</summary>
+    public void Trim()
+    {
+        foreach (var (_, page) in _pages.All())
+        {
+            if (page.Epoch == _epoch)
+            {
+                page.Trim();
+            }
+        }
     }
 
     public void Remove(in Cursor at)
@@ -211,12 +260,13 @@ internal sealed class KvTree
         {
             var isAtEnd = index == page.Count;
             var split = isAtEnd && _pages.Last.Value == page ? page.Count : page.Count / 2;
-            var left = page.TakeFirst(split);
+            var keepsRoom = split < page.Count && page.Length <= MaxRoomyBytes;
+            var left = page.TakeFirst(split, keepsRoom);
             _pages.Set(bound, left);
             _pages.Set(page.Count == 0 ? KvSlot.Decode(key) : new KvSlot(page, 0).Key, page);
 
-            // Only ascending keys will fill the rest of the buffer soon.
-            if (!isAtEnd)
+            // Ascending keys fill the rest of the buffer soon.
+            if (!isAtEnd && !keepsRoom)
             {
                 page.Trim();
             }
