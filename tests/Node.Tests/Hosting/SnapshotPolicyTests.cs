@@ -9,12 +9,15 @@ public sealed class SnapshotPolicyTests
     [Theory]
     [InlineData(49_999, 31, 0, false)]
     [InlineData(50_000, 5, 0, true)]
-    [InlineData(100, 32, 60, true)]
+    [InlineData(100, 32, 30, true)]
+    [InlineData(100, 32, 60, false)]
+    [InlineData(100, 60, 60, true)]
+    [InlineData(100, 64, 100, true)]
     [InlineData(100, 32, 400, false)]
     [InlineData(50_000, 15, 400, false)]
     [InlineData(100, 200, 400, true)]
     [InlineData(2_000_000, 70, 400, true)]
-    public void A_snapshot_waits_for_half_the_size_of_the_last_one(int entries, long logMiB, long snapshotMiB, bool isDue) =>
+    public void The_interval_grows_with_the_last_snapshot(int entries, long logMiB, long snapshotMiB, bool isDue) =>
         Assert.Equal(isDue, new SnapshotPolicy().IsDueAfter(entries, logMiB * MiB, snapshotMiB * MiB));
 
     [Fact]

@@ -1,13 +1,16 @@
 namespace Quorate.Node.Hosting;
 
 /// <summary>
-/// When snapshots are taken. The interval grows with the state: a snapshot waits until the log has half the size of the last one, so that the cost of
-/// snapshots per write does not depend on the size of the state.
+/// When snapshots are taken. The interval grows with the state: a snapshot waits until the log has at least half the size of the last one, so that the
+/// cost of snapshots per write does not depend on the size of the state.
 /// </summary>
 public sealed record SnapshotPolicy
 {
     private const int DiskShare = 16;
     private const long LeastBytes = 1 << 20;
+
+    /// <summary>A restart replays this much log in a few seconds. Up to this bound, a medium state waits for the whole size of its snapshot.</summary>
+    private const long QuickReplayBytes = 64 << 20;
 
     /// <summary>The memory that an entry takes beyond its <see cref="Entry.Size"/>.</summary>
     private const int EntryOverhead = 72;
@@ -52,5 +55,6 @@ public sealed record SnapshotPolicy
     /// <summary>The bytes of log that must fit into memory, so that writes do not wait for a snapshot of a large state.</summary>
     internal long LogBytes(long snapshotBytes) => MemoryPlan.IntervalsInLog * ProportionalBytes(snapshotBytes);
 
-    private long ProportionalBytes(long snapshotBytes) => Math.Min(snapshotBytes / 2, MaxBytes);
+    private long ProportionalBytes(long snapshotBytes) =>
+        Math.Min(Math.Max(snapshotBytes / 2, snapshotBytes > QuickReplayBytes / 2 ? Math.Min(snapshotBytes, QuickReplayBytes) : 0), MaxBytes);
 }
