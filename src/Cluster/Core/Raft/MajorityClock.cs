@@ -10,7 +10,7 @@ internal sealed class MajorityClock
     private const long Unknown = long.MinValue / 2;
 
     // Each wall clock minus this node's stopwatch, which goes on between two answers.
-    private readonly SortedDictionary<NodeId, long> _offsets = [];
+    private readonly SortedList<NodeId, long> _offsets = [];
 
     // The latest that a majority's clocks have reached; null as long as no majority has said anything.
     private long? _reached;

@@ -4,7 +4,7 @@ namespace Quorate.Core.Raft;
 public sealed partial class RaftNode
 {
     // Sorted, so that messages leave in the same order on every run.
-    private readonly SortedDictionary<NodeId, Progress> _progress = [];
+    private readonly SortedList<NodeId, Progress> _progress = [];
 
     private int _heartbeatElapsed;
     private long _uncommittedBytes;

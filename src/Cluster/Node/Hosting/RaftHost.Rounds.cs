@@ -221,8 +221,27 @@ public sealed partial class RaftHost
     }
 
     /// <summary>By name. Of two data directories of one node the one that takes the other's place counts.</summary>
-    internal static List<MemberProgress> Named(IEnumerable<MemberProgress> members) =>
-        [.. members.GroupBy(member => member.Id.Name).Select(same => same.Last() with { Id = same.Key })];
+    internal static List<MemberProgress> Named(IEnumerable<MemberProgress> members)
+    {
+        var named = new List<MemberProgress>();
+        foreach (var member in members)
+        {
+            var (name, at) = (member.Id.Name, 0);
+            while (at < named.Count && named[at].Id != name)
+            {
+                at++;
+            }
+
+            if (at == named.Count)
+            {
+                named.Add(member);
+            }
+
+            named[at] = member with { Id = name };
+        }
+
+        return named;
+    }
 
     internal static List<PeerRoundTrip> Named(RoundTrips trips) => [.. trips.Current().Select(trip => trip with { Peer = trip.Peer.Name })];
 

@@ -12,7 +12,7 @@ namespace Quorate.Node.Transport;
 internal sealed class PeerConnection
 {
     /// <summary>How often an idle connection is looked at for having been closed by the other end.</summary>
-    private static readonly TimeSpan IdleProbe = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan IdleProbe = TimeSpan.FromMilliseconds(250);
 
     private readonly TransportOptions _options;
     private readonly TransportHandlers _handlers;

@@ -29,6 +29,9 @@ public sealed partial class TcpTransport : IDisposable
     private readonly Visitors _visitors;
     private readonly RenewalWatch _renewals;
     private ImmutableDictionary<NodeId, PeerConnection> _outbound = ImmutableDictionary<NodeId, PeerConnection>.Empty;
+
+    // The values of _outbound. Every Raft round enumerates them, which is slow in an immutable dictionary.
+    private volatile PeerConnection[] _flushed = [];
     private volatile bool _isolated;
     private bool _disposed;
 
@@ -72,7 +75,7 @@ public sealed partial class TcpTransport : IDisposable
     /// <summary>Sends what is queued, to all peers. Does not wait: what a socket does not take at once is sent by a thread.</summary>
     public void Flush()
     {
-        foreach (var (_, link) in Volatile.Read(ref _outbound))
+        foreach (var link in _flushed)
         {
             link.Flush();
         }
@@ -117,6 +120,7 @@ public sealed partial class TcpTransport : IDisposable
                 }
             }
 
+            _flushed = [.. next.Values];
             Volatile.Write(ref _outbound, next.ToImmutable());
         }
     }
