@@ -94,13 +94,21 @@ public sealed class FaultTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_wrong_result_is_traced_to_its_entry()
+    {
+        await FlipBitAsync();
+        Command[] commands = [TestCluster.Put("a"), TestCluster.Put("b"), TestCluster.Put("c"), new KvRead("big"), TestCluster.Put("d")];
+        var answers = await Task.WhenAll(commands.Select(command => _local.First.Cluster.RequestAsync(command, WriteOptions.None, CancellationToken.None)));
+
+        var read = _local.First.Locate(answers[3].Request)!.Value.Index;
+        await UntilAsync(() => First.Divergences is [{ Member: "m3" } found] && found.Entry == read);
+        await UntilAsync(() => Third.Status.Problem?.Contains($"entry {read} ") == true);
+    }
+
+    [Fact]
     public async Task A_state_that_differs_silently_is_detected_at_the_next_snapshot()
     {
-        await WriteAsync(Third, count: 1);
-        await Third.Cluster.ExecuteAsync(TestCluster.Put("big", new string('x', 100_000)), WriteOptions.None, CancellationToken.None);
-
-        // A bit flip in memory, which no result reveals.
-        Third.Cluster.Peek(state => MemoryMarshal.AsMemory(state.Kv.Get("big")!.Value).Span[1] ^= 1);
+        await FlipBitAsync();
         var mark = await _local.First.Cluster.ExecuteAsync(new StateMark(), WriteOptions.None, CancellationToken.None);
 
         await UntilAsync(() => Third.Status.Phase == MemberPhase.Diverged && First.Divergences is [{ Member: "m3" }]);
@@ -133,6 +141,13 @@ public sealed class FaultTests : IAsyncLifetime, IDisposable
         {
             Assert.IsType<CommandResult.KvWritten>(await member.Cluster.ExecuteAsync(TestCluster.Put("key"), WriteOptions.None, CancellationToken.None));
         }
+    }
+
+    /// <summary>Corrupts a value in the third member's memory.</summary>
+    private async Task FlipBitAsync()
+    {
+        await Third.Cluster.ExecuteAsync(TestCluster.Put("big", new string('x', 100_000)), WriteOptions.None, CancellationToken.None);
+        Third.Cluster.Peek(state => MemoryMarshal.AsMemory(state.Kv.Get("big")!.Value).Span[1] ^= 1);
     }
 
     private Task UntilAsync(Func<bool> condition) => TestCluster.UntilAsync(condition, _local.Names.Select(_local.Find).OfType<ByzantineMember>());

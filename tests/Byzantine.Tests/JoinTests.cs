@@ -11,6 +11,8 @@ public sealed class JoinTests
 
         var newcomer = cluster.Start("e");
         await cluster.UntilAsync(() => newcomer.Status.Phase == MemberPhase.NotAdmitted);
+        var later = cluster["a"].Status.Height + 4;
+        await cluster.UntilAsync(() => cluster["a"].Status.Height > later);
         Assert.Contains(newcomer.Key, newcomer.Status.Problem);
         Assert.Equal((0L, false, (int?)null), (newcomer.Status.Height, newcomer.Status.HasQuorum, newcomer.Status.FaultTolerance));
 
