@@ -49,6 +49,7 @@ public sealed class GeneratedReferenceTests
         var events = Directory.GetFiles(AppContext.BaseDirectory, "*.dll").Select(Path.GetFileNameWithoutExtension)
             .Where(name => name is "Quorate.Gateway" or "Quorate.Dashboard" or "Quorate.Engines").Select(name => Assembly.Load(name!))
             .Append(typeof(NodeCommandLine).Assembly)
+            .Append(typeof(global::Quorate.Byzantine.ByzantineMember).Assembly)
             .SelectMany(assembly => assembly.GetTypes())
             .SelectMany(type => type.GetMethods(AnyStatic | BindingFlags.Instance))
             .SelectMany(method => method.GetCustomAttributes<LoggerMessageAttribute>().Select(log => (Name: log.EventName ?? method.Name, Log: log)))
