@@ -36,6 +36,20 @@ public sealed class ReceiptTests
     }
 
     [Fact]
+    public async Task The_receipt_of_a_wait_that_timed_out_omits_the_holders()
+    {
+        await using var cluster = await TestCluster.StartAsync();
+        var acquire = new LockAcquire("door", "first", LockMode.Exclusive, TtlMs: 600_000, WaitMs: 1, null);
+        await cluster.RunAsync("a", acquire);
+        var (result, id) = await RequestAsync(cluster["b"], acquire with { Owner = "second" });
+
+        var proved = (await cluster["b"].ReceiptAsync(id, CancellationToken.None))!.Verify(cluster.Genesis, TestCluster.Verifier);
+
+        Assert.Single(Assert.IsType<CommandResult.LockHeld>(result).Holders);
+        Assert.Empty(Assert.IsType<CommandResult.LockHeld>(Assert.IsType<WaitEndLeaf>(proved.Leaf).Outcome.Result).Holders);
+    }
+
+    [Fact]
     public async Task Receipts_outlast_a_restart_and_end_with_their_blocks()
     {
         await using var cluster = await TestCluster.StartAsync(TestCluster.Trimming);

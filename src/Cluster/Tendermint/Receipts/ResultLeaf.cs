@@ -18,7 +18,7 @@ public abstract record ResultLeaf(long Index)
 
     /// <summary>Encodes a <see cref="WaitEndLeaf"/>.</summary>
     public static byte[] OfWaitEnd(long index, long unixMs, long ticket, CommandResult result) =>
-        new ByteWriter(128).Byte(WaitEndTag).VarInt(index).VarInt(unixMs).VarInt(ticket).Item(result, LeafOutcome.Write).ToArray();
+        new ByteWriter(128).Byte(WaitEndTag).VarInt(index).VarInt(unixMs).VarInt(ticket).Item(WithoutHolders(result), LeafOutcome.Write).ToArray();
 
     /// <summary>Encodes a <see cref="StateLeaf"/>.</summary>
     public static byte[] OfState(long index, long height, long length, ReadOnlySpan<byte> sha256) =>
@@ -41,6 +41,14 @@ public abstract record ResultLeaf(long Index)
         StateTag => new StateLeaf(reader.VarInt(), reader.VarInt(), reader.VarInt(), reader.Hash()),
         var tag => throw new FormatException($"leaf tag {tag} is not of this version"),
     });
+
+    /// <summary>One entry can end thousands of waits, and each refusal would list thousands of holders.</summary>
+    private static CommandResult WithoutHolders(CommandResult result) => result switch
+    {
+        CommandResult.LockHeld => new CommandResult.LockHeld([]),
+        CommandResult.LocksHeld => new CommandResult.LocksHeld([]),
+        _ => result,
+    };
 }
 
 /// <summary>A member's command and its outcome.</summary>
@@ -49,7 +57,7 @@ public abstract record ResultLeaf(long Index)
 /// <param name="CommandHash">The SHA-256 digest of the entry's data.</param>
 public sealed record CommandLeaf(long Index, long UnixMs, string Member, Hash CommandHash, LeafOutcome Outcome) : ResultLeaf(Index);
 
-/// <summary>The final outcome of a command that waited.</summary>
+/// <summary>The final outcome of a command that waited. The refusal of a lock omits the holders.</summary>
 /// <param name="Ticket">The log index of that command.</param>
 public sealed record WaitEndLeaf(long Index, long UnixMs, long Ticket, LeafOutcome Outcome) : ResultLeaf(Index);
 
