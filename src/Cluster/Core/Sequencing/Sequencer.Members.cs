@@ -86,8 +86,11 @@ public sealed partial class Sequencer
         _members[signer] = member;
         RemoveFormerMembers(_members, roster);
         var claimMs = record.SeenLease.Ms + Math.Clamp(record.ElapsedMs, 0, Slack);
-        (member.ClaimMs, member.WallOffsetMs) = (Math.Max(member.ClaimMs, claimMs), Math.Clamp(record.WallMs, 0, GenesisState.LatestMs) - claimMs);
+        member.ClaimMs = Math.Max(member.ClaimMs, claimMs);
         Lease = LeaseTime.FromMs(Math.Max(Lease.Ms, Reached(roster, each => each.ClaimMs, denominator: 3) ?? 0));
+
+        // A writer that is behind claims an old lease time. An offset from that claim would put wall time ahead by the writer's lag.
+        member.WallOffsetMs = Math.Clamp(record.WallMs, 0, GenesisState.LatestMs) - Math.Max(claimMs, Lease.Ms);
         var wallMs = Lease.Ms + Reached(roster, each => each.WallOffsetMs, denominator: 2) ?? 0;
 
         var batch = member.Assemble(record);
