@@ -13,7 +13,8 @@ public sealed class CertificateTests
         QuorumCertificate[] invalid =
         [
             _cluster.CertificateOf(VoteKind.Precommit, block, 0, 1), _cluster.CertificateOf(VoteKind.Precommit, block, 0, 1, 1),
-            _cluster.CertificateOf(VoteKind.Prevote, block, 0, 1, 3), _cluster.CertificateOf(VoteKind.Prevote, block, 0, 1, 3) with { Kind = VoteKind.Precommit },
+            _cluster.CertificateOf(VoteKind.Prevote, block, 0, 1, 3),
+            _cluster.CertificateOf(VoteKind.Prevote, block, 0, 1, 3) with { Kind = VoteKind.Precommit },
             _cluster.CertificateOf(VoteKind.Precommit, _cluster.BlockOf(2), 0, 1, 3), commit with { Round = 1 },
         ];
 

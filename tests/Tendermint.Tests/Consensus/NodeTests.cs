@@ -36,7 +36,8 @@ public sealed class NodeTests
         Restart(Step([_cluster.ProposalOf(_block), .. Votes(VoteKind.Prevote, _block, 0, 0, 1)]));
         _node.TakeReady();
 
-        Assert.True(OwnVote(Step([_cluster.ProposalOf(_other, round: 1), .. Votes(VoteKind.Prevote, _other, 1, 0), .. Votes(VoteKind.Prevote, null, 1, 1)])).Block.IsZero);
+        Assert.True(OwnVote(Step([_cluster.ProposalOf(_other, round: 1), .. Votes(VoteKind.Prevote, _other, 1, 0), .. Votes(VoteKind.Prevote, null, 1, 1)]))
+            .Block.IsZero);
         var proposal = Assert.Single(Harness.MessagesOf(Step(Votes(VoteKind.Prevote, null, 3, 0, 1))).OfType<Proposal>());
         Assert.Equal((_block.Hash, 0, 3), (proposal.Block.Hash, proposal.Vote.ValidRound, proposal.Justification!.Signatures.Count));
     }
@@ -164,7 +165,8 @@ public sealed class NodeTests
         ];
         Array.ForEach(records, record => _node.Step(_cluster.Signers[1].Key, record));
 
-        var signers = Assert.Single(Harness.MessagesOf(_node.TakeReady()).OfType<Proposal>()).Block.Records.Select(record => _cluster.Members.IndexOf(record.Signer));
+        var signers = Assert.Single(Harness.MessagesOf(_node.TakeReady()).OfType<Proposal>())
+            .Block.Records.Select(record => _cluster.Members.IndexOf(record.Signer));
         Assert.Equal([1, 2, 3, 1, 2, 1, 2, .. Enumerable.Repeat(1, RecordPool.MaxRecordsPerMember - 3)], signers);
     }
 
@@ -174,11 +176,11 @@ public sealed class NodeTests
         var book = new VoteBook(1, _cluster.Members, SafetyRules.Right);
         for (var round = 0; round < 1000; round++)
         {
-            book.Add(_cluster.VoteOf(0, VoteKind.Prevote, null, round), 0);
+            book.Add(_cluster.VoteOf(0, VoteKind.Prevote, null, round), 0, nowMs: 0);
         }
 
         Assert.Equal((2, null), (book.Rounds.Count, book.RoundToSkipTo()));
-        book.Add(_cluster.VoteOf(1, VoteKind.Precommit, null, 70), 1);
+        book.Add(_cluster.VoteOf(1, VoteKind.Precommit, null, 70), 1, nowMs: 0);
         Assert.Equal(70, book.RoundToSkipTo());
     }
 
@@ -201,7 +203,8 @@ public sealed class NodeTests
 
     private static Vote OwnVote(Ready ready) => Assert.Single(ready.SendAfterSave.Select(each => each.Message).OfType<Vote>());
 
-    private IMessage[] Votes(VoteKind kind, Block? block, int round, params int[] signers) => [.. signers.Select(signer => _cluster.VoteOf(signer, kind, block, round))];
+    private IMessage[] Votes(VoteKind kind, Block? block, int round, params int[] signers) =>
+        [.. signers.Select(signer => _cluster.VoteOf(signer, kind, block, round))];
 
     private void Restart(Ready last) => _node = _cluster.Create(3, SigningState.Decode(last.Save!.Encode()));
 

@@ -37,7 +37,9 @@ public sealed class Block
     public static Block Read(ref ByteReader reader)
     {
         var block = new Block(Header.Read(ref reader), reader.List(MaxRecords, SignedRecord.Read));
-        return RootOf(block.Records) == block.Header.Records ? block : throw new FormatException($"the records of block {block.Height} do not match its header");
+        return RootOf(block.Records) == block.Header.Records
+            ? block
+            : throw new FormatException($"the records of block {block.Height} do not match its header");
     }
 
     private static Hash RootOf(IReadOnlyList<SignedRecord> records) => Merkle.Root([.. records.Select(record => record.Id)]);

@@ -27,7 +27,8 @@ public sealed record ChainState(Hash Cluster, long Height, Hash Previous, Hash R
     public static ChainState Decode(ReadOnlyMemory<byte> data) => ChainCodec.Decode(data, Read);
 
     public static void Write(ByteWriter writer, ChainState it) => writer
-        .Hash(it.Cluster).VarInt(it.Height).Hash(it.Previous).Hash(it.Results).Item(it.Validators, ValidatorSet.Write).Item(it.NextValidators, ValidatorSet.Write);
+        .Hash(it.Cluster).VarInt(it.Height).Hash(it.Previous).Hash(it.Results).Item(it.Validators, ValidatorSet.Write)
+        .Item(it.NextValidators, ValidatorSet.Write);
 
     public static ChainState Read(ref ByteReader reader) =>
         new(reader.Hash(), reader.Height(), reader.Hash(), reader.Hash(), ValidatorSet.Read(ref reader), ValidatorSet.Read(ref reader));

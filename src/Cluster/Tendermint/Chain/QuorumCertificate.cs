@@ -13,7 +13,8 @@ public sealed record QuorumCertificate(VoteKind Kind, long Height, int Round, Ha
         && validators.IsQuorum(WeightIn(validators)) && Votes.All(vote => vote.IsSigned(header.Cluster, verifier));
 
     public static void Write(ByteWriter writer, QuorumCertificate it) => writer
-        .Byte((byte)it.Kind).VarInt(it.Height).VarInt(it.Round).Hash(it.Block).List(it.Signatures, (to, each) => to.Key(each.Signer).Bytes(each.Signature.Span));
+        .Byte((byte)it.Kind).VarInt(it.Height).VarInt(it.Round).Hash(it.Block)
+        .List(it.Signatures, (to, each) => to.Key(each.Signer).Bytes(each.Signature.Span));
 
     public static QuorumCertificate Read(ref ByteReader reader) => new(
         reader.OneOf<VoteKind>(), reader.Height(), reader.Round(), reader.Hash(),

@@ -48,7 +48,8 @@ public sealed record Evidence(Vote First, Vote Second) : IMessage
 {
     public PublicKey Signer => First.Signer;
 
-    public bool IsValid(Hash cluster, IVerifier verifier) => First.ConflictsWith(Second) && First.IsSigned(cluster, verifier) && Second.IsSigned(cluster, verifier);
+    public bool IsValid(Hash cluster, IVerifier verifier) =>
+        First.ConflictsWith(Second) && First.IsSigned(cluster, verifier) && Second.IsSigned(cluster, verifier);
 
     public static void Write(ByteWriter writer, Evidence it) => writer.Item(it.First, Vote.Write).Item(it.Second, Vote.Write);
 

@@ -12,8 +12,22 @@ public sealed record Proposal(Vote Vote, Block Block, QuorumCertificate? Justifi
 /// <param name="Votes">One fingerprint for each kind of vote and member in <paramref name="Round"/>. Empty while the sender executes a block.</param>
 /// <param name="Pending">For each key with records in the sender's pool, the highest sequence number.</param>
 internal sealed record StatusMessage(
-    long Height, int Round, int ValidRound, long FirstHeight, bool IsVoting, ReadOnlyMemory<byte> Votes, IReadOnlyList<(PublicKey Signer, long Sequence)> Pending)
-    : IMessage;
+    long Height, int Round, int ValidRound, long FirstHeight, bool IsVoting, ReadOnlyMemory<byte> Votes,
+    IReadOnlyList<(PublicKey Signer, long Sequence)> Pending) : IMessage
+{
+    public bool HasPending(SignedRecord record)
+    {
+        for (var i = 0; i < Pending.Count; i++)
+        {
+            if (Pending[i].Signer == record.Signer)
+            {
+                return Pending[i].Sequence >= record.Sequence;
+            }
+        }
+
+        return false;
+    }
+}
 
 /// <summary>Requests decided blocks, beginning at a height.</summary>
 internal sealed record BlockRequest(long From) : IMessage;
@@ -67,7 +81,8 @@ public static class MessageCodec
         4 => CertifiedBlock.Read(ref reader),
         5 => Evidence.Read(ref reader),
         6 => new StatusMessage(
-            reader.Height(), reader.Round(), reader.Round() - 1, reader.Height(), reader.Bool(), reader.Bytes(VoteBook.Kinds * ValidatorSet.MaxMembers, "votes"),
+            reader.Height(), reader.Round(), reader.Round() - 1, reader.Height(), reader.Bool(),
+            reader.Bytes(VoteBook.Kinds * ValidatorSet.MaxMembers, "votes"),
             reader.List(MaxKeys, (ref each) => (each.Key(), each.VarInt()))),
         7 => new BlockRequest(reader.Height()),
         var tag => throw new FormatException($"{tag} is not the tag of a message"),

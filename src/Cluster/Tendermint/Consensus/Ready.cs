@@ -35,7 +35,10 @@ public sealed class Ready
 
 public readonly record struct Outgoing(IReadOnlyList<PublicKey> To, IMessage Message);
 
-/// <summary>Stored blocks that a peer has requested. The host sends each as a <see cref="CertifiedBlock"/>, and stops once it has sent <see cref="MaxBytes"/>.</summary>
+/// <summary>
+/// Stored blocks that a peer has requested. The host sends each as a <see cref="CertifiedBlock"/>, and stops once it has sent
+/// <see cref="MaxBytes"/>.
+/// </summary>
 public readonly record struct BlockRange(PublicKey To, long From, int Count)
 {
     public const int MaxCount = 64;
@@ -56,7 +59,7 @@ public sealed record Divergence(CertifiedBlock Block, string Field);
 /// <summary>A member as this node observes it.</summary>
 /// <param name="Height">The height that the member last reported; null if it is not connected.</param>
 /// <param name="LastVoteHeight">Null if this node has seen no vote of the member since it started.</param>
-/// <param name="MissedHeights">Consecutive decided heights without a vote of the member. The last one is not counted, because its votes may be in flight.</param>
+/// <param name="MissedHeights">Consecutive decided heights without the member's vote, except the last, whose votes may be in flight.</param>
 /// <param name="HasPrevoted">In the current round.</param>
 /// <param name="HasPrecommitted">In the current round.</param>
 public sealed record ValidatorStatus(

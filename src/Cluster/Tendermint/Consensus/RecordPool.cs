@@ -47,9 +47,15 @@ internal sealed class RecordPool
     }
 
     /// <summary>Takes one record from each member in turn, beginning with the member that has waited longest, until a block is full.</summary>
-    public List<SignedRecord> Fill(Func<Pending, bool> includes)
+    public List<SignedRecord> Fill(Predicate<Pending> includes)
     {
-        var turns = _pending.Where(includes).GroupBy(each => each.Member)
+        var included = _pending.FindAll(includes);
+        if (included.Count == 0)
+        {
+            return [];
+        }
+
+        var turns = included.GroupBy(each => each.Member)
             .SelectMany(queue => queue.Select((each, turn) => (each.Record, Turn: turn)))
             .OrderBy(each => each.Turn);
         var (records, bytes) = (new List<SignedRecord>(), 0);

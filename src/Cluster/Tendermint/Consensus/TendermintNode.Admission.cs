@@ -112,8 +112,7 @@ public sealed partial class TendermintNode
             : _rules.IsJustified(justification is { Kind: VoteKind.Prevote } && justification.Round == vote.ValidRound && Admit(peer, justification, block));
         if (isJustified && Admit(peer, vote, _votes))
         {
-            var round = _votes.Find(vote.Round)!;
-            (round.Proposal, round.ProposalAtMs) = (proposal, _nowMs);
+            _votes.Find(vote.Round)!.Proposal = proposal;
         }
     }
 
@@ -127,7 +126,8 @@ public sealed partial class TendermintNode
                 Decide(certified);
             }
         }
-        else if (certificate.Kind == VoteKind.Prevote && certificate.Round > ValidRound && Chain.Mismatch(block.Header) is null && Admit(peer, certificate, block))
+        else if (certificate.Kind == VoteKind.Prevote && certificate.Round > ValidRound && Chain.Mismatch(block.Header) is null
+            && Admit(peer, certificate, block))
         {
             (_valid, _validSinceMs) = (certified, _nowMs);
         }
@@ -159,7 +159,7 @@ public sealed partial class TendermintNode
             Convict(new Evidence(known, vote));
         }
 
-        book.Add(vote, index);
+        book.Add(vote, index, _nowMs);
         NoteVote(vote.Signer, vote.Height);
         return true;
     }
@@ -169,7 +169,7 @@ public sealed partial class TendermintNode
     {
         if (Chain.Validators.IndexOf(vote.Signer) is >= 0 and var index)
         {
-            _votes.Add(vote, index);
+            _votes.Add(vote, index, _nowMs);
             NoteVote(vote.Signer, vote.Height);
         }
     }

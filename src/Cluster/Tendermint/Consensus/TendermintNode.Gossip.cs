@@ -24,13 +24,18 @@ public sealed partial class TendermintNode
     /// <summary>Whether an honest member reports a height that is at least two above this node's.</summary>
     public bool IsBehind => Chain.Validators.IncludesHonest(WeightOf(peer => peer.Height > Height + 1));
 
-    /// <summary>Whether an honest member, or every peer, has trimmed the next block. The host must then fetch a snapshot and call <see cref="Restore"/>.</summary>
+    /// <summary>
+    /// Whether an honest member, or every peer, has trimmed the next block. The host must then fetch a snapshot and call <see cref="Restore"/>.
+    /// </summary>
     public bool NeedsSnapshot =>
-        Chain.Validators.IncludesHonest(WeightOf(peer => peer.FirstHeight > Height)) || (_peers.Count > 0 && _peers.TrueForAll(peer => peer.FirstHeight > Height));
+        Chain.Validators.IncludesHonest(WeightOf(peer => peer.FirstHeight > Height))
+            || (_peers.Count > 0 && _peers.TrueForAll(peer => peer.FirstHeight > Height));
 
     private bool IsStalled => _executing is null && _nowMs - _activeSinceMs >= _config.RepairMs;
 
-    /// <summary>Reports a new connection, and resends what the previous one may have lost. A peer that is not admitted can serve blocks, but receives none.</summary>
+    /// <summary>
+    /// Reports a new connection, and resends what the previous one may have lost. A peer that is not admitted can serve blocks, but receives none.
+    /// </summary>
     public void Connected(PublicKey key)
     {
         Disconnected(key);
@@ -142,17 +147,11 @@ public sealed partial class TendermintNode
         }
 
         peer.RepairAtMs = _nowMs + (_config.RepairMs / 2);
-        if (_pool.Count > 0)
-        {
-            _pool.Fill(each => _nowMs - each.SinceMs >= _config.RepairMs && !Has(status, each.Record)).ForEach(record => Send(peer.Address, record));
-        }
-
+        _pool.Fill(each => IsOverdue(each.SinceMs) && !status.HasPending(each.Record)).ForEach(record => Send(peer.Address, record));
         if (IsStalled && status.Height == Height && status.Votes.Length == VoteBook.Kinds * Chain.Validators.Members.Count)
         {
             RelayVotes(peer, status);
         }
-
-        static bool Has(StatusMessage status, SignedRecord record) => status.Pending.Any(each => each.Signer == record.Signer && each.Sequence >= record.Sequence);
     }
 
     private void RelayVotes(Peer peer, StatusMessage status)
@@ -161,14 +160,14 @@ public sealed partial class TendermintNode
         for (var i = 0; round is not null && i < status.Votes.Length; i++)
         {
             var theirs = status.Votes.Span[i];
-            if (round.At(i) is not { } vote || theirs == RoundVotes.Fingerprint(vote))
+            if (round.At(i) is not { } vote || theirs == RoundVotes.Fingerprint(vote) || !IsOverdue(round.HeldSinceMs(i)))
             {
                 continue;
             }
 
             if (theirs == 0 && vote.Kind == VoteKind.Proposal)
             {
-                RelayBlock(peer, round.Proposal, round.ProposalAtMs);
+                RelayBlock(peer, round.Proposal);
             }
             else if (theirs == 0 || !IsConvicted(vote.Signer))
             {
@@ -176,12 +175,12 @@ public sealed partial class TendermintNode
             }
         }
 
-        if (status.ValidRound < ValidRound)
+        if (status.ValidRound < ValidRound && IsOverdue(_validSinceMs))
         {
-            RelayBlock(peer, _valid, _validSinceMs);
+            RelayBlock(peer, _valid);
         }
 
-        if (status.Round < Round)
+        if (status.Round < Round && IsOverdue(_votes.RoundSinceMs))
         {
             foreach (var vote in _votes.RoundProof().Where(vote => vote.Round > status.Round))
             {
@@ -190,10 +189,13 @@ public sealed partial class TendermintNode
         }
     }
 
-    /// <summary>A block is large, so it is relayed only when the original copy is overdue, and at a limited rate.</summary>
-    private void RelayBlock(Peer peer, IMessage? message, long heldSinceMs)
+    /// <summary>A message that this node has only just received is probably still on its way to the peer, too.</summary>
+    private bool IsOverdue(long heldSinceMs) => _nowMs - heldSinceMs >= _config.RepairMs;
+
+    /// <summary>A block is large, so its relays have a lower rate.</summary>
+    private void RelayBlock(Peer peer, IMessage? message)
     {
-        if (message is not null && _nowMs - heldSinceMs >= _config.RepairMs && _nowMs >= peer.RelayBlockAtMs)
+        if (message is not null && _nowMs >= peer.RelayBlockAtMs)
         {
             peer.RelayBlockAtMs = _nowMs + (2 * _config.RepairMs);
             Send(peer.Address, message);

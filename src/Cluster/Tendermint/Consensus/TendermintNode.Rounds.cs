@@ -39,7 +39,7 @@ public sealed partial class TendermintNode
     /// <summary>Lines 11 to 13.</summary>
     private void StartRound(int round)
     {
-        _votes.MoveTo(round);
+        _votes.MoveTo(round, _nowMs);
         _signed.Clear();
         (_step, _proposeTimeoutMs, _prevoteTimeoutMs, _precommitTimeoutMs) = (RoundStep.Propose, null, null, null);
     }
@@ -94,7 +94,7 @@ public sealed partial class TendermintNode
         }
 
         var proposal = new Proposal(Sign(VoteKind.Proposal, block.Hash, ValidRound), block, _valid?.Certificate);
-        (_votes.Current.Proposal, _votes.Current.ProposalAtMs) = (proposal, _nowMs);
+        _votes.Current.Proposal = proposal;
         Send(_recipients, proposal);
         return true;
     }
@@ -108,7 +108,8 @@ public sealed partial class TendermintNode
             return false;
         }
 
-        var accepts = proposal is not null && (_lockedBlock == proposal.Block.Hash || _rules.Unlocks(_lockedRound, proposal.Vote.ValidRound)) && IsValid(proposal);
+        var accepts = proposal is not null && (_lockedBlock == proposal.Block.Hash || _rules.Unlocks(_lockedRound, proposal.Vote.ValidRound))
+            && IsValid(proposal);
         _step = RoundStep.Prevote;
         Send(_recipients, Sign(VoteKind.Prevote, accepts ? proposal!.Block.Hash : default));
         return true;
@@ -154,7 +155,8 @@ public sealed partial class TendermintNode
     private bool TryNextRound()
     {
         var current = _votes.Current;
-        if (!current.Precommits.HasQuorum || (current.Prevotes.Majority is not { IsZero: true } && _nowMs < (_precommitTimeoutMs ??= Deadline(_config.VoteTimeoutMs))))
+        if (!current.Precommits.HasQuorum
+            || (current.Prevotes.Majority is not { IsZero: true } && _nowMs < (_precommitTimeoutMs ??= Deadline(_config.VoteTimeoutMs))))
         {
             return false;
         }

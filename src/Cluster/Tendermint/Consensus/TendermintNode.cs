@@ -196,7 +196,8 @@ public sealed partial class TendermintNode
     {
         if (to.Count > 0)
         {
-            (message is SignedRecord or StatusMessage or BlockRequest || !_rules.SavesBeforeSending ? _sendAtOnce : _sendAfterSave).Add(new Outgoing(to, message));
+            (message is SignedRecord or StatusMessage or BlockRequest || !_rules.SavesBeforeSending ? _sendAtOnce : _sendAfterSave)
+                .Add(new Outgoing(to, message));
         }
     }
 }

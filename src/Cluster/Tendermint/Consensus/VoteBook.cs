@@ -20,6 +20,8 @@ internal sealed class VoteBook(long height, ValidatorSet validators, SafetyRules
 
     public int Round { get; private set; }
 
+    public long RoundSinceMs { get; private set; }
+
     public List<RoundVotes> Rounds { get; } = [];
 
     public RoundVotes Current => Open(Round);
@@ -47,11 +49,11 @@ internal sealed class VoteBook(long height, ValidatorSet validators, SafetyRules
     public bool HasRoomFor(Vote vote, int index) => Keeps(vote.Round) || vote.Round > (_latest[index]?.Round ?? -1);
 
     /// <summary>Only the first vote of a member in a step counts. A quorum that needs the second one arrives as a certificate.</summary>
-    public void Add(Vote vote, int index)
+    public void Add(Vote vote, int index, long nowMs)
     {
         if (Keeps(vote.Round))
         {
-            Open(vote.Round)[vote.Kind].Add(vote, index);
+            Open(vote.Round)[vote.Kind].Add(vote, index, nowMs);
         }
 
         if (vote.Kind != VoteKind.Proposal && vote.Round > (_latest[index]?.Round ?? -1))
@@ -60,15 +62,15 @@ internal sealed class VoteBook(long height, ValidatorSet validators, SafetyRules
         }
     }
 
-    public void MoveTo(int round)
+    public void MoveTo(int round, long nowMs)
     {
-        Round = round;
+        (Round, RoundSinceMs) = (round, nowMs);
         Rounds.RemoveAll(each => !Keeps(each.Round));
         for (var i = 0; i < _latest.Length; i++)
         {
             if (_latest[i] is { } vote)
             {
-                Add(vote, i);
+                Add(vote, i, nowMs);
             }
         }
     }
@@ -116,8 +118,6 @@ internal sealed class RoundVotes(int round, ValidatorSet validators, SafetyRules
 
     public Proposal? Proposal { get; set; }
 
-    public long ProposalAtMs { get; set; }
-
     public VoteSet Prevotes => this[VoteKind.Prevote];
 
     public VoteSet Precommits => this[VoteKind.Precommit];
@@ -129,6 +129,8 @@ internal sealed class RoundVotes(int round, ValidatorSet validators, SafetyRules
 
     /// <summary>The vote at a position of <see cref="Fingerprints"/>.</summary>
     public Vote? At(int position) => _sets[position % VoteBook.Kinds][position / VoteBook.Kinds];
+
+    public long HeldSinceMs(int position) => _sets[position % VoteBook.Kinds].HeldSinceMs[position / VoteBook.Kinds];
 
     public byte[] Fingerprints()
     {
@@ -149,6 +151,8 @@ internal sealed class VoteSet(ValidatorSet validators, SafetyRules rules)
     private readonly Vote?[] _votes = new Vote?[validators.Members.Count];
     private int _count;
 
+    public long[] HeldSinceMs { get; } = new long[validators.Members.Count];
+
     public long Weight { get; private set; }
 
     /// <summary>Whether a quorum has voted, for any blocks.</summary>
@@ -161,14 +165,14 @@ internal sealed class VoteSet(ValidatorSet validators, SafetyRules rules)
 
     public Vote? this[int index] => _votes[index];
 
-    public void Add(Vote vote, int index)
+    public void Add(Vote vote, int index, long nowMs)
     {
         if (_votes[index] is not null)
         {
             return;
         }
 
-        (_votes[index], _count, Weight) = (vote, _count + 1, Weight + validators.Members[index].Weight);
+        (_votes[index], HeldSinceMs[index], _count, Weight) = (vote, nowMs, _count + 1, Weight + validators.Members[index].Weight);
         if (Majority is null && HasQuorum)
         {
             var (weight, count) = (0L, 0);
