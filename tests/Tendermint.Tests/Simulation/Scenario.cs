@@ -1,0 +1,119 @@
+namespace Quorate.Tendermint.Tests.Simulation;
+
+/// <summary>What a faulty member does. It continues after the network has healed.</summary>
+[Flags]
+internal enum Misbehavior
+{
+    None = 0,
+    Equivocate = 1,
+    Silent = 2,
+    Censor = 4,
+    Delay = 8,
+    Replay = 16,
+    Forge = 32,
+    LieAboutTime = 64,
+    HostileCommands = 128,
+
+    /// <summary>Two unmodified processes share the member's key (arXiv 2004.10617).</summary>
+    Twin = 256,
+}
+
+internal enum MemberChange
+{
+    None,
+    Admit,
+    RemoveFaulty,
+    RaiseWeight,
+}
+
+/// <summary>Everything that a seed chooses before the run. Each kind of fault occurs in only some seeds, so that it cannot mask the others.</summary>
+internal sealed record Scenario(int Seed, long[] Weights, Misbehavior[] Faults)
+{
+    private static readonly TendermintConfig ShortTimeouts =
+        new() { ProposeTimeoutMs = 120, VoteTimeoutMs = 30, TimeoutStepMs = 10, RepairMs = 50, HeartbeatMs = 200, SilenceMs = 600 };
+
+    public TendermintConfig Config { get; init; } = new();
+
+    /// <summary>How long the network and the machines misbehave.</summary>
+    public int FaultMs { get; init; } = 3000;
+
+    public int MaxLatencyMs { get; init; } = 20;
+
+    /// <summary>The share of messages that are lost. The same share is duplicated, and the same share is very late.</summary>
+    public double Loss { get; init; }
+
+    public bool Partitions { get; init; }
+
+    /// <summary>Whether each round has its own partition, as in Twins.</summary>
+    public bool RoundPartitions { get; init; }
+
+    /// <summary>Whether the honest members stay in two halves, each with one twin of every faulty member.</summary>
+    public bool SplitBrain { get; init; }
+
+    /// <summary>Whether the network and a faulty member cooperate so that single members lock on different blocks, round after round.</summary>
+    public bool ContestsLocks { get; init; }
+
+    /// <summary>Whether processes crash, pause and abstain for a while, and whether all lose power together.</summary>
+    public bool Outages { get; init; }
+
+    /// <summary>The probability of a crash at a save, followed by a quick restart.</summary>
+    public double CrashAtSave { get; init; }
+
+    public bool HasGateway { get; init; }
+
+    public bool TrimsBlocks { get; init; }
+
+    public MemberChange Change { get; init; }
+
+    public static Scenario Of(int seed)
+    {
+        var random = new Random(seed * 7919 + 13);
+        var size = random.Next(100) switch { < 78 => 4, < 93 => 7, _ => 10 };
+        var isWeighted = Chance(0.3);
+        var weights = Enumerable.Range(0, size).Select(_ => isWeighted ? random.NextInt64(1, 6) : 1).ToArray();
+        var (faults, isTwins, left) = (new Misbehavior[size], Chance(0.25), (weights.Sum() - 1) / 3);
+        foreach (var member in Enumerable.Range(0, size).OrderBy(_ => random.Next()).ToList())
+        {
+            if (weights[member] <= left)
+            {
+                left -= weights[member];
+                faults[member] = isTwins ? Misbehavior.Twin : AnyOf(random) | AnyOf(random) | (Chance(0.5) ? AnyOf(random) : Misbehavior.None);
+            }
+        }
+
+        var contests = size == 4 && !isWeighted && !isTwins && Chance(0.3);
+        faults = [.. faults.Select(fault => contests && fault != Misbehavior.None ? Misbehavior.Equivocate | Misbehavior.Forge : fault)];
+        return new Scenario(seed, weights, faults)
+        {
+            ContestsLocks = contests,
+            Config = contests || (size == 4 && Chance(0.5)) ? ShortTimeouts : new(),
+            FaultMs = size == 4 ? 2500 : 1800,
+            MaxLatencyMs = size == 4 ? random.Next(5, 50) : random.Next(30, 70),
+            Loss = Chance(0.5) ? random.NextDouble() * 0.2 : 0,
+            Partitions = Chance(0.4),
+            RoundPartitions = isTwins || (!contests && Chance(0.4)),
+            SplitBrain = isTwins && Chance(0.2),
+            Outages = Chance(0.4),
+            CrashAtSave = Chance(0.4) ? random.NextDouble() * 0.2 : 0,
+            HasGateway = Chance(0.2),
+            TrimsBlocks = Chance(0.2),
+            Change = Chance(0.3) ? (MemberChange)random.Next(1, 4) : MemberChange.None,
+        };
+
+        bool Chance(double probability) => random.NextDouble() < probability;
+    }
+
+    /// <summary>Equal members, of which the first <paramref name="twins"/> run twice, with a partition between the copies.</summary>
+    public static Scenario Split(int seed, int size, int twins) =>
+        new(seed, [.. Enumerable.Repeat(1L, size)], [.. Enumerable.Range(0, size).Select(i => i < twins ? Misbehavior.Twin : Misbehavior.None)])
+        {
+            SplitBrain = true,
+        };
+
+    public override string ToString() =>
+        $"seed {Seed}: weights {string.Join('/', Weights)}; faults {string.Join(" / ", Faults)}; proposal timeout {Config.ProposeTimeoutMs} ms; " +
+        $"latency {MaxLatencyMs} ms; loss {Loss:F2}; partitions {Partitions}, by round {RoundPartitions}, split {SplitBrain}; " +
+        $"contests locks {ContestsLocks}; outages {Outages}; crash at save {CrashAtSave:F2}; gateway {HasGateway}; trims {TrimsBlocks}; change {Change}";
+
+    private static Misbehavior AnyOf(Random random) => (Misbehavior)(1 << random.Next(8));
+}
