@@ -43,5 +43,6 @@ public sealed partial class QuorateClient
     /// <summary>Makes a member of the gateway's own process misbehave until it is healed with <see cref="ActOnNodeAsync"/>.</summary>
     /// <param name="behavior">One of <see cref="Misbehaviors"/>.</param>
     public Task<MemberFault> MisbehaveAsync(string member, string behavior, string? reason = null, CancellationToken cancellation = default) =>
-        SendAsync<MemberFault>(Request(HttpMethod.Post, Routes.NodeFault(member, FaultActions.Misbehave), new MisbehaveRequest(behavior), reason), cancellation);
+        SendAsync<MemberFault>(
+            Request(HttpMethod.Post, Routes.NodeFault(member, FaultActions.Misbehave), new MisbehaveRequest(behavior), reason), cancellation);
 }

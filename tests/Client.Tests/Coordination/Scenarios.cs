@@ -14,7 +14,22 @@ public sealed class GatewaysScenarios(Application.Gateways application) : Scenar
 
 public sealed class LogScenarios(Application.Log application) : Scenarios(application), IClassFixture<Application.Log>;
 
-public sealed class ByzantineScenarios(Application.Byzantine application) : Scenarios(application), IClassFixture<Application.Byzantine>;
+public sealed class ByzantineScenarios : Scenarios, IClassFixture<Application.Byzantine>
+{
+    private readonly QuorateClient _client;
+
+    public ByzantineScenarios(Application.Byzantine application)
+        : base(application) => _client = application.Services.GetRequiredService<QuorateClient>();
+
+    [Fact]
+    public async Task Write_InTheApplicationsProcess_HasAReceipt()
+    {
+        string? id = null;
+        var written = await _client.WithReceipts(receipt => id = receipt).PutKeyAsync("proved", JsonElement.Parse("1"));
+
+        Assert.Equal($"{written.Revision}", (await _client.GetReceiptAsync(id!)).Id);
+    }
+}
 
 /// <summary>What the interfaces promise in every mode.</summary>
 public abstract class Scenarios(Application application) : IDisposable

@@ -53,7 +53,8 @@ public sealed class SeparateMemberTests(TwoMembers members) : IClassFixture<TwoM
         var cluster = await _beta.GetClusterAsync();
 
         Assert.Equal(["alpha alpha Ltd 3", "beta beta Ltd 2"], cluster.Nodes.Select(node => $"{node.Id} {node.Organization} {node.Weight}"));
-        Assert.Equal(("beta", 4, 0, false), (cluster.Consortium!.Member, cluster.Consortium.QuorumWeight, cluster.FaultTolerance, cluster.FaultInjectionEnabled));
+        Assert.Equal(("beta", 4), (cluster.Consortium!.Member, cluster.Consortium.QuorumWeight));
+        Assert.Equal((0, false), (cluster.FaultTolerance, cluster.FaultInjectionEnabled));
         (await members.Beta.Api.PostAsync(Routes.Motions, """{"remove":"alpha","member":"alpha"}"""))
             .Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "member");
         (await members.Beta.Api.PostAsync(Routes.NodeFault("alpha", FaultActions.Stop))).Problem(HttpStatusCode.NotFound, ErrorCodes.NotFound);
@@ -177,19 +178,26 @@ public sealed class SeparateMemberTests(TwoMembers members) : IClassFixture<TwoM
     public async Task Lists_SurviveContentThatNoGatewayWrites()
     {
         var deep = System.Text.Encoding.UTF8.GetBytes(new string('[', 59) + new string(']', 59));
+        var surrogate = "\"\\ud800\""u8.ToArray();
         Command[] commands =
         [
             new ProposalOpen("x", "odd", """{"isFromElsewhere":7}"""u8.ToArray(), default, ["y"], 1, 60_000, true),
-            MotionPropose.Of(new Batch([new KvPut("odd", null, null, deep), new KvPut("odder", null, null, "\"\\ud800\""u8.ToArray())]), 60_000),
+            new ProposalOpen("x", "odd", """{"payload":"\ud800"}"""u8.ToArray(), default, ["y"], 1, 60_000, true),
+            new ProposalOpen("x", "odd", (byte[])[.. """{"payload":"""u8, .. deep, .. "}"u8], default, ["y"], 1, 60_000, true),
+            MotionPropose.Of(new KvPut("odd", null, null, deep), 60_000),
+            MotionPropose.Of(new KvPut("odd", null, null, surrogate), 60_000),
+            new KvPut("deep", null, null, deep),
+            new KvPut("surrogate", null, null, surrogate),
         ];
         await PassAsync(new(SetPolicy: new(AccessAreas.Keys, [], "odd", Required: 2)));
-        foreach (var command in commands.Append(MotionPropose.Of(new KvPut("odd", null, null, "\"\\ud800\""u8.ToArray()), 60_000)))
+        foreach (var command in commands)
         {
             await members.Beta.Cluster.ExecuteAsync(command, WriteOptions.None, CancellationToken.None);
         }
 
-        Assert.Contains("isFromElsewhere", (await members.Alpha.Api.GetAsync(Routes.Proposals)).Ok().Text);
+        Assert.Contains("deep", (await members.Alpha.Api.GetAsync(Routes.Kv)).Ok().Text);
         Assert.Contains("$base64", (await members.Alpha.Api.GetAsync(Routes.Motions)).Ok().Text);
+        Assert.Contains("isFromElsewhere", (await members.Alpha.Api.GetAsync(Routes.Proposals)).Ok().Text);
     }
 
     [Fact]

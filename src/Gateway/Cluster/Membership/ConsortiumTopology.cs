@@ -34,7 +34,8 @@ internal static class ConsortiumTopology
             var role = health is NodeHealths.Stopped or NodeHealths.Unreachable ? NodeRoles.Offline
                 : member.Name == leader ? NodeRoles.Leader
                 : NodeRoles.Follower;
-            return new(member.Name, member.Address ?? "", own.Region, role, Voter: true, health, own.Term, height, height, height, 0, null, null, null, null, null)
+            return new(
+                member.Name, member.Address ?? "", own.Region, role, Voter: true, health, own.Term, height, height, height, 0, null, null, null, null, null)
             {
                 Organization = member.Organization,
                 Weight = member.Weight,

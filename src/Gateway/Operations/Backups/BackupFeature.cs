@@ -14,8 +14,8 @@ internal static class BackupFeature
         routes.MapOperation(HttpMethods.Post, Routes.BackupConfirmations, Backup.ConfirmBackup, ApiProblems.InvalidArgument, ApiProblems.NoQuorum)
             .WithTag("Members", "Backups and restores. The operations that add and remove nodes are under Cluster.")
             .Needs(AccessAreas.Everything, AccessLevels.Read).NeedsNodes(null, InConsortium);
-        routes.MapOperation(HttpMethods.Post, Routes.Restores + "/{backup}", Restore, ApiProblems.InvalidArgument).WithTags("Members").Needs(AccessAreas.Everything, AccessLevels.Manage, byName: false)
-            .NeedsNodes(null, InConsortium);
+        routes.MapOperation(HttpMethods.Post, Routes.Restores + "/{backup}", Restore, ApiProblems.InvalidArgument).WithTags("Members")
+            .Needs(AccessAreas.Everything, AccessLevels.Manage, byName: false).NeedsNodes(null, InConsortium);
     });
 
     /// <summary>

@@ -198,7 +198,8 @@ internal static class ProposalEndpoints
             var refusal => $"The change was rejected: {context.RequestServices.GetRequiredService<ResultViews>().WordOf(refusal, calendar)}.",
         };
         return new(
-            approval.Id, approval.Subject, WordOf(proposal.Status), proposer, approval.Reason, content.Change, content.Payload, approval.Voters, approval.Quorum,
+            approval.Id, approval.Subject, WordOf(proposal.Status), proposer, approval.Reason, content.Change, content.Payload,
+            approval.Voters, approval.Quorum,
             approval.Agreed, proposal.Refused, Times.Of(approval.CreatedAt), proposal.IsOpen ? Times.Of(approval.ExpiresAt, calendar) : null, error, [.. MayVoteAs(context, approval)]);
     }
 
