@@ -177,7 +177,7 @@ public sealed class SeparateMemberTests(TwoMembers members) : IClassFixture<TwoM
     [Fact]
     public async Task Lists_SurviveContentThatNoGatewayWrites()
     {
-        var deep = System.Text.Encoding.UTF8.GetBytes(new string('[', 59) + new string(']', 59));
+        var deep = System.Text.Encoding.UTF8.GetBytes(new string('[', 49) + new string(']', 49));
         var surrogate = "\"\\ud800\""u8.ToArray();
         Command[] commands =
         [

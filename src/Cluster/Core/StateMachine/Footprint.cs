@@ -232,9 +232,15 @@ internal sealed class Footprint(ClusterState state, ApplyContext context)
         try
         {
             var reader = new Utf8JsonReader(value, JsonLimits);
-            return Utf8.IsValid(value) && reader.Read() && reader.TrySkip() && !reader.Read();
+            while (reader.Read())
+            {
+                // Throws for an unpaired surrogate, which can be parsed but not written into a response.
+                _ = reader.ValueIsEscaped ? reader.GetString() : null;
+            }
+
+            return Utf8.IsValid(value);
         }
-        catch (JsonException)
+        catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
             return false;
         }

@@ -78,7 +78,9 @@ public sealed partial class ExampleTests(ExampleTests.Cluster cluster) : IClassF
     {
         Assert.Empty(new SchemaCheck(Api).Errors(BodyOf(operation)!.Value.GetProperty("schema"), example));
 
-        var path = Placeholder().Replace(operation.Path.Replace("proposals/{id}", "proposals/1"), match => match.Value == "{region}" ? cluster.Gateway.Service<Gateway.Hosting.RegionSet>().First.Id : "orders");
+        var numbered = operation.Path.Replace("proposals/{id}", "proposals/1").Replace("motions/{id}", "motions/1");
+        var path = Placeholder().Replace(
+            numbered, match => match.Value == "{region}" ? cluster.Gateway.Service<Gateway.Hosting.RegionSet>().First.Id : "orders");
         var body = example.GetRawText().Replace("https://pager.example.org/", cluster.Pager.Address);
         var answer = await cluster.Gateway.Api.SendAsync(new HttpMethod(operation.Method), path, ApiClient.Json(body));
 
