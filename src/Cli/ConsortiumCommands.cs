@@ -49,7 +49,10 @@ internal static class ConsortiumCommands
     {
         call.PrintTable(
             answer ?? view, ["MEMBER", "ORGANIZATION", "WEIGHT", "STATE", "HEIGHT", "MISSED_VOTES", "ADDRESS", "KEY"],
-            view.Members.Select(it => new object?[] { it.Name, it.Organization, it.Weight, StateOf(it), it.Height, it.MissedVotes, it.Address, it.Key }),
+            view.Members.Select(it => new object?[]
+            {
+                it.Name, it.Organization, it.Weight, StateOf(it), it.Height, it.MissedVotes, it.Address?.Replace($"/p2p/{it.Key}", ""), it.Key,
+            }),
             $"{Summary(view)} This gateway acts as {view.Member ?? "no member"}. {view.Problem}".TrimEnd());
         call.Exit = view.HasQuorum ? Exit.Done : Exit.Unavailable;
 

@@ -34,7 +34,7 @@ internal static class Syntax
             }
             catch (Exception error) when (ExitException.CodeOf(error) is { } code)
             {
-                Call.Complain(error.Message);
+                Call.Complain(error is QuorateException { Code: ErrorCodes.AgreementRequired } ? $"{error.Message} See 'quorate motion'." : error.Message);
                 call.Exit = code;
             }
 
