@@ -84,7 +84,8 @@ public sealed class HostileCommandProperties
                 replica.Apply(log.Last, [], out _);
             }
 
-            if (step % 100 == 0)
+            // Only after a clock entry: a timer without delay is still due after the command that started it.
+            if (step % 96 == 0)
             {
                 Assert.Equal(log.State.Freeze().TableDigests(), replica.Freeze().TableDigests());
                 Assert.All(Names, member => Assert.Equal(log.State.Consortium.UsageOf(member), replica.Consortium.UsageOf(member)));
