@@ -20,8 +20,8 @@ public class ConsensusWordsTests
             (Healthy with { Phase = MemberPhases.CatchingUp }, Severity.Unknown, "This gateway is catching up: the cluster's status is unknown"),
             (Healthy with { Phase = MemberPhases.NotAdmitted }, Severity.Critical, "This gateway's key is not admitted: it rejects writes"),
             (Healthy.Faulty("m4"), Severity.Warning, Fragile),
-            (Healthy.Faulty("m4") with { Evidence = [new("m4", "key-m4", 7, 0, "prevote", "AA==")] }, Severity.Critical, $"Double signing by m4, {Fragile}"),
-            (Healthy.Faulty("m3") with { Divergences = [new("m3", 7, 91, "")] }, Severity.Critical, $"Diverged state on m3, {Fragile}"),
+            (Healthy.Faulty("m4") with { Evidence = [new("m4", "key-m4", 7, 0, "prevote", "AA==")] }, Severity.Critical, $"m4 signed twice, {Fragile}"),
+            (Healthy.Faulty("m3") with { Divergences = [new("m3", 7, 91, "")] }, Severity.Critical, $"m3 diverged, {Fragile}"),
             (Healthy with { Evidence = [new("m4", "old", 7, 0, "prevote", "AA==")] }, Severity.Healthy, "4 of 4 members voting, tolerates 1 faulty member"),
             (Healthy.Faulty("m3").Faulty("m4"), Severity.Critical, "Consensus has halted: writes are rejected, 2 of 4 members voting"),
         ];
