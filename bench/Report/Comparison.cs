@@ -15,10 +15,13 @@ internal sealed record Comparison(
     /// <summary>What Quorate's figure is meant to be at least, whatever the peer's is; null: nothing.</summary>
     public double? Least { get; init; }
 
+    /// <summary>The upper bound for Quorate's figure, regardless of the peer's; null: none.</summary>
+    public double? Most { get; init; }
+
     /// <summary>The ratio is the median of those of the rounds: neighbours in time find the machine in the same state.</summary>
     public bool IsPaired { get; init; }
 
-    public bool IsJudged => Target is not null || Least is not null;
+    public bool IsJudged => Target is not null || Least is not null || Most is not null;
 
     /// <summary>Above 1 Quorate is better, whichever way the unit points.</summary>
     public double Ratio => PairedRatios?.Typical ?? RatioOf(PeerFigures.Typical, OurFigures.Typical);
@@ -30,6 +33,7 @@ internal sealed record Comparison(
     public Verdict Verdict =>
         Invalid is not null ? Verdict.Invalid
         : !IsJudged ? Verdict.None
+        : OurFigures.Typical > Most ? Verdict.Missed
         : (Target is not { } target || Ratio >= target) && (Least is not { } least || OurFigures.Typical >= least) ? Verdict.Met
         : Verdict.Missed;
 

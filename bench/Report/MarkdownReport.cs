@@ -61,6 +61,7 @@ internal static class MarkdownReport
             : $"**{Numbers.Times(row.Ratio)}**",
         row.Target is { } target ? $"≥ {target.ToString("0.##", CultureInfo.InvariantCulture)}×"
             : row.Least is { } least ? $"≥ {Numbers.Show(least)}"
+            : row.Most is { } most ? $"≤ {Numbers.Show(most)}"
             : "",
         row.Verdict switch
         {

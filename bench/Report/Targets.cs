@@ -12,6 +12,12 @@ internal static class Targets
     public const double Locks = 6;
     public const double Queue = 3;
 
+    /// <summary>The peer is Quorate's own Raft.</summary>
+    public const double ByzantineWrites = 1.0 / 3;
+
+    /// <summary>No comparison: the highest median latency of a single write in Byzantine mode.</summary>
+    public const double ByzantineWriteMs = 30;
+
     /// <summary>No comparison: changes of another region that a region takes in per second, at least.</summary>
     public const double RegionChanges = 20_000;
 
