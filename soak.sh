@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Three node processes and a gateway under kills, pauses, partitions, wrong clocks, lost and full disks, round after round, with concurrent clients whose
 # acknowledged writes must all be there in the end and whose history must be linearizable.
-# Usage: ./soak.sh [--rounds 200] [--seed N] [--short]
+# Usage: ./soak.sh [--rounds 200] [--seed N] [--short] [--byzantine]
+# --byzantine runs four members in Byzantine mode instead, on Linux; see docs/internals/byzantine.md.
 # The full disk needs a small tmpfs, which only root may mount, and wrong clocks a C compiler; without them the run says that a fault was not exercised.
 set -euo pipefail
 repository=$(cd "$(dirname "$0")" && pwd)

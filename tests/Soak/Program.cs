@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Quorate.Simulation.Cli;
 using Quorate.Soak;
+using Quorate.Soak.Consortium;
 
 SoakOptions options;
 try
@@ -18,7 +19,8 @@ catch (FormatException wrong)
 using var stop = new CancellationTokenSource();
 using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
 using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
-return await SoakRun.RunAsync(options, Console.Out, stop.Token) ? ExitCodes.Success : ExitCodes.Failure;
+var run = options.Byzantine ? ConsortiumRun.RunAsync(options, Console.Out, stop.Token) : SoakRun.RunAsync(options, Console.Out, stop.Token);
+return await run ? ExitCodes.Success : ExitCodes.Failure;
 
 void Stop(PosixSignalContext signal)
 {

@@ -31,7 +31,7 @@ internal sealed class Round(int number, SoakCluster cluster, FaultDeck deck, Fau
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         using var leavers = new Leavers(cluster.Gateway, cluster.Address, $"soak/{number}/gone");
         await Deadline.UntilAsync("a free lock is granted", RecoveryLimit, leavers.HoldAsync, cancel);
-        var workload = new Workload(cluster.Address, number, _history, Ledger);
+        var workload = new Workload([cluster.Address], number, _history, Ledger);
         var working = Task.WhenAll(
             workload.RunAsync(random.Fork(), stop.Token, cancel),
             leavers.RunAsync(random.Fork(), stop.Token, cancel));

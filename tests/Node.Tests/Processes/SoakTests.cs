@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using Xunit.Abstractions;
 
 namespace Quorate.Node.Tests.Processes;
@@ -10,25 +11,37 @@ public sealed class SoakTests(ITestOutputHelper output)
 {
     private const int Rounds = 10;
 
+    /// <summary>A kill, a pause, a partition of one member and of two, and a kill of all. Four final rounds always follow.</summary>
+    private const int ByzantineRounds = 5;
+
     /// <summary>Far more than it takes; a machine under load is slow to start processes.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
 
     private static readonly TimeSpan Farewell = TimeSpan.FromMinutes(1);
 
     [Fact]
-    public async Task Ten_rounds_of_faults_lose_no_acknowledged_write_and_stay_linearizable()
+    public Task Ten_rounds_of_faults_lose_no_acknowledged_write_and_stay_linearizable() => RunAsync(Rounds);
+
+    [LinuxFact]
+    public Task Byzantine_members_stay_linearizable_under_faults_an_address_change_and_a_join()
+    {
+        var rounds = Environment.GetEnvironmentVariable("QUORATE_BYZANTINE_ROUNDS");
+        return RunAsync(string.IsNullOrEmpty(rounds) ? ByzantineRounds : int.Parse(rounds, CultureInfo.InvariantCulture), "--byzantine");
+    }
+
+    private async Task RunAsync(int rounds, params string[] arguments)
     {
         // Beside the tests' own output, in the same configuration.
         var framework = new DirectoryInfo(Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory));
         var soak = Path.Combine(Root(framework), "tests/Soak/bin", framework.Parent!.Name, framework.Name, "Quorate.Soak.dll");
-        using var process = Process.Start(new ProcessStartInfo("dotnet", ["exec", soak, "--short", "--rounds", $"{Rounds}"])
+        using var process = Process.Start(new ProcessStartInfo("dotnet", ["exec", soak, "--short", "--rounds", $"{rounds}", .. arguments])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         })!;
         var (said, errors) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
-        using var limit = new CancellationTokenSource(Limit);
+        using var limit = new CancellationTokenSource(Limit * Math.Max(1, rounds / Rounds));
         try
         {
             await process.WaitForExitAsync(limit.Token);
@@ -59,5 +72,10 @@ public sealed class SoakTests(ITestOutputHelper output)
         }
 
         throw new InvalidOperationException($"no Admin.sln above {below.FullName}");
+    }
+
+    private sealed class LinuxFactAttribute : FactAttribute
+    {
+        public LinuxFactAttribute() => Skip = OperatingSystem.IsLinux() ? null : "the relays between members need Linux's /proc";
     }
 }

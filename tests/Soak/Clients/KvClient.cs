@@ -79,12 +79,27 @@ internal sealed class KvClient : IDisposable
     /// <summary>Null when it could not be found out now.</summary>
     public Task<ConsistencyReport?> ConsistencyAsync(CancellationToken cancel) => TryGetAsync<ConsistencyReport>(Routes.Consistency, cancel);
 
+    /// <summary>Null when the gateway does not respond.</summary>
+    public Task<ConsortiumView?> ConsortiumAsync(CancellationToken cancel) => TryGetAsync<ConsortiumView>(Routes.Consortium, cancel);
+
     /// <summary>Whether leadership was handed over.</summary>
-    public async Task<bool> TransferAsync(string target, CancellationToken cancel)
+    public Task<bool> TransferAsync(string target, CancellationToken cancel) => TryPostAsync(Routes.Leadership, new TransferLeadershipRequest(target), cancel);
+
+    /// <summary>Whether the member's vote for the motion was acknowledged.</summary>
+    public Task<bool> ProposeAsync(MotionRequest motion, CancellationToken cancel) => TryPostAsync(Routes.Motions, motion, cancel);
+
+    public void Dispose() => _http.Dispose();
+
+    private static Uri Path(string path) => new(path, UriKind.Relative);
+
+    public static bool IsLost(Exception error, CancellationToken cancel) =>
+        error is HttpRequestException or IOException or JsonException || (error is OperationCanceledException && !cancel.IsCancellationRequested);
+
+    private async Task<bool> TryPostAsync<T>(string path, T body, CancellationToken cancel)
     {
         try
         {
-            using var response = await _http.PostAsJsonAsync(Path(Routes.Leadership), new TransferLeadershipRequest(target), ContractJson.Options, cancel);
+            using var response = await _http.PostAsJsonAsync(Path(path), body, ContractJson.Options, cancel);
             return response.IsSuccessStatusCode;
         }
         catch (Exception e) when (IsLost(e, cancel))
@@ -92,13 +107,6 @@ internal sealed class KvClient : IDisposable
             return false;
         }
     }
-
-    public void Dispose() => _http.Dispose();
-
-    private static Uri Path(string path) => new(path, UriKind.Relative);
-
-    private static bool IsLost(Exception error, CancellationToken cancel) =>
-        error is HttpRequestException or IOException or JsonException || (error is OperationCanceledException && !cancel.IsCancellationRequested);
 
     private async Task<T?> TryGetAsync<T>(string path, CancellationToken cancel)
         where T : class

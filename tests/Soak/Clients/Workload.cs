@@ -4,7 +4,8 @@ using Quorate.Simulation.Time;
 namespace Quorate.Soak.Clients;
 
 /// <summary>Concurrent clients that use a few keys in every way there is, and fill the ledger, until they are told to stop.</summary>
-internal sealed class Workload(Uri gateway, int round, History history, Ledger ledger)
+/// <param name="gateways">The clients are spread over them.</param>
+internal sealed class Workload(IReadOnlyList<Uri> gateways, int round, History history, Ledger ledger)
 {
     private const int Clients = 6;
     private const int Keys = 4;
@@ -34,7 +35,7 @@ internal sealed class Workload(Uri gateway, int round, History history, Ledger l
 
     private async Task RunAsync(int number, SeededRandom random, CancellationToken stop, CancellationToken cancel)
     {
-        using var client = new KvClient(gateway);
+        using var client = new KvClient(gateways[number % gateways.Count]);
         for (var i = 0; !stop.IsCancellationRequested; i++)
         {
             if (i % LedgerEvery == 0)

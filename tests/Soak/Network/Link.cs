@@ -112,7 +112,8 @@ internal sealed class Link : IDisposable
         }
     }
 
-    private async Task ServeAsync(Socket near)
+    /// <summary>Relays an accepted connection until it ends.</summary>
+    public async Task ServeAsync(Socket near)
     {
         using var far = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         using (near)

@@ -47,11 +47,14 @@ internal sealed class ChildProcess : IDisposable
         _process.OutputDataReceived += (_, line) => Take(line.Data);
         _process.ErrorDataReceived += (_, line) => Take(line.Data);
         _process.Start();
+        Id = _process.Id;
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
     }
 
     public string Name { get; }
+
+    public int Id { get; }
 
     /// <summary>SIGSTOP has been sent, and no SIGCONT since.</summary>
     public bool IsPaused { get; private set; }
