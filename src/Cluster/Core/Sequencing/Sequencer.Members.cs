@@ -90,7 +90,8 @@ public sealed partial class Sequencer
         Lease = LeaseTime.FromMs(Math.Max(Lease.Ms, Reached(roster, each => each.ClaimMs, denominator: 3) ?? 0));
 
         // A writer that is behind claims an old lease time. An offset from that claim would put wall time ahead by the writer's lag.
-        member.WallOffsetMs = Math.Clamp(record.WallMs, 0, GenesisState.LatestMs) - Math.Max(claimMs, Lease.Ms);
+        var clockMs = Math.Clamp(record.WallMs, 0, GenesisState.LatestMs);
+        member.WallOffsetMs = clockMs - Math.Max(claimMs, Lease.Ms);
         var wallMs = Lease.Ms + Reached(roster, each => each.WallOffsetMs, denominator: 2) ?? 0;
 
         var batch = member.Assemble(record);
@@ -100,7 +101,7 @@ public sealed partial class Sequencer
             Append(kind, data, wallMs, signer, entries);
         }
 
-        member.Note(new(record with { Part = record.IsLast ? default : batch }, Index, Lease, record.WallMs - Time.UnixMs) { Member = signer });
+        member.Note(new(record with { Part = record.IsLast ? default : batch }, Index, Lease, clockMs - Time.UnixMs) { Member = signer });
         BytesSinceSnapshot += record.Part.Length + RecordOverhead;
         return true;
     }

@@ -44,6 +44,10 @@ public static class AccessKinds
 /// <param name="TtlMs">How long it is valid; null: until it is deleted.</param>
 public sealed record AccessPut(AccessKind Kind, string Name, IReadOnlyList<string> Values, long? TtlMs) : Command
 {
+    /// <summary>A value counts for its length only, which is far less than the memory that a short one takes.</summary>
+    private const int MaxShortValues = 64;
+    private const int ShortValueLength = 8;
+
     /// <summary>A cluster that is full may be the emergency.</summary>
     internal override bool IsLease => Kind is AccessKind.Emergency;
 
@@ -55,7 +59,8 @@ public sealed record AccessPut(AccessKind Kind, string Name, IReadOnlyList<strin
     {
         // Every member could read the hash and guess the password offline.
         footprint.Unsupported = Kind == AccessKind.Password ? "password" : null;
-        footprint.Alone().Text(Name, Footprint.MaxLabelLength, "name").Require(!(TtlMs < 0), "ttlMs");
+        footprint.Alone().Text(Name, Footprint.MaxLabelLength, "name").Require(!(TtlMs < 0), "ttlMs")
+            .Require(Values.Count(value => value.Length < ShortValueLength) <= MaxShortValues, "values");
     }
 }
 

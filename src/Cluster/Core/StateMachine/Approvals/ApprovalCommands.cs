@@ -14,11 +14,14 @@ public sealed record ApprovalOpen(
     /// <summary>Finding a request reads all of them.</summary>
     internal const int MaxOpen = 4096;
 
+    private const int MaxVoters = 256;
+
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Approvals.Apply(this, context);
 
     internal override long Growth(ClusterState state, in ApplyContext context) => ApprovalTable.SizeOf(Subject, Content);
 
     internal override void Declare(Footprint footprint) => footprint.Alone().Limited(footprint.State.Approvals, ItemKind.Part, MaxOpen)
+        .Range(Voters.Count, 0, MaxVoters, "voters")
         .Text(Account + Fingerprint, Footprint.MaxLabelLength, "account").Range(TtlMs, 1, Footprint.YearMs, "ttlMs").Work += 16 * MaxOpen;
 
     internal override IEnumerable<StateItem> Created(CommandResult result) =>
@@ -30,7 +33,17 @@ public sealed record ApprovalVote(long Id, string Account, bool Agrees) : Comman
 {
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Approvals.Apply(this, state, context);
 
-    internal override void Declare(Footprint footprint) => footprint.Alone().Text(Account, Footprint.MaxLabelLength, "voter");
+    internal override void Declare(Footprint footprint)
+    {
+        footprint.Alone().Text(Account, Footprint.MaxLabelLength, "voter");
+
+        // A request can have any number of votes, and each vote copies the earlier ones.
+        if (Agrees && footprint.State.Approvals.Get(Id) is { } request)
+        {
+            footprint.Items.Add((ApprovalTable.ItemOf(Id, isProposal: false), ItemUse.Stores));
+            footprint.Work += (long)StateSize.Item * request.Agreed.Count;
+        }
+    }
 }
 
 /// <summary>Makes use of an approval, which is good once.</summary>

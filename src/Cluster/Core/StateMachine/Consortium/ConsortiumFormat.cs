@@ -71,7 +71,7 @@ internal static class ConsortiumFormat
     public static void Write(ByteWriter writer, Motion motion) => writer
         .Bytes(motion.Change.Span).VarInt(motion.Id).String(motion.Proposer).List(motion.Agreed, WriteName).List(motion.Refused, WriteName)
         .Byte((byte)motion.Status).OptionalString(motion.Reason).Time(motion.CreatedAt).Lease(motion.ExpiresAt).Optional(motion.Missing, Write)
-        .Optional(motion.Outcome, ResultCodec.Write).Bytes(motion.Audit.Span);
+        .Optional(motion.Outcome, ResultCodec.Write).Bytes(motion.Audit.Span).List(motion.Seconders, WriteName);
 
     public static Motion ReadMotion(ref ByteReader reader)
     {
@@ -83,6 +83,7 @@ internal static class ConsortiumFormat
         {
             Change = change,
             Audit = reader.Bytes().ToArray(),
+            Seconders = ReadNames(ref reader),
         };
     }
 

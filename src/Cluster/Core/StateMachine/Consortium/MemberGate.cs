@@ -1,6 +1,9 @@
+using Quorate.Core.StateMachine.Elections;
 using Quorate.Core.StateMachine.Grants;
+using Quorate.Core.StateMachine.Locks;
 using Quorate.Core.StateMachine.Nodes;
 using Quorate.Core.StateMachine.Procedures;
+using Quorate.Core.StateMachine.Queues;
 using Quorate.Core.StateMachine.Sessions;
 using Quorate.Core.StateMachine.Transactions;
 using Quorate.Core.StateMachine.Workflows;
@@ -52,7 +55,7 @@ internal sealed class MemberGate(ClusterState state, ConsortiumTable table)
             : null;
         return table.StateOf(signer) is null ? ConsortiumResult.Reject(RejectionKind.NotAMember, signer)
             : field is not null ? ConsortiumResult.Reject(RejectionKind.Invalid, field)
-            : RefuseWork(envelope.Command, signer) is { } busy ? busy
+            : RefuseWork(envelope, signer) is { } busy ? busy
             : envelope.Session is not { } number ? null
             : table.SessionOwner(number.Session) is { } owner && owner != signer ? NotOwner("session", owner)
             : state.Sessions.Reply(number) is null ? RefuseBeyondCeiling(signer, envelope.Command.CanBeWithdrawn ? bodyBytes : 0)
@@ -64,6 +67,7 @@ internal sealed class MemberGate(ClusterState state, ConsortiumTable table)
     {
         var range = table.StateOf(signer)!.Number << RequestNumberBits;
         state.Grants.MaxSharers = MaxSharers;
+        state.Locks.IsDeadlock ??= IsDeadlock;
         return envelope with
         {
             Request = Scoped(envelope.Request),
@@ -195,6 +199,25 @@ internal sealed class MemberGate(ClusterState state, ConsortiumTable table)
         return result;
     }
 
+    /// <summary>
+    /// The member that a motion is applied for; null if there is no candidate. A member that proposed the same bytes first must neither own what the
+    /// policy's members create, nor make their motion fail with its own full share.
+    /// </summary>
+    public string? ChooseProposer(IEnumerable<string> candidates, Command command, Footprint footprint, ApplyContext context)
+    {
+        var policies = footprint.Written.Select(each => table.PolicyOf(each.Area, each.Name)).OfType<MemberPolicy>().Distinct().ToList();
+        return candidates.OrderBy(member => policies.Count(policy => !policy.Lists(member)))
+            .ThenBy(member => RefuseGrowth(command, footprint, member, context) is not null).FirstOrDefault();
+    }
+
+    /// <summary>Whether the signer may withdraw what one of its requests got. Another member can have the holder's name, and a shared token, by now.</summary>
+    public bool MayUndo(Command undo) => (undo switch
+    {
+        LockGiveBack back => Owners.OwnerOf(new(state.Locks.Area, back.Name, ItemKind.Holder, back.Owner)),
+        ElectionResign resign => Owners.OwnerOf(new(state.Elections.Area, resign.Name, ItemKind.Holder, resign.Candidate)),
+        _ => null,
+    } ?? state.Signer) == state.Signer;
+
     public void NoteCreated(Command command, CommandResult result, string member)
     {
         foreach (var item in command.Created(result))
@@ -228,6 +251,7 @@ internal sealed class MemberGate(ClusterState state, ConsortiumTable table)
     {
         NoteEvents();
         Owners.Sweep();
+        state.Grants.EvictLong();
         for (var i = 0; i < table.Members.Count; i++)
         {
             table.Members[i].Retries.Shorten(Math.Min(RetryTable.MaxBytes, Share / 6));
@@ -246,7 +270,11 @@ internal sealed class MemberGate(ClusterState state, ConsortiumTable table)
     private static long GrowthOf(Command command, ClusterState state, ApplyContext context) => command switch
     {
         ProcedureCommit commit => GrowthOf(commit.Effects, state, context),
-        Transaction both => Math.Max(both.Then.Sum(each => each.Growth(state, context)), both.Else.Sum(each => each.Growth(state, context))),
+        Transaction both => Math.Max(both.Then.Sum(each => GrowthOf(each, state, context)), both.Else.Sum(each => GrowthOf(each, state, context))),
+
+        // A full queue can drop a short message for a long one, or deliver the new messages before it drops any.
+        QueueEnqueue enqueue when state.Queues.Get(enqueue.Name) is { Settings.Overflow: QueueOverflow.DropOldest } queue
+            && queue.Added(enqueue.Messages, context) is var (count, bytes) => (count * StateSize.Item) + bytes,
         _ => command.Growth(state, context),
     };
 
@@ -268,9 +296,34 @@ internal sealed class MemberGate(ClusterState state, ConsortiumTable table)
         }
     }
 
-    /// <summary>Renewals are exempt: a busy member must not lose its leases.</summary>
-    private ConsortiumResult.Rejected? RefuseWork(Command command, string member) =>
-        table.StateOf(member)?.BusyUntil - (state.Lease.Ms * WorkPerMs) > MaxWorkBurst && !command.IsRenewal
+    /// <summary>Equal owner names of two members are different owners, so a cycle that passes from one to the other is not a deadlock.</summary>
+    private bool IsDeadlock(IReadOnlyList<CycleStep> cycle, IReadOnlyList<LockPart> wanted)
+    {
+        return cycle.Zip(cycle.Skip(1).Append(cycle[0]), (step, next) => MemberOf(step.Lock, step.HeldBy) == MemberOf(next.Lock, next.Owner)).All(same => same);
+
+        // The request is not in the index yet.
+        string? MemberOf(string name, string owner) => owner == cycle[0].Owner && wanted.Any(part => part.Name == name)
+            ? state.Actor
+            : Owners.Get(new(state.Locks.Area, name, ItemKind.Holder, owner))?.Member;
+    }
+
+    /// <summary>Every replica hashes a remembered result each time that it is returned, so a retry is charged for it.</summary>
+    private ConsortiumResult.Rejected? RefuseWork(CommandEnvelope envelope, string signer)
+    {
+        var remembered = (envelope.Session is { } number ? state.Sessions.Reply(number)?.Bytes : null)
+            ?? (envelope.IdempotencyKey is { } key ? state.Retries.Get(key)?.Bytes : null);
+        var refusal = RefuseWork(envelope.Command, signer, isLong: remembered > Footprint.MaxPayloadBytes);
+        if (refusal is null && remembered is { } bytes)
+        {
+            Spend(signer, bytes);
+        }
+
+        return refusal;
+    }
+
+    /// <summary>Renewals with short results are exempt: a busy member must not lose its leases.</summary>
+    private ConsortiumResult.Rejected? RefuseWork(Command command, string member, bool isLong = false) =>
+        table.StateOf(member)?.BusyUntil - (state.Lease.Ms * WorkPerMs) > MaxWorkBurst && (isLong || !command.IsRenewal)
             ? ConsortiumResult.Reject(RejectionKind.LimitReached, "work")
             : null;
 

@@ -17,7 +17,9 @@ public sealed record MemberPolicy(string Area, string Prefix, IReadOnlyList<stri
 
     internal bool IsIn(string area) => Area == area || Area == AllAreas;
 
-    internal bool IsMetBy(IEnumerable<string> voters) => voters.Count(voter => Members.Count == 0 || Members.Contains(voter)) >= Required;
+    internal bool Lists(string member) => Members.Count == 0 || Members.Contains(member);
+
+    internal bool IsMetBy(IEnumerable<string> voters) => voters.Count(Lists) >= Required;
 
     internal string? InvalidField(Roster roster) =>
         !Areas.Contains(Area) ? "area"

@@ -43,6 +43,9 @@ public sealed record Motion(
     /// <summary>The audit context of a procedure call, which is recorded with the call's result.</summary>
     internal ReadOnlyMemory<byte> Audit { get; init; }
 
+    /// <summary>The members that proposed the same bytes after <see cref="Proposer"/>. One of them can replace it when the motion passes.</summary>
+    internal IReadOnlyList<string> Seconders { get; init; } = [];
+
     internal bool IsCall => Command is ProcedureCommit;
 }
 
@@ -72,6 +75,8 @@ internal sealed class MotionBook(ClusterState state, ConsortiumTable table)
         if (All().FirstOrDefault(each => each is { Status: MotionStatus.Pending, IsCall: false } && each.Change.Span.SequenceEqual(propose.Change.Span))
             is { } same)
         {
+            same = same with { Seconders = signer == same.Proposer ? same.Seconders : [.. same.Seconders.Union([signer])] };
+
             // The later time counts, or a member could make a motion expire by proposing it first.
             return Vote(same with { ExpiresAt = same.ExpiresAt > expiresAt ? same.ExpiresAt : expiresAt }, signer, agrees: true, context);
         }
@@ -190,6 +195,12 @@ internal sealed class MotionBook(ClusterState state, ConsortiumTable table)
                 ? Missing([.. table.Roster.Members.Select(member => member.Name).Except(motion.Refused)]) is not null
                 : table.Roster.ExceedsOneThird(motion.Refused);
             return isLost ? End(motion, MotionStatus.Rejected, outcome: null, context) : Change(motion, context);
+        }
+
+        if (motion.Seconders.Count > 0)
+        {
+            var candidates = motion.Seconders.Prepend(motion.Proposer).Intersect(motion.Agreed);
+            motion = motion with { Proposer = table.Gate.ChooseProposer(candidates, motion.Command, footprint, context) ?? motion.Proposer };
         }
 
         // A vote for a call confirms a computation. It does not lend the voter's rights to the caller.

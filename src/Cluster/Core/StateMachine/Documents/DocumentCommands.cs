@@ -5,7 +5,7 @@ namespace Quorate.Core.StateMachine.Documents;
 /// <summary>A command about a collection or a document in it.</summary>
 public abstract record DocumentCommand(string Collection) : Command
 {
-    /// <summary>Each region that has written a document stays in its vector clock.</summary>
+    /// <summary>Each region that has written a document stays in its vector clock, until a deletion discards the clock.</summary>
     private const int MaxRegions = 8;
 
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Documents.Apply(this, context);
@@ -21,7 +21,7 @@ public abstract record DocumentCommand(string Collection) : Command
     {
         var clock = footprint.State.Documents.Get(Collection)?.Get(key)?.Clock ?? VectorClock.Empty;
         return footprint.Writes(footprint.State.Documents, Collection).Name(key, "key").Name(region, "region", Raft.NodeId.MaxLength)
-            .Require(clock[region] > 0 || clock.Counters.Count < MaxRegions, "region");
+            .Require(this is DocumentDelete || clock[region] > 0 || clock.Counters.Count < MaxRegions, "region");
     }
 }
 

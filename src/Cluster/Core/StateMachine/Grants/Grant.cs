@@ -20,7 +20,10 @@ public sealed record RequestWithdraw(IReadOnlyList<RequestId> Requests) : Comman
 
             foreach (var command in undo)
             {
-                state.Carry(command, context);
+                if (state.Signer is null || state.Consortium.Gate.MayUndo(command))
+                {
+                    state.Carry(command, context);
+                }
             }
 
             if (forget)

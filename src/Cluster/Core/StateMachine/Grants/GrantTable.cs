@@ -1,5 +1,6 @@
 using Quorate.Core.StateMachine.Elections;
 using Quorate.Core.StateMachine.Locks;
+using Quorate.Core.StateMachine.Queues;
 
 namespace Quorate.Core.StateMachine.Grants;
 
@@ -19,6 +20,12 @@ public sealed class GrantTable(ElectionTable elections) : StateTable
     /// <summary>Grants looked at for each that comes, so that many that wait do not hold up one entry.</summary>
     private const int MaxDropped = 2;
 
+    /// <summary>An upper estimate for a command that takes back one lock, or a few messages.</summary>
+    private const int UndoBytes = 2048;
+
+    private const int ReceiptBytes = 16;
+    private const long MaxLongBytes = 32 << 20;
+
     // In the order in which they came or were changed.
     private readonly CowTree<long, Grant> _grants = new(Comparer<long>.Default);
 
@@ -27,6 +34,9 @@ public sealed class GrantTable(ElectionTable elections) : StateTable
     private readonly Dictionary<long, long> _byIndex = [];
     private readonly Dictionary<(string Election, string Candidate), long> _candidacies = [];
     private long _lastPlace;
+
+    // The grants of several locks or many messages, by place. Built on first use, so that only a Byzantine cluster maintains it.
+    private CowTree<long, Grant>? _long;
 
     /// <summary>Requests that could be withdrawn, or were before they came.</summary>
     public int Count => _byRequest.Count;
@@ -144,6 +154,29 @@ public sealed class GrantTable(ElectionTable elections) : StateTable
         return (withdrawn, left.Length > 0 ? [] : grant.Undo, Forget: !left.Any(sharer => sharer.Reply == withdrawn.Reply));
     }
 
+    /// <summary>Evicts the oldest long grants. No member is charged for a grant, and that of a batch can have megabytes.</summary>
+    internal void EvictLong()
+    {
+        if (_long is null)
+        {
+            _long = new(Comparer<long>.Default, SizeOf);
+            foreach (var (place, grant) in _grants.All().Where(pair => IsLong(pair.Value)))
+            {
+                _long.Set(place, grant);
+            }
+        }
+
+        while (_long.Bytes > MaxLongBytes)
+        {
+            var (place, oldest) = _long.First;
+            Remove(place, oldest);
+        }
+    }
+
+    private static long SizeOf(Grant grant) => grant.Undo.Sum(undo => UndoBytes + (undo is QueueGiveBack back ? (long)ReceiptBytes * back.Receipts.Count : 0));
+
+    private static bool IsLong(Grant grant) => grant.Undo is { Count: > 1 } or [QueueGiveBack { Receipts.Count: > UndoBytes / ReceiptBytes }];
+
     private void Share((long Place, Grant Grant)? shared, Sharer sharer)
     {
         if (shared is var (place, grant) && grant.Sharers.Count < MaxSharers && !_byRequest.ContainsKey(sharer.Request))
@@ -179,6 +212,11 @@ public sealed class GrantTable(ElectionTable elections) : StateTable
     {
         var place = ++_lastPlace;
         _grants.Set(place, grant);
+        if (_long is not null && IsLong(grant))
+        {
+            _long.Set(place, grant);
+        }
+
         for (var i = 0; i < grant.Sharers.Count; i++)
         {
             var sharer = grant.Sharers[i];
@@ -203,6 +241,7 @@ public sealed class GrantTable(ElectionTable elections) : StateTable
     private void Remove(long place, Grant grant)
     {
         _grants.Remove(place);
+        _long?.Remove(place);
         _byIndex.Remove(grant.Ticket);
         for (var i = 0; i < grant.Sharers.Count; i++)
         {

@@ -143,7 +143,7 @@ public sealed partial class LockTable
             Put(state);
         }
 
-        var cycle = _graph.FindCycle(terms.Owner);
+        var cycle = FindDeadlock(terms.Owner, parts);
         foreach (var (name, state) in before)
         {
             if (Get(name) is { } tried)
@@ -182,7 +182,7 @@ public sealed partial class LockTable
             Put(WithWait(state, wait, first: state.HoldOf(terms.Owner) is not null));
         }
 
-        if (_graph.FindCycle(terms.Owner) is { } cycle)
+        if (FindDeadlock(terms.Owner, parts) is { } cycle)
         {
             foreach (var part in parts)
             {
@@ -210,6 +210,11 @@ public sealed partial class LockTable
     private CommandResult.LockDeadlock Deadlocked(
         IReadOnlyList<LockPart> parts, string owner, IReadOnlyList<CycleStep> cycle, in ApplyContext context)
     {
+        if (IsDeadlock is not null && cycle.Count > MaxRecordedSteps)
+        {
+            return new CommandResult.LockDeadlock(cycle);
+        }
+
         // The owner may wait for other locks as well: the cycle need not begin with one of these.
         var wanted = cycle.Select(step => parts.FirstOrDefault(part => part.Name == step.Lock)).FirstOrDefault(part => part is not null) ?? parts[0];
         var deadlock = new Deadlock(context.Index, context.Time, owner, wanted.Name, cycle);

@@ -48,8 +48,23 @@ public sealed record RunStart(string Workflow, string? Id, ReadOnlyMemory<byte> 
 
     internal override long Growth(ClusterState state, in ApplyContext context) => StateSize.Of(Workflow + Id) + (state.Workflows.Get(Workflow)?.GrowthOfRun(Input.Length) ?? 0);
 
-    internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Workflows, Workflow).Changes(ItemKind.Part, IdAt(footprint.Index))
-        .Name(Id, "id").OptionalJson(Input, "input").Range(Proposals.Count, 0, Workflows.Workflow.MaxSteps, "proposals");
+    internal override void Declare(Footprint footprint)
+    {
+        var (table, consortium) = (footprint.State.Workflows, footprint.State.Consortium);
+        footprint.Writes(table, Workflow).Changes(ItemKind.Part, IdAt(footprint.Index))
+            .Name(Id, "id").OptionalJson(Input, "input").Range(Proposals.Count, 0, Workflows.Workflow.MaxSteps, "proposals");
+
+        // A definition can be older than a task queue's policy. It lends the queue to the starter only while its own member may write there.
+        if (consortium.Policies.Count > 0 && table.Get(Workflow) is { Member: { } definer } workflow)
+        {
+            footprint.Work += 32L * workflow.Steps.Count * consortium.Policies.Count;
+            var queues = workflow.Steps.Where(step => step.Kind == StepKind.Task).SelectMany(step => (string[])[step.Queue, step.Compensation ?? step.Queue]);
+            foreach (var queue in queues.Distinct().Where(name => consortium.PolicyOf(table.Area, name)?.IsMetBy([definer]) == false))
+            {
+                footprint.Writes(table, queue);
+            }
+        }
+    }
 
     internal string IdAt(long index) => Id ?? string.Create(CultureInfo.InvariantCulture, $"~{index}");
 }
