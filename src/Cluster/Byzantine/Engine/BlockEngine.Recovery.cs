@@ -101,7 +101,8 @@ internal sealed partial class BlockEngine
                 }
             }
 
-            if (_fetching.IsCompleted && (node.NeedsSnapshot || (_isNew && node.IsBehind)) && NextPeer() is { } peer)
+            // One peer's word suffices for a new member, because few of the initial keys may still be in use. The snapshot is verified.
+            if (_fetching.IsCompleted && (node.NeedsSnapshot || (_isNew && node.HighestPeerHeight > node.Height + MinSkippedBlocks)) && NextPeer() is { } peer)
             {
                 var minHeight = node.Height + (node.NeedsSnapshot ? 0 : MinSkippedBlocks);
                 _fetching = Task.Run(() => FetchSnapshotAsync(peer, minHeight));
@@ -146,6 +147,8 @@ internal sealed partial class BlockEngine
             return;
         }
 
+        // An adopted snapshot is served immediately, so the keys that were removed before it lose their access first.
+        AdmitKeys(snapshot.Chain);
         _checkpoints.Clear();
         Persist(() => _resources.Snapshots.Adopt(snapshot.Source));
         _resources.Blocks.Reset(snapshot.Chain.Height);

@@ -49,7 +49,7 @@ internal sealed partial class BlockEngine : IBlockEngine
     {
         (_genesis, _resources, _logger, _disposal) = (genesis, resources, options.Loggers.CreateLogger<ByzantineMember>(), new(StopAsync));
         _status = new MemberStatus { ClusterId = genesis.ClusterId.Value, Key = resources.Host.Id.ToString() };
-        _network = new MemberNetwork(resources.Host, OnReceived, _stop.Token);
+        _network = new MemberNetwork(resources.Host, Post, OnReceived, _stop.Token);
         _sync = new StateSync(_network, resources.Snapshots, resources.Blocks, _stop.Token);
         resources.Host.Handle(StateSync.Protocol, _sync.ServeAsync);
         _network.Start();
@@ -226,11 +226,12 @@ internal sealed partial class BlockEngine : IBlockEngine
     /// <summary>Lets the current and the next members connect, and tells the link for which member it writes.</summary>
     private void Admit()
     {
-        var chain = _executor.Chain;
-        var keys = chain.Validators.Members.Concat(chain.NextValidators.Members).SelectMany(member => member.GatewayKeys.Append(member.Key));
-        _resources.Host.Admit(keys.Select(Keys.ToPeer));
+        AdmitKeys(_executor.Chain);
         Link.WriteAs(_halt is null ? _executor.OwnerOf(OwnKey) : null);
     }
+
+    private void AdmitKeys(ChainState chain) => _resources.Host.Admit(
+        chain.Validators.Members.Concat(chain.NextValidators.Members).SelectMany(member => member.GatewayKeys.Append(member.Key)).Select(Keys.ToPeer));
 
     private void Send(IReadOnlyList<Outgoing> messages)
     {
@@ -267,22 +268,21 @@ internal sealed partial class BlockEngine : IBlockEngine
         }
     }
 
-    private void OnReceived(PeerLink link, IMessage? message, int bytes) => Post(() =>
+    private void OnReceived(PublicKey peer, IMessage? message)
     {
-        link.Queue(-bytes);
-        if (message is null && _network.Find(link.Key) is null)
+        if (message is null && _network.Find(peer) is null)
         {
-            _node?.Disconnected(link.Key);
+            _node?.Disconnected(peer);
         }
         else if (message is null)
         {
-            _node?.Connected(link.Key);
+            _node?.Connected(peer);
         }
         else if (message is not Evidence evidence || !IsPardoned(evidence))
         {
-            _node?.Step(link.Key, message);
+            _node?.Step(peer, message);
         }
-    });
+    }
 
     /// <summary>While the disk is full, the member neither votes nor executes. It resumes when there is space.</summary>
     private void Persist(Action write)

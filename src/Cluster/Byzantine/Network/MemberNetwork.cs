@@ -9,27 +9,20 @@ internal sealed record PhaseReport(MemberPhase Phase, long Height = 0, long Entr
 /// <summary>The consensus stream to one peer.</summary>
 internal sealed class PeerLink(PeerStream stream)
 {
-    private long _queuedBytes;
-
     public PeerStream Stream => stream;
 
     public PublicKey Key { get; } = stream.Peer.ToKey();
 
     public PhaseReport? Report { get; set; }
-
-    /// <summary>Counts the received bytes that wait for the consensus thread.</summary>
-    public long Queue(long bytes) => Interlocked.Add(ref _queuedBytes, bytes);
 }
 
 /// <summary>Keeps one consensus stream to each connected peer, and decodes what arrives on it.</summary>
-/// <param name="received">Receives each message with the bytes that it counts for. The message is null when the link has opened or closed.</param>
-internal sealed class MemberNetwork(PeerHost host, Action<PeerLink, IMessage?, int> received, CancellationToken stop)
+/// <param name="post">Queues work for the consensus thread.</param>
+/// <param name="received">Receives each message on that thread. The message is null when the peer's link has opened or closed.</param>
+internal sealed class MemberNetwork(PeerHost host, Action<Action> post, Action<PublicKey, IMessage?> received, CancellationToken stop)
 {
     public const string Protocol = "/quorate/consensus/1.0.0";
 
-    /// <summary>Further messages of a peer are dropped. The consensus core repairs the loss.</summary>
-    private const int MaxQueuedBytes = 16 << 20;
-    private const int BytesPerMessage = 1024;
     private const byte ReportTag = 0x80;
 
     /// <summary>A new stream resets the core's rate limits for its peer, so a peer may not replace its stream more often.</summary>
@@ -41,6 +34,9 @@ internal sealed class MemberNetwork(PeerHost host, Action<PeerLink, IMessage?, i
     private readonly ConcurrentDictionary<PublicKey, PeerLink> _links = new();
     private readonly ConcurrentDictionary<PeerId, long> _acceptedAtMs = new();
     private readonly ConcurrentDictionary<PeerConnection, bool> _opened = new();
+
+    // An inbox outlasts its link, so that a peer cannot multiply its backlog by replacing its stream.
+    private readonly ConcurrentDictionary<PublicKey, PeerInbox> _inboxes = new();
     private volatile PhaseReport _report = new(MemberPhase.Starting);
     private volatile Misbehavior _misbehavior;
 
@@ -150,15 +146,16 @@ internal sealed class MemberNetwork(PeerHost host, Action<PeerLink, IMessage?, i
     private async Task ReceiveAsync(PeerStream stream)
     {
         var link = new PeerLink(stream);
+        var inbox = _inboxes.GetOrAdd(link.Key, _ => new PeerInbox(post));
         Find(link.Key)?.Stream.Reset();
         _links[link.Key] = link;
         try
         {
             if (_misbehavior != Misbehavior.Isolate)
             {
-                received(link, null, 0);
+                inbox.Add(() => received(link.Key, null));
                 SendReport(link.Key);
-                await stream.ReceiveAsync(MessageCodec.MaxBytes, data => Decode(link, data), stop);
+                await stream.ReceiveAsync(MessageCodec.MaxBytes, data => Decode(link, inbox, data), stop);
             }
         }
         catch (FormatException error)
@@ -168,21 +165,20 @@ internal sealed class MemberNetwork(PeerHost host, Action<PeerLink, IMessage?, i
         finally
         {
             _links.TryRemove(KeyValuePair.Create(link.Key, link));
-            received(link, null, 0);
+            inbox.Add(() => received(link.Key, null));
         }
     }
 
-    private void Decode(PeerLink link, byte[] data)
+    private void Decode(PeerLink link, PeerInbox inbox, byte[] data)
     {
         if (data is [ReportTag, ..])
         {
             link.Report = ChainCodec.Decode(data.AsMemory(1), (ref reader) => new PhaseReport(reader.OneOf<MemberPhase>(), reader.VarInt(), reader.VarInt()));
         }
-        else if (link.Queue(0) < MaxQueuedBytes)
+        else if (!inbox.IsFull)
         {
             var message = MessageCodec.Decode(data);
-            link.Queue(data.Length + BytesPerMessage);
-            received(link, message, data.Length + BytesPerMessage);
+            inbox.Add(() => received(link.Key, message), data.Length);
         }
     }
 }

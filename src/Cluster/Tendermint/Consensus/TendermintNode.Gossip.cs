@@ -24,6 +24,9 @@ public sealed partial class TendermintNode
     /// <summary>Whether an honest member reports a height that is at least two above this node's.</summary>
     public bool IsBehind => Chain.Validators.IncludesHonest(WeightOf(peer => peer.Height > Height + 1));
 
+    /// <summary>The highest height that any peer reports. It may be a lie.</summary>
+    public long HighestPeerHeight => _peers.Count == 0 ? 0 : _peers.Max(peer => peer.Height);
+
     /// <summary>
     /// Whether an honest member, or every peer, has trimmed the next block. The host must then fetch a snapshot and call <see cref="Restore"/>.
     /// </summary>
