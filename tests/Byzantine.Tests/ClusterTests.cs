@@ -35,7 +35,7 @@ public sealed class ClusterTests
         await cluster.StopAsync("c");
         var waiting = cluster.PutAsync("a", "two");
         await cluster.UntilAsync(() => cluster["a"].Status is { HasQuorum: false, FaultTolerance: 0 } && !cluster["a"].Cluster.HasLeader);
-        Assert.Contains("c, d", cluster["a"].Status.Problem);
+        await cluster.UntilAsync(() => cluster["a"].Status.Problem?.Contains("c, d") == true);
         Assert.False(waiting.IsCompleted);
 
         cluster.Start("d");
@@ -66,6 +66,11 @@ public sealed class ClusterTests
             await cluster.PutAsync("a", "key", $"{number}");
         }
 
+        // The chain must end before the members stop, or the three could decide blocks that the intact member lacks.
+        cluster["b"].Misbehavior = cluster["c"].Misbehavior = Misbehavior.Abstain;
+        await cluster.UntilAsync(() => !cluster["b"].Status.Votes && !cluster["c"].Status.Votes);
+        var highest = TestCluster.Initial.Max(name => cluster[name].Engine.NextHeight);
+        await cluster.UntilAsync(() => cluster["a"].Engine.NextHeight >= highest);
         await cluster.StopAsync(TestCluster.Initial);
         foreach (var name in TestCluster.Initial[1..])
         {

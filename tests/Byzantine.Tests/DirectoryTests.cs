@@ -1,3 +1,4 @@
+using Quorate.Gateway.Tests.Hosting;
 using Quorate.Node.Storage;
 
 namespace Quorate.Byzantine.Tests;
@@ -59,7 +60,7 @@ public sealed class DirectoryTests : IDisposable
     public async Task A_corrupt_signing_record_or_a_lost_key_stops_the_start()
     {
         var genesis = GenesisOf("one");
-        await using (var member = ByzantineMember.Start(genesis, new(Data)))
+        await using (var member = ByzantineMember.Start(genesis, new(Data) { Link = new("only") { Timeout = Eventually.Deadline } }))
         {
             await member.Cluster.ExecuteAsync(TestCluster.Put("key"), WriteOptions.None, CancellationToken.None);
         }

@@ -47,6 +47,24 @@ public sealed class JoinTests
     }
 
     [Fact]
+    public async Task A_newcomer_fetches_a_snapshot_although_most_initial_members_are_absent_and_one_serves_nothing()
+    {
+        await using var cluster = await TestCluster.StartAsync(TestCluster.Trimming);
+        while (cluster["a"].Engine.NextHeight < 300)
+        {
+            await cluster.PutAsync("a", "key");
+        }
+
+        await cluster.TrimAsync();
+        await cluster.StopAsync("c", "d");
+        cluster["b"].Misbehavior = Misbehavior.Silent;
+
+        // Only a reports that it has trimmed its blocks. It has a quarter of the weight, and is not the only peer.
+        var newcomer = cluster.Start("a2", bootstrap: "b");
+        await cluster.UntilAsync(() => newcomer.Status.OldestHeight > 256);
+    }
+
+    [Fact]
     public async Task A_snapshot_with_another_hash_is_rejected_and_the_next_peer_is_tried()
     {
         await using var cluster = await TestCluster.StartAsync(TestCluster.Trimming);
@@ -84,9 +102,8 @@ public sealed class JoinTests
         (await connection.OpenAsync(StateSync.Protocol, CancellationToken.None)).Dispose();
 
         await cluster.AdmitAsync("a");
-        await cluster.UntilAsync(() => connection.Closed.IsCancellationRequested);
+        await cluster.UntilAsync(() => connection.Closed.IsCancellationRequested && host.BootstrapConnections.Count == 0);
 
-        Assert.Empty(host.BootstrapConnections);
         await Assert.ThrowsAnyAsync<IOException>(() => connection.OpenAsync(StateSync.Protocol, CancellationToken.None));
         await cluster.UntilAsync(() => cluster["b"].Status.Members[0].GatewayKeys.Count == 0);
     }

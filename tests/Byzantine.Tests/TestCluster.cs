@@ -105,13 +105,22 @@ internal sealed class TestCluster : IAsyncDisposable
         // A file is trimmed only as a whole. The long value ends the current one.
         await PutAsync("a", "filler", new string('x', 20_000));
         var height = this["a"].Engine.NextHeight;
+        var (lastMark, markedFrom) = (0L, 0L);
         while (_running.Values.Any(each => each.Status.OldestHeight < height))
         {
-            await RunAsync("a", new StateMark());
+            var from = this["a"].Status.Height + 1;
+            if (await RunAsync("a", new StateMark()) is CommandResult.StateMarked { Index: var mark } && mark != lastMark)
+            {
+                (lastMark, markedFrom) = (mark, from);
+            }
+
             var later = this["a"].Engine.NextHeight + 8;
             await UntilAsync(() => _running.Values.All(each => each.Status.OldestHeight >= height) || this["a"].Status.Height > later);
             Assert.InRange(later, height, height + 1000);
         }
+
+        // A snapshot that is still in progress would replace the files later.
+        await UntilAsync(() => _running.Values.All(each => (each.Status.SnapshotHeight ?? 0) >= markedFrom));
     }
 
     public async ValueTask DisposeAsync()
