@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Security.Cryptography;
 
 namespace Quorate.Peers.Tests;
 
@@ -95,6 +96,16 @@ public sealed class ConnectionTests : LoopbackTest
 
         await UntilAsync(() => other.LastError(host.Id)?.Contains("another cluster", StringComparison.Ordinal) == true);
         Assert.Empty(host.Connections.Concat(other.Connections));
+    }
+
+    [Fact]
+    public async Task AllKeysOfTheLargestCluster_CanBeAdmitted()
+    {
+        using var key = PeerKey.Generate();
+        await using var host = new PeerHost(key, Patient);
+        var keys = Enumerable.Range(0, 2 * 100 * 17).Select(_ => PeerId.FromPublicKey(RandomNumberGenerator.GetBytes(PeerId.KeyLength)));
+
+        Assert.Null(Record.Exception(() => host.Admit(keys)));
     }
 
     [Fact]

@@ -173,6 +173,19 @@ public sealed class StreamTests : LoopbackTest
         Assert.Equal(["000100010000000100000000" + "000000000000000100000002" + "0101", "000000000000000100000004" + "01020103"], transport.Writes);
     }
 
+    [Fact]
+    public void DisposedStream_HoldsNoReceivedData()
+    {
+        var stream = new YamuxSession(new FakeTransport(), isDialer: true).Open(ignoresLimit: false);
+        stream.Receive(new byte[1000], YamuxFlags.None);
+        Assert.InRange(stream.BufferBytes, 1000, YamuxStream.Window);
+
+        stream.Dispose();
+        stream.Receive(new byte[1000], YamuxFlags.None);
+
+        Assert.Equal(0, stream.BufferBytes);
+    }
+
     /// <summary>Both ends of a stream whose handler leaves the reading to the test.</summary>
     private async Task<(PeerStream Sender, PeerStream Receiver)> OpenHeldAsync()
     {

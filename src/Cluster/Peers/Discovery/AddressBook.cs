@@ -7,7 +7,8 @@ namespace Quorate.Peers;
 /// <summary>The newest address record of each key, this host's included, and addresses from the configuration. Thread-safe.</summary>
 internal sealed class AddressBook(PeerKey key, string network)
 {
-    public const int MaxRecords = 1024;
+    /// <summary>Enough for all keys of the largest cluster, before and after a change of members.</summary>
+    public const int MaxRecords = 4096;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<PeerId, AddressRecord> _records = [];

@@ -26,6 +26,9 @@ internal sealed class YamuxStream(YamuxSession session, uint id, bool isInbound)
 
     public int ReceiveWindow { get; private set; } = Window;
 
+    /// <summary>The memory that the stream holds for received data.</summary>
+    public int BufferBytes => _received.Length;
+
     public async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken ct)
     {
         int count;
@@ -116,7 +119,8 @@ internal sealed class YamuxStream(YamuxSession session, uint id, bool isInbound)
     {
         lock (session.Gate)
         {
-            _isDisposed = true;
+            // The session's send queue can keep the stream alive after its slot is free, for as long as the peer does not read.
+            (_isDisposed, _received, _start, _end) = (true, [], 0, 0);
             WakeReader(inline: false);
             RemoveIfFinished();
         }
@@ -134,7 +138,7 @@ internal sealed class YamuxStream(YamuxSession session, uint id, bool isInbound)
     public void Receive(ReadOnlySpan<byte> data, YamuxFlags flags)
     {
         ReceiveWindow -= data.Length;
-        if (!data.IsEmpty && !_isFinReceived)
+        if (!data.IsEmpty && !_isFinReceived && !_isDisposed)
         {
             Append(data);
             WakeReader(ReadsInline);
