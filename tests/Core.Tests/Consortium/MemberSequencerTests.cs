@@ -169,6 +169,23 @@ public sealed class MemberSequencerTests
     }
 
     [Fact]
+    public void MembersThatLag_DoNotHelpALiarToPutWallTimeAhead()
+    {
+        const long LagMs = 10 * SlackMs;
+        var lagging = Record(1) with { ElapsedMs = SlackMs, WallMs = WallMs + LagMs };
+        for (long ms = SlackMs; ms <= LagMs; ms += SlackMs)
+        {
+            var current = Record(2) with { Number = ms, ElapsedMs = SlackMs, WallMs = WallMs + ms };
+            Assert.All([A, B], member => Assert.True(_log.Take(current, member, Members, _entries)));
+        }
+
+        Assert.All([B, C], member => Assert.True(_log.Take(lagging, member, Members, _entries)));
+        Assert.True(_log.Take(Record(3) with { WallMs = 2 * WallMs }, D, Members, _entries));
+
+        Assert.InRange(_log.Time.UnixMs, WallMs + LagMs, WallMs + LagMs + SlackMs);
+    }
+
+    [Fact]
     public void Peer_TicksFourTimesASecond_AndWhenALeaseEnds()
     {
         var peer = PeerOf(A);
