@@ -1,6 +1,7 @@
 using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Approvals;
+using Quorate.Core.StateMachine.Audit;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Elections;
 using Quorate.Core.StateMachine.Events;
@@ -182,6 +183,22 @@ public sealed class MotionTests
         AssertRejected(RejectionKind.MotionNotFound, _log.Apply(A, new MotionVote(ticket, true)));
         Assert.Equal(called, _log.Apply(D, call, key: "k"));
         Assert.Equal(10, _log.State.Ledger.Get("bob")!.Balance);
+    }
+
+    [Fact]
+    public void Procedure_IsAuditedOnceWithItsResult_AlsoAfterASnapshot()
+    {
+        var audit = new AuditContext("dora", "token", "", "", "write", "callProcedure", "procedures/p");
+        var ticket = Assert.IsType<ConsortiumResult.Confirming>(_log.Apply(D, new CommandEnvelope(default, Call([]), Audit: audit))).Ticket;
+        Assert.Empty(_log.Events.OfType<CommandAudited>());
+        var (replica, events) = (_log.Restored(), new List<StateEvent>());
+
+        Vote(A, ticket, true);
+        replica.Apply(_log.Last, events, out _);
+
+        var audited = Assert.Single(events.OfType<CommandAudited>());
+        Assert.Equal((D, audit), (audited.Member, audited.Context));
+        Assert.IsType<ProcedureResult.Called>(audited.Result);
     }
 
     [Fact]

@@ -53,7 +53,7 @@ public class LedgerPageTests : ConsoleContext
         Eventually(page, () => Assert.Equal("m2", Find(page, "ledger-owner").TextContent));
         Press(page, "ledger-transfer");
 
-        Eventually(page, () => Assert.Contains("opens a motion", First(page, ".consequence").TextContent));
+        Eventually(page, () => Assert.Contains("opens a motion", Find(page, "confirm-consequences").TextContent));
     }
 
     [Fact]
