@@ -38,7 +38,7 @@ public sealed class DependencyTests
         [Engines] = [Core, Contracts, Node],
         [Byzantine] = [Core, Contracts, Node, Engines, Tendermint, Peers],
         [ClientKafka] = [Client, Contracts, Core, Node, Engines],
-        [Gateway] = [Core, Contracts, Client, Node, Engines, Dashboard],
+        [Gateway] = [Core, Contracts, Client, Node, Engines, Dashboard, Tendermint, Byzantine],
         [Dashboard] = [Client, Contracts],
     };
 

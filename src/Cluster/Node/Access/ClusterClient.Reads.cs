@@ -9,6 +9,13 @@ public sealed partial class ClusterClient
     private long _confirmation;
     private long _reads;
 
+    /// <summary>In a Byzantine cluster, the member that signs this client's commands; see <see cref="ClusterState.LocalMember"/>.</summary>
+    public string? Member
+    {
+        get => Peek(state => state.LocalMember);
+        set => Peek(state => state.LocalMember = value);
+    }
+
     /// <summary>Reads the state so that every write acknowledged before the call is seen, whoever acknowledged it.</summary>
     /// <exception cref="NoQuorumException">No quorum in time.</exception>
     /// <exception cref="OverloadedException">Too many reads are under way.</exception>

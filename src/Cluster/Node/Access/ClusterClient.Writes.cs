@@ -1,11 +1,9 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Quorate.Core.Clocks;
-using Quorate.Core.StateMachine.Audit;
 using Quorate.Core.StateMachine.Elections;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Grants;
-using Quorate.Core.StateMachine.Locks;
 using Quorate.Core.StateMachine.Quotas;
 
 namespace Quorate.Node.Access;
@@ -391,15 +389,4 @@ public sealed partial class ClusterClient
             new(new RequestId(client._clientId, number), command, options.Session, options.IdempotencyKey, options.Reason, options.Fence, RequestWithdraw.IsFor(command),
                 command is { IsRenewal: true } and not ElectionCampaign || client._mirror.Formats.Version < FormatTable.SaysWhoActs ? null : options.Audit);
     }
-}
-
-/// <summary>What travels with a write.</summary>
-/// <param name="Fence">The write happens only while the lock is held with this token.</param>
-/// <param name="Audit">Who asks for it; null: it is not recorded. Renewals never are.</param>
-public sealed record WriteOptions(SessionSequence? Session = null, string? IdempotencyKey = null, string? Reason = null, Fence? Fence = null, AuditContext? Audit = null)
-{
-    public static readonly WriteOptions None = new();
-
-    /// <summary>Receives the request's number when the log has answered it.</summary>
-    public Action<long>? Answered { get; init; }
 }

@@ -145,13 +145,6 @@ public sealed partial class ClusterClient : ILinkEvents, IAsyncDisposable
     /// <summary>Each entry with its result, before its request is answered. Called with the mirror locked: must be quick and must not call back.</summary>
     public event Action<AppliedEntry>? Applied;
 
-    /// <summary>In a Byzantine cluster, the member that signs this client's commands; see <see cref="ClusterState.LocalMember"/>.</summary>
-    public string? Member
-    {
-        get => Peek(state => state.LocalMember);
-        set => Peek(state => state.LocalMember = value);
-    }
-
     /// <summary>Reads the mirror as it is: the latest this client knows, which may lag the leader by moments.</summary>
     public T Peek<T>(Func<ClusterState, T> query)
     {
