@@ -89,7 +89,7 @@ public sealed class HostileCommandProperties
             {
                 Assert.Equal(log.State.Freeze().TableDigests(), replica.Freeze().TableDigests());
                 Assert.All(Names, member => Assert.Equal(log.State.Consortium.UsageOf(member), replica.Consortium.UsageOf(member)));
-                StateInvariants.Check(log.State);
+                StateInvariants.Check(log.State, mayTakeBackAnswers: true);
                 replica = log.Restored();
                 replica.LocalMember = Names[random.Next(Names.Count)];
             }

@@ -21,7 +21,10 @@ internal static class StateInvariants
 {
     private static readonly MessageState[] States = [MessageState.Ready, MessageState.Delayed, MessageState.InFlight, MessageState.Dead];
 
-    public static void Check(ClusterState state)
+    public static void Check(ClusterState state) => Check(state, mayTakeBackAnswers: false);
+
+    /// <param name="mayTakeBackAnswers">A withdrawal or a failed confirmation in the workload can remove a session's newest answer.</param>
+    public static void Check(ClusterState state, bool mayTakeBackAnswers)
     {
         var now = state.Lease;
         Assert.True(state.NextDue is not { } due || due > now, $"something was due at {state.NextDue} and is still there at {now}");
@@ -53,7 +56,7 @@ internal static class StateInvariants
         WorkflowSteps.Check(state);
         LedgerSteps.Check(state);
         Events(state.Events);
-        Sessions(state, now);
+        Sessions(state, now, mayTakeBackAnswers);
         Terms(state.Terms);
         Blobs(state.Blobs, now);
         Documents(state);
@@ -197,12 +200,12 @@ internal static class StateInvariants
         Assert.Equal(kept.Select(item => item.At).Order(), kept.Select(item => item.At)); // 1
     }
 
-    private static void Sessions(ClusterState state, LeaseTime now)
+    private static void Sessions(ClusterState state, LeaseTime now, bool mayTakeBackAnswers)
     {
         foreach (var session in state.Sessions.All())
         {
             Assert.True(session.ExpiresAt > now && session.Id <= state.AppliedIndex.Value, $"{session} outlives its time"); // 1
-            Assert.True(session.MaxSequence == 0 || state.Sessions.Reply(new SessionSequence(session.Id, session.MaxSequence)) is not null, $"{session}"); // 2
+            Assert.True(mayTakeBackAnswers || session.MaxSequence == 0 || state.Sessions.Reply(new(session.Id, session.MaxSequence)) is not null, $"{session}"); // 2
         }
 
         var bound = state.Locks.Range("").SelectMany(each => each.Holds.Select(hold => hold.Session).Concat(each.Waits.Select(wait => wait.Session)))
