@@ -5,6 +5,9 @@ internal static class AuditWords
 {
     private static readonly HashSet<string?> Errors = [.. typeof(ErrorCodes).GetFields().Select(code => code.GetRawConstantValue() as string)];
 
+    /// <summary>In Byzantine mode, any member can name any account, so the name includes the member that signed the entry.</summary>
+    public static string ActorOf(AuditEntry entry) => entry.Member is { } member ? $"{member}::{entry.Account}" : entry.Account;
+
     /// <summary><c>DeleteKey</c> becomes <c>delete key</c>.</summary>
     public static string Of(string operationId) =>
         string.Concat(operationId.Select(letter => char.IsUpper(letter) ? $" {char.ToLowerInvariant(letter)}" : $"{letter}")).TrimStart();

@@ -46,6 +46,23 @@ public class AuditPageTests : ConsoleContext
     }
 
     [Fact]
+    public async Task Trail_InByzantineMode_NamesTheMemberThatSigned()
+    {
+        Gateway.Answer("GET", Routes.Identity, new IdentityView("anna", [], [new(AccessAreas.Audit, AccessLevels.Read)]));
+        Gateway.Answer("GET", $"{Routes.Audit}?resource=locks%2Fl&limit=5", new Page<AuditEntry>([Forced with { Member = "beta" }], null));
+        await Services.GetRequiredService<CurrentUser>().StartAsync();
+
+        var trail = Framed<AuditTrail>(builder =>
+        {
+            builder.OpenComponent<AuditTrail>(0);
+            builder.AddComponentParameter(1, nameof(AuditTrail.Of), Routes.Lock("l"));
+            builder.CloseComponent();
+        });
+
+        Eventually(trail, () => Assert.Equal("beta::anna", Find(trail, "audit-trail").QuerySelector("b")!.TextContent));
+    }
+
+    [Fact]
     public void Period_Chosen_StandsInTheAddressAndIsAskedFor()
     {
         Gateway.Answer("GET", $"{Routes.Audit}?limit=100", new Page<AuditEntry>([], null));

@@ -4,8 +4,10 @@ using Quorate.Client;
 using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Approvals;
+using Quorate.Core.StateMachine.Audit;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Kv;
+using Quorate.Gateway.Timeline;
 using Quorate.Node.Access;
 using Quorate.Peers;
 using Quorate.Tendermint;
@@ -73,6 +75,31 @@ public sealed class SeparateMemberTests(TwoMembers members) : IClassFixture<TwoM
         Assert.Equal(["operator"], (await _alpha.GetAccountAsync("shop")).Roles);
         await Eventually.HoldsAsync(async () => (await _alpha.ListAuditAsync("shop")).Items.Where(entry => entry.Resource == "kv/audited")
             .Select(entry => entry.Member).SequenceEqual(["beta", "alpha"]));
+    }
+
+    [Fact]
+    public async Task Audit_BoundsTheTimesAndNames_ThatAnotherMemberChooses()
+    {
+        var (by, huge) = (new AuditContext("forger", "", "", "", AccessLevels.Write, "runBatch", "batch"), new string('x', 20_000));
+        var batch = new Batch([new KvDelete(huge, null), new KvDelete("valid", null)]);
+        var before = members.Beta.Cluster.Peek(state => state.Time.UnixMs);
+
+        await SignAsync(new AuditReport([new(0, by, "past", null, 1), new(253_402_300_799_999, by, "future", null, 1)]), WriteOptions.None);
+        await SignAsync(batch, new(Audit: by, Fence: new("unheld", 1)));
+        await SignAsync(batch, new(Audit: by));
+        await SignAsync(new AccessPut(AccessKind.Account, "forger", [AccessRoles.Admin], null), WriteOptions.None);
+        await SignAsync(new AccessPut(AccessKind.Emergency, "forger", ["forger", "why"], 1000), new(Audit: by with { Account = huge }));
+
+        var after = members.Beta.Cluster.Peek(state => state.Time.UnixMs);
+        await Eventually.HoldsAsync(async () => (await _alpha.ListAuditAsync("forger")).Items.Count == 4);
+        var entries = (await _alpha.ListAuditAsync("forger")).Items;
+        Assert.All(entries, entry => Assert.InRange(entry.At.ToUnixTimeMilliseconds(), before - 86_400_000, after));
+        Assert.Equal(["kv/valid"], entries.SelectMany(entry => entry.Parts ?? []));
+        var timeline = members.Alpha.Service<TimelineStore>();
+        await Eventually.HoldsAsync(() => timeline.All().Any(item => item.Topic == "system.glass.broken"));
+        Assert.Equal($"beta::{huge[..512]}", timeline.All().Single(item => item.Topic == "system.glass.broken").Who);
+
+        Task SignAsync(Command command, WriteOptions options) => members.Beta.Cluster.ExecuteAsync(command, options, CancellationToken.None);
     }
 
     [Fact]

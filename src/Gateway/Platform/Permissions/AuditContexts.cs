@@ -34,7 +34,9 @@ internal static class AuditContexts
     }
 
     /// <summary>In Byzantine mode, an account's name is unique only within its member.</summary>
-    public static string ActorOf(string? member, string account) => member is null ? account : $"{member}::{account}";
+    /// <remarks>Another member can send a name of any length, and the timeline keeps thousands of names in memory.</remarks>
+    public static string ActorOf(string? member, string account) =>
+        member is null ? account : $"{member}::{string.Concat(account.EnumerateRunes().Take(Names.MaxBytes))}";
 
     public static string ResourceOf(string path) => path.StartsWith(Root, StringComparison.Ordinal) ? path[Root.Length..] : path;
 

@@ -53,6 +53,11 @@ internal static class AuditParts
         (_, ConsortiumResult.Voted voted) => [Routes.Motion(voted.Id)],
         (KvPut put, _) => IfState(put.Key),
         (KvDelete delete, _) => IfState(delete.Key),
+
+        // Nothing limits the names in an operation that a Byzantine cluster has not validated.
+        (_, CommandResult.FenceStale) when audited.Member is not null => null,
+        (Batch batch, CommandResult.Batched { Results: var results }) when audited.Member is not null =>
+            PathsOf([.. batch.Commands.Where((_, i) => results[i] is not ConsortiumResult.Rejected)], change.State),
         (Batch batch, _) => PathsOf(batch.Commands, change.State),
         (Transaction transaction, CommandResult.TransactionDone { Succeeded: false } or CommandResult.TransactionRefused { Succeeded: false }) => PathsOf(transaction.Else, change.State),
         (Transaction transaction, _) => PathsOf(transaction.Then, change.State),

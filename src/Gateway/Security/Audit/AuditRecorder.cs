@@ -15,6 +15,8 @@ internal sealed partial class AuditRecorder : BackgroundService
     /// <summary>Entries in memory while the disk takes none. What comes then is missing here, and a note says so; other gateways have it.</summary>
     private const int MaxWaiting = 1 << 16;
 
+    private const long MaxForeignAgeMs = 86_400_000;
+
     /// <summary>Places in <see cref="Logs"/>.</summary>
     private const int Acts = 0;
     private const int Writes = 1;
@@ -112,7 +114,7 @@ internal sealed partial class AuditRecorder : BackgroundService
                 case AuditReported reported:
                     foreach (var (part, note) in reported.Notes.Index())
                     {
-                        Add(seen, new Made(EntryOf(seen, note.Context, DateTimeOffset.FromUnixTimeMilliseconds(note.AtMs), note.Result, note.Reason, note.Count), part));
+                        Add(seen, new Made(EntryOf(seen, note.Context, TimeOf(note, seen), note.Result, note.Reason, note.Count), part));
                     }
 
                     break;
@@ -224,6 +226,10 @@ internal sealed partial class AuditRecorder : BackgroundService
             _archive.Add(entry.Region ?? _region, new EventView(0, entry.At, "system.audit.act", ProblemSeverities.Info, entry.Resource, what, who));
         }
     }
+
+    /// <summary>The archive creates a partition for each period that has a record, so another member must not choose the time freely.</summary>
+    private static DateTimeOffset TimeOf(AuditNote note, in Seen seen) =>
+        DateTimeOffset.FromUnixTimeMilliseconds(seen.IsForeign ? Math.Clamp(note.AtMs, seen.At.UnixMs - MaxForeignAgeMs, seen.At.UnixMs) : note.AtMs);
 
     private static Dictionary<string, long> Merge(IReadOnlyDictionary<string, long> left, IReadOnlyDictionary<string, long> right) =>
         left.Concat(right).GroupBy(pair => pair.Key).ToDictionary(of => of.Key, of => of.Max(pair => pair.Value));
