@@ -14,11 +14,15 @@ public static partial class CommandLine
           --urls VALUE                    Listen addresses of the API and console. Also ASPNETCORE_URLS. A non-loopback address
                                           needs TLS. List (;). Default: http://localhost:5080
           --data VALUE                    Directory for all durable data of this process. Default: ./data
-          --nodes VALUE                   Nodes in this process. It is 0 with Cluster:Members or Cluster:Log. 0 to 9. Default: 3
+          --nodes VALUE                   Nodes in this process. It is 0 with Cluster:Members or Cluster:Log. In Byzantine mode:
+                                          the members of a new cluster, by default 4. 0 to 9. Default: 3
           --members VALUE                 External nodes, each as id=host:port. List (,).
           --format VALUE                  Finalizes an upgrade: the newest log format that the cluster may use. Raising the
                                           format cannot be undone. 1 or more. Default: The format of the stored data; the newest
                                           on a log backend
+          --genesis VALUE                 The cluster's genesis file. With it, this process runs one member. Default: None: all
+                                          members run in this process
+          --bootstrap VALUE               Addresses of other members. One is enough to discover the rest. List (,).
           --followers VALUE               Up to 8 read replicas in this process. They are stored under followers in the data
                                           directory. List (,). Default: None; reader-1,reader-2 with the demo
           --follow VALUE                  Run as a read replica of the gateway at this URL, instead of as a gateway. It must be
@@ -47,9 +51,10 @@ public static partial class CommandLine
                                           that any storable value can be edited. 1KiB to 64MiB. Default: 1MiB
 
         Cluster:
-          Deployment:Mode                 Cluster or SingleNode. Setting Cluster explicitly grows a single node's directory into
-                                          a cluster. Default: Cluster
-          Consensus:Algorithm             Raft, None for a single node, or Log for a log backend. Default: Raft
+          Deployment:Mode                 Cluster, SingleNode or P2P. Setting Cluster explicitly grows a single node's directory
+                                          into a cluster. Default: Cluster
+          Consensus:Algorithm             Raft, None for a single node, Log for a log backend, or Byzantine with P2P. Default:
+                                          Raft
           Cluster:DataDirectory           The same as --data.
           Cluster:Embedded:Nodes          The same as --nodes.
           Cluster:Members                 The same as --members.
@@ -65,6 +70,16 @@ public static partial class CommandLine
                                           rotation. List (lines). Cluster:SecretFile names a file with the value. Default: None;
                                           random with embedded nodes
           Cluster:Tls                     Certificate directory for mTLS to external nodes.
+
+        Byzantine mode:
+          Consensus:Genesis               The same as --genesis.
+          Deployment:Listen               Address on which the member accepts other members: host:port or a multiaddress.
+                                          Default: 127.0.0.1:7400
+          Deployment:Advertise            Addresses at which other members reach this one. List (,). Default: The listen address
+          Deployment:BootstrapNodes       The same as --bootstrap.
+          Deployment:DiscoveryInterval    Interval at which members exchange addresses. 100ms to 1h. Default: 30s
+          Consensus:RetainedBytes         Size of the blocks retained behind a snapshot. Older receipts cannot be fetched. 1MiB
+                                          or more. Default: 256MiB
 
         Authentication:
           Auth:Mode                       None disables authentication, on loopback only. Default: Tokens
