@@ -26,7 +26,7 @@ internal static class Export
             async _ =>
             {
                 // The header waits for the first row: a source that cannot be read must still get an error response.
-                var columns = format == "csv" ? ColumnsOf(type) : null;
+                var columns = format == "csv" ? ColumnsOf(type, context.RequestServices.GetService<IConsortium>() is not null) : null;
                 var header = columns is null ? "" : string.Join(',', columns) + "\n";
                 await foreach (var row in rows)
                 {
@@ -41,8 +41,12 @@ internal static class Export
             $"quorate-{name}.{format}");
     }
 
-    private static string[] ColumnsOf(Type type) =>
-        [.. Metadata.GetTypeInfo(type).Properties.Where(member => member.Get is not null).Select(member => member.Name)];
+    /// <summary>Outside Byzantine mode, the audit log keeps its released columns: a program may load them into a table.</summary>
+    private static string[] ColumnsOf(Type type, bool isByzantine) =>
+    [
+        .. Metadata.GetTypeInfo(type).Properties.Where(member => member.Get is not null).Select(member => member.Name)
+            .Where(name => isByzantine || type != typeof(AuditEntry) || name != "member"),
+    ];
 
     /// <summary>A text that a spreadsheet would take for a formula gets an apostrophe.</summary>
     private static string Cell(JsonElement row, string column) =>
