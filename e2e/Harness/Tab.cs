@@ -9,11 +9,21 @@ internal sealed partial class Tab : IAsyncDisposable
     private readonly IBrowserContext _context;
     private readonly ConcurrentQueue<string> _faults = new();
 
+    // A page that unloads ends its circuit, and an event that it sends meanwhile is rejected.
+    private volatile bool _isLeaving;
+
     public Tab(IBrowserContext context, IPage page)
     {
         _context = context;
         Page = page;
-        page.PageError += (_, error) => _faults.Enqueue(error);
+        page.FrameNavigated += (_, _) => _isLeaving = false;
+        page.PageError += (_, error) =>
+        {
+            if (!_isLeaving)
+            {
+                _faults.Enqueue($"{page.Url}: {error}");
+            }
+        };
     }
 
     public IPage Page { get; }
@@ -28,6 +38,7 @@ internal sealed partial class Tab : IAsyncDisposable
     /// <summary>Loads a page and waits until its circuit stands and its data is live.</summary>
     public async Task GoAsync(string path)
     {
+        _isLeaving = true;
         await Page.GotoAsync(path);
         await ExpectLiveAsync();
     }
@@ -109,7 +120,7 @@ internal sealed partial class Tab : IAsyncDisposable
         await _context.DisposeAsync();
         if (!ExpectsFaults)
         {
-            Assert.Empty(faults);
+            Assert.True(faults.Length == 0, string.Join('\n', faults));
             Assert.False(broken, "The page shows that its circuit broke.");
         }
     }
