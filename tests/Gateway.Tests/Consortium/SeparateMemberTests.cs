@@ -7,6 +7,7 @@ using Quorate.Core.StateMachine.Approvals;
 using Quorate.Core.StateMachine.Audit;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Kv;
+using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Timeline;
 using Quorate.Node.Access;
 using Quorate.Peers;
@@ -78,6 +79,16 @@ public sealed class SeparateMemberTests(TwoMembers members) : IClassFixture<TwoM
     }
 
     [Fact]
+    public async Task AuditExport_HasTheMemberColumn_AndEventsNameNoLeader()
+    {
+        using var http = new HttpClient { BaseAddress = members.Alpha.Address };
+        http.DefaultRequestHeaders.Authorization = new("Bearer", members.Alpha.Token);
+
+        Assert.EndsWith(",member", (await http.GetStringAsync($"{Routes.AuditExport}?format=csv")).Split('\n')[0]);
+        Assert.DoesNotContain("system.leader.elected", await http.GetStringAsync(Routes.Timeline));
+    }
+
+    [Fact]
     public async Task Audit_BoundsTheTimesAndNames_ThatAnotherMemberChooses()
     {
         var (by, huge) = (new AuditContext("forger", "", "", "", AccessLevels.Write, "runBatch", "batch"), new string('x', 20_000));
@@ -88,7 +99,7 @@ public sealed class SeparateMemberTests(TwoMembers members) : IClassFixture<TwoM
         await SignAsync(batch, new(Audit: by, Fence: new("unheld", 1)));
         await SignAsync(batch, new(Audit: by));
         await SignAsync(new AccessPut(AccessKind.Account, "forger", [AccessRoles.Admin], null), WriteOptions.None);
-        await SignAsync(new AccessPut(AccessKind.Emergency, "forger", ["forger", "why"], 1000), new(Audit: by with { Account = huge }));
+        await SignAsync(new Emergency("forger", "forger", "why", DateTimeOffset.UnixEpoch).Command, new(Audit: by with { Account = huge }));
 
         var after = members.Beta.Cluster.Peek(state => state.Time.UnixMs);
         await Eventually.HoldsAsync(async () => (await _alpha.ListAuditAsync("forger")).Items.Count == 4);

@@ -8,7 +8,7 @@ public abstract class ClusterUnavailableException(string message) : Exception(me
 public sealed class NoQuorumException(bool mayHaveHappened) : ClusterUnavailableException(
     mayHaveHappened
         ? "No quorum responded in time. The write may still be applied, so retry it with the same Idempotency-Key."
-        : "No quorum is available, and nothing was changed. Retry when a majority of nodes is up.")
+        : "No quorum is available, and nothing was changed. Retry when enough members of the cluster are up.")
 {
     public bool MayHaveHappened { get; } = mayHaveHappened;
 }

@@ -1,4 +1,5 @@
 using Quorate.Core.Raft;
+using Quorate.Core.Sequencing;
 using Quorate.Core.StateMachine.Quotas;
 using Quorate.Gateway.Live;
 
@@ -9,7 +10,8 @@ internal static class ClusterNotices
 {
     public static Notice? Of(StateEvent item) => item switch
     {
-        StateEvent.TermBegan { Record: var term } => new(
+        // On a log backend and in Byzantine mode, the only term is nominal.
+        StateEvent.TermBegan { Record: var term } when term.Leader != Sequencer.Leader => new(
             "system.leader.elected",
             term.Cause is ElectionCause.Bootstrap or ElectionCause.Transfer ? Notice.Info : Notice.Warning,
             term.Leader.Value,
