@@ -68,6 +68,25 @@ public sealed class RestartTests(RestartableGateway shared, Chromium browser) : 
     }
 
     [BrowserFact]
+    public async Task Typing_thatTheServerRejects_isSentAgain()
+    {
+        await _gateway.PutAsync("restart/rejected", 1);
+        await using var tab = await browser.OpenAsync(_gateway, "/kv?prefix=restart/&key=restart/rejected");
+        await Expect(tab.TestId("kv-editor")).ToHaveValueAsync("1");
+
+        // A fake rejection: the next event does not reach Blazor, and fails as a rejected one does.
+        await tab.Page.EvaluateAsync("""
+            addEventListener('input', event => {
+              event.stopImmediatePropagation();
+              Promise.reject(new Error("There was an exception invoking 'DispatchEventAsync'."));
+            }, { capture: true, once: true })
+            """);
+        await tab.TestId("kv-editor").FillAsync("2");
+
+        await Expect(tab.TestId("kv-save")).ToBeEnabledAsync();
+    }
+
+    [BrowserFact]
     public async Task Gateway_startedAgain_formsAreAsTheyWereLeft()
     {
         await using var rules = await browser.OpenAsync(_gateway, "/events?view=routing");

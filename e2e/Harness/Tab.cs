@@ -9,21 +9,11 @@ internal sealed partial class Tab : IAsyncDisposable
     private readonly IBrowserContext _context;
     private readonly ConcurrentQueue<string> _faults = new();
 
-    // A page that unloads ends its circuit, and an event that it sends meanwhile is rejected.
-    private volatile bool _isLeaving;
-
     public Tab(IBrowserContext context, IPage page)
     {
         _context = context;
         Page = page;
-        page.FrameNavigated += (_, _) => _isLeaving = false;
-        page.PageError += (_, error) =>
-        {
-            if (!_isLeaving)
-            {
-                _faults.Enqueue($"{page.Url}: {error}");
-            }
-        };
+        page.PageError += (_, error) => _faults.Enqueue($"{page.Url}: {error}");
     }
 
     public IPage Page { get; }
@@ -38,7 +28,6 @@ internal sealed partial class Tab : IAsyncDisposable
     /// <summary>Loads a page and waits until its circuit stands and its data is live.</summary>
     public async Task GoAsync(string path)
     {
-        _isLeaving = true;
         await Page.GotoAsync(path);
         await ExpectLiveAsync();
     }

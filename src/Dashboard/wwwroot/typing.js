@@ -7,8 +7,12 @@ const acts = 'button.primary, button.critical, button[type=submit]';
 // What the browser itself still has to hear after a reconnect comes first: changes by the server must not be answered with what they replaced.
 const replayMs = 100;
 
+// Resends after rejected events, until the user types again.
+const maxRetries = 5;
+
 const typed = new WeakMap();
 let resending = 0;
+let retries = 0;
 
 const fields = () => document.querySelectorAll('textarea, input:not([type=file])');
 
@@ -33,6 +37,7 @@ function onType(event) {
   // Half a character has no place in a message; what is shown is what is sent.
   if (field.value.isWellFormed?.() === false) field.value = field.value.toWellFormed();
   typed.set(field, stateOf(field));
+  if (event.isTrusted) retries = 0;
   if (checkSizes() && isTooLarge(field.value, Number(document.getElementById('unsent-notice').dataset.most))) event.stopImmediatePropagation();
 }
 
@@ -52,6 +57,19 @@ function resend() {
     field.dispatchEvent(new Event('input', { bubbles: true }));
     field.dispatchEvent(new Event('change', { bubbles: true }));
   }
+}
+
+function resendSoon() {
+  clearTimeout(resending);
+  resending = setTimeout(resend, replayMs);
+}
+
+// A busy server can reject an event whose handler a render has just replaced. The field would then show a text that the server does not have.
+function onRejected(event) {
+  if (!`${event.reason?.message}`.includes('DispatchEventAsync') || retries >= maxRetries || ![...fields()].some(field => typed.has(field))) return;
+  event.preventDefault();
+  retries++;
+  resendSoon();
 }
 
 // A server that was started anew knows nothing of the page, which is then loaded again. What stood in a field comes back as soon as that is there again, be it in
@@ -89,8 +107,7 @@ export function onDisconnected() {
 
 export function onReconnected() {
   isDown = false;
-  clearTimeout(resending);
-  resending = setTimeout(resend, replayMs);
+  resendSoon();
 }
 
 /** To be called once, before the circuit starts: what is kept back must not reach Blazor. */
@@ -99,4 +116,5 @@ export function watchTyping() {
   addEventListener('change', onType, true);
   addEventListener('click', onAct, true);
   addEventListener('pagehide', keep);
+  addEventListener('unhandledrejection', onRejected);
 }
