@@ -205,7 +205,8 @@ internal static class StateInvariants
         foreach (var session in state.Sessions.All())
         {
             Assert.True(session.ExpiresAt > now && session.Id <= state.AppliedIndex.Value, $"{session} outlives its time"); // 1
-            Assert.True(mayTakeBackAnswers || session.MaxSequence == 0 || state.Sessions.Reply(new(session.Id, session.MaxSequence)) is not null, $"{session}"); // 2
+            Assert.True(mayTakeBackAnswers || session.MaxSequence == 0
+                || state.Sessions.Reply(new(session.Id, session.MaxSequence)) is not null, $"{session}"); // 2
         }
 
         var bound = state.Locks.Range("").SelectMany(each => each.Holds.Select(hold => hold.Session).Concat(each.Waits.Select(wait => wait.Session)))

@@ -195,7 +195,8 @@ public sealed class ConsortiumTable : StateTable
         Owners.Write(head);
         var own = Members.SelectMany(member => member.Tables.Select(table => (member.Name, Records: table.Freeze()))).ToList();
         return own
-            .SelectMany(table => table.Records.Select(record => RecordOf(Part.MemberRecord, writer => record.Write(writer.String(table.Name).Byte(record.Tag)))))
+            .SelectMany(table => table.Records.Select(record =>
+                RecordOf(Part.MemberRecord, writer => record.Write(writer.String(table.Name).Byte(record.Tag)))))
             .Prepend(RecordOf(Part.Head, writer => writer.Raw(head.WrittenSpan)))
             .Concat(Votes.Freeze().Select(motion => RecordOf(Part.Motion, writer => ConsortiumFormat.Write(writer, motion))))
             .Concat(Owners.Freeze().Select(holding => RecordOf(Part.Holding, writer => ConsortiumFormat.Write(writer, holding))));
