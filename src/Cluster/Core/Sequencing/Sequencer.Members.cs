@@ -106,9 +106,6 @@ public sealed partial class Sequencer
         return true;
     }
 
-    /// <summary>Restarts <see cref="BytesSinceSnapshot"/>. In a Byzantine cluster, every member must call it at the same place in the log.</summary>
-    public void NoteSnapshot() => (SnapshotIndex, BytesSinceSnapshot) = (Index, 0);
-
     private static bool HasFewCommands(ReadOnlyMemory<byte> batch)
     {
         try
