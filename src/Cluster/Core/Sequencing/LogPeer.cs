@@ -92,7 +92,7 @@ public sealed class LogPeer(WriterCard card, int partBytes)
 
         if (Member is not null)
         {
-            // Lease time needs the claims of several members, so no member's record stands in for another's.
+            // Lease time needs the claims of several members, so each member must send its own record.
             var endMs = due?.MsRoundedUp + Log.Slack + 2;
             var endAt = endMs > _claimedMs && endMs - Log.Lease.Ms <= Log.Slack
                 ? _leaseAt!.Value + (TimeSpan.FromMilliseconds(endMs.Value - Log.Lease.Ms + 1) / Pace)

@@ -67,7 +67,7 @@ internal sealed class ConsistencyCheck(ClusterClient cluster, TimeProvider time)
            select (member.Name, 0L, report is null ? null : Convert.ToHexStringLower(report.Hash.Span)),
     ];
 
-    /// <summary>Whoever holds the state: the nodes, the members, or on an engine's log the gateways.</summary>
+    /// <summary>The replicas of the state: the nodes, the members, or the gateways on a log backend.</summary>
     private (string Id, long Applied, string? Hash)[] Copies(long index) => cluster.Peek(state => OfMembers(state.Consortium, index)) is { } members ? members
         : LogLink.Of(cluster) is { } log
         ? [.. from writer in log.Writers let card = writer.Last.Writer select (card.Name, writer.Last.Seen.Value, card.MarkIndex == index ? card.MarkHash : null)]

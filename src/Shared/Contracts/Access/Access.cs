@@ -82,7 +82,8 @@ public static partial class AccessAreas
     /// <summary>Everything there is, and what gives a copy of it: backups, joining nodes and followers.</summary>
     public const string Everything = "*";
 
-    /// <summary>What clients keep and share: all areas but <see cref="Cluster"/>, <see cref="Members"/>, <see cref="Metrics"/>, <see cref="Access"/> and <see cref="Audit"/>.</summary>
+    /// <summary>What clients keep and share: all areas but <see cref="Cluster"/>, <see cref="Members"/>, <see cref="Metrics"/>,
+    /// <see cref="Access"/> and <see cref="Audit"/>.</summary>
     public const string Data = "data";
 
     public const string Keys = "keys";
@@ -150,7 +151,8 @@ public sealed record AccessGrant(string Area, string Level, string Prefix = "")
     public bool Covers(string area, string level) => (Level == level || Level == AccessLevels.Manage || (Level, level) is (AccessLevels.Write, AccessLevels.Read)) && Area switch
     {
         AccessAreas.Everything => true,
-        AccessAreas.Data => area is not (AccessAreas.Everything or AccessAreas.Cluster or AccessAreas.Members or AccessAreas.Metrics or AccessAreas.Access or AccessAreas.Audit),
+        AccessAreas.Data => area is not
+            (AccessAreas.Everything or AccessAreas.Cluster or AccessAreas.Members or AccessAreas.Metrics or AccessAreas.Access or AccessAreas.Audit),
         AccessAreas.Cluster => area is AccessAreas.Cluster or AccessAreas.Members,
         _ => area == Area,
     };
@@ -177,7 +179,8 @@ public sealed record RoleView(string Name, IReadOnlyList<AccessGrant> Grants, bo
 
     /// <summary>The role that writes all data with one prefix, shared state included; null when the name is none of these.</summary>
     public static RoleView? OfDeveloper(string name) => name.StartsWith(DeveloperOf, StringComparison.Ordinal) && name[DeveloperOf.Length..] is { Length: > 0 } prefix
-        ? new(name, [new(AccessAreas.Data, AccessLevels.Write, prefix), new(AccessAreas.Keys, AccessLevels.Write, StateKeys.Prefix + prefix), new(AccessAreas.Cluster, AccessLevels.Read)], BuiltIn: true)
+        ? new(name, [new(AccessAreas.Data, AccessLevels.Write, prefix), new(AccessAreas.Keys, AccessLevels.Write, StateKeys.Prefix + prefix),
+            new(AccessAreas.Cluster, AccessLevels.Read)], BuiltIn: true)
         : null;
 }
 

@@ -24,7 +24,7 @@ internal sealed class CheckpointLog(ClusterState state, ConsortiumTable table)
 {
     private const int KeptPerMember = 2;
 
-    /// <summary>How long a mark without agreement stands in for its member's next marks.</summary>
+    /// <summary>For this long, a member's further requests return its last mark if that has no agreement.</summary>
     private const long PatienceMs = 10_000;
 
     /// <summary>Every mark makes every member hash its state, so the time between a member's marks grows with the state.</summary>
