@@ -62,6 +62,60 @@ public sealed class CatchUpTests : IAsyncLifetime
         (await unknown.GetAsync(Routes.Limits)).Problem(HttpStatusCode.Unauthorized, ErrorCodes.Unauthorized);
     }
 
+    /// <summary>A gateway reloads its mirror after a restore or a refound.</summary>
+    [Fact]
+    public async Task OpenRequests_WhileTheMirrorReloads_EndOnlyIfTheirTokenIsRevoked()
+    {
+        var (kept, revoked) = (await _admin.IssueTokenAsync("admin"), await _admin.IssueTokenAsync("admin"));
+        await using var other = await ClusterFixture.JoinAsync(_cluster, services => services.AddSingleton(_links.To(_cluster)), Tokens);
+        using var http = new HttpClient { BaseAddress = other.Address };
+        using StreamReader keptWatch = await WatchAsync(kept.Token), revokedWatch = await WatchAsync(revoked.Token);
+        var directory = other.Service<AccessDirectory>();
+        var caller = directory.Find(kept.Token)!;
+
+        _links.StopAfter(1);
+        other.Cluster.Discard();
+        await _admin.RevokeTokenAsync(revoked.Id);
+        await Eventually.HoldsAsync(() =>
+        {
+            foreach (var link in other.Cluster.Links)
+            {
+                ((ILinkEvents)other.Cluster).OnStatus(link, link.Status!);
+            }
+
+            return other.Cluster.AppliedIndex.Value == 1;
+        });
+        var whileLoading = (directory.IsEmpty, directory.HasLostNothing(caller));
+        _links.Resume(other.Cluster);
+        await Eventually.HoldsAsync(() => other.Cluster.HasCaughtUp);
+        (await other.Api.PutAsync(Routes.Key("k"), """{"value":"reloaded"}""")).Ok();
+
+        Assert.True(await ShowsTheWriteAsync(keptWatch));
+        await Assert.ThrowsAnyAsync<IOException>(() => ShowsTheWriteAsync(revokedWatch));
+        Assert.Equal((true, true), whileLoading);
+
+        // Not the client's watch, which would reconnect.
+        async Task<StreamReader> WatchAsync(string token)
+        {
+            http.DefaultRequestHeaders.Authorization = new("Bearer", token);
+            return new StreamReader(await http.GetStreamAsync($"{Routes.WatchKeys}?prefix=k"));
+        }
+
+        static async Task<bool> ShowsTheWriteAsync(StreamReader watch)
+        {
+            using var limit = new CancellationTokenSource(Eventually.Deadline);
+            while (await watch.ReadLineAsync(limit.Token) is { } line)
+            {
+                if (line.Contains("reloaded", StringComparison.Ordinal))
+                {
+                    return true;
+                }
+            }
+
+            return false;
+        }
+    }
+
     [Fact]
     public async Task Mirror_ThatFailsToApplyAnEntry_IsDiscardedAndLoadedAgain()
     {

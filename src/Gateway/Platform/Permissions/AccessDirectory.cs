@@ -146,11 +146,12 @@ internal sealed class AccessDirectory : IDisposable
         : null;
 
     /// <summary>Whether somebody may still do what he could when he came, no more and no less.</summary>
-    public bool IsAsBefore(Caller caller) => caller.Via is { } gateway ? IsAsBefore(gateway) : Find(caller.SignedIn) is { } now && now.Rights.View.Grants.SequenceEqual(caller.Rights.View.Grants);
+    public bool IsAsBefore(Caller caller) => caller.Via is { } gateway ? IsAsBefore(gateway)
+        : FindAgain(caller, caller.SignedIn) is { } now && now.Rights.View.Grants.SequenceEqual(caller.Rights.View.Grants);
 
     /// <summary>Whether somebody has lost none of the rights with which he came. What a provider has signed is short-lived and never revoked, so its end does not count: a wait or a download may be longer.</summary>
     public bool HasLostNothing(Caller caller) => caller.Via is { } gateway ? HasLostNothing(gateway)
-        : Find(caller.SignedIn.Roles is null ? caller.SignedIn : caller.SignedIn with { Until = null }) is { } now
+        : FindAgain(caller, caller.SignedIn.Roles is null ? caller.SignedIn : caller.SignedIn with { Until = null }) is { } now
             && caller.Rights.View.Grants.All(had => now.Rights.View.Grants.Any(grant => grant.Includes(had)));
 
     /// <summary>What somebody may do now who does not ask himself; null when only his provider could say.</summary>
@@ -159,6 +160,18 @@ internal sealed class AccessDirectory : IDisposable
         state.Access.Get(AccessKind.Account, Uri.UnescapeDataString(person)) is { } account ? Rights.Of(account.Name, account.Values, state.Access) : Rights.None);
 
     public void Dispose() => _cluster.Changed -= OnChanged;
+
+    /// <summary>
+    /// An admitted caller with its current rights. While the mirror reloads, a missing account is no revocation: the caller keeps its unexpired rights,
+    /// and <see cref="Changed"/> prompts another check when the mirror has caught up.
+    /// </summary>
+    private Caller? FindAgain(Caller admitted, SignedIn shown)
+    {
+        // Checked on both sides of the lookup, since a reload can begin or end during it.
+        var knewAccounts = KnowsAccounts;
+        var found = Find(shown);
+        return knewAccounts && KnowsAccounts ? found : IsOver(shown) || admitted.BreakGlassUntil <= _time.GetUtcNow() ? null : admitted;
+    }
 
     private bool IsOver(SignedIn shown) => shown.Until is { } until && until <= _time.GetUtcNow();
 
