@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text;
+using Quorate.Core.StateMachine.Stake;
 
 namespace Quorate.Byzantine;
 
@@ -10,6 +11,11 @@ public sealed class LocalConsortium : IAsyncDisposable
 
     /// <summary>Conflicting votes of a few more heights may be in flight when an injected equivocation ends.</summary>
     private const int PardonMargin = 2;
+
+    /// <summary>The first member's bond. Each further member has <see cref="StakeStep"/> less, so the first four are below a third without a cap.</summary>
+    private const long FirstStake = 1300;
+    private const long StakeStep = 100;
+    private const long InitialCredit = 10_000;
 
     private readonly MemberOptions _options;
     private readonly DirectoryLock _lock;
@@ -30,14 +36,15 @@ public sealed class LocalConsortium : IAsyncDisposable
 
     /// <summary>Creates the keys and the genesis file if they are absent. Each member has a folder of its name in the data directory.</summary>
     /// <param name="options">The name and the start signal in <see cref="MemberOptions.Link"/> apply to the first member only.</param>
-    /// <exception cref="MemberStartException">The directory cannot be used.</exception>
-    public static LocalConsortium Start(MemberOptions options, int members = 4)
+    /// <param name="stake">Gives a new genesis proof of stake. An existing genesis keeps its periods.</param>
+    /// <exception cref="MemberStartException">The directory cannot be used, or its genesis disagrees about proof of stake.</exception>
+    public static LocalConsortium Start(MemberOptions options, int members = 4, StakePeriods? stake = null)
     {
         var held = MemberDirectory.Guarded(options.DataDirectory, () => MemberDirectory.Lock(options.DataDirectory));
         LocalConsortium? consortium = null;
         try
         {
-            consortium = new LocalConsortium(options, MemberDirectory.Guarded(options.DataDirectory, () => OpenGenesis(options, members)), held);
+            consortium = new LocalConsortium(options, MemberDirectory.Guarded(options.DataDirectory, () => OpenGenesis(options, members, stake)), held);
             foreach (var name in consortium.Names)
             {
                 consortium.Launch(name);
@@ -105,7 +112,7 @@ public sealed class LocalConsortium : IAsyncDisposable
         }
     }
 
-    private static Genesis OpenGenesis(MemberOptions options, int count)
+    private static Genesis OpenGenesis(MemberOptions options, int count, StakePeriods? stake)
     {
         var path = Path.Combine(options.DataDirectory, GenesisFileName);
         if (MemberDirectory.KeyOf(options.DataDirectory) is not null)
@@ -119,12 +126,20 @@ public sealed class LocalConsortium : IAsyncDisposable
             if (!File.Exists(path))
             {
                 var members = Enumerable.Range(1, count).Select(
-                    number => new GenesisMember($"m{number}", $"org{number}", MemberDirectory.Initialize(Path.Combine(options.DataDirectory, $"m{number}"))));
-                var genesis = new Genesis("local", DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), members, [], options.Link.QuotaBytes, options.Link.Format);
+                    number => new GenesisMember($"m{number}", $"org{number}", MemberDirectory.Initialize(Path.Combine(options.DataDirectory, $"m{number}")))
+                    {
+                        Stake = stake is null ? 0 : Math.Max(FirstStake - ((number - 1) * StakeStep), StakeStep),
+                        Credit = stake is null ? 0 : InitialCredit,
+                    });
+                var genesis = new Genesis(
+                    "local", DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), members, [], options.Link.QuotaBytes, options.Link.Format, stake: stake);
                 DurableFile.Replace(path, Encoding.UTF8.GetBytes(genesis.ToJson()));
             }
 
-            return Genesis.Parse(SavedText.Read(path));
+            var stored = Genesis.Parse(SavedText.Read(path));
+            return (stored.Stake is null) == (stake is null) ? stored : throw new MemberStartException(
+                $"{Path.GetFullPath(path)} is the genesis of a cluster {(stake is null ? "with" : "without")} proof of stake. "
+                + $"Set Consensus:Algorithm to {(stake is null ? "PoS" : "Byzantine")}, or use another data directory.");
         }
         catch (FormatException error)
         {

@@ -95,6 +95,7 @@ internal sealed partial class BlockEngine
             if (_status is { Phase: MemberPhase.Running, HasQuorum: true, Member: { } member })
             {
                 (_isNew, _fetchFailure) = (false, null);
+                ReportEvidence();
                 if (node.Chain.Validators.IndexOf(OwnKey) is >= 0 and var position)
                 {
                     _checkpoints.Report(member, position);

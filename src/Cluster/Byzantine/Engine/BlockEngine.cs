@@ -57,7 +57,7 @@ internal sealed partial class BlockEngine : IBlockEngine
 
         _log = new BlockLog(resources.Blocks, options.RetainedBytes, record => Post(() => Submit(record)), _stop.Token);
         Link = new LogLink(this, options.Link);
-        _executor = new BlockExecutor(genesis, Link, _log, options.Link.Format);
+        _executor = new BlockExecutor(genesis, Link, _log, resources.Signer, options.Link.Format);
         _checkpoints = new Checkpoints(resources.Snapshots, Link, options.Link.SnapshotBytes, _logger, _stop.Token);
         Receipts = new Receipts(Link.Cluster, resources.Blocks, _executor);
         new Thread(Run) { IsBackground = true, Name = "Consensus" }.Start();
@@ -93,7 +93,7 @@ internal sealed partial class BlockEngine : IBlockEngine
         await _stop.CancelAsync();
         _wake.Set();
         await _exited.Task;
-        await Task.WhenAll(_checkpoints.Idle, _fetching).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(_checkpoints.Idle, _fetching, _reporting).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _resources.DisposeAsync();
     }
 

@@ -13,6 +13,7 @@ internal sealed class BlockExecutor
     private readonly Genesis _genesis;
     private readonly LogLink _link;
     private readonly BlockLog _log;
+    private readonly ChainVerifier _verifier;
     private readonly int _format;
     private readonly Dictionary<PublicKey, string> _owners = [];
     private readonly List<long> _marks = [];
@@ -21,10 +22,11 @@ internal sealed class BlockExecutor
     private ValidatorSet _members;
 
     /// <param name="format">The newest log format that this process supports.</param>
-    public BlockExecutor(Genesis genesis, LogLink link, BlockLog log, int format)
+    public BlockExecutor(Genesis genesis, LogLink link, BlockLog log, IVerifier verifier, int format)
     {
         (_genesis, _link, _log, _format, _members) = (genesis, link, log, format, genesis.Validators);
         Chain = ChainState.Genesis(genesis.Hash, genesis.Validators);
+        _verifier = new ChainVerifier(genesis.Hash, verifier);
         link.Cluster.Applied += Record;
     }
 
@@ -88,6 +90,7 @@ internal sealed class BlockExecutor
         }
 
         BeginBlock();
+        _link.Cluster.Peek(state => state.Consortium.BeginBlock(block.Height, _verifier));
         _log.Deliver([.. block.Records.Select(record => new LogRecord(block.Height, record.Payload) { Member = OwnerOf(record.Signer) })]);
         ReadState();
         if (Diverges)

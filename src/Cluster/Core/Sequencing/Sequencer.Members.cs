@@ -53,12 +53,12 @@ public sealed partial class Sequencer
         // Lease time starts above every slack, so that subtracting the slack leaves it positive.
         (_members, Slack, Format, Lease) = (new(StringComparer.Ordinal), genesis.SlackMs, genesis.Format, LeaseTime.FromMs(genesis.CreatedAtMs + ForgottenMs));
         Append(EntryKind.TermStart, RaftDataCodec.Encode(new TermStart(Leader, ElectionCause.Bootstrap, [], -1)), genesis.CreatedAtMs, signer: null, entries);
-        Command[] commands =
+        Command?[] commands =
         [
             new ClusterRefound(new ClusterId(genesis.ClusterId), []), new FormatRaise(genesis.Format), new QuotaSet(genesis.QuotaBytes),
-            new ConsortiumFound(new Roster(genesis.Members).Members, genesis.Policies),
+            new ConsortiumFound(new Roster(genesis.Members).Members, genesis.Policies), genesis.Stake,
         ];
-        foreach (var command in commands)
+        foreach (var command in commands.OfType<Command>())
         {
             Append(EntryKind.Command, CommandCodec.Encode(new CommandEnvelope(default, command)), genesis.CreatedAtMs, signer: null, entries);
         }

@@ -118,6 +118,7 @@ public sealed partial class ClusterState
                 throw new UnreachableException(entry.Kind.ToString());
         }
 
+        Consortium.Stake?.SplitFees(context);
         KeepQuota(context);
         AppliedIndex = entry.Index;
         AppliedTerm = entry.Term;

@@ -1,6 +1,7 @@
 using Quorate.Core.Raft;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Formats;
+using Quorate.Core.StateMachine.Stake;
 using Quorate.Tendermint.Chain;
 
 namespace Quorate.Tendermint;
@@ -11,6 +12,12 @@ public sealed record GenesisMember(string Name, string Organization, string Key,
 {
     /// <summary>The peer ids of further gateways, which submit and follow but do not vote.</summary>
     public IReadOnlyList<string> GatewayKeys { get; init; } = [];
+
+    /// <summary>With proof of stake, the initial bond. It determines the weight.</summary>
+    public long Stake { get; init; }
+
+    /// <summary>With proof of stake, the initial balance of the member's account.</summary>
+    public long Credit { get; init; }
 }
 
 /// <summary>What the initial members agree on before the first block. Every signature of the cluster covers its <see cref="Hash"/>.</summary>
@@ -21,12 +28,16 @@ public sealed class Genesis
     public const int FirstFormat = 7;
     public const long DefaultLeaseSlackMs = 1000;
 
+    internal const string WeightFollowsStake = "must be omitted with proof of stake, where the stake determines the weight";
+
+    private const string NeedsStake = "requires proof of stake. Add the object 'stake' to the genesis";
     private const long MinQuotaBytes = 64 << 10;
     private const long MaxQuotaBytes = 1L << 50;
     private const long MaxCreatedAtMs = 4_102_444_800_000;
     private const string NameRule = "must be 1 to 64 ASCII letters, digits, '-', '_' or '.', and begin with a letter or digit";
 
     /// <param name="createdAtMs">Milliseconds since 1970. The cluster's time begins there.</param>
+    /// <param name="stake">Enables proof of stake.</param>
     /// <exception cref="FormatException">The message names the field as the file does.</exception>
     public Genesis(
         string name,
@@ -35,7 +46,8 @@ public sealed class Genesis
         IEnumerable<MemberPolicy>? policies = null,
         long quotaBytes = DefaultQuotaBytes,
         int format = FirstFormat,
-        long leaseSlackMs = DefaultLeaseSlackMs)
+        long leaseSlackMs = DefaultLeaseSlackMs,
+        StakePeriods? stake = null)
     {
         Require(Roster.IsName(name), "name", NameRule);
         RequireRange(createdAtMs, 0, MaxCreatedAtMs, "createdAtMs");
@@ -44,18 +56,24 @@ public sealed class Genesis
         Require(format >= FirstFormat && format <= FormatTable.Newest, "format", $"must be at least {FirstFormat}. This release supports {FormatTable.Newest}");
 
         Name = name;
-        Members = Sorted([.. members]);
+        Members = Sorted(Weighed([.. members], stake));
         var roster = new Roster(Members.Select(member => new ConsortiumMember(
             member.Name, member.Organization, member.Weight, HexOf(member.Key), [.. member.GatewayKeys.Select(HexOf)])));
         Validators = ValidatorsOf(roster);
 
         var state = new GenesisState(new string('0', ClusterId.Length), createdAtMs, roster.Members, [], quotaBytes, format, (short)leaseSlackMs);
         state = state with { Policies = Sorted([.. policies ?? []], roster, state) };
-        Hash = Hash.Of(new ByteWriter()
+        var content = new ByteWriter()
             .Bytes("quorate/genesis/1"u8).String(name).VarInt(createdAtMs).VarInt(format).VarInt(quotaBytes).VarInt(leaseSlackMs)
             .Item(Validators, ValidatorSet.Write).List(Members, (to, member) => to.String(member.Organization))
-            .List(state.Policies, (to, it) => to.String(it.Area).String(it.Prefix).List(it.Members, (each, member) => each.String(member)).VarInt(it.Required))
-            .WrittenSpan);
+            .List(state.Policies, (to, it) => to.String(it.Area).String(it.Prefix).List(it.Members, (each, member) => each.String(member)).VarInt(it.Required));
+        if (stake is not null)
+        {
+            content.VarInt(stake.EvidenceMs).VarInt(stake.UnbondingMs).List(Members, (to, member) => to.VarInt(member.Stake).VarInt(member.Credit));
+            state = state with { Stake = new StakeFound(stake, [.. Members.Select(member => new InitialStake(member.Name, member.Stake, member.Credit))]) };
+        }
+
+        Hash = Hash.Of(content.WrittenSpan);
         State = state with { ClusterId = ClusterId.Value };
         Require(State.InvalidField is null, State.InvalidField!, "is not valid");
 
@@ -82,6 +100,9 @@ public sealed class Genesis
 
     public int Format => State.Format;
 
+    /// <summary>Null without proof of stake.</summary>
+    public StakePeriods? Stake => State.Stake?.Periods;
+
     /// <exception cref="FormatException">The message names the field or the line.</exception>
     public static Genesis Parse(string json) => GenesisFile.Read(json);
 
@@ -94,6 +115,33 @@ public sealed class Genesis
     }
 
     public string ToJson() => GenesisFile.Write(this);
+
+    /// <summary>Validates the stake, and derives the weights from it.</summary>
+    private static GenesisMember[] Weighed(GenesisMember[] members, StakePeriods? stake)
+    {
+        foreach (var (i, member) in members.Index())
+        {
+            Require(stake is not null || member is { Stake: 0, Credit: 0 }, $"members[{i}].{(member.Stake != 0 ? "stake" : "credit")}", NeedsStake);
+            RequireRange(member.Stake, stake is null ? 0 : 1, StakeBond.MaxBonded, $"members[{i}].stake");
+            RequireRange(member.Credit, 0, InitialStake.MaxCredit, $"members[{i}].credit");
+        }
+
+        if (stake is null || members.Length == 0)
+        {
+            return members;
+        }
+
+        RequireRange(stake.EvidenceMs, StakePeriods.MinMs, StakePeriods.MaxMs - 1, "stake.evidenceMs");
+        Require(stake.UnbondingMs > stake.EvidenceMs, "stake.unbondingMs", $"must be longer than 'stake.evidenceMs' ({stake.EvidenceMs})");
+        RequireRange(stake.UnbondingMs, stake.EvidenceMs + 1, StakePeriods.MaxMs, "stake.unbondingMs");
+        var weights = StakeWeights.Of([.. members.Select(member => member.Stake)]);
+        foreach (var (i, member) in members.Index())
+        {
+            Require(member.Weight == 1 || member.Weight == weights[i], $"members[{i}].weight", WeightFollowsStake);
+        }
+
+        return [.. members.Select((member, i) => member with { Weight = weights[i] })];
+    }
 
     /// <summary>Validates before it sorts, so that errors have the positions of the file.</summary>
     private static GenesisMember[] Sorted(GenesisMember[] members)

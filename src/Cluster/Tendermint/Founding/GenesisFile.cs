@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Quorate.Core.StateMachine.Consortium;
+using Quorate.Core.StateMachine.Stake;
 
 namespace Quorate.Tendermint;
 
@@ -23,11 +24,14 @@ internal static class GenesisFile
             throw file.Error("version", $"must be {Version}. A later version needs a newer release of Quorate");
         }
 
-        file.Only("version", "name", "hash", "createdAtMs", "format", "quotaBytes", "leaseSlackMs", "members", "policies");
+        file.Only("version", "name", "hash", "createdAtMs", "format", "quotaBytes", "leaseSlackMs", "stake", "members", "policies");
+        var stake = file.Object("stake")?.Only("evidenceMs", "unbondingMs") is { } periods
+            ? new StakePeriods(periods.Integer("evidenceMs", StakePeriods.DefaultEvidenceMs), periods.Integer("unbondingMs", StakePeriods.DefaultUnbondingMs))
+            : null;
         var genesis = new Genesis(
-            file.String("name"), file.Integer("createdAtMs"), file.Objects("members", ReadMember), file.Objects("policies", ReadPolicy),
-            file.Integer("quotaBytes", Genesis.DefaultQuotaBytes), int.CreateSaturating(file.Integer("format", Genesis.FirstFormat)),
-            file.Integer("leaseSlackMs", Genesis.DefaultLeaseSlackMs));
+            file.String("name"), file.Integer("createdAtMs"), file.Objects("members", member => ReadMember(member, stake is not null)),
+            file.Objects("policies", ReadPolicy), file.Integer("quotaBytes", Genesis.DefaultQuotaBytes),
+            int.CreateSaturating(file.Integer("format", Genesis.FirstFormat)), file.Integer("leaseSlackMs", Genesis.DefaultLeaseSlackMs), stake);
 
         // A peer id has no checksum, so only this field reveals a corrupt copy.
         return !file.Has("hash") || file.String("hash").Equals(genesis.Hash.ToString(), StringComparison.OrdinalIgnoreCase) ? genesis : throw file.Error(
@@ -47,12 +51,29 @@ internal static class GenesisFile
             json.WriteNumber("format", genesis.Format);
             json.WriteNumber("quotaBytes", genesis.QuotaBytes);
             json.WriteNumber("leaseSlackMs", genesis.State.SlackMs);
+            if (genesis.Stake is { } stake)
+            {
+                json.WriteStartObject("stake");
+                json.WriteNumber("evidenceMs", stake.EvidenceMs);
+                json.WriteNumber("unbondingMs", stake.UnbondingMs);
+                json.WriteEndObject();
+            }
+
             WriteObjects(json, "members", genesis.Members, member =>
             {
                 json.WriteString("name", member.Name);
                 json.WriteString("organization", member.Organization);
                 json.WriteString("key", member.Key);
-                json.WriteNumber("weight", member.Weight);
+                if (genesis.Stake is null)
+                {
+                    json.WriteNumber("weight", member.Weight);
+                }
+                else
+                {
+                    json.WriteNumber("stake", member.Stake);
+                    json.WriteNumber("credit", member.Credit);
+                }
+
                 WriteStrings(json, "gatewayKeys", member.GatewayKeys);
             });
             WriteObjects(json, "policies", genesis.State.Policies, policy =>
@@ -68,12 +89,18 @@ internal static class GenesisFile
         return Encoding.UTF8.GetString(bytes.WrittenSpan) + "\n";
     }
 
-    private static GenesisMember ReadMember(JsonFields member)
+    private static GenesisMember ReadMember(JsonFields member, bool hasStake)
     {
-        member.Only("name", "organization", "key", "weight", "gatewayKeys");
+        if (member.Only("name", "organization", "key", "weight", "stake", "credit", "gatewayKeys").Has("weight") && hasStake)
+        {
+            throw member.Error("weight", Genesis.WeightFollowsStake);
+        }
+
         return new(member.String("name"), member.String("organization"), member.String("key"), member.Integer("weight", 1))
         {
             GatewayKeys = member.Strings("gatewayKeys"),
+            Stake = member.Integer("stake", hasStake ? null : 0),
+            Credit = member.Integer("credit", 0),
         };
     }
 

@@ -57,6 +57,9 @@ internal sealed class JsonFields
 
     public string[] Strings(string name) => List(name, StringOf);
 
+    /// <returns>Null if the field is omitted.</returns>
+    public JsonFields? Object(string name) => Has(name) ? new(_fields[name], _prefix + name) : null;
+
     public T[] Objects<T>(string name, Func<JsonFields, T> read) => List(name, (item, path) => read(new JsonFields(item, path)));
 
     public FormatException Error(string name, string problem) => new($"'{_prefix}{name}' {problem}.");

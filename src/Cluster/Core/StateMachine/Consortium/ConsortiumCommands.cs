@@ -12,6 +12,9 @@ public sealed record GenesisState(
     /// <summary>The year 3084. Later clocks count as this one, so that no sum of times overflows.</summary>
     internal const long LatestMs = 1L << 45;
 
+    /// <summary>Null without proof of stake.</summary>
+    public Stake.StakeFound? Stake { get; init; }
+
     /// <summary>The first field that is not valid; null if all are.</summary>
     public string? InvalidField =>
         ClusterId.Length == 0 ? "clusterId"
@@ -19,6 +22,7 @@ public sealed record GenesisState(
         : QuotaBytes is < Quotas.QuotaSet.MinVotedBytes or > Quotas.QuotaSet.MaxVotedBytes ? "quotaBytes"
         : Format < FormatTable.HasMembers ? "format"
         : SlackMs is < 100 or > 30_000 ? "slackMs"
+        : Stake?.IsValidFor(new Roster(Members)) == false ? "stake"
         : new ConsortiumFound(Members, Policies).InvalidField;
 }
 
@@ -44,7 +48,16 @@ public abstract record ConsortiumCommand : Command
 /// <summary>Admits a member, or replaces its organization, weight and keys.</summary>
 public sealed record MemberPut(ConsortiumMember Member) : ConsortiumCommand
 {
-    internal override void Declare(Footprint footprint) => MemberRemove.DeclareChange(footprint, Member.Name, Member);
+    /// <summary>The only weight that is valid with proof of stake, where the bond decides.</summary>
+    public const long WeightFromStake = 0;
+
+    internal override void Declare(Footprint footprint)
+    {
+        var stake = footprint.State.Consortium.Stake;
+        footprint.Require(stake is null || Member.Weight == WeightFromStake, "weight");
+        MemberRemove.DeclareChange(footprint, Member.Name, stake is null ? Member : Member with { Weight = 1 });
+        footprint.Require(footprint.InvalidField is not null || stake?.Admits(Member) != false, "key");
+    }
 
     private protected override CommandResult Apply(ConsortiumTable table, string signer, in ApplyContext context) =>
         table.Replace(Member.Name, Member, context);

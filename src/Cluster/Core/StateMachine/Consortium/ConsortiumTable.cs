@@ -1,6 +1,7 @@
 using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Core.StateMachine.Sessions;
+using Quorate.Core.StateMachine.Stake;
 
 namespace Quorate.Core.StateMachine.Consortium;
 
@@ -58,6 +59,15 @@ public sealed class ConsortiumTable : StateTable
     public IReadOnlyList<Divergence> Divergences => [.. Members.Where(member => member.Diverged.Mark > 0).Select(member => new Divergence(
         member.Name, member.Diverged.Mark, member.LastMatch, [.. member.Diverged.Tables.Select(table => NameOf(_state.Tables[table]))]))];
 
+    /// <summary>Null unless the genesis has stake.</summary>
+    public StakeBook? Stake { get; private set; }
+
+    /// <summary>The height of the block that is being applied. Like <see cref="Verifier"/>, it is an input and no part of a snapshot.</summary>
+    internal long Height { get; private set; }
+
+    /// <summary>Null before the first <see cref="BeginBlock"/>. No proof is valid then.</summary>
+    internal IChainVerifier? Verifier { get; private set; }
+
     // Created on first use, so that other clusters do not load them.
     internal MemberGate Gate => field ??= new(_state, this);
 
@@ -92,6 +102,13 @@ public sealed class ConsortiumTable : StateTable
 
     /// <summary>In every area, only this member may write the names with this prefix.</summary>
     public static string PrivatePrefix(string member) => $"{PrivateRoot}{member}/";
+
+    /// <summary>The engine calls this before the entries of each block, with the same values on every member.</summary>
+    public ConsortiumTable BeginBlock(long height, IChainVerifier verifier)
+    {
+        (Height, Verifier) = (height, verifier);
+        return this;
+    }
 
     /// <summary>The policy that applies to a name; null if every member may write it.</summary>
     public MemberPolicy? PolicyOf(string area, string name) =>
@@ -141,9 +158,32 @@ public sealed class ConsortiumTable : StateTable
         return new CommandResult.Done();
     }
 
+    internal CommandResult Apply(StakeFound found, in ApplyContext context)
+    {
+        if (!IsFounded || Stake is not null || !found.IsValidFor(Roster))
+        {
+            return ConsortiumResult.Reject(RejectionKind.Invalid, "stake");
+        }
+
+        Stake = new StakeBook(_state, found.Periods);
+        Stake.Found(found, context);
+        return new CommandResult.Done();
+    }
+
+    /// <summary>Makes the weights follow the bonds.</summary>
+    internal void Reweigh(in ApplyContext context)
+    {
+        if (Stake!.Weigh(Roster) is var weighed && weighed != Roster)
+        {
+            SetRoster(weighed, context);
+        }
+    }
+
     internal CommandResult Replace(string name, ConsortiumMember? member, in ApplyContext context)
     {
-        Roster = Roster.With(name, member);
+        Stake?.Replace(name, Roster.Get(name), member, context);
+        var roster = Roster.With(name, member);
+        SetRoster(Stake?.Weigh(roster) ?? roster, context);
         if (member is null)
         {
             _members.Remove(name);
@@ -155,7 +195,6 @@ public sealed class ConsortiumTable : StateTable
             _members.Add(name, new MemberState(name, ++_admissions));
         }
 
-        context.Events.Add(new MembersChanged(Roster));
         return new CommandResult.Done();
     }
 
@@ -180,6 +219,7 @@ public sealed class ConsortiumTable : StateTable
         }
 
         Votes.ExpireDue(context);
+        Stake?.ExpireDue(context);
     }
 
     internal override IEnumerable<SnapshotRecord> Freeze()
@@ -193,6 +233,7 @@ public sealed class ConsortiumTable : StateTable
             .List([.. Members], ConsortiumFormat.Write);
         Marks.Write(head);
         Owners.Write(head);
+        Stake?.Write(head);
         var own = Members.SelectMany(member => member.Tables.Select(table => (member.Name, Records: table.Freeze()))).ToList();
         return own
             .SelectMany(table => table.Records.Select(record =>
@@ -212,6 +253,7 @@ public sealed class ConsortiumTable : StateTable
                 Array.ForEach(reader.List(ConsortiumFormat.ReadMemberState), member => _members[member.Name] = member);
                 Marks.Read(ref reader);
                 Owners.Read(ref reader);
+                Stake = reader.Remaining > 0 ? StakeBook.Read(_state, ref reader) : null;
                 return true;
             case Part.MemberRecord:
                 var (tables, inner) = (StateOf(reader.String())?.Tables ?? [], reader.Byte());
@@ -238,6 +280,13 @@ public sealed class ConsortiumTable : StateTable
     private static SnapshotRecord RecordOf(Part part, Action<ByteWriter> write) => new(ConsortiumFormat.SnapshotTag, writer => write(writer.Byte((byte)part)));
 
     private static string NameOf(StateTable table) => table.GetType().Name.Replace("Table", "", StringComparison.Ordinal);
+
+    private void SetRoster(Roster roster, in ApplyContext context)
+    {
+        Roster = roster;
+        Stake?.ResetFeeCarries();
+        context.Events.Add(new MembersChanged(roster));
+    }
 
     private void SetPolicies(IEnumerable<MemberPolicy> policies) => Policies =
     [

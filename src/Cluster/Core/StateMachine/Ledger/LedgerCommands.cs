@@ -13,6 +13,8 @@ public sealed record LedgerAccountPut(string Name, bool? IsIssuer, long? LowBala
 
     internal override void Declare(Footprint footprint)
     {
+        footprint.Manages(Name);
+
         // Any member may repeat the request for an issuer. For other accounts, success must mean that the caller's member owns the account.
         var known = footprint.State.Ledger.Get(Name);
         if (known is not { IsIssuer: true } || IsIssuer == false || LowBalance != known.LowBalance)
@@ -28,7 +30,7 @@ public sealed record LedgerAccountDelete(string Name) : Command
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Ledger.Apply(this);
 
     internal override void Declare(Footprint footprint) =>
-        footprint.Writes(footprint.State.Ledger, Name).Owns().Governs("issuers", when: footprint.State.Ledger.Get(Name)?.IsIssuer == true);
+        footprint.Manages(Name).Writes(footprint.State.Ledger, Name).Owns().Governs("issuers", when: footprint.State.Ledger.Get(Name)?.IsIssuer == true);
 }
 
 /// <summary>A command about one transfer.</summary>
@@ -52,7 +54,7 @@ public abstract record TransferCommand(string Id, string From) : Command
         var ledger = footprint.State.Ledger;
         if (ledger.GetTransfer(Id) is not { } known || (this is not LedgerTransfer && known.Status == TransferStatus.Pending))
         {
-            footprint.Writes(ledger, From).Owns().Debits(From).On(ledger, Id).Changes(ItemKind.Part);
+            footprint.Unreserved(From, "from").Writes(ledger, From).Owns().Debits(From).On(ledger, Id).Changes(ItemKind.Part);
         }
     }
 }
@@ -70,7 +72,7 @@ public sealed record LedgerTransfer(string Id, string From, string To, long Amou
     internal override void Declare(Footprint footprint)
     {
         footprint.Name(To, "to").Require(To != From, "to").Require(Amount > 0, "amount").Range(TtlMs, 1, 30 * Footprint.DayMs, "ttlMs")
-            .Text(Memo, MaxMemoLength, "memo");
+            .Text(Memo, MaxMemoLength, "memo").Unreserved(Id, "id").Credits(To, "to");
 
         // A transfer with a known id moves nothing.
         if (footprint.State.Ledger is var ledger && ledger.GetTransfer(Id) is null)
@@ -128,7 +130,7 @@ public sealed record LedgerMeterPut(string Prefix, string Account, string To, lo
     {
         var known = footprint.State.Ledger.GetMeter(Prefix);
         footprint.Governs("meters", when: known is null || (known.Account, known.To, known.PricePerByte, known.Areas) != (Account, To, PricePerByte, Areas))
-            .Text(Prefix, Footprint.MaxNameBytes, "prefix").Name(Account, "account").Name(To, "to");
+            .Text(Prefix, Footprint.MaxNameBytes, "prefix").Name(Account, "account").Name(To, "to").Unreserved(Account, "account").Credits(To, "to");
     }
 }
 

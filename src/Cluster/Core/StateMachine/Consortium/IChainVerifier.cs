@@ -1,0 +1,18 @@
+namespace Quorate.Core.StateMachine.Consortium;
+
+/// <summary>Checks signatures while a command is applied. Every member must get the same result for the same bytes, and no bytes make it throw.</summary>
+public partial interface IChainVerifier
+{
+    /// <summary>What one signature check counts for in a member's budget of work; see <see cref="Footprint.Work"/>.</summary>
+    const int SignatureWork = 64 << 10;
+
+    /// <summary>The hash of this cluster's genesis, in lower-case hexadecimal.</summary>
+    string Cluster { get; }
+
+    /// <returns>Null unless the bytes are two votes of one key for different blocks in the same step.</returns>
+    DoubleVote? VerifyEvidence(ReadOnlyMemory<byte> evidence);
+}
+
+/// <param name="Key">The signer, as in <see cref="ConsortiumMember.VotingKey"/>.</param>
+/// <param name="IsSigned">Whether both signatures are valid for this cluster.</param>
+public sealed record DoubleVote(string Key, long Height, bool IsSigned);
