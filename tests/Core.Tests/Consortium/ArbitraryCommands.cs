@@ -1,6 +1,8 @@
 using System.Reflection;
+using Quorate.Core.Codec;
 using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Approvals;
+using Quorate.Core.StateMachine.ClusterLinks;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Grants;
 using Quorate.Core.StateMachine.Locks;
@@ -140,12 +142,23 @@ internal sealed class ArbitraryCommands(Random random, ClusterState state)
         MemberPut put => new MemberPut(put.Member with { Name = "x", Weight = 1 }),
         PolicyPut put => new PolicyPut(put.Policy with { Prefix = "y", Required = 1 }),
         PolicyDelete when state.Consortium.Policies is [var first, ..] => new PolicyDelete(first.Area, first.Prefix),
+        ClusterLinkOpen open => open with { Settings = open.Settings with { Source = Pick(["x", null]), Target = "y" } },
+        ClusterLinkSubmit submit => submit with { Proof = StatementFor(submit.Name) },
+        Packet packet => packet with { DeadlineMs = Chance(80) ? long.MaxValue : 0, Message = (NewMessage)Make(typeof(NewMessage), "") },
         Workflow workflow => workflow with { Steps = [.. workflow.Steps.Select(Step)] },
         RunStart start => start with { Proposals = [.. AwaitedBy(start.Workflow)] },
         RunSignal signal => signal with { Step = $"step{random.Next(2)}" },
         TaskReport report => report with { Token = Any(state.Workflows.Runs("").SelectMany(run => run.Steps).Where(IsRunning).Select(step => step.Number)) },
         _ => value,
     };
+
+    /// <summary>A proof for <see cref="StubPeerVerifier"/>.</summary>
+    private byte[] StatementFor(string link)
+    {
+        var statement = (ClusterLinkResult.Statement)Make(typeof(ClusterLinkResult.Statement), "");
+        statement = Chance(80) ? statement with { Name = link, Peer = "x", Settled = state.ClusterLinks.Get(link)?.Received ?? 0 } : statement;
+        return new ByteWriter().Item(statement, ClusterLinkResult.Statement.Write).ToArray();
+    }
 
     private static bool IsRunning(StepState step) => step.Status == StepStatus.Running;
 

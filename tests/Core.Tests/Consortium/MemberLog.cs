@@ -23,6 +23,7 @@ internal sealed class MemberLog
 
     public MemberLog(long quota = 64 << 20, params MemberPolicy[] policies)
     {
+        State.Consortium.BeginBlock(0, new StubPeerVerifier());
         Apply(null, new FormatRaise(FormatTable.Newest));
         Apply(null, new QuotaSet(quota));
         Assert.IsType<CommandResult.Done>(Apply(null, new ConsortiumFound([.. Names.Select(name => Member(name))], policies)));
@@ -88,5 +89,10 @@ internal sealed class MemberLog
         return voted.Outcome!;
     }
 
-    public ClusterState Restored() => StateSnapshot.Read(State.Freeze().Records());
+    public ClusterState Restored()
+    {
+        var restored = StateSnapshot.Read(State.Freeze().Records());
+        restored.Consortium.BeginBlock(0, new StubPeerVerifier());
+        return restored;
+    }
 }

@@ -284,6 +284,11 @@ public sealed class StakeTests
     {
         public string Cluster => "";
 
+        public Core.StateMachine.ClusterLinks.PeerGenesis? ReadGenesis(string json) => null;
+
+        public Core.StateMachine.ClusterLinks.PeerProof? VerifyPeerProof(ReadOnlyMemory<byte> proof, out int signatures) =>
+            new StubPeerVerifier().VerifyPeerProof(proof, out signatures);
+
         public DoubleVote? VerifyEvidence(ReadOnlyMemory<byte> evidence) => Encoding.UTF8.GetString(evidence.Span).Split(' ') is [var key, var height, var mark]
             ? new(KeyOf(key), long.Parse(height, CultureInfo.InvariantCulture), mark == "signed")
             : null;

@@ -3,6 +3,7 @@ using Quorate.Core.StateMachine.Approvals;
 using Quorate.Core.StateMachine.Barriers;
 using Quorate.Core.StateMachine.Blobs;
 using Quorate.Core.StateMachine.Cache;
+using Quorate.Core.StateMachine.ClusterLinks;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Counters;
 using Quorate.Core.StateMachine.Documents;
@@ -45,11 +46,13 @@ public sealed partial class ClusterState
         Grants = new GrantTable(Elections);
         Workflows = new WorkflowTable(Approvals);
         Consortium = new ConsortiumTable(this);
+        ClusterLinks = new ClusterLinkTable(this);
         _unowned = (Access, GatewayRecords, Retries);
         _tables =
         [
             Terms, Nodes, Quota, Sessions, Retries, Grants, Locks, Queues, Elections, Events, Documents, Sync, Blobs, Regions, Outbox, Inbox, Coordinator, Kv, Cache,
             Formats, Counters, Limits, Barriers, Access, Approvals, GatewayRecords, Workflows, Ledger, Procedures, Consortium,
+            ClusterLinks,
         ];
     }
 
@@ -76,6 +79,8 @@ public sealed partial class ClusterState
     public ProcedureTable Procedures { get; } = new();
 
     public ConsortiumTable Consortium { get; }
+
+    public ClusterLinkTable ClusterLinks { get; }
 
     public EventTable Events { get; }
 

@@ -27,7 +27,8 @@ public sealed record LedgerAccountPut(string Name, bool? IsIssuer, long? LowBala
 /// <summary>Deletes an account that has no balance, no pending transfer and no meter.</summary>
 public sealed record LedgerAccountDelete(string Name) : Command
 {
-    internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Ledger.Apply(this);
+    internal override CommandResult Apply(ClusterState state, in ApplyContext context) =>
+        state.ClusterLinks.MayRefund(Name) ? new LedgerResult.AccountInUse(Name, AccountUse.PendingTransfers) : state.Ledger.Apply(this);
 
     internal override void Declare(Footprint footprint) =>
         footprint.Manages(Name).Writes(footprint.State.Ledger, Name).Owns().Governs("issuers", when: footprint.State.Ledger.Get(Name)?.IsIssuer == true);

@@ -135,7 +135,7 @@ public sealed partial class MessageQueue
         }
     }
 
-    private static long SizeOf(NewMessage message) =>
+    internal static long SizeOf(NewMessage message) =>
         message.Body.Length + message.Headers.Sum(header =>
             (long)System.Text.Encoding.UTF8.GetByteCount(header.Key) + System.Text.Encoding.UTF8.GetByteCount(header.Value));
 }

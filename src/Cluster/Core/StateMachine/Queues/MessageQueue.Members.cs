@@ -18,6 +18,17 @@ public sealed partial class MessageQueue
         _ => null,
     };
 
+    /// <summary>Makes a delivered message dead, if the receipt is current.</summary>
+    /// <param name="consumer">Replaces the message's last consumer, to show the cause.</param>
+    internal void DeadLetter(Receipt receipt, string consumer, in ApplyContext context)
+    {
+        foreach (var message in Current([receipt]))
+        {
+            TakeBack(message, acked: false);
+            Bury(message with { Consumer = consumer }, context);
+        }
+    }
+
     private QueueMessage? FindAnywhere(long id) =>
         (_readyById ??= Browse(MessageState.Ready).ToDictionary(message => message.Id)).GetValueOrDefault(id)
         ?? Find(MessageState.InFlight, id) ?? Find(MessageState.Delayed, id) ?? Find(MessageState.Dead, id);

@@ -104,14 +104,14 @@ internal static class QueueFormat
         reader.VarInt(),
         reader.OptionalString());
 
-    private static void Write(ByteWriter writer, NewMessage message) => writer
+    public static void Write(ByteWriter writer, NewMessage message) => writer
         .Json(message.Body.Span)
         .Byte(message.Priority)
         .VarInt(message.DelayMs)
         .OptionalString(message.DedupId)
         .List(writer.IsCanonical ? [.. message.Headers.OrderBy(header => header.Key, StringComparer.Ordinal)] : message.Headers, WriteHeader);
 
-    private static NewMessage ReadNewMessage(ref ByteReader reader) =>
+    public static NewMessage ReadNewMessage(ref ByteReader reader) =>
         new(reader.OwnedBytes(), ReadPriority(ref reader), reader.VarInt(), reader.OptionalString(), reader.List(ReadHeader));
 
     private static void Write(ByteWriter writer, Receipt receipt) => writer.VarInt(receipt.Message).VarInt(receipt.Delivery);

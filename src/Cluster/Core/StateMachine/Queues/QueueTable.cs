@@ -52,6 +52,16 @@ public sealed class QueueTable : StateTable
         return result;
     }
 
+    internal void DeadLetter(string name, Receipt receipt, string consumer, in ApplyContext context)
+    {
+        if (Get(name) is { } queue)
+        {
+            queue.DeadLetter(receipt, consumer, context);
+            Schedule(queue);
+            context.Events.Add(new StateEvent.QueueChanged(name));
+        }
+    }
+
     /// <summary>A delivery as it is now: the messages that are still the consumer's.</summary>
     internal QueueResult AsOfNow(string name, QueueResult.Delivered delivered)
     {
