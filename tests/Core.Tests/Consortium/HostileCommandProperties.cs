@@ -8,6 +8,7 @@ using Quorate.Core.StateMachine.Ledger;
 using Quorate.Core.StateMachine.Locks;
 using Quorate.Core.StateMachine.Queues;
 using Quorate.Core.StateMachine.Sessions;
+using Quorate.Core.StateMachine.Stake;
 using Quorate.Core.StateMachine.Workflows;
 using Quorate.Core.Tests.StateMachine;
 using Quorate.Core.Tests.StateMachine.Formats;
@@ -58,6 +59,11 @@ public sealed class HostileCommandProperties
     private static void Run(int seed, HashSet<Type> applied)
     {
         var (random, log) = (new Random(seed), new MemberLog(quota: seed % 3 == 2 ? 256 << 10 : 32 << 20));
+        if (seed % 3 == 1)
+        {
+            log.Apply(null, new StakeFound(new StakePeriods(1000, 2000), [.. Names.Select(name => new InitialStake(name, 100, 1000))]));
+        }
+
         var (commands, replica) = (new ArbitraryCommands(random, log.State), log.Restored());
         for (var step = 1; step <= Steps; step++)
         {

@@ -20,6 +20,7 @@ internal sealed class ApplicationWatch(World world)
 
     private readonly Dictionary<string, long> _lastsUntilMs = [];
     private readonly List<(string Name, long Token)> _held = [];
+    private readonly StakeWatch? _stake = world.Scenario.Stake is { } stake ? new(world, stake) : null;
     private long _index;
     private long _leastAheadMs = long.MaxValue / 2;
     private long _leaseMs;
@@ -32,7 +33,10 @@ internal sealed class ApplicationWatch(World world)
     public GenesisState Genesis => field ??= new(
         World.Cluster.ToString()[..32], Replica.EpochMs, [.. world.Genesis.Validators.Members.Select(MemberOf)],
         [new MemberPolicy(MemberPolicy.AllAreas, GuardedKey, [.. HonestFounders.Select(member => member.Name)], Required: 1)],
-        QuotaBytes, FormatTable.Newest, (short)(2 * world.Config.ProposeTimeoutMs));
+        QuotaBytes, FormatTable.Newest, (short)(2 * world.Config.ProposeTimeoutMs))
+    {
+        Stake = world.Scenario.Stake,
+    };
 
     /// <summary>The lease time that has passed since the genesis.</summary>
     public long LeaseMs => _leaseMs - _leaseAtStartMs;
@@ -52,7 +56,7 @@ internal sealed class ApplicationWatch(World world)
     public Command? PendingChange(Roster roster) => world.Scenario.Change switch
     {
         MemberChange.Admit when world.Processes[^1] is var newcomer && roster.Get(newcomer.Member) is null =>
-            new MemberPut(MemberOf(new Validator(newcomer.Member, newcomer.Key, 1))),
+            new MemberPut(MemberOf(new Validator(newcomer.Member, newcomer.Key, _stake is null ? 1 : MemberPut.WeightFromStake))),
         MemberChange.RemoveFaulty when world.Processes.Find(process => !process.IsHonest) is { } faulty && roster.Get(faulty.Member) is not null =>
             new MemberRemove(faulty.Member),
         MemberChange.RaiseWeight when HonestFounders[0] is var founder && roster.Get(founder.Name)!.Weight == founder.Weight =>
@@ -73,6 +77,7 @@ internal sealed class ApplicationWatch(World world)
         }
 
         (_leaseAtStartMs, _index, _leaseMs) = (_index == 0 ? entry.Lease.Ms : _leaseAtStartMs, entry.Index.Value, entry.Lease.Ms);
+        _stake?.Applied(entry, result, state);
         CheckTimes(entry);
         CheckLocks(entry, result, state);
         if (entry.Signer is not null)

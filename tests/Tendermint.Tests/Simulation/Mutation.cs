@@ -18,6 +18,12 @@ public enum Mutation
     VotesLostInCrash,
     LockLostInCrash,
     NothingRelayed,
+
+    // Bugs in proof of stake.
+    WeightNotCapped,
+    FeeRemainderDropped,
+    EvidenceCountsAgain,
+    EvidenceNotVerified,
 }
 
 internal sealed class MutatedRules(Mutation mutation) : SafetyRules

@@ -21,6 +21,10 @@ public sealed class MutationTests
         [Mutation.VotesLostInCrash] = Invariant.NoDoubleSigning,
         [Mutation.LockLostInCrash] = Invariant.LockIsKept,
         [Mutation.NothingRelayed] = Invariant.Progress,
+        [Mutation.WeightNotCapped] = Invariant.NoFork,
+        [Mutation.FeeRemainderDropped] = Invariant.CreditIsConserved,
+        [Mutation.EvidenceCountsAgain] = Invariant.SlashedOnce,
+        [Mutation.EvidenceNotVerified] = Invariant.HonestAreNotSlashed,
     };
 
     public static TheoryData<Mutation> Mutations() => new(Enum.GetValues<Mutation>().Where(mutation => mutation != Mutation.None));
@@ -29,7 +33,8 @@ public sealed class MutationTests
     [MemberData(nameof(Mutations))]
     public void InjectedBug_IsDetected_OnASeedThatPassesWithoutIt(Mutation mutation)
     {
-        var scenarios = Enumerable.Range(1, MaxSeeds).Select(Scenario.Of).Where(each => each.ContestsLocks || Expected[mutation] != Invariant.LockIsKept);
+        var scenarios = Enumerable.Range(1, MaxSeeds).Select(seed => mutation >= Mutation.WeightNotCapped ? Scenario.WithStake(seed) : Scenario.Of(seed))
+            .Where(each => each.ContestsLocks || Expected[mutation] != Invariant.LockIsKept);
         var detected = scenarios.FirstOrDefault(each => new World(each, mutation).Run()?.Invariant == Expected[mutation]);
 
         Assert.NotNull(detected);

@@ -17,6 +17,8 @@ internal sealed class ProtocolWatch(World world)
     /// <summary>The members in the state after block h vote from h+2.</summary>
     public ValidatorSet ValidatorsAt(long height) => height <= 2 ? world.Genesis.Validators : _executed[(int)height - 3].Members;
 
+    public PublicKey? FirstProposerAt(long height) => ListOf(_signed, (height, 0, VoteKind.Proposal)).FirstOrDefault()?.Signer;
+
     public void Signed(Vote vote) => ListOf(_signed, (vote.Height, vote.Round, vote.Kind)).Add(vote);
 
     public void Sent(SimProcess process, IMessage message)

@@ -23,6 +23,8 @@ internal sealed class Replica
     private readonly World _world;
     private readonly SimProcess _self;
     private readonly HostileClient? _hostile;
+    private readonly StakeClient? _stake;
+    private readonly ChainVerifier _verifier;
     private readonly int _skewMs;
     private readonly List<Entry> _entries = [];
     private readonly List<StateEvent> _events = [];
@@ -39,6 +41,9 @@ internal sealed class Replica
     {
         (_world, _self, _skewMs) = (world, self, world.Random.Next(-MaxSkewMs, MaxSkewMs));
         _hostile = (self.Fault & (Misbehavior.LieAboutTime | Misbehavior.HostileCommands)) == 0 ? null : new HostileClient(world, self);
+        _stake = world.Scenario.Stake is null ? null : new StakeClient(world, self);
+        _verifier = new ChainVerifier(World.Cluster, world.Mutation == Mutation.EvidenceNotVerified ? new FakeAcceptingVerifier() : new FakeVerifier());
+        State.Rules = new MutatedStakeRules(world.Mutation);
         _peer = NewPeer();
         _peer.Found(world.Application.Genesis, Now, _entries);
         ApplyEntries();
@@ -68,6 +73,15 @@ internal sealed class Replica
         {
             _requestAtMs = _world.Now + (_hostile?.Hurries == true ? 60 : _world.Random.Next(250 * _world.Scenario.Weights.Length));
             Request();
+            if (_stake is not null)
+            {
+                Propose(_stake.NextCommand(State, node.Height));
+            }
+        }
+
+        foreach (var report in _stake?.Reports(node) ?? [])
+        {
+            Propose(report);
         }
 
         if (_world.Now >= _sendAtMs)
@@ -87,6 +101,7 @@ internal sealed class Replica
     public (Hash Results, ValidatorSet Members) Execute(Block block, ValidatorSet validators)
     {
         var signers = State.Consortium.Roster;
+        State.Consortium.BeginBlock(block.Height, _verifier);
         _results.Clear();
         foreach (var record in block.Records)
         {

@@ -1,3 +1,5 @@
+using Quorate.Core.StateMachine.Stake;
+
 namespace Quorate.Tendermint.Tests.Simulation;
 
 /// <summary>What a faulty member does. It continues after the network has healed.</summary>
@@ -29,6 +31,12 @@ internal enum MemberChange
 /// <summary>Everything that a seed chooses before the run. Each kind of fault occurs in only some seeds, so that it cannot mask the others.</summary>
 internal sealed record Scenario(int Seed, long[] Weights, Misbehavior[] Faults)
 {
+    /// <summary>The credit of a faulty member that is alone. Only the cap keeps it below a third of the weight.</summary>
+    public const long WhaleCredit = 100_000;
+
+    /// <summary>Several faulty members have less than this each, and no credit, so they stay below a third together.</summary>
+    public const long LeastHonestBond = 300;
+
     private static readonly TendermintConfig ShortTimeouts =
         new() { ProposeTimeoutMs = 120, VoteTimeoutMs = 30, TimeoutStepMs = 10, RepairMs = 50, HeartbeatMs = 200, SilenceMs = 600 };
 
@@ -64,6 +72,9 @@ internal sealed record Scenario(int Seed, long[] Weights, Misbehavior[] Faults)
     public bool TrimsBlocks { get; init; }
 
     public MemberChange Change { get; init; }
+
+    /// <summary>Null without proof of stake.</summary>
+    public StakeFound? Stake { get; init; }
 
     public static Scenario Of(int seed)
     {
@@ -110,9 +121,27 @@ internal sealed record Scenario(int Seed, long[] Weights, Misbehavior[] Faults)
             SplitBrain = true,
         };
 
+    /// <summary>The faults of <see cref="Of"/> for a longer time, with proof of stake.</summary>
+    public static Scenario WithStake(int seed)
+    {
+        var (plain, random) = (Of(seed), new Random(seed));
+        var tolerated = (plain.Faults.Length - 1) / 3;
+        Misbehavior[] faults = [.. plain.Faults.Select(fault => fault != Misbehavior.None && tolerated-- > 0 ? fault : Misbehavior.None)];
+        var change = plain.Change == MemberChange.RaiseWeight ? MemberChange.None : plain.Change;
+        return (plain with { Faults = faults, Change = change, FaultMs = plain.FaultMs + 1500 })
+            .Staking([.. faults.Select(fault => fault == Misbehavior.None ? LeastHonestBond + random.Next(300) : random.Next(100, 200))]);
+    }
+
+    public Scenario Staking(long[] bonds)
+    {
+        var faultyCredit = Faults.Count(fault => fault != Misbehavior.None) == 1 ? WhaleCredit : 0;
+        var members = bonds.Select((bond, i) => new InitialStake($"m{i}", bond, Faults[i] == Misbehavior.None ? 1000 : faultyCredit));
+        return this with { Weights = StakeWeights.Of(bonds), Stake = new StakeFound(new StakePeriods(EvidenceMs: 1000, UnbondingMs: 1200), [.. members]) };
+    }
+
     public override string ToString() =>
         $"seed {Seed}: weights {string.Join('/', Weights)}; faults {string.Join(" / ", Faults)}; proposal timeout {Config.ProposeTimeoutMs} ms; " +
-        $"latency {MaxLatencyMs} ms; loss {Loss:F2}; partitions {Partitions}, by round {RoundPartitions}, split {SplitBrain}; " +
+        $"stake {Stake is not null}; latency {MaxLatencyMs} ms; loss {Loss:F2}; partitions {Partitions}, by round {RoundPartitions}, split {SplitBrain}; " +
         $"contests locks {ContestsLocks}; outages {Outages}; crash at save {CrashAtSave:F2}; gateway {HasGateway}; trims {TrimsBlocks}; change {Change}";
 
     private static Misbehavior AnyOf(Random random) => (Misbehavior)(1 << random.Next(8));

@@ -16,6 +16,9 @@ public enum Invariant
     LeasesLast,
     WallTimeIsHonest,
     DataIsProtected,
+    CreditIsConserved,
+    SlashedOnce,
+    HonestAreNotSlashed,
     Progress,
     NoException,
 }

@@ -16,7 +16,7 @@ internal sealed class World
 
     public World(Scenario scenario, Mutation mutation = Mutation.None, TextWriter? trace = null)
     {
-        (Scenario, Trace, Random) = (scenario, trace, new Random(scenario.Seed));
+        (Scenario, Mutation, Trace, Random) = (scenario, mutation, trace, new Random(scenario.Seed));
         Config = mutation == Mutation.None ? scenario.Config : scenario.Config with { Rules = new MutatedRules(mutation) };
         (Network, Protocol, Application) = (new Network(this), new ProtocolWatch(this), new ApplicationWatch(this));
         for (var i = 0; i < scenario.Weights.Length; i++)
@@ -45,6 +45,8 @@ internal sealed class World
     }
 
     public Scenario Scenario { get; }
+
+    public Mutation Mutation { get; }
 
     public TendermintConfig Config { get; }
 

@@ -11,5 +11,7 @@ internal class StateRules
     /// <summary>Whether a numbered write that comes again gets its first answer, and is not applied again (dissertation §6.3).</summary>
     public virtual bool AppliesOnce => true;
 
+    public virtual long[] WeightsOf(IReadOnlyList<long> bonds) => Stake.StakeWeights.Of(bonds);
+
     public virtual CommandResult Apply(Command command, ClusterState state, in ApplyContext context) => command.Apply(state, context);
 }

@@ -141,7 +141,7 @@ public sealed class StakeBook
     /// <summary>The members with the weights that their bonds give them.</summary>
     internal Roster Weigh(Roster roster)
     {
-        var weights = StakeWeights.Of([.. roster.Members.Select(member => _stakers[member.Name].Bonded)]);
+        var weights = _state.Rules.WeightsOf([.. roster.Members.Select(member => _stakers[member.Name].Bonded)]);
         return weights.SequenceEqual(roster.Members.Select(member => member.Weight))
             ? roster
             : new Roster(roster.Members.Select((member, i) => member with { Weight = weights[i] }));
