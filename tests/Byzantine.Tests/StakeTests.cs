@@ -50,6 +50,19 @@ public sealed class StakeTests : IAsyncLifetime, IDisposable
         await UntilAsync(() => First.Members[0].Weight == 1400);
     }
 
+    [Fact]
+    public void The_evidence_file_replaces_only_expired_evidence()
+    {
+        var file = new EvidenceFile(Path.Combine(_directory.Path, "evidence"));
+        var vote = new Vote(VoteKind.Prevote, 5, 0, default, _local.First.Host.Id.ToKey());
+        var later = new Evidence(vote with { Height = 9 }, vote with { Height = 9 });
+        file.Add("m1", new Evidence(vote, vote), oldestHeight: 0);
+
+        Assert.False(file.Add("m1", later, oldestHeight: 5));
+        Assert.True(file.Add("m1", later, oldestHeight: 6));
+        Assert.Equal(9, Assert.Single(file.All).Height);
+    }
+
     private Task<CommandResult> RunAsync(Command command) => _local.First.Cluster.ExecuteAsync(command, WriteOptions.None, CancellationToken.None);
 
     private Task UntilAsync(Func<bool> condition) => TestCluster.UntilAsync(condition, _local.Names.Select(_local.Find).OfType<ByzantineMember>());

@@ -143,7 +143,6 @@ public sealed class StakeTests
         AssertInvalid("key", _log.Apply(A, MotionPropose.Of(new MemberPut(Member("e", MemberPut.WeightFromStake) with { VotingKey = KeyOf(D) }), Hour)));
         _log.Decide(new MemberRemove(D));
 
-        Assert.Equal(new StakeResult.Refused(StakeRefusal.UnknownSigner), Slash(A, D, replacedAt + 2));
         Assert.Equal(new StakeResult.Slashed(D, 100), Slash(A, D, replacedAt + 1));
         Assert.Equal(new StakeResult.Refused(StakeRefusal.AlreadySlashed), Slash(A, "second", _height));
     }
@@ -156,6 +155,7 @@ public sealed class StakeTests
 
         Assert.Equal(1100, Credit(D));
         Assert.Null(Stake.Get(D));
+        Assert.Equal(new StakeResult.Refused(StakeRefusal.UnknownSigner), Slash(A, D, _height));
     }
 
     [Fact]

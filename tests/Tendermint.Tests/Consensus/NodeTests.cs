@@ -110,6 +110,19 @@ public sealed class NodeTests
     }
 
     [Fact]
+    public void ExpiredEvidence_DoesNotMaskNewEvidence()
+    {
+        var old = new Evidence(_cluster.VoteOf(0, VoteKind.Prevote, _block), _cluster.VoteOf(0, VoteKind.Prevote, _other));
+        var fresh = new Evidence(AtNextHeight(old.First), AtNextHeight(old.Second));
+        Assert.Single(Step(old).Evidence);
+        _node.ExpireEvidence(oldestHeight: 2);
+
+        Assert.Equal(2, Assert.Single(Step(old, fresh).Evidence).First.Height);
+
+        Vote AtNextHeight(Vote vote) => (vote with { Height = 2 }).Sign(_node.Chain.Cluster, _cluster.Signers[0]);
+    }
+
+    [Fact]
     public void DoubleSigning_AfterTheDecision_IsStillDetected()
     {
         Step([_cluster.ProposalOf(_block), .. Votes(VoteKind.Precommit, _block, 0, 0, 1, 2)]);

@@ -92,6 +92,7 @@ internal sealed partial class BlockEngine
         {
             _log.Trim(before: (_resources.Snapshots.Current?.File.Height ?? 0) + 1);
             node.FirstHeight = _resources.Blocks.First;
+            node.ExpireEvidence(OldestEvidenceHeight);
             if (_status is { Phase: MemberPhase.Running, HasQuorum: true, Member: { } member })
             {
                 (_isNew, _fetchFailure) = (false, null);

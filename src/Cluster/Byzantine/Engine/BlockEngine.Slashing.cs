@@ -10,6 +10,8 @@ internal sealed partial class BlockEngine
 
     private Task _reporting = Task.CompletedTask;
 
+    private long OldestEvidenceHeight => _genesis.Stake is null ? 0 : Link.Cluster.Peek(state => state.Consortium.Stake?.OldestEvidenceHeight ?? 0);
+
     /// <summary>The evidence is on disk, and the state shows whether it still counts. A restart or a lost record therefore only delays the slashing.</summary>
     private void ReportEvidence()
     {

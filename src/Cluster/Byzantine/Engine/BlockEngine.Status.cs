@@ -38,7 +38,7 @@ internal sealed partial class BlockEngine
         {
             Persist(() =>
             {
-                if (_resources.Evidence.Add(member.Name, evidence))
+                if (_resources.Evidence.Add(member.Name, evidence, OldestEvidenceHeight))
                 {
                     MemberLog.DoubleSigning(_logger, member.Name, evidence.First.Height, evidence.First.Round);
                 }

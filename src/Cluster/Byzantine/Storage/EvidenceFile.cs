@@ -25,16 +25,17 @@ internal sealed class EvidenceFile
 
     public IReadOnlyList<DoubleSigning> All { get; private set; }
 
+    /// <param name="oldestHeight">Kept evidence against the same key is replaced if it is for a lower height.</param>
     /// <returns>False if evidence against the key is already kept.</returns>
-    public bool Add(string member, Evidence evidence)
+    public bool Add(string member, Evidence evidence, long oldestHeight)
     {
         var added = Describe(member, evidence);
-        if (All.Any(each => each.Key == added.Key))
+        if (All.Any(each => each.Key == added.Key && each.Height >= oldestHeight))
         {
             return false;
         }
 
-        Save([.. All.TakeLast(MaxKeys - 1), added]);
+        Save([.. All.Where(each => each.Key != added.Key).TakeLast(MaxKeys - 1), added]);
         return true;
     }
 

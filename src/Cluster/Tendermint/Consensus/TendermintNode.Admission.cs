@@ -9,6 +9,7 @@ public sealed partial class TendermintNode
     private const int MuteMs = 1000;
 
     private readonly List<Evidence> _evidence = [];
+    private long _oldestEvidenceHeight;
     private VoteBook? _previousVotes;
 
     // For each voting key: the first height at which this node observed it, and its last vote.
@@ -17,6 +18,13 @@ public sealed partial class TendermintNode
 
     /// <summary>The first proof of double signing against each current voting key.</summary>
     public IReadOnlyList<Evidence> Evidence => _evidence;
+
+    /// <summary>Discards evidence for lower heights, now and later. An expired proof against a key would otherwise mask every new one.</summary>
+    public void ExpireEvidence(long oldestHeight)
+    {
+        _oldestEvidenceHeight = oldestHeight;
+        _evidence.RemoveAll(each => each.First.Height < oldestHeight);
+    }
 
     private void Receive(Peer peer, IMessage message)
     {
@@ -45,7 +53,7 @@ public sealed partial class TendermintNode
             case BlockRequest request:
                 OnBlockRequest(peer, request);
                 break;
-            case Evidence evidence when Chain.Validators.IndexOf(evidence.Signer) >= 0 && !IsConvicted(evidence.Signer):
+            case Evidence evidence when evidence.First.Height >= _oldestEvidenceHeight && !IsConvicted(evidence.Signer):
                 if (Trusts(peer, evidence.IsValid(Chain.Cluster, _verifier)))
                 {
                     Convict(evidence);

@@ -50,12 +50,12 @@ public sealed class StakeBook
     public StakeRefusal? Evaluate(string key, long height) =>
         IsSlashed(key) ? StakeRefusal.AlreadySlashed
         : height < OldestEvidenceHeight ? StakeRefusal.EvidenceExpired
-        : SignerOf(key, height) is null ? StakeRefusal.UnknownSigner
+        : SignerOf(key) is null ? StakeRefusal.UnknownSigner
         : null;
 
     /// <summary>A slashed key never returns, and a key that can still be slashed does not pass to another member.</summary>
     internal bool Admits(ConsortiumMember member) =>
-        member.Keys.All(key => !IsSlashed(key) && (SignerOf(key, height: 0)?.Name ?? member.Name) == member.Name);
+        member.Keys.All(key => !IsSlashed(key) && (SignerOf(key)?.Name ?? member.Name) == member.Name);
 
     internal void Found(StakeFound found, in ApplyContext context)
     {
@@ -109,7 +109,7 @@ public sealed class StakeBook
             return new StakeResult.Refused(refusal);
         }
 
-        var staker = SignerOf(vote!.Key, vote.Height)!;
+        var staker = SignerOf(vote!.Key)!;
         var (name, burned, member) = (staker.Name, staker.Bonded + staker.Unbonding, Table.Roster.Get(staker.Name));
         Ledger.Post(StakeAccounts.Bonded, StakeAccounts.Burned, staker.Bonded, $"slashing of {name}", context);
         Ledger.Post(StakeAccounts.Unbonding, StakeAccounts.Burned, staker.Unbonding, $"slashing of {name}", context);
@@ -200,8 +200,8 @@ public sealed class StakeBook
 
     private bool IsSlashed(string key) => Slashings.Any(each => each.Keys.Contains(key));
 
-    private Staker? SignerOf(string key, long height) => _stakers.Values.FirstOrDefault(staker =>
-        Table.Roster.Get(staker.Name)?.VotingKey == key || staker.RetiredKeys.Any(retired => retired.Key == key && height <= retired.LastHeight));
+    private Staker? SignerOf(string key) => _stakers.Values.FirstOrDefault(staker =>
+        Table.Roster.Get(staker.Name)?.VotingKey == key || staker.RetiredKeys.Any(retired => retired.Key == key));
 
     private Staker Open(string member, in ApplyContext context)
     {

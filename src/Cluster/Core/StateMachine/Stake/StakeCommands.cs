@@ -94,7 +94,7 @@ public enum StakeRefusal : byte
     InvalidSignature = 7,
     EvidenceExpired = 8,
 
-    /// <summary>The key was not a voting key at that height.</summary>
+    /// <summary>The key has not been a voting key during the evidence period.</summary>
     UnknownSigner = 9,
     AlreadySlashed = 10,
 }
