@@ -24,6 +24,7 @@ internal static class CommandTree
         ["genesis"] = ConsortiumCommands.Genesis,
         ["motion"] = MotionCommands.Motion,
         ["policy"] = MotionCommands.Policy,
+        ["stake"] = StakeCommands.Create,
         ["receipt"] = ReceiptCommands.Receipt,
         ["verify"] = ReceiptCommands.Verify,
         ["backup"] = BackupCommands.Backup,

@@ -14,8 +14,13 @@ internal static class ConsortiumCommands
         Description = "NAME:ORGANIZATION:KEY[:WEIGHT]: an initial member, with the key from 'quorate consortium init'. Repeatable.", Required = true,
     };
 
+    public static readonly Option<bool> ProofOfStake = Flag<bool>("--proof-of-stake", "Weights follow bonded credit. WEIGHT is then the initial bond.");
+    public static readonly Option<long?> Credit = Flag<long?>("--credit", "With proof of stake, the free credit of each member. Default: 0.");
+    public static readonly Option<TimeSpan?> EvidencePeriod = Duration("--evidence-period", "How long conflicting votes can be punished. Default: 14d.");
+    public static readonly Option<TimeSpan?> UnbondingPeriod = Duration("--unbonding-period", "How long unbonded credit stays locked. Default: 21d.");
+
     private static readonly Argument<string> Name = Word("name", "The member's permanent name.");
-    private static readonly Option<long?> Weight = Flag<long?>("--weight", "The voting weight. A new member has 1 by default.");
+    private static readonly Option<long?> Weight = Flag<long?>("--weight", "The voting weight. A new member has 1 by default. Not with proof of stake.");
     private static readonly Option<string[]> GatewayKeys = Flag<string[]>(
         "--gateway-key", "The key of a further gateway, which submits and follows but does not vote. Repeatable. Replaces the member's list.");
 
@@ -38,8 +43,10 @@ internal static class ConsortiumCommands
 
     public static Command Genesis() => new("genesis", "Byzantine mode: the file that names a cluster's initial members.")
     {
-        new Command("create", "Writes a new genesis file, and prints its hash.") { GenesisFile, ClusterName, Founders, Quota }
-            .Runs(OfflineCommands.CreateGenesisAsync),
+        new Command("create", "Writes a new genesis file, and prints its hash.")
+        {
+            GenesisFile, ClusterName, Founders, Quota, ProofOfStake, Credit, EvidencePeriod, UnbondingPeriod,
+        }.Runs(OfflineCommands.CreateGenesisAsync),
         new Command("show", "Validates a genesis file, and prints its hash, members and policies.") { GenesisFile }.Runs(OfflineCommands.ShowGenesisAsync),
         new Command("fetch", "Prints a gateway's genesis file. Compare its hash with one from a source that you trust.")
             .Runs(async call => Console.WriteLine(JsonText.Of(await call.Client.GetGenesisAsync(call.Stop)))),

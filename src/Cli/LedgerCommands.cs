@@ -10,6 +10,8 @@ internal static class LedgerCommands
     private static readonly Argument<string> Account = Word("account", "The account's name.");
     private static readonly Argument<string> From = Word("from", "The account to debit.");
     private static readonly Argument<string> To = Word("to", "The account to credit.");
+    private static readonly Argument<string> Payee = Word(
+        "to", "The account to credit. With proof of stake, omit it to split the charges among the members.", isOptional: true);
     private static readonly Argument<string> Amount = Word("amount", "A positive 64-bit integer.");
     private static readonly Argument<string> Part = Word("amount", "The part to move; the rest is released. Default: all of it.", isOptional: true);
     private static readonly Argument<string> Transfer = Word("id", "The transfer's id.");
@@ -55,7 +57,7 @@ internal static class LedgerCommands
         new Command("spend", "Prints what an account has spent over time.") { Account, Interval }.Runs(SpendAsync),
         new Command("meter", "Charges the bytes written under a prefix to an account.")
         {
-            new Command("put", "Creates or changes a meter.") { Metered, From, To, Price, Areas }.Runs(PutMeterAsync),
+            new Command("put", "Creates or changes a meter.") { Metered, From, Payee, Price, Areas }.Runs(PutMeterAsync),
             new Command("list", "Lists meters with their totals.") { Prefix }.Runs(ListMetersAsync),
             new Command("delete", "Deletes a meter.") { Metered }
                 .Runs(async call => PrintDeleted(call, await call.Client.DeleteLedgerMeterAsync(call.Get(Metered), call.Reason, call.Stop))),
@@ -126,7 +128,7 @@ internal static class LedgerCommands
 
     private static async Task PutMeterAsync(Call call)
     {
-        var request = new PutLedgerMeterRequest(call.Get(From), call.Get(To), call.Get(Price), call.Get(Areas) is { Length: > 0 } areas ? areas : null);
+        var request = new PutLedgerMeterRequest(call.Get(From), call.Get(Payee), call.Get(Price), call.Get(Areas) is { Length: > 0 } areas ? areas : null);
         var meter = await call.Client.PutLedgerMeterAsync(call.Get(Metered), request, call.Reason, call.Stop);
         PrintMeters(call, meter, [meter]);
     }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Quorate.Byzantine;
+using Quorate.Core.StateMachine.Stake;
 using Quorate.Node.Storage;
 using Quorate.Peers;
 using Quorate.Tendermint;
@@ -34,9 +35,12 @@ internal static class OfflineCommands
 
     public static async Task CreateGenesisAsync(Call call)
     {
+        var (stake, credit) = (StakeOf(call), call.Get(ConsortiumCommands.Credit) ?? 0);
+        var members = call.Get(ConsortiumCommands.Founders)!.Select(MemberOf)
+            .Select(member => stake is null ? member : member with { Weight = 1, Stake = member.Weight, Credit = credit });
         var genesis = new Genesis(
-            call.Get(ConsortiumCommands.ClusterName)!, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), call.Get(ConsortiumCommands.Founders)!.Select(MemberOf),
-            quotaBytes: call.Get(ConsortiumCommands.Quota) ?? Genesis.DefaultQuotaBytes);
+            call.Get(ConsortiumCommands.ClusterName)!, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), members,
+            quotaBytes: call.Get(ConsortiumCommands.Quota) ?? Genesis.DefaultQuotaBytes, stake: stake);
         await using (var file = PrivateFile.CreateNew(call.Get(ConsortiumCommands.GenesisFile), isPrivate: false))
         {
             await file.WriteAsync(Encoding.UTF8.GetBytes(genesis.ToJson()));
@@ -54,12 +58,16 @@ internal static class OfflineCommands
         [
             ("hash", genesis.Hash), ("created", DateTimeOffset.FromUnixTimeMilliseconds(genesis.State.CreatedAtMs)),
             ("quota", $"{genesis.QuotaBytes} bytes"), ("format", genesis.Format), ("lease slack", $"{genesis.State.SlackMs} ms"),
+            ("evidence period", genesis.Stake is null ? null : $"{genesis.Stake.EvidenceMs} ms"),
+            ("unbonding period", genesis.Stake is null ? null : $"{genesis.Stake.UnbondingMs} ms"),
             .. genesis.Members.SelectMany(member => member.GatewayKeys.Select(key => ("gateway", (object?)$"{key} {member.Name}"))
-                .Prepend(("member", $"{member.Key} {member.Name}, weight {member.Weight}, {member.Organization}"))),
+                .Prepend(("member", $"{member.Key} {member.Name}, weight {member.Weight}, {HoldingsOf(member)}{member.Organization}"))),
             .. genesis.State.Policies.Select(it => ("policy", (object?)$"{it.Area} '{it.Prefix}': {it.Required} of {MotionCommands.WritersOf(it.Members)}")),
         ]);
         WarnOfConcentration(genesis);
         return Task.CompletedTask;
+
+        string HoldingsOf(GenesisMember member) => genesis.Stake is null ? "" : $"stake {member.Stake}, credit {member.Credit}, ";
     }
 
     public static async Task VerifyAsync(Call call)
@@ -90,6 +98,15 @@ internal static class OfflineCommands
         {
             throw new ExitException(Exit.Usage, $"{source}: {error.Message}");
         }
+    }
+
+    private static StakePeriods? StakeOf(Call call)
+    {
+        var (evidence, unbonding) = (call.Get(ConsortiumCommands.EvidencePeriod), call.Get(ConsortiumCommands.UnbondingPeriod));
+        return call.Get(ConsortiumCommands.ProofOfStake)
+            ? new((long?)evidence?.TotalMilliseconds ?? StakePeriods.DefaultEvidenceMs, (long?)unbonding?.TotalMilliseconds ?? StakePeriods.DefaultUnbondingMs)
+            : (evidence ?? unbonding) is null && call.Get(ConsortiumCommands.Credit) is null ? null
+            : throw new ExitException(Exit.Usage, "--credit, --evidence-period and --unbonding-period require --proof-of-stake.");
     }
 
     /// <summary>Parses from both ends, because an organization may contain a colon.</summary>

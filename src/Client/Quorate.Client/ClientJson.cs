@@ -80,6 +80,8 @@ internal static class ClientJson
 [JsonSerializable(typeof(Page<SystemMember>)), JsonSerializable(typeof(Page<SystemLeader>)), JsonSerializable(typeof(Page<SystemLock>)), JsonSerializable(typeof(Page<SystemQueue>))]
 [JsonSerializable(typeof(FacetSummary)), JsonSerializable(typeof(Page<SystemLag>)), JsonSerializable(typeof(Page<SystemConflict>))]
 [JsonSerializable(typeof(ConsortiumView)), JsonSerializable(typeof(Page<PolicySpec>)), JsonSerializable(typeof(Page<MotionView>))]
+[JsonSerializable(typeof(BondRequest)), JsonSerializable(typeof(BondResponse))]
+[JsonSerializable(typeof(EvidenceRequest)), JsonSerializable(typeof(EvidenceResponse))]
 [JsonSerializable(typeof(MotionRequest)), JsonSerializable(typeof(MotionVoteRequest)), JsonSerializable(typeof(MotionResponse))]
 [JsonSerializable(typeof(MisbehaveRequest)), JsonSerializable(typeof(MemberFault)), JsonSerializable(typeof(ReceiptView))]
 internal sealed partial class ClientJson : JsonSerializerContext

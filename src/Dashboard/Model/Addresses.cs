@@ -10,6 +10,7 @@ public static class Addresses
     public const string Leaders = "/leaders";
     internal const string Consensus = "/consensus";
     internal const string Motions = "/motions";
+    internal const string Stake = "/stake";
     public const string Locks = "/locks";
     public const string Queues = "/queues";
     public const string KeyValue = "/kv";

@@ -11,6 +11,14 @@ public class ConsortiumPagesTests : ConsoleContext
 {
     private static readonly ConsortiumView Healthy = ConsortiumExamples.Healthy;
 
+    private static readonly ConsortiumView Staked = Healthy with
+    {
+        Stake = new(
+            EvidenceMs: 14 * 86_400_000L, UnbondingMs: 21 * 86_400_000L, "_system.fees", WeightCap: 1499,
+            [Bond("m1", 5000, 1499), Bond("m2", 1000, 1000) with { Unbonding = 250 }, Bond("m3", 1000, 1000), Bond("m4", 1000, 1000)],
+            [new("m5", "key-m5", Height: 1100, Burned: 900, "m3", Revision: 7, DateTimeOffset.UnixEpoch)]),
+    };
+
     private static readonly MotionView Motion = new(
         12, "remove", "Remove the member m4", JsonElement.Parse("""{"remove":"m4"}"""), "m2", ["m2"], ["m1", "m3", "m4"], 2, null);
 
@@ -63,8 +71,8 @@ public class ConsortiumPagesTests : ConsoleContext
         ShowCluster(Examples.Cluster());
 
         Assert.Contains("does not run in Byzantine mode", Find(page, "empty-state").TextContent);
-        Assert.Equal(["/consensus", "/motions"], MenuPage.All.Except(MenuPage.Offered(Examples.Cluster())).Select(each => each.Path));
-        Assert.Equal(["/topology?view=charts"], MenuPage.All.Except(MenuPage.Offered(Healthy.AsTopology())).Select(each => each.Address));
+        Assert.Equal(["/consensus", "/stake", "/motions"], MenuPage.All.Except(MenuPage.Offered(Examples.Cluster())).Select(each => each.Path));
+        Assert.Equal(["/topology?view=charts", "/stake"], MenuPage.All.Except(MenuPage.Offered(Healthy.AsTopology())).Select(each => each.Address));
     }
 
     [Fact]
@@ -188,6 +196,38 @@ public class ConsortiumPagesTests : ConsoleContext
 
         Eventually(page, () => Assert.Equal(Misbehaviors.Diverge, Posted<MisbehaveRequest>().Behavior));
     }
+
+    [Fact]
+    public void Stake_ShowsTheCapAbsenceFeesAndSlashings()
+    {
+        var page = Show<StakePage>("/stake", Staked.Faulty("m2", member => member with { MissedVotes = 37 }));
+
+        Eventually(page, () => Assert.Matches(@"m1\s*5,000\s*1,499 \(capped\)", Line(Find(page, "stake-row")).TextContent));
+        Assert.Matches(@"(?s)m2.*250.*12\s*37", Line(All(page, "stake-row").ElementAt(1)).TextContent);
+        Assert.Contains("capped at 1,499", Find(page, "stake-cap").TextContent);
+        Assert.Matches(@"m5\s*900\s*1,100\s*m3", Line(Find(page, "slashing-row")).TextContent);
+        Assert.Contains("/stake", MenuPage.Offered(Staked.AsTopology()).Select(each => each.Path));
+    }
+
+    [Theory]
+    [InlineData("stake-bond", Routes.StakeBond)]
+    [InlineData("stake-unbond", Routes.StakeUnbond)]
+    public void Stake_ChangesTheOwnBond_AfterStatingTheLockedPeriod(string button, string route)
+    {
+        Gateway.Answer("POST", route, new BondResponse("m1", 1, 1, 0));
+        var page = Show<StakePage>("/stake", Staked);
+        Press(page, button);
+
+        Type(page, "stake-amount", "1,500");
+        Eventually(page, () => Assert.False(Find(page, "confirm-submit").HasAttribute("disabled")));
+        Assert.Contains("locked for 21 d", Find(page, "confirm-consequences").TextContent);
+        Submit(page, "confirm-dialog");
+
+        Eventually(page, () => Assert.Equal(new BondRequest(1500, "m1"), Posted<BondRequest>()));
+        Assert.Contains(Gateway.Requests, request => request.Asked == $"POST {route}");
+    }
+
+    private static MemberStakeView Bond(string name, long stake, long weight) => new(name, stake, weight, 0, [], Fees: 12, $"_member.{name}");
 
     private T Posted<T>() => JsonSerializer.Deserialize<T>(
         Assert.Single(Gateway.Requests, request => request.Asked.StartsWith("POST", StringComparison.Ordinal)).Body!, ContractJson.Options)!;

@@ -34,6 +34,17 @@ public sealed class AllInOneTests(AllInOneTests.Cluster cluster) : IClassFixture
     }
 
     [Fact]
+    public async Task Stake_WithFixedWeights_IsRejectedAndNotShown()
+    {
+        await HealthyAsync();
+
+        Assert.All(
+            [await Api.GetAsync(Routes.Stake), await Api.PostAsync(Routes.StakeUnbond, """{"amount":1}""")],
+            answer => answer.Problem(HttpStatusCode.Conflict, ErrorCodes.NeedsStake));
+        Assert.DoesNotContain("\"stake\"", (await Api.GetAsync(Routes.Cluster)).Ok().Text);
+    }
+
+    [Fact]
     public async Task Writes_SurviveOneStoppedMember_AndWaitForTheSecond()
     {
         await HealthyAsync();

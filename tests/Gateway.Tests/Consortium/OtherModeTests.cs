@@ -18,6 +18,8 @@ public sealed class OtherModeTests(ClusterFixture cluster)
                 await cluster.Api.GetAsync(Routes.Consortium), await cluster.Api.GetAsync(Routes.Motions), await cluster.Api.GetAsync(Routes.Policies),
                 await cluster.Api.GetAsync(Routes.Receipt("1")), await cluster.Api.PostAsync(Routes.Motions, """{"remove":"n1"}"""),
                 await cluster.Api.PostAsync(Routes.NodeFault("n1", FaultActions.Misbehave)),
+                await cluster.Api.GetAsync(Routes.Stake), await cluster.Api.PostAsync(Routes.StakeBond, """{"amount":1}"""),
+                await cluster.Api.PostAsync(Routes.StakeEvidence, """{"proof":"AA=="}"""),
             ],
             answer => answer.Problem(HttpStatusCode.Conflict, ErrorCodes.NeedsConsortium));
 

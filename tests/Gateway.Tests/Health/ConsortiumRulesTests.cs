@@ -66,6 +66,17 @@ public sealed class ConsortiumRulesTests
         Assert.Equal(0, Assert.IsType<SystemLag>(Assert.Single(rows.Lag(away, Now.AddSeconds(40)))).BehindSeconds);
     }
 
+    [Theory]
+    [InlineData("m5", 22, true)]
+    [InlineData("m5", 24, false)]
+    [InlineData("m4", 0, false)]
+    public void Slashing_IsAProblemForADay_UnlessTheMemberHasReturnedWithANewKey(string member, int hoursAgo, bool fires)
+    {
+        var stake = new StakeView(1000, 2000, "fees", null, [], [new(member, "slashed-key", 90, 1000, "m1", 7, Now.AddHours(-hoursAgo))]);
+
+        Assert.Equal(fires ? [ProblemKinds.MemberSlashed] : [], Problems(Healthy with { Stake = stake }).Select(problem => problem.Kind).ToList());
+    }
+
     /// <summary>The problems after the state has lasted for an hour.</summary>
     private static IReadOnlyList<HealthProblem> Problems(ConsortiumView view)
     {

@@ -23,6 +23,9 @@ public enum ConsensusAlgorithm
 
     /// <summary>Tendermint: tolerates members with less than a third of the weight that fail or lie.</summary>
     Byzantine,
+
+    /// <summary>Proof of stake: as <see cref="Byzantine"/>, with weights that follow the members' bonded credit.</summary>
+    PoS,
 }
 
 /// <summary>Where the state is kept: <c>Deployment:Mode</c> and <c>Consensus:Algorithm</c>, for applications and gateways alike.</summary>
@@ -46,11 +49,12 @@ public sealed record Deployment(DeploymentMode Mode, ConsensusAlgorithm Algorith
     {
         var (named, algorithm) = (Word<DeploymentMode>(ModeKey), Word<ConsensusAlgorithm>(AlgorithmKey));
         var hasLog = Has(LogKey) || Has(LogKey + "File");
-        if (named is DeploymentMode.P2P || algorithm is ConsensusAlgorithm.Byzantine || Has(GenesisKey))
+        var isByzantine = algorithm is ConsensusAlgorithm.Byzantine or ConsensusAlgorithm.PoS;
+        if (named is DeploymentMode.P2P || isByzantine || Has(GenesisKey))
         {
-            var cause = named is DeploymentMode.P2P ? $"{ModeKey}=P2P" : algorithm is ConsensusAlgorithm.Byzantine ? $"{AlgorithmKey}=Byzantine" : GenesisKey;
-            var conflict = named is not (null or DeploymentMode.P2P) ? $"{ModeKey}={named}. Use P2P with Byzantine"
-                : algorithm is not (null or ConsensusAlgorithm.Byzantine) ? $"{AlgorithmKey}={algorithm}. Use P2P with Byzantine"
+            var cause = named is DeploymentMode.P2P ? $"{ModeKey}=P2P" : isByzantine ? $"{AlgorithmKey}={algorithm}" : GenesisKey;
+            var conflict = named is not (null or DeploymentMode.P2P) ? $"{ModeKey}={named}. Use P2P with Byzantine or PoS"
+                : algorithm is not null && !isByzantine ? $"{AlgorithmKey}={algorithm}. Use P2P with Byzantine or PoS"
                 : hasLog ? $"{LogKey}. The members store the log themselves"
                 : Has("Cluster:Members") ? $"Cluster:Members. The members come from {GenesisKey}"
                 : null;
@@ -59,7 +63,7 @@ public sealed record Deployment(DeploymentMode Mode, ConsensusAlgorithm Algorith
                 errors.Add($"{cause} cannot be combined with {conflict}.");
             }
 
-            return new(DeploymentMode.P2P, ConsensusAlgorithm.Byzantine);
+            return new(DeploymentMode.P2P, algorithm is ConsensusAlgorithm.PoS ? ConsensusAlgorithm.PoS : ConsensusAlgorithm.Byzantine);
         }
 
         var others = hasLog ? LogKey : Array.Find([GatewayKey, "Cluster:Members", "Cluster:Embedded:Nodes"], key => Has(key) && configuration[key] != "1");

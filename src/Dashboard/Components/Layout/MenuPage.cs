@@ -82,7 +82,8 @@ internal sealed record MenuPage(MenuGroup Group, string Path, string? View, stri
     }
 
     /// <summary>The pages that the cluster's mode has. The node charts show Raft's queues and round trips.</summary>
-    public static IEnumerable<MenuPage> Offered(Topology? topology) => All.Where(page => topology?.Consortium is null
+    public static IEnumerable<MenuPage> Offered(Topology? topology) => All.Where(page => page.Path == Addresses.Stake ? topology?.Consortium?.Stake is not null
+        : topology?.Consortium is null
         ? page.Path is not (Addresses.Consensus or Addresses.Motions)
         : page is not { Path: Addresses.Topology, View: TopologyViews.Charts });
 

@@ -11,7 +11,7 @@ internal static class ConsortiumEndpoints
     public static void Map(IEndpointRouteBuilder routes)
     {
         var consortium = routes.MapGroup("")
-            .WithTag(Tag, "Byzantine mode: members, motions, policies and receipts. Requires `Deployment:Mode=P2P`.")
+            .WithTag(Tag, "Byzantine mode: members, motions, policies, receipts and stake. Requires `Deployment:Mode=P2P`.")
             .Needs(AccessAreas.Cluster);
         consortium.MapOperation(HttpMethods.Get, Routes.Consortium, GetConsortium, ConsortiumRoutes.Needed);
         consortium.MapOperation(HttpMethods.Get, Routes.Genesis, GetGenesis, ConsortiumRoutes.Needed);

@@ -10,6 +10,8 @@ internal static class ConsortiumFeature
     public static IServiceCollection AddConsortium(this IServiceCollection services) => services
         .AddRoutes(ConsortiumEndpoints.Map)
         .AddRoutes(MotionEndpoints.Map)
+        .AddRoutes(StakeEndpoints.Map)
+        .AddResults(StakeProblems.Of, StakeProblems.OutcomeOf)
         .AddResults(ConsortiumProblems.Of, ConsortiumProblems.OutcomeOf);
 
     /// <summary>Registers the members of this process. It is not inlined, so that other modes do not load its types.</summary>

@@ -1,5 +1,6 @@
 using Quorate.Byzantine;
 using Quorate.Core.StateMachine.Consortium;
+using Quorate.Core.StateMachine.Stake;
 using Quorate.Engines.Links;
 using Quorate.Gateway.Hosting;
 using Quorate.Node.Storage;
@@ -18,6 +19,12 @@ internal sealed class ConsortiumHost : IConsortium, IAsyncDisposable
     {
         var settings = cluster.Consortium!;
         var genesis = settings.GenesisFile is { } file ? ReadGenesis(file) : null;
+        if (genesis is not null && settings.HasStake == (genesis.Stake is null))
+        {
+            var (has, algorithm) = genesis.Stake is null ? ("has no stake", "Byzantine") : ("has stake", "PoS");
+            throw new StartupException($"{GatewaySettings.Algorithm.Key} must be {algorithm} or unset, because the genesis file {settings.GenesisFile} {has}.");
+        }
+
         var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         lifetime.ApplicationStarted.Register(started.SetResult);
         var options = new MemberOptions(cluster.DataDirectory)
@@ -29,7 +36,7 @@ internal sealed class ConsortiumHost : IConsortium, IAsyncDisposable
         };
         try
         {
-            Local = genesis is null ? LocalConsortium.Start(options, settings.Members) : null;
+            Local = genesis is null ? LocalConsortium.Start(options, settings.Members, settings.HasStake is true ? new StakePeriods() : null) : null;
             _own = Local?.First ?? ByzantineMember.Start(
                 genesis!, options with { Listen = settings.Listen, Advertise = settings.Advertise, BootstrapNodes = settings.BootstrapNodes });
         }
@@ -44,7 +51,10 @@ internal sealed class ConsortiumHost : IConsortium, IAsyncDisposable
 
     public ClusterClient Cluster => _own.Cluster;
 
-    public ConsortiumView View => ConsortiumViews.Of(_own, Local);
+    public ConsortiumView View => ConsortiumViews.Of(_own, Local) with
+    {
+        Stake = _own.Genesis.Stake is null ? null : Cluster.Peek(state => StakeViews.Of(state, this, _ => false)) ?? StakeViews.Of(_own.Genesis.State, this),
+    };
 
     public string GenesisJson => _own.Genesis.ToJson();
 

@@ -41,6 +41,11 @@ internal sealed class MemberFaults(ConsortiumHost host, ChangeFeed feed) : IFaul
             throw new InvalidArgumentException("id", $"'{id}' serves this API, which would stop with it. Let another member diverge.");
         }
 
+        if (kind == Misbehavior.Equivocate && id == _members.Names[0] && _members.Genesis.Stake is not null)
+        {
+            throw new InvalidArgumentException("id", $"'{id}' serves this API, and would be slashed and removed permanently. Let another member sign twice.");
+        }
+
         var node = await ActAsync(
             id,
             fault => fault == NodeHealths.Stopped ? throw new InvalidArgumentException("id", $"'{id}' is stopped. Start it first.") : fault != behavior,

@@ -93,14 +93,8 @@ internal static class MotionEndpoints
 
     private static Execute<MotionResponse> Vote(Command vote, string? member, HttpContext context)
     {
-        var (consortium, views) = (context.Consortium(), new MotionViews(context));
-        var voter = (member is null ? consortium.Cluster : consortium.ClusterOf(member)) ?? throw new InvalidArgumentException(
-            "member", $"This gateway can act only as {string.Join(", ", consortium.View.ActsAs)}, but 'member' is '{member}'.");
-        return Execute.By(
-            (own, headers, _) => voter == own ? own.ExecuteAsync(vote, headers, context)
-                : headers.Options.Answered is null ? voter.ExecuteAsync(vote, headers.Options, context.RequestAborted)
-                : throw new InvalidArgumentException(Headers.Receipt, $"{Headers.Receipt} cannot be combined with another member's name in 'member'."),
-            (ConsortiumResult.Voted voted, LeaseCalendar calendar) => views.Of(
-                voted, voter.Peek(state => MotionViews.MissingOf(state.Consortium.GetMotion(voted.Id), state.Consortium.Roster)), calendar));
+        var (voter, views) = (ActingMember.Of(context.Consortium(), member), new MotionViews(context));
+        return voter.Executes(vote, (ConsortiumResult.Voted voted, LeaseCalendar calendar) => views.Of(
+            voted, voter.Cluster.Peek(state => MotionViews.MissingOf(state.Consortium.GetMotion(voted.Id), state.Consortium.Roster)), calendar));
     }
 }

@@ -19,8 +19,8 @@ internal static class MotionRequests
         var roster = state.Consortium.Roster;
         return request switch
         {
-            { Admit: { } spec } => Admit(spec, roster, keys),
-            { Update: { } update } => Update(update, roster, keys),
+            { Admit: { } spec } => ForStake(Admit(spec, roster, keys), "admit", spec.Weight, state),
+            { Update: { } update } => ForStake(Update(update, roster, keys), "update", update.Weight, state),
             { Remove: { } name } => roster.Members.Count > 1
                 ? new MemberRemove(Member(roster, name, "remove").Name)
                 : throw Conflict("remove", "The last member cannot be removed."),
@@ -71,6 +71,20 @@ internal static class MotionRequests
         };
 
         string KeyOf(string? peerId, string field) => keys.KeyOf(peerId ?? "") ?? throw Invalid(field, $"must be a peer id (12D3KooW…), but has '{peerId}'");
+    }
+
+    /// <summary>With proof of stake, a motion sets no weight, and cannot bring back a slashed key.</summary>
+    private static MemberPut ForStake(MemberPut put, string at, long? weight, ClusterState state)
+    {
+        if (state.Consortium.Stake is not { } stake)
+        {
+            return put;
+        }
+
+        Require(weight is null, $"{at}.weight", "cannot be set with proof of stake, where the member's bond determines the weight");
+        return stake.Slashings.Any(slashing => slashing.Keys.Intersect(put.Member.Keys).Any())
+            ? throw Conflict($"{at}.key", "A slashed key cannot be admitted again. The member must create a new one.")
+            : new(put.Member with { Weight = MemberPut.WeightFromStake });
     }
 
     private static PolicyPut SetPolicy(PolicySpec policy, Roster roster)

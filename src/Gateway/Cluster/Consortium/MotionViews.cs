@@ -19,7 +19,9 @@ internal sealed class MotionViews(HttpContext context)
     public static PolicySpec SpecOf(MemberPolicy policy) => new(policy.Area, policy.Members, policy.Prefix, policy.Required);
 
     public static MemberSpec SpecOf(ConsortiumMember member, IConsortium keys) =>
-        new(member.Name, member.Organization, keys.PeerIdOf(member.VotingKey), member.Weight, [.. member.GatewayKeys.Select(keys.PeerIdOf)]);
+        new(
+            member.Name, member.Organization, keys.PeerIdOf(member.VotingKey), member.Weight == MemberPut.WeightFromStake ? null : member.Weight,
+            [.. member.GatewayKeys.Select(keys.PeerIdOf)]);
 
     public static long MissingOf(Motion? motion, Roster roster) => motion is not { Status: MotionStatus.Pending, Missing: { } rule } ? 0 : Math.Max(
         rule.Required > 0 ? rule.Required - motion.Agreed.Count(name => Counts(rule, name)) : (2 * roster.TotalWeight / 3) + 1 - roster.WeightOf(motion.Agreed),
@@ -65,7 +67,8 @@ internal sealed class MotionViews(HttpContext context)
     {
         MemberPut { Member: var member } when SpecOf(member, _keys) is var spec => (
             isNewMember ? MotionKinds.Admit : MotionKinds.Update,
-            $"{(isNewMember ? "Admit" : "Set")} member {spec.Name}: organization {spec.Organization}, weight {spec.Weight}, key {spec.Key}"
+            $"{(isNewMember ? "Admit" : "Set")} member {spec.Name}: organization {spec.Organization}, "
+                + (spec.Weight is null ? "" : $"weight {spec.Weight}, ") + $"key {spec.Key}"
                 + (member.GatewayKeys.Count == 0 ? "" : $", gateway keys {string.Join(" ", spec.GatewayKeys!)}"),
             spec),
         MemberRemove remove => (MotionKinds.Remove, $"Remove member {remove.Name}", new { remove.Name }),

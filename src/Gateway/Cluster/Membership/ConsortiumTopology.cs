@@ -39,6 +39,7 @@ internal static class ConsortiumTopology
             {
                 Organization = member.Organization,
                 Weight = member.Weight,
+                Stake = view.Stake is { } stake ? stake.Members.FirstOrDefault(each => each.Name == member.Name)?.Stake ?? 0 : null,
             };
         }
     }
@@ -47,6 +48,7 @@ internal static class ConsortiumTopology
     public static string Fingerprint(ConsortiumView? view) => view is null ? "" : string.Join(
         ',',
         view.Members.Select(member => $"{member.Key}:{member.Weight}:{member.IsHealthy}:{member.Phase}:{member.InjectedFault}")
+            .Concat(view.Stake?.Members.Select(member => $"{member.Stake}:{member.Unbonding}") ?? [])
             .Append($"{view.Phase}:{view.FaultTolerance}:{view.Evidence.Count}:{view.Divergences.Count}"));
 
     private static string HealthOf(ConsortiumMemberView member, ConsortiumView view) => member switch

@@ -15,12 +15,19 @@ internal sealed class ConsortiumMeter(ITopologySource topology) : IInstruments
         Consensus("quorate_consensus_quorum_weight", view => view.QuorumWeight, "Weight that is required to commit a block.");
         Consensus("quorate_consensus_stored_bytes", view => view.Blocks.Bytes, "Size of the blocks that this gateway retains.");
         Member("quorate_member_voting", (view, member) => view.StandingOf(member) == MemberStandings.Voting ? 1 : 0, "1 while the member votes correctly.");
+        Member("quorate_member_weight", (_, member) => member.Weight, "Voting weight of the member.");
+        Member("quorate_member_stake", (view, member) => StakeOf(view, member)?.Stake, "Credit that the member has bonded.");
+        Member("quorate_member_unbonding", (view, member) => StakeOf(view, member)?.Unbonding, "Unbonded credit of the member that is still locked.");
+        Member("quorate_member_fees", (view, member) => StakeOf(view, member)?.Fees, "All fees that the member has earned.");
         Member("quorate_member_missed_votes", (_, member) => member.MissedVotes, "Consecutive blocks without a vote from the member.");
         Member("quorate_member_lag_blocks", (view, member) => view.BlocksBehind(member), "Committed blocks that the member lacks.");
         Member(
             "quorate_member_double_signed", (view, member) => view.EvidenceAgainst(member).Any() ? 1 : 0,
             "1 while there is evidence that the member's voting key signed conflicting messages.");
         Member("quorate_member_diverged", (view, member) => view.HasDiverged(member) ? 1 : 0, "1 while the member's state differs from the cluster's.");
+
+        static MemberStakeView? StakeOf(ConsortiumView view, ConsortiumMemberView member) =>
+            view.Stake?.Members.FirstOrDefault(each => each.Name == member.Name);
 
         void Consensus(string name, Func<ConsortiumView, long> value, string description) => Gauge(name, view => [new(value(view))], description);
 

@@ -21,6 +21,7 @@ internal static class ProblemTargets
             or ProblemKinds.QuotaFull or ProblemKinds.QuotaNear or ProblemKinds.LogUntrimmed => Own(SystemFacets.Members, subject),
         ProblemKinds.DoubleSigning or ProblemKinds.StateDiverged or ProblemKinds.MemberMissingVotes => Own(SystemFacets.Members, subject),
         ProblemKinds.NoQuorum or ProblemKinds.NoSpareVoter or ProblemKinds.LeadersLost => Own(SystemFacets.Leaders, OwnCluster.Log),
+        ProblemKinds.MemberSlashed or ProblemKinds.StakeUnweighted => Own(SystemFacets.Members),
         ProblemKinds.LockAwaited => Own(SystemFacets.Locks, subject),
         ProblemKinds.QueueFull or ProblemKinds.QueueAbandoned or ProblemKinds.QueueUnattended or ProblemKinds.QueueBehind or ProblemKinds.QueueGrowing
             or ProblemKinds.DeadLetters => Own(SystemFacets.Queues, subject),

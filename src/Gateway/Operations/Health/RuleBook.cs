@@ -35,6 +35,7 @@ internal static class RuleBook
             ProblemKinds.Custom => problem.Subject!.Split(' ', 2)[1],
             ProblemKinds.NoQuorum or ProblemKinds.NoSpareVoter or ProblemKinds.NodeAway => "quorate_node_up",
             ProblemKinds.DoubleSigning => With("quorate_member_double_signed", "member"),
+            ProblemKinds.MemberSlashed => With("quorate_member_stake", "member"),
             ProblemKinds.StateDiverged => With("quorate_member_diverged", "member"),
             ProblemKinds.MemberMissingVotes => With("quorate_member_missed_votes", "member"),
             ProblemKinds.LeadersLost => "quorate_node_is_leader",

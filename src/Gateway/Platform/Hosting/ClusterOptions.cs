@@ -65,7 +65,8 @@ public sealed record ClusterOptions(
     {
         var members = ReadMembers(configuration, errors);
         var log = Secrets.ReadConnection(configuration, Secrets.Log, errors, ConnectionString.Etcd, ConnectionString.Kafka);
-        var mode = Deployment.Read(configuration, DeploymentMode.Cluster, errors).Mode;
+        var deployment = Deployment.Read(configuration, DeploymentMode.Cluster, errors);
+        var mode = deployment.Mode;
         var (isSingle, isByzantine) = (mode == DeploymentMode.SingleNode, mode == DeploymentMode.P2P);
         var embedded = isByzantine ? 0 : (int)(GatewaySettings.EmbeddedNodes.Find(configuration, errors)
             ?? (members.Count > 0 || log is not null ? 0 : isSingle ? 1 : GatewaySettings.EmbeddedNodes.Preset!.Value));
@@ -81,7 +82,7 @@ public sealed record ClusterOptions(
             embedded == 0 || !File.Exists(Path.Combine(directory, DirectoryIdentity.FileName)),
             $"Cluster:DataDirectory is a node's data directory, so an empty cluster would start beside its data. "
                 + $"Move its contents to {Path.Combine(directory, "n1")}.");
-        var consortium = ConsortiumOptions.Read(configuration, mode, directory, errors);
+        var consortium = ConsortiumOptions.Read(configuration, deployment, directory, errors);
         var heartbeat = (int)GatewaySettings.HeartbeatMs.Read(configuration, errors);
         var quota = GatewaySettings.QuotaBytes.Find(configuration, errors);
         Require(quota is null || members.Count == 0, "Cluster:QuotaBytes applies only to embedded nodes. Start external nodes with --quota-bytes.");

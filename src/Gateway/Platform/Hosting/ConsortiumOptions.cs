@@ -22,12 +22,15 @@ internal sealed record ConsortiumOptions(
 
     private static readonly Setting[] OfOneMember = [GatewaySettings.PeerListen, GatewaySettings.PeerAdvertise, GatewaySettings.BootstrapNodes];
 
+    /// <summary>Whether the algorithm is proof of stake. Null if it is not set: a genesis file then decides.</summary>
+    public bool? HasStake { get; init; }
+
     /// <param name="errors">Receives a line for each problem, beginning with the key.</param>
     /// <returns>Null in any other mode.</returns>
-    public static ConsortiumOptions? Read(IConfiguration configuration, DeploymentMode mode, string directory, List<string> errors)
+    public static ConsortiumOptions? Read(IConfiguration configuration, Deployment deployment, string directory, List<string> errors)
     {
         var (hasKey, hasGenesis) = (File.Exists(Path.Combine(directory, KeyFile)), File.Exists(Path.Combine(directory, OwnGenesisFile)));
-        if (mode != DeploymentMode.P2P)
+        if (deployment.Mode != DeploymentMode.P2P)
         {
             Reject([.. OfOneMember, GatewaySettings.DiscoveryInterval, GatewaySettings.RetainedBytes], $"requires {Mode}.");
             Require(!hasKey && !hasGenesis, $"holds a cluster in Byzantine mode. Set {Mode}, or choose another directory.");
@@ -65,7 +68,10 @@ internal sealed record ConsortiumOptions(
             GatewaySettings.PeerAdvertise.Read(configuration, errors),
             GatewaySettings.BootstrapNodes.Read(configuration, errors),
             TimeSpan.FromMilliseconds(GatewaySettings.DiscoveryInterval.Read(configuration, errors)),
-            GatewaySettings.RetainedBytes.Read(configuration, errors));
+            GatewaySettings.RetainedBytes.Read(configuration, errors))
+        {
+            HasStake = GatewaySettings.Algorithm.IsSet(configuration) ? deployment.Algorithm == ConsensusAlgorithm.PoS : null,
+        };
 
         void Reject(Setting[] settings, string why) =>
             errors.AddRange(settings.Where(setting => setting.IsSet(configuration)).Select(setting => $"{setting.Key} {why}"));

@@ -38,7 +38,8 @@ internal static class LedgerMeterEndpoints
     /// </summary>
     private static Execute<LedgerMeterView> PutLedgerMeter(SegmentName prefix, PutLedgerMeterRequest request, HttpContext context)
     {
-        var (account, to) = (Names.Require("account", request.Account), Names.Require("to", request.To));
+        var fees = context.RequestServices.GetService<IConsortium>()?.View.Stake?.FeeAccount;
+        var (account, to) = (Names.Require("account", request.Account), Names.Require("to", request.To ?? fees));
         if (account == to)
         {
             throw new InvalidArgumentException("to", "'to' must differ from 'account'.");

@@ -14,6 +14,7 @@ using Quorate.Core.StateMachine.Nodes;
 using Quorate.Core.StateMachine.Procedures;
 using Quorate.Core.StateMachine.Queues;
 using Quorate.Core.StateMachine.Regions;
+using Quorate.Core.StateMachine.Stake;
 using Quorate.Core.StateMachine.Transactions;
 using Quorate.Core.StateMachine.Workflows;
 using Quorate.Gateway.Permissions;
@@ -51,6 +52,7 @@ internal static class AuditParts
     {
         (_, ConsortiumResult.Rejected) => null,
         (_, ConsortiumResult.Voted voted) => [Routes.Motion(voted.Id)],
+        (_, StakeResult.Changed changed) => [Routes.LedgerAccount(StakeAccounts.Of(changed.Member))],
         (KvPut put, _) => IfState(put.Key),
         (KvDelete delete, _) => IfState(delete.Key),
 

@@ -173,6 +173,10 @@ public sealed record NodeView(
     /// <summary>The member's voting weight. Present only in Byzantine mode.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Weight { get; init; }
+
+    /// <summary>The member's bonded credit. Present only with proof of stake.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Stake { get; init; }
 }
 
 /// <summary>The disk of a node's data directory.</summary>

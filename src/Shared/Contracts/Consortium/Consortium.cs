@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts;
 
 public static partial class Routes
@@ -50,7 +52,12 @@ public sealed record ConsortiumView(
     IReadOnlyList<DoubleSigningView> Evidence,
     IReadOnlyList<DivergenceView> Divergences,
     BlockStoreView Blocks,
-    IReadOnlyList<string> ActsAs);
+    IReadOnlyList<string> ActsAs)
+{
+    /// <summary>Present only with proof of stake.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public StakeView? Stake { get; init; }
+}
 
 /// <summary>A member of a cluster in Byzantine mode.</summary>
 /// <param name="Weight">The member's voting weight.</param>

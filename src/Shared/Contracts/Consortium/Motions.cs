@@ -34,7 +34,7 @@ public sealed record MotionRequest(
 
 /// <param name="Name">The member's permanent name.</param>
 /// <param name="Key">The voting key, as a libp2p peer id.</param>
-/// <param name="Weight">The voting weight. Default 1.</param>
+/// <param name="Weight">The voting weight. Default 1. With proof of stake, it must be omitted.</param>
 /// <param name="GatewayKeys">The keys of further gateways, which submit and follow but do not vote.</param>
 public sealed record MemberSpec(string Name, string Organization, string Key, long? Weight = null, IReadOnlyList<string>? GatewayKeys = null);
 

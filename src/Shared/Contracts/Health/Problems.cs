@@ -181,6 +181,12 @@ public static class ProblemKinds
     /// <summary>In Byzantine mode, a connected member does not vote. Subject: the member. Value: the consecutive blocks without its vote.</summary>
     public const string MemberMissingVotes = "member_missing_votes";
 
+    /// <summary>With proof of stake, a member was slashed recently. Subject: the member. Value: the credit that was burned.</summary>
+    public const string MemberSlashed = "member_slashed";
+
+    /// <summary>With proof of stake, the cluster has fewer than four members, so all weights are equal. Value: the number of members.</summary>
+    public const string StakeUnweighted = "stake_unweighted";
+
     /// <summary>Found by a rule that somebody wrote; the subject is its name and the series.</summary>
     public const string Custom = "custom";
 }

@@ -107,9 +107,9 @@ public sealed record LedgerMeterView(
     string Prefix, string Account, string To, long PricePerByte, IReadOnlyList<string> Areas, long Bytes, long Charged) : RegionalItem;
 
 /// <param name="Account">The account that pays.</param>
-/// <param name="To">The account that receives the charges.</param>
+/// <param name="To">The account that receives the charges. Required, except with proof of stake: by default, the members share them by weight.</param>
 /// <param name="PricePerByte">The amount charged for each byte: at least 1. Default 1.</param>
 /// <param name="Areas">Any of <c>keys</c>, <c>queues</c>, <c>documents</c> and <c>events</c>. Default: all four.</param>
 /// <example>{ "account": "tenants/acme", "to": "revenue", "pricePerByte": 1 }</example>
 public sealed record PutLedgerMeterRequest(
-    [property: Name] string Account, [property: Name] string To, long? PricePerByte = null, IReadOnlyList<string>? Areas = null);
+    [property: Name] string Account, [property: Name] string? To = null, long? PricePerByte = null, IReadOnlyList<string>? Areas = null);

@@ -130,7 +130,7 @@ public static class ErrorCodes
     /// <summary>The document has a different revision. <c>current</c> has its <c>rev</c> and <c>value</c>.</summary>
     public const string RevConflict = "rev_conflict";
 
-    /// <summary>The limit on collections, read replicas, blobs, uploads or chunks is reached.</summary>
+    /// <summary>The limit on collections, read replicas, blobs, uploads or chunks, or on a bond, is reached.</summary>
     public const string LimitReached = "limit_reached";
 
     /// <summary>The change log does not continue from the read replica's position. <c>lastSequence</c> is the newest change.</summary>
@@ -287,6 +287,12 @@ public static class ErrorCodes
 
     /// <summary>The operation exists only in Byzantine mode.</summary>
     public const string NeedsConsortium = "needs_consortium";
+
+    /// <summary>The operation exists only in a cluster with proof of stake.</summary>
+    public const string NeedsStake = "needs_stake";
+
+    /// <summary>No member was slashed. <c>reason</c> is invalid_signature, expired, unknown_signer or already_slashed.</summary>
+    public const string EvidenceRejected = "evidence_rejected";
 
     /// <summary>This member may not make the change: a policy excludes it, or the object belongs to another member.</summary>
     public const string MemberDenied = "member_denied";

@@ -58,7 +58,7 @@ public sealed class ObservedGateway : IAsyncLifetime
             TimeProvider.System,
             SettingRecorder.Argument,
             "--Deployment:Mode=P2P",
-            "--Consensus:Algorithm=Byzantine",
+            "--Consensus:Algorithm=PoS",
             "--Archive:Enabled=false",
             "--Auth:Mode=None");
         Byzantine = _byzantine.Browser();

@@ -58,7 +58,7 @@ internal static class GatewaySettings
         + "[grows a single node's directory](../guides/embedding.md#grow-from-one-node-to-a-cluster) into a cluster.");
 
     public static readonly TextSetting Algorithm = new(
-        Deployment.AlgorithmKey, "Raft", "`Raft`, `None` for a single node, `Log` for a log backend, or `Byzantine` with `P2P`.");
+        Deployment.AlgorithmKey, "Raft", "`Raft`, `None` for a single node, `Log` for a log backend, or with `P2P`, `Byzantine` or `PoS` (proof of stake).");
 
     public static readonly TextSetting DataDirectory = new("Cluster:DataDirectory", "./data", "Directory for all durable data of this process.")
     { Option = "--data" };
