@@ -159,10 +159,10 @@ public sealed class StakeBook
         {
             var staker = _stakers[roster.Members[i].Name];
             var (share, carry) = Int128.DivRem(((Int128)fees * roster.Members[i].Weight) + staker.FeeCarry, roster.TotalWeight);
-            _stakers[staker.Name] = staker with { FeeCarry = (long)carry };
 
             // A share that would overflow the member's account stays, and counts as new fees after the next entry.
-            Ledger.Post(StakeAccounts.Fees, StakeAccounts.Of(staker.Name), (long)share, memo: null, context);
+            var paid = Ledger.Post(StakeAccounts.Fees, StakeAccounts.Of(staker.Name), (long)share, memo: null, context) is null ? share : 0;
+            _stakers[staker.Name] = staker with { FeeCarry = (long)carry, Fees = long.CreateSaturating(staker.Fees + paid) };
         }
     }
 

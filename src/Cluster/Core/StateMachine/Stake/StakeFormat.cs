@@ -36,7 +36,7 @@ internal static class StakeFormat
 
     public static void Write(ByteWriter writer, Staker staker) => writer
         .String(staker.Name).VarInt(staker.Bonded).List(staker.Unbondings, (to, it) => to.VarInt(it.Amount).Lease(it.ReleaseAt).VarInt(it.LastHeight))
-        .List(staker.RetiredKeys, (to, it) => to.String(it.Key).VarInt(it.LastHeight)).Lease(staker.RestedAt).VarInt(staker.FeeCarry);
+        .List(staker.RetiredKeys, (to, it) => to.String(it.Key).VarInt(it.LastHeight)).Lease(staker.RestedAt).VarInt(staker.FeeCarry).VarInt(staker.Fees);
 
     public static Staker ReadStaker(ref ByteReader reader) => new(
         reader.String(), reader.VarInt(), reader.List((ref each) => new Unbonding(each.VarInt(), each.Lease(), each.VarInt())),
@@ -44,6 +44,7 @@ internal static class StakeFormat
     {
         RestedAt = reader.Lease(),
         FeeCarry = reader.VarInt(),
+        Fees = reader.VarInt(),
     };
 
     public static void Write(ByteWriter writer, Slashing it) => writer

@@ -33,6 +33,9 @@ public sealed record Staker(string Name, long Bonded, IReadOnlyList<Unbonding> U
 {
     public long Unbonding => Unbondings.Sum(each => each.Amount);
 
+    /// <summary>All fees that were paid to it.</summary>
+    public long Fees { get; init; }
+
     /// <summary>When the member has its whole burst of changes again.</summary>
     internal LeaseTime RestedAt { get; init; }
 
