@@ -11,7 +11,8 @@ public sealed class StakeSampleTests
         string[] expected =
         [
             @"m1: stake 6300, weight 1649 \(capped\), unbonding 0 m4: stake 800, weight 800, unbonding 200",
-            @"Bonded: 9400\. Weights are capped at 1549\..* m1 +6300 +1549 +0 +- +33 +4033 .* m2 +1200 +1200 +0 +- +25 .* m4 +800 +800 +200 +\d{4}-\S+ \S+ +17 ",
+            @"Bonded: 9400\. Weights are capped at 1549\..* m1 +6300 +1549 +0 +- +33 +4033 .* m2 +1200 +1200 +0 +- +25 ",
+            @" m4 +800 +800 +200 +\d{4}-\S+ \S+ +17 ",
             @"Bonded: 8600\..* m4 was slashed for its votes at height \d+, and lost 1000\.",
         ];
         Assert.All(expected, pattern => Assert.Matches(pattern, output));

@@ -47,7 +47,7 @@ internal static class AuditWords
         "take" => "took",
         "undo" => "undid",
         "withdraw" => "withdrew",
-        "cancel" or "commit" or "drop" or "signal" or "stop" or "transfer" => $"{verb}{verb[^1]}ed",
+        "cancel" or "commit" or "drop" or "signal" or "stop" or "submit" or "transfer" => $"{verb}{verb[^1]}ed",
         [.., 'e'] => $"{verb}d",
         [.., not ('a' or 'e' or 'o'), 'y'] => $"{verb[..^1]}ied",
         _ => $"{verb}ed",

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json;
 using Quorate.Byzantine;
 using Quorate.Client;
+using Quorate.Core.Codec;
 using Quorate.Core.StateMachine.Stake;
 using Quorate.Gateway.Hosting;
 using Quorate.Peers;
@@ -92,7 +93,7 @@ public sealed class StakeTests : IDisposable
         async Task AssertRejectedAsync(string proof, string reason) => Assert.Equal(
             reason,
             (await gateway.Api.PostAsync(Routes.StakeEvidence, $$"""{"proof":"{{proof}}"}"""))
-                .Problem(HttpStatusCode.Conflict, ErrorCodes.EvidenceRejected)["reason"].GetString());
+                .Problem(HttpStatusCode.Conflict, ErrorCodes.EvidenceRejected, "proof")["reason"].GetString());
     }
 
     [Fact]
