@@ -56,6 +56,16 @@ public sealed class LinkTests : IDisposable
     }
 
     [Fact]
+    public void InvalidGenesisFiles_ExhaustOnlyTheSignersBudget()
+    {
+        var propose = MotionPropose.Of(new ClusterLinkOpen("y", new string(' ', 200_000), Settings), ttlMs: 1000);
+
+        Assert.Equal(
+            [RejectionKind.Invalid, RejectionKind.Invalid, RejectionKind.LimitReached, RejectionKind.Invalid],
+            "ddda".Select(member => KindOf(_east.Apply(propose, $"{member}"))).ToList());
+    }
+
+    [Fact]
     public void Message_ArrivesOnce_WithItsPriorityAndHeaders()
     {
         _east.Apply(new QueueEnqueue("out", [LinkEnd.Message("one") with { Priority = 7, Headers = [new("k", "v")] }]));

@@ -85,6 +85,9 @@ internal sealed class Footprint(ClusterState state, ApplyContext context)
     /// <summary>Bytes that applying the command may read, compare or return, beyond its own length.</summary>
     public long Work { get; set; }
 
+    /// <summary>As <see cref="Work"/>, for an expensive declaration. The signer is charged for it even if the command is not valid.</summary>
+    public long WorkDone { get; set; }
+
     /// <summary>The longest value that the command writes; a later operation can read it.</summary>
     public int LongestValue { get; private set; }
 

@@ -170,6 +170,7 @@ public sealed class Genesis
 
     private static MemberPolicy[] Sorted(MemberPolicy[] policies, Roster roster, GenesisState state)
     {
+        Require(policies.Length <= MemberPolicy.MaxCount, "policies", $"must list at most {MemberPolicy.MaxCount} policies");
         foreach (var (i, policy) in policies.Index())
         {
             var at = $"policies[{i}]";

@@ -11,7 +11,8 @@ public sealed record ClusterLinkOpen(string Name, string Genesis, ClusterLinkSet
     public const long MaxTimeoutMs = 30 * Footprint.DayMs;
     public const long MaxTrustMs = Footprint.YearMs;
 
-    private const int WorkPerCharacter = 16;
+    /// <summary>Reading a genesis validates all members again for each policy.</summary>
+    private const int WorkPerCharacter = 256;
 
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) =>
         ReadPeer(state) is { } peer ? state.ClusterLinks.Apply(this, peer, context) : ConsortiumResult.Reject(RejectionKind.Invalid, "genesis");
@@ -25,7 +26,7 @@ public sealed record ClusterLinkOpen(string Name, string Genesis, ClusterLinkSet
         var (table, (source, target, timeoutMs, trustMs, creditLimit)) = (footprint.State.ClusterLinks, Settings);
         var (known, peer) = (table.Get(Name), ReadPeer(footprint.State));
         var isFree = source is null || table.All().All(other => other.IsClosed || other.Settings.Source != source);
-        footprint.Work += WorkPerCharacter * (long)Genesis.Length;
+        footprint.WorkDone += WorkPerCharacter * (long)Genesis.Length;
         footprint.Governs("links").Require(known is null ? Roster.IsName(Name) && table.Count < ClusterLink.MaxCount : !known.IsClosed, "name")
             .Require(peer is not null && (known?.Peer ?? peer.Cluster) == peer.Cluster, "genesis")
             .Name(source, "source").Require(known is null ? isFree : known.Settings.Source == source, "source")

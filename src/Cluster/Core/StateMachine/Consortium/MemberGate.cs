@@ -123,6 +123,11 @@ internal sealed class MemberGate(ClusterState state, ConsortiumTable table)
         NoteEvents();
         var footprint = new Footprint(state, context).Includes(command);
         footprint.Work += WorkPerItem * (footprint.Items.Count + ((long)footprint.Written.Count * (1 + (table.Policies.Count / 16))));
+        if (footprint.WorkDone > 0 && state.Signer is { } signer)
+        {
+            Spend(signer, footprint.WorkDone);
+        }
+
         return footprint;
     }
 
