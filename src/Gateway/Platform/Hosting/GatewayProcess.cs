@@ -52,7 +52,7 @@ internal static class GatewayProcess
         await WarmUpAsync(address.Url);
 
         // The banner promises a page that works.
-        var cluster = app.Services.GetRequiredService<ClusterClient>();
+        var regions = app.Services.GetRequiredService<RegionSet>().Served;
         var token = GatewayConfiguration.AsksWhoItIs(app.Configuration) ? app.Services.GetRequiredService<OwnToken>() : null;
         for (var waited = TimeSpan.Zero; IsStarting() && waited < FirstLeaderWait; waited += TimeSpan.FromMilliseconds(20))
         {
@@ -60,7 +60,8 @@ internal static class GatewayProcess
         }
 
         // A new cluster has log format 1, and rejects newer commands, until its first leader has received a report from every member.
-        bool IsStarting() => cluster.Leader is null || token is { Value: null } || cluster.Peek(state => state.Formats.Version == 1);
+        bool IsStarting() => token is { Value: null }
+            || regions.Any(region => region.Cluster.Leader is null || region.Cluster.Peek(state => state.Formats.Version == 1));
     }
 
     /// <summary>The first request builds the router while the nodes elect a leader. A plain socket avoids loading the HTTP client.</summary>
