@@ -33,6 +33,7 @@ public sealed partial class ManualTests : IAsyncLifetime
 
         await StartGatewayAsync(Command("dotnet run --project src/Gateway -- --members"));
         await PutAsync("installed");
+        await AgreeAsync();
 
         // A disk is replaced: nothing but starting the node.
         await _nodes["n2"].KillAsync();
@@ -40,6 +41,7 @@ public sealed partial class ManualTests : IAsyncLifetime
         Start("n2", first);
         await VotersAsync("n1", "n2", "n3");
         await PutAsync("replaced");
+        await AgreeAsync();
 
         // Add a node.
         Assert.Contains("\"id\":\"n4\"", await RunAsync(Command("curl -sK data/curlrc localhost:5080/api/v1/cluster/members")));
@@ -95,6 +97,7 @@ public sealed partial class ManualTests : IAsyncLifetime
         }
 
         await PutAsync("restored");
+        await AgreeAsync();
 
         // A majority loses its disks: found anew from the node that is left.
         foreach (var id in (string[])["n1", "n2", "n3"])
@@ -132,18 +135,12 @@ public sealed partial class ManualTests : IAsyncLifetime
         _directory.Dispose();
     }
 
-    private Task PutAsync(string key) => Deadlines.EventuallyAsync(async () =>
-    {
-        try
-        {
-            await Client.PutKeyAsync(key, System.Text.Json.JsonSerializer.SerializeToElement(key));
-            return true;
-        }
-        catch (QuorateException)
-        {
-            return false;
-        }
-    }, $"{key} is written");
+    private async Task PutAsync(string key) => await Client.PutKeyAsync(key, System.Text.Json.JsonSerializer.SerializeToElement(key));
+
+    /// <summary>A write needs only a majority, and the topology is a snapshot. Only this check shows that a given node has a write.</summary>
+    private Task AgreeAsync() => Deadlines.EventuallyAsync(
+        async () => await Client.CheckConsistencyAsync() is { Consistent: true } report && report.Nodes.Count(node => node.Hash is not null) == 3,
+        "all nodes hold the same state");
 
     private Task VotersAsync(params string[] ids) => Deadlines.EventuallyAsync(async () =>
     {
@@ -183,8 +180,8 @@ public sealed partial class ManualTests : IAsyncLifetime
     private async Task StartGatewayAsync(string command)
     {
         _gateway = GatewayProcess.Start(_directory.Path, [.. command.Split(" -- ")[1].Split(' '), "--urls", "http://127.0.0.1:0", "--data", GatewayData]);
-        _http = new HttpClient { BaseAddress = new Uri(await _gateway.ConsoleAddressAsync(), "/") };
-        _client = new QuorateClient(_http, (await File.ReadAllTextAsync(Path.Combine(GatewayData, "admin-token"))).Trim());
+        _http = QuorumWait.ClientFor(new Uri(await _gateway.ConsoleAddressAsync(), "/"));
+        _client = new QuorateClient(_http, await Gateway.ReadTokenAsync(GatewayData));
     }
 
     private async Task<string> RunAsync(string command)

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Quorate.Client;
 using Xunit.Abstractions;
 
 namespace Quorate.EndToEnd;
@@ -29,11 +28,11 @@ public sealed class OverviewBoardTests(Chromium browser, ITestOutputHelper outpu
         await tab.ShootAsync("overview-empty");
 
         NewQueueMessage[] message = [new(JsonSerializer.SerializeToElement(1))];
-        await ManyAsync(Locks, number => client.AcquireLockAsync($"lock/{number}", new AcquireLockRequest("worker", TtlMs: 600_000)));
-        await ManyAsync(Queues, async number =>
+        await gateway.WriteManyAsync(Locks, (writer, number) => writer.AcquireLockAsync($"lock/{number}", new AcquireLockRequest("worker", TtlMs: 600_000)));
+        await gateway.WriteManyAsync(Queues, async (writer, number) =>
         {
-            await client.PutQueueAsync($"queue/{number}", new QueueConfiguration());
-            await client.EnqueueAsync($"queue/{number}", message);
+            await writer.PutQueueAsync($"queue/{number}", new QueueConfiguration());
+            await writer.EnqueueAsync($"queue/{number}", message);
         });
         await client.PutAlertRuleAsync(ProblemKinds.QueueUnattended, new PutAlertRuleRequest(ProblemSeverities.Warning, "Start a consumer."));
         await Expect(tab.TestId("problem-row").Filter(new() { HasText = "no consumer" })).ToContainTextAsync("2,000 queues have messages but no consumer");
@@ -66,6 +65,13 @@ public sealed class OverviewBoardTests(Chromium browser, ITestOutputHelper outpu
         await using var gateway = await Gateway.StartAsync(
             ["--regions", "eu,us", "--Regions:NodesPerRegion", "3", "--Archive:Enabled", "true", "--Archive:IntervalMs", "100", .. Gateway.StableLeader]);
         var us = gateway.Client.In("us");
+
+        // A problem of the test machine would add a row, and push the board out of the viewport.
+        foreach (var kind in (string[])[ProblemKinds.DiskSlow, ProblemKinds.DiskLow, ProblemKinds.LeadersLost])
+        {
+            await Task.WhenAll(gateway.Client.UpdateAlertRuleAsync(kind, new(Enabled: false)), us.UpdateAlertRuleAsync(kind, new(Enabled: false)));
+        }
+
         await us.AcquireLockAsync("checkout", new AcquireLockRequest("worker", TtlMs: 600_000));
         await us.ActOnNodeAsync("n1", "stop");
         await us.ActOnNodeAsync("n2", "stop");
@@ -109,7 +115,4 @@ public sealed class OverviewBoardTests(Chromium browser, ITestOutputHelper outpu
         await Expect(tab.Row("overview-panel", "members")).ToContainTextAsync(new Regex(@"4 of 6\s*nodes up, 2 down"));
         await Expect(tab.Row("overview-panel", "locks").GetByTestId("overview-unknown")).ToHaveTextAsync("us unknown");
     }
-
-    private static Task ManyAsync(int count, Func<int, Task> write) =>
-        Parallel.ForEachAsync(Enumerable.Range(0, count), new ParallelOptions { MaxDegreeOfParallelism = 64 }, async (number, _) => await write(number));
 }

@@ -85,7 +85,7 @@ public sealed class S3BackupTests(Terminal terminal) : IClassFixture<Terminal>
             var stub = new StubAws(app);
             app.MapGet(Routes.Backup, async (HttpRequest request) =>
             {
-                using var http = new HttpClient { BaseAddress = gateway };
+                using var http = QuorumWait.ClientFor(gateway);
                 http.DefaultRequestHeaders.Add("Authorization", request.Headers.Authorization.ToString());
                 return request.Query["record"] == "false"
                     ? Results.Bytes(await http.GetByteArrayAsync(Routes.Backup + request.QueryString.Value))

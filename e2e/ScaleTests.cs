@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Text.Json;
-using Quorate.Client;
 using Xunit.Abstractions;
 
 namespace Quorate.EndToEnd;
@@ -23,7 +22,7 @@ public sealed class ScaleTests(Chromium browser, ITestOutputHelper output)
     public async Task Console_withThousandsOfEverything_findsEachOfThem()
     {
         await using var gateway = await Gateway.StartAsync();
-        await FillAsync(gateway.Client);
+        await FillAsync(gateway);
         await using var tab = await browser.OpenAsync(gateway, "/");
 
         await OpenAsync(tab, "/locks", "lock-row");
@@ -115,15 +114,13 @@ public sealed class ScaleTests(Chromium browser, ITestOutputHelper output)
             $"scrolling reaches {until}");
     }
 
-    private static async Task FillAsync(QuorateClient client)
+    private static async Task FillAsync(Gateway gateway)
     {
-        await ManyAsync(Queues, i => client.PutQueueAsync($"queue/{i:D4}", new QueueConfiguration()));
-        await ManyAsync(Keys / Batch, batch => client.RunBatchAsync(
+        await gateway.WriteManyAsync(Queues, (client, i) => client.PutQueueAsync($"queue/{i:D4}", new QueueConfiguration()));
+        await gateway.WriteManyAsync(Keys / Batch, (client, batch) => client.RunBatchAsync(
             new([.. Enumerable.Range(batch * Batch, Batch).Select(i => new Operation.Put($"key/{i:D5}", Body))])));
-        await ManyAsync(Locks, i => client.AcquireLockAsync($"lock/{i:D4}", new AcquireLockRequest($"worker-{i % 100}", TtlMs: 600_000)));
-        await ManyAsync(Messages / Batch, _ => client.EnqueueAsync(FullQueue, [.. Enumerable.Repeat(new NewQueueMessage(Body), Batch)]));
+        await gateway.WriteManyAsync(Locks, (client, i) => client.AcquireLockAsync(
+            $"lock/{i:D4}", new AcquireLockRequest($"worker-{i % 100}", TtlMs: 600_000)));
+        await gateway.WriteManyAsync(Messages / Batch, (client, _) => client.EnqueueAsync(FullQueue, [.. Enumerable.Repeat(new NewQueueMessage(Body), Batch)]));
     }
-
-    private static Task ManyAsync(int count, Func<int, Task> write) =>
-        Parallel.ForEachAsync(Enumerable.Range(0, count), new ParallelOptions { MaxDegreeOfParallelism = 64 }, async (i, _) => await write(i));
 }

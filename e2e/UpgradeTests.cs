@@ -86,7 +86,7 @@ public sealed class UpgradeTests : IAsyncLifetime
             foreach (var (name, token, measured) in steps)
             {
                 Assert.NotEmpty(await PointsAsync(measured, measured.AddSeconds(1)));
-                using var http = new HttpClient { BaseAddress = gateway.Address };
+                using var http = QuorumWait.ClientFor(gateway.Address);
                 Assert.Equal(name, (await new QuorateClient(http, token).GetKeyAsync(name)).Value?.GetString());
                 Assert.Contains(name, await gateway.Http.GetStringAsync("/api/v1/annotations"));
                 Assert.Contains(name, await gateway.Http.GetStringAsync($"/api/v1/audit?resource=kv/{name}"));

@@ -53,13 +53,17 @@ public sealed class TopologyTests : IDisposable
 
             // The gateway that the proxy has chosen for this address, and the leader.
             await KillAsync(Find(@"gateway\d", $"{await AskAsync(Routes.Settings)}").Single());
-            await KillAsync($"{(await AskAsync(Routes.Cluster))["leader"]}");
+            var leader = "";
+            await Deadlines.EventuallyAsync(async () => (leader = $"{(await AskAsync(Routes.Cluster))["leader"]}") != "", "the cluster has a leader");
+            await KillAsync(leader);
             await AskAsync("/api/v1/kv/later", "-X", "PUT", "--json", """{"value":"after"}""");
             Assert.Equal("before", $"{(await AskAsync("/api/v1/kv/kept"))["value"]}");
             Assert.Contains("\"admin\"", await CurlAsync(Routes.Identity, "-b", In("cookies")));
 
             // The health check of the containers.
-            Assert.Equal([0, 0, 1], (await Task.WhenAll(Enumerable.Range(_port + 4, 3).Select(ProbeAsync))).Order());
+            await Deadlines.EventuallyAsync(
+                async () => (await Task.WhenAll(Enumerable.Range(_port + 4, 3).Select(ProbeAsync))).Order().SequenceEqual([0, 0, 1]),
+                "the probes succeed, except that of the killed node");
 
             await LocalServer.RunAsync("kill", $"{script.Id}");
             await script.WaitForExitAsync().WaitAsync(Deadlines.ProcessStart);

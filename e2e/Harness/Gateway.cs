@@ -51,16 +51,40 @@ internal sealed class Gateway : IAsyncDisposable
         var gateway = new Gateway(assembly, arguments);
         gateway.Console = await gateway._process.ConsoleAddressAsync();
         gateway.Address = new Uri(gateway.Console, "/");
-        gateway._http = new HttpClient { BaseAddress = gateway.Address };
-        var file = Path.Combine(gateway._data, "admin-token");
-        if (File.Exists(file))
+        gateway._http = QuorumWait.ClientFor(gateway.Address);
+        if (gateway.Console.AbsolutePath.Contains(Routes.SignIn, StringComparison.Ordinal))
         {
-            gateway.Token = (await File.ReadAllTextAsync(file)).Trim();
+            gateway.Token = await ReadTokenAsync(gateway._data);
             gateway._http.DefaultRequestHeaders.Authorization = new("Bearer", gateway.Token);
         }
 
         gateway.Client = new QuorateClient(gateway._http);
+
+        // Each region rejects newer commands until it has raised its log format. The banner waits for that for 5 seconds at most.
+        var regions = arguments.SkipWhile(argument => argument != "--regions").ElementAtOrDefault(1)?.Split(',');
+        foreach (var client in regions?.Select(gateway.Client.In) ?? [gateway.Client])
+        {
+            await Deadlines.EventuallyAsync(
+                async () => (await client.GetSettingsAsync()).Items.Single(setting => setting.Key == "format").Value != "1", "the log format is raised");
+        }
+
         return gateway;
+    }
+
+    /// <summary>The banner can precede the token on a slow machine. The gateway writes <c>curlrc</c> last.</summary>
+    public static async Task<string> ReadTokenAsync(string data)
+    {
+        await Deadlines.EventuallyAsync(() => File.Exists(Path.Combine(data, "curlrc")), "the gateway has written its token");
+        return (await File.ReadAllTextAsync(Path.Combine(data, "admin-token"))).Trim();
+    }
+
+    /// <summary>Sends many writes concurrently. Such a load can outlast the quorum timeout, so each write has an idempotency key.</summary>
+    public async Task WriteManyAsync(int count, Func<QuorateClient, int, Task> write)
+    {
+        var once = new FailoverHandler([Address]) { AnswerLimit = Deadlines.Condition, Patience = Deadlines.Condition, InnerHandler = new HttpClientHandler() };
+        using var http = new HttpClient(once) { BaseAddress = Address };
+        var client = new QuorateClient(http, Token);
+        await Parallel.ForAsync(0, count, new ParallelOptions { MaxDegreeOfParallelism = 64 }, async (number, _) => await write(client, number));
     }
 
     public Task KillAsync() => _process.KillAsync();

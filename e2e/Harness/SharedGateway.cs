@@ -9,14 +9,7 @@ public class SharedGateway : IAsyncLifetime
 {
     internal Gateway Gateway { get; private set; } = null!;
 
-    public async Task InitializeAsync()
-    {
-        Gateway = await StartAsync();
-
-        // The gateway waits for this too, but only for 5 seconds.
-        await Deadlines.EventuallyAsync(
-            async () => (await Gateway.Client.GetSettingsAsync()).Items.Single(setting => setting.Key == "format").Value != "1", "the log format is raised");
-    }
+    public async Task InitializeAsync() => Gateway = await StartAsync();
 
     public async Task DisposeAsync() => await Gateway.DisposeAsync();
 

@@ -23,7 +23,7 @@ public sealed class Terminal : IAsyncLifetime
         [.. Regex.Matches(File.ReadAllText(Path.Combine(Paths.Repository, document)), "```(\\w*)\n(.*?)```", RegexOptions.Singleline)
             .Where(block => block.Groups[1].Value == language).Select(block => block.Groups[2].Value)];
 
-    public async Task InitializeAsync() => Gateway = await Gateway.StartAsDeliveredAsync("--Archive:Enabled", "false");
+    public async Task InitializeAsync() => Gateway = await Gateway.StartAsDeliveredAsync(["--Archive:Enabled", "false", .. Gateway.StableLeader]);
 
     public async Task DisposeAsync() => await Gateway.DisposeAsync();
 
