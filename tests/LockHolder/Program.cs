@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Quorate.Client;
+using Quorate.Testing;
 
 // A process that holds a lock, for a test that stops it: lock-holder <gateway> <lock> <key> <ttl ms>. Several locks, with commas
 // between, are taken in one step; the key is guarded by the first.
@@ -7,7 +8,7 @@ using Quorate.Client;
 //   write   writes the key if the lock is still held: "written" or "lost"
 //   fenced  writes it whatever it believes, with the token: "written" or the code of the refusal
 //   token   waits until the token for the loss is tripped: "tripped"
-using var http = new HttpClient { BaseAddress = new Uri(args[0]) };
+using var http = QuorumWait.ClientFor(new Uri(args[0]));
 var client = new QuorateClient(http);
 var names = args[1].Split(',');
 

@@ -53,7 +53,8 @@ public sealed class GoneCallerTests(ClusterFixture cluster)
         await Eventually.HoldsAsync(() => cluster.Cluster.PendingWrites == 0 && Peek(state => state.Queues.Get(_name)!.Waiting == 0));
         (await cluster.Api.PostAsync($"{Routes.Queue(_name)}/messages", """{"messages":[{"body":1}]}""")).Ok();
 
-        Assert.Equal((1, 0), Peek(state => (state.Queues.Get(_name)!.Ready, state.Queues.Get(_name)!.InFlight)));
+        // The last caller's request can arrive after the message, which is then given back.
+        await Eventually.HoldsAsync(() => Peek(state => state.Queues.Get(_name) is { Ready: 1, InFlight: 0 }));
     }
 
     /// <summary>The answer comes when the caller has gone: the cluster has no quorum until then.</summary>
@@ -70,13 +71,13 @@ public sealed class GoneCallerTests(ClusterFixture cluster)
         using (var locker = await SendAsync(own, $"{Routes.Lock("lock")}/acquire", """{"owner":"gone","ttlMs":600000}"""))
         using (var consumer = await SendAsync(own, $"{Routes.Queue("queue")}/dequeue", """{"consumer":"gone"}"""))
         {
-            await Eventually.HoldsAsync(() => own.Cluster.PendingWrites == before + 2);
+            await Eventually.HoldsAsync(() => own.Cluster.PendingWrites >= before + 2);
         }
 
         stopped.ForEach(node => node.Start());
-        await Eventually.HoldsAsync(() => own.Cluster.PendingWrites == 0);
+        await Eventually.HoldsAsync(() => own.Cluster.PendingWrites == 0
+            && own.Cluster.Peek(state => state.Locks.Get("lock")?.HoldOf("gone") is null && state.Queues.Get("queue")!.InFlight == 0));
 
-        Assert.Null(own.Cluster.Peek(state => state.Locks.Get("lock")?.HoldOf("gone")));
         var message = Assert.Single(own.Cluster.Peek(state => state.Queues.Get("queue")!.Browse(MessageState.Ready).ToList()));
         Assert.Equal(0, message.Deliveries);
     }

@@ -97,7 +97,8 @@ public sealed class AllInOneTests(AllInOneTests.Cluster cluster) : IClassFixture
         await PassAsync(client, new(Remove: "m5"), "m1", "m2", "m3", "m4");
         await gateway.RestartAsync();
 
-        Assert.Equal(4, (await gateway.Api.GetAsync(Routes.Cluster)).Ok()["voters"].GetInt32());
+        await Eventually.HoldsAsync(async () => (await gateway.Api.GetAsync(Routes.Cluster)).Ok().Json.Deserialize<Topology>(ContractJson.Options)
+            is { HasQuorum: true, Voters: 4 });
     }
 
     [Fact]

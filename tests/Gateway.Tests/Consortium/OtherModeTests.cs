@@ -35,7 +35,7 @@ public sealed class OtherModeTests(ClusterFixture cluster)
     public async Task Raft_LoadsNothingOfByzantineMode()
     {
         await using var gateway = await AllInOneProcess.StartAsync();
-        using var api = new ApiClient(gateway.Address);
+        using var api = new ApiClient(gateway.Address, waitsForQuorum: true);
         (await api.PutAsync(Routes.Key("a"), """{"value":1}""")).Ok();
         foreach (var path in (string[])[Routes.Cluster, Routes.Problems, Routes.Consortium, Routes.Motions])
         {

@@ -11,11 +11,12 @@ namespace Quorate.Gateway.Tests.Hosting;
 /// description of the API.
 /// </summary>
 /// <param name="isDescribed">False for a server with an API of its own.</param>
-public sealed class ApiClient(Uri address, bool isDescribed = true, string? token = null) : IDisposable
+/// <param name="waitsForQuorum">For a gateway in another process, whose timeout a test cannot lengthen. See <see cref="QuorumWait"/>.</param>
+public sealed class ApiClient(Uri address, bool isDescribed = true, string? token = null, bool waitsForQuorum = false) : IDisposable
 {
     private static readonly UriCreationOptions Literal = new() { DangerousDisablePathAndQueryCanonicalization = true };
 
-    private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false })
+    private readonly HttpClient _http = new(waitsForQuorum ? new QuorumWait(NewHandler()) : NewHandler())
     {
         DefaultRequestHeaders = { Authorization = token is null ? null : new AuthenticationHeaderValue("Bearer", token) },
     };
@@ -55,6 +56,8 @@ public sealed class ApiClient(Uri address, bool isDescribed = true, string? toke
     }
 
     public void Dispose() => _http.Dispose();
+
+    private static SocketsHttpHandler NewHandler() => new() { AllowAutoRedirect = false };
 
     public static HttpContent Json(string text) => new StringContent(text, Encoding.UTF8, "application/json");
 

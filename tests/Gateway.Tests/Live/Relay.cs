@@ -11,6 +11,7 @@ internal sealed class Relay : IDisposable
     private readonly ConcurrentBag<TcpClient> _connections = [];
     private readonly Uri _gateway;
     private volatile bool _isCut;
+    private long _allowance = long.MaxValue;
 
     public Relay(Uri gateway)
     {
@@ -31,7 +32,14 @@ internal sealed class Relay : IDisposable
         }
     }
 
-    public void Heal() => _isCut = false;
+    /// <summary>Passes this many more bytes, and then closes each connection that sends any, until <see cref="Heal"/>.</summary>
+    public void CutAfter(long bytes) => Volatile.Write(ref _allowance, bytes);
+
+    public void Heal()
+    {
+        CutAfter(long.MaxValue);
+        _isCut = false;
+    }
 
     public void Dispose()
     {
@@ -60,7 +68,14 @@ internal sealed class Relay : IDisposable
             }
 
             var server = new TcpClient();
-            await server.ConnectAsync(_gateway.Host, _gateway.Port);
+            if (await Record.ExceptionAsync(() => server.ConnectAsync(_gateway.Host, _gateway.Port)) is not null)
+            {
+                // The gateway is down.
+                server.Dispose();
+                client.Dispose();
+                continue;
+            }
+
             _connections.Add(client);
             _connections.Add(server);
             _ = PassAsync(client, server);
@@ -68,11 +83,15 @@ internal sealed class Relay : IDisposable
         }
     }
 
-    private static async Task PassAsync(TcpClient from, TcpClient to)
+    private async Task PassAsync(TcpClient from, TcpClient to)
     {
         try
         {
-            await from.GetStream().CopyToAsync(to.GetStream());
+            var buffer = new byte[64 << 10];
+            while (await from.GetStream().ReadAsync(buffer) is > 0 and var read && Interlocked.Add(ref _allowance, -read) >= 0)
+            {
+                await to.GetStream().WriteAsync(buffer.AsMemory(0, read));
+            }
         }
         catch (Exception error) when (error is IOException or ObjectDisposedException or InvalidOperationException)
         {

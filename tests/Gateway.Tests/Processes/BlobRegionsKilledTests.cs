@@ -1,4 +1,5 @@
 using Quorate.Client;
+using Quorate.Gateway.Tests.Live;
 using Quorate.Gateway.Tests.Hosting;
 
 namespace Quorate.Gateway.Tests.Processes;
@@ -15,7 +16,16 @@ public sealed class BlobRegionsKilledTests : IDisposable
     private readonly string _directory = Directory.CreateTempSubdirectory("quorate-blobs-").FullName;
     private readonly Dictionary<string, int> _ports = new() { ["eu"] = FreePort.Next(), ["us"] = FreePort.Next() };
 
-    public void Dispose() => Directory.Delete(_directory, recursive: true);
+    /// <summary>Between us and eu. It keeps the transfer from completing before the kill, however late that comes.</summary>
+    private readonly Relay _relay;
+
+    public BlobRegionsKilledTests() => _relay = new Relay(new Uri($"http://127.0.0.1:{_ports["eu"]}"));
+
+    public void Dispose()
+    {
+        _relay.Dispose();
+        Directory.Delete(_directory, recursive: true);
+    }
 
     [Theory]
     [InlineData("us")]
@@ -31,11 +41,13 @@ public sealed class BlobRegionsKilledTests : IDisposable
             servers["us"] = await StartAsync("us");
             await Eventually.HoldsAsync(async () =>
                 (await new QuorateClient(servers["us"].Http).GetRegionsAsync()).Regions.Single(region => region.Id == "us").Phase == RegionPhases.Streaming);
+            _relay.CutAfter(Size / 2);
             await new QuorateClient(servers["eu"].Http).PutBlobAsync("a", new MemoryStream(content));
             var reached = 0L;
             await Eventually.HoldsAsync(async () => (reached = (await ArrivalAsync(servers["us"]))?.Done ?? 0) > 0);
             await servers[killed].KillAsync();
             await servers[killed].DisposeAsync();
+            _relay.Heal();
 
             Assert.InRange(reached, Chunk, Size - 1);
             servers[killed] = await StartAsync(killed);
@@ -73,7 +85,7 @@ public sealed class BlobRegionsKilledTests : IDisposable
             "--Cluster:Embedded:Nodes=1",
             $"--Regions:Self={region}",
             $"--Regions:Listen=127.0.0.1:{_ports[region]}",
-            $"--Regions:Peers={other}=http://127.0.0.1:{_ports[other]}",
+            $"--Regions:Peers={other}=http://127.0.0.1:{(other == "eu" ? _relay.Address.Port : _ports[other])}",
             "--Regions:Coordinator=eu",
             $"--Regions:SecretFile={secret}");
     }

@@ -75,7 +75,7 @@ public sealed class ConnectionLimitTests
     }
 
     private static HttpClient Client(AllInOneProcess gateway) =>
-        new(new SocketsHttpHandler { MaxConnectionsPerServer = 1 }) { BaseAddress = gateway.Address };
+        new(new QuorumWait(new SocketsHttpHandler { MaxConnectionsPerServer = 1 })) { BaseAddress = gateway.Address };
 
     private static async Task PutAsync(HttpClient http, string value)
     {

@@ -22,6 +22,9 @@ public sealed class FloodTests
     /// </summary>
     private const long MaxResidentBytes = 1_600L << 20;
 
+    private readonly TaskCompletionSource _accepted = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _refused = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -29,9 +32,16 @@ public sealed class FloodTests
     {
         await using var gateway = await AllInOneProcess.StartAsync();
         using var http = new HttpClient(new SocketsHttpHandler { MaxConnectionsPerServer = Clients + 2 }) { BaseAddress = gateway.Address };
-        using var end = new CancellationTokenSource(Flood);
-        var renewing = HoldAsync(http, end.Token);
-        var clients = await Task.WhenAll(Enumerable.Range(0, Clients).Select(number => Task.Run(() => FloodAsync(http, $"k{number}", chunked, end.Token))));
+        using var api = new ApiClient(gateway.Address, waitsForQuorum: true);
+        var token = (await api.PostAsync($"{Routes.Lock("held")}/acquire", """{"owner":"w","ttlMs":600000}""")).Ok()["fencingToken"].GetInt64();
+        using var end = new CancellationTokenSource(Eventually.Deadline);
+        var renewing = HoldAsync(http, token, end.Token);
+        var flood = Task.WhenAll(Enumerable.Range(0, Clients).Select(number => Task.Run(() => FloodAsync(http, $"k{number}", chunked, end.Token))));
+
+        // On a slow machine the flood lasts longer, until the gateway has both accepted and rejected a write.
+        await Task.WhenAny(flood, Task.WhenAll(Task.Delay(Flood), _accepted.Task, _refused.Task));
+        await end.CancelAsync();
+        var clients = await flood;
 
         Assert.True(clients.Sum(client => client.Refused) > 0, "nothing was refused");
         Assert.True(await renewing > 0, "the lock was never renewed");
@@ -46,10 +56,8 @@ public sealed class FloodTests
 
     /// <summary>Holds a lock all the while, and until it has been renewed: a renewal waits its turn behind the large writes that were taken before it, and how long is up to the disk.</summary>
     /// <returns>How often it was renewed. None of it was refused as too much, and the lock was not lost.</returns>
-    private static async Task<int> HoldAsync(HttpClient http, CancellationToken end)
+    private static async Task<int> HoldAsync(HttpClient http, long token, CancellationToken end)
     {
-        using var acquired = await http.PostAsync(new Uri($"{Routes.Lock("held")}/acquire", UriKind.Relative), ApiClient.Json("""{"owner":"w","ttlMs":60000}"""), CancellationToken.None);
-        var token = JsonElement.Parse(await acquired.Content.ReadAsStringAsync(CancellationToken.None)).GetProperty("fencingToken").GetInt64();
         var renewed = 0;
         while (!end.IsCancellationRequested || renewed == 0)
         {
@@ -62,7 +70,7 @@ public sealed class FloodTests
         return renewed;
     }
 
-    private static async Task<Outcome> FloodAsync(HttpClient http, string key, bool chunked, CancellationToken end)
+    private async Task<Outcome> FloodAsync(HttpClient http, string key, bool chunked, CancellationToken end)
     {
         var body = Encoding.UTF8.GetBytes($$"""{"value":"{{new string('x', Large)}}"}""");
         var (version, refused, unknown) = (0L, 0, 0);
@@ -78,9 +86,11 @@ public sealed class FloodTests
             {
                 case HttpStatusCode.OK:
                     version++;
+                    _accepted.TrySetResult();
                     break;
                 case HttpStatusCode.TooManyRequests:
                     refused++;
+                    _refused.TrySetResult();
                     Assert.True(response.Headers.RetryAfter?.Delta > TimeSpan.Zero);
                     Assert.Contains($"\"{ErrorCodes.Overloaded}\"", await response.Content.ReadAsStringAsync(CancellationToken.None), StringComparison.Ordinal);
                     break;

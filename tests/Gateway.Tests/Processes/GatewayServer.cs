@@ -14,7 +14,7 @@ internal sealed class GatewayServer : IAsyncDisposable
     private GatewayServer(Process process, Uri console)
     {
         (_process, Console, Address) = (process, console, new Uri(console, "/"));
-        (Http, Api) = (new HttpClient { BaseAddress = Address }, new ApiClient(Address));
+        (Http, Api) = (QuorumWait.ClientFor(Address), new ApiClient(Address, waitsForQuorum: true));
     }
 
     /// <summary>The page to open first, as the gateway prints it.</summary>

@@ -128,11 +128,12 @@ public sealed class SharedKeysTests : IAsyncLifetime
         await File.WriteAllTextAsync(Path.Combine(data, "access.json"), kept);
         _nodes.Skip(1).ToList().ForEach(node => node.Stop());
         await using var gateway = await GatewayServer.StartAsync(data, Routes.Live, proxy: null, ["--members", _members, "--Cluster:SecretFile", SecretFile, "--Auth:Mode", "Tokens"]);
+        using var http = new HttpClient { BaseAddress = gateway.Address };
 
         Assert.Equal(HttpStatusCode.OK, await AskAsync(Routes.Cluster, tokens["ada"]));
         Assert.Equal(HttpStatusCode.ServiceUnavailable, await AskAsync(Routes.Audit, tokens["ada"]));
-        Assert.Contains("since it started", await (await gateway.Http.GetAsync(Routes.Proposals)).Content.ReadAsStringAsync(), StringComparison.Ordinal);
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await gateway.Http.DeleteAsync(Routes.Lock("l"))).StatusCode);
+        Assert.Contains("since it started", await (await http.GetAsync(Routes.Proposals)).Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await http.DeleteAsync(Routes.Lock("l"))).StatusCode);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, await AskAsync(Routes.Cluster, tokens["idle"]));
         Assert.Equal(HttpStatusCode.ServiceUnavailable, await AskAsync(Routes.Cluster, tokens["ada"] + "not"));
         using var linked = new HttpClient();
@@ -157,8 +158,8 @@ public sealed class SharedKeysTests : IAsyncLifetime
 
         async Task<HttpStatusCode> AskAsync(string path, string shown)
         {
-            gateway.Http.DefaultRequestHeaders.Authorization = new("Bearer", shown);
-            return (await gateway.Http.GetAsync(path)).StatusCode;
+            http.DefaultRequestHeaders.Authorization = new("Bearer", shown);
+            return (await http.GetAsync(path)).StatusCode;
         }
 
         static Task SendAsync(HttpClient browser, GatewayServer to, string path, params (string Name, string Value)[] fields) =>

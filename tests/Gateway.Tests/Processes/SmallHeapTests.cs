@@ -22,7 +22,7 @@ public sealed class SmallHeapTests
 
             gateway = await gateway.RestartAsync();
 
-            using var api = new ApiClient(gateway.Address);
+            using var api = new ApiClient(gateway.Address, waitsForQuorum: true);
             for (var i = 0; i < written; i++)
             {
                 Assert.InRange((await api.GetAsync(Routes.Key($"k{i}"))).Ok().Text.Length, Large, 2 * Large);

@@ -12,7 +12,7 @@ public sealed class TimelineRestartTests
     {
         var gateway = await AllInOneProcess.StartAsync();
         var file = Path.Combine(gateway.DataDirectory, "timeline.jsonl");
-        using (var api = new ApiClient(gateway.Address))
+        using (var api = new ApiClient(gateway.Address, waitsForQuorum: true))
         {
             await TimelineTests.TakeByForceAsync(api, "orders", "worker-1");
             await TimelineTests.TakeByForceAsync(api, "orders", "worker-2");

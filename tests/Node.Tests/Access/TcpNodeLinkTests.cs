@@ -89,7 +89,7 @@ public sealed class TcpNodeLinkTests
         using var cluster = new TestCluster();
         await using var client = cluster.Client();
         await client.PutAsync("a", "1");
-        var (leader, _) = client.Leader!.Value;
+        var leader = client.AwaitLeader();
         var target = client.Links.First(link => link != leader);
 
         Assert.True(await leader.TransferLeadershipAsync(target.Id, CancellationToken.None));
@@ -105,7 +105,7 @@ public sealed class TcpNodeLinkTests
         using var cluster = new TestCluster();
         await using var client = cluster.Client();
         await client.PutAsync("a", "1");
-        var follower = client.Links.First(link => link != client.Leader!.Value.Link);
+        var follower = client.Links.Except([client.AwaitLeader()]).First();
 
         // Whoever lacks the last entry loses: it is asked again until it has it.
         var start = TimeProvider.System.GetTimestamp();

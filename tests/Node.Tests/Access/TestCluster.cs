@@ -93,6 +93,14 @@ internal sealed class TestCluster : IDisposable
 
 internal static class ClusterClientExtensions
 {
+    /// <summary>Waits for the end of an election, which a pause of the machine can cause at any time.</summary>
+    public static INodeLink AwaitLeader(this ClusterClient client)
+    {
+        INodeLink? leader = null;
+        Eventually.True(() => (leader = client.Leader?.Link) is not null, "the client knows a leader");
+        return leader!;
+    }
+
     /// <summary>Writes a key; the revision.</summary>
     public static async Task<long> PutAsync(this ClusterClient client, string key, string value) =>
         Assert.IsType<CommandResult.KvWritten>(await client.ExecuteAsync(

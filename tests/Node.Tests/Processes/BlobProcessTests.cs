@@ -23,15 +23,9 @@ public sealed class BlobProcessTests
         var chunks = Enumerable.Range(0, Count).Select(_ => Chunks.Random()).ToList();
         await client.ReadAsync(state => state.AppliedIndex, CancellationToken.None);
         cluster[ids[2]].Kill();
-        foreach (var id in ids.Take(2))
-        {
-            using var node = Connect(cluster, id);
-            foreach (var (digest, data) in chunks)
-            {
-                await node.StoreAsync(digest, data, CancellationToken.None);
-            }
-        }
 
+        // The last chunks exist only after the kill, so that the node cannot finish before it.
+        await StoreAsync(chunks[..^8]);
         Assert.IsType<BlobResult.Written>(await client.ExecuteAsync(
             new BlobPut("a", (long)Count * BlobLimits.ChunkBytes, default, ChunkList.Of([.. chunks.Select(chunk => chunk.Digest)]), ""), WriteOptions.None, CancellationToken.None));
 
@@ -40,6 +34,7 @@ public sealed class BlobProcessTests
         cluster[ids[2]].Kill();
         var before = OnDisk(cluster, ids[2]);
         Assert.InRange(before, 5, Count - 1);
+        await StoreAsync(chunks[^8..]);
         cluster.Start(ids[2]);
 
         Eventually.True(() => OnDisk(cluster, ids[2]) == Count, "it has every chunk");
@@ -52,6 +47,18 @@ public sealed class BlobProcessTests
         {
             Assert.Equal(data.Length, await third.FetchAsync(digest, buffer, CancellationToken.None));
             Assert.Equal(data, buffer);
+        }
+
+        async Task StoreAsync(List<(Digest Digest, byte[] Data)> some)
+        {
+            foreach (var id in ids.Take(2))
+            {
+                using var node = Connect(cluster, id);
+                foreach (var (digest, data) in some)
+                {
+                    await node.StoreAsync(digest, data, CancellationToken.None);
+                }
+            }
         }
     }
 

@@ -22,10 +22,10 @@ public sealed class FailoverTests
         for (var round = 0; round < 2; round++)
         {
             AwaitMoreWrites(acknowledged);
-            var leader = client.Leader!.Value.Link.Id;
+            var leader = client.AwaitLeader().Id;
             cluster[leader].Kill();
             AwaitMoreWrites(acknowledged);
-            Assert.NotEqual(leader, client.Leader?.Link.Id);
+            Eventually.True(() => client.AwaitLeader().Id != leader, "another node leads");
             cluster.Start(leader);
             AwaitCaughtUp(client, leader);
         }
@@ -70,7 +70,7 @@ public sealed class FailoverTests
         using var cluster = new ProcessCluster();
         await using var client = cluster.Client();
         await client.PutAsync("a", "1");
-        var failing = client.Links.First(link => link != client.Leader!.Value.Link).Id;
+        var failing = client.Links.Except([client.AwaitLeader()]).First().Id;
         Directory.Delete(Path.Combine(cluster.DataOf(failing), "log"), recursive: true);
 
         // More than a segment, so that the node needs the directory again.

@@ -66,12 +66,7 @@ public sealed class TcpTransportTests
     {
         var patient = TestNode.Options with { ReconnectMin = TimeSpan.FromMinutes(10), ReconnectMax = TimeSpan.FromMinutes(10) };
         using var early = new TestNode("early", patient);
-        int port;
-        using (var before = new TestNode("late"))
-        {
-            port = before.Port;
-        }
-
+        var port = FreePort.Next();
         early.Transport.UpdatePeers(new Dictionary<NodeId, EndPoint> { [new NodeId("late")] = new IPEndPoint(IPAddress.Loopback, port) });
         Eventually.True(() => early.Link(new NodeId("late")).LastError is not null, "nobody is there yet");
 
@@ -139,11 +134,10 @@ public sealed class TcpTransportTests
     public void Start_PeerComesBackOnItsAddress_IsConnectedAgain()
     {
         using var a = new TestNode("a");
-        int port;
-        using (var b = new TestNode("b"))
+        var port = FreePort.Next();
+        using (var b = new TestNode("b", port: port))
         {
             TestNode.Join(a, b);
-            port = b.Port;
         }
 
         Eventually.True(() => !a.IsLinkedWith(new NodeId("b")), "b is gone");
