@@ -10,6 +10,7 @@ Usage: ./test.sh [--quick] [AREA]
 Builds with the analyzers, runs ./lint.sh and runs every test once. On Debian and Ubuntu it installs
 missing servers and tools when it runs as root, or through sudo with CI=true. It starts no
 system service. If micromamba is present, it installs helm, rclone and Valkey under artifacts/.
+It installs anvil there with npm.
 
   --quick  Leave out e2e/, external servers and tests marked [Trait("Category", "Slow")].
            Installs no system packages.
@@ -29,7 +30,7 @@ TEXT
 export DOTNET_CLI_UI_LANGUAGE=en DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_SKIP_FIRST_TIME_EXPERIENCE=1
 # Most processes here are too short-lived to gain from profiling or early recompilation, and no core is free to spin on.
 export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=800 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
-PATH=$PWD/artifacts/helm/bin:$PWD/artifacts/rclone/bin:$PATH:/usr/sbin:$PWD/artifacts/valkey-server/bin
+PATH=$PWD/artifacts/anvil/bin:$PWD/artifacts/helm/bin:$PWD/artifacts/rclone/bin:$PATH:/usr/sbin:$PWD/artifacts/valkey-server/bin
 configuration=Release
 results=artifacts/test-results
 quick='' area='' filter='' projects=()
@@ -182,11 +183,21 @@ install_from_conda_forge() { # command, package
     micromamba create -y -q -p "$PWD/artifacts/$1" -c conda-forge "$2" >/dev/null || say "micromamba could not install $2"
 }
 
+# The package's install script is not needed: its dependency for this platform contains the program.
+install_anvil() {
+  local folder=$PWD/artifacts/anvil
+  command -v anvil >/dev/null || ! command -v npm >/dev/null || {
+    mkdir -p "$folder/bin" && npm install --prefix "$folder" --silent --ignore-scripts --no-audit --no-fund @foundry-rs/anvil@1.7.1 &&
+      cp "$folder"/node_modules/@foundry-rs/anvil-*/bin/anvil "$folder/bin/"
+  } || say "npm could not install anvil"
+}
+
 install_programs() {
   install_debian_packages || return
   install_from_conda_forge helm kubernetes-helm
   install_from_conda_forge rclone rclone
   install_from_conda_forge valkey-server valkey-server
+  install_anvil
   find_missing
   if [ ${#missing[@]} -gt 0 ]; then
     echo "Tests that need these packages were skipped or left out, because they are not installed: ${missing[*]}" >>"$results/notes"

@@ -20,6 +20,12 @@ groups:
           condition: "member.has_diverged"
           description: "Have the member check its release and hardware, and rebuild its state. If it diverges again, vote to remove it."
           runbook: "docs/operations/runbook.md#state_diverged"
+      - alert: quorate_anchor_conflict
+        expr: max without (instance, pod) (quorate_problems{kind="anchor_conflict"} > 0)
+        annotations:
+          condition: "anchoring.has_conflict"
+          description: "The history was rewritten or rolled back. Keep the data directories, and inform the parties that rely on the anchors."
+          runbook: "docs/operations/runbook.md#anchor_conflict"
       - alert: quorate_quota_full
         expr: max without (instance, pod) (quorate_problems{kind="quota_full"} > 0)
         annotations:
@@ -200,6 +206,12 @@ groups:
           condition: "not engine.is_trimmed"
           description: "Allow the gateway to write snapshots and delete records in the log backend."
           runbook: "docs/operations/runbook.md#log_untrimmed"
+      - alert: quorate_anchoring_failed
+        expr: max without (instance, pod) (quorate_problems{kind="anchoring_failed"} > 0)
+        annotations:
+          condition: "anchoring.is_failing"
+          description: "Check the chain's endpoint and the account's balance. Anchoring then resumes automatically."
+          runbook: "docs/operations/runbook.md#anchoring_failed"
       - alert: quorate_certificate_ending
         expr: max without (instance, pod) (quorate_problems{kind="certificate_ending"} > 0)
         annotations:

@@ -6,8 +6,19 @@ namespace Quorate.Cli;
 /// <summary>Proofs of writes in Byzantine mode.</summary>
 internal static class ReceiptCommands
 {
+    public const string AnchorUrlVariable = "QUORATE_ANCHOR_URL";
+
     public static readonly Argument<string> ReceiptFile = Word("receipt", "The receipt file. Default: the standard input.", isOptional: true);
     public static readonly Option<string> Genesis = new("--genesis") { Description = "The genesis file, from a source that you trust.", Required = true };
+
+    public static readonly Option<string> AnchorAccount = Flag<string>(
+        "--anchor-account", "Also check the receipt against the anchors of this EVM address. Exits with 75 if no anchor covers it yet.");
+
+    public static readonly Option<string> AnchorUrl = Flag<string>(
+        "--anchor-url", $"A JSON-RPC endpoint of the EVM chain that you trust. Default: {AnchorUrlVariable}.");
+
+    public static readonly Option<string> Save = Flag<string>(
+        "--save", "Save the receipt with its anchor proof in this new file, which can be checked without a gateway.");
 
     public static Command Receipt()
     {
@@ -17,8 +28,10 @@ internal static class ReceiptCommands
     }
 
     public static Command Verify() =>
-        new Command("verify", "Byzantine mode: checks a receipt offline, and prints what it proves. Exits with 1 if it is not valid.") { ReceiptFile, Genesis }
-            .Runs(OfflineCommands.VerifyAsync);
+        new Command("verify", "Byzantine mode: checks a receipt offline, and prints what it proves. Exits with 1 if it is not valid.")
+        {
+            ReceiptFile, Genesis, AnchorAccount, AnchorUrl, Save,
+        }.Runs(OfflineCommands.VerifyAsync);
 
     /// <summary>Runs a command whose last request is its one write, and adds the option <c>--receipt</c>.</summary>
     public static Command Writes(this Command command, Func<Call, Task> write)

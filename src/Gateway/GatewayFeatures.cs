@@ -1,4 +1,5 @@
 using Quorate.Gateway.Alerts;
+using Quorate.Gateway.Anchoring;
 using Quorate.Gateway.Archive;
 using Quorate.Gateway.Backups;
 using Quorate.Gateway.Barriers;
@@ -67,6 +68,7 @@ public static class GatewayFeatures
         .AddLiveFeed()
         .AddClusterViews()
         .AddConsortium()
+        .AddAnchorProofs()
         .AddBackups()
         .AddKv()
         .AddCache()

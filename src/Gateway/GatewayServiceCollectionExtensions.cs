@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.SignalR.Protocol;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
+using Quorate.Gateway.Anchoring;
 using Quorate.Gateway.Cache;
 using Quorate.Gateway.Consortium;
 using Quorate.Gateway.Hosting;
@@ -50,6 +51,11 @@ public static class GatewayServiceCollectionExtensions
         if (cluster.Consortium is not null)
         {
             services.AddMembers(GatewayConfiguration.FaultInjectionEnabled(builder.Configuration));
+        }
+
+        if (cluster.Consortium?.Anchoring is not null)
+        {
+            services.AddAnchorer();
         }
 
         services.AddSingleton(provider => cluster switch

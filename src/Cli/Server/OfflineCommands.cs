@@ -72,13 +72,16 @@ internal static class OfflineCommands
 
     public static async Task VerifyAsync(Call call)
     {
+        var anchors = AnchorCheck.Of(call);
         var genesis = ReadGenesis(call.Get(ReceiptCommands.Genesis)!);
         var path = call.Get(ReceiptCommands.ReceiptFile);
         var input = path is null or "-" ? await StandardStreams.ReadAllAsync(call.Stop) : null;
-        var receipt = Named(input is null ? path! : "Standard input", () => Receipt.Parse(input ?? SavedText.Read(path!)));
+        var receipt = Named(input is null ? path! : "Standard input", () => Receipt.Parse(input ??= SavedText.Read(path!)));
         try
         {
-            ReceiptReport.Print(call, genesis, receipt.Changes.Count, receipt.Verify(genesis, new Ed25519Verifier()));
+            var proved = receipt.Verify(genesis, new Ed25519Verifier());
+            var anchor = anchors is null ? null : await anchors.RunAsync(proved.Header, JsonElement.Parse(input!.TrimStart(SavedText.ByteOrderMark)));
+            ReceiptReport.Print(call, genesis, receipt.Changes.Count, proved, anchor);
         }
         catch (InvalidReceiptException error)
         {

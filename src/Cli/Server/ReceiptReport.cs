@@ -11,7 +11,7 @@ internal static class ReceiptReport
 {
     private const int EmptyEnvelopeBytes = 10;
 
-    public static void Print(Call call, Genesis genesis, int changes, VerifiedReceipt proved)
+    public static void Print(Call call, Genesis genesis, int changes, VerifiedReceipt proved, AnchorReport? anchor)
     {
         var (unixMs, outcome) = proved.Leaf switch
         {
@@ -42,6 +42,7 @@ internal static class ReceiptReport
             CommandHash = proved.Request?.CommandHash.ToString(),
             Result = Describe(outcome is null ? proved.Leaf : outcome.Result),
             ResultHash = outcome?.Digest.ToString(),
+            Anchor = anchor,
         };
         (string Name, object? Value)[] fields =
         [
@@ -57,8 +58,10 @@ internal static class ReceiptReport
             ("result", (object?)report.Result ?? $"longer than {LeafOutcome.MaxBytes >> 10} KiB; SHA-256 {report.ResultHash}"),
             ("signed by", $"{string.Join(", ", report.Signers)} (weight {report.SignedWeight} of {report.TotalWeight})"),
             ("member changes", changes),
+            ("anchored", anchor is null ? null : $"{anchor.Time} on chain {anchor.ChainId}, block {anchor.Block} (confirmations: {anchor.Confirmations})"),
+            ("anchor", anchor is null ? null : $"transaction {anchor.Transaction} of {anchor.Account}"),
         ];
-        call.PrintFields(report, "The receipt is valid. The members committed this result:", fields);
+        call.PrintFields(report, $"The receipt is valid{(anchor is null ? "" : " and anchored")}. The members committed this result:", fields);
     }
 
     /// <summary>A member can sign bytes that are not a command. Their result is <c>malformed</c>.</summary>

@@ -79,6 +79,7 @@ internal static class ClientJson
 [JsonSerializable(typeof(WorkflowDefinition)), JsonSerializable(typeof(WorkflowView)), JsonSerializable(typeof(string[]))]
 [JsonSerializable(typeof(Page<SystemMember>)), JsonSerializable(typeof(Page<SystemLeader>)), JsonSerializable(typeof(Page<SystemLock>)), JsonSerializable(typeof(Page<SystemQueue>))]
 [JsonSerializable(typeof(FacetSummary)), JsonSerializable(typeof(Page<SystemLag>)), JsonSerializable(typeof(Page<SystemConflict>))]
+[JsonSerializable(typeof(AnchorProofView))]
 [JsonSerializable(typeof(ConsortiumView)), JsonSerializable(typeof(Page<PolicySpec>)), JsonSerializable(typeof(Page<MotionView>))]
 [JsonSerializable(typeof(BondRequest)), JsonSerializable(typeof(BondResponse))]
 [JsonSerializable(typeof(EvidenceRequest)), JsonSerializable(typeof(EvidenceResponse))]

@@ -14,6 +14,10 @@ public sealed partial class QuorateClient
     /// <param name="id">From <see cref="WithReceipts"/>, or the revision of any write.</param>
     public Task<ReceiptView> GetReceiptAsync(string id, CancellationToken cancellation = default) => GetAsync<ReceiptView>(Routes.Receipt(id), cancellation);
 
+    /// <summary>Fetches the proof that the anchor of a range of blocks contains the header at a height. Only a gateway that posts anchors has it.</summary>
+    public Task<AnchorProofView> GetAnchorProofAsync(long first, long last, long height, CancellationToken cancellation = default) =>
+        GetAsync<AnchorProofView>(Routes.AnchorProof(first, last, height), cancellation);
+
     /// <summary>The state of consensus in Byzantine mode. Needs no quorum.</summary>
     /// <exception cref="QuorateException"><c>needs_consortium</c> in another mode.</exception>
     public Task<ConsortiumView> GetConsortiumAsync(CancellationToken cancellation = default) => GetAsync<ConsortiumView>(Routes.Consortium, cancellation);

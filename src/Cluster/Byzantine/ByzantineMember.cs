@@ -62,6 +62,9 @@ public sealed class ByzantineMember : IAsyncDisposable
     /// <param name="request">As <see cref="ClusterClient.RequestAsync"/> returned it.</param>
     public ReceiptId? Locate(long request) => Engine.Receipts.Locate(request);
 
+    /// <returns>Null if the block is not committed yet, or was trimmed.</returns>
+    public Hash? HeaderHash(long height) => Engine.HeaderHash(height);
+
     /// <summary>Proves a result of any member. If no header holds the result yet, this adds a block and waits for it.</summary>
     /// <returns>Null if there is no such result, or if its block was trimmed (see <see cref="MemberStatus.OldestReceiptIndex"/>).</returns>
     /// <exception cref="NoQuorumException">The next block was not committed in time.</exception>

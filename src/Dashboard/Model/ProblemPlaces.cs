@@ -10,6 +10,7 @@ public static class ProblemPlaces
             or ProblemKinds.DiskFull or ProblemKinds.DiskLow or ProblemKinds.DiskSlow or ProblemKinds.QuotaFull or ProblemKinds.QuotaNear => Addresses.Topology,
         ProblemKinds.DoubleSigning or ProblemKinds.StateDiverged or ProblemKinds.MemberMissingVotes => Addresses.Consensus,
         ProblemKinds.MemberSlashed or ProblemKinds.StakeUnweighted => Addresses.Stake,
+        ProblemKinds.AnchoringFailed or ProblemKinds.AnchorConflict => Addresses.Consensus,
         ProblemKinds.LeadersLost => Addresses.Leaders,
         ProblemKinds.QueueFull or ProblemKinds.QueueAbandoned or ProblemKinds.QueueUnattended or ProblemKinds.QueueBehind or ProblemKinds.DeadLetters
             or ProblemKinds.QueueGrowing => Addresses.Queues,

@@ -37,7 +37,7 @@ public sealed class OtherModeTests(ClusterFixture cluster)
         await using var gateway = await AllInOneProcess.StartAsync();
         using var api = new ApiClient(gateway.Address, waitsForQuorum: true);
         (await api.PutAsync(Routes.Key("a"), """{"value":1}""")).Ok();
-        foreach (var path in (string[])[Routes.Cluster, Routes.Problems, Routes.Consortium, Routes.Motions])
+        foreach (var path in (string[])[Routes.Cluster, Routes.Problems, Routes.Consortium, Routes.Motions, Routes.AnchorProof(1, 1, 1)])
         {
             await api.GetAsync(path);
         }
@@ -45,7 +45,7 @@ public sealed class OtherModeTests(ClusterFixture cluster)
         var files = gateway.MappedFiles;
 
         Assert.Contains("Quorate.Core.dll", files);
-        Assert.All(["Quorate.Byzantine", "Quorate.Tendermint", "Quorate.Peers", "NSec", "libsodium"], name => Assert.DoesNotContain(name, files));
+        Assert.All(["Quorate.Byzantine", "Quorate.Tendermint", "Quorate.Peers", "NSec", "libsodium", "Nethereum"], name => Assert.DoesNotContain(name, files));
     }
 
     [Theory]

@@ -70,6 +70,8 @@ internal sealed partial class BlockEngine : IBlockEngine
     /// <summary>The height of the next block to store. Unlike the status, it is current.</summary>
     public long NextHeight => _resources.Blocks.Next;
 
+    public Hash? HeaderHash(long height) => _resources.Blocks.Read(height)?.DecodeHeader().ComputeHash();
+
     public string Address => "the Byzantine cluster";
 
     public ICommandLog Commands => _log;

@@ -10,6 +10,13 @@ namespace Quorate.Byzantine;
 internal sealed record StoredBlock(ReadOnlyMemory<byte> Message, ReadOnlyMemory<byte> Results)
 {
     public CertifiedBlock Decode() => (CertifiedBlock)MessageCodec.Decode(Message);
+
+    /// <summary>The header follows the message's tag.</summary>
+    public Header DecodeHeader()
+    {
+        var reader = new ByteReader(Message[1..]);
+        return Header.Read(ref reader);
+    }
 }
 
 /// <summary>

@@ -51,8 +51,14 @@ internal sealed class ConsortiumHost : IConsortium, IAsyncDisposable
 
     public ClusterClient Cluster => _own.Cluster;
 
+    public ByzantineMember Own => _own;
+
+    /// <summary>Published by the anchoring service; null if there is none.</summary>
+    public AnchoringView? Anchoring { get; set; }
+
     public ConsortiumView View => ConsortiumViews.Of(_own, Local) with
     {
+        Anchoring = Anchoring,
         Stake = _own.Genesis.Stake is null ? null : Cluster.Peek(state => StakeViews.Of(state, this, _ => false)) ?? StakeViews.Of(_own.Genesis.State, this),
     };
 

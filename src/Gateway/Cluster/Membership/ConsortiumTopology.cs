@@ -49,7 +49,7 @@ internal static class ConsortiumTopology
         ',',
         view.Members.Select(member => $"{member.Key}:{member.Weight}:{member.IsHealthy}:{member.Phase}:{member.InjectedFault}")
             .Concat(view.Stake?.Members.Select(member => $"{member.Stake}:{member.Unbonding}") ?? [])
-            .Append($"{view.Phase}:{view.FaultTolerance}:{view.Evidence.Count}:{view.Divergences.Count}"));
+            .Append($"{view.Phase}:{view.FaultTolerance}:{view.Evidence.Count}:{view.Divergences.Count}:{view.Anchoring}"));
 
     private static string HealthOf(ConsortiumMemberView member, ConsortiumView view) => member switch
     {

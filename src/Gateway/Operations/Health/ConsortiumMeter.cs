@@ -14,6 +14,12 @@ internal sealed class ConsortiumMeter(ITopologySource topology) : IInstruments
         Consensus("quorate_consensus_voting_weight", view => view.VotingWeight(), "Total weight of the members that vote correctly.");
         Consensus("quorate_consensus_quorum_weight", view => view.QuorumWeight, "Weight that is required to commit a block.");
         Consensus("quorate_consensus_stored_bytes", view => view.Blocks.Bytes, "Size of the blocks that this gateway retains.");
+        Gauge(
+            "quorate_anchoring_height", view => view.Anchoring is { } state ? [new(state.Height ?? 0)] : [],
+            "Last block that a mined anchor covers, or 0 if none is known.");
+        Gauge(
+            "quorate_anchoring_failing", view => view.Anchoring is { } state ? [new(state is { Failure: null, ConflictHeight: null } ? 0 : 1)] : [],
+            "1 while this gateway fails to anchor new blocks, or its history conflicts with an anchor.");
         Member("quorate_member_voting", (view, member) => view.StandingOf(member) == MemberStandings.Voting ? 1 : 0, "1 while the member votes correctly.");
         Member("quorate_member_weight", (_, member) => member.Weight, "Voting weight of the member.");
         Member("quorate_member_stake", (view, member) => StakeOf(view, member)?.Stake, "Credit that the member has bonded.");

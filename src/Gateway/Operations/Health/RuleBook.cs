@@ -38,6 +38,7 @@ internal static class RuleBook
             ProblemKinds.MemberSlashed => With("quorate_member_stake", "member"),
             ProblemKinds.StateDiverged => With("quorate_member_diverged", "member"),
             ProblemKinds.MemberMissingVotes => With("quorate_member_missed_votes", "member"),
+            ProblemKinds.AnchoringFailed or ProblemKinds.AnchorConflict => "quorate_anchoring_failing",
             ProblemKinds.LeadersLost => "quorate_node_is_leader",
             ProblemKinds.QuotaFull or ProblemKinds.QuotaNear => "quorate_state_bytes",
             ProblemKinds.LockAwaited => "quorate_lock_waiters",

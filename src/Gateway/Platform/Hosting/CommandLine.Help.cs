@@ -80,6 +80,12 @@ public static partial class CommandLine
           Deployment:DiscoveryInterval    Interval at which members exchange addresses. 100ms to 1h. Default: 30s
           Consensus:RetainedBytes         Size of the blocks retained behind a snapshot. Older receipts cannot be fetched. 1MiB
                                           or more. Default: 256MiB
+          Anchoring:Url                   JSON-RPC endpoint of the EVM chain to which this gateway posts anchors.
+                                          Anchoring:UrlFile names a file with the value.
+          Anchoring:ChainId               Id of that chain. Nothing is posted to an endpoint that reports another id. 1 or more.
+          Anchoring:KeyFile               File with the private key of the account that posts and pays for anchors, as 64
+                                          hexadecimal digits.
+          Anchoring:Interval              Interval between anchors. 1s to 24h. Default: 1h
 
         Authentication:
           Auth:Mode                       None disables authentication, on loopback only. Default: Tokens

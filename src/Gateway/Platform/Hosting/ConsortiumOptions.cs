@@ -25,6 +25,9 @@ internal sealed record ConsortiumOptions(
     /// <summary>Whether the algorithm is proof of stake. Null if it is not set: a genesis file then decides.</summary>
     public bool? HasStake { get; init; }
 
+    /// <summary>Null unless this gateway posts anchors.</summary>
+    public AnchoringOptions? Anchoring { get; init; }
+
     /// <param name="errors">Receives a line for each problem, beginning with the key.</param>
     /// <returns>Null in any other mode.</returns>
     public static ConsortiumOptions? Read(IConfiguration configuration, Deployment deployment, string directory, List<string> errors)
@@ -33,6 +36,9 @@ internal sealed record ConsortiumOptions(
         if (deployment.Mode != DeploymentMode.P2P)
         {
             Reject([.. OfOneMember, GatewaySettings.DiscoveryInterval, GatewaySettings.RetainedBytes], $"requires {Mode}.");
+            Reject(
+                [GatewaySettings.AnchoringUrl, GatewaySettings.AnchoringChainId, GatewaySettings.AnchoringKeyFile, GatewaySettings.AnchoringInterval],
+                $"requires {Mode}.");
             Require(!hasKey && !hasGenesis, $"holds a cluster in Byzantine mode. Set {Mode}, or choose another directory.");
             return null;
         }
@@ -71,6 +77,7 @@ internal sealed record ConsortiumOptions(
             GatewaySettings.RetainedBytes.Read(configuration, errors))
         {
             HasStake = GatewaySettings.Algorithm.IsSet(configuration) ? deployment.Algorithm == ConsensusAlgorithm.PoS : null,
+            Anchoring = AnchoringOptions.Read(configuration, errors),
         };
 
         void Reject(Setting[] settings, string why) =>

@@ -12,6 +12,7 @@ internal static class Secrets
 {
     public const string Archive = "ConnectionStrings:Archive";
     public const string AlertChannels = "Alerts:Channels";
+    public const string AnchoringUrl = "Anchoring:Url";
 
     public const string Log = "Cluster:Log";
     public const string RegionTopic = "Regions:Topic";
@@ -128,7 +129,7 @@ internal static class Secrets
             return isSecret ? $"{option} {Shown} Set the environment variable {VariableOf(option[2..])}." : null;
         }
 
-        return key is Redis or Log or RegionTopic && !ConnectionString.HasSecret(value)
+        return (key is Redis or Log or RegionTopic && !ConnectionString.HasSecret(value)) || (key is AnchoringUrl && SettingRules.IsOrigin(value))
             ? null
             : $"{option} {Shown} Put it in a file and pass --{FileOf(key)}, or set the environment variable {VariableOf(key)}.";
     }

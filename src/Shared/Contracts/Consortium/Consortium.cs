@@ -57,6 +57,9 @@ public sealed record ConsortiumView(
     /// <summary>Present only with proof of stake.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public StakeView? Stake { get; init; }
+
+    /// <summary>Null unless this gateway posts anchors to an EVM chain.</summary>
+    public AnchoringView? Anchoring { get; init; }
 }
 
 /// <summary>A member of a cluster in Byzantine mode.</summary>

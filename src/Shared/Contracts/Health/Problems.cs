@@ -172,6 +172,12 @@ public static class ProblemKinds
     /// <summary>The log in an etcd or a Kafka grows, because it cannot be trimmed. Detail: why.</summary>
     public const string LogUntrimmed = "log_untrimmed";
 
+    /// <summary>This gateway cannot post an anchor to the EVM chain, or the anchor is not mined. Detail: why.</summary>
+    public const string AnchoringFailed = "anchoring_failed";
+
+    /// <summary>This member's history does not contain a block that is anchored on the EVM chain. Value: the block's height.</summary>
+    public const string AnchorConflict = "anchor_conflict";
+
     /// <summary>In Byzantine mode, a member signed two conflicting messages. Subject: the member. Value: the height. Detail: the kind of message.</summary>
     public const string DoubleSigning = "double_signing";
 

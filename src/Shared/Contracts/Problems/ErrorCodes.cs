@@ -306,6 +306,9 @@ public static class ErrorCodes
     /// <summary>The change conflicts with the current members or policies.</summary>
     public const string MotionConflict = "motion_conflict";
 
+    /// <summary>This gateway does not post anchors, or no longer retains the header hashes of that anchor.</summary>
+    public const string AnchorProofNotFound = "anchor_proof_not_found";
+
     /// <summary>The log has no such result, or its block is no longer retained.</summary>
     public const string ReceiptNotFound = "receipt_not_found";
 }

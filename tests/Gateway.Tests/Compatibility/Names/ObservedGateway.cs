@@ -53,10 +53,15 @@ public sealed class ObservedGateway : IAsyncLifetime
         Http = _gateway.Browser();
         Http.DefaultRequestHeaders.Authorization = new("Bearer", _gateway.Token);
         await UseAsync(_gateway.Api(_gateway.Token));
+        var keyFile = Path.Combine(DataDirectory, "anchor.key");
+        await File.WriteAllTextAsync(keyFile, new string('1', 64));
         _byzantine = await CompatibilityGateway.StartAsync(
             Path.Combine(DataDirectory, "byzantine"),
             TimeProvider.System,
             SettingRecorder.Argument,
+            $"--Anchoring:Url=http://{_silentRedis.LocalEndpoint}",
+            "--Anchoring:ChainId=31337",
+            $"--Anchoring:KeyFile={keyFile}",
             "--Deployment:Mode=P2P",
             "--Consensus:Algorithm=PoS",
             "--Archive:Enabled=false",

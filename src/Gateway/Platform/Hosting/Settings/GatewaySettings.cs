@@ -121,6 +121,18 @@ internal static class GatewaySettings
     public static readonly NumberSetting RetainedBytes = new(
         "Consensus:RetainedBytes", Bytes, 256 * MiB, MiB, long.MaxValue, "Size of the blocks retained behind a snapshot. Older receipts cannot be fetched.");
 
+    public static readonly TextSetting AnchoringUrl = new(
+        Secrets.AnchoringUrl, null, "JSON-RPC endpoint of the EVM chain to which this gateway posts [anchors](../guides/stake-links-anchors.md#anchoring).")
+    { IsSecret = true };
+
+    public static readonly NumberSetting AnchoringChainId = new(
+        "Anchoring:ChainId", Count, null, 1, long.MaxValue, "Id of that chain. Nothing is posted to an endpoint that reports another id.");
+
+    public static readonly TextSetting AnchoringKeyFile = new(
+        "Anchoring:KeyFile", null, "File with the private key of the account that posts and pays for anchors, as 64 hexadecimal digits.");
+
+    public static readonly NumberSetting AnchoringInterval = new("Anchoring:Interval", Milliseconds, 3_600_000, 1000, 86_400_000, "Interval between anchors.");
+
     [Category("Authentication")]
     public static readonly TextSetting AuthMode = new(
         GatewayConfiguration.ModeKey, "Tokens", "`None` disables [authentication](../security/authentication.md), on loopback only.",
