@@ -14,6 +14,12 @@ groups:
           condition: "member.has_signed_twice"
           description: "Contact the member's organization. Vote to replace its key or to remove it."
           runbook: "docs/operations/runbook.md#double_signing"
+      - alert: quorate_member_slashed
+        expr: max without (instance, pod) (quorate_problems{kind="member_slashed"} > 0)
+        annotations:
+          condition: "member.hours_since_slashing < 24"
+          description: "Contact the member's organization. Admit it again only with a new key, after it has found the cause."
+          runbook: "docs/operations/runbook.md#member_slashed"
       - alert: quorate_state_diverged
         expr: max without (instance, pod) (quorate_problems{kind="state_diverged"} > 0)
         annotations:
@@ -80,6 +86,12 @@ groups:
           condition: "member.is_connected_and_not_voting"
           description: "Have the member check its log, disk and load. If it does not resume, vote to remove it."
           runbook: "docs/operations/runbook.md#member_missing_votes"
+      - alert: quorate_stake_unweighted
+        expr: max without (instance, pod) (quorate_problems{kind="stake_unweighted"} > 0)
+        annotations:
+          condition: "cluster.has_too_few_members_for_stake"
+          description: "Admit members until there are at least four."
+          runbook: "docs/operations/runbook.md#stake_unweighted"
       - alert: quorate_leaders_lost
         expr: max without (instance, pod) (quorate_problems{kind="leaders_lost"} > 0)
         annotations:
