@@ -210,17 +210,18 @@ public class ConsortiumPagesTests : ConsoleContext
     }
 
     [Theory]
-    [InlineData("stake-bond", Routes.StakeBond)]
-    [InlineData("stake-unbond", Routes.StakeUnbond)]
-    public void Stake_ChangesTheOwnBond_AfterStatingTheLockedPeriod(string button, string route)
+    [InlineData("stake-bond", Routes.StakeBond, "(?s)locked for 21 d.*7,500 credits are available")]
+    [InlineData("stake-unbond", Routes.StakeUnbond, "locked for 21 d")]
+    public void Stake_ChangesTheOwnBond_AfterStatingTheLockedPeriod(string button, string route, string consequences)
     {
         Gateway.Answer("POST", route, new BondResponse("m1", 1, 1, 0));
+        Gateway.Answer("GET", Routes.Stake, Staked.Stake! with { Members = [Bond("m1", 5000, 1499) with { Available = 7500 }] });
         var page = Show<StakePage>("/stake", Staked);
         Press(page, button);
 
         Type(page, "stake-amount", "1,500");
         Eventually(page, () => Assert.False(Find(page, "confirm-submit").HasAttribute("disabled")));
-        Assert.Contains("locked for 21 d", Find(page, "confirm-consequences").TextContent);
+        Eventually(page, () => Assert.Matches(consequences, Find(page, "confirm-consequences").TextContent));
         Submit(page, "confirm-dialog");
 
         Eventually(page, () => Assert.Equal(new BondRequest(1500, "m1"), Posted<BondRequest>()));

@@ -116,6 +116,27 @@ public sealed class StakeTests : IDisposable
         Assert.InRange(limited["retryAfterMs"].GetInt64(), StakeBook.ChangeIntervalMs / 2, StakeBook.ChangeIntervalMs);
     }
 
+    [Fact]
+    public async Task Permissions_OfMembersAndOfTheLedger_BothApply()
+    {
+        await using var gateway = await StartAsync("--Consensus:Algorithm=PoS", "--Cluster:Embedded:Nodes=1", "--Auth:Mode=Tokens");
+        var admin = new QuorateClient(_http, gateway.Token);
+        await admin.PutRoleAsync("delegate", [new(AccessAreas.Cluster, AccessLevels.Read), new(AccessAreas.Members, AccessLevels.Manage)]);
+        var (withoutLedger, developer) = (await SignInAsync("delegate"), await SignInAsync("developer"));
+
+        await GuardedFixture.RefusedAsync(ErrorCodes.Forbidden, developer.UnbondAsync(new(1)));
+        await GuardedFixture.RefusedAsync(ErrorCodes.Forbidden, withoutLedger.BondAsync(new(1)));
+        Assert.Equal(1299, (await withoutLedger.UnbondAsync(new(1))).Stake);
+        Assert.Null((await withoutLedger.GetStakeAsync()).Members[0].Available);
+        Assert.Equal(10_000, (await admin.GetStakeAsync()).Members[0].Available);
+
+        async Task<QuorateClient> SignInAsync(string role)
+        {
+            await admin.PutAccountAsync(role, [role]);
+            return new(_http, (await admin.IssueTokenAsync(role)).Token);
+        }
+    }
+
     private static string ProofOf(PeerKey key, Hash cluster, long height)
     {
         var signer = new KeySigner(key);

@@ -41,7 +41,7 @@ internal static class StakeProblems
         },
         StakeRefusal.InvalidSignature => Rejected("invalid_signature", "The votes are forged, or were signed for another cluster."),
         StakeRefusal.EvidenceExpired => Rejected("expired", "The votes are older than the evidence period."),
-        StakeRefusal.UnknownSigner => Rejected("unknown_signer", "The signer was not a voting member at the height of the votes."),
+        StakeRefusal.UnknownSigner => Rejected("unknown_signer", "The key has not been a voting key during the evidence period."),
         StakeRefusal.AlreadySlashed => Rejected("already_slashed", "The signer has already been slashed."),
         _ => NotEvidence,
     };
