@@ -210,8 +210,8 @@ public class ConsortiumPagesTests : ConsoleContext
     }
 
     [Theory]
-    [InlineData("stake-bond", Routes.StakeBond, "(?s)locked for 21 d.*7,500 credits are available")]
-    [InlineData("stake-unbond", Routes.StakeUnbond, "locked for 21 d")]
+    [InlineData("stake-bond", Routes.StakeBond, @"(?s)locked for 21\sd.*7,500 credits are available")]
+    [InlineData("stake-unbond", Routes.StakeUnbond, @"locked for 21\sd")]
     public void Stake_ChangesTheOwnBond_AfterStatingTheLockedPeriod(string button, string route, string consequences)
     {
         Gateway.Answer("POST", route, new BondResponse("m1", 1, 1, 0));
