@@ -72,7 +72,7 @@ public class ConsortiumPagesTests : ConsoleContext
 
         Assert.Contains("does not run in Byzantine mode", Find(page, "empty-state").TextContent);
         Assert.Equal(["/consensus", "/stake", "/motions"], MenuPage.All.Except(MenuPage.Offered(Examples.Cluster())).Select(each => each.Path));
-        Assert.Equal(["/topology?view=charts", "/stake"], MenuPage.All.Except(MenuPage.Offered(Healthy.AsTopology())).Select(each => each.Address));
+        Assert.Equal(["/stake", "/topology?view=charts"], MenuPage.All.Except(MenuPage.Offered(Healthy.AsTopology())).Select(each => each.Address));
     }
 
     [Fact]
