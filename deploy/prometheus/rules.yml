@@ -62,6 +62,12 @@ groups:
           condition: "account.has_broken_glass"
           description: "Review the account's actions in the audit log. If there is no emergency, revoke the role."
           runbook: "docs/operations/runbook.md#glass_broken"
+      - alert: quorate_link_frozen
+        expr: max without (instance, pod) (quorate_problems{kind="link_frozen"} > 0)
+        annotations:
+          condition: "link.is_frozen"
+          description: "Contact the peer's members. Then vote to resume or close the link."
+          runbook: "docs/operations/runbook.md#link_frozen"
       - alert: quorate_system_conflict
         expr: max without (instance, pod) (quorate_problems{kind="system_conflict"} > 0)
         annotations:
@@ -266,6 +272,18 @@ groups:
           condition: "ledger_account.is_low"
           description: "Transfer credits to the account, or lower its alert threshold."
           runbook: "docs/operations/runbook.md#ledger_account_low"
+      - alert: quorate_link_expired
+        expr: max without (instance, pod) (quorate_problems{kind="link_expired"} > 0)
+        annotations:
+          condition: "link.has_expired"
+          description: "Confirm the peer's members, vote to resume the link, and start a relay."
+          runbook: "docs/operations/runbook.md#link_expired"
+      - alert: quorate_link_stalled
+        expr: max without (instance, pod) (quorate_problems{kind="link_stalled"} > 0)
+        annotations:
+          condition: "link.state is no_relay, lagging or blocked"
+          description: "Start a relay or read its errors, and check the queues at both ends."
+          runbook: "docs/operations/runbook.md#link_stalled"
       - alert: quorate_approvals_open
         expr: max without (instance, pod) (quorate_problems{kind="approvals_open"} > 0)
         annotations:

@@ -25,6 +25,8 @@ internal static class CommandTree
         ["motion"] = MotionCommands.Motion,
         ["policy"] = MotionCommands.Policy,
         ["stake"] = StakeCommands.Create,
+        ["link"] = LinkCommands.Create,
+        ["relay"] = Relay.Create,
         ["receipt"] = ReceiptCommands.Receipt,
         ["verify"] = ReceiptCommands.Verify,
         ["backup"] = BackupCommands.Backup,

@@ -7,20 +7,21 @@ namespace Quorate.Cli;
 /// <param name="TokenFile">Read at each call, in place of <paramref name="Token"/>. With neither it is QUORATE_TOKEN.</param>
 internal sealed record Context(string Url, string? Token = null, string? TokenFile = null)
 {
-    public QuorateClient Connect()
+    /// <param name="variable">The environment variable with the token, if the context has none.</param>
+    public QuorateClient Connect(string variable = "QUORATE_TOKEN")
     {
         var connection = QuorateConnection.Parse(Url);
-        return new(Transport.CreateHttpClient(connection), TokenFor(connection));
+        return new(Transport.CreateHttpClient(connection), TokenFor(connection, variable));
     }
 
     /// <summary>Members that this version does not know. They are written back.</summary>
     public Dictionary<string, object?>? Other { get; set; }
 
-    private string? TokenFor(QuorateConnection connection)
+    private string? TokenFor(QuorateConnection connection, string variable)
     {
         var (text, source) = File.Exists(TokenFile) ? (File.ReadAllText(TokenFile), $"The token in {TokenFile}")
             : (Token ?? connection.Token) is { } given ? (given, "The token")
-            : (Environment.GetEnvironmentVariable("QUORATE_TOKEN"), "QUORATE_TOKEN");
+            : (Environment.GetEnvironmentVariable(variable), variable);
         return (text?.Trim() is var word && !word.AsSpan().ContainsAnyExceptInRange('!', '~') ? word : SavedText.Secret(text!)) switch
         {
             { } token when token.Contains('\n') => throw new ExitException(Exit.Usage, $"{source} has several lines. Comments must begin with '# '."),

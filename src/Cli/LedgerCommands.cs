@@ -139,7 +139,7 @@ internal static class LedgerCommands
         PrintMeters(call, meters, meters);
     }
 
-    private static long AmountOf(string text) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var amount) && amount > 0
+    public static long AmountOf(string text) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var amount) && amount > 0
         ? amount
         : throw new ExitException(Exit.Usage, Invariant($"The amount must be an integer from 1 to {long.MaxValue}, but is '{text}'."));
 

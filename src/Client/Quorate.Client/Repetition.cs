@@ -22,6 +22,12 @@ internal readonly record struct Repetition(bool IsSafe, bool NeedsKey, bool IsRe
             return new(IsSafe: true, NeedsKey: false, IsRenewal: false, url.Query.Length == 0 ? TimeSpan.Zero : WaitIn(url.Query));
         }
 
+        if (IsBelow(Routes.ClusterLinks))
+        {
+            // Sequence numbers and transfer ids make these writes happen once.
+            return new(IsSafe: true, NeedsKey: false, IsRenewal: false, TimeSpan.Zero);
+        }
+
         var isSafe = request.Content is null or JsonContent && !Acts.Any(IsBelow);
         var isRenewal = isPost && Renewals.Contains(url.Segments[^1].Split(':')[^1]) && !IsBelow(Routes.Events);
 

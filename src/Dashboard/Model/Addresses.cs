@@ -23,6 +23,7 @@ public static class Addresses
     public const string Workflows = "/workflows";
     public const string Definitions = "/definitions";
     public const string TaskQueues = "/task-queues";
+    internal const string ClusterLinks = "/links";
     internal const string Ledger = "/ledger";
     public const string Conflicts = "/conflicts";
     public const string Elections = "/elections";

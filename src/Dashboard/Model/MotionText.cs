@@ -12,7 +12,12 @@ internal static class MotionText
 
     /// <summary>The permission to propose or vote on a kind of motion. An admitted key receives a copy of everything.</summary>
     public static Permission Needs(string kind) => Permission.Manage(
-        kind switch { MotionKinds.Admit or MotionKinds.Update => AccessAreas.Everything, MotionKinds.Write => AccessAreas.Data, _ => AccessAreas.Members },
+        kind switch
+        {
+            MotionKinds.Admit or MotionKinds.Update => AccessAreas.Everything,
+            MotionKinds.Write or MotionKinds.OpenLink or MotionKinds.ResumeLink or MotionKinds.CloseLink => AccessAreas.Data,
+            _ => AccessAreas.Members,
+        },
         name: null);
 
     private static IEnumerable<string> Multiline(JsonElement value) => value.ValueKind switch

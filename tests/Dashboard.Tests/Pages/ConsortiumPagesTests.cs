@@ -71,7 +71,8 @@ public class ConsortiumPagesTests : ConsoleContext
         ShowCluster(Examples.Cluster());
 
         Assert.Contains("does not run in Byzantine mode", Find(page, "empty-state").TextContent);
-        Assert.Equal(["/consensus", "/stake", "/motions"], MenuPage.All.Except(MenuPage.Offered(Examples.Cluster())).Select(each => each.Path));
+        Assert.Equal(
+            ["/consensus", "/stake", "/motions", "/links"], MenuPage.All.Except(MenuPage.Offered(Examples.Cluster())).Select(each => each.Path));
         Assert.Equal(["/stake", "/topology?view=charts"], MenuPage.All.Except(MenuPage.Offered(Healthy.AsTopology())).Select(each => each.Address));
     }
 

@@ -17,6 +17,7 @@ public sealed class OtherModeTests(ClusterFixture cluster)
             [
                 await cluster.Api.GetAsync(Routes.Consortium), await cluster.Api.GetAsync(Routes.Motions), await cluster.Api.GetAsync(Routes.Policies),
                 await cluster.Api.GetAsync(Routes.Receipt("1")), await cluster.Api.PostAsync(Routes.Motions, """{"remove":"n1"}"""),
+                await cluster.Api.GetAsync(Routes.ClusterLinks), await cluster.Api.PostAsync($"{Routes.ClusterLink("a")}/statements"),
                 await cluster.Api.PostAsync(Routes.NodeFault("n1", FaultActions.Misbehave)),
                 await cluster.Api.GetAsync(Routes.Stake), await cluster.Api.PostAsync(Routes.StakeBond, """{"amount":1}"""),
                 await cluster.Api.PostAsync(Routes.StakeEvidence, """{"proof":"AA=="}"""),
@@ -37,7 +38,7 @@ public sealed class OtherModeTests(ClusterFixture cluster)
         await using var gateway = await AllInOneProcess.StartAsync();
         using var api = new ApiClient(gateway.Address, waitsForQuorum: true);
         (await api.PutAsync(Routes.Key("a"), """{"value":1}""")).Ok();
-        foreach (var path in (string[])[Routes.Cluster, Routes.Problems, Routes.Consortium, Routes.Motions, Routes.AnchorProof(1, 1, 1)])
+        foreach (var path in (string[])[Routes.Cluster, Routes.Problems, Routes.Consortium, Routes.Motions, Routes.AnchorProof(1, 1, 1), Routes.ClusterLinks])
         {
             await api.GetAsync(path);
         }

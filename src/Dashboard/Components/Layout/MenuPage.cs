@@ -84,7 +84,7 @@ internal sealed record MenuPage(MenuGroup Group, string Path, string? View, stri
     /// <summary>The pages that the cluster's mode has. The node charts show Raft's queues and round trips.</summary>
     public static IEnumerable<MenuPage> Offered(Topology? topology) => All.Where(page => page.Path == Addresses.Stake ? topology?.Consortium?.Stake is not null
         : topology?.Consortium is null
-        ? page.Path is not (Addresses.Consensus or Addresses.Motions)
+        ? page.Path is not (Addresses.Consensus or Addresses.Motions or Addresses.ClusterLinks)
         : page is not { Path: Addresses.Topology, View: TopologyViews.Charts });
 
     /// <summary>The page's address, with the system filter of the current address.</summary>

@@ -7,7 +7,7 @@ public partial class PageHead
     private static readonly (string Metric, string Page)[] Metrics =
     [
         ("quorate_cache", Addresses.Cache), ("quorate_redis", Addresses.Cache), ("quorate_blob", Addresses.Blobs), ("quorate_keys", Addresses.KeyValue),
-        ("quorate_workflow", Addresses.Workflows), ("quorate_sessions", "/sessions"),
+        ("quorate_workflow", Addresses.Workflows), ("quorate_sessions", "/sessions"), ("quorate_link_", Addresses.ClusterLinks),
         ("quorate_task_queue", Addresses.Workflows), ("quorate_task_queue", Addresses.TaskQueues),
     ];
 

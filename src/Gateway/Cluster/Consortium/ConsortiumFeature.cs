@@ -3,12 +3,14 @@ using Quorate.Gateway.FaultInjection;
 
 namespace Quorate.Gateway.Consortium;
 
-/// <summary>Byzantine mode. Only <see cref="ConsortiumHost"/>, <see cref="ConsortiumViews"/> and <see cref="MemberFaults"/> may name its assemblies.</summary>
+/// <summary>Byzantine mode. Only code that runs in no other mode, such as <see cref="ConsortiumHost"/>, may name its assemblies.</summary>
 internal static class ConsortiumFeature
 {
     /// <summary>The routes exist in every mode, so that the API has one description.</summary>
     public static IServiceCollection AddConsortium(this IServiceCollection services) => services
         .AddRoutes(ConsortiumEndpoints.Map)
+        .AddRoutes(ClusterLinkEndpoints.Map)
+        .AddResults(ClusterLinkProblems.Of, ClusterLinkProblems.OutcomeOf)
         .AddRoutes(MotionEndpoints.Map)
         .AddRoutes(StakeEndpoints.Map)
         .AddResults(StakeProblems.Of, StakeProblems.OutcomeOf)

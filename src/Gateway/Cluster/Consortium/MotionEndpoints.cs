@@ -58,12 +58,13 @@ internal static class MotionEndpoints
     /// <summary>
     /// Opens a motion with this member's vote, or votes for the pending motion that has the same change. The change is applied when members with over two
     /// thirds of the weight have voted for it. Admitting a member or changing its keys requires <c>manage</c> access to everything.
+    /// Changing a link requires <c>manage</c> access to all data.
     /// </summary>
-    private static Execute<MotionResponse> ProposeMotion(MotionRequest request, ClusterClient cluster, HttpContext context)
+    private static Execute<MotionResponse> ProposeMotion(MotionRequest request, ClusterClient cluster, TimeProvider time, HttpContext context)
     {
         var consortium = context.Consortium();
         var ttlMs = Durations.Require("ttlMs", request.TtlMs, MotionPropose.MinTtlMs, MotionPropose.MaxTtlMs) ?? MotionWrites.DefaultTtlMs;
-        var change = cluster.Peek(state => MotionRequests.ToCommand(request, state, consortium));
+        var change = cluster.Peek(state => MotionRequests.ToCommand(request, state, consortium, time.GetUtcNow()));
         RequireRightsFor(change, context);
         return Vote(MotionPropose.Of(change, ttlMs), request.Member, context);
     }

@@ -8,13 +8,19 @@ namespace Quorate.Gateway.Consortium;
 /// <summary>Converts the body of a motion to its command. The state validates the command again; these checks provide the messages.</summary>
 internal static class MotionRequests
 {
-    private const string Changes = "admit, update, remove, setPolicy, deletePolicy, quotaBytes, format";
+    public const string NameRule = "must be 1 to 64 letters, digits, '.', '_' or '-', beginning with no symbol";
+
+    private const string Changes = "admit, update, remove, setPolicy, deletePolicy, quotaBytes, format, openLink, resumeLink, closeLink";
 
     /// <exception cref="InvalidArgumentException">The request is not valid.</exception>
     /// <exception cref="RefusedRequestException">The change conflicts with the current members or policies.</exception>
-    public static Command ToCommand(MotionRequest request, ClusterState state, IConsortium keys)
+    public static Command ToCommand(MotionRequest request, ClusterState state, IConsortium keys, DateTimeOffset now)
     {
-        object?[] changes = [request.Admit, request.Update, request.Remove, request.SetPolicy, request.DeletePolicy, request.QuotaBytes, request.Format];
+        object?[] changes =
+        [
+            request.Admit, request.Update, request.Remove, request.SetPolicy, request.DeletePolicy, request.QuotaBytes, request.Format,
+            request.OpenLink, request.ResumeLink, request.CloseLink,
+        ];
         Require(changes.Count(change => change is not null) == 1, "body", $"must have exactly one of {Changes}");
         var roster = state.Consortium.Roster;
         return request switch
@@ -29,6 +35,9 @@ internal static class MotionRequests
                 ? new PolicyDelete(scope.Area, scope.Prefix)
                 : throw Conflict("deletePolicy", $"There is no policy for area '{scope.Area}' and prefix '{scope.Prefix}'."),
             { QuotaBytes: { } bytes } => new QuotaSet(InRange(bytes, QuotaSet.MinVotedBytes, QuotaSet.MaxVotedBytes, "quotaBytes")),
+            { OpenLink: { } link } => ClusterLinkMotions.Open(link, state, ClusterLinkProofs.GenesisHashOf(keys.Cluster)),
+            { ResumeLink: { } link } => ClusterLinkMotions.Resume(link, state, now),
+            { CloseLink: { } link } => ClusterLinkMotions.Close(link, state),
             _ => request.Format > state.Formats.Version && request.Format <= FormatTable.Newest
                 ? new FormatRaise(request.Format.Value)
                 : throw Conflict(
@@ -38,7 +47,7 @@ internal static class MotionRequests
 
     private static MemberPut Admit(MemberSpec spec, Roster roster, IConsortium keys)
     {
-        Require(spec.Name is not null && Roster.IsName(spec.Name), "admit.name", "must be 1 to 64 letters, digits, '.', '_' or '-', beginning with no symbol");
+        Require(spec.Name is not null && Roster.IsName(spec.Name), "admit.name", NameRule);
         return roster.Get(spec.Name) is null
             ? Put("admit", spec, roster, keys)
             : throw Conflict("admit.name", $"'{spec.Name}' is already a member. Use 'update' to change it.");
@@ -104,10 +113,10 @@ internal static class MotionRequests
     private static ConsortiumMember Member(Roster roster, string? name, string field) => roster.Get(Names.Require(field, name))
         ?? throw Conflict(field, $"'{name}' is not a member. The members are {string.Join(", ", roster.Members.Select(member => member.Name))}.");
 
-    private static long InRange(long value, long min, long max, string field) =>
+    public static long InRange(long value, long min, long max, string field) =>
         value >= min && value <= max ? value : throw Invalid(field, FormattableString.Invariant($"must be {min:N0} to {max:N0}, but is {value:N0}"));
 
-    private static void Require([DoesNotReturnIf(false)] bool holds, string field, string rule)
+    public static void Require([DoesNotReturnIf(false)] bool holds, string field, string rule)
     {
         if (!holds)
         {
@@ -117,6 +126,6 @@ internal static class MotionRequests
 
     private static InvalidArgumentException Invalid(string field, string rule) => new(field, $"'{field}' {rule}.");
 
-    private static RefusedRequestException Conflict(string field, string detail) =>
+    public static RefusedRequestException Conflict(string field, string detail) =>
         new(new ProblemResult(ConsortiumProblems.MotionConflict, detail) { Field = field });
 }

@@ -1,3 +1,4 @@
+using Quorate.Core.StateMachine.ClusterLinks;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Quotas;
@@ -79,6 +80,12 @@ internal sealed class MotionViews(HttpContext context)
         PolicyDelete delete => (MotionKinds.DeletePolicy, $"Delete the policy for {delete.Area}:{delete.Prefix}", new PolicyScope(delete.Area, delete.Prefix)),
         QuotaSet quota => (MotionKinds.Quota, $"Set the state quota to {quota.Bytes} bytes", new { QuotaBytes = quota.Bytes }),
         FormatRaise raise => (MotionKinds.Format, $"Raise the log format to {raise.Version}", new { Format = raise.Version }),
+        ClusterLinkOpen open => (MotionKinds.OpenLink, ClusterLinkMotions.SummaryOf(open), CommandJson.Of(open)),
+        ClusterLinkResume resume => (MotionKinds.ResumeLink, $"Resume link {resume.Name}, and trust its peer again", new { resume.Name }),
+        ClusterLinkClose close => (
+            MotionKinds.CloseLink,
+            $"Close link {close.Name} permanently{(close.Force ? ", and return everything pending without a proof" : "")}",
+            new ClusterLinkClosure(close.Name, close.Force)),
         _ => (MotionKinds.Write, CommandJson.SummaryOf(command), CommandJson.Of(command)),
     };
 

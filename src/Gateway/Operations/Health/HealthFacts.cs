@@ -49,6 +49,8 @@ internal sealed record HealthFacts(
 
     public IReadOnlyList<LedgerAccount> LowAccounts { get; init; } = [];
 
+    public IReadOnlyList<ClusterLinkView> ClusterLinks { get; init; } = [];
+
     public IReadOnlyList<Emergency> Emergencies { get; init; } = [];
 
     public IReadOnlyList<SystemPicture> Systems { get; init; } = [];

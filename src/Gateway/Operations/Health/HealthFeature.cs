@@ -16,6 +16,7 @@ internal static class HealthFeature
         .AddRoutes(routes => routes.MapOperation(HttpMethods.Get, Routes.Problems, ListProblems).WithTags("Cluster").Needs(AccessAreas.Cluster))
         .AddTopic(_ => new ValueTopic<ProblemsView>(Topics.Problems, ProblemsView.None))
         .AddInstruments<ConsortiumMeter>()
+        .AddInstruments<ClusterLinkMeter>()
         .AddInstruments<ProblemMeter>();
 
     /// <summary>Lists the health problems that need an operator's attention, most severe first. Works without a quorum.</summary>

@@ -47,6 +47,9 @@ internal static class RuleBook
             ProblemKinds.SystemAway => With("quorate_system_up", "system"),
             ProblemKinds.ReaderStuck or ProblemKinds.ReaderBehind when problem.Subject?.Split('/') is [var system, .. var reader, var source] =>
                 new SeriesSelector("quorate_system_lag", [new("system", system), new("reader", string.Join('/', reader)), new("source", Uri.UnescapeDataString(source))]).Text,
+            ProblemKinds.LinkFrozen => With("quorate_link_frozen", "link"),
+            ProblemKinds.LinkExpired => With("quorate_link_trust_remaining_seconds", "link"),
+            ProblemKinds.LinkStalled => With("quorate_link_lag_seconds", "link"),
             ProblemKinds.TasksUnattended => With("quorate_task_queue_backlog", "task_queue"),
             ProblemKinds.DiskSlow => With("quorate_node_fsync_p99_seconds", "node"),
             ProblemKinds.RegionAway or ProblemKinds.RegionBehind => With("sync_link_lag_seconds", "to"),

@@ -18,6 +18,7 @@ internal static partial class ReadableSeries
         ["lock"] = AccessAreas.Locks,
         ["system"] = AccessAreas.Systems,
         ["procedure"] = AccessAreas.Procedures,
+        ["link"] = AccessAreas.Links,
         ["task_queue"] = AccessAreas.Workflows,
     };
 
@@ -53,6 +54,6 @@ internal static partial class ReadableSeries
             text, series => rights.SeesSeriesOf(series.Groups["label"].Value, Regex.Unescape(series.Groups["name"].Value)) ? series.Value : ""));
     }
 
-    [GeneratedRegex("""^.*?[{,](?<label>queue|lock|system|procedure|task_queue)="(?<name>(?:[^"\\\n]|\\.)*)".*\n""", RegexOptions.Multiline)]
+    [GeneratedRegex("""^.*?[{,](?<label>queue|lock|link|system|procedure|task_queue)="(?<name>(?:[^"\\\n]|\\.)*)".*\n""", RegexOptions.Multiline)]
     private static partial Regex OfNamed();
 }

@@ -92,6 +92,7 @@ internal static class Visibility
             ? AccessAreas.Locks
         : series.StartsWith("quorate_procedure_", StringComparison.Ordinal) ? AccessAreas.Procedures
         : series.StartsWith("quorate_task_queue_", StringComparison.Ordinal) ? AccessAreas.Workflows
+        : series.StartsWith("quorate_link_", StringComparison.Ordinal) ? AccessAreas.Links
         : AccessAreas.Queues;
 
     /// <summary>What the subject of a problem is a name in.</summary>
@@ -102,6 +103,7 @@ internal static class Visibility
         ProblemKinds.SystemAway or ProblemKinds.SystemDegraded or ProblemKinds.SystemConflict or ProblemKinds.ReaderStuck or ProblemKinds.ReaderBehind => AccessAreas.Systems,
         ProblemKinds.TasksUnattended => AccessAreas.Workflows,
         ProblemKinds.LedgerAccountLow => AccessAreas.Ledger,
+        ProblemKinds.LinkFrozen or ProblemKinds.LinkExpired or ProblemKinds.LinkStalled => AccessAreas.Links,
         ProblemKinds.LockAwaited => AccessAreas.Locks,
         ProblemKinds.DeletionsHeld or ProblemKinds.ConflictsOpen => AccessAreas.Documents,
         _ => AccessAreas.Cluster,

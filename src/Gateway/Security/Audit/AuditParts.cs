@@ -2,6 +2,7 @@ using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.Approvals;
 using Quorate.Core.StateMachine.Audit;
 using Quorate.Core.StateMachine.Cache;
+using Quorate.Core.StateMachine.ClusterLinks;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Counters;
 using Quorate.Core.StateMachine.Documents;
@@ -67,6 +68,7 @@ internal static class AuditParts
         (TransferCommand transfer, _) => PathsOf(transfer, change.State),
         (LedgerLink link, _) => PathsOf(link.Transfers, change.State),
         (LedgerMeterPut meter, _) => [Routes.LedgerAccount(meter.Account), Routes.LedgerAccount(meter.To)],
+        (ClusterLinkTransfer transfer, _) => [Routes.LedgerTransfer(transfer.Id), Routes.LedgerAccount(transfer.From)],
         (ProcedureCommit { Effects.Then: [_, ..] effects }, _) => PathsOf(effects, change.State),
         (ProcedureDefine define, ProcedureResult.Defined defined) =>
             [FormattableString.Invariant($"{Routes.Procedure(define.Name)}/versions/{defined.Version}")],

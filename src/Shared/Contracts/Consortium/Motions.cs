@@ -20,6 +20,9 @@ public static partial class Routes
 /// <param name="Format">The new log format. Raising the format cannot be undone.</param>
 /// <param name="Member">The proposing member. Default: the gateway's own. Another member must run in the gateway's process.</param>
 /// <param name="TtlMs">Milliseconds until the motion expires: 1 second to 30 days. Default 7 days.</param>
+/// <param name="OpenLink">Opens this end of a link to another cluster, or replaces all of its settings. The peer and the source cannot change.</param>
+/// <param name="ResumeLink">The name of a frozen or expired link whose peer is to be trusted again.</param>
+/// <param name="CloseLink">Closes this end of a link permanently.</param>
 /// <example>{ "setPolicy": { "area": "keys", "prefix": "releases/", "members": ["m1", "m2", "m3"], "required": 2 } }</example>
 public sealed record MotionRequest(
     MemberSpec? Admit = null,
@@ -30,7 +33,10 @@ public sealed record MotionRequest(
     long? QuotaBytes = null,
     int? Format = null,
     string? Member = null,
-    long? TtlMs = null);
+    long? TtlMs = null,
+    ClusterLinkSpec? OpenLink = null,
+    string? ResumeLink = null,
+    ClusterLinkClosure? CloseLink = null);
 
 /// <param name="Name">The member's permanent name.</param>
 /// <param name="Key">The voting key, as a libp2p peer id.</param>
@@ -114,6 +120,9 @@ public static class MotionKinds
     public const string DeletePolicy = "delete_policy";
     public const string Quota = "quota";
     public const string Format = "format";
+    public const string OpenLink = "open_link";
+    public const string ResumeLink = "resume_link";
+    public const string CloseLink = "close_link";
 
     /// <summary>A write that one member may not make alone.</summary>
     public const string Write = "write";

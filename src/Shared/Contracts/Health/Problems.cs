@@ -178,6 +178,15 @@ public static class ProblemKinds
     /// <summary>This member's history does not contain a block that is anchored on the EVM chain. Value: the block's height.</summary>
     public const string AnchorConflict = "anchor_conflict";
 
+    /// <summary>The peer of a link signed conflicting headers. Subject: the link. Value: the height.</summary>
+    public const string LinkFrozen = "link_frozen";
+
+    /// <summary>No proof arrived within a link's trust period. Subject: the link.</summary>
+    public const string LinkExpired = "link_expired";
+
+    /// <summary>A link has no working relay, lags or is blocked. Subject: the link. Detail: its state, or what blocks it.</summary>
+    public const string LinkStalled = "link_stalled";
+
     /// <summary>In Byzantine mode, a member signed two conflicting messages. Subject: the member. Value: the height. Detail: the kind of message.</summary>
     public const string DoubleSigning = "double_signing";
 

@@ -300,6 +300,15 @@ public static class ErrorCodes
     /// <summary>Other members must agree. The write is applied when <c>motion</c> has enough votes; nothing has been changed yet.</summary>
     public const string AgreementRequired = "agreement_required";
 
+    /// <summary>This cluster has no link of that name to another cluster.</summary>
+    public const string ClusterLinkNotFound = "cluster_link_not_found";
+
+    /// <summary>The link to another cluster is frozen, expired or closed.</summary>
+    public const string ClusterLinkUnavailable = "cluster_link_unavailable";
+
+    /// <summary>The members that the link trusts did not sign the proof. It is outdated or forged.</summary>
+    public const string ProofUntrusted = "proof_untrusted";
+
     /// <summary>The motion does not exist, or has ended and is no longer retained.</summary>
     public const string MotionNotFound = "motion_not_found";
 

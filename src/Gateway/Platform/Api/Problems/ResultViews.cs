@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Quorate.Core.StateMachine.ClusterLinks;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Stake;
 
@@ -45,7 +46,7 @@ internal sealed class ResultViews(IEnumerable<FeatureResults> features)
 
     private (string Word, bool IsRefusal) KindOf(CommandResult result, LeaseCalendar calendar) => result is CommandResult.TransactionRefused refused
         ? KindOf(refused.Refusal, calendar)
-        : result is ConsortiumResult or StakeResult ? Find(_features, result, calendar) // Their words depend on more than their types.
+        : result is ConsortiumResult or StakeResult or ClusterLinkResult ? Find(_features, result, calendar) // Their words depend on more than their types.
         : _kinds.GetOrAdd(result.GetType(), static (_, of) => Find(of._features, of.result, of.calendar), (_features, result, calendar));
 
     private static (string, bool) Find(FeatureResults[] features, CommandResult result, LeaseCalendar calendar)

@@ -1,0 +1,28 @@
+using System.Diagnostics.Metrics;
+using Quorate.Gateway.Consortium;
+using Quorate.Gateway.Metrics;
+
+namespace Quorate.Gateway.Health;
+
+/// <summary>The instruments of links to other clusters. A closed link has no series, and neither has an unknown value.</summary>
+internal sealed class ClusterLinkMeter(ClusterClient cluster, TimeProvider time) : IInstruments
+{
+    public void Register(Meter meter)
+    {
+        Gauge("quorate_link_lag_seconds", link => link.LagMs / 1000.0, "Age of the link's oldest outgoing message or transfer. Absent while unknown.");
+        Gauge("quorate_link_waiting", link => link.Backlog + link.Sent - link.Settled, "Outgoing messages and transfers that are not yet acknowledged.");
+        Gauge(
+            "quorate_link_trust_remaining_seconds", link => Math.Max((link.TrustedUntil - time.GetUtcNow()).TotalSeconds, 0),
+            "Time until the link expires, unless a proof arrives.");
+        Gauge("quorate_link_frozen", link => link.Conflict is null ? 0 : 1, "1 while conflicting headers have frozen the link.");
+
+        void Gauge(string name, Func<ClusterLinkView, double?> value, string description) => meter.CreateObservableGauge<double>(
+            name, () => cluster.Peek(state => state.ClusterLinks.Count) == 0 ? [] : Read(value), description: description);
+    }
+
+    private IEnumerable<Measurement<double>> Read(Func<ClusterLinkView, double?> value) =>
+        from link in cluster.Peek(state => ClusterLinkViews.All(state, time.GetUtcNow()))
+        let known = value(link)
+        where known is not null && link.State != ClusterLinkStates.Closed
+        select new Measurement<double>(known.Value, new KeyValuePair<string, object?>("link", link.Name));
+}
