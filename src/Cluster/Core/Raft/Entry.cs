@@ -38,7 +38,7 @@ public sealed record Entry(Term Term, LogIndex Index, HlcTimestamp Time, EntryKi
     /// <summary>Bytes that this entry counts for in limits on batches and memory: its data and a fixed share for the header.</summary>
     public int Size => Data.Length + HeaderSize;
 
-    private const int HeaderSize = 32;
+    internal const int HeaderSize = 32;
 }
 
 /// <summary>What must survive a restart besides the log (Raft figure 2): the current term and whom this node voted for in it.</summary>

@@ -13,7 +13,16 @@ namespace Quorate.Core.Raft;
 /// </remarks>
 internal sealed class RaftLog
 {
-    private readonly List<Entry> _entries = [];
+    /// <summary>Long enough for the large object heap, where the garbage collector does not copy it.</summary>
+    private const int SlabBytes = 512 << 10;
+
+    /// <summary>Longer data is on that heap already.</summary>
+    private const int MaxCopiedBytes = 84_000;
+
+    private readonly List<StoredEntry> _entries = [];
+
+    // The unused end of the newest slab. A slab is never overwritten, and is collected with its last entry.
+    private Memory<byte> _free;
 
     public RaftLog(SnapshotMeta snapshot, IReadOnlyList<Entry> entries)
     {
@@ -48,7 +57,7 @@ internal sealed class RaftLog
     /// <summary>What the entries in memory count for, as <see cref="Entry.Size"/>.</summary>
     public long Bytes { get; private set; }
 
-    public Entry this[LogIndex index] => _entries[(int)(index - FirstIndex)];
+    public StoredEntry this[LogIndex index] => _entries[(int)(index - FirstIndex)];
 
     /// <summary>The term of an entry, or null when it is compacted away or not there yet.</summary>
     public Term? TermAt(LogIndex index)
@@ -74,7 +83,7 @@ internal sealed class RaftLog
             throw new InvalidOperationException($"entry {entry.Index} of term {entry.Term} does not follow {LastIndex} of term {LastTerm}");
         }
 
-        _entries.Add(entry);
+        _entries.Add(new StoredEntry(entry, Keep(entry.Data)));
         Bytes += entry.Size;
     }
 
@@ -115,7 +124,7 @@ internal sealed class RaftLog
             count++;
         }
 
-        return count == 0 ? [] : _entries.GetRange(start, count);
+        return Range(start, count);
     }
 
     /// <summary>What has not been handed out to be saved yet.</summary>
@@ -126,7 +135,7 @@ internal sealed class RaftLog
             return [];
         }
 
-        var entries = _entries.GetRange((int)(Handed - Snapshot.Index), (int)(LastIndex - Handed));
+        var entries = Range((int)(Handed - Snapshot.Index), (int)(LastIndex - Handed));
         Handed = LastIndex;
         return entries;
     }
@@ -158,6 +167,31 @@ internal sealed class RaftLog
         Remove(0, _entries.Count);
         Snapshot = snapshot;
         Saved = Handed = snapshot.Index;
+    }
+
+    private Entry[] Range(int start, int count)
+    {
+        var entries = count == 0 ? [] : new Entry[count];
+        for (var i = 0; i < count; i++)
+        {
+            entries[i] = _entries[start + i].ToEntry();
+        }
+
+        return entries;
+    }
+
+    /// <summary>Copies the data into a slab, unless the log is shorter than one.</summary>
+    private ReadOnlyMemory<byte> Keep(ReadOnlyMemory<byte> data)
+    {
+        if (data.IsEmpty || data.Length > MaxCopiedBytes || Bytes < SlabBytes)
+        {
+            return data;
+        }
+
+        var free = _free.Length >= data.Length ? _free : GC.AllocateUninitializedArray<byte>(SlabBytes);
+        data.CopyTo(free);
+        _free = free[data.Length..];
+        return free[..data.Length];
     }
 
     private void Remove(int start, int count)

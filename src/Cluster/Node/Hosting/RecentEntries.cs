@@ -2,7 +2,7 @@ namespace Quorate.Node.Hosting;
 
 /// <summary>
 /// The latest applied entries, from which a subscriber that fell behind resumes instead of loading the whole state. They span at least one snapshot
-/// interval, so the window grows with the state. The entries are shared with the Raft log, which holds as many just before each snapshot.
+/// interval, so the window grows with the state. Their data is shared with the Raft log, which holds as many just before each snapshot.
 /// </summary>
 internal sealed class RecentEntries(ISnapshotTaker snapshotter)
 {
@@ -13,7 +13,7 @@ internal sealed class RecentEntries(ISnapshotTaker snapshotter)
     /// <summary>The size of one delivery, so that the bounds on a client's queue apply.</summary>
     private const long DeliveryBytes = 1 << 20;
 
-    private readonly Queue<Entry> _entries = new();
+    private readonly Queue<StoredEntry> _entries = new();
     private long _bytes;
 
     private bool ExceedsMinimum => _entries.Count > MinEntries || _bytes > MinBytes;
@@ -22,7 +22,7 @@ internal sealed class RecentEntries(ISnapshotTaker snapshotter)
     {
         for (var i = 0; i < entries.Count; i++)
         {
-            _entries.Enqueue(entries[i]);
+            _entries.Enqueue(new StoredEntry(entries[i], entries[i].Data));
             _bytes += entries[i].Size;
         }
 
@@ -56,7 +56,7 @@ internal sealed class RecentEntries(ISnapshotTaker snapshotter)
                 (delivery, bytes) = ([], 0);
             }
 
-            delivery.Add(entry);
+            delivery.Add(entry.ToEntry());
             bytes += entry.Size;
         }
 
