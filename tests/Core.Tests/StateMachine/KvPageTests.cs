@@ -149,6 +149,39 @@ public sealed class KvPageTests
     }
 
     [Fact]
+    public void History_AfterTheNewestFrozenStateIsReleased_ReusesOnlyPagesThatNoOtherCanRead()
+    {
+        var replica = new Replica();
+        Overwrite(rounds: 4);
+        var held = replica.State.Freeze();
+        var hash = held.Hash();
+        replica.State.Freeze().Release();
+        var whileHeld = Overwrite(rounds: 3);
+        var released = replica.State.Freeze();
+        released.Release();
+
+        var afterRelease = Overwrite(rounds: 3);
+
+        Assert.Equal(hash, held.Hash());
+        Assert.Throws<ObjectDisposedException>(released.Hash);
+        Assert.InRange(whileHeld - afterRelease, 200 * 500, long.MaxValue);
+        Assert.Equal(replica.State.Freeze().Hash(), replica.Restarted().State.Freeze().Hash());
+
+        // Returns the allocated bytes.
+        long Overwrite(int rounds)
+        {
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            for (var round = 0; round < rounds; round++)
+            {
+                replica.Apply(new Batch([.. Enumerable.Range(0, 200).Select(i => new KvPut($"k{i}", null, null, new byte[500]))]));
+                replica.State.Kv.ShortenHistory(3 * 200 * (KvRevision.Overhead + 500));
+            }
+
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }
+    }
+
+    [Fact]
     public void Trim_AfterScatteredInserts_ReleasesRoomAndKeepsTheKeys()
     {
         const int keys = 1000;

@@ -96,7 +96,7 @@ internal sealed class RecordPage(int epoch)
     }
 
     /// <summary>Removes all records and keeps the buffer.</summary>
-    public void Clear() => (Count, _attachments) = (0, null);
+    public void Clear(int epoch) => (Count, _attachments, Epoch) = (0, null, epoch);
 
     /// <summary>Reads the page's own fields, as <see cref="Prefetch(int)"/> reads a record.</summary>
     public int Prefetch() => _tags[0] + _offsets[Capacity / 2] + _offsets[Capacity];

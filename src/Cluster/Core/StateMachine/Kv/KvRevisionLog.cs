@@ -27,6 +27,9 @@ internal sealed class KvRevisionLog(Action<string, long> endEvicted)
     private long _next;
     private int _epoch;
 
+    // No frozen view before the newest can still read a page of this or a later epoch.
+    private int _unsharedFrom;
+
     /// <summary>All revisions with a lower sequence number have been evicted.</summary>
     public long First { get; private set; }
 
@@ -35,10 +38,16 @@ internal sealed class KvRevisionLog(Action<string, long> endEvicted)
     /// <summary>The values, plus <see cref="KvRevision.Overhead"/> for each revision.</summary>
     public long Bytes { get; private set; }
 
+    /// <summary>The flag of the newest frozen view.</summary>
+    public ReleaseFlag NewestView { get; private set; } = new() { IsSet = true };
+
     public KvPast this[long number] => Read(PageOf(number), number);
+
+    private int FirstUnsharedEpoch => NewestView.IsSet ? _unsharedFrom : _epoch;
 
     public Frozen Freeze()
     {
+        (_unsharedFrom, NewestView) = (FirstUnsharedEpoch, new ReleaseFlag());
         _epoch++;
         return new Frozen(_pages.Freeze(), First);
     }
@@ -69,7 +78,7 @@ internal sealed class KvRevisionLog(Action<string, long> endEvicted)
         _tail.Insert(_tail.Count, tag: 0, _writer.WrittenSpan, past.Record.Attachment);
         if (_tail.IsFull && _tail.IsCompact && _spares.TryPop(out var spare))
         {
-            _tail = spare;
+            (_tail = spare).Clear(_epoch);
         }
         else if (_tail.IsFull)
         {
@@ -135,9 +144,8 @@ internal sealed class KvRevisionLog(Action<string, long> endEvicted)
             }
 
             _pages.Remove(pageNumber);
-            if (page.Epoch == _epoch && _spares.Count < MaxSpares)
+            if (page.Epoch >= FirstUnsharedEpoch && _spares.Count < MaxSpares)
             {
-                page.Clear();
                 _spares.Push(page);
             }
         }
@@ -193,4 +201,10 @@ internal sealed class KvRevisionLog(Action<string, long> endEvicted)
 
         public KvPast this[long number] => Read(pages.TryGet(number / PerPage, out var page) ? page : throw Missing(number), number);
     }
+}
+
+/// <summary>Any thread sets it when it has finished reading a frozen view.</summary>
+internal sealed class ReleaseFlag
+{
+    public bool IsSet { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 }
