@@ -20,6 +20,21 @@ public sealed class KvChangeLogTests
         Assert.Equal(changes.Skip(100).Select(Comparable), Enumerable.Range(0, log.Count).Select(position => Comparable(log[position])));
     }
 
+    [Fact]
+    public void Change_that_was_read_stays_unaltered_when_its_memory_is_reused()
+    {
+        var (log, state) = (new KvChangeLog(), new ClusterState());
+        var changes = Enumerable.Range(1, 3 * KvChangeLog.Capacity).Select(Change).ToList();
+        log.Note(new MirrorChange(state, [], Restored: true));
+        log.Note(new MirrorChange(state, changes[..100], Restored: false));
+        var read = Enumerable.Range(0, 100).Select(position => log[position]).ToList();
+
+        log.Note(new MirrorChange(state, changes[100..], Restored: false));
+
+        Assert.Equal(changes.Take(100).Select(Comparable), read.Select(Comparable));
+        Assert.Equal(changes.TakeLast(KvChangeLog.Capacity).Select(Comparable), Enumerable.Range(0, log.Count).Select(position => Comparable(log[position])));
+    }
+
     private static StateEvent.KvChanged Change(int number)
     {
         var (key, value) = ($"key-{number}", Enumerable.Repeat((byte)number, number % 600).ToArray());

@@ -7,7 +7,7 @@ namespace Quorate.Node.Access;
 /// Every single change of every key, in the order of the log, as far back as memory for it goes: what watchers are served from.
 /// Guarded by the mirror's lock.
 /// </summary>
-/// <remarks>Keys and small values are copied into shared chunks, so that no object per change survives a garbage collection.</remarks>
+/// <remarks>Keys and small values are copied into chunks that are reused, so that nothing of a change survives a garbage collection.</remarks>
 public sealed class KvChangeLog
 {
     /// <summary>Changes remembered.</summary>
@@ -16,11 +16,14 @@ public sealed class KvChangeLog
     /// <summary>Bytes of values that they may hold.</summary>
     public const long MaxBytes = 32L << 20;
 
+    private const int MaxCopiedLength = 512;
+
     private readonly Change[] _ring = new Change[Capacity];
     private readonly Chunks<char> _keys = new();
     private readonly Chunks<byte> _values = new();
     private int _start;
     private long _bytes;
+    private long _added;
 
     /// <summary>Changes after this revision are all there; <see cref="long.MaxValue"/> before anything is known.</summary>
     public long Since { get; private set; } = long.MaxValue;
@@ -29,7 +32,7 @@ public sealed class KvChangeLog
 
     public StateEvent.KvChanged this[int position] => At(position).ToEvent();
 
-    /// <summary>The key of a change. Unlike the indexer, this allocates nothing.</summary>
+    /// <summary>The key of a change. Unlike the indexer, this allocates nothing. Valid until the log changes.</summary>
     public ReadOnlySpan<char> KeyAt(int position) => At(position).Key.Span;
 
     /// <summary>Notes what a batch changed. Called with the mirror locked.</summary>
@@ -86,11 +89,11 @@ public sealed class KvChangeLog
         }
 
         ref var added = ref At(Count++);
-        added.Key = _keys.Keep(change.Key.AsMemory());
+        added.Key = _keys.Keep(change.Key.AsMemory(), ++_added, Count);
         (added.Revision, added.PreviousRevision, added.Kind, added.Reason) = (change.Revision, change.PreviousRevision, change.Change, change.Reason);
         if (change.Item is { } item)
         {
-            added.Value = _values.Keep(item.Value);
+            added.Value = _values.Keep(item.Value, _added, Count);
             (added.CreateRevision, added.Version, added.ModifiedAt) = (item.CreateRevision, item.Version, item.ModifiedAt);
             (added.ExpiresAt, added.Session) = (item.ExpiresAt, item.Session);
             _bytes += item.Value.Length;
@@ -121,31 +124,45 @@ public sealed class KvChangeLog
 
         public readonly StateEvent.KvChanged ToEvent()
         {
-            var key = Key.ToString();
-            var item = Kind == KvChange.Put ? new KvItem(key, Value, Revision, CreateRevision, Version, ModifiedAt, ExpiresAt) { Session = Session } : null;
+            var (key, value) = (Key.ToString(), Value.Length > MaxCopiedLength ? Value : Value.ToArray());
+            var item = Kind == KvChange.Put ? new KvItem(key, value, Revision, CreateRevision, Version, ModifiedAt, ExpiresAt) { Session = Session } : null;
             return new StateEvent.KvChanged(key, Revision, Kind, item, Reason, PreviousRevision);
         }
     }
 
-    /// <summary>Append-only arrays. A slice never changes, and a chunk is collected with its last slice.</summary>
+    /// <summary>Arrays that are filled in turn. One is filled again after its last change has left the log.</summary>
     private sealed class Chunks<T>
     {
         private const int ChunkLength = 16 << 10;
-        private const int MaxCopiedLength = 512;
 
+        private readonly Queue<(T[] Chunk, long LastChange)> _full = new();
+        private T[]? _current;
         private Memory<T> _free;
 
-        public ReadOnlyMemory<T> Keep(ReadOnlyMemory<T> items)
+        /// <param name="change">The number of the change that the items belong to.</param>
+        /// <param name="count">The changes in the log, with this one.</param>
+        public ReadOnlyMemory<T> Keep(ReadOnlyMemory<T> items, long change, int count)
         {
             if (items.Length > MaxCopiedLength)
             {
                 return items;
             }
 
-            var free = _free.Length >= items.Length ? _free : GC.AllocateUninitializedArray<T>(ChunkLength);
-            items.CopyTo(free);
-            _free = free[items.Length..];
-            return free[..items.Length];
+            if (_free.Length < items.Length)
+            {
+                if (_current is not null)
+                {
+                    _full.Enqueue((_current, change));
+                }
+
+                var isReusable = _full.TryPeek(out var oldest) && oldest.LastChange <= change - count;
+                _free = _current = isReusable ? _full.Dequeue().Chunk : GC.AllocateUninitializedArray<T>(ChunkLength);
+            }
+
+            var kept = _free[..items.Length];
+            items.CopyTo(kept);
+            _free = _free[items.Length..];
+            return kept;
         }
     }
 }
