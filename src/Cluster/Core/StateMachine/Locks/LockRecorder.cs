@@ -10,7 +10,9 @@ internal sealed class LockRecorder
 
     private readonly CowTree<string, LockHistory> _histories = new(
         StringComparer.Ordinal, history => StateSize.Of(history.Name) + (history.Count * TransitionSize));
-    private readonly SortedSet<(long Index, string Lock)> _byAge = new(Comparer<(long, string)>.Create(CompareAge));
+
+    // Each history once, at an index that is at most its last. The index is corrected only when the history comes up for eviction.
+    private readonly PriorityQueue<string, (long Index, string Lock)> _byAge = new(Comparer<(long, string)>.Create(CompareAge));
 
     public long Size => _histories.Bytes;
 
@@ -21,33 +23,34 @@ internal sealed class LockRecorder
     public void Add(string name, LockTransitionKind kind, string owner, LockMode mode, long token, in ApplyContext context)
     {
         var before = Get(name);
-        Store(
-            (before ?? new LockHistory(name)).Add(new LockTransition(context.Index, context.Time, kind, owner, mode, token)),
-            before);
-        if (_histories.Count > LockTable.KeptHistories)
-        {
-            var oldest = _byAge.Min;
-            _byAge.Remove(oldest);
-            _histories.Remove(oldest.Lock);
-        }
-    }
 
-    public void Restore(LockHistory history) => Store(history, null);
-
-    private void Store(LockHistory history, LockHistory? before)
-    {
-        _histories.Set(history.Name, history);
-        if (before?.LastIndex == history.LastIndex)
+        // A history keeps one copy of an owner that repeats.
+        owner = before is { Transitions: [.., var newest] } && newest.Owner == owner ? newest.Owner : owner;
+        var history = (before ?? new LockHistory(name)).Add(new LockTransition(context.Index, context.Time, kind, owner, mode, token));
+        if (before is not null)
         {
+            _histories.Set(history.Name, history);
             return;
         }
 
-        if (before is not null)
+        Restore(history);
+        while (_histories.Count > LockTable.KeptHistories && _byAge.TryDequeue(out var oldest, out var age))
         {
-            _byAge.Remove((before.LastIndex, before.Name));
+            if (Get(oldest)?.LastIndex is { } last && last != age.Index)
+            {
+                _byAge.Enqueue(oldest, (last, oldest));
+            }
+            else
+            {
+                _histories.Remove(oldest);
+            }
         }
+    }
 
-        _byAge.Add((history.LastIndex, history.Name));
+    public void Restore(LockHistory history)
+    {
+        _histories.Set(history.Name, history);
+        _byAge.Enqueue(history.Name, (history.LastIndex, history.Name));
     }
 
     private static int CompareAge((long Index, string Lock) a, (long Index, string Lock) b)

@@ -17,6 +17,7 @@ public sealed partial class LockTable
 
     private CommandResult Acquire(ILockRequest request, IReadOnlyList<LockPart> parts, Terms terms, bool together, in ApplyContext context)
     {
+        _recent = parts is [var only] ? (only.Name, Get(only.Name)) : _recent;
         foreach (var part in parts)
         {
             if (Get(part.Name) is { IsIdle: false } state && state.Permits != part.Permits)

@@ -9,13 +9,10 @@ public sealed partial class LockTable
     private readonly ExpiryIndex<(string Lock, string Owner, bool Waits)> _expiry = new(Comparer<(string, string, bool)>.Create(Compare));
     private readonly SortedSet<string> _idle = new(StringComparer.Ordinal);
     private readonly SortedSet<(string Owner, string Lock)> _waiting = new(Comparer<(string, string)>.Create(ComparePair));
-    private readonly SortedSet<(string Owner, string Lock)> _holding = new(Comparer<(string, string)>.Create(ComparePair));
+    private readonly HeldLocks _holding = new();
     private readonly SortedSet<(long Session, string Lock, string Owner)> _bySession = new(Comparer<(long, string, string)>.Create(CompareBound));
 
-    private IEnumerable<string> WaitingOn(string owner) => LocksOf(_waiting, owner);
-
-    private static IEnumerable<string> LocksOf(SortedSet<(string Owner, string Lock)> index, string owner) =>
-        index.GetViewBetween((owner, ""), (owner + "\0", "")).Select(pair => pair.Lock);
+    private IEnumerable<string> WaitingOn(string owner) => _waiting.GetViewBetween((owner, ""), (owner + "\0", "")).Select(pair => pair.Lock);
 
     private LockState WithHold(LockState state, LockHold? before, LockHold hold)
     {
@@ -63,17 +60,19 @@ public sealed partial class LockTable
         return left;
     }
 
-    private void Put(LockState state) => _locks.Set(state.Name, state);
+    private void Put(LockState state) => _locks.Set(state.Name, (_recent = (state.Name, state)).State);
+
+    private void Forget(string name) => _locks.Remove((_recent = (name, null)).Name!);
 
     private void PutBack(string name, LockState? state)
     {
         if (state is null or { IsIdle: true, NewestToken: 0 })
         {
-            _locks.Remove(name);
+            Forget(name);
         }
         else
         {
-            _locks.Set(name, state);
+            Put(state);
         }
     }
 
@@ -84,7 +83,7 @@ public sealed partial class LockTable
         {
             if (state.NewestToken < context.Index)
             {
-                _locks.Remove(name);
+                Forget(name);
             }
             else
             {
@@ -108,7 +107,7 @@ public sealed partial class LockTable
             var state = Get(name);
             if (state is { IsIdle: true } && state.NewestToken < context.Index)
             {
-                _locks.Remove(name);
+                Forget(name);
             }
 
             if (state is not { IsIdle: true } || state.NewestToken < context.Index)
@@ -152,14 +151,14 @@ public sealed partial class LockTable
     private void Index(string name, LockHold hold)
     {
         _expiry.Add(hold.ExpiresAt, (name, hold.Owner, false));
-        _holding.Add((hold.Owner, name));
+        _holding.Add(hold.Owner, name);
         Bind(hold.Session, name, hold.Owner);
     }
 
     private void Unindex(string name, LockHold hold)
     {
         _expiry.Remove(hold.ExpiresAt, (name, hold.Owner, false));
-        _holding.Remove((hold.Owner, name));
+        _holding.Remove(hold.Owner, name);
         if (hold.Session is { } id && Get(name)?.WaitOf(hold.Owner)?.Session != id)
         {
             _bySession.Remove((id, name, hold.Owner));

@@ -27,7 +27,10 @@ public sealed partial class LockTable : StateTable
     private readonly LockRecorder _recorder = new();
     private readonly WaitForGraph _graph;
 
-    public LockTable() => _graph = new WaitForGraph(Get, WaitingOn, owner => LocksOf(_holding, owner));
+    // The last lock that a command read or wrote. One acquisition looks its lock up about ten times.
+    private (string? Name, LockState? State) _recent;
+
+    public LockTable() => _graph = new WaitForGraph(Get, WaitingOn, _holding.Of);
 
     public int Count => _locks.Count;
 
@@ -39,7 +42,7 @@ public sealed partial class LockTable : StateTable
 
     internal override LeaseTime? NextDue => _expiry.NextDue;
 
-    public LockState? Get(string name) => _locks.TryGet(name, out var state) ? state : null;
+    public LockState? Get(string name) => name == _recent.Name ? _recent.State : _locks.TryGet(name, out var state) ? state : null;
 
     /// <summary>What happened to a lock lately; null when nothing did, or too many others have changed since.</summary>
     public LockHistory? History(string name) => _recorder.Get(name);
@@ -90,7 +93,7 @@ public sealed partial class LockTable : StateTable
         {
             case LockFormat.LockTag or LockFormat.SemaphoreTag:
                 var state = LockFormat.ReadState(ref reader, semaphore: tag == LockFormat.SemaphoreTag);
-                _locks.Set(state.Name, state);
+                Put(state);
                 IndexAll(state);
                 return true;
             case LockFormat.LockWaitAllTag:
