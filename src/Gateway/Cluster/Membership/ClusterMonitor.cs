@@ -200,9 +200,10 @@ public sealed class ClusterMonitor(
     private List<LinkView> Links(NodeStatus? leader, Dictionary<NodeId, NodeStatus?> statuses)
     {
         var links = new List<LinkView>();
-        foreach (var from in statuses.Keys.Order())
+        NodeId[] ids = [.. statuses.Keys.Order()];
+        foreach (var from in ids)
         {
-            foreach (var to in statuses.Keys.Order())
+            foreach (var to in ids)
             {
                 if (from != to)
                 {

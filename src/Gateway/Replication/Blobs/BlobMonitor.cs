@@ -12,6 +12,9 @@ internal sealed class BlobMonitor(BlobRegions regions, BlobArrivals arrivals, Bl
     /// <summary>Blobs that arrive and are told of one by one.</summary>
     private const int MaxArrivals = 100;
 
+    /// <summary>Without any blob, transfer or chunk, the nodes are asked in one of this many intervals.</summary>
+    private const int UnusedIntervals = 4;
+
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(300);
 
     /// <summary>How long a node may take to say how it is.</summary>
@@ -29,8 +32,13 @@ internal sealed class BlobMonitor(BlobRegions regions, BlobArrivals arrivals, Bl
     {
         var sent = new Dictionary<string, BlobStatus>();
         using var timer = new PeriodicTimer(Interval, time.OnSharedTicks());
-        while (await timer.WaitForNextTickAsync(stoppingToken))
+        for (var tick = 0L; await timer.WaitForNextTickAsync(stoppingToken); tick++)
         {
+            if (tick % UnusedIntervals != 0 && !transfers.Active.Any() && regions.All.All(IsUnused))
+            {
+                continue;
+            }
+
             await Task.WhenAll(regions.All.Select(region => AskAsync(region, stoppingToken)));
             foreach (var region in regions.All)
             {
@@ -47,6 +55,9 @@ internal sealed class BlobMonitor(BlobRegions regions, BlobArrivals arrivals, Bl
     /// <summary>What the members said last; nothing of nodes that have been removed since.</summary>
     public IReadOnlyList<NodeBlobsView> NodesOf(RegionBlobs region) =>
         [.. _nodes.GetValueOrDefault(region.Id, []).Where(view => region.Replicas.All.Any(node => node.Name == view.Node))];
+
+    private bool IsUnused(RegionBlobs region) => _nodes.GetValueOrDefault(region.Id, []).All(node => node is { Reachable: true, Chunks: 0 })
+        && region.Region.Cluster.Peek(static state => state.Blobs is { Count: 0, Arriving: 0 } && !state.Blobs.Uploads.Any());
 
     private async Task AskAsync(RegionBlobs region, CancellationToken cancel)
     {
