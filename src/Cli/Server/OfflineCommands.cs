@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Quorate.Byzantine;
-using Quorate.Core.StateMachine.Stake;
+using Quorate.Core.StateMachine.Consortium;
 using Quorate.Node.Storage;
 using Quorate.Peers;
 using Quorate.Tendermint;

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text;
-using Quorate.Core.StateMachine.Stake;
+using Quorate.Core.StateMachine.Consortium;
 
 namespace Quorate.Byzantine;
 

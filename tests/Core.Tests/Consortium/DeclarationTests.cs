@@ -29,7 +29,7 @@ public sealed class DeclarationTests
         typeof(NodeRegister), typeof(NodeRetire), typeof(NodeArrive), typeof(ClusterRefound), typeof(ConsortiumFound), typeof(RegionCommand),
         typeof(ExchangeCommand), typeof(BlobCommand), typeof(ReplicaCommand), typeof(FollowerReport), typeof(FollowerPin), typeof(FollowerLeave),
         typeof(LockCancelWait), typeof(LockGiveBack), typeof(QueueCancelWait), typeof(TaskCancelWait), typeof(BarrierCancelWait),
-        typeof(Core.StateMachine.Stake.StakeFound),
+        typeof(StakeFound),
     ];
 
     private static readonly (Command Command, string Field)[] Invalid =

@@ -8,7 +8,6 @@ using Quorate.Core.StateMachine.Ledger;
 using Quorate.Core.StateMachine.Locks;
 using Quorate.Core.StateMachine.Queues;
 using Quorate.Core.StateMachine.Sessions;
-using Quorate.Core.StateMachine.Stake;
 using Quorate.Core.StateMachine.Workflows;
 using Quorate.Core.Tests.StateMachine;
 using Quorate.Core.Tests.StateMachine.Formats;

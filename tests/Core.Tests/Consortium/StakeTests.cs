@@ -4,7 +4,6 @@ using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Kv;
 using Quorate.Core.StateMachine.Ledger;
-using Quorate.Core.StateMachine.Stake;
 using Quorate.Core.StateMachine.Transactions;
 using static Quorate.Core.Tests.Consortium.MemberLog;
 
@@ -284,9 +283,9 @@ public sealed class StakeTests
     {
         public string Cluster => "";
 
-        public Core.StateMachine.ClusterLinks.PeerGenesis? ReadGenesis(string json) => null;
+        public Core.StateMachine.Consortium.ClusterLinks.PeerGenesis? ReadGenesis(string json) => null;
 
-        public Core.StateMachine.ClusterLinks.PeerProof? VerifyPeerProof(ReadOnlyMemory<byte> proof, out int signatures) =>
+        public Core.StateMachine.Consortium.ClusterLinks.PeerProof? VerifyPeerProof(ReadOnlyMemory<byte> proof, out int signatures) =>
             new StubPeerVerifier().VerifyPeerProof(proof, out signatures);
 
         public DoubleVote? VerifyEvidence(ReadOnlyMemory<byte> evidence) => Encoding.UTF8.GetString(evidence.Span).Split(' ') is [var key, var height, var mark]

@@ -1,6 +1,6 @@
 using Quorate.Core.Codec;
-using Quorate.Core.StateMachine.ClusterLinks;
 using Quorate.Core.StateMachine.Consortium;
+using Quorate.Core.StateMachine.Consortium.ClusterLinks;
 
 namespace Quorate.Core.Tests.Consortium;
 

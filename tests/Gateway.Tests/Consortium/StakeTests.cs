@@ -3,7 +3,7 @@ using System.Text.Json;
 using Quorate.Byzantine;
 using Quorate.Client;
 using Quorate.Core.Codec;
-using Quorate.Core.StateMachine.Stake;
+using Quorate.Core.StateMachine.Consortium;
 using Quorate.Gateway.Hosting;
 using Quorate.Peers;
 using Quorate.Tendermint;

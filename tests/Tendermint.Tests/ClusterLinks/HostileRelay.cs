@@ -1,5 +1,5 @@
 using Quorate.Core.StateMachine;
-using Quorate.Core.StateMachine.ClusterLinks;
+using Quorate.Core.StateMachine.Consortium.ClusterLinks;
 
 namespace Quorate.Tendermint.Tests.ClusterLinks;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using Quorate.Core.StateMachine.ClusterLinks;
+using Quorate.Core.StateMachine.Consortium.ClusterLinks;
 using Quorate.Core.StateMachine.Queues;
 
 namespace Quorate.Tendermint.Tests.ClusterLinks;

@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine;
-using Quorate.Core.StateMachine.ClusterLinks;
 using Quorate.Core.StateMachine.Consortium;
+using Quorate.Core.StateMachine.Consortium.ClusterLinks;
 
 namespace Quorate.Tendermint.Tests.ClusterLinks;
 

@@ -1,10 +1,9 @@
 using Quorate.Core.StateMachine;
-using Quorate.Core.StateMachine.ClusterLinks;
 using Quorate.Core.StateMachine.Consortium;
+using Quorate.Core.StateMachine.Consortium.ClusterLinks;
 using Quorate.Core.StateMachine.Ledger;
 using Quorate.Core.StateMachine.Queues;
-using Quorate.Core.StateMachine.Stake;
-using static Quorate.Core.StateMachine.ClusterLinks.ClusterLinkResult;
+using static Quorate.Core.StateMachine.Consortium.ClusterLinks.ClusterLinkResult;
 
 namespace Quorate.Tendermint.Tests.ClusterLinks;
 

@@ -1,9 +1,8 @@
 using Quorate.Core.StateMachine;
-using Quorate.Core.StateMachine.ClusterLinks;
 using Quorate.Core.StateMachine.Consortium;
+using Quorate.Core.StateMachine.Consortium.ClusterLinks;
 using Quorate.Core.StateMachine.Ledger;
 using Quorate.Core.StateMachine.Queues;
-using Quorate.Core.StateMachine.Stake;
 
 namespace Quorate.Tendermint.Tests.ClusterLinks;
 

@@ -2,9 +2,8 @@ using Quorate.Core.Clocks;
 using Quorate.Core.Raft;
 using Quorate.Core.Sequencing;
 using Quorate.Core.StateMachine;
-using Quorate.Core.StateMachine.ClusterLinks;
 using Quorate.Core.StateMachine.Consortium;
-using Quorate.Core.StateMachine.Stake;
+using Quorate.Core.StateMachine.Consortium.ClusterLinks;
 using Quorate.Peers;
 
 namespace Quorate.Tendermint.Tests.ClusterLinks;

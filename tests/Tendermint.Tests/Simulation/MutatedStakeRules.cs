@@ -1,5 +1,5 @@
 using Quorate.Core.StateMachine;
-using Quorate.Core.StateMachine.Stake;
+using Quorate.Core.StateMachine.Consortium;
 
 namespace Quorate.Tendermint.Tests.Simulation;
 

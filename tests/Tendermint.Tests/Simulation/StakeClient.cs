@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine;
+using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Ledger;
-using Quorate.Core.StateMachine.Stake;
 
 namespace Quorate.Tendermint.Tests.Simulation;
 

@@ -1,6 +1,6 @@
 using Quorate.Core.Raft;
 using Quorate.Core.StateMachine;
-using Quorate.Core.StateMachine.Stake;
+using Quorate.Core.StateMachine.Consortium;
 
 namespace Quorate.Tendermint.Tests.Simulation;
 

@@ -1,4 +1,4 @@
-using Quorate.Core.StateMachine.Stake;
+using Quorate.Core.StateMachine.Consortium;
 using Quorate.Node.Access;
 
 namespace Quorate.Byzantine;

@@ -1,7 +1,6 @@
 using Quorate.Core.Raft;
 using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Formats;
-using Quorate.Core.StateMachine.Stake;
 using Quorate.Tendermint.Chain;
 
 namespace Quorate.Tendermint;

@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Quorate.Core.StateMachine.Consortium;
-using Quorate.Core.StateMachine.Stake;
 
 namespace Quorate.Tendermint;
 

@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.OpenApi;
-using Quorate.Core.StateMachine.ClusterLinks;
+using Quorate.Core.StateMachine.Consortium.ClusterLinks;
 using Quorate.Gateway.Api.OpenApi;
 using Quorate.Gateway.Ledger;
 using Quorate.Gateway.Permissions;

@@ -1,5 +1,5 @@
-using Quorate.Core.StateMachine.ClusterLinks;
 using Quorate.Core.StateMachine.Consortium;
+using Quorate.Core.StateMachine.Consortium.ClusterLinks;
 using static System.FormattableString;
 using static Quorate.Gateway.Consortium.MotionRequests;
 

@@ -1,4 +1,4 @@
-using Quorate.Core.StateMachine.ClusterLinks;
+using Quorate.Core.StateMachine.Consortium.ClusterLinks;
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
 namespace Quorate.Gateway.Consortium;

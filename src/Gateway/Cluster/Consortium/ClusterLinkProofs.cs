@@ -1,5 +1,5 @@
 using Quorate.Byzantine;
-using Quorate.Core.StateMachine.ClusterLinks;
+using Quorate.Core.StateMachine.Consortium.ClusterLinks;
 using Quorate.Tendermint;
 
 namespace Quorate.Gateway.Consortium;

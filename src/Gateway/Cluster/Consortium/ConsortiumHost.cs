@@ -1,6 +1,5 @@
 using Quorate.Byzantine;
 using Quorate.Core.StateMachine.Consortium;
-using Quorate.Core.StateMachine.Stake;
 using Quorate.Engines.Links;
 using Quorate.Gateway.Hosting;
 using Quorate.Node.Storage;

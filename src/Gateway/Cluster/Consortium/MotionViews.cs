@@ -1,5 +1,5 @@
-using Quorate.Core.StateMachine.ClusterLinks;
 using Quorate.Core.StateMachine.Consortium;
+using Quorate.Core.StateMachine.Consortium.ClusterLinks;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Quotas;
 using Quorate.Gateway.Permissions;

@@ -1,5 +1,4 @@
 using Quorate.Core.StateMachine.Consortium;
-using Quorate.Core.StateMachine.Stake;
 
 namespace Quorate.Gateway.Consortium;
 

@@ -1,4 +1,4 @@
-using Quorate.Core.StateMachine.Stake;
+using Quorate.Core.StateMachine.Consortium;
 using static System.FormattableString;
 
 namespace Quorate.Gateway.Health;

@@ -1,7 +1,6 @@
 using Quorate.Core.StateMachine.Access;
 using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Core.StateMachine.Sessions;
-using Quorate.Core.StateMachine.Stake;
 
 namespace Quorate.Core.StateMachine.Consortium;
 

@@ -1,4 +1,4 @@
-using Quorate.Core.StateMachine.ClusterLinks;
+using Quorate.Core.StateMachine.Consortium.ClusterLinks;
 
 namespace Quorate.Core.StateMachine.Consortium;
 

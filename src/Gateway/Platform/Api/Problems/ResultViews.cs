@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
-using Quorate.Core.StateMachine.ClusterLinks;
 using Quorate.Core.StateMachine.Consortium;
-using Quorate.Core.StateMachine.Stake;
+using Quorate.Core.StateMachine.Consortium.ClusterLinks;
 
 namespace Quorate.Gateway.Api.Problems;
 

@@ -1,7 +1,6 @@
-using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Ledger;
 
-namespace Quorate.Core.StateMachine.ClusterLinks;
+namespace Quorate.Core.StateMachine.Consortium.ClusterLinks;
 
 /// <summary>Opens this end of a link, or replaces the settings of an open one other than its source.</summary>
 /// <param name="Genesis">The peer's genesis file. The vote makes its members trusted.</param>

@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Queues;
 
-namespace Quorate.Core.StateMachine.ClusterLinks;
+namespace Quorate.Core.StateMachine.Consortium.ClusterLinks;
 
 /// <summary>The binary encoding of the commands, results and snapshot records of links. Never reuse a tag.</summary>
 internal static class ClusterLinkFormat

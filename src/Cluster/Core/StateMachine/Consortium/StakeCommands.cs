@@ -1,6 +1,4 @@
-using Quorate.Core.StateMachine.Consortium;
-
-namespace Quorate.Core.StateMachine.Stake;
+namespace Quorate.Core.StateMachine.Consortium;
 
 /// <summary>The periods of a cluster with proof of stake, in lease time.</summary>
 /// <param name="EvidenceMs">How long after its block a double vote is punished.</param>

@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Ledger;
 using Quorate.Core.StateMachine.Queues;
 
-namespace Quorate.Core.StateMachine.ClusterLinks;
+namespace Quorate.Core.StateMachine.Consortium.ClusterLinks;
 
 public enum ClusterLinkStatus
 {

@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Ledger;
 
-namespace Quorate.Core.StateMachine.Stake;
+namespace Quorate.Core.StateMachine.Consortium;
 
 /// <summary>The ledger accounts of proof of stake. No command can create, change or delete them.</summary>
 public static class StakeAccounts

@@ -1,6 +1,6 @@
 using Quorate.Core.StateMachine.Formats;
 
-namespace Quorate.Core.StateMachine.Stake;
+namespace Quorate.Core.StateMachine.Consortium;
 
 /// <summary>The binary encoding of the commands, results and state of proof of stake. Never reuse a tag.</summary>
 internal static class StakeFormat

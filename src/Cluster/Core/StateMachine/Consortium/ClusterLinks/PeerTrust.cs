@@ -1,4 +1,4 @@
-namespace Quorate.Core.StateMachine.ClusterLinks;
+namespace Quorate.Core.StateMachine.Consortium.ClusterLinks;
 
 /// <summary>A header that over two thirds of the weight of <paramref name="Members"/> committed. All hashes are hexadecimal.</summary>
 public sealed record PeerHeader(string Cluster, long Height, string Hash, string Members, string NextMembers);

@@ -1,8 +1,7 @@
-using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Ledger;
 using Quorate.Core.StateMachine.Queues;
 
-namespace Quorate.Core.StateMachine.ClusterLinks;
+namespace Quorate.Core.StateMachine.Consortium.ClusterLinks;
 
 /// <summary>Proofs of the peer. A verified statement is still input from a cluster that may be faulty as a whole.</summary>
 public sealed partial class ClusterLinkTable

@@ -1,7 +1,6 @@
-using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.Ledger;
 
-namespace Quorate.Core.StateMachine.Stake;
+namespace Quorate.Core.StateMachine.Consortium;
 
 /// <summary>
 /// Proof of stake. All credit stays in the ledger, and this class records whose it is.

@@ -1,4 +1,4 @@
-namespace Quorate.Core.StateMachine.ClusterLinks;
+namespace Quorate.Core.StateMachine.Consortium.ClusterLinks;
 
 /// <summary>Why a command for a link was rejected. The values are part of the log's format.</summary>
 public enum ClusterLinkError : byte

@@ -1,7 +1,7 @@
 using Quorate.Core.StateMachine.Ledger;
 using Quorate.Core.StateMachine.Queues;
 
-namespace Quorate.Core.StateMachine.ClusterLinks;
+namespace Quorate.Core.StateMachine.Consortium.ClusterLinks;
 
 /// <summary>
 /// The local ends of the links to other Byzantine clusters. Empty in every other cluster. This file sends and settles; the other one receives.
