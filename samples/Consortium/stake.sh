@@ -6,7 +6,7 @@ set -eu
 url=http://127.0.0.1:${1:-5080}
 quorate dev --context stake --data stake-data --urls "$url" --Deployment:Mode P2P --Consensus:Algorithm PoS >stake.log 2>&1 &
 gateway=$!
-trap 'kill "$gateway"' EXIT
+trap 'kill "$gateway"; wait' EXIT
 q() { quorate --context stake "$@"; }
 
 # Repeats a command until it succeeds, for as long as the gateway runs.
@@ -31,7 +31,7 @@ q motion approve "$motion" --as m3 >/dev/null
 q kv put paid/order "$(printf '%088d' 0 | tr 0 x)" >/dev/null
 q stake
 
-echo '# m4 signs conflicting votes. The other members submit them, which burns its bonded and unbonding credit.'
+echo '# m4 signs conflicting votes. The members submit them, which burns its bonded and unbonding credit.'
 curl -fsS -K stake-data/curlrc "$url/api/v1/lab/nodes/m4/misbehave" --json '{"behavior": "equivocate"}' >/dev/null
 slashed() { q stake | grep 'm4 was slashed'; }
 await slashed
