@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
+using Quorate.Core.StateMachine.Consortium;
 
 namespace Quorate.Core.StateMachine;
 
@@ -124,11 +125,11 @@ internal sealed class Footprint(ClusterState state, ApplyContext context)
     public Footprint Unreserved(string name, string field) => Require(!name.StartsWith(Ledger.LedgerTable.SystemPrefix, StringComparison.Ordinal), field);
 
     /// <summary>Credits an account. The fee account is the only system account that accepts payments.</summary>
-    public Footprint Credits(string account, string field) => account == Stake.StakeAccounts.Fees ? this : Unreserved(account, field);
+    public Footprint Credits(string account, string field) => account == StakeAccounts.Fees ? this : Unreserved(account, field);
 
     /// <summary>Creates, changes or deletes an account. The account of a member's free credit must stay as it is.</summary>
     public Footprint Manages(string account) => Unreserved(account, "name")
-        .Require(state.Consortium.Stake is null || !account.StartsWith(Stake.StakeAccounts.MemberPrefix, StringComparison.Ordinal), "name");
+        .Require(state.Consortium.Stake is null || !account.StartsWith(StakeAccounts.MemberPrefix, StringComparison.Ordinal), "name");
 
     /// <summary>Changes a name, so the name's policy applies.</summary>
     public Footprint Writes(StateTable table, string name, int maxBytes = MaxNameBytes, bool needsGrant = true)

@@ -1,3 +1,5 @@
+using Quorate.Core.StateMachine.Consortium;
+
 namespace Quorate.Core.StateMachine;
 
 /// <summary>
@@ -11,7 +13,7 @@ internal class StateRules
     /// <summary>Whether a numbered write that comes again gets its first answer, and is not applied again (dissertation §6.3).</summary>
     public virtual bool AppliesOnce => true;
 
-    public virtual long[] WeightsOf(IReadOnlyList<long> bonds) => Stake.StakeWeights.Of(bonds);
+    public virtual long[] WeightsOf(IReadOnlyList<long> bonds) => StakeWeights.Of(bonds);
 
     public virtual CommandResult Apply(Command command, ClusterState state, in ApplyContext context) => command.Apply(state, context);
 }

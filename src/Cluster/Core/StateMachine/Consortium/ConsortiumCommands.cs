@@ -13,7 +13,7 @@ public sealed record GenesisState(
     internal const long LatestMs = 1L << 45;
 
     /// <summary>Null without proof of stake.</summary>
-    public Stake.StakeFound? Stake { get; init; }
+    public StakeFound? Stake { get; init; }
 
     /// <summary>The first field that is not valid; null if all are.</summary>
     public string? InvalidField =>

@@ -12,7 +12,7 @@ internal static class ConsortiumFormat
 
     public static void Declare(TaggedFormat<Command> commands, TaggedFormat<CommandResult> results)
     {
-        Stake.StakeFormat.Declare(commands, results);
+        StakeFormat.Declare(commands, results);
         commands
             .Add(
                 91,
