@@ -53,8 +53,8 @@ public static partial class CommandLine
         Cluster:
           Deployment:Mode                 Cluster, SingleNode or P2P. Setting Cluster explicitly grows a single node's directory
                                           into a cluster. Default: Cluster
-          Consensus:Algorithm             Raft, None for a single node, Log for a log backend, or Byzantine with P2P. Default:
-                                          Raft
+          Consensus:Algorithm             Raft, None for a single node, Log for a log backend, or with P2P, Byzantine or PoS
+                                          (proof of stake). Default: Raft
           Cluster:DataDirectory           The same as --data.
           Cluster:Embedded:Nodes          The same as --nodes.
           Cluster:Members                 The same as --members.
