@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Net.Sockets;
+using System.Text.Json;
 using Confluent.Kafka;
 using Quorate.Gateway.Tests.Access;
 
@@ -67,6 +68,7 @@ public sealed class ObservedGateway : IAsyncLifetime
             "--Archive:Enabled=false",
             "--Auth:Mode=None");
         Byzantine = _byzantine.Browser();
+        await OpenLinkAsync(new Quorate.Client.QuorateClient(Byzantine));
     }
 
     /// <summary>Some series exist only while changes travel between regions.</summary>
@@ -81,6 +83,18 @@ public sealed class ObservedGateway : IAsyncLifetime
         _kafka.Dispose();
         _silentRedis.Dispose();
         _directory.Delete(recursive: true);
+    }
+
+    /// <summary>The link has a lag only while a message waits.</summary>
+    private static async Task OpenLinkAsync(Quorate.Client.QuorateClient client)
+    {
+        using var key = Quorate.Peers.PeerKey.Generate();
+        var peer = new Quorate.Tendermint.Genesis("peer", 1, [new("alpha", "Alpha", $"{key.Id}")]);
+        await client.PutQueueAsync("outbox", new QueueConfiguration());
+        await client.EnqueueAsync("outbox", [new(JsonElement.Parse("1"))]);
+        var motion = await client.ProposeMotionAsync(new(OpenLink: new("orders", JsonElement.Parse(peer.ToJson()), SourceQueue: "outbox")));
+        await client.VoteOnMotionAsync(motion.Id, new(Member: "m2"));
+        Assert.Equal(MotionStatuses.Passed, (await client.VoteOnMotionAsync(motion.Id, new(Member: "m3"))).Status);
     }
 
     private async Task UseAsync(ApiClient api)
