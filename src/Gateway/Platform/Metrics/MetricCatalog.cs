@@ -26,6 +26,7 @@ internal sealed class MetricCatalog
         ("quorate_ignored_input_", ["operation", "in"]),
         ("quorate_node_", ["node"]),
         ("quorate_member_", ["member", "organization"]),
+        ("quorate_link_", ["link"]),
         ("quorate_cache_", ["layer"]),
         ("quorate_blob_chunks", ["node"]),
         ("quorate_blob_arriving", ["region"]),
