@@ -95,7 +95,9 @@ public sealed partial class MisspellingTests(ClusterFixture cluster)
     public async Task EveryFilterOfAnyOperation_OnAnOperationWithoutIt_IsRejected()
     {
         string[] notFilters =
-            ["interval", "region", "cursor", "position", "waitMs", "format", "width", "list", "blobs", "follower", "missingChunks", "forMs", "record"];
+        [
+            "interval", "region", "cursor", "position", "waitMs", "format", "width", "list", "blobs", "follower", "missingChunks", "forMs", "record", "local",
+        ];
         var deletion = Operations.Single(operation => operation.Name == "DELETE /api/v1/queues/{name}");
         foreach (var filter in Operations.SelectMany(ParametersOf).Distinct().Except(notFilters))
         {
