@@ -95,9 +95,10 @@ public sealed class RegionAgentWorkerTests : IAsyncLifetime
         _gate.Set("us", "eu", cut: false);
         _agents["us"].Worker.Wake();
 
+        // The regions show the winning version before all of them have received the losing one.
+        await Eventually.HoldsAsync(() => _regions.Values.All(region => region.Peek(state => state.Regions.Conflicts.All().Count()) == 1));
+        await Eventually.HoldsAsync(() => _agents["us"].Worker.Status.Concurrent == 1);
         await AgreeAsync(1);
-        Assert.All(_regions.Values, region => Assert.Single(region.Peek(state => state.Regions.Conflicts.All().ToList())));
-        Assert.Equal(1, _agents["us"].Worker.Status.Concurrent);
     }
 
     [Fact]
