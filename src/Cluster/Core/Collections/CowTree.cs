@@ -269,7 +269,9 @@ public sealed partial class CowTree<TKey, TValue>(IComparer<TKey> comparer, Func
 
     private static int Search(Node node, IComparer<TKey> comparer, TKey key) => ReferenceEquals(comparer, StringComparer.Ordinal)
         ? SearchOrdinal(Unsafe.As<string[]>(node.Keys), node.Count, Unsafe.As<TKey, string>(ref key))
-        : Array.BinarySearch(node.Keys, 0, node.Count, key, comparer);
+        : typeof(TKey) == typeof(long) && ReferenceEquals(comparer, Comparer<long>.Default)
+            ? Unsafe.As<long[]>(node.Keys).AsSpan(0, node.Count).BinarySearch(Unsafe.As<TKey, long>(ref key))
+            : Array.BinarySearch(node.Keys, 0, node.Count, key, comparer);
 
     /// <summary>As <see cref="Array.BinarySearch{T}(T[], T)"/>, without an interface call for each comparison.</summary>
     private static int SearchOrdinal(string[] keys, int count, string key)
@@ -343,8 +345,7 @@ public sealed partial class CowTree<TKey, TValue>(IComparer<TKey> comparer, Func
 
         public void InsertAt(int position, TKey key)
         {
-            Array.Copy(Keys, position, Keys, position + 1, Count - position);
-            Array.Copy(Items, position, Items, position + 1, Count - position);
+            Move(position, position + 1, Count - position);
             Keys[position] = key;
             Heads = null;
             Count++;
@@ -354,9 +355,8 @@ public sealed partial class CowTree<TKey, TValue>(IComparer<TKey> comparer, Func
         {
             Count--;
             Heads = null;
-            Array.Copy(Keys, position + 1, Keys, position, Count - position);
-            Array.Copy(Items, position + 1, Items, position, Count - position);
-            Array.Clear(Keys, Count, 1);
+            Move(position + 1, position, Count - position);
+            Keys[Count] = default!;
             Array.Clear(Items, Count, 1);
         }
 
@@ -378,6 +378,15 @@ public sealed partial class CowTree<TKey, TValue>(IComparer<TKey> comparer, Func
             Array.Copy(right.Items, 0, Items, Count, right.Count);
             Count += right.Count;
             Heads = null;
+        }
+
+        private void Move(int from, int to, int count)
+        {
+            if (count > 0)
+            {
+                Array.Copy(Keys, from, Keys, to, count);
+                Array.Copy(Items, from, Items, to, count);
+            }
         }
     }
 }

@@ -76,7 +76,7 @@ public sealed partial class ClusterState
     /// <param name="reserve">What may be used beyond the quota.</param>
     internal CommandResult.QuotaExceeded? NoRoom(long growth, long reserve, in ApplyContext context)
     {
-        if (Quota.Bytes == 0 || growth <= 0)
+        if (Quota.Bytes == 0 || growth <= 0 || Bytes + growth <= Quota.Bytes + reserve)
         {
             return null;
         }

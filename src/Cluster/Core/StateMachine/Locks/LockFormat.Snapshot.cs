@@ -50,12 +50,13 @@ internal static partial class LockFormat
     public static LockHistory ReadHistory(ref ByteReader reader)
     {
         var (history, stale) = (new LockHistory(reader.String()), reader.Optional(ReadTransition));
-        foreach (var transition in reader.List(ReadTransition))
+        foreach (var (index, time, kind, owner, mode, token) in reader.List(ReadTransition))
         {
-            history = history.Add(transition);
+            history.Add(index, time, kind, owner, mode, token);
         }
 
-        return history.WithLastStale(stale);
+        history.LastStale = stale;
+        return history;
     }
 
     private static void Write(ByteWriter writer, LockWait wait)

@@ -36,8 +36,8 @@ public sealed record LockTransition(long Index, HlcTimestamp Time, LockTransitio
 
 /// <summary>The last transitions of a lock, oldest first. Immutable to its readers.</summary>
 /// <remarks>
-/// A longer history shares the array of the one before it and writes behind its end, where no earlier one looks; only when the
-/// array is full the kept part moves to a new one. There is one line of descent: <see cref="Add"/> is called once on each.
+/// Only <see cref="LockRecorder"/> changes a history, and readers get a <see cref="Copy"/>. A copy shares the array, because transitions are added only
+/// after its end. They are stored as values, so that the garbage collector does not copy an object for each.
 /// </remarks>
 public sealed class LockHistory
 {
@@ -45,54 +45,59 @@ public sealed class LockHistory
     public const int Kept = 100;
 
     private const int Room = 2 * Kept;
-    private const int FirstRoom = 4;
+    private const int FirstRoom = 2;
 
-    private readonly LockTransition[] _items;
-    private readonly int _start;
-    private readonly int _end;
+    private Line[] _lines = new Line[FirstRoom];
+    private int _start;
+    private int _end;
 
-    internal LockHistory(string name)
-        : this(name, new LockTransition[FirstRoom], 0, 0, null)
-    {
-    }
-
-    private LockHistory(string name, LockTransition[] items, int start, int end, LockTransition? lastStale)
-    {
-        Name = name;
-        _items = items;
-        _start = start;
-        _end = end;
-        LastStale = lastStale;
-    }
+    internal LockHistory(string name) => Name = name;
 
     public string Name { get; }
 
     public int Count => _end - _start;
 
     /// <summary>The last time that a token was refused; kept when the transition itself has fallen out.</summary>
-    public LockTransition? LastStale { get; }
+    public LockTransition? LastStale { get; internal set; }
 
     /// <summary>Log index of the newest transition.</summary>
-    public long LastIndex => Count == 0 ? 0 : _items[_end - 1].Index;
+    public long LastIndex => Count == 0 ? 0 : _lines[_end - 1].Index;
 
-    public ReadOnlySpan<LockTransition> Transitions => _items.AsSpan(_start, Count);
+    /// <summary>Each call creates the objects.</summary>
+    public ReadOnlySpan<LockTransition> Transitions => Array.ConvertAll(_lines[_start.._end], line => line.ToTransition());
 
-    internal LockHistory Add(LockTransition transition)
+    /// <summary>A frozen view shares the histories of earlier epochs.</summary>
+    internal int Epoch { get; private set; }
+
+    internal LockHistory Copy(int epoch)
     {
-        var (items, start, end) = (_items, _start, _end);
-        if (end == items.Length)
-        {
-            start = Math.Max(start, end - Kept + 1);
-            items = new LockTransition[Math.Min(Room, items.Length * 2)];
-            Array.Copy(_items, start, items, 0, end - start);
-            (start, end) = (0, end - start);
-        }
-
-        items[end++] = transition;
-        var stale = transition.Kind == LockTransitionKind.StaleToken ? transition : LastStale;
-        return new LockHistory(Name, items, Math.Max(start, end - Kept), end, stale);
+        var copy = (LockHistory)MemberwiseClone();
+        copy.Epoch = epoch;
+        return copy;
     }
 
-    /// <summary>The same with what was refused before the transitions that are kept.</summary>
-    internal LockHistory WithLastStale(LockTransition? lastStale) => new(Name, _items, _start, _end, lastStale);
+    internal void Add(long index, HlcTimestamp time, LockTransitionKind kind, string owner, LockMode mode, long token)
+    {
+        // A history keeps one copy of an owner that repeats.
+        owner = Count > 0 && _lines[_end - 1].Owner is var previous && previous == owner ? previous : owner;
+        if (_end == _lines.Length)
+        {
+            var kept = _lines.AsSpan(Math.Max(_start, _end - Kept + 1));
+            _lines = new Line[Math.Min(Room, _lines.Length * 2)];
+            kept.CopyTo(_lines);
+            (_start, _end) = (0, kept.Length);
+        }
+
+        _lines[_end++] = new Line(index, time, kind, owner, mode, token);
+        _start = Math.Max(_start, _end - Kept);
+        if (kind == LockTransitionKind.StaleToken)
+        {
+            LastStale = _lines[_end - 1].ToTransition();
+        }
+    }
+
+    private readonly record struct Line(long Index, HlcTimestamp Time, LockTransitionKind Kind, string Owner, LockMode Mode, long Token)
+    {
+        public LockTransition ToTransition() => new(Index, Time, Kind, Owner, Mode, Token);
+    }
 }

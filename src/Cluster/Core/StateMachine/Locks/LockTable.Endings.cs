@@ -146,7 +146,17 @@ public sealed partial class LockTable
     private void EndHold(LockState state, LockHold hold, LockTransitionKind kind, in ApplyContext context)
     {
         Record(state.Name, kind, hold.Owner, hold.Mode, hold.Token, context);
-        Put(WithoutHold(state, hold));
+        if (state is { Holds.Count: 1, Waits.Count: 0 } && state.NewestToken < context.Index)
+        {
+            // The usual release leaves nothing of the lock.
+            Unindex(state.Name, hold);
+            Forget(state.Name);
+        }
+        else
+        {
+            Put(WithoutHold(state, hold));
+        }
+
         if (MayUnblock(state.Name, hold.Mode, context))
         {
             Serve(state.Name, context);

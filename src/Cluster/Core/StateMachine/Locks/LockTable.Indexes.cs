@@ -60,9 +60,17 @@ public sealed partial class LockTable
         return left;
     }
 
-    private void Put(LockState state) => _locks.Set(state.Name, (_recent = (state.Name, state)).State);
+    private void Put(LockState state)
+    {
+        _recent = (state.Name, state);
+        _locks.Set(state.Name, state);
+    }
 
-    private void Forget(string name) => _locks.Remove((_recent = (name, null)).Name!);
+    private void Forget(string name)
+    {
+        _recent = (name, null);
+        _locks.Remove(name);
+    }
 
     private void PutBack(string name, LockState? state)
     {
@@ -123,7 +131,7 @@ public sealed partial class LockTable
     /// <summary>Only where there is something to add to: stale tokens for names that nobody uses must not push out what others need.</summary>
     private void RecordStale(string name, string owner, long token, in ApplyContext context)
     {
-        if (_recorder.Get(name) is not null)
+        if (_recorder.Has(name))
         {
             Record(name, LockTransitionKind.StaleToken, owner, Get(name)?.Holds is [var hold, ..] ? hold.Mode : LockMode.Exclusive, token, context);
             Changed(name, context);

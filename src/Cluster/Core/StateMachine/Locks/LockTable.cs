@@ -101,7 +101,7 @@ public sealed partial class LockTable : StateTable
                 _together.Set(waits.Ticket, waits);
                 return true;
             case LockFormat.LockHistoryTag:
-                _recorder.Restore(LockFormat.ReadHistory(ref reader));
+                _recorder.Insert(LockFormat.ReadHistory(ref reader));
                 return true;
             case LockFormat.DeadlockTag or LockFormat.DeadlockWithModesTag:
                 var deadlock = LockFormat.ReadDeadlock(ref reader, modes: tag == LockFormat.DeadlockWithModesTag);
