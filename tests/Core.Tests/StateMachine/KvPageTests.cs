@@ -167,18 +167,57 @@ public sealed class KvPageTests
         Assert.InRange(whileHeld - afterRelease, 200 * 500, long.MaxValue);
         Assert.Equal(replica.State.Freeze().Hash(), replica.Restarted().State.Freeze().Hash());
 
-        // Returns the allocated bytes.
-        long Overwrite(int rounds)
+        long Overwrite(int rounds) => Enumerable.Range(0, rounds).Sum(round => OverwriteAll(replica, round));
+    }
+
+    [Fact]
+    public void Overwrite_DuringRepeatedSnapshots_ReusesThePagesOfReleasedOnes()
+    {
+        var replica = new Replica();
+        Enumerable.Range(0, 4).ToList().ForEach(round => OverwriteAll(replica, round));
+        var allocated = new List<long>();
+        for (var round = 0; round < 5; round++)
         {
-            var before = GC.GetAllocatedBytesForCurrentThread();
-            for (var round = 0; round < rounds; round++)
+            var snapshot = replica.State.Freeze();
+            var hash = snapshot.Hash();
+            allocated.Add(OverwriteAll(replica, round));
+            Assert.Equal(hash, snapshot.Hash());
+            snapshot.Release();
+        }
+
+        Assert.InRange(allocated[0] - allocated[^1], 200 * 400, long.MaxValue);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Overwrite_WithViewsReleasedInAnyOrder_ChangesNoOpenViewOrHandle(int seed)
+    {
+        var (random, replica, reference) = (new Random(seed), new Replica(), new Replica());
+        var open = new List<(FrozenState State, string Hash)>();
+        var listed = new List<(KvHandle Handle, byte Value)>();
+        for (var round = 0; round < 120; round++)
+        {
+            OverwriteAll(replica, round);
+            OverwriteAll(reference, round);
+            Assert.All(open, each => Assert.Equal(each.Hash, each.State.Hash()));
+            listed.AddRange(replica.State.Kv.Handles("k1").Take(round % 7 == 0 ? 1 : 0).Select(handle => (handle, (byte)round)));
+            foreach (var view in open.Where(_ => random.Next(4) > 0).ToList())
             {
-                replica.Apply(new Batch([.. Enumerable.Range(0, 200).Select(i => new KvPut($"k{i}", null, null, new byte[500]))]));
-                replica.State.Kv.ShortenHistory(3 * 200 * (KvRevision.Overhead + 500));
+                view.State.Release();
+                open.Remove(view);
             }
 
-            return GC.GetAllocatedBytesForCurrentThread() - before;
+            if (random.Next(4) > 0)
+            {
+                var state = replica.State.Freeze();
+                open.Add((state, state.Hash()));
+            }
         }
+
+        Assert.All(listed, each => Assert.Equal(each.Value, each.Handle.ToItem().Value.Span[0]));
+        Assert.Equal(reference.State.Freeze().Hash(), replica.State.Freeze().Hash());
     }
 
     [Fact]
@@ -209,5 +248,15 @@ public sealed class KvPageTests
         var results = Assert.IsType<CommandResult.Batched>(batch).Results;
         Assert.All(results.Take(3), result => Assert.IsType<CommandResult.KvWritten>(result));
         Assert.IsType<CommandResult.QuotaExceeded>(results[3]);
+    }
+
+    /// <returns>The allocated bytes.</returns>
+    private static long OverwriteAll(Replica replica, int round)
+    {
+        var value = Enumerable.Repeat((byte)round, 500).ToArray();
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        replica.Apply(new Batch([.. Enumerable.Range(0, 200).Select(i => new KvPut($"k{i}", null, null, value))]));
+        replica.State.Kv.ShortenHistory(3 * 200 * (KvRevision.Overhead + 500));
+        return GC.GetAllocatedBytesForCurrentThread() - before;
     }
 }

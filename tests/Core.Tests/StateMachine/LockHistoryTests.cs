@@ -76,6 +76,41 @@ public sealed class LockHistoryTests
     }
 
     [Fact]
+    public void History_InAFrozenState_DoesNotChangeWithLaterTransitions()
+    {
+        var token = Acquire("holder");
+        var frozen = new List<(FrozenState State, string Hash)>();
+        for (var i = 0; i < 250; i++)
+        {
+            _replica.Apply(new LockRenew("lock", "holder", i % 10 == 0 ? token + 1 : token, null));
+            if (i % 9 == 0)
+            {
+                var state = _replica.State.Freeze();
+                frozen.Add((state, state.Hash()));
+            }
+        }
+
+        Assert.All(frozen, each => Assert.Equal(each.Hash, each.State.Hash()));
+    }
+
+    [Fact]
+    public void Size_AfterTransitionsAndHistoriesWereEvicted_IsTheSameAfterARestart()
+    {
+        for (var i = 0; i < LockTable.KeptHistories + 5; i++)
+        {
+            _replica.Apply(Request("me", 1000, 0) with { Name = $"lock{i}" });
+        }
+
+        var token = Acquire("holder");
+        for (var i = 0; i < LockHistory.Kept + 5; i++)
+        {
+            _replica.Apply(new LockRenew("lock", "holder", token, null));
+        }
+
+        Assert.Equal(_replica.Restarted().State.Bytes, _replica.State.Bytes);
+    }
+
+    [Fact]
     public void History_OfTooManyLocks_IsDroppedForTheOneThatChangedLongestAgo()
     {
         for (var i = 0; i < LockTable.KeptHistories; i++)

@@ -8,8 +8,9 @@ namespace Quorate.Core.StateMachine.Kv;
 /// Sequence numbers are local to a replica and are not part of a snapshot. Page n holds the numbers from n × <see cref="RecordPage.Capacity"/> on.
 /// A revision that is removed ahead of its turn leaves an empty record, so that the other revisions keep their numbers.
 /// </remarks>
+/// <param name="epochs">Shared with the table's <see cref="KvTree"/>.</param>
 /// <param name="endEvicted">Called with the key and the sequence number of each deletion or expiry that is evicted.</param>
-internal sealed class KvRevisionLog(Action<string, long> endEvicted)
+internal sealed class KvRevisionLog(PageEpochs epochs, Action<string, long> endEvicted)
 {
     private const int PerPage = RecordPage.Capacity;
 
@@ -25,10 +26,6 @@ internal sealed class KvRevisionLog(Action<string, long> endEvicted)
     // The page for the next revision. It is in the tree unless it is empty, and it is never full.
     private RecordPage _tail = new(epoch: 0);
     private long _next;
-    private int _epoch;
-
-    // No frozen view before the newest can still read a page of this or a later epoch.
-    private int _unsharedFrom;
 
     /// <summary>All revisions with a lower sequence number have been evicted.</summary>
     public long First { get; private set; }
@@ -38,19 +35,9 @@ internal sealed class KvRevisionLog(Action<string, long> endEvicted)
     /// <summary>The values, plus <see cref="KvRevision.Overhead"/> for each revision.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>The flag of the newest frozen view.</summary>
-    public ReleaseFlag NewestView { get; private set; } = new() { IsSet = true };
-
     public KvPast this[long number] => Read(PageOf(number), number);
 
-    private int FirstUnsharedEpoch => NewestView.IsSet ? _unsharedFrom : _epoch;
-
-    public Frozen Freeze()
-    {
-        (_unsharedFrom, NewestView) = (FirstUnsharedEpoch, new ReleaseFlag());
-        _epoch++;
-        return new Frozen(_pages.Freeze(), First);
-    }
+    public Frozen Freeze() => new(_pages.Freeze(), First);
 
     /// <summary>Adds the newest past revision of a key. If the key's history is full, its oldest revision is removed.</summary>
     /// <param name="past">Its <see cref="KvPast.Until"/> must not be lower than that of any revision added before.</param>
@@ -69,16 +56,16 @@ internal sealed class KvRevisionLog(Action<string, long> endEvicted)
         }
 
         past.Record.Write(_writer);
-        if (_tail.Count == 0 || _tail.Epoch != _epoch)
+        if (epochs.IsShared(_tail) is var isShared && (isShared || _tail.Count == 0))
         {
-            _tail = _tail.Epoch == _epoch ? _tail : _tail.Clone(_epoch);
+            _tail = isShared ? epochs.Replace(_tail) : _tail;
             _pages.Set(_next / PerPage, _tail);
         }
 
         _tail.Insert(_tail.Count, tag: 0, _writer.WrittenSpan, past.Record.Attachment);
         if (_tail.IsFull && _tail.IsCompact && _spares.TryPop(out var spare))
         {
-            (_tail = spare).Clear(_epoch);
+            (_tail = spare).Clear(epochs.Current);
         }
         else if (_tail.IsFull)
         {
@@ -144,7 +131,7 @@ internal sealed class KvRevisionLog(Action<string, long> endEvicted)
             }
 
             _pages.Remove(pageNumber);
-            if (page.Epoch >= FirstUnsharedEpoch && _spares.Count < MaxSpares)
+            if (!epochs.IsShared(page) && _spares.Count < MaxSpares)
             {
                 _spares.Push(page);
             }
@@ -183,9 +170,9 @@ internal sealed class KvRevisionLog(Action<string, long> endEvicted)
     /// <returns>The page, or its clone if a frozen view shares it.</returns>
     private RecordPage Erase(RecordPage page, long number)
     {
-        if (page.Epoch != _epoch)
+        if (epochs.IsShared(page))
         {
-            page = page.Clone(_epoch);
+            page = epochs.Replace(page);
             _pages.Set(number / PerPage, page);
             _tail = page.IsFull ? _tail : page;
         }
@@ -201,10 +188,4 @@ internal sealed class KvRevisionLog(Action<string, long> endEvicted)
 
         public KvPast this[long number] => Read(pages.TryGet(number / PerPage, out var page) ? page : throw Missing(number), number);
     }
-}
-
-/// <summary>Any thread sets it when it has finished reading a frozen view.</summary>
-internal sealed class ReleaseFlag
-{
-    public bool IsSet { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 }
