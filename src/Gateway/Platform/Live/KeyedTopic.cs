@@ -19,9 +19,7 @@ public abstract class KeyedTopic<TItem, TView>(string name, ClusterClient cluste
 
     private static readonly string[] Whole = [""];
 
-    // A ring: change number n is at n % History.
-    private readonly (long Index, string Key)[] _changes = new (long, string)[History];
-    private long _count;
+    private readonly ChangedNames _changes = new(History);
     private long _since = long.MaxValue;
     private long _version;
 
@@ -33,8 +31,7 @@ public abstract class KeyedTopic<TItem, TView>(string name, ClusterClient cluste
     {
         if (change.Restored || _since == long.MaxValue)
         {
-            Array.Clear(_changes);
-            _count = 0;
+            _changes.Clear();
             _since = change.Index.Value;
             Volatile.Write(ref _version, change.Index.Value);
             return;
@@ -44,9 +41,7 @@ public abstract class KeyedTopic<TItem, TView>(string name, ClusterClient cluste
         {
             if (KeyOf(item) is { } key)
             {
-                ref var slot = ref _changes[_count++ % History];
-                _since = Math.Max(_since, slot.Index);
-                slot = (change.Index.Value, key);
+                _since = Math.Max(_since, _changes.Add(change.Index.Value, key));
                 Volatile.Write(ref _version, change.Index.Value);
             }
         }
@@ -72,7 +67,7 @@ public abstract class KeyedTopic<TItem, TView>(string name, ClusterClient cluste
             return new TopicRead(_version, Everything(state, prefixes), IsDelta: false, Missed: 0);
         }
 
-        var passed = KeysAfter(version).Where(key => Array.Exists(prefixes, prefix => key.StartsWith(prefix, StringComparison.Ordinal))).ToArray();
+        var passed = _changes.After(version).Where(key => Array.Exists(prefixes, prefix => key.StartsWith(prefix, StringComparison.Ordinal))).ToArray();
         var keys = passed.Distinct(StringComparer.Ordinal).ToArray();
         return keys.Length > MaxDelta
             ? new TopicRead(_version, Everything(state, prefixes), IsDelta: false, Missed: passed.Length)
@@ -96,20 +91,6 @@ public abstract class KeyedTopic<TItem, TView>(string name, ClusterClient cluste
     /// <param name="gone">Names that do not exist any more.</param>
     /// <param name="total">How many there are for who gets a part, as far as a snapshot shows them; null: all.</param>
     protected abstract object Payload(IReadOnlyList<TView> items, IReadOnlyList<string> gone, long? total, ClusterState state);
-
-    private IEnumerable<string> KeysAfter(long version)
-    {
-        var first = _count;
-        while (first > Math.Max(_count - History, 0) && _changes[(first - 1) % History].Index > version)
-        {
-            first--;
-        }
-
-        for (var number = first; number < _count; number++)
-        {
-            yield return _changes[number % History].Key;
-        }
-    }
 
     private object Everything(ClusterState state, string[] prefixes) =>
         Payload([.. Shown(state, prefixes).Select(item => FirstViewOf(item, state))], [], Total(state, prefixes), state);
