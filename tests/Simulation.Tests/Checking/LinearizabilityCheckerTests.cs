@@ -61,6 +61,17 @@ public class LinearizabilityCheckerTests
         Assert.Equal(Verdict.NotLinearizable, LinearizabilityChecker.Check(new RegisterModel(), history, new CheckBudget(Plenty)));
     }
 
+    [Fact]
+    public void Check_ManyUnansweredWritesOfOneValueAndAnImpossibleRead_EndsInTime()
+    {
+        var history = Enumerable.Range(0, 40)
+            .Select(i => new Timed<RegisterOperation>(i, Timed<RegisterOperation>.Never, new RegisterOperation(RegisterAction.Write, "7")))
+            .Append(new(200, 201, new RegisterOperation(RegisterAction.Read, "9")))
+            .ToList();
+
+        Assert.Equal(Verdict.NotLinearizable, LinearizabilityChecker.Check(new RegisterModel(), history, new CheckBudget(Plenty)));
+    }
+
     private static Verdict Judge(string history, long maxSteps = Plenty)
     {
         var lines = history.Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)

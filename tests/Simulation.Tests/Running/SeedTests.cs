@@ -54,6 +54,12 @@ public class SeedTests
     [Fact]
     public void Run_SnapshotsInQuickSuccession_NewDiskCatchesUp() => Assert.Null(Simulation.Running.Simulation.Run(6238).Failure);
 
+    /// <summary>Many repeated votes on one proposal receive no answer.</summary>
+    [Theory]
+    [InlineData(1207)]
+    [InlineData(9727)]
+    public void Run_ManyUnansweredVotes_IsCheckedWithinTheBudget(long seed) => Assert.Null(Simulation.Running.Simulation.Run(seed).Failure);
+
     /// <summary>A client asks for a lock with a time to live beyond all times.</summary>
     [Fact]
     public void Run_ImmenseTimeToLive_DoesNotEndAtOnce() => Assert.Null(Simulation.Running.Simulation.Run(1197).Failure);

@@ -32,7 +32,10 @@ internal static class LinearizabilityChecker
                     return Verdict.Unknown;
                 }
 
-                if (model.TryStep(state, current.Operation, out var next) && seen.Add(new Reached<TState>(taken.With(current.Id), next)))
+                // An unanswered call that changes nothing can be left out. Taking it would double the search for each such call.
+                if (model.TryStep(state, current.Operation, out var next)
+                    && (current.Match is not null || !EqualityComparer<TState>.Default.Equals(next, state))
+                    && seen.Add(new Reached<TState>(taken.With(current.Id), next)))
                 {
                     choices.Push((current, state));
                     state = next;
