@@ -151,11 +151,4 @@ public sealed class StakeTests : IDisposable
         _http.BaseAddress = gateway.Address;
         return gateway;
     }
-
-    private sealed class KeySigner(PeerKey key) : ISigner
-    {
-        public PublicKey Key => new(key.Id.PublicKey);
-
-        public byte[] Sign(ReadOnlySpan<byte> message) => key.Sign(message);
-    }
 }

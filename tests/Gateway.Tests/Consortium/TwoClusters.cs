@@ -85,11 +85,4 @@ public sealed class TwoClusters : IAsyncLifetime
 
         private static HttpClient Connect(Uri address) => new() { BaseAddress = address };
     }
-
-    private sealed class KeySigner(PeerKey key) : ISigner
-    {
-        public PublicKey Key { get; } = new(key.Id.PublicKey);
-
-        public byte[] Sign(ReadOnlySpan<byte> message) => key.Sign(message);
-    }
 }
