@@ -93,6 +93,8 @@ internal static partial class Warmup
 
         public LeaseTime? NextDue => _state.NextDue;
 
+        public StateFill Fill => new(Bytes: 0, Quota: 0, Format: 1, _state.AppliedTerm);
+
         public IReadOnlyList<RegisteredNode> Wanted { get; } = [.. Ids.Select(id => new RegisteredNode(id.Value, id.Value, "", Voter: true, Retired: false))];
 
         public IReadOnlyList<PeerCard> Connected { get; } = [.. Ids.Select(id => PeerCard.Of(id) with { Address = id.Value })];

@@ -47,9 +47,9 @@ public static class MembershipKeeper
         foreach (var member in wanted.Where(member => !member.Retired && member.Address.Length > 0))
         {
             var id = member.Member;
+            learners.RemoveAll(former => former.Name == id.Name && former != id);
             if (!current.Contains(id))
             {
-                learners.RemoveAll(former => former.Name == id.Name);
                 learners.Add(id);
             }
             else if ((member.Voter || voters.Exists(former => former.Name == id.Name)) && learners.Contains(id) && HasCaughtUp(node, id, stateBytes, format))

@@ -118,14 +118,9 @@ public sealed class RaftEngine(RaftNode node, IEngineWorld world)
         node.ObserveTime(unixMs, stopwatchUs);
         node.Report = new MemberReport(unixMs, world.HasRoom, world.Capacity, world.Format - 1);
         node.Tick();
-        MembershipKeeper.Reconcile(node, world.Wanted, world.Fill.Bytes, world.Fill.Format);
         KeepQuota();
         KeepFormat();
-        if (node.Role == RaftRole.Leader && node.CommitIndex >= _arrivalEntry && MembershipKeeper.Unrecorded(node, world.Wanted, world.Connected) is { } arrival)
-        {
-            _arrivalEntry = node.Propose(CommandCodec.Encode(new CommandEnvelope(default, arrival))).First;
-        }
-
+        KeepMembers();
         if (!world.HasRoom)
         {
             RoomKeeper.HandOver(node);
@@ -140,6 +135,22 @@ public sealed class RaftEngine(RaftNode node, IEngineWorld world)
         {
             var proposed = node.ProposeClock();
             _clockEntry = proposed.Status == ProposeStatus.Accepted ? proposed.First : _clockEntry;
+        }
+    }
+
+    private void KeepMembers()
+    {
+        // A new leader may still be applying its log. Its state then lists members that were replaced or removed since.
+        var state = world.Fill;
+        if (node.Role != RaftRole.Leader || state.Term != node.Term)
+        {
+            return;
+        }
+
+        MembershipKeeper.Reconcile(node, world.Wanted, state.Bytes, state.Format);
+        if (node.CommitIndex >= _arrivalEntry && MembershipKeeper.Unrecorded(node, world.Wanted, world.Connected) is { } arrival)
+        {
+            _arrivalEntry = node.Propose(CommandCodec.Encode(new CommandEnvelope(default, arrival))).First;
         }
     }
 
