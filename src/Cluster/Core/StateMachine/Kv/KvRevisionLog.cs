@@ -56,7 +56,8 @@ internal sealed class KvRevisionLog(PageEpochs epochs, Action<string, long> endE
         }
 
         past.Record.Write(_writer);
-        if (epochs.IsShared(_tail) is var isShared && (isShared || _tail.Count == 0))
+        var isShared = epochs.IsShared(_tail);
+        if (isShared || _tail.Count == 0)
         {
             _tail = isShared ? epochs.Replace(_tail) : _tail;
             _pages.Set(_next / PerPage, _tail);
