@@ -4,6 +4,7 @@ using System.Net.Http.Json;
 using Quorate.Client;
 using Quorate.Contracts;
 using Quorate.Gateway.Tests.Hosting;
+using Quorate.Node.Access;
 
 namespace Quorate.Gateway.Tests.Processes;
 
@@ -126,7 +127,7 @@ public sealed class SharedKeysTests : IAsyncLifetime
 
         // As if she had been deleted while the gateway was down.
         await File.WriteAllTextAsync(Path.Combine(data, "access.json"), kept);
-        _nodes.Skip(1).ToList().ForEach(node => node.Stop());
+        await LoseQuorumAsync();
         await using var gateway = await GatewayServer.StartAsync(data, Routes.Live, proxy: null, ["--members", _members, "--Cluster:SecretFile", SecretFile, "--Auth:Mode", "Tokens"]);
         using var http = new HttpClient { BaseAddress = gateway.Address };
 
@@ -170,6 +171,14 @@ public sealed class SharedKeysTests : IAsyncLifetime
     {
         using var answer = await browser.GetAsync(new Uri(gateway.Address, Routes.Identity));
         return answer.IsSuccessStatusCode && (await answer.Content.ReadFromJsonAsync<IdentityView>(ContractJson.Options))!.Account == "admin";
+    }
+
+    /// <summary>Pauses two nodes. If the third is the leader, it serves its log until it steps down, and a gateway can start within that time.</summary>
+    private async Task LoseQuorumAsync()
+    {
+        await using var client = ClusterClient.Connect(_members, link: new TcpNodeLinkOptions { Secret = Old });
+        _nodes.Skip(1).ToList().ForEach(node => node.Stop());
+        await Eventually.HoldsAsync(() => client.Links[0].Status is { Leader.IsNone: true });
     }
 
     private Task<GatewayServer> StartAsync(string name, string secret = "secret") => GatewayServer.StartAsync(
