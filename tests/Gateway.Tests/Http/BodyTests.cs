@@ -26,6 +26,26 @@ public sealed class BodyTests(ClusterFixture cluster)
     }
 
     [Theory]
+    [InlineData("""{"owner":"me","ttlMs":60000}""", null, null)]
+    [InlineData("""{"owner":"me","ttlMs":"long"}""", "invalid_argument", "ttlMs")]
+    [InlineData("""{"owner":"me","ttlMs":60000,"owner":"you"}""", "invalid_argument", "owner")]
+    [InlineData("""{"owner":"me","ttl":60000}""", "invalid_argument", "ttl")]
+    [InlineData("\uFEFF\uFEFF" + """{"owner":"me","ttl":60000}""", "invalid_argument", "ttl")]
+    [InlineData("""{"owner":"me","ttlMs":60000}x""", "malformed_body", "body")]
+    [InlineData("null", "malformed_body", "body")]
+    [InlineData("", "malformed_body", "body")]
+    public async Task LockRequest_GetsTheSameResponse_WithALengthOrInChunks(string body, string? code, string? field)
+    {
+        var chunked = ApiClient.Json(body);
+        chunked.Headers.ContentLength = null;
+        foreach (var content in (HttpContent[])[ApiClient.Json(body), chunked])
+        {
+            var response = await cluster.Api.SendAsync(HttpMethod.Post, _lock, content);
+            _ = code is null ? response.Ok() : response.Problem(HttpStatusCode.BadRequest, code, field);
+        }
+    }
+
+    [Theory]
     [InlineData("gzip")]
     [InlineData("deflate")]
     [InlineData("br")]

@@ -89,7 +89,13 @@ internal sealed class JsonBodies(RequestDelegate next, bool rejectsRepeats)
 
     private static void Check(HttpContext context, in ReadOnlySequence<byte> body, IJsonBodyCheck? check, bool eachOnce)
     {
-        var json = StartsWithMark(body) ? body.Slice(ByteOrderMark.Length) : body;
+        // The framework's reader skips a mark too, so it would accept a body with two marks that was not checked.
+        var json = body;
+        while (StartsWithMark(json))
+        {
+            json = json.Slice(ByteOrderMark.Length);
+        }
+
         try
         {
             using var document = NeedsParsing(json, check) ? Parse(json, eachOnce, context.Request) : null;
@@ -145,7 +151,7 @@ internal sealed class JsonBodies(RequestDelegate next, bool rejectsRepeats)
         var text = json.FirstSpan;
         if (!json.IsSingleSegment || text.Contains((byte)','))
         {
-            return true;
+            return !json.IsSingleSegment || check?.AcceptsFlatObject(text) != true;
         }
 
         // One member at most, whose name is the first string.

@@ -61,20 +61,20 @@ internal static class LockEndpoints
     /// Acquires a lock or semaphore permits, and returns a fencing token. With <c>waitMs</c>, waits in the lock's queue. Closing the connection cancels a
     /// waiting request.
     /// </summary>
-    private static Execute<AcquireLockResponse> AcquireLock(SegmentName name, AcquireLockRequest request) => Execute.Command(
-        LockRequests.ToCommand(name.Value, request),
+    private static Execute<AcquireLockResponse> AcquireLock(SegmentName name, SmallBody<AcquireLockRequest> request) => Execute.Command(
+        LockRequests.ToCommand(name.Value, request.Value),
         (CommandResult.LockGranted granted, LeaseCalendar calendar) => LockViews.Of(name.Value, granted.Hold, calendar));
 
     /// <summary>Renews the lease on a held lock.</summary>
-    private static Execute<RenewLockResponse> RenewLock(SegmentName name, RenewLockRequest request) => Execute.Command(
-        LockRequests.ToCommand(name.Value, request),
+    private static Execute<RenewLockResponse> RenewLock(SegmentName name, SmallBody<RenewLockRequest> request) => Execute.Command(
+        LockRequests.ToCommand(name.Value, request.Value),
         (CommandResult.LockRenewed renewed, LeaseCalendar calendar) =>
             new RenewLockResponse(name.Value, renewed.Hold.Owner, renewed.Hold.Token, Times.Of(renewed.Hold.ExpiresAt, calendar)));
 
     /// <summary>Releases a held lock.</summary>
-    private static Execute<ReleaseLockResponse> ReleaseLock(SegmentName name, ReleaseLockRequest request) => Execute.Command(
-        LockRequests.ToCommand(name.Value, request),
-        (CommandResult.LockReleased released) => new ReleaseLockResponse(name.Value, request.Owner, released.Remaining));
+    private static Execute<ReleaseLockResponse> ReleaseLock(SegmentName name, SmallBody<ReleaseLockRequest> request) => Execute.Command(
+        LockRequests.ToCommand(name.Value, request.Value),
+        (CommandResult.LockReleased released) => new ReleaseLockResponse(name.Value, request.Value.Owner, released.Remaining));
 
     /// <summary>Force-releases a lock from all its holders and grants it to the first waiter. Intended as a last resort for operators.</summary>
     private static Execute<ForceReleaseLockResponse> ForceReleaseLock(SegmentName name) => Execute.Command(

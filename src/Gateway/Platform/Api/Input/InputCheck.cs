@@ -83,6 +83,8 @@ internal sealed class InputCheck : IJsonBodyCheck
 
     public bool AcceptsOnlyMember(ReadOnlySpan<byte> name) => _body.Value.IsLeaf(name);
 
+    public bool AcceptsFlatObject(ReadOnlySpan<byte> json) => _body.Value.IsFlatObject(json);
+
     public void Check(HttpContext context, JsonElement body)
     {
         List<UnknownMember>? unknown = null;

@@ -67,6 +67,37 @@ internal sealed class ObjectSchema
     /// <summary>Whether the name is that of a member with no schema below it.</summary>
     public bool IsLeaf(ReadOnlySpan<byte> name) => IndexOf(name) is var index and >= 0 && _members[index].Schema is null;
 
+    /// <summary>Whether the text is an object of distinct, known members with scalar values. Always false for a schema with variants.</summary>
+    public bool IsFlatObject(ReadOnlySpan<byte> json)
+    {
+        var given = 0UL;
+        var reader = new Utf8JsonReader(json);
+        try
+        {
+            if (_variants.Length > 0 || !reader.Read() || reader.TokenType != JsonTokenType.StartObject)
+            {
+                return false;
+            }
+
+            while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+            {
+                var index = IndexOf(reader.ValueSpan);
+                if (index < 0 || (given & (1UL << index)) != 0 || !reader.Read() || reader.TokenType is JsonTokenType.StartObject or JsonTokenType.StartArray)
+                {
+                    return false;
+                }
+
+                given |= 1UL << index;
+            }
+
+            return true;
+        }
+        catch (JsonException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Appends the unknown members at every level to <paramref name="found"/>. Allocates nothing if there are none.</summary>
     /// <remarks>A value of the wrong kind is left to the endpoint's reader, which reports it.</remarks>
     public void FindUnknown(JsonElement value, ref List<UnknownMember>? found)
