@@ -46,6 +46,24 @@ public sealed class BodyTests(ClusterFixture cluster)
     }
 
     [Theory]
+    [InlineData("""{"value":[1],"ttlMs":60000}""", null, null)]
+    [InlineData("""{"value":1,"ttlMs":"long"}""", "invalid_argument", "ttlMs")]
+    [InlineData("""{"value":"\ud800"}""", "invalid_argument", "value")]
+    [InlineData("{}", "invalid_argument", "value")]
+    [InlineData("""{"value":1}x""", "malformed_body", "body")]
+    [InlineData("null", "malformed_body", "body")]
+    public async Task KeyWrite_GetsTheSameResponse_WithALengthOrInChunks(string body, string? code, string? field)
+    {
+        var chunked = ApiClient.Json(body);
+        chunked.Headers.ContentLength = null;
+        foreach (var content in (HttpContent[])[ApiClient.Json(body), chunked])
+        {
+            var response = await cluster.Api.SendAsync(HttpMethod.Put, Key, content);
+            _ = code is null ? response.Ok() : response.Problem(HttpStatusCode.BadRequest, code, field);
+        }
+    }
+
+    [Theory]
     [InlineData("gzip")]
     [InlineData("deflate")]
     [InlineData("br")]

@@ -67,10 +67,8 @@ public sealed partial class ClusterClient
     public async Task<(CommandResult Result, long Request)> RequestAsync(Command command, WriteOptions options, CancellationToken cancel)
     {
         // Of a full state it is asked first, and in an upgrade, so that what is refused anyway stays out of the log.
-        // A retry may have an answer already, and goes the long way; but not one of what the format has never allowed.
-        CommandResult? Refusal(ClusterState state) => options is { Session: null, IdempotencyKey: null, Fence: null } ? state.WouldRefuse(command) : state.Formats.Refuse(command);
         if ((_mirror.Quota.Level == QuotaLevel.Full || _mirror.Formats.Version < FormatTable.Newest)
-            && Peek(Refusal) is not null && await ReadAsync(Refusal, cancel) is { } refusal)
+            && RefusalOf(command, options) is var query && Peek(query) is not null && await ReadAsync(query, cancel) is { } refusal)
         {
             return (refusal, 0);
         }
@@ -85,6 +83,10 @@ public sealed partial class ClusterClient
         options.Answered?.Invoke(write.Number);
         return (result, write.Number);
     }
+
+    // A retry may have an answer already, and goes the long way; but not one of what the format has never allowed.
+    private static Func<ClusterState, CommandResult?> RefusalOf(Command command, WriteOptions options) =>
+        state => options is { Session: null, IdempotencyKey: null, Fence: null } ? state.WouldRefuse(command) : state.Formats.Refuse(command);
 
     private PendingWrite Begin(Command command, WriteOptions options)
     {

@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http.Metadata;
 
 namespace Quorate.Gateway.Api;
@@ -10,6 +11,9 @@ namespace Quorate.Gateway.Api;
 /// <param name="etag">Sent as <c>ETag</c>, quotes included; null: none.</param>
 internal sealed class Answer<T>(T value, string? etag = null) : IResult, IEndpointMetadataProvider
 {
+    private static readonly Action<Utf8JsonWriter, T> Write = (FrequentResponses.Default.GetTypeInfo(typeof(T)) as JsonTypeInfo<T>)?.SerializeHandler
+        ?? ((writer, value) => JsonSerializer.Serialize(writer, value, ContractJson.Options));
+
     public static void PopulateMetadata(MethodInfo method, EndpointBuilder builder) => builder.Metadata.Add(Answer.Produces<T>());
 
     public Task ExecuteAsync(HttpContext context)
@@ -21,7 +25,7 @@ internal sealed class Answer<T>(T value, string? etag = null) : IResult, IEndpoi
         }
 
         using var writer = new Utf8JsonWriter(context.Response.BodyWriter);
-        JsonSerializer.Serialize(writer, value, ContractJson.Options);
+        Write(writer, value);
         return Task.CompletedTask;
     }
 }

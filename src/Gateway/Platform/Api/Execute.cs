@@ -7,10 +7,25 @@ namespace Quorate.Gateway.Api;
 /// What the handler of a write returns: how it is carried out, and how its result is answered. The rest is the same for all: the headers of writes
 /// are read, and a refusal is answered as its problem.
 /// </summary>
+/// <remarks>Not generic, so that all writes share one compiled state machine without type lookups.</remarks>
 /// <param name="answer">Null when the command was refused.</param>
+internal abstract class Execution(
+    Func<ClusterClient, WriteHeaders, HttpContext, Task<CommandResult>> execute, Func<CommandResult, LeaseCalendar, IResult?> answer) : IResult
+{
+    /// <exception cref="InvalidArgumentException">A header is not valid.</exception>
+    public async Task ExecuteAsync(HttpContext context)
+    {
+        var target = context.RequestServices.GetRequiredService<ClusterClient>();
+        var result = await execute(target, await WriteHeaders.ReadAsync(context), context);
+        var answered = answer(result, target.Calendar) ?? context.RequestServices.GetRequiredService<ResultViews>().ProblemOf(result, target.Calendar);
+        await answered.ExecuteAsync(context);
+    }
+}
+
+/// <summary>An <see cref="Execution"/> whose response is a <typeparamref name="TAnswer"/>.</summary>
 internal class ExecuteAs<TAnswer>(
     Func<ClusterClient, WriteHeaders, HttpContext, Task<CommandResult>> execute, Func<CommandResult, LeaseCalendar, TAnswer?> answer)
-    : IResult, IEndpointMetadataProvider
+    : Execution(execute, answer), IEndpointMetadataProvider
     where TAnswer : class, IResult, IEndpointMetadataProvider
 {
     public static void PopulateMetadata(MethodInfo method, EndpointBuilder builder)
@@ -21,15 +36,6 @@ internal class ExecuteAs<TAnswer>(
         }
 
         TAnswer.PopulateMetadata(method, builder);
-    }
-
-    /// <exception cref="InvalidArgumentException">A header is not valid.</exception>
-    public async Task ExecuteAsync(HttpContext context)
-    {
-        var target = context.RequestServices.GetRequiredService<ClusterClient>();
-        var result = await execute(target, await WriteHeaders.ReadAsync(context), context);
-        var answered = answer(result, target.Calendar) ?? (IResult)context.RequestServices.GetRequiredService<ResultViews>().ProblemOf(result, target.Calendar);
-        await answered.ExecuteAsync(context);
     }
 }
 
@@ -45,7 +51,7 @@ internal static class Execute
     public static Execute<T> Command<TResult, T>(
         Command command, Func<TResult, LeaseCalendar, T?> view, Func<TResult, string>? etag = null)
         where TResult : CommandResult
-        where T : class => By((client, headers, context) => client.ExecuteAsync(command, headers, context), view, etag);
+        where T : class => By(command.SendAsync, view, etag);
 
     /// <summary>As the other, for answers that need no calendar.</summary>
     public static Execute<T> Command<TResult, T>(Command command, Func<TResult, T?> view, Func<TResult, string>? etag = null)
@@ -62,7 +68,10 @@ internal static class Execute
     /// <summary>For answers that are not JSON with status 200, or write it themselves.</summary>
     public static ExecuteAs<TAnswer> As<TResult, TAnswer>(Command command, Func<TResult, LeaseCalendar, TAnswer> answer)
         where TResult : CommandResult
-        where TAnswer : class, IResult, IEndpointMetadataProvider => new(
-            (client, headers, context) => client.ExecuteAsync(command, headers, context),
-            (result, calendar) => result is TResult done ? answer(done, calendar) : null);
+        where TAnswer : class, IResult, IEndpointMetadataProvider =>
+        new(command.SendAsync, (result, calendar) => result is TResult done ? answer(done, calendar) : null);
+
+    /// <summary>An extension method, so that a delegate binds the command without a closure.</summary>
+    private static Task<CommandResult> SendAsync(this Command command, ClusterClient cluster, WriteHeaders headers, HttpContext context) =>
+        cluster.ExecuteAsync(command, headers, context);
 }

@@ -38,7 +38,7 @@ internal sealed class LazyRouteSource : EndpointDataSource
     private static RequestDelegateResult CompileLater(Delegate handler, RequestDelegateFactoryOptions options, RequestDelegateMetadataResult? metadata)
     {
         var compiled = new Lazy<RequestDelegate>(() => RequestDelegateFactory.Create(handler, options, metadata).RequestDelegate);
-        return new RequestDelegateResult(context => compiled.Value(context), []);
+        return new RequestDelegateResult(Shortcut.Before(context => compiled.Value(context), options.EndpointBuilder), []);
     }
 
     private sealed class SingleRoute(IEndpointRouteBuilder group) : IEndpointRouteBuilder

@@ -38,7 +38,7 @@ internal sealed class BoundedConnections : IStartupFilter
 
     private static async Task AnswerAsync(HttpContext http, RequestDelegate next, IRequestEnd[] others)
     {
-        var place = http.Features.Get<Place>();
+        var place = (Place?)http.Features[typeof(Place)];
         place?.Begin();
         try
         {

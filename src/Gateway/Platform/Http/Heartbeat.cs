@@ -36,8 +36,8 @@ internal sealed class Heartbeat(RequestDelegate next, TimeProvider time)
     });
 
     public Task InvokeAsync(HttpContext context) =>
-        HttpMethods.IsPost(context.Request.Method)
-        && context.Request.Headers[Prefer].Any(value => value?.Split(',', StringSplitOptions.TrimEntries).Contains(Preference, StringComparer.OrdinalIgnoreCase) == true)
+        HttpMethods.IsPost(context.Request.Method) && context.Request.Headers[Prefer] is { Count: > 0 } preferences
+        && preferences.Any(value => value?.Split(',', StringSplitOptions.TrimEntries).Contains(Preference, StringComparer.OrdinalIgnoreCase) == true)
             ? BeatAsync(context)
             : next(context);
 

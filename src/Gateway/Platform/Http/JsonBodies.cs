@@ -149,9 +149,14 @@ internal sealed class JsonBodies(RequestDelegate next, bool rejectsRepeats)
     private static bool NeedsParsing(in ReadOnlySequence<byte> json, IJsonBodyCheck? check)
     {
         var text = json.FirstSpan;
-        if (!json.IsSingleSegment || text.Contains((byte)','))
+        if (!json.IsSingleSegment)
         {
-            return !json.IsSingleSegment || check?.AcceptsFlatObject(text) != true;
+            return true;
+        }
+
+        if (text.Contains((byte)','))
+        {
+            return check?.AcceptsFlatObject(text) != true;
         }
 
         // One member at most, whose name is the first string.

@@ -24,10 +24,13 @@ internal static class LockEndpoints
         named.MapQuery("/history", GetLockHistory, LockProblems.LockNotFound);
         named.MapCommand(HttpMethods.Delete, "", ForceReleaseLock, LockProblems.LockNotFound).Needs(AccessAreas.Locks, AccessLevels.Manage)
             .WithMetadata(new RevisionOf((state, name, _) => state.Locks.Get(name)?.NewestToken, (state, name) => state.Locks.Get(name)?.Holds.Max(hold => (long?)hold.Token)));
-        named.MapCommand(HttpMethods.Post, "/acquire", AcquireLock, NotGranted);
-        named.MapCommand(HttpMethods.Post, "/renew", RenewLock);
-        named.MapCommand(HttpMethods.Post, "/release", ReleaseLock);
+        named.MapCommand(HttpMethods.Post, "/acquire", AcquireLock, NotGranted).WithShortcut(Plain((name, body) => AcquireLock(name, body.Acquire)));
+        named.MapCommand(HttpMethods.Post, "/renew", RenewLock).WithShortcut(Plain((name, body) => RenewLock(name, body.Renew)));
+        named.MapCommand(HttpMethods.Post, "/release", ReleaseLock).WithShortcut(Plain((name, body) => ReleaseLock(name, body.Release)));
     }
+
+    private static Func<HttpContext, IResult?> Plain(Func<SegmentName, PlainLockBody, IResult> handler) => context =>
+        SegmentName.TryRead(context, "name") is { } name && PlainLockBody.TryRead(context) is { } body ? handler(name, body) : null;
 
     /// <summary>Lists the locks that have holders or waiters.</summary>
     private static Query<Page<LockView>> ListLocks(TableQuery<LockState, LocksTable> query) =>
@@ -61,20 +64,20 @@ internal static class LockEndpoints
     /// Acquires a lock or semaphore permits, and returns a fencing token. With <c>waitMs</c>, waits in the lock's queue. Closing the connection cancels a
     /// waiting request.
     /// </summary>
-    private static Execute<AcquireLockResponse> AcquireLock(SegmentName name, SmallBody<AcquireLockRequest> request) => Execute.Command(
-        LockRequests.ToCommand(name.Value, request.Value),
+    private static Execute<AcquireLockResponse> AcquireLock(SegmentName name, AcquireLockRequest request) => Execute.Command(
+        LockRequests.ToCommand(name.Value, request),
         (CommandResult.LockGranted granted, LeaseCalendar calendar) => LockViews.Of(name.Value, granted.Hold, calendar));
 
     /// <summary>Renews the lease on a held lock.</summary>
-    private static Execute<RenewLockResponse> RenewLock(SegmentName name, SmallBody<RenewLockRequest> request) => Execute.Command(
-        LockRequests.ToCommand(name.Value, request.Value),
+    private static Execute<RenewLockResponse> RenewLock(SegmentName name, RenewLockRequest request) => Execute.Command(
+        LockRequests.ToCommand(name.Value, request),
         (CommandResult.LockRenewed renewed, LeaseCalendar calendar) =>
             new RenewLockResponse(name.Value, renewed.Hold.Owner, renewed.Hold.Token, Times.Of(renewed.Hold.ExpiresAt, calendar)));
 
     /// <summary>Releases a held lock.</summary>
-    private static Execute<ReleaseLockResponse> ReleaseLock(SegmentName name, SmallBody<ReleaseLockRequest> request) => Execute.Command(
-        LockRequests.ToCommand(name.Value, request.Value),
-        (CommandResult.LockReleased released) => new ReleaseLockResponse(name.Value, request.Value.Owner, released.Remaining));
+    private static Execute<ReleaseLockResponse> ReleaseLock(SegmentName name, ReleaseLockRequest request) => Execute.Command(
+        LockRequests.ToCommand(name.Value, request),
+        (CommandResult.LockReleased released) => new ReleaseLockResponse(name.Value, request.Owner, released.Remaining));
 
     /// <summary>Force-releases a lock from all its holders and grants it to the first waiter. Intended as a last resort for operators.</summary>
     private static Execute<ForceReleaseLockResponse> ForceReleaseLock(SegmentName name) => Execute.Command(

@@ -14,14 +14,16 @@ internal sealed record Precondition(long? Expected) : IBindable<Precondition>
 
     private static readonly Precondition None = new(Expected: null);
 
+    public static ValueTask<Precondition?> BindAsync(HttpContext context, ParameterInfo parameter) => new(Read(context.Request.Headers));
+
     /// <exception cref="InvalidArgumentException">A header is not valid; the field is its name.</exception>
-    public static ValueTask<Precondition?> BindAsync(HttpContext context, ParameterInfo parameter)
+    public static Precondition Read(IHeaderDictionary headers)
     {
-        var ifMatch = context.Request.Headers.IfMatch;
-        var ifNoneMatch = context.Request.Headers.IfNoneMatch;
+        var ifMatch = headers.IfMatch;
+        var ifNoneMatch = headers.IfNoneMatch;
         if (ifMatch.Count == 0 && ifNoneMatch.Count == 0)
         {
-            return ValueTask.FromResult<Precondition?>(None);
+            return None;
         }
 
         if (ifMatch.Count > 0 && ifNoneMatch.Count > 0)
@@ -30,7 +32,7 @@ internal sealed record Precondition(long? Expected) : IBindable<Precondition>
         }
 
         var expected = ifMatch.Count > 0 ? ReadIfMatch(ifMatch.ToString()) : ReadIfNoneMatch(ifNoneMatch.ToString());
-        return ValueTask.FromResult<Precondition?>(new Precondition(expected));
+        return new Precondition(expected);
     }
 
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter)

@@ -45,12 +45,12 @@ internal sealed record WriteHeaders(WriteOptions Options) : IBindable<WriteHeade
 
     /// <exception cref="InvalidArgumentException">A header is not valid; the field is its name.</exception>
     /// <exception cref="RefusedRequestException">The session is somebody else's.</exception>
-    public static async ValueTask<WriteHeaders> ReadAsync(HttpContext context)
+    public static ValueTask<WriteHeaders> ReadAsync(HttpContext context)
     {
         var read = Read(context);
         return read.Options is not { Session: null, IdempotencyKey: null } && Owner.Of(context) is { } owner
-            ? await owner.BindAsync(read.Options, context.RequestServices.GetRequiredService<ClusterClient>(), context.RequestAborted)
-            : read;
+            ? owner.BindAsync(read.Options, context.RequestServices.GetRequiredService<ClusterClient>(), context.RequestAborted)
+            : new(read);
     }
 
     private static WriteHeaders Read(HttpContext context)
