@@ -10,6 +10,9 @@ internal sealed class ThroughputPart(Lineup lineup, BenchOptions options)
 {
     private const int Many = 64;
 
+    /// <summary>Writes are the first load on a new process. Its rate keeps rising for a minute, too slowly to show from one round to the next.</summary>
+    private const int FirstWarmUpRounds = 30;
+
     private static readonly string[] Columns =
         ["Connections", "System", "Per second", "CPU, µs each", "Allocated, bytes each", "p50, ms", "p99, ms", "p99.9, ms", "Cold, per second", "Warm-up, s"];
 
@@ -34,7 +37,8 @@ internal sealed class ThroughputPart(Lineup lineup, BenchOptions options)
     /// <param name="target">The multiple of etcd's rate at <see cref="Many"/> connections.</param>
     private async Task<Section> MeasureAsync(string title, string unit, double target, int[] counts, Contender[] contenders, CancellationToken cancel)
     {
-        var (rows, details, cycles) = (new List<Comparison>(), new List<IReadOnlyList<string>>(), new Cycles(contenders, options.Rounds, options.Seconds));
+        var (rows, details) = (new List<Comparison>(), new List<IReadOnlyList<string>>());
+        var cycles = new Cycles(contenders, options.Rounds, options.Seconds, title == Workload.Writes.Name && !options.Quick ? FirstWarmUpRounds : 0);
         foreach (var connections in counts)
         {
             var results = await cycles.MeasureAsync(connections, cancel);

@@ -40,12 +40,13 @@ internal sealed record Contender(
 }
 
 /// <summary>Rounds of clients that repeat a cycle of requests, the contenders taking turns.</summary>
-internal sealed class Cycles(IReadOnlyList<Contender> contenders, int rounds, int seconds)
+/// <param name="leastWarmUpRounds">The round lengths for which a system with a JIT compiler warms up before it can count as steady.</param>
+internal sealed class Cycles(IReadOnlyList<Contender> contenders, int rounds, int seconds, int leastWarmUpRounds = 0)
 {
     /// <summary>A single connection takes too long to make a runtime compile what is used often.</summary>
     private const int WarmUpConnections = 64;
 
-    /// <summary>A warm-up ends after this many round lengths, steady or not.</summary>
+    /// <summary>A warm-up ends this many round lengths after its minimum, steady or not.</summary>
     private const int MostWarmUpRounds = 15;
 
     /// <summary>The rate is steady when it grows by less than this share, and the JIT compiler runs for less than this share of the time.</summary>
@@ -79,11 +80,12 @@ internal sealed class Cycles(IReadOnlyList<Contender> contenders, int rounds, in
         {
             slices.Add(await RunAsync(contender, connections, Slice, cancel));
         }
-        while (!IsSteady() && slices.Count < MostWarmUpRounds * seconds);
+        while (!IsSteady() && slices.Count < (leastWarmUpRounds + MostWarmUpRounds) * seconds);
 
         return new WarmUp(slices[0].Load.PerSecond, slices.Count, IsSteady());
 
         bool IsSteady() => slices.Count >= 2 * seconds
+            && (slices.Count >= leastWarmUpRounds * seconds || slices[0].Used?.CompilingSeconds is null or 0)
             && slices[^seconds..].TrueForAll(slice => (slice.Used?.CompilingSeconds ?? 0) < SteadyShare * Slice.TotalSeconds)
             && slices[^seconds..].Sum(slice => slice.Load.PerSecond) < (1 + SteadyShare) * slices[^(2 * seconds)..^seconds].Sum(slice => slice.Load.PerSecond);
     }
