@@ -30,7 +30,7 @@ internal sealed class DeferredEndpoints
     {
         if (context.GetEndpoint()?.Metadata.GetMetadata<Lazy<Target>>()?.Value is { } target)
         {
-            var isUnsupported = target.TakesJson && !string.IsNullOrEmpty(context.Request.ContentType) && !IsJson(context.Request);
+            var isUnsupported = target.TakesJson && !string.IsNullOrEmpty(context.Request.ContentType) && !JsonBody.IsJson(context.Request);
             context.SetEndpoint(isUnsupported ? UnsupportedMediaType : target.Endpoint);
             if (target.SizeLimit is { } limit && context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } body)
             {
@@ -59,8 +59,6 @@ internal sealed class DeferredEndpoints
         var metadata = new EndpointMetadataCollection(HttpMethods.IsGet(method) ? GetAndHead : new HttpMethodMetadata([method]), target);
         return new RouteEndpoint(NotSubstituted, route, HttpMethods.IsHead(method) ? -1 : 0, metadata, $"{method} {route.RawText}");
     }
-
-    private static bool IsJson(HttpRequest request) => request.ContentType == Answer.Json || request.HasJsonContentType();
 
     private static Task NotSubstituted(HttpContext context) => throw new InvalidOperationException($"{nameof(Substitute)} is missing from the pipeline.");
 
