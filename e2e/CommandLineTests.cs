@@ -141,6 +141,13 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
         """));
 
     [Fact]
+    public async Task Signal_thatArrivesAsTheCommandEnds_doesNotReplaceItsExitCode() => Assert.Equal("7 7 7", await terminal.RunAsync("""
+        for round in 1 2 3; do
+            code quorate lock late -- sh -c '(touch "$0"; while kill -USR1 $PPID; do :; done) & until test -e "$0"; do :; done; exit 7' $round
+        done
+        """));
+
+    [Fact]
     public async Task ExitCodes_areAsListed() => Assert.Equal("3 127 75 64 64 64 64 66 65 77 64 5 @a --try piped", await terminal.RunAsync("""
         code quorate lock a -- sh -c 'exit 3'
         code quorate lock a -- no-such-program

@@ -8,10 +8,15 @@ namespace Quorate.Cli;
 /// <summary>The code that runs in the supervisor's process.</summary>
 internal sealed partial class Supervisor
 {
+    /// <summary>
+    /// Never disposed. A signal for the command's group can reach this process after the command has ended, and must not replace the command's exit code.
+    /// </summary>
+    private static Signals? _signals;
+
     /// <param name="pipe">The inherited handle that delivers the variables, and then the deadlines.</param>
     public static int Run(string pipe, string[] command)
     {
-        using var signals = new Signals();
+        var signals = _signals = new Signals();
         Signals.LeadGroup();
         var start = StartOf(command);
         var parent = new BinaryReader(new FileStream(new SafeFileHandle(nint.Parse(pipe, CultureInfo.InvariantCulture), ownsHandle: true), FileAccess.Read));
