@@ -13,6 +13,7 @@ internal sealed class RedisConnection(RedisSyncOptions options, TimeProvider tim
     private readonly SemaphoreSlim _slots = new(options.MaxInFlight);
     private readonly SemaphoreSlim _connecting = new(1);
     private ConnectionMultiplexer? _connection;
+    private volatile bool _knowsTopology;
 
     public Task<T> AskAsync<T>(Func<IDatabase, Task<T>> ask, CancellationToken cancellation) =>
         RunAsync(connection => ask(connection.GetDatabase()), cancellation);
@@ -71,7 +72,7 @@ internal sealed class RedisConnection(RedisSyncOptions options, TimeProvider tim
         try
         {
             var connection = _connection ?? await ConnectAsync();
-            while (!connection.IsConnected)
+            while (!connection.IsConnected || !await KnowsTopologyAsync(connection))
             {
                 await Task.Delay(PollInterval, time, patience);
             }
@@ -82,6 +83,22 @@ internal sealed class RedisConnection(RedisSyncOptions options, TimeProvider tim
         {
             _slots.Release();
         }
+    }
+
+    /// <summary>
+    /// If the first connection attempt fails, the multiplexer later accepts commands before it has discovered a cluster. It then has no hash slots.
+    /// </summary>
+    /// <returns>False while another discovery is in progress.</returns>
+    private async ValueTask<bool> KnowsTopologyAsync(ConnectionMultiplexer connection)
+    {
+        if (!_knowsTopology && (!LacksSlots() || await connection.ConfigureAsync()))
+        {
+            _knowsTopology = true;
+        }
+
+        return _knowsTopology;
+
+        bool LacksSlots() => connection.HashSlot("any") < 0 && connection.GetServers().Any(server => server.ServerType == ServerType.Cluster);
     }
 
     private async Task<ConnectionMultiplexer> ConnectAsync()

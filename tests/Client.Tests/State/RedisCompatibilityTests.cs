@@ -19,6 +19,22 @@ public sealed class RedisCompatibilityTests
     public Task Backend_OnAValkeyCluster_ServesValuesMessagesAndLocksOfAnyName() => ClusterAsync(RedisServer.Valkey);
 
     [RedisFact]
+    public async Task Backend_ThatConnectsToAClusterLate_WaitsForItsTopology()
+    {
+        var servers = await RedisServer.StartClusterAsync(RedisServer.Program);
+        await using RedisServer low = servers.Low, high = servers.High;
+        var clock = new EagerPolls();
+        await using var backend = new RedisSyncBackend(new() { ConnectionString = low.Address, Timeout = Eventually.Deadline }, clock);
+        low.Pause();
+
+        var acquired = backend.TryAcquireLockAsync("door", "me", Long);
+        await clock.Polled.Task.WaitAsync(Eventually.Deadline);
+        low.Continue();
+
+        Assert.NotNull(await acquired);
+    }
+
+    [RedisFact]
     public async Task Backend_WhoseDatabaseCannotBeSelected_FailsInsteadOfUsingDatabaseZero()
     {
         await using var redis = await RedisServer.StartAsync();
@@ -78,5 +94,22 @@ public sealed class RedisCompatibilityTests
         await using var subscription = await backend.SubscribeAsync(name);
         await backend.PublishAsync(name, One);
         Assert.Equal(1, (await subscription.ReadAllAsync(deadline.Token).FirstAsync()).GetInt32());
+    }
+
+    /// <summary>Ends each poll interval at once, so that a request is sent as soon as the connection opens. Polls begin after a failed attempt.</summary>
+    private sealed class EagerPolls : TimeProvider
+    {
+        public TaskCompletionSource Polled { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            if (dueTime < Eventually.Deadline)
+            {
+                Polled.TrySetResult();
+                dueTime = TimeSpan.Zero;
+            }
+
+            return base.CreateTimer(callback, state, dueTime, period);
+        }
     }
 }
