@@ -14,7 +14,7 @@ command -v afl-fuzz >/dev/null || fail "afl-fuzz is missing. On Debian and Ubunt
 
 work=$PWD/artifacts/fuzz
 built=tests/Fuzz/bin/Release/net10.0
-dotnet build tests/Fuzz -c Release -p:Precompile=false --nologo -v quiet >&2 || fail "The build failed."
+dotnet build tests/Fuzz -c Release --nologo -v quiet >&2 || fail "The build failed."
 [ -x "$work/tools/sharpfuzz" ] || dotnet tool install SharpFuzz.CommandLine --version 2.3.0 --tool-path "$work/tools" >&2 || fail "SharpFuzz is missing."
 
 rm -rf "${work:?}/bin" "$work/seeds"

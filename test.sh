@@ -275,7 +275,7 @@ main() {
 
   say "Building"
   [ ${#projects[@]} -gt 1 ] || target=${projects[0]}
-  phase build dotnet build "$target" -c $configuration -p:RunAnalyzers=true --nologo -v quiet &
+  phase build dotnet build "$target" -c $configuration -p:RunAnalyzers=true -p:TreatWarningsAsErrors=true --nologo -v quiet &
   build=$!
   if [ -n "$quick" ]; then
     export QUORATE_TEST_SERVERS=off

@@ -4,12 +4,6 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Quorate.Client;
 
-#if FAST_BUILD
-/// <summary>Uses reflection, because generating and compiling the metadata takes longer than the rest of this project.</summary>
-internal static class ClientJson
-{
-    private static readonly DefaultJsonTypeInfoResolver Resolver = new();
-#else
 /// <summary>Everything that the client sends and is answered, so that it needs no reflection. A test finds what is missing here.</summary>
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(AccountView)), JsonSerializable(typeof(AckRequest)), JsonSerializable(typeof(AcquireLockRequest)), JsonSerializable(typeof(AcquireLockResponse))]
@@ -91,7 +85,6 @@ internal static class ClientJson
 internal sealed partial class ClientJson : JsonSerializerContext
 {
     private static readonly ClientJson Resolver = new();
-#endif
 
     public static readonly JsonSerializerOptions Contract = ContractJson.Configure(new() { TypeInfoResolver = Resolver, Converters = { new CompactValues() } });
 

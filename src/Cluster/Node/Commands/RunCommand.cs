@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Reflection;
 using System.Runtime.InteropServices;
 using Quorate.Node.Clients;
-using Quorate.Node.Hosting;
 using Quorate.Node.Transport;
 
 namespace Quorate.Node.Commands;
@@ -30,7 +29,6 @@ internal static class RunCommand
         node.SetPeers(settings.Peers);
         node.Failed += failure => end.TrySetResult(failure);
         Warmup.Run();
-        Gen0Ballast.Start();
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
         using var probes = settings.Probes is { } address ? Probes.Serve(address, node) : null;

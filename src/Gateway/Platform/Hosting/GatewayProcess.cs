@@ -2,7 +2,6 @@ using System.Net.Sockets;
 using System.Text;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
-using Quorate.Node.Hosting;
 
 namespace Quorate.Gateway.Hosting;
 
@@ -25,7 +24,6 @@ internal static class GatewayProcess
         {
             await using var app = build(CommandLine.Translate(args));
             await StartAsync(app);
-            Gen0Ballast.Start();
             Console.Out.WriteLine(Banner.Text(
                 app.Services.GetRequiredService<RegionSet>(),
                 app.Urls,
