@@ -44,7 +44,6 @@ internal static class QuorateApi
         app.UseMiddleware<Heartbeat>();
         app.UseMiddleware<ProblemMiddleware>();
         app.UseRouting();
-        app.Use(DeferredEndpoints.Substitute);
         app.UseMiddleware<AllowedMethods>();
         app.UseWhen(AnswerCompression.IsFor, branch => branch.UseResponseCompression());
         app.UseMiddleware<NotModified>();
@@ -79,7 +78,6 @@ internal static class QuorateApi
         var api = app.MapGroup("").AnswersHead().WaitsForApprovals().AnswersForRegions().WithMetadata(new RequestSizeLimitAttribute(options.MaxPayloadBytes));
         var sources = ((IEndpointRouteBuilder)app).DataSources;
         var group = sources.Last();
-        DeferredEndpoints.ApplyTo(api);
         Heartbeat.Describe(api);
         InputCheck.ApplyTo(api);
         foreach (var feature in app.Services.GetServices<FeatureRoutes>())

@@ -77,8 +77,7 @@ public sealed class ClusterFixture : IAsyncLifetime, IAsyncDisposable
 
     internal IEnumerable<QuorateNode> Followers => Nodes.Except([Leader]);
 
-    internal IReadOnlyList<Endpoint> Endpoints =>
-        [.. _app.Services.GetRequiredService<EndpointDataSource>().Endpoints.Select(Gateway.Api.DeferredEndpoints.Resolve)];
+    internal IReadOnlyList<Endpoint> Endpoints => _app.Services.GetRequiredService<EndpointDataSource>().Endpoints;
 
     /// <summary>Starts a cluster that the test has for itself.</summary>
     /// <param name="settings">As on the command line: <c>--Gateway:MaxPayloadBytes=2048</c>. Nobody signs in, unless they say so.</param>

@@ -1,5 +1,4 @@
 using System.Reflection;
-using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http.Metadata;
 
 namespace Quorate.Gateway.Api;
@@ -11,9 +10,6 @@ namespace Quorate.Gateway.Api;
 /// <param name="etag">Sent as <c>ETag</c>, quotes included; null: none.</param>
 internal sealed class Answer<T>(T value, string? etag = null) : IResult, IEndpointMetadataProvider
 {
-    private static readonly Action<Utf8JsonWriter, T> Write = (FrequentResponses.Default.GetTypeInfo(typeof(T)) as JsonTypeInfo<T>)?.SerializeHandler
-        ?? ((writer, value) => JsonSerializer.Serialize(writer, value, ContractJson.Options));
-
     public static void PopulateMetadata(MethodInfo method, EndpointBuilder builder) => builder.Metadata.Add(Answer.Produces<T>());
 
     public Task ExecuteAsync(HttpContext context)
@@ -25,7 +21,7 @@ internal sealed class Answer<T>(T value, string? etag = null) : IResult, IEndpoi
         }
 
         using var writer = new Utf8JsonWriter(context.Response.BodyWriter);
-        Write(writer, value);
+        JsonSerializer.Serialize(writer, value, ContractJson.Options);
         return Task.CompletedTask;
     }
 }

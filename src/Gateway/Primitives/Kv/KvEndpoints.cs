@@ -12,12 +12,8 @@ internal static class KvEndpoints
             .Needs(AccessAreas.Keys);
         keys.MapQuery("", ListKeys);
         routes.MapQuery(Routes.KvFolders, ListKeyFolders).WithTags("Key-value").Needs(AccessAreas.Keys);
-        keys.MapQuery("/{key}", GetKey, KvProblems.KeyNotFound).AnswersWithETag()
-            .WithShortcut(context => SegmentName.TryRead(context, "key") is { } key ? GetKey(key) : null);
-        keys.MapCommand(HttpMethods.Put, "/{key}", PutKey, ApiProblems.RevisionMismatch, ApiProblems.InsufficientFunds).AnswersWithETag()
-            .WithShortcut(context => SegmentName.TryRead(context, "key") is { } key && PutKeyBody.TryRead(context) is { } body
-                ? PutKey(key, body, Precondition.Read(context.Request.Headers))
-                : null);
+        keys.MapQuery("/{key}", GetKey, KvProblems.KeyNotFound).AnswersWithETag();
+        keys.MapCommand(HttpMethods.Put, "/{key}", PutKey, ApiProblems.RevisionMismatch, ApiProblems.InsufficientFunds).AnswersWithETag();
         keys.MapCommand(HttpMethods.Delete, "/{key}", DeleteKey, KvProblems.KeyNotFound, ApiProblems.RevisionMismatch);
         keys.MapQuery("/{key}/history", ListKeyRevisions, KvProblems.KeyNotFound);
         keys.MapQuery("/{key}/history/{revision}", GetKeyRevision, KvProblems.KeyNotFound);

@@ -22,9 +22,6 @@ internal sealed record PutKeyBody(ReadOnlyMemory<byte> Value, long? TtlMs, long?
     public static async ValueTask<PutKeyBody?> BindAsync(HttpContext context, ParameterInfo parameter) =>
         await JsonBody.ParseAsync(context, Parse);
 
-    /// <returns>Null if the body needs <see cref="BindAsync"/>.</returns>
-    public static PutKeyBody? TryRead(HttpContext context) => JsonBody.TryParseArrived(context.Request, Parse);
-
     /// <param name="session">As <see cref="Session"/>.</param>
     public static Command ToCommand(KvPut put, long? session) => session is { } id ? new KvPutInSession(put, id) : put;
 

@@ -24,13 +24,10 @@ internal static class LockEndpoints
         named.MapQuery("/history", GetLockHistory, LockProblems.LockNotFound);
         named.MapCommand(HttpMethods.Delete, "", ForceReleaseLock, LockProblems.LockNotFound).Needs(AccessAreas.Locks, AccessLevels.Manage)
             .WithMetadata(new RevisionOf((state, name, _) => state.Locks.Get(name)?.NewestToken, (state, name) => state.Locks.Get(name)?.Holds.Max(hold => (long?)hold.Token)));
-        named.MapCommand(HttpMethods.Post, "/acquire", AcquireLock, NotGranted).WithShortcut(Plain((name, body) => AcquireLock(name, body.Acquire)));
-        named.MapCommand(HttpMethods.Post, "/renew", RenewLock).WithShortcut(Plain((name, body) => RenewLock(name, body.Renew)));
-        named.MapCommand(HttpMethods.Post, "/release", ReleaseLock).WithShortcut(Plain((name, body) => ReleaseLock(name, body.Release)));
+        named.MapCommand(HttpMethods.Post, "/acquire", AcquireLock, NotGranted);
+        named.MapCommand(HttpMethods.Post, "/renew", RenewLock);
+        named.MapCommand(HttpMethods.Post, "/release", ReleaseLock);
     }
-
-    private static Func<HttpContext, IResult?> Plain(Func<SegmentName, PlainLockBody, IResult> handler) => context =>
-        SegmentName.TryRead(context, "name") is { } name && PlainLockBody.TryRead(context) is { } body ? handler(name, body) : null;
 
     /// <summary>Lists the locks that have holders or waiters.</summary>
     private static Query<Page<LockView>> ListLocks(TableQuery<LockState, LocksTable> query) =>

@@ -59,7 +59,7 @@ internal static class ApprovalFeature
     {
         var (rules, errors) = (app.Services.GetRequiredService<ApprovalRules>(), new List<string>());
         var known = rules.Operations.Count == 0 ? [] : ((IEndpointRouteBuilder)app).DataSources.SelectMany(source => source.Endpoints)
-            .Select(DeferredEndpoints.Resolve).Where(CanBeHeld)
+            .Where(CanBeHeld)
             .Select(endpoint => endpoint.Metadata.GetMetadata<IEndpointNameMetadata>()?.EndpointName).ToHashSet();
         errors.AddRange(rules.Operations.Where(operation => !known.Contains(operation)).Select(operation =>
             $"{GatewaySettings.ApprovalOperations.Key} contains '{operation}', which cannot require approval. "

@@ -16,32 +16,7 @@ internal static class JsonBody
     public delegate T Parser<out T>(in ReadOnlySequence<byte> body);
 
     /// <summary>Whether the request declares a JSON body. The usual header is recognized without parsing it.</summary>
-    public static bool IsJson(HttpRequest request) => IsUsualJson(request) || request.HasJsonContentType();
-
-    /// <summary>Parses a body that has arrived in one piece, and consumes it. Does not wait.</summary>
-    /// <returns>Null for any other body, for one that is not JSON, and if the parser returns null. The body is then left for the next reader.</returns>
-    public static T? TryParseArrived<T>(HttpRequest request, Parser<T?> parse)
-        where T : class
-    {
-        if (request.ContentLength is not > 0 || !IsUsualJson(request) || request.BodyReader is var reader && !reader.TryRead(out var read))
-        {
-            return null;
-        }
-
-        T? parsed = null;
-        try
-        {
-            return parsed = read is { IsCompleted: true, Buffer.IsSingleSegment: true } ? parse(read.Buffer) : null;
-        }
-        catch (Exception error) when (error is JsonException or InvalidOperationException)
-        {
-            return null;
-        }
-        finally
-        {
-            reader.AdvanceTo(parsed is null ? read.Buffer.Start : read.Buffer.End);
-        }
-    }
+    public static bool IsJson(HttpRequest request) => request.ContentType is Answer.Json or "application/json; charset=utf-8" || request.HasJsonContentType();
 
     /// <summary>Waits for the whole body and parses it while it is still in the pipe's buffers.</summary>
     /// <param name="parse">May throw <see cref="JsonException"/> for what is not JSON.</param>
@@ -79,8 +54,6 @@ internal static class JsonBody
             }
         }
     }
-
-    private static bool IsUsualJson(HttpRequest request) => request.ContentType is Answer.Json or "application/json; charset=utf-8";
 
     /// <summary>The JSON reader finds an escaped half of a surrogate pair only when a name is compared or a string is decoded.</summary>
     private static bool IsUndecodableText(Exception error) =>

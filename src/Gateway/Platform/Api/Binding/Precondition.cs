@@ -14,16 +14,14 @@ internal sealed record Precondition(long? Expected) : IBindable<Precondition>
 
     private static readonly Precondition None = new(Expected: null);
 
-    public static ValueTask<Precondition?> BindAsync(HttpContext context, ParameterInfo parameter) => new(Read(context.Request.Headers));
-
     /// <exception cref="InvalidArgumentException">A header is not valid; the field is its name.</exception>
-    public static Precondition Read(IHeaderDictionary headers)
+    public static ValueTask<Precondition?> BindAsync(HttpContext context, ParameterInfo parameter)
     {
-        var ifMatch = headers.IfMatch;
-        var ifNoneMatch = headers.IfNoneMatch;
+        var ifMatch = context.Request.Headers.IfMatch;
+        var ifNoneMatch = context.Request.Headers.IfNoneMatch;
         if (ifMatch.Count == 0 && ifNoneMatch.Count == 0)
         {
-            return None;
+            return ValueTask.FromResult<Precondition?>(None);
         }
 
         if (ifMatch.Count > 0 && ifNoneMatch.Count > 0)
@@ -32,7 +30,7 @@ internal sealed record Precondition(long? Expected) : IBindable<Precondition>
         }
 
         var expected = ifMatch.Count > 0 ? ReadIfMatch(ifMatch.ToString()) : ReadIfNoneMatch(ifNoneMatch.ToString());
-        return new Precondition(expected);
+        return ValueTask.FromResult<Precondition?>(new Precondition(expected));
     }
 
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter)

@@ -24,15 +24,11 @@ internal sealed class SegmentName : IBindable<SegmentName>
     public static ValueTask<SegmentName?> BindAsync(HttpContext context, ParameterInfo parameter)
     {
         var (field, method) = (parameter.Name!, context.Request.Method);
-        var name = NameIn(context, field);
+        var name = Names.RequireReference(field, Decode((string)context.Request.RouteValues[field]!, field));
         return !Names.IsReserved(name) || HttpMethods.IsGet(method) || HttpMethods.IsHead(method) || HttpMethods.IsDelete(method)
             ? new(new SegmentName(name))
             : RequireStoredAsync(context, field, name);
     }
-
-    /// <returns>Null for a reserved name, which needs <see cref="BindAsync"/>.</returns>
-    /// <exception cref="InvalidArgumentException">The segment is not valid.</exception>
-    public static SegmentName? TryRead(HttpContext context, string field) => NameIn(context, field) is var name && !Names.IsReserved(name) ? new(name) : null;
 
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter)
     {
@@ -54,9 +50,6 @@ internal sealed class SegmentName : IBindable<SegmentName>
 
         return Unescape(segment, field);
     }
-
-    private static string NameIn(HttpContext context, string field) =>
-        Names.RequireReference(field, Decode((string)context.Request.RouteValues[field]!, field));
 
     private static async ValueTask<SegmentName?> RequireStoredAsync(HttpContext context, string field, string name)
     {

@@ -14,18 +14,7 @@ internal static class OpenApiSetup
     /// <summary>In OpenAPI 3.0 a schema without a type cannot say so otherwise.</summary>
     private static readonly Dictionary<string, IOpenApiExtension> CanBeNull = new() { ["nullable"] = new JsonNodeExtension(true) };
 
-    public static IServiceCollection AddQuorateOpenApi(this IServiceCollection services)
-    {
-        // The framework's describer would see only the placeholders of deferred endpoints.
-        var describer = services.AddEndpointsApiExplorer().Single(service => service.ServiceType == typeof(IApiDescriptionProvider));
-        services.Remove(describer);
-        services.AddTransient(provider =>
-        {
-            var endpoints = new DefaultEndpointDataSource(provider.GetRequiredService<EndpointDataSource>().Endpoints.Select(DeferredEndpoints.Resolve));
-            return (IApiDescriptionProvider)ActivatorUtilities.CreateInstance(provider, describer.ImplementationType!, endpoints);
-        });
-        return services.AddSwaggerGen(Configure);
-    }
+    public static IServiceCollection AddQuorateOpenApi(this IServiceCollection services) => services.AddEndpointsApiExplorer().AddSwaggerGen(Configure);
 
     public static WebApplication MapQuorateOpenApi(this WebApplication app)
     {
