@@ -24,7 +24,7 @@ for target in "${targets[@]}"; do
 done
 
 cp -r $built "$work/bin"
-for assembly in Quorate.Core quorate-node Quorate.Engines Quorate.Client Quorate.Gateway; do
+for assembly in Quorate.Core quorate-node Quorate.Logs Quorate.Client Quorate.Server; do
   "$work/tools/sharpfuzz" "$work/bin/$assembly.dll" || fail "$assembly could not be instrumented."
 done
 

@@ -22,7 +22,7 @@ internal static class GatewayApplication
         builder.AddAudit();
         builder.AddApprovals();
         builder.AddLive();
-        builder.Services.AddQuorateApi();
+        builder.Services.AddQuorateApi(GatewayFeatures.Modules);
         builder.Services.AddDashboard(options =>
         {
             options.GatewayUrl = address;

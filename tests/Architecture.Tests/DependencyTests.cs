@@ -20,11 +20,16 @@ public sealed class DependencyTests
     private const string Byzantine = "Quorate.Byzantine";
     private const string Node = "Quorate.Node";
     private const string Gateway = "Quorate.Gateway";
+    private const string Logs = "Quorate.Logs";
+    private const string Server = "Quorate.Server";
+    private const string Backends = "Quorate.Gateway.Backends";
+    private const string Consortium = "Quorate.Gateway.Consortium";
+    private const string Operations = "Quorate.Gateway.Operations";
     private const string Dashboard = "Quorate.Dashboard";
 
     private static readonly Dictionary<string, string[]> Allowed = new()
     {
-        ["Quorate.Cli"] = [Core, Contracts, Client, Node, Gateway, Tendermint, Peers, Byzantine],
+        ["Quorate.Cli"] = [Core, Contracts, Client, Node, Gateway, Server, Backends, Consortium, Tendermint, Peers, Byzantine],
         [Core] = [],
         [Contracts] = [],
         [Client] = [Contracts],
@@ -35,10 +40,15 @@ public sealed class DependencyTests
         [Tendermint] = [Core],
         [Peers] = [],
         [Node] = [Core, Contracts],
-        [Engines] = [Core, Contracts, Node],
-        [Byzantine] = [Core, Contracts, Node, Engines, Tendermint, Peers],
-        [ClientKafka] = [Client, Contracts, Core, Node, Engines],
-        [Gateway] = [Core, Contracts, Client, Node, Engines, Dashboard, Tendermint, Byzantine],
+        [Logs] = [Core, Contracts, Node],
+        [Engines] = [Core, Contracts, Node, Logs],
+        [Byzantine] = [Core, Contracts, Node, Logs, Tendermint, Peers],
+        [ClientKafka] = [Client, Contracts, Core, Node, Logs, Engines],
+        [Server] = [Core, Contracts, Client, Node, Logs],
+        [Backends] = [Core, Contracts, Client, Node, Logs, Server, Engines],
+        [Consortium] = [Core, Contracts, Client, Node, Logs, Server, Tendermint, Byzantine],
+        [Operations] = [Core, Contracts, Client, Node, Logs, Server, Backends],
+        [Gateway] = [Core, Contracts, Node, Server, Backends, Consortium, Operations, Dashboard],
         [Dashboard] = [Client, Contracts],
     };
 
@@ -74,6 +84,23 @@ public sealed class DependencyTests
     [Fact]
     public void CoreAndContracts_Packages_AreNone() =>
         Assert.All(WithoutPackages, name => Assert.Empty(Find(name).Packages));
+
+    [Theory]
+    [InlineData("MudBlazor")]
+    [InlineData("Kafka")]
+    [InlineData("etcd")]
+    [InlineData("MailKit")]
+    [InlineData("Npgsql")]
+    [InlineData("Sqlite")]
+    [InlineData("Nethereum")]
+    [InlineData("NSec")]
+    public void PackageOfAModule_ReachesTheHostButNotTheServer(string name)
+    {
+        Assert.Contains(PackagesOf(Gateway), package => package.Contains(name, StringComparison.Ordinal));
+        Assert.DoesNotContain(PackagesOf(Server), package => package.Contains(name, StringComparison.Ordinal));
+    }
+
+    private static IEnumerable<string> PackagesOf(string name) => Find(name).Packages.Concat(Find(name).Projects.SelectMany(PackagesOf));
 
     private static ProjectFile Find(string name) => ProjectFile.Shipped.Single(project => project.Name == name);
 }

@@ -1,12 +1,12 @@
 namespace Quorate.Architecture.Tests;
 
-/// <summary>A layer of the gateway uses only the layers below it. The files directly in the project's folder compose the layers.</summary>
+/// <summary>A layer of the server uses only the layers below it. The files directly in the project's folder compose the layers.</summary>
 public sealed class GatewayLayerTests
 {
-    private const string Project = "src/Gateway";
+    private const string Project = "src/Gateway/Server";
 
     /// <summary>From the bottom up, as in docs/ARCHITECTURE.md.</summary>
-    private static readonly string[] Layers = ["Platform", "Primitives", "Security", "Cluster", "Replication", "Operations"];
+    private static readonly string[] Layers = ["Platform", "Primitives", "Security", "Cluster", "Replication"];
 
     private static readonly Dictionary<string, string> Sources =
         Repository.Files(Project, "*.cs").ToDictionary(path => path[(Project.Length + 1)..], Repository.Read);
@@ -19,11 +19,12 @@ public sealed class GatewayLayerTests
     public void Layers_UseNoLayerAboveThem() => AssertNone(UpwardReferences(Sources));
 
     [Fact]
-    public void DatabaseLibraries_AreUsedByOperationsOnly() => AssertNone(
+    public void Primitives_DoNotAskForTheMode() => AssertNone(
         from source in Sources
-        where LevelOf(source.Key) < Array.IndexOf(Layers, "Operations")
-        where source.Value.Contains("Data.Sqlite", StringComparison.Ordinal) || source.Value.Contains("Npgsql", StringComparison.Ordinal)
-        select source.Key);
+        where source.Key.StartsWith("Primitives/", StringComparison.Ordinal)
+        from word in new SourceFile(source.Key, source.Value, []).Words
+        where word.Contains("Byzantine", StringComparison.Ordinal) || word.Contains("Consortium", StringComparison.Ordinal)
+        select $"{source.Key} names {word}");
 
     [Theory]
     [InlineData("using Quorate.Gateway.Archive;", "Store store;", "Store")]
@@ -37,7 +38,7 @@ public sealed class GatewayLayerTests
         var found = UpwardReferences(new()
         {
             ["Root.cs"] = "namespace Quorate.Gateway;\nclass Root(Archive.Store store);",
-            ["Operations/Archive/Store.cs"] = "namespace Quorate.Gateway.Archive;\nclass Store { public static int Archived(this int count) => 0; }",
+            ["Replication/Archive/Store.cs"] = "namespace Quorate.Gateway.Archive;\nclass Store { public static int Archived(this int count) => 0; }",
             ["Primitives/Locks/One.cs"] = $"{directive}\nnamespace Quorate.Gateway.Locks;\nclass One {{ {member}\n}}",
         });
 
@@ -50,7 +51,7 @@ public sealed class GatewayLayerTests
 
     private static IEnumerable<string> UpwardReferences(Dictionary<string, string> sources)
     {
-        var globalUsings = ProjectFile.Shipped.Single(project => project.Name == "Quorate.Gateway").Usings;
+        var globalUsings = ProjectFile.Load("src/Gateway/Module.props").Usings;
         var files = sources.Select(source => new SourceFile(source.Key, source.Value, globalUsings)).ToList();
 
         // A partial class belongs to the lowest layer that declares a part of it.

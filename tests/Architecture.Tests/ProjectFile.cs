@@ -13,7 +13,7 @@ internal sealed record ProjectFile(
 
     public static IEnumerable<ProjectFile> Shipped => All.Where(project => project.Path.StartsWith("src/", StringComparison.Ordinal));
 
-    private static ProjectFile Load(string path)
+    public static ProjectFile Load(string path)
     {
         var document = XDocument.Parse(Repository.Read(path));
         var name = System.IO.Path.GetFileNameWithoutExtension(path);

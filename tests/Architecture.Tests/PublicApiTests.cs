@@ -13,11 +13,15 @@ public sealed class PublicApiTests
 {
     private const string Baseline = "tests/Architecture.Tests/released-api.txt";
     private const string Obligation = " must supply ";
+    private const string Forwarded = " (forwarded, contained in Quorate.Server)";
     private const BindingFlags Declared =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
     private static readonly string[] Implementation =
-        ["Quorate.Byzantine", "Quorate.Cli", "Quorate.Dashboard", "Quorate.Engines", "Quorate.Peers", "Quorate.Tendermint"];
+    [
+        "Quorate.Byzantine", "Quorate.Cli", "Quorate.Dashboard", "Quorate.Engines", "Quorate.Peers", "Quorate.Tendermint", "Quorate.Logs",
+        "Quorate.Server", "Quorate.Gateway.Backends", "Quorate.Gateway.Consortium", "Quorate.Gateway.Operations",
+    ];
 
     /// <summary>Only the members in their baselines are promised.</summary>
     private static readonly string[] MostlyImplementation = ["Quorate.Core", "Quorate.Node"];
@@ -39,6 +43,15 @@ public sealed class PublicApiTests
         Packages.SelectMany(package => Repository.Lines(Beside(package, "PublicAPI.Unshipped.txt"))),
         line => line.StartsWith("*REMOVED*", StringComparison.Ordinal));
 
+    /// <summary>The baseline of Quorate.Gateway covers only the types that it forwards.</summary>
+    [Theory]
+    [InlineData("Quorate.Server")]
+    [InlineData("Quorate.Gateway.Backends")]
+    [InlineData("Quorate.Gateway.Consortium")]
+    [InlineData("Quorate.Gateway.Operations")]
+    public void PublicTypesOfAModule_AreForwardedByTheHost(string module) =>
+        Assert.Empty(Assembly.Load(module).GetExportedTypes().Except(Assembly.Load("Quorate.Gateway").GetForwardedTypes()));
+
     /// <summary>The baseline omits this constant, because the analyzer would freeze its value.</summary>
     [Fact]
     public void HelpText_IsStillAConstant() => Assert.True(typeof(Gateway.Hosting.CommandLine).GetField("Help")?.IsLiteral);
@@ -55,8 +68,10 @@ public sealed class PublicApiTests
 
     private static IEnumerable<string> Describe(ProjectFile package)
     {
-        var shipped = Encoding.UTF8.GetBytes(Repository.Read(Beside(package, "PublicAPI.Shipped.txt")).ReplaceLineEndings("\n"));
-        var types = MostlyImplementation.Contains(package.Name) ? [] : Assembly.Load(package.AssemblyName).GetExportedTypes();
+        var shipped = Encoding.UTF8.GetBytes(Repository.Read(Beside(package, "PublicAPI.Shipped.txt")).ReplaceLineEndings("\n").Replace(Forwarded, ""));
+        var assembly = Assembly.Load(package.AssemblyName);
+        var types = MostlyImplementation.Contains(package.Name) ? []
+            : assembly.GetExportedTypes().Concat(assembly.GetForwardedTypes().Where(type => type.IsVisible));
         return types.SelectMany(Describe)
             .Append($"{package.Name} has a PublicAPI.Shipped.txt with SHA-256 {Convert.ToHexStringLower(SHA256.HashData(shipped))}");
     }

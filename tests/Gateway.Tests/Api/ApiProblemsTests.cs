@@ -93,7 +93,7 @@ public sealed class ApiProblemsTests
         Assert.True(problem.RetryAfterMs > 0);
     }
 
-    private static IEnumerable<ProblemKind> Kinds => typeof(ProblemKind).Assembly.GetTypes()
+    private static IEnumerable<ProblemKind> Kinds => GatewayAssemblies.Types
         .SelectMany(type => type.GetFields(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static))
         .Where(each => each.FieldType == typeof(ProblemKind))
         .Select(each => (ProblemKind)each.GetValue(null)!);

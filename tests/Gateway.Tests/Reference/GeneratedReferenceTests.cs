@@ -22,7 +22,7 @@ public sealed class GeneratedReferenceTests
             .Descendants("member").ToLookup(member => (string?)member.Attribute("name"), member => member.Element("summary"));
         var meanings = typeof(ErrorCodes).GetFields().ToDictionary(
             field => (string)field.GetRawConstantValue()!, field => comments[$"F:{typeof(ErrorCodes).FullName}.{field.Name}"].SingleOrDefault());
-        var rows = typeof(ProblemKind).Assembly.GetTypes().SelectMany(type => type.GetFields(AnyStatic))
+        var rows = GatewayAssemblies.Types.SelectMany(type => type.GetFields(AnyStatic))
             .Where(field => field.FieldType == typeof(ProblemKind)).Select(field => (ProblemKind)field.GetValue(null)!).Distinct()
             .OrderBy(kind => kind.Status).ThenBy(kind => kind.Code, StringComparer.Ordinal)
             .Select(kind => new[]
@@ -47,7 +47,8 @@ public sealed class GeneratedReferenceTests
     public void LogEvents_AreCurrent()
     {
         var events = Directory.GetFiles(AppContext.BaseDirectory, "*.dll").Select(Path.GetFileNameWithoutExtension)
-            .Where(name => name is "Quorate.Gateway" or "Quorate.Dashboard" or "Quorate.Engines").Select(name => Assembly.Load(name!))
+            .Where(name => name is "Quorate.Dashboard" or "Quorate.Engines" or "Quorate.Logs").Select(name => Assembly.Load(name!))
+            .Concat(GatewayAssemblies.All)
             .Append(typeof(NodeCommandLine).Assembly)
             .Append(typeof(global::Quorate.Byzantine.ByzantineMember).Assembly)
             .SelectMany(assembly => assembly.GetTypes())

@@ -52,15 +52,12 @@ public sealed class GeneratedTextTests
             lines.AddRange(Entry(NameOf(setting), setting.Option is null ? Summary(setting) : $"The same as {setting.Option}."));
         }
 
-        AssertCurrent("src/Gateway/Platform/Hosting/CommandLine.Help.cs", $$""""
+        AssertCurrent("src/Gateway/Server/Platform/Hosting/CommandLine.Help.cs", $$""""
             // Generated from GatewaySettings: {{Update}}
-            using System.Diagnostics.CodeAnalysis;
-
             namespace Quorate.Gateway.Hosting;
 
             public static partial class CommandLine
             {
-                [SuppressMessage("ApiDesign", "RS0016", Justification = "The constant is public API, but its wording is not.")]
                 public const string Help = """
             {{string.Join('\n', lines.Select(line => line.Length == 0 ? "" : $"        {line}"))}}
                     """;

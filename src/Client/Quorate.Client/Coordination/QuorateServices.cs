@@ -14,7 +14,8 @@ namespace Microsoft.Extensions.DependencyInjection;
 public static class QuorateServices
 {
     // By name, so that an application that only talks to gateways ships no server.
-    private const string Server = "Quorate.Gateway.InProcessGateway, Quorate.Gateway";
+    private const string Gateway = "Quorate.Gateway.InProcessGateway, Quorate.Gateway";
+    private const string Server = "Quorate.Gateway.InProcessServer, Quorate.Server";
 
     /// <summary>For gateways that run elsewhere.</summary>
     /// <param name="connection">See <see cref="QuorateConnection.Parse"/>.</param>
@@ -42,11 +43,11 @@ public static class QuorateServices
 
     /// <summary>For tests: the real API and state machine over a log in memory, without a port. It replaces an earlier <c>AddQuorate</c>.</summary>
     /// <param name="cluster">Providers that give the same name share their state as replicas do, until the process ends. Null: a state of its own.</param>
-    /// <exception cref="InvalidOperationException">The project does not reference Quorate.Gateway.</exception>
+    /// <exception cref="InvalidOperationException">The project does not reference Quorate.Server or Quorate.Gateway.</exception>
     public static IServiceCollection AddQuorateInMemory(this IServiceCollection services, string? cluster = null)
     {
-        var open = Type.GetType(Server)?.GetMethod("OpenInMemory")!.CreateDelegate<Func<string?, ILoggerFactory, HttpClient>>()
-            ?? throw new InvalidOperationException("To run Quorate in memory, reference Quorate.Gateway from the test project.");
+        var open = (Type.GetType(Gateway) ?? Type.GetType(Server))?.GetMethod("OpenInMemory")!.CreateDelegate<Func<string?, ILoggerFactory, HttpClient>>()
+            ?? throw new InvalidOperationException("To run Quorate in memory, reference Quorate.Server or Quorate.Gateway from the test project.");
         return services.RemoveAll<IValidateOptions<QuorateOptions>>().AddOver(provider => open(cluster, provider.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance), token: null);
     }
 
@@ -69,9 +70,9 @@ public static class QuorateServices
             return services.AddQuorate(connection);
         }
 
-        var open = Type.GetType(Server)?.GetMethod("Open")!.CreateDelegate<Func<IConfiguration, ILoggerFactory, HttpClient>>()
+        var open = (Type.GetType(Gateway) ?? Type.GetType(Server))?.GetMethod("Open")!.CreateDelegate<Func<IConfiguration, ILoggerFactory, HttpClient>>()
             ?? throw new InvalidOperationException(
-                $"To run Quorate in this process, reference Quorate.Gateway. To connect to a gateway, set {Deployment.GatewayKey}.");
+                $"To run Quorate in this process, reference Quorate.Server or Quorate.Gateway. To connect to a gateway, set {Deployment.GatewayKey}.");
         return services.AddOver(provider => open(configuration, provider.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance), token: null);
     }
 

@@ -45,6 +45,8 @@ public sealed class EtcdEngine : ILogEngine
         return new(copies, (voters.Length / 2) + 1) { Limitations = [.. limitations.OfType<string>()] };
     }
 
+    public string Describe(Exception error) => error is RpcException { Status: var status } ? status.DebugException?.Message ?? status.Detail : error.Message;
+
     public void Dispose() => _etcd.Dispose();
 
     private async Task<bool> ServesKubernetesAsync(CancellationToken cancel)

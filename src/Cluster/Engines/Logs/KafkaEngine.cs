@@ -76,6 +76,8 @@ public sealed class KafkaEngine : ILogEngine
             _needed);
     }
 
+    public string Describe(Exception error) => error is KafkaException kafka ? KafkaConnection.CauseOf(kafka).Reason : error.Message;
+
     public void Dispose() => _kafka.Dispose();
 
     private async Task<IEnumerable<string>> PrepareAsync(string topic, Metadata cluster)

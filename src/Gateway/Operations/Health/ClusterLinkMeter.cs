@@ -1,11 +1,10 @@
 using System.Diagnostics.Metrics;
-using Quorate.Gateway.Consortium;
 using Quorate.Gateway.Metrics;
 
 namespace Quorate.Gateway.Health;
 
 /// <summary>The instruments of links to other clusters. A closed link has no series, and neither has an unknown value.</summary>
-internal sealed class ClusterLinkMeter(ClusterClient cluster, TimeProvider time) : IInstruments
+internal sealed class ClusterLinkMeter(TimeProvider time, IConsortium? consortium = null) : IInstruments
 {
     public void Register(Meter meter)
     {
@@ -17,11 +16,11 @@ internal sealed class ClusterLinkMeter(ClusterClient cluster, TimeProvider time)
         Gauge("quorate_link_frozen", link => link.Conflict is null ? 0 : 1, "1 while conflicting headers have frozen the link.");
 
         void Gauge(string name, Func<ClusterLinkView, double?> value, string description) => meter.CreateObservableGauge<double>(
-            name, () => cluster.Peek(state => state.ClusterLinks.Count) == 0 ? [] : Read(value), description: description);
+            name, () => Read(value), description: description);
     }
 
     private IEnumerable<Measurement<double>> Read(Func<ClusterLinkView, double?> value) =>
-        from link in cluster.Peek(state => ClusterLinkViews.All(state, time.GetUtcNow()))
+        from link in consortium?.LinksAt(time.GetUtcNow()) ?? []
         let known = value(link)
         where known is not null && link.State != ClusterLinkStates.Closed
         select new Measurement<double>(known.Value, new KeyValuePair<string, object?>("link", link.Name));

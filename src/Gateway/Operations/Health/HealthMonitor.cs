@@ -7,7 +7,6 @@ using Quorate.Gateway.Backups;
 using Quorate.Gateway.Blobs;
 using Quorate.Gateway.Cache;
 using Quorate.Gateway.Cluster;
-using Quorate.Gateway.Consortium;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Notifications;
@@ -35,7 +34,8 @@ internal sealed class HealthMonitor(
     OwnCertificates certificates,
     SystemSet systems,
     TaskQueueMonitor taskQueues,
-    TimeProvider time) : BackgroundService
+    TimeProvider time,
+    IConsortium? consortium = null) : BackgroundService
 {
     /// <summary>Objects that are looked at while the state does not change.</summary>
     private const int Step = 1000;
@@ -126,7 +126,7 @@ internal sealed class HealthMonitor(
             Channels = [.. channels.All.Where(channel => now - channel.RetryAt < HealthRules.Recently).Select(channel => channel.View)],
             TaskQueues = cluster.Peek(state => taskQueues.Range(state)),
             LowAccounts = cluster.Peek(state => state.Ledger.LowCount == 0 ? [] : state.Ledger.Low.Take(HealthRules.MaxLowAccounts).ToArray()),
-            ClusterLinks = topology.Current.Consortium is null ? [] : cluster.Peek(state => ClusterLinkViews.All(state, now)),
+            ClusterLinks = consortium?.LinksAt(now) ?? [],
             StuckRuns = cluster.Peek(state => state.Workflows.Count(RunStatus.Stuck)),
             Approvals = cluster.Peek(state => state.Approvals.All().Where(approval => !approval.IsGiven).Select(approval => new ApprovalFacts(approval.Account, approval.Subject)).ToList()),
         };

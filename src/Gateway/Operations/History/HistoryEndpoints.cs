@@ -34,13 +34,12 @@ internal static class HistoryEndpoints
 
     /// <summary>What all regions of a process share.</summary>
     public static IServiceCollection AddArchive(this IServiceCollection services, ArchiveOptions options) => services
-        .AddSingleton(options).AddSingleton<GatewayId>().AddSingleton<ArchiveIntake>().AddSingleton<ArchiveStore>()
+        .AddSingleton(options).AddSingleton<ArchiveIntake>().AddSingleton<ArchiveStore>()
         .AddSingleton<IRecordWriter>(provider => provider.GetRequiredService<ArchiveIntake>())
         .AddSingleton<RecordReader>(provider => provider.GetRequiredService<ArchiveStore>())
         .AddSingleton<ArchiveWriter>().AddHostedService(provider => provider.GetRequiredService<ArchiveWriter>());
 
     public static IServiceCollection AddHistory(this IServiceCollection services) => services
-        .AddSingleton<PinnedObjects>()
         .AddSingleton<SeriesSampler>().AddHostedService(provider => provider.GetRequiredService<SeriesSampler>())
         .AddHostedService<HistoryRecorder>()
         .AddRoutes(Map);

@@ -14,7 +14,7 @@ namespace Quorate.Gateway.Tests.Compatibility.Names;
 internal static class ProgramNames
 {
     private static readonly (string Program, Assembly Assembly)[] Programs =
-        [("gateway", typeof(GatewayProcess).Assembly), ("quorate-node", typeof(ExitCode).Assembly), ("quorate", typeof(Exit).Assembly)];
+        [.. GatewayAssemblies.All.Select(assembly => ("gateway", assembly)), ("quorate-node", typeof(ExitCode).Assembly), ("quorate", typeof(Exit).Assembly)];
 
     public static IEnumerable<string> Flags() =>
         [.. GatewayFlags(), .. Flags("quorate-node", NodeCommandLine.Root()), .. Flags("quorate", CommandTree.Create())];

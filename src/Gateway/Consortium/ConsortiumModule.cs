@@ -1,0 +1,26 @@
+using Quorate.Gateway.Anchoring;
+using Quorate.Gateway.Consortium;
+using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Procedures;
+
+namespace Quorate.Gateway;
+
+/// <summary>Byzantine mode: the members of this process, motions, stake, links and anchoring.</summary>
+internal sealed class ConsortiumModule : GatewayModule
+{
+    public override void AddToCluster(WebApplicationBuilder builder, ClusterOptions cluster)
+    {
+        if (cluster.Consortium is not null)
+        {
+            builder.Services.AddMembers(GatewayConfiguration.FaultInjectionEnabled(builder.Configuration));
+            builder.Services.AddSingleton<ICommitStrategy, ConfirmedCommits>().AddHostedService<CallCheckers>();
+        }
+
+        if (cluster.Consortium?.Anchoring is not null)
+        {
+            builder.Services.AddAnchorer();
+        }
+    }
+
+    public override void AddToRegion(IServiceCollection services) => services.AddConsortium().AddAnchorProofs();
+}

@@ -1,0 +1,35 @@
+using Quorate.Gateway.Alerts;
+using Quorate.Gateway.Archive;
+using Quorate.Gateway.Demo;
+using Quorate.Gateway.Evaluation;
+using Quorate.Gateway.Health;
+using Quorate.Gateway.History;
+using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Notifications;
+using Quorate.Gateway.Overview;
+
+namespace Quorate.Gateway;
+
+/// <summary>The archive, health evaluation, alerts, the overview and the demo workload.</summary>
+internal sealed class OperationsModule : GatewayModule
+{
+    public override void AddToProcess(WebApplicationBuilder builder) => builder.Services
+        .AddArchive(ArchiveOptions.Read(builder.Configuration))
+        .AddNotifications(AlertChannels.Read(builder.Configuration));
+
+    public override void AddToRegion(IServiceCollection services) => services
+        .AddHealth()
+        .AddRegionEvaluation()
+        .AddAlerts()
+        .AddHistory()
+        .AddOverviewTopic();
+
+    public override void AddAcrossRegions(WebApplicationBuilder builder)
+    {
+        builder.Services.AddEvaluation().AddOverview();
+        if (GatewaySettings.DemoEnabled.Read(builder.Configuration))
+        {
+            builder.Services.AddHostedService<DemoWorkload>();
+        }
+    }
+}

@@ -1,0 +1,66 @@
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Quorate.Gateway.Cache;
+using Quorate.Gateway.Hosting;
+
+namespace Quorate.Gateway;
+
+internal static class ClusterServices
+{
+    /// <summary>Registers embedded nodes or links to remote nodes, the client with its mirror, and the regions of this process.</summary>
+    /// <exception cref="StartupException">The configuration is wrong; lists every error.</exception>
+    public static WebApplicationBuilder AddCluster(this WebApplicationBuilder builder, GatewayModule[] modules)
+    {
+        var errors = new List<string>();
+        var configured = ClusterOptions.Read(builder.Configuration, errors);
+        var regions = RegionsConfiguration.Read(builder.Configuration, errors);
+        var cache = CacheOptions.Read(builder.Configuration, errors);
+        GatewayConfiguration.Validate(builder.Configuration, configured, errors);
+        if (errors.Count > 0)
+        {
+            throw new StartupException(errors.Distinct());
+        }
+
+        var services = builder.Services;
+        configured = regions.WithCopies(configured);
+        var cluster = regions.ClusterOf(regions.Served[0], configured);
+        services.AddSingleton(cluster);
+        services.AddSingleton(regions);
+        services.AddSingleton(cache);
+        services.AddOptions<GatewayOptions>().Configure(options => GatewayConfiguration.Apply(builder.Configuration, cluster, options));
+        services.TryAddSingleton(TimeProvider.System);
+        if (cluster.EmbeddedNodes > 0)
+        {
+            services.AddSingleton<EmbeddedCluster>();
+            services.AddSingleton(provider => provider.GetRequiredService<EmbeddedCluster>().CreateLinks());
+        }
+        else
+        {
+            services.AddSingleton(provider => RemoteLinks.Create(cluster, provider.GetRequiredService<ILoggerFactory>()));
+        }
+
+        services.AddSingleton<GatewayId>().AddSingleton<ICommitStrategy, DirectCommits>();
+        Array.ForEach(modules, module => module.AddToCluster(builder, cluster));
+        if (cluster.Consortium is not null && !services.Any(service => service.ServiceType == typeof(IConsortium)))
+        {
+            throw new StartupException("Deployment:Mode is P2P, but Quorate.Server does not include Byzantine mode. Reference the package Quorate.Gateway.");
+        }
+
+        services.AddSingleton(provider => cluster switch
+        {
+            { Consortium: not null } => provider.GetRequiredService<IConsortium>().Cluster,
+            { Log: not null } => RemoteLinks.OnLog(cluster, provider.GetRequiredService<GatewayId>(), provider.GetRequiredService<IHostApplicationLifetime>()),
+            _ => new ClusterClient(
+                provider.GetRequiredService<IReadOnlyList<INodeLink>>(),
+                new ClusterClientOptions(),
+                RemoteLinks.Connector(cluster, provider.GetService<EmbeddedCluster>(), provider.GetRequiredService<ILoggerFactory>())),
+        });
+        services.AddSingleton(provider => new RegionSet(
+            regions,
+            configured,
+            provider.GetRequiredService<ClusterClient>(),
+            provider.GetService<EmbeddedCluster>(),
+            provider.GetRequiredService<ILoggerFactory>()));
+        services.AddSingleton(provider => provider.GetRequiredService<RegionSet>().First);
+        return builder;
+    }
+}

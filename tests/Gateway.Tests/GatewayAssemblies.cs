@@ -1,0 +1,12 @@
+using System.Reflection;
+
+namespace Quorate.Gateway.Tests;
+
+internal static class GatewayAssemblies
+{
+    /// <summary>The host, the server and the modules.</summary>
+    public static readonly Assembly[] All =
+        [typeof(GatewayFeatures).Assembly, typeof(GatewayModule).Assembly, .. GatewayFeatures.Modules.Select(module => module.GetType().Assembly)];
+
+    public static IEnumerable<Type> Types => All.SelectMany(assembly => assembly.GetTypes());
+}
