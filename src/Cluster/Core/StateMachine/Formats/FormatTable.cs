@@ -48,8 +48,11 @@ public sealed class FormatTable : StateTable
     /// <summary>From this version on, a cluster can have members that do not trust each other.</summary>
     internal const int HasMembers = 7;
 
+    /// <summary>From this version on, a motion lapses when its target changes, and a member's write cannot use up another member's resources.</summary>
+    internal const int IsolatesMembers = 8;
+
     /// <summary>The newest version that this program understands.</summary>
-    public static int Newest => Math.Max(ComparesJsonByValue, StateFormats.Commands.Newest);
+    public static int Newest => Math.Max(IsolatesMembers, StateFormats.Commands.Newest);
 
     /// <summary>The version that the cluster writes.</summary>
     public int Version { get; private set; } = 1;
