@@ -1,9 +1,9 @@
 namespace Quorate.Architecture.Tests;
 
-/// <summary>Every source file has a home that docs/ARCHITECTURE.md describes, and every home has something in it.</summary>
+/// <summary>Every source file has a home that docs/internals/source-layout.md describes, and every home has something in it.</summary>
 public sealed class FolderTests
 {
-    private const string Document = "docs/ARCHITECTURE.md";
+    private const string Document = "docs/internals/source-layout.md";
 
     private static readonly string[] Documented = [.. ReadTable()];
 

@@ -5,7 +5,7 @@ public sealed class GatewayLayerTests
 {
     private const string Project = "src/Gateway/Server";
 
-    /// <summary>From the bottom up, as in docs/ARCHITECTURE.md.</summary>
+    /// <summary>From the bottom up, as in docs/internals/source-layout.md.</summary>
     private static readonly string[] Layers = ["Platform", "Primitives", "Security", "Cluster", "Replication"];
 
     private static readonly Dictionary<string, string> Sources =
