@@ -1,5 +1,7 @@
 using System.Runtime.CompilerServices;
 
+#pragma warning disable RS0041 // The compiler generates Equals and ToString of a record struct without nullable annotations.
+
 // Compiled applications look for the public types of Quorate.Server in this assembly.
 [assembly: TypeForwardedTo(typeof(Quorate.Gateway.Cache.RedisState))]
 [assembly: TypeForwardedTo(typeof(Quorate.Gateway.Cache.RedisStatus))]
