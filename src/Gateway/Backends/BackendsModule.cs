@@ -1,3 +1,7 @@
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Etcd;
+using Quorate.Gateway.Kafka;
+using Quorate.Gateway.Redis;
 using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway;
@@ -6,5 +10,8 @@ namespace Quorate.Gateway;
 internal sealed class BackendsModule : GatewayModule
 {
     public override void AddToRegion(IServiceCollection services) => services
+        .AddSingleton<IBackend, RedisBackend>()
+        .AddSingleton<IBackend, KafkaBackend>()
+        .AddSingleton<IBackend, EtcdBackend>()
         .AddSystems();
 }

@@ -68,7 +68,7 @@ public sealed class KafkaCompatibilityTests(GuardedFixture gateways) : IDisposab
         (_kafka.Groups["new"], _kafka.Commits[("new", "orders", 0)]) = (new(1, IsNewProtocol: true), 0);
         _kafka.Grant(DocumentedPermissions.Systems, Monitor, View);
         _kafka.HangsOnNewGroups = true;
-        await using var watch = Gateway.Systems.SystemWatch.Of("hanging", $"kafka://{_kafka.Address}", isKept: false);
+        await using var watch = gateways.Plain.Service<Gateway.Systems.SystemSet>().Create("hanging", $"kafka://{_kafka.Address}", isKept: false);
 
         await watch.ReadAsync();
 
@@ -82,7 +82,7 @@ public sealed class KafkaCompatibilityTests(GuardedFixture gateways) : IDisposab
         _kafka.Create("orders");
         Enumerable.Range(0, 51).ToList().ForEach(number => _kafka.Groups[$"g{number}"] = new(0));
         _kafka.Grant(DocumentedPermissions.Systems, Monitor, View);
-        await using var watch = Gateway.Systems.SystemWatch.Of("many", $"kafka://{_kafka.Address}", isKept: false);
+        await using var watch = gateways.Plain.Service<Gateway.Systems.SystemSet>().Create("many", $"kafka://{_kafka.Address}", isKept: false);
 
         await watch.ReadAsync();
         Assert.Contains("50 of 51", Assert.Single(watch.View.Gaps).Why);

@@ -23,7 +23,7 @@ internal static class SystemEndpoints
     }
 
     /// <summary>Tests a connection to an external system without saving it. Reports what the gateway could read and which requests were denied.</summary>
-    private static async Task<Ok<SystemView>> TestSystem(PutSystemRequest request) => TypedResults.Ok(await TestAsync("test", request));
+    private static async Task<Ok<SystemView>> TestSystem(PutSystemRequest request, SystemSet systems) => TypedResults.Ok(await TestAsync("test", request, systems));
 
     /// <summary>
     /// Adds or updates an external system to monitor. Tests the connection, then stores the connection string, encrypted, for all gateways of the cluster.
@@ -36,7 +36,7 @@ internal static class SystemEndpoints
             throw new RefusedRequestException(new ProblemResult(ApiProblems.LimitReached, $"There are already {MaxSystems} systems."));
         }
 
-        var tested = await TestAsync(name.Value, request);
+        var tested = await TestAsync(name.Value, request, systems);
         return tested.ReadAt is null ? throw SystemProblems.Of(tested.Gaps[0]) : Keep(name.Value, systems.Protector.Protect(request.ConnectionString), systems, tested);
     }
 
@@ -65,13 +65,13 @@ internal static class SystemEndpoints
         }
     }
 
-    private static async Task<SystemView> TestAsync(string name, PutSystemRequest request)
+    private static async Task<SystemView> TestAsync(string name, PutSystemRequest request, SystemSet systems)
     {
         const string Field = "connectionString";
         Names.RequireText(Field, request.ConnectionString ?? "", 4096);
         try
         {
-            await using var watch = SystemWatch.Of(name, request.ConnectionString ?? "", isKept: true);
+            await using var watch = systems.Create(name, request.ConnectionString ?? "", isKept: true);
             await watch.ReadAsync();
             return watch.View;
         }

@@ -1,6 +1,6 @@
-using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Own;
 
 namespace Quorate.Gateway.Systems;
 

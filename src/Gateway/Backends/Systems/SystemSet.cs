@@ -5,6 +5,7 @@ using Quorate.Engines.Connections;
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Live;
+using Quorate.Gateway.Own;
 using Quorate.Node;
 
 namespace Quorate.Gateway.Systems;
@@ -25,18 +26,21 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable
     private readonly List<SystemWatch> _fixed;
     private readonly ClusterClient _cluster;
     private readonly ChangeFeed _feed;
+    private readonly IEnumerable<IBackend> _backends;
 
     /// <exception cref="StartupException">A name or a connection string is wrong; lists every error.</exception>
-    public SystemSet(IConfiguration configuration, Region region, RegionSet regions, OwnCluster own, ChangeFeed feed, IDataProtectionProvider protection)
+    public SystemSet(
+        IConfiguration configuration, Region region, RegionSet regions, OwnCluster own, ChangeFeed feed, IDataProtectionProvider protection,
+        IEnumerable<IBackend> backends)
     {
-        (_cluster, _feed, Protector) = (region.Cluster, feed, protection.CreateProtector("systems"));
-        All = _fixed = [new(SystemView.Own, SystemView.Own, region.Id, [], isKept: false, _ => own)];
+        (_cluster, _feed, _backends, Protector) = (region.Cluster, feed, backends, protection.CreateProtector("systems"));
+        All = _fixed = [new(SystemView.Own, SystemView.Own, region.Id, [], isKept: false, _ => new(own))];
         var errors = new List<string>();
         foreach (var setting in configuration.GetSection(Secrets.Systems).GetChildren().Where(_ => region == regions.First))
         {
             try
             {
-                _fixed.Add(IsName(setting.Key) ? SystemWatch.Of(setting.Key, setting.Value ?? "", isKept: false) : throw new FormatException($"needs a name of {NameRule}"));
+                _fixed.Add(IsName(setting.Key) ? Create(setting.Key, setting.Value ?? "", isKept: false) : throw new FormatException($"needs a name of {NameRule}"));
             }
             catch (FormatException error)
             {
@@ -61,6 +65,10 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable
     public Page<SystemView> Views => new([.. All.Select(watch => watch.View)], null);
 
     public static bool IsName(string name) => NodeOptions.IsName(name, 64) && name is not (SystemView.Own or "all");
+
+    /// <summary>Creates a watch without starting it or adding it to the set.</summary>
+    /// <exception cref="FormatException">The connection string is not valid.</exception>
+    public SystemWatch Create(string name, string connectionString, bool isKept) => SystemWatch.Of(name, connectionString, isKept, _backends);
 
     public SystemWatch? Find(string name) => All.FirstOrDefault(watch => watch.View.Name == name);
 
@@ -114,7 +122,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable
 
     /// <summary>One that this gateway cannot open is shown as down, with the reason.</summary>
     private SystemWatch Open(string name, string encrypted) => CanOpen(encrypted)
-        ? SystemWatch.Of(name, Protector.Unprotect(encrypted), isKept: true)
+        ? Create(name, Protector.Unprotect(encrypted), isKept: true)
         : new(name, Unknown, "", [], isKept: true, _ => throw new SystemFailure(new("Connecting",
             "This gateway has a different Cluster:Secret than the gateway that added the system, or lacks a file that the connection string names.")));
 

@@ -82,7 +82,7 @@ internal static class SystemUseEndpoints
             RequireForOwnTopics(watch, AccessLevels.Read, context, target.Value);
             var position = context.Request.Query["position"].ToString() is { Length: > 0 } given ? given : null;
             var inspection = new Inspection(what, target.Value, position, QueryFilters.Time(context, "from"), QueryFilters.Text(context, "text"), PageQuery.Read(context).Limit);
-            var found = await system.InspectAsync(inspection);
+            var found = await (system.Find<ISystemInspector>() ?? throw inspection.NotHere()).InspectAsync(inspection);
             await Task.Delay(TimeSpan.FromSeconds(inspection.Bytes / BytesPerSecond));
             return TypedResults.Ok(found);
         },
@@ -101,7 +101,7 @@ internal static class SystemUseEndpoints
             async system =>
             {
                 var checkpoints = systems.CheckpointsOf(watch.View.Name);
-                var plan = await system.PlanAsync(action, target, request, checkpoints);
+                var plan = await system.Get<ISystemActions>().PlanAsync(action, target, request, checkpoints);
                 var id = Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes<object[]>([watch.View.Address, action, target, request with { Preview = null }, plan.Seen])), 0, 12);
                 if (request.Preview is { } previewed)
                 {

@@ -38,13 +38,13 @@ internal sealed class SystemWatch : IAsyncDisposable
     private readonly Pulse _wake = new();
     private readonly Pulse _read = new();
     private readonly Budget _budget;
-    private readonly Lazy<IFrontedSystem> _system;
+    private readonly Lazy<AttachedSystem> _system;
     private Task _polling = Task.CompletedTask;
     private long _lookedAt = long.MinValue / 2;
     private TimeSpan _busy;
     private volatile bool _isOutdated;
 
-    public SystemWatch(string name, string kind, string address, IReadOnlyList<string> actions, bool isKept, Func<Budget, IFrontedSystem> open)
+    public SystemWatch(string name, string kind, string address, IReadOnlyList<string> actions, bool isKept, Func<Budget, AttachedSystem> open)
     {
         _budget = new Budget(_stop.Token);
         _system = new(() => open(_budget), LazyThreadSafetyMode.PublicationOnly);
@@ -62,18 +62,13 @@ internal sealed class SystemWatch : IAsyncDisposable
     public bool IsWatched => Environment.TickCount64 - Volatile.Read(ref _lookedAt) < Unwatched.TotalMilliseconds;
 
     /// <exception cref="FormatException">As <see cref="ConnectionString.Parse"/>.</exception>
-    public static SystemWatch Of(string name, string connectionString, bool isKept)
+    public static SystemWatch Of(string name, string connectionString, bool isKept, IEnumerable<IBackend> backends)
     {
         var address = ConnectionString.Parse(connectionString);
-        var known = address.Kind == ConnectionString.Redis ? RedisSystem.Actions : KafkaSystem.Actions;
-        return address.List("allow").Except(known).FirstOrDefault() is { } unknown
-            ? throw new FormatException($"allows '{unknown}', but {address.Kind} supports only {string.Join(", ", known)}")
-            : new(name, address.Kind, address.ToString(), address.List("allow"), isKept, budget => address.Kind switch
-            {
-                ConnectionString.Redis => new RedisSystem(address, budget),
-                ConnectionString.Kafka => new KafkaSystem(address, budget),
-                _ => new EtcdSystem(address, budget),
-            });
+        var backend = backends.Single(each => each.Kind == address.Kind);
+        return address.List("allow").Except(backend.Allowable).FirstOrDefault() is { } unknown
+            ? throw new FormatException($"allows '{unknown}', but {address.Kind} supports only {string.Join(", ", backend.Allowable)}")
+            : new(name, address.Kind, address.ToString(), address.List("allow"), isKept, budget => backend.Open(address, budget));
     }
 
     /// <summary>The time between two readings. The system is kept busy for a fifth of the time at most.</summary>
@@ -107,7 +102,7 @@ internal sealed class SystemWatch : IAsyncDisposable
 
     /// <summary>Looks into the system or acts on it, one user at a time.</summary>
     /// <exception cref="RefusedRequestException">It does not answer or refuses, or too many wait for it.</exception>
-    public async Task<T> UseAsync<T>(Func<IFrontedSystem, Task<T>> use, CancellationToken cancel)
+    public async Task<T> UseAsync<T>(Func<AttachedSystem, Task<T>> use, CancellationToken cancel)
     {
         using var turn = await _users.AcquireAsync(1, cancel);
         try
@@ -128,7 +123,7 @@ internal sealed class SystemWatch : IAsyncDisposable
         var reading = new Reading(DateTimeOffset.UtcNow);
         try
         {
-            await _system.Value.ReadAsync(reading);
+            await _system.Value.Get<ISystemMonitor>().ReadAsync(reading);
             Picture = PictureOf(reading);
             return true;
         }

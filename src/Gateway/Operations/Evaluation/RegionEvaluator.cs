@@ -1,8 +1,8 @@
 using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Alerts;
 using Quorate.Gateway.Health;
 using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Own;
 using Quorate.Gateway.Regions;
 using Quorate.Gateway.Systems;
 

@@ -1,5 +1,5 @@
-using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Own;
 
 namespace Quorate.Gateway.Health;
 

@@ -1,11 +1,12 @@
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using Quorate.Engines.Connections;
+using Quorate.Gateway.Adapters;
 
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Kafka;
 
 /// <summary>A Kafka. Commits are read before the ends of their partitions, so that no lag is negative; groups, topics and the times of records take turns.</summary>
-internal sealed partial class KafkaSystem(ConnectionString address, Budget budget) : IFrontedSystem
+internal sealed partial class KafkaSystem(ConnectionString address, Budget budget) : ISystemMonitor, ISystemInspector, ISystemActions, IDisposable
 {
     private const int TopicsPerReading = 2500;
     private const int PartitionsPerRequest = 2000;

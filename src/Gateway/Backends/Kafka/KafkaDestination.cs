@@ -1,8 +1,9 @@
 using System.Numerics;
 using System.Text;
 using Confluent.Kafka;
+using Quorate.Gateway.Adapters;
 
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Kafka;
 
 /// <summary>The rules that a topic applies to the messages it receives.</summary>
 /// <param name="settings">The topic's configuration; empty if it could not be read.</param>

@@ -1,8 +1,9 @@
 using System.Security.Cryptography;
 using Confluent.Kafka;
+using Quorate.Gateway.Adapters;
 using Record = Confluent.Kafka.ConsumeResult<byte[]?, byte[]?>;
 
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Kafka;
 
 /// <summary>
 /// A replay copies one message at a time, so it preserves their order and knows exactly where it failed. It then saves its progress twice: as offsets of

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Own;
 
 /// <summary>The members of a cluster in Byzantine mode as rows. A faulty member's row is unhealthy before its alert fires.</summary>
 internal sealed class ConsortiumRows

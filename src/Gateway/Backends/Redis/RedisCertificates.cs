@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Quorate.Engines.Connections;
 
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Redis;
 
 /// <summary>
 /// Validates the certificates of Redis servers. Redis announces its peers by IP address, but certificates usually contain host names. A discovered

@@ -1,40 +1,45 @@
 using System.Text.RegularExpressions;
+using Quorate.Engines.Connections;
+using Quorate.Gateway.Adapters;
 
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Redis;
 
 /// <summary>
 /// A string lock contains its owner, as with SET NX and RedLock. A Redisson lock is a hash with a field <c>client:thread</c> for each owner, and a field
 /// <c>mode</c> if it is a read-write lock. Redisson's waiters subscribe to a channel that contains the lock's name.
 /// </summary>
-internal sealed partial class RedisSystem
+internal sealed partial class RedisLocks(ConnectionString address, RedisServers redis, RedisTopology topology)
 {
-    private const string LockChannel = "redisson_lock__channel:";
-    private const string ReadWriteChannel = "redisson_rwlock:";
-    private const int MaxHolders = 200;
+    public const string LockChannel = "redisson_lock__channel:";
+    public const string ReadWriteChannel = "redisson_rwlock:";
 
-    private readonly string[] _lockPrefixes = address.List("locks", "lock:", "locks:", "redlock:");
+    private const int MaxHolders = 200;
+    private const int MaxChannels = 10_000;
+    private const int ChannelsPerRequest = 1000;
+
+    public string[] Prefixes { get; } = address.List("locks", "lock:", "locks:", "redlock:");
 
     /// <summary>What Redisson appends to its prefixes, so that all keys and channels of a lock share a hash slot.</summary>
-    private static string Tagged(string name) => name.Contains('{') ? name : $"{{{name}}}";
+    public static string Tagged(string name) => name.Contains('{') ? name : $"{{{name}}}";
 
-    private static string FairQueueOf(string name) => $"redisson_lock_queue:{Tagged(name)}";
+    public static string FairQueueOf(string name) => $"redisson_lock_queue:{Tagged(name)}";
 
-    private static bool IsRedissonBookkeeping(string key) => key.StartsWith("redisson_lock_", StringComparison.Ordinal) || key.Contains(":rwlock_timeout:");
+    public static bool IsRedissonBookkeeping(string key) => key.StartsWith("redisson_lock_", StringComparison.Ordinal) || key.Contains(":rwlock_timeout:");
 
     /// <summary>The names that a channel can stand for. Each waiter of a fair lock has its own channel, which ends with the waiter's id.</summary>
-    private static IEnumerable<string> LockNamesOf(Subscription subscription) =>
+    public static IEnumerable<string> LockNamesOf(Subscription subscription) =>
         from tagged in new[] { subscription.Channel[(subscription.Channel.IndexOf(':') + 1)..] }
         from name in new[] { tagged, WaiterSuffix().Replace(tagged, "") }.Distinct()
         select name is ['{', .. var plain, '}'] ? plain : name;
 
-    private bool IsNamedAsLock(string key) => Array.Exists(_lockPrefixes, prefix => key.StartsWith(prefix, StringComparison.Ordinal));
+    public bool IsNamedAsLock(string key) => Array.Exists(Prefixes, prefix => key.StartsWith(prefix, StringComparison.Ordinal));
 
     /// <summary>The subscriptions to a primary's locks. A waiter can be connected to a replica or, in a cluster, to any server.</summary>
     /// <param name="known">The servers that were already queried.</param>
-    private async Task<List<Subscription>> SubscriptionsAsync(Server primary, Dictionary<Server, Task<List<Subscription>>> known)
+    public async Task<List<Subscription>> SubscriptionsAsync(RedisNode primary, Dictionary<RedisNode, Task<List<Subscription>>> known)
     {
         var all = new List<Subscription>();
-        foreach (var server in _up.Where(each => each == primary || each.Primary == primary.Address || (primary.IsCluster && each.IsCluster)))
+        foreach (var server in topology.Up.Where(each => each == primary || each.Primary == primary.Address || (primary.IsCluster && each.IsCluster)))
         {
             all.AddRange(await (known.GetValueOrDefault(server) ?? (known[server] = SubscriptionsAtAsync(server))));
         }
@@ -42,14 +47,14 @@ internal sealed partial class RedisSystem
         return all;
     }
 
-    private async Task<List<Subscription>> SubscriptionsAtAsync(Server server)
+    private async Task<List<Subscription>> SubscriptionsAtAsync(RedisNode server)
     {
         var found = new List<Subscription>();
         foreach (var kind in server.HasShardedPubSub ? (string[])["", "SHARD"] : [""])
         {
-            var listed = await EachAsync(server, $"PUBSUB {kind}CHANNELS", [LockChannel + "*", ReadWriteChannel + "*"]);
-            var channels = listed.SelectMany(RedisServers.Items).Select(channel => (object)$"{channel}").Take(MaxKeys).Chunk(KeysPerReading);
-            var counts = await _redis.AskEachAsync(server.Address, $"PUBSUB {kind}NUMSUB", channels);
+            var listed = await redis.EachAsync(server, $"PUBSUB {kind}CHANNELS", [LockChannel + "*", ReadWriteChannel + "*"]);
+            var channels = listed.SelectMany(RedisServers.Items).Select(channel => (object)$"{channel}").Take(MaxChannels).Chunk(ChannelsPerRequest);
+            var counts = await redis.AskEachAsync(server.Address, $"PUBSUB {kind}NUMSUB", channels);
             found.AddRange(counts.SelectMany(each => RedisServers.Items(each).Chunk(2))
                 .Select(pair => new Subscription($"{pair[0]}", (long)pair[1], kind != "")));
         }
@@ -58,12 +63,12 @@ internal sealed partial class RedisSystem
     }
 
     /// <param name="subscriptions">Null if they could not be read.</param>
-    private async Task<List<SystemLock>> LocksAsync(
-        Server server, List<string> strings, List<string> hashes, List<Subscription>? subscriptions, Reading reading)
+    public async Task<List<SystemLock>> ReadAsync(
+        RedisNode server, List<string> strings, List<string> hashes, List<Subscription>? subscriptions, Reading reading)
     {
-        var values = await EachAsync(server, "GETRANGE", strings, 0, Names.MaxBytes - 1);
-        var fields = await EachAsync(server, "HSCAN", hashes, 0, "COUNT", MaxHolders);
-        var queued = await reading.OrGapAsync(EachAsync(server, "LLEN", hashes.Select(FairQueueOf)));
+        var values = await redis.EachAsync(server, "GETRANGE", strings, 0, Names.MaxBytes - 1);
+        var fields = await redis.EachAsync(server, "HSCAN", hashes, 0, "COUNT", MaxHolders);
+        var queued = await reading.OrGapAsync(redis.EachAsync(server, "LLEN", hashes.Select(FairQueueOf)));
         var subscribers = subscriptions?.ToLookup(each => each.Channel, each => each.Subscribers);
         reading.Gaps.UnionWith(hashes.Where((_, i) => !fields[i].IsNull && $"{fields[i][0]}" != "0")
             .Select(key => new SystemGap(SystemFacets.Locks, $"Only about {MaxHolders} of the holders of '{key}' are listed.")));
@@ -78,9 +83,9 @@ internal sealed partial class RedisSystem
                 WaitersOf(key, (long?)queued?[i]),
                 null)),
         ];
-        return [.. from each in locks.Zip(await EachAsync(server, "PTTL", [.. strings, .. hashes]))
+        return [.. from each in locks.Zip(await redis.EachAsync(server, "PTTL", [.. strings, .. hashes]))
                    where each.First.Holders.Count > 0 && (long?)each.Second >= -1
-                   select each.First with { ExpiresAt = EndOf(each.Second) }];
+                   select each.First with { ExpiresAt = RedisServers.EndOf(each.Second) }];
 
         long? WaitersOf(string key, long? inQueue) =>
             inQueue > 0 ? inQueue : subscribers?[LockChannel + Tagged(key)].Concat(subscribers[ReadWriteChannel + Tagged(key)]).Sum();
@@ -88,6 +93,6 @@ internal sealed partial class RedisSystem
 
     [GeneratedRegex(@":[0-9a-f-]+:[0-9]+\z")]
     private static partial Regex WaiterSuffix();
-
-    private sealed record Subscription(string Channel, long Subscribers, bool IsSharded);
 }
+
+internal sealed record Subscription(string Channel, long Subscribers, bool IsSharded);

@@ -1,9 +1,10 @@
 using System.Collections.Concurrent;
 using System.Net;
 using Quorate.Engines.Connections;
+using Quorate.Gateway.Adapters;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Redis;
 
 /// <summary>Sends commands to chosen servers of one Redis, whatever their role.</summary>
 internal sealed class RedisServers(ConnectionString address, Budget budget) : IDisposable
@@ -21,6 +22,16 @@ internal sealed class RedisServers(ConnectionString address, Budget budget) : ID
 
     public static RedisResult[] Items(RedisResult? answer) => answer is { Length: > 0 } ? (RedisResult[])answer! : [];
 
+    public static string AddressOf(string host, string port) => host.Contains(':') ? $"[{host}]:{port}" : $"{host}:{port}";
+
+    public static Dictionary<string, string> Pairs(string text, string between, char within) =>
+        text.Split(between).Select(pair => pair.Split(within, 2)).Where(pair => pair.Length == 2).DistinctBy(pair => pair[0]).ToDictionary(pair => pair[0], pair => pair[1]);
+
+    public static DateTimeOffset? EndOf(RedisResult ttlMs) => (long?)ttlMs is >= 0 and var ms ? DateTimeOffset.UtcNow.AddMilliseconds(Math.Min(ms, 1L << 46)) : null;
+
+    public Task<List<RedisResult>> EachAsync(RedisNode server, string command, IEnumerable<string> keys, params object[] more) =>
+        AskEachAsync(server.Address, command, keys.Select(key => (object[])[key, .. more]));
+
     public async Task<RedisResult> AskAsync(string server, string command, params object[] arguments) => (await AskEachAsync(server, command, [arguments]))[0];
 
     /// <summary>One command with several sets of arguments, pipelined. A key that has gone or become something else meanwhile is answered with null.</summary>
@@ -36,6 +47,7 @@ internal sealed class RedisServers(ConnectionString address, Budget budget) : ID
                 {
                     var connected = await ConnectAsync(server);
                     await (ServerCommands.Contains(words[0]) ? Task.CompletedTask : SelectAsync(connected)).WaitAsync(limit);
+                    limit.ThrowIfCancellationRequested();
                     return await Task.WhenAll(some.Select(each => SendAsync(connected, words[0], [.. words[1..], .. each]))).WaitAsync(limit);
                 },
                 some.Length));

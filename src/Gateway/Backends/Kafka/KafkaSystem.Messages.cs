@@ -2,8 +2,9 @@ using System.Text;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using Quorate.Engines.Connections;
+using Quorate.Gateway.Adapters;
 
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Kafka;
 
 internal sealed partial class KafkaSystem
 {

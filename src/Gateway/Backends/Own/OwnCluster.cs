@@ -1,15 +1,16 @@
 using Quorate.Core.StateMachine.Regions;
+using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Cluster;
 using Quorate.Gateway.Locks;
 using Quorate.Gateway.Queues;
 using Quorate.Gateway.Regions;
 using Quorate.Gateway.Replication;
 
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Own;
 
 /// <summary>Lists a region's own cluster as rows. It reads this gateway's mirror of the state, so it also works without a quorum.</summary>
 internal sealed class OwnCluster(ClusterClient cluster, ITopologySource topology, SyncMonitor sync, RegionMonitor regions, QueueSampler queues)
-    : IFrontedSystem
+    : ISystemMonitor
 {
     /// <summary>The name of the leader row.</summary>
     public const string Log = "log";
@@ -58,10 +59,6 @@ internal sealed class OwnCluster(ClusterClient cluster, ITopologySource topology
         SystemFacets.Lag => [.. sync.Status().Followers.Select(RowOf), .. regions.Current.Links.Select(RowOf)],
         _ => Conflicts(),
     };
-
-    public void Dispose()
-    {
-    }
 
     private static IEnumerable<SystemRow> Members(Topology now) =>
         now.Nodes.Select(node => new SystemMember(node.Id, node.Role, StateOf(node, now), node.Address, node.Region, Bytes: now.State.Bytes) { Node = node });

@@ -1,8 +1,9 @@
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using Quorate.Engines.Connections;
+using Quorate.Gateway.Adapters;
 
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Kafka;
 
 /// <summary>The members and committed offsets of consumer groups.</summary>
 internal sealed partial class KafkaSystem

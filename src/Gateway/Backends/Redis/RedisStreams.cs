@@ -1,9 +1,10 @@
+using Quorate.Gateway.Adapters;
 using StackExchange.Redis;
 
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Redis;
 
 /// <summary>The lag of a consumer group is the entries that were not delivered to it yet, plus those that it has not acknowledged.</summary>
-internal sealed partial class RedisSystem
+internal sealed class RedisStreams(RedisServers redis)
 {
     private const int MaxGroups = 1000;
     private const int MaxConsumers = 100;
@@ -15,7 +16,7 @@ internal sealed partial class RedisSystem
     /// <summary>Redis never removes a consumer. One that has been idle for this long counts as disconnected.</summary>
     private const int ConsumerIdleMs = 60_000;
 
-    private static DateTimeOffset? TimeOf(string? id) =>
+    public static DateTimeOffset? TimeOf(string? id) =>
         long.TryParse(id?.Split('-')[0], out var ms) && ms > int.MaxValue && ms < DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
             ? DateTimeOffset.FromUnixTimeMilliseconds(ms)
             : null;
@@ -53,11 +54,11 @@ internal sealed partial class RedisSystem
         };
     }
 
-    private async Task<List<SystemRow>> StreamsAsync(Server server, List<string> keys, Reading reading)
+    public async Task<List<SystemRow>> ReadAsync(RedisNode server, List<string> keys, Reading reading)
     {
-        var streams = keys.Zip(await EachAsync(server, "XINFO STREAM", keys)).Where(each => !each.Second.IsNull)
+        var streams = keys.Zip(await redis.EachAsync(server, "XINFO STREAM", keys)).Where(each => !each.Second.IsNull)
             .ToDictionary(each => each.First, each => each.Second.ToDictionary());
-        var all = streams.Keys.Zip(await EachAsync(server, "XINFO GROUPS", streams.Keys))
+        var all = streams.Keys.Zip(await redis.EachAsync(server, "XINFO GROUPS", streams.Keys))
             .SelectMany(each => RedisServers.Items(each.Second), (each, group) => new StreamGroup(each.First, RedisServers.Fields(group))).ToList();
         var groups = all.Take(MaxGroups).ToList();
         var counted = MaxCounted / Math.Max(groups.Count(each => each.Lag is null), 1);
@@ -76,7 +77,7 @@ internal sealed partial class RedisSystem
         ];
 
         Task<List<RedisResult>> AskAsync(string command, Func<StreamGroup, object[]> arguments) =>
-            _redis.AskEachAsync(server.Address, command, groups.Select(arguments));
+            redis.AskEachAsync(server.Address, command, groups.Select(arguments));
     }
 
     /// <param name="Info">The group's fields in XINFO GROUPS.</param>

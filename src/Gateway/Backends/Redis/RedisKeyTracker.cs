@@ -1,12 +1,13 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using System.Text.Unicode;
-using StackExchange.Redis;
+using Quorate.Engines.Connections;
+using Quorate.Gateway.Adapters;
 
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Redis;
 
 /// <summary>Locks and queues are found by scans that go on from reading to reading, on a replica where there is one, and then read from the primary in turns.</summary>
-internal sealed partial class RedisSystem
+internal sealed partial class RedisKeyTracker(ConnectionString address, RedisServers redis, RedisTopology topology, RedisLocks locks, RedisStreams streams)
 {
     private const int ScanStep = 1000;
     private const int StepsPerReading = 4;
@@ -19,17 +20,15 @@ internal sealed partial class RedisSystem
 
     private IEnumerable<string[]> Searches =>
     [
-        .. _lockPrefixes.Concat(address.List("queues")).Select(prefix => (string[])["MATCH", Wildcard().Replace(prefix, @"\$0") + "*"]),
+        .. locks.Prefixes.Concat(address.List("queues")).Select(prefix => (string[])["MATCH", Wildcard().Replace(prefix, @"\$0") + "*"]),
         .. address["queues"] is null ? [["TYPE", "stream"], ["TYPE", "list"]] : (string[][])[],
     ];
 
-    private static DateTimeOffset? EndOf(RedisResult ttlMs) => (long?)ttlMs is >= 0 and var ms ? DateTimeOffset.UtcNow.AddMilliseconds(Math.Min(ms, 1L << 46)) : null;
-
-    private async Task ReadKeysAsync(Reading reading)
+    public async Task ReadAsync(Reading reading)
     {
-        var live = Stores.OrderByDescending(primary => primary.Number("connected_slaves")).DistinctBy(GroupOf).ToDictionary(primary => GroupOf(primary)!);
-        _keys = _servers.Values.Select(GroupOf).OfType<string>().Distinct().ToDictionary(group => group, group => _keys.GetValueOrDefault(group) ?? new());
-        var queried = new Dictionary<Server, Task<List<Subscription>>>();
+        var live = topology.Stores.OrderByDescending(primary => primary.Number("connected_slaves")).DistinctBy(topology.GroupOf).ToDictionary(primary => topology.GroupOf(primary)!);
+        _keys = topology.Groups.ToDictionary(group => group, group => _keys.GetValueOrDefault(group) ?? new());
+        var queried = new Dictionary<RedisNode, Task<List<Subscription>>>();
         foreach (var (group, keys) in _keys)
         {
             if (!live.TryGetValue(group, out var primary))
@@ -39,8 +38,8 @@ internal sealed partial class RedisSystem
             }
 
             // Waiters reveal a Redisson lock whatever its name, and without a scan.
-            var subscriptions = await reading.OrGapAsync(SubscriptionsAsync(primary, queried));
-            keys.Add(subscriptions?.SelectMany(LockNamesOf) ?? []);
+            var subscriptions = await reading.OrGapAsync(locks.SubscriptionsAsync(primary, queried));
+            keys.Add(subscriptions?.SelectMany(RedisLocks.LockNamesOf) ?? []);
             await reading.OrGapAsync(ScanAsync(primary, keys, reading));
             await RefreshAsync(primary, keys, subscriptions, reading);
         }
@@ -60,18 +59,18 @@ internal sealed partial class RedisSystem
         }
     }
 
-    private async Task ScanAsync(Server primary, Keyspace keys, Reading reading)
+    private async Task ScanAsync(RedisNode primary, Keyspace keys, Reading reading)
     {
-        var scanned = Array.Find(_up, server => server.IsLinked && server.Primary == primary.Address) ?? primary;
+        var scanned = Array.Find(topology.Up, server => server.IsLinked && server.Primary == primary.Address) ?? primary;
         var open = Searches.Index().ToList();
         for (var step = 0; step < StepsPerReading && open.Count > 0; step++)
         {
-            var pages = await _redis.AskEachAsync(scanned.Address, "SCAN", open.Select(search => (object[])[keys.Cursors.GetValueOrDefault(search.Index, "0"), .. search.Item, "COUNT", ScanStep]));
+            var pages = await redis.AskEachAsync(scanned.Address, "SCAN", open.Select(search => (object[])[keys.Cursors.GetValueOrDefault(search.Index, "0"), .. search.Item, "COUNT", ScanStep]));
             foreach (var (search, page) in open.Zip(pages))
             {
                 keys.Cursors[search.Index] = $"{page[0]}";
                 var found = RedisServers.Items(page[1]).Select(key => (byte[])key!).ToLookup(key => key.Length <= Names.MaxBytes && Utf8.IsValid(key));
-                keys.Add(found[true].Select(key => Encoding.UTF8.GetString(key)).Where(key => !IsRedissonBookkeeping(key)));
+                keys.Add(found[true].Select(key => Encoding.UTF8.GetString(key)).Where(key => !RedisLocks.IsRedissonBookkeeping(key)));
                 keys.Unlisted ??= found[false].FirstOrDefault();
             }
 
@@ -79,7 +78,7 @@ internal sealed partial class RedisSystem
             open.RemoveAll(search => keys.Cursors[search.Index] == "0");
         }
 
-        if (keys.Unlisted is { } unlisted && (string?)await _redis.AskAsync(primary.Address, "TYPE", unlisted) is null or "none")
+        if (keys.Unlisted is { } unlisted && (string?)await redis.AskAsync(primary.Address, "TYPE", unlisted) is null or "none")
         {
             keys.Unlisted = null;
         }
@@ -92,11 +91,11 @@ internal sealed partial class RedisSystem
     }
 
     /// <summary>Keys that cannot be read keep their rows, with the state <c>unknown</c>.</summary>
-    private async Task RefreshAsync(Server primary, Keyspace keys, List<Subscription>? subscriptions, Reading reading)
+    private async Task RefreshAsync(RedisNode primary, Keyspace keys, List<Subscription>? subscriptions, Reading reading)
     {
         var turn = Budget.InTurn(keys.Rows.Keys, KeysPerReading, ref keys.Last);
         keys.MarkUnknown(turn);
-        foreach (var alike in turn.Zip(await reading.OrGapAsync(EachAsync(primary, "TYPE", turn)) ?? []).GroupBy(each => $"{each.Second}", each => each.First))
+        foreach (var alike in turn.Zip(await reading.OrGapAsync(redis.EachAsync(primary, "TYPE", turn)) ?? []).GroupBy(each => $"{each.Second}", each => each.First))
         {
             if (await reading.OrGapAsync(RowsAsync(primary, alike.Key, [.. alike], subscriptions, reading)) is { } found)
             {
@@ -109,18 +108,15 @@ internal sealed partial class RedisSystem
         reading.GapIf(unread > 0, $"TYPE at {primary.Address}", $"{unread} keys were found but have not been read yet.");
     }
 
-    private async Task<IEnumerable<SystemRow>> RowsAsync(Server server, string type, List<string> keys, List<Subscription>? subscriptions, Reading reading) =>
+    private async Task<IEnumerable<SystemRow>> RowsAsync(RedisNode server, string type, List<string> keys, List<Subscription>? subscriptions, Reading reading) =>
         type switch
         {
-            "string" => await LocksAsync(server, keys.FindAll(IsNamedAsLock), [], null, reading),
-            "hash" => await LocksAsync(server, [], keys, subscriptions, reading),
-            "stream" => await StreamsAsync(server, keys, reading),
-            "list" => keys.Zip(await EachAsync(server, "LLEN", keys), (key, length) => new SystemQueue(key, type, SystemStates.Ok, (long?)length, null)),
+            "string" => await locks.ReadAsync(server, keys.FindAll(locks.IsNamedAsLock), [], null, reading),
+            "hash" => await locks.ReadAsync(server, [], keys, subscriptions, reading),
+            "stream" => await streams.ReadAsync(server, keys, reading),
+            "list" => keys.Zip(await redis.EachAsync(server, "LLEN", keys), (key, length) => new SystemQueue(key, type, SystemStates.Ok, (long?)length, null)),
             _ => Enumerable.Empty<SystemRow>(),
         };
-
-    private Task<List<RedisResult>> EachAsync(Server server, string command, IEnumerable<string> keys, params object[] more) =>
-        _redis.AskEachAsync(server.Address, command, keys.Select(key => (object[])[key, .. more]));
 
     [GeneratedRegex(@"[*?\[\]\\]")]
     private static partial Regex Wildcard();

@@ -1,23 +1,23 @@
 using Etcdserverpb;
 using Mvccpb;
 using Quorate.Engines.Connections;
+using Quorate.Gateway.Adapters;
 
-namespace Quorate.Gateway.Adapters;
+namespace Quorate.Gateway.Etcd;
 
 /// <summary>An etcd. Its locks are keys <c>name/lease</c> under the prefixes of the option <c>locks</c>: the oldest of a name holds, the others wait.</summary>
-internal sealed class EtcdSystem(ConnectionString address, Budget budget) : IFrontedSystem
+internal sealed class EtcdMonitor(ConnectionString address, EtcdConnection connection, Budget budget) : ISystemMonitor
 {
     private const int MaxKeys = 10_000;
     private const int LeasesPerReading = 200;
 
-    private readonly EtcdConnection _etcd = new(address);
     private readonly Dictionary<string, List<KeyValue>> _keys = [];
     private Dictionary<string, DateTimeOffset?> _ends = [];
     private string _lastLease = "";
 
     public async Task ReadAsync(Reading reading)
     {
-        var members = await budget.AskAsync("MemberList, Status", _etcd.MembersAsync, commands: 1 + address.Hosts.Count);
+        var members = await budget.AskAsync("MemberList, Status", connection.MembersAsync, commands: 1 + address.Hosts.Count);
         var leader = members.Where(each => each.Status?.Leader == each.Member.ID).MaxBy(each => each.Status!.RaftTerm);
         var alarms = members.SelectMany(each => each.Status?.Errors ?? []).Select(alarm => alarm.Trim()).Distinct().ToList();
 
@@ -48,8 +48,6 @@ internal sealed class EtcdSystem(ConnectionString address, Budget budget) : IFro
         await ReadLocksAsync(reading);
     }
 
-    public void Dispose() => _etcd.Dispose();
-
     private static string NameOf(Member member) => member.Name.Length > 0 ? member.Name : $"{member.ID:x}";
 
     private async Task ReadLocksAsync(Reading reading)
@@ -58,7 +56,7 @@ internal sealed class EtcdSystem(ConnectionString address, Budget budget) : IFro
         foreach (var prefix in address.List("locks", "lock", "/lock"))
         {
             var range = new RangeRequest(EtcdConnection.Prefix(prefix)) { Limit = MaxKeys, Serializable = true };
-            var found = await reading.OrGapAsync(budget.AskAsync($"Range {prefix}", cancel => _etcd.RangeAsync(range, cancel)));
+            var found = await reading.OrGapAsync(budget.AskAsync($"Range {prefix}", cancel => connection.RangeAsync(range, cancel)));
             _keys[prefix] = found?.Kvs.Where(key => key.Lease != 0).ToList() ?? _keys.GetValueOrDefault(prefix, []);
             unreadable.AddRange(found is null ? [prefix] : []);
             reading.Gaps.UnionWith(found is { More: true } ? [new($"Range {prefix}", $"Only the first {MaxKeys} keys are read.")] : []);
@@ -71,7 +69,7 @@ internal sealed class EtcdSystem(ConnectionString address, Budget budget) : IFro
         {
             var leases = await reading.OrGapAsync(budget.AskAsync(
                 "LeaseTimeToLive",
-                cancel => Task.WhenAll(some.Select(name => _etcd.AskAsync((etcd, call) => new Lease.LeaseClient(etcd).LeaseTimeToLiveAsync(new() { ID = locks[name].First().Lease }, call), cancel))),
+                cancel => Task.WhenAll(some.Select(name => connection.AskAsync((etcd, call) => new Lease.LeaseClient(etcd).LeaseTimeToLiveAsync(new() { ID = locks[name].First().Lease }, call), cancel))),
                 some.Length));
             foreach (var (name, lease) in some.Zip(leases ?? []))
             {

@@ -1,0 +1,21 @@
+namespace Quorate.Gateway.Adapters;
+
+/// <summary>Polls a system. Every system has this capability, including our own cluster.</summary>
+internal interface ISystemMonitor
+{
+    /// <summary>Reads all facets. Calls never overlap. A partial failure is a gap. What is too much for one poll is read in turns.</summary>
+    Task ReadAsync(Reading reading);
+}
+
+/// <summary>Reads the data of a system without changing it.</summary>
+internal interface ISystemInspector
+{
+    Task<SystemEntries> InspectAsync(Inspection inspection);
+}
+
+/// <summary>Plans administrative actions. The endpoint adds the preview, the approval and the audit record.</summary>
+internal interface ISystemActions
+{
+    /// <param name="action">One of <see cref="SystemActions"/> that the connection string allows.</param>
+    Task<Plan> PlanAsync(string action, string target, SystemActionRequest request, ReplayCheckpoints checkpoints);
+}

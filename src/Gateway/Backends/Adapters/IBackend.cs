@@ -1,0 +1,16 @@
+using Quorate.Engines.Connections;
+
+namespace Quorate.Gateway.Adapters;
+
+/// <summary>A kind of system that can be attached.</summary>
+internal interface IBackend
+{
+    /// <summary>The scheme of its connection strings.</summary>
+    string Kind { get; }
+
+    /// <summary>The valid values of the option <c>allow</c>.</summary>
+    IReadOnlyList<string> Allowable { get; }
+
+    /// <summary>Creates the capabilities without waiting for the system.</summary>
+    AttachedSystem Open(ConnectionString address, Budget budget);
+}

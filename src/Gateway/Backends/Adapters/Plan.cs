@@ -1,0 +1,16 @@
+namespace Quorate.Gateway.Adapters;
+
+/// <param name="Apply">Carries out these changes.</param>
+internal sealed record Plan(IReadOnlyList<SystemChange> Changes, Func<Task> Apply)
+{
+    public const int DefaultCount = 100;
+    public const int MaxCount = 1000;
+
+    public static readonly ProblemKind Refused =
+        new(ErrorCodes.ActionRefused, StatusCodes.Status409Conflict, "The action cannot be applied in the current state");
+
+    /// <summary>What must be as it was in the preview; by default all changes.</summary>
+    public object Seen { get; init; } = Changes;
+
+    public static RefusedRequestException Refuse(string why) => new(new ProblemResult(Refused, why));
+}

@@ -1,0 +1,36 @@
+namespace Quorate.Gateway.Adapters;
+
+internal sealed class Reading(DateTimeOffset at)
+{
+    public DateTimeOffset At => at;
+
+    public List<SystemRow> Rows { get; } = [];
+
+    public HashSet<SystemGap> Gaps { get; } = [];
+
+    /// <summary>Marks a row that could not be read again. It keeps its last known values.</summary>
+    public static TRow AsUnknown<TRow>(TRow row)
+        where TRow : SystemRow => row.State == SystemStates.Unknown ? row : (TRow)((SystemRow)row with { State = SystemStates.Unknown, LastState = row.State });
+
+    /// <param name="request">The request, or the name of the only facet that is incomplete.</param>
+    public void GapIf(bool isIncomplete, string request, string why) => Gaps.UnionWith(isIncomplete ? [new(request, why)] : []);
+
+    /// <returns>Nothing when it fails, which is noted as a gap.</returns>
+    public async Task<T?> OrGapAsync<T>(Task<T> asked)
+    {
+        await OrGapAsync((Task)asked);
+        return asked.IsCompletedSuccessfully ? asked.Result : default;
+    }
+
+    public async Task OrGapAsync(Task asked)
+    {
+        try
+        {
+            await asked;
+        }
+        catch (SystemFailure failure)
+        {
+            Gaps.Add(failure.Gap);
+        }
+    }
+}

@@ -1,0 +1,18 @@
+using Quorate.Engines.Connections;
+using Quorate.Gateway.Adapters;
+
+namespace Quorate.Gateway.Etcd;
+
+/// <summary>Composes the capabilities of an attached etcd.</summary>
+internal sealed class EtcdBackend : IBackend
+{
+    public string Kind => ConnectionString.Etcd;
+
+    public IReadOnlyList<string> Allowable => [];
+
+    public AttachedSystem Open(ConnectionString address, Budget budget)
+    {
+        var etcd = new EtcdConnection(address);
+        return new(new EtcdMonitor(address, etcd, budget), etcd);
+    }
+}

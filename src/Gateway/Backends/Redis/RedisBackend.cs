@@ -1,0 +1,25 @@
+using Quorate.Engines.Connections;
+using Quorate.Gateway.Adapters;
+
+namespace Quorate.Gateway.Redis;
+
+/// <summary>Composes the capabilities of an attached Redis.</summary>
+internal sealed class RedisBackend : IBackend
+{
+    public string Kind => ConnectionString.Redis;
+
+    public IReadOnlyList<string> Allowable => RedisActions.Supported;
+
+    public AttachedSystem Open(ConnectionString address, Budget budget)
+    {
+        var redis = new RedisServers(address, budget);
+        var topology = new RedisTopology(address, redis);
+        var locks = new RedisLocks(address, redis, topology);
+        var scripts = new RedisScripts(redis);
+        return new(
+            new RedisMonitor(topology, new RedisKeyTracker(address, redis, topology, locks, new RedisStreams(redis))),
+            new RedisInspector(redis, topology),
+            new RedisActions(new(redis, topology, locks, scripts), new(redis, topology, scripts), new(redis, topology)),
+            redis);
+    }
+}
