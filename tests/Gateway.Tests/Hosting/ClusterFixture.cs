@@ -122,7 +122,7 @@ public sealed class ClusterFixture : IAsyncLifetime, IAsyncDisposable
 
         // Each region elects its leader and raises its log format independently. Until then it rejects newer commands.
         await Eventually.HoldsAsync(() => (Token is not null || !asks) && Service<RegionSet>().Served.All(region =>
-            region.Cluster.Leader is not null && region.Cluster.Peek(state => state.Formats.Version == FormatTable.Newest)));
+            region.Cluster.Leader is not null && region.Cluster.Peek(state => state.Formats.Version == FormatTable.Newest || state.Consortium.IsFounded)));
 
         // The topology is a snapshot, which may still be from before the election.
         await Eventually.HoldsAsync(() => !Service<ClusterOptions>().IsAllInOne
