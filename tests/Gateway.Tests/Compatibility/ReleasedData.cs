@@ -9,24 +9,23 @@ namespace Quorate.Gateway.Tests.Compatibility;
 /// The golden data of one release (tests/Node.Tests/Golden), and a gateway that runs on it. The clock of each gateway continues one minute after the
 /// data was written, so that tokens, silences and history are as old in any year as they were then. Leases do not depend on a wall clock.
 /// </summary>
-internal sealed class ReleasedData(string release) : IAsyncDisposable
+/// <param name="dataSet">The prefix of the files in the release's folder.</param>
+internal sealed class ReleasedData(string release, string dataSet = "cluster") : IAsyncDisposable
 {
-    private const string FactsFile = "cluster-facts.json";
-
-    /// <summary>Members that depend on the time of the request or on the process, and the end of the last term. GoldenTests compares their sources.</summary>
+    /// <summary>Members that depend on the time of the request or on the process. GoldenTests compares their sources.</summary>
     private static readonly string[] Volatile =
     [
         "expiresAt", "expiresInMs", "waitUntil", "dueAt", "invitedUntil", "movedAt", "lastSeen", "oldestAgeMs", "rates", "recentDepths", "layer",
-        "used", "held", "to",
+        "used", "held", "releaseAt",
     ];
 
     private readonly DirectoryInfo _scratch = Directory.CreateTempSubdirectory("quorate-released-");
     private readonly List<CompatibilityGateway> _gateways = [];
 
-    public static IEnumerable<string> Releases => GoldenData.Versions.Where(version => File.Exists(GoldenData.PathOf(version, FactsFile)));
+    public static IEnumerable<string> Releases => ReleasesWith("cluster");
 
     /// <summary>Credentials and checksums that the writer recorded.</summary>
-    public JsonElement Facts { get; } = JsonElement.Parse(File.ReadAllText(GoldenData.PathOf(release, FactsFile)));
+    public JsonElement Facts { get; } = JsonElement.Parse(File.ReadAllText(GoldenData.PathOf(release, $"{dataSet}-facts.json")));
 
     public CompatibilityGateway Gateway { get; private set; } = null!;
 
@@ -34,6 +33,9 @@ internal sealed class ReleasedData(string release) : IAsyncDisposable
 
     /// <summary>The responses to the requests in <c>cluster-responses.json</c>, read before any test changed the state.</summary>
     public string StateAtStart { get; private set; } = "";
+
+    public static IEnumerable<string> ReleasesWith(string name) =>
+        GoldenData.Versions.Where(version => File.Exists(GoldenData.PathOf(version, $"{name}-facts.json")));
 
     public string Token(string name) => Facts.GetProperty("tokens").GetProperty(name).GetString()!;
 
@@ -107,6 +109,13 @@ internal sealed class ReleasedData(string release) : IAsyncDisposable
         if (node is JsonObject members)
         {
             Array.ForEach(Volatile, name => members.Remove(name));
+
+            // In a transfer or a meter, "to" is an account. Elsewhere it is the end of a period, such as that of the last term.
+            if (!members.ContainsKey("amount") && !members.ContainsKey("pricePerByte"))
+            {
+                members.Remove("to");
+            }
+
             members.Select(member => member.Value).OfType<JsonNode>().ToList().ForEach(value => Stored(value));
         }
         else if (node is JsonArray items)

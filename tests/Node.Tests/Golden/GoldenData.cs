@@ -23,8 +23,10 @@ internal static class GoldenData
 
     public static void Unpack(string version, string name, string directory)
     {
-        using var file = File.OpenRead(PathOf(version, name + ".tar.gz"));
-        using var tar = new TarReader(new GZipStream(file, CompressionMode.Decompress));
+        var packed = PathOf(version, name + ".tar");
+        using var tar = new TarReader(File.Exists(packed + ".br")
+            ? new BrotliStream(File.OpenRead(packed + ".br"), CompressionMode.Decompress)
+            : new GZipStream(File.OpenRead(packed + ".gz"), CompressionMode.Decompress));
         while (tar.GetNextEntry() is PaxTarEntry entry)
         {
             var path = Path.Combine(directory, entry.Name);

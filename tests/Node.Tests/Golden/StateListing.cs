@@ -59,6 +59,10 @@ internal static class StateListing
         Section("gateway records", state.GatewayRecords.Range("").Select(record => (record.Name, (object?)record)));
         Section("workflows", state.Workflows.Range("").Select(workflow => (workflow.Name, (object?)workflow)));
         Section("runs", state.Workflows.Runs("").Select(run => ($"{run.Workflow.Name} {run.Id}", (object?)run)));
+        Section("ledger accounts", state.Ledger.Range("").Select(account => (account.Name, (object?)account)));
+        Section("pending transfers", state.Ledger.Range("").Select(account => (account.Name, (object?)state.Ledger.Pending(account.Name))));
+        Section("meters", state.Ledger.Meters("").Select(meter => (meter.Prefix, (object?)meter)));
+        Section("procedures", state.Procedures.Range("").Select(procedure => (procedure.Name, (object?)state.Procedures.Versions(procedure.Name))));
         return text.Append("\"end\": {}\n}\n").ToString();
 
         void Section(string name, IEnumerable<(string Name, object? Item)> items) => text.Append(CultureInfo.InvariantCulture, $"\"{name}\": {{")

@@ -3,8 +3,10 @@
 import http.client
 import json
 import os
+import shutil
 import socket
 import subprocess
+import tempfile
 import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
@@ -42,6 +44,26 @@ def redis_server(directory: Path) -> Iterator[str]:
             yield f"redis://127.0.0.1:{port}"
         finally:
             process.kill()
+
+
+@contextmanager
+def postgres_server() -> Iterator[int]:
+    """Yields the port. PostgreSQL does not run as root, and Debian keeps its programs out of the path."""
+    programs = Path(shutil.which("initdb") or max(Path("/usr/lib/postgresql").glob("*/bin/initdb"))).parent
+    port, user = free_port(), "postgres" if os.getuid() == 0 else None
+    with tempfile.TemporaryDirectory() as directory:
+
+        def run(program: str, *arguments: str) -> None:
+            subprocess.run([programs / program, "-D", "data", *arguments], cwd=directory, user=user, stdout=subprocess.DEVNULL, check=True)
+
+        if user:
+            shutil.chown(directory, user)
+        run("initdb", "-U", "postgres", "-A", "trust", "-E", "UTF8", "--no-locale", "--no-sync")
+        run("pg_ctl", "-l", "log", "-o", f"-p {port} -h 127.0.0.1 -k {directory}", "start")
+        try:
+            yield port
+        finally:
+            run("pg_ctl", "-m", "immediate", "stop")
 
 
 @dataclass(frozen=True)

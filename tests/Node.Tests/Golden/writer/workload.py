@@ -3,6 +3,7 @@
 import base64
 import hashlib
 import json
+from collections.abc import Callable
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
@@ -114,9 +115,6 @@ def primitives(gateway: Gateway, place: str, tokens: dict[str, str]) -> int:
     for key in ("kept", "deleted"):
         call("PUT", f"collections/{place}/docs/{key}", {"value": {"key": key}})
     call("DELETE", f"collections/{place}/docs/deleted")
-    call("PUT", f"blobs/{place}.small", bytes(range(256)), {"Content-Type": "image/png"})
-    call("PUT", f"blobs/{place}.large", b"".join(f"{place} {part:03}".encode().ljust(16_384, b".") for part in range(70)))
-    call("PUT", f"blobs/{place}.partial", b"p" * (1 << 20), {"Content-Range": f"bytes 0-{(1 << 20) - 1}/{(1 << 20) + 1}"})
 
     for subject, votes in [("pending", [True]), ("committed", [True, True]), ("rejected", [False])]:
         change = {"then": [{"op": "put", "key": f"{place}.{subject}", "value": subject}]}
@@ -128,6 +126,39 @@ def primitives(gateway: Gateway, place: str, tokens: dict[str, str]) -> int:
     gateway.using(tokens["shop"]).send("PUT", "kv/forbidden", {"value": 1}, status=403)
     call("POST", "annotations", {"text": f"{place} written"})
     return workflows(gateway, place)
+
+
+def blobs(gateway: Gateway, place: str) -> None:
+    call = gateway.call
+    call("PUT", f"blobs/{place}.small", bytes(range(256)), {"Content-Type": "image/png"})
+    call("PUT", f"blobs/{place}.large", b"".join(f"{place} {part:03}".encode().ljust(16_384, b".") for part in range(70)))
+    call("PUT", f"blobs/{place}.partial", b"p" * (1 << 20), {"Content-Range": f"bytes 0-{(1 << 20) - 1}/{(1 << 20) + 1}"})
+
+
+def ledger_and_procedures(gateway: Gateway, place: str, agree: Callable[[Gateway, str, str, Any], object] = Gateway.call) -> None:
+    """`agree` sends the requests that need a vote in Byzantine mode."""
+    call, bank, tenant, revenue = gateway.call, f"{place}.bank", f"{place}.tenant", f"{place}.revenue"
+
+    def transfer(name: str, **more: Any) -> dict[str, Any]:
+        return {"id": f"{place}.{name}", "from": tenant, "to": revenue, "amount": 10} | more
+
+    agree(gateway, "PUT", f"ledger/accounts/{bank}", {"issuer": True})
+    call("PUT", f"ledger/accounts/{tenant}", {"lowBalance": 5})
+    call("PUT", f"ledger/accounts/{revenue}", {})
+    agree(gateway, "POST", "ledger/transfers", {"id": f"{place}.issued", "from": bank, "to": tenant, "amount": 1000, "memo": "größe"})
+    call("POST", "ledger/linked-transfers", {"transfers": [transfer("first"), transfer("second")]})
+    for name in ("pending", "posted", "voided"):
+        call("POST", "ledger/transfers", transfer(name, pending=True, ttlMs=DAY_MS))
+    call("POST", f"ledger/transfers/{place}.posted/post", {"amount": 4})
+    call("POST", f"ledger/transfers/{place}.voided/void")
+    gateway.send("POST", "ledger/transfers", transfer("overdrawn", amount=5000), status=409)
+    agree(gateway, "PUT", f"ledger/meters/{place}.metered.", {"account": tenant, "to": revenue, "pricePerByte": 2})
+    call("PUT", f"kv/{place}.metered.a", {"value": 1})
+
+    for version in (1, 2):
+        source = f"function run(tx, args) {{ return tx.add('{place}.calls', {version}); }}"
+        agree(gateway, "PUT", f"procedures/{place}.count", {"source": source, "grants": [{"area": "counters", "level": "write", "prefix": f"{place}."}]})
+    call("POST", f"procedures/{place}.count/call", {})
 
 
 def workflows(gateway: Gateway, place: str) -> int:
@@ -151,6 +182,13 @@ def workflows(gateway: Gateway, place: str) -> int:
     waits = [{"name": "timer", "kind": "timer", "delayMs": DAY_MS}, {"name": "paid", "kind": "signal"}, {"name": "ship", "after": ["paid"]}]
     call("PUT", f"workflows/{place}.waits", {"steps": [*waits, {"name": "review", "kind": "approval", "voters": ["voter-1"]}]})
     call("POST", f"workflows/{place}.waits/runs", {"id": "waiting"})
+
+    # The second signal arrives before its step waits for it.
+    signals = [{"name": "first", "kind": "signal"}, waits[0], {"name": "early", "kind": "signal", "after": ["timer"]}]
+    call("PUT", f"workflows/{place}.signals", {"steps": signals})
+    call("POST", f"workflows/{place}.signals/runs", {"id": "signalled"})
+    for signal in ("first", "early"):
+        call("POST", f"workflows/{place}.signals/runs/signalled/signals/{signal}", {"payload": {"signal": signal}})
     return token
 
 
@@ -199,12 +237,14 @@ def reads(gateway: Gateway) -> list[str]:
     """Requests whose responses depend on the replicated state alone."""
     paths = ["kv", "counters", "locks", "elections", "limits", "barriers", "queues", "sessions", "collections", "blobs", "events", "events:routing"]
     paths += ["workflows", "workflow-runs", "proposals", "approvals", "access/accounts", "access/roles", "alerts/rules", "alerts/silences"]
+    paths += ["ledger/accounts", "ledger/meters"]
     paths += [f"access/accounts/{item['name']}" for item in gateway.call("GET", "access/accounts")["items"]]
     paths += [f"proposals/{item['id']}" for item in gateway.call("GET", "proposals")["items"]]
     paths += [f"workflows/{item['workflow']}/runs/{item['id']}" for item in gateway.call("GET", "workflow-runs")["items"]]
     for place in PLACES:
         paths += [f"kv/{place}.config/history", f"cache/{place}.page", f"state/{place}.mode", f"locks/{place}.exclusive/history", f"limits/{place}.api"]
         paths += [f"elections/{place}.scheduler", f"barriers/{place}.open", f"collections/{place}/docs/kept", f"workflows/{place}.waits"]
+        paths += [f"ledger/accounts/{place}.tenant/statement", f"ledger/accounts/{place}.tenant/pending", f"procedures/{place}.count/versions"]
         paths += [f"blobs/{place}.partial/upload", *(f"queues/{place}.mail/messages?state={state}" for state in ("ready", "delayed", "inflight", "dead"))]
     return [f"/api/v1/{path}" for path in paths]
 
@@ -215,6 +255,21 @@ def history_reads(until: str) -> list[str]:
     paths = [f"{path}?limit=1000&from={since}&to={until}" for path in ("audit", "timeline", "changes", "events", "cluster/leaders", "alerts/history")]
     paths += [f"series?query={quote(series)}&from={since}&to={until}" for series in ("quorate_blobs", 'quorate_queue_messages{state="ready"}')]
     return [f"/api/v1/{path}" for path in (*paths, f"annotations?from={since}&to={until}", f"past?at={until}")]
+
+
+def archive(gateway: Gateway) -> None:
+    """Causes series, changes, events, audit records and a point-in-time view."""
+    call = gateway.call
+    for name in ("forced", "held"):
+        call("POST", f"locks/{name}/acquire", {"owner": f"owner of {name}", "ttlMs": DAY_MS})
+    call("DELETE", "locks/forced")
+    call("PUT", "kv/config", {"value": 1})
+    call("PUT", "blobs/small", b"blob")
+    call("PUT", "queues/mail", {})
+    call("POST", "queues/mail/messages", {"messages": [{"body": 1}]})
+    call("POST", "events/order", {"payload": {"text": "größe 大小 'quoted'"}})
+    call("POST", "annotations", {"text": "deployed"})
+    wait_for(lambda: b'"mail"' in gateway.begin("GET", "past").getresponse().read(), "a point-in-time view has the queue")
 
 
 def regions(gateway: Gateway, redis: str) -> None:
@@ -233,6 +288,7 @@ def regions(gateway: Gateway, redis: str) -> None:
 
     # Not in the other data set: a gateway that opens this data would connect to the address.
     call("PUT", "systems/cache", {"connectionString": redis})
+    call("PUT", "alerts/channels/stored", {"kind": "webhook", "address": f"{gateway.url}/hook", "severity": "critical"})
     for key in "abcd":
         call("PUT", f"collections/guarded/docs/{key}", {"value": key})
     wait_for(lambda: count("guarded", "us") == 4 and call("GET", "blobs?region=us")["items"], "the other region has everything")

@@ -1,21 +1,26 @@
 """Writes the golden data of a release with the binaries of that release. README.md has the procedure.
 
-Usage: python3 write.py RELEASE_CHECKOUT OUTPUT_FOLDER
+Usage: python3 write.py RELEASE_CHECKOUT OUTPUT_FOLDER [cluster] [regions] [postgresql] [byzantine]
 """
 
 import io
 import json
 import os
 import re
+import shutil
 import socket
+import subprocess
 import sys
 import tarfile
 import tempfile
+from contextlib import ExitStack
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
+import consortium
 import workload
-from release import Gateway, Release, redis_server, wait_for
+from release import Gateway, Release, postgres_server, redis_server, wait_for
 
 
 def record(gateway: Gateway, paths: list[str]) -> dict[str, Any]:
@@ -29,13 +34,21 @@ def save(path: Path, sections: dict[str, Any]) -> None:
 
 def pack(directory: Path, target: Path) -> None:
     """Omits the zeros at the end of each file and records its length in the attribute `reserved`."""
-    with tarfile.open(target, "w:gz", format=tarfile.PAX_FORMAT) as archive:
+    packed = io.BytesIO()
+    with tarfile.open(fileobj=packed, mode="w", format=tarfile.PAX_FORMAT) as archive:
         for path in sorted(path for path in directory.rglob("*") if path.is_file()):
             content = path.read_bytes().rstrip(b"\0")
             require_portable(path, content)
             entry = tarfile.TarInfo(path.relative_to(directory).as_posix())
             entry.size, entry.pax_headers = len(content), {"reserved": str(path.stat().st_size)}
             archive.addfile(entry, io.BytesIO(content))
+    target.write_bytes(brotli(packed.getvalue()))
+
+
+def brotli(content: bytes) -> bytes:
+    """Its window of 16 MiB spans the copies that several members hold. Node.js and .NET include Brotli, and Python does not."""
+    options = "{params: {[zlib.constants.BROTLI_PARAM_LGWIN]: 24, [zlib.constants.BROTLI_PARAM_QUALITY]: 9}}"
+    return subprocess.check_output(["node", "-e", f"process.stdin.pipe(zlib.createBrotliCompress({options})).pipe(process.stdout)"], input=content)
 
 
 def require_portable(path: Path, content: bytes) -> None:
@@ -52,25 +65,33 @@ def name_gateway(directory: Path) -> None:
     (directory / "gateway-id").write_text("golden")
 
 
+def issue_tokens(release: Release, scratch: Path, *settings: str) -> dict[str, str]:
+    """A token that the gateway issues to itself names its host and directory, so the script issues the administrator's."""
+    name_gateway(scratch / "data")
+    with release.start(scratch, *settings, "--Auth:Mode=None", "--Archive:Enabled=false") as gateway:
+        token = workload.account(gateway, "admin", "admin")
+        (scratch / "data" / "admin-token").write_text(token + "\n")
+        return {"admin": token} | workload.accounts(gateway)
+
+
 def write_cluster(release: Release, scratch: Path, output: Path) -> None:
     data, cli = scratch / "data", scratch / "cli"
-    name_gateway(data)
-
-    # A token that the gateway issues to itself names its host and directory, so the script issues the administrator's.
-    with release.start(scratch, "--Auth:Mode=None", "--Archive:Enabled=false") as gateway:
-        token = workload.account(gateway, "admin", "admin")
-        (data / "admin-token").write_text(token + "\n")
-        tokens = {"admin": token} | workload.accounts(gateway)
+    tokens = issue_tokens(release, scratch)
+    token = tokens["admin"]
 
     settings = ["--followers=reader-1", "--Archive:IntervalMs=2000"]
     with release.start(scratch, *settings, token=token) as gateway:
         secrets = workload.people(gateway) | {"tokens": tokens}
         workload.operations(gateway)
         tasks = {"snapshot": workload.primitives(gateway, "snapshot", tokens)}
+        workload.blobs(gateway, "snapshot")
+        workload.ledger_and_procedures(gateway, "snapshot")
         workload.force_snapshots(gateway, data)
 
     with release.start(scratch, *settings, "--Approvals:Operations=purgeQueue", token=token) as gateway:
         tasks["log"] = workload.primitives(gateway, "log", tokens)
+        workload.blobs(gateway, "log")
+        workload.ledger_and_procedures(gateway, "log")
         workload.open_requests(gateway, tokens)
         blobs = workload.blob_checksums(gateway)
         environment = os.environ | {"QUORATE_HOME": str(cli / "home")}
@@ -83,8 +104,8 @@ def write_cluster(release: Release, scratch: Path, output: Path) -> None:
         save(output / "cluster-history.json", record(gateway, workload.history_reads(written_at)))
         save(output / "cluster-facts.json", {"writtenAt": written_at, "url": gateway.url, "runningTasks": tasks, "blobs": blobs} | secrets)
 
-    pack(data, output / "cluster.tar.gz")
-    pack(cli, output / "cli.tar.gz")
+    pack(data, output / "cluster.tar.br")
+    pack(cli, output / "cli.tar.br")
 
 
 def write_regions(release: Release, scratch: Path, output: Path) -> None:
@@ -94,22 +115,77 @@ def write_regions(release: Release, scratch: Path, output: Path) -> None:
         workload.regions(gateway, redis)
         (output / "regions.snapshot").write_bytes(gateway.send("GET", "/api/v1/cluster/backup").body)
 
-    pack(scratch / "data", output / "regions.tar.gz")
+    pack(scratch / "data", output / "regions.tar.br")
 
 
-def main(checkout: str, folder: str) -> None:
+def write_postgresql(release: Release, scratch: Path, output: Path) -> None:
+    name_gateway(scratch / "data")
+    with postgres_server() as port:
+        (scratch / "connection").write_text(f"Host=127.0.0.1;Port={port};Username=postgres")
+        with release.start(scratch, "--Auth:Mode=None", "--ConnectionStrings:ArchiveFile=connection", "--Archive:IntervalMs=200") as gateway:
+            workload.archive(gateway)
+            written_at = workload.flush_history(gateway)
+            archived = [path for path in workload.history_reads(written_at) if re.search(r"/(changes|events|series|annotations|past)\?", path)]
+            save(output / "postgresql-history.json", record(gateway, archived))
+            save(output / "postgresql-facts.json", {"writtenAt": written_at})
+        dump = subprocess.check_output(["pg_dump", "-h", "127.0.0.1", "-p", str(port), "-U", "postgres", "--no-owner", "--rows-per-insert=1000"])
+
+    # Lines that begin with a backslash are commands of psql.
+    (scratch / "dump").mkdir()
+    (scratch / "dump" / "archive.sql").write_bytes(re.sub(rb"(?m)^\\.*\n", b"", dump))
+    pack(scratch / "dump", output / "postgresql.tar.br")
+
+
+def write_byzantine(release: Release, scratch: Path, output: Path) -> None:
+    """Writes two linked clusters: one with fixed weights, and one with proof of stake."""
+    gateways: dict[str, Gateway] = {}
+    facts: dict[str, dict[str, Any]] = {}
+    with ExitStack() as running:
+        for name, algorithm in [("byzantine", "Byzantine"), ("stake", "PoS")]:
+            settings = ["--Deployment:Mode=P2P", f"--Consensus:Algorithm={algorithm}"]
+            facts[name] = {"algorithm": algorithm, "tokens": issue_tokens(release, scratch / name, *settings)}
+            gateways[name] = running.enter_context(release.start(scratch / name, *settings, token=facts[name]["tokens"]["admin"]))
+
+        for place in workload.PLACES:
+            for name, gateway in gateways.items():
+                task = workload.primitives(gateway, place, facts[name]["tokens"])
+                workload.ledger_and_procedures(gateway, place, consortium.agree)
+                receipt = gateway.call("GET", f"consortium/receipts/{consortium.receipt(gateway, place)}")
+                facts[name][place] = {"runningTask": task, "pendingMotions": consortium.motions(gateway, place), "receipt": receipt}
+            consortium.stake(gateways["stake"], place)
+            consortium.link(gateways["byzantine"], gateways["stake"], place)
+            if place == "snapshot":
+                for gateway in gateways.values():
+                    consortium.force_snapshot(gateway)
+
+        consortium.slash(gateways["stake"])
+        for name, gateway in gateways.items():
+            save(output / f"{name}-responses.json", record(gateway, consortium.reads(gateway, has_stake=name == "stake")))
+            save(output / f"{name}-facts.json", {"writtenAt": f"{datetime.now(UTC):%Y-%m-%dT%H:%M:%SZ}"} | facts[name])
+
+    for name in gateways:
+        shutil.rmtree(scratch / name / "data" / "archive")  # The other data sets cover it.
+        pack(scratch / name / "data", output / f"{name}.tar.br")
+
+
+WRITERS = {"cluster": write_cluster, "regions": write_regions, "postgresql": write_postgresql, "byzantine": write_byzantine}
+
+
+def main(checkout: str, folder: str, *parts: str) -> None:
     output = Path(folder)
-    output.mkdir(parents=True)
-    for write in (write_cluster, write_regions):
+    output.mkdir(parents=True, exist_ok=True)
+    for part in parts or WRITERS:
+        if any(output.glob(f"{part}.tar.*")):
+            sys.exit(f"{output} already has {part}. Golden data is never written again.")
         with tempfile.TemporaryDirectory() as scratch:
-            write(Release(Path(checkout).resolve()), Path(scratch), output)
+            WRITERS[part](Release(Path(checkout).resolve()), Path(scratch), output)
 
     for path in output.iterdir():
-        if path.suffix != ".gz":
+        if path.suffix not in (".br", ".gz"):
             require_portable(path, path.read_bytes())
 
 
 if __name__ == "__main__":
-    if len(sys.argv) != 3:
+    if len(sys.argv) < 3 or not WRITERS.keys() >= set(sys.argv[3:]):
         sys.exit(__doc__)
     main(*sys.argv[1:])
