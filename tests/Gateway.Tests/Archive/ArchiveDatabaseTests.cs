@@ -30,7 +30,7 @@ public sealed class ArchiveDatabaseTests(Databases databases) : IDisposable
         Assert.Equal([4, 10, 1, 5], (await ReadAsync(Noon.AddMinutes(1))).Select(point => point.Mean));
         Assert.Equal([new(Noon, 1, 10, 5, 1), new(Noon.AddSeconds(30), 5, 5, 5, 5)], await ReadAsync(Noon.AddHours(2)));
         Assert.Equal([new(Noon, 1, 10, 5, 5)], await ReadAsync(Noon.AddDays(40)));
-        Assert.Equal([4 * 4], await NumbersAsync(store, $"SELECT sum(count) FROM points"));
+        Assert.Equal(4 * 4, (await store.ReadAsync(AllPointsAsync, default)).Sum(point => point.Count));
         Assert.Equal([10, 60, 3600], await PruneAsync(Noon.AddHours(3)));
         Assert.Equal([3600], await PruneAsync(Noon.AddDays(32)));
 
@@ -41,7 +41,7 @@ public sealed class ArchiveDatabaseTests(Databases databases) : IDisposable
             async (database, cancel) =>
             {
                 await database.PruneAsync(now, days: 30, cancel);
-                return await database.QueryAsync($"SELECT DISTINCT step FROM points ORDER BY step", row => row.GetInt32(0), cancel);
+                return (await AllPointsAsync(database, cancel)).Select(point => point.Step).Distinct().ToList();
             },
             default);
     }
@@ -65,6 +65,39 @@ public sealed class ArchiveDatabaseTests(Databases databases) : IDisposable
         Assert.Equal(400, await store.ScanAsync(firstDay with { OldestFirst = false }, null, default).CountAsync());
     }
 
+    [Theory, MemberData(nameof(Databases.Kinds), MemberType = typeof(Databases))]
+    public async Task Queries_SelectByEveryCondition(string kind)
+    {
+        const string Odd = "队'\"{0}";
+        using var store = Open(await databases.CreateAsync(kind));
+        var (at, second) = (Noon.ToUnixTimeMilliseconds(), Noon.ToUnixTimeSeconds());
+        List<RecordRow> records =
+        [
+            new("k", "eu", at, "a", "1"), new("k", "eu", at, "B", "1"), new("k", "eu", at, Odd, "1"), new("k", "eu", at + 1, "A", "1"),
+            new("k", "eu", at - 1, "early", "1"), new("k", "eu", at + 2, "late", "1"), new("k", "us", at, "us", "1"), new("other", "eu", at, "other", "1"),
+        ];
+        await AppendAsync(store, "a", token: 1, Batch(1, (0, 4), (3600, 9)) with { Records = records });
+        var query = new RecordQuery("k", "eu", at, at + 1);
+
+        Assert.Equal(["B", "a", Odd, "A"], await KeysAsync(query));
+        Assert.Equal(["A", Odd], await KeysAsync(query with { NewestFirst = true, Limit = 2 }));
+        Assert.Equal([Odd, "A"], await KeysAsync(query with { After = (at, "a") }));
+        Assert.Equal(["B"], await KeysAsync(query with { After = (at, "a"), NewestFirst = true }));
+        Assert.Equal(["a", Odd], await KeysAsync(query with { Keys = [Odd, "a", "late"] }));
+        Assert.Equal([4], await PeaksAsync("eu", 1, 3599));
+        Assert.Equal([9], await PeaksAsync("eu", 0, 3600));
+        Assert.Empty(await PeaksAsync("eu", 7200, 9000));
+        Assert.Empty(await PeaksAsync("us", 0, 3600));
+        Assert.Empty(await store.ReadAsync((database, cancel) => database.PointsAsync(1, [], 0, long.MaxValue, cancel), default));
+
+        async Task<List<string>> KeysAsync(RecordQuery each) =>
+            (await store.ReadAsync((database, cancel) => database.RecordsAsync(each, cancel), default)).ConvertAll(row => row.Key);
+
+        async Task<List<double>> PeaksAsync(string region, int start, int end) =>
+            (await store.ReadAsync((database, cancel) => database.SeriesAsync("depth", region, second + start, second + end, cancel), default))
+            .ConvertAll(series => series.Peak);
+    }
+
     [PostgresFact]
     public async Task Gateways_ThatStartAtOnce_MigrateOneAfterTheOther()
     {
@@ -73,7 +106,7 @@ public sealed class ArchiveDatabaseTests(Databases databases) : IDisposable
         await Task.WhenAll(Enumerable.Range(0, 4).Select(async _ =>
         {
             using var store = Open(connection);
-            Assert.Equal([0], await NumbersAsync(store, $"SELECT count(*) FROM records"));
+            Assert.Empty(await store.UseAsync(AllPointsAsync, Limit, default));
         }));
     }
 
@@ -117,8 +150,16 @@ public sealed class ArchiveDatabaseTests(Databases databases) : IDisposable
         Assert.Equal(Name, SeriesSelector.Parse(new SeriesSelector("depth", [new("queue", Name)]).Text)!.Labels["queue"]);
     }
 
-    private static Task<List<long>> NumbersAsync(ArchiveStore store, FormattableString sql) =>
-        store.UseAsync((database, cancel) => database.QueryAsync(sql, row => row.GetInt64(0), cancel), Limit, default);
+    private static async Task<List<PointRow>> AllPointsAsync(ArchiveDatabase database, CancellationToken cancel)
+    {
+        var points = new List<PointRow>();
+        foreach (var (step, _) in PointRow.Tiers)
+        {
+            points.AddRange(await database.PointsAsync(step, [RecordRow.HashOf("eu depth")], 0, long.MaxValue, cancel));
+        }
+
+        return points;
+    }
 
     private static ArchiveBatch Batch(long number, params (int Second, double Value)[] samples) =>
         new(number, number - 1, [new("eu", "depth", [.. samples.Select(sample => Noon.ToUnixTimeSeconds() + sample.Second)], [.. samples.Select(sample => sample.Value)])], []);

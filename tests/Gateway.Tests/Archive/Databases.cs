@@ -1,3 +1,5 @@
+using Npgsql;
+
 namespace Quorate.Gateway.Tests.Archive;
 
 /// <summary>One PostgreSQL for all tests of the archive; each takes a database of its own.</summary>
@@ -22,6 +24,26 @@ public sealed class Databases : IAsyncLifetime
 
         await Postgres.QueryAsync($"CREATE DATABASE {name ??= $"d{Guid.NewGuid():N}"}");
         return Postgres.Connection(name);
+    }
+
+    /// <summary>Starts a transaction pool with one server connection for each database.</summary>
+    internal async Task<LocalServer> StartPgBouncerAsync()
+    {
+        var port = FreePort.Next();
+        var bouncer = new LocalServer("pgbouncer", port, Environment.UserName == "root" ? ["-u", "postgres", "pgbouncer.ini"] : ["pgbouncer.ini"]);
+        await File.WriteAllTextAsync(Path.Combine(bouncer.Folder, "pgbouncer.ini"), $"""
+            [databases]
+            * = host=127.0.0.1 port={new NpgsqlConnectionStringBuilder(Postgres.Connection()).Port} user=postgres
+            [pgbouncer]
+            listen_addr = 127.0.0.1
+            listen_port = {port}
+            unix_socket_dir =
+            auth_type = any
+            pool_mode = transaction
+            default_pool_size = 1
+            """);
+        await bouncer.StartAgainAsync();
+        return bouncer;
     }
 }
 

@@ -14,21 +14,8 @@ public sealed class PostgresAccessTests(Databases databases)
     public async Task Gateways_BehindATransactionPoolOfOne_MigrateAndWrite_AndLeaveNoLock()
     {
         var direct = new NpgsqlConnectionStringBuilder(await databases.CreateAsync());
-        var port = FreePort.Next();
-        await using var bouncer = new LocalServer("pgbouncer", port, Environment.UserName == "root" ? ["-u", "postgres", "pgbouncer.ini"] : ["pgbouncer.ini"]);
-        await File.WriteAllTextAsync(Path.Combine(bouncer.Folder, "pgbouncer.ini"), $"""
-            [databases]
-            * = host=127.0.0.1 port={direct.Port} user=postgres
-            [pgbouncer]
-            listen_addr = 127.0.0.1
-            listen_port = {port}
-            unix_socket_dir =
-            auth_type = any
-            pool_mode = transaction
-            default_pool_size = 1
-            """);
-        await bouncer.StartAgainAsync();
-        var pooled = new NpgsqlConnectionStringBuilder(direct.ToString()) { Port = port }.ToString();
+        await using var bouncer = await databases.StartPgBouncerAsync();
+        var pooled = new NpgsqlConnectionStringBuilder(direct.ToString()) { Port = bouncer.Port }.ToString();
 
         await Task.WhenAll(Enumerable.Range(0, 3).Select(day => WriteAsync(pooled, day)));
         await WriteAsync(pooled, day: 3);

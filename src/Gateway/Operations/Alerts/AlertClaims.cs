@@ -51,14 +51,8 @@ internal sealed class AlertClaims(ArchiveStore archive, GatewayId gateway)
 
         async Task<Dictionary<string, string>> InsertAndReadAsync(ArchiveDatabase database, CancellationToken limit)
         {
-            await using (var transaction = await database.BeginTransactionAsync(limit))
-            {
-                await database.InsertAsync([note], limit);
-                await transaction.CommitAsync(limit);
-            }
-
-            var rows = await database.RecordsAsync(
-                $"kind = {note.Kind} AND region = {note.Region} AND at = {note.At} AND key IN ({note.Key}, {SentRow(note).Key})", limit);
+            await database.AddAsync(note, limit);
+            var rows = await database.RecordsAsync(new(note.Kind, note.Region, note.At, note.At) { Keys = [note.Key, SentRow(note).Key] }, limit);
             return rows.ToDictionary(row => row.Key, row => row.Body);
         }
     }

@@ -1,14 +1,11 @@
+using System.Runtime.CompilerServices;
 using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Archive;
 
-/// <summary>The archive's schema migration and its write transaction. Subclasses implement what differs between SQLite and PostgreSQL.</summary>
-internal abstract partial class ArchiveDatabase
+/// <summary>The archive's queries and its write transaction. SQLite implements them with ADO.NET, and PostgreSQL with EF Core.</summary>
+internal abstract class ArchiveDatabase : IAsyncDisposable
 {
-    /// <summary>Earlier releases read this table through Entity Framework Core, so its name and columns must stay.</summary>
-    protected const string MigrationsTable = "\"__EFMigrationsHistory\"";
-
-    private const string TablesMigration = "20261224000000_Tables";
     private const string Keep = "ON CONFLICT DO NOTHING";
 
     /// <summary>Steps that are under way grow with each batch, whichever gateway brings it. That is why no batch may be written twice.</summary>
@@ -28,6 +25,15 @@ internal abstract partial class ArchiveDatabase
     /// <summary>Removes what is older than it is kept.</summary>
     public abstract Task PruneAsync(DateTimeOffset now, int days, CancellationToken cancel);
 
+    public abstract Task<List<RecordRow>> RecordsAsync(RecordQuery query, CancellationToken cancel);
+
+    /// <summary>The series of a metric that have samples between two Unix seconds, rounded outwards to hours, each with its highest value.</summary>
+    public abstract Task<List<SeriesPeak>> SeriesAsync(string name, string region, long from, long to, CancellationToken cancel);
+
+    /// <param name="from">In Unix seconds, inclusive.</param>
+    /// <param name="to">In Unix seconds, exclusive.</param>
+    public abstract Task<List<PointRow>> PointsAsync(int step, IReadOnlyList<long> series, long from, long to, CancellationToken cancel);
+
     /// <summary>Writes what a gateway's buffer has behind the position that the database knows of it, and the new position with it.</summary>
     /// <param name="fence">The cluster that elected the writer, and its token; null: nobody else writes here.</param>
     /// <param name="after">Gives the next batches behind a position.</param>
@@ -42,7 +48,7 @@ internal abstract partial class ArchiveDatabase
             throw new InvalidOperationException("Another gateway has become the archive writer.");
         }
 
-        var position = await QueryNumberAsync($"SELECT value FROM positions WHERE name = {gateway}", cancel);
+        var position = await PositionAsync(gateway, cancel);
         if (after(position) is [.., var last] batches)
         {
             var series = batches.SelectMany(batch => batch.Series).ToLookup(each => new SeriesRow(RecordRow.HashOf($"{each.Region} {each.Text}"), each.Region, each.Text.Split('{')[0], each.Text));
@@ -54,17 +60,34 @@ internal abstract partial class ArchiveDatabase
             await AdvanceAsync(new PositionRow(gateway, position = last.Number), cancel);
         }
 
-        await transaction.CommitAsync(cancel);
+        await CommitAsync(cancel);
         return position;
     }
 
-    /// <summary>Within a transaction.</summary>
-    /// <returns>How many were not there yet.</returns>
-    public async Task<int> InsertAsync(List<RecordRow> records, CancellationToken cancel)
+    /// <summary>Writes a record immediately, unless its key exists.</summary>
+    public async Task AddAsync(RecordRow record, CancellationToken cancel)
     {
-        await PartitionAsync(records.Select(record => ((int?)null, record.At / 1000)), cancel);
-        return await InsertAsync("records", records.ConvertAll(row => (object[])[row.Kind, row.Region, row.At, row.Key, row.Body]), Keep, cancel);
+        await using var transaction = await BeginTransactionAsync(cancel);
+        await InsertAsync([record], cancel);
+        await CommitAsync(cancel);
     }
+
+    public abstract ValueTask DisposeAsync();
+
+    /// <summary>A statement whose text is built at run time, from constants and numbers only. <c>{0}</c> is the first parameter.</summary>
+    protected static FormattableString Sql(string text, params object?[] parameters) => FormattableStringFactory.Create(text, parameters);
+
+    /// <returns>Disposing of it before <see cref="CommitAsync"/> rolls the transaction back.</returns>
+    protected abstract Task<IAsyncDisposable> BeginTransactionAsync(CancellationToken cancel);
+
+    protected abstract Task CommitAsync(CancellationToken cancel);
+
+    /// <summary>Sends each interpolated value as a parameter.</summary>
+    /// <returns>The number of changed rows.</returns>
+    protected abstract Task<int> ExecuteAsync(FormattableString sql, CancellationToken cancel);
+
+    /// <returns>0 if there is no such position.</returns>
+    protected abstract Task<long> PositionAsync(string name, CancellationToken cancel);
 
     /// <param name="rows">Values in the order of the table's columns.</param>
     protected abstract Task<int> InsertAsync(string table, List<object[]> rows, string onConflict, CancellationToken cancel);
@@ -75,20 +98,11 @@ internal abstract partial class ArchiveDatabase
     /// <summary>Makes room for points of a step, or records where it is null, at these seconds.</summary>
     protected virtual Task PartitionAsync(IEnumerable<(int? Step, long At)> rows, CancellationToken cancel) => Task.CompletedTask;
 
-    /// <summary>Call it only if <see cref="MigrationsTable"/> exists.</summary>
-    protected async Task<bool> IsMigratedAsync(CancellationToken cancel) =>
-        await QueryNumberAsync(Sql($"SELECT count(*) FROM {MigrationsTable} WHERE \"MigrationId\" = {{0}}", TablesMigration), cancel) > 0;
-
-    /// <summary>Creates the tables unless they exist. Call it in a transaction that excludes other writers.</summary>
-    protected async Task CreateTablesAsync(string script, CancellationToken cancel)
+    /// <summary>Within a transaction.</summary>
+    private async Task<int> InsertAsync(List<RecordRow> records, CancellationToken cancel)
     {
-        const string Columns = """("MigrationId" varchar(150) NOT NULL PRIMARY KEY, "ProductVersion" varchar(32) NOT NULL)""";
-        await ExecuteAsync(Sql($"CREATE TABLE IF NOT EXISTS {MigrationsTable} {Columns}"), cancel);
-        if (!await IsMigratedAsync(cancel))
-        {
-            await ExecuteAsync(Sql(script), cancel);
-            await ExecuteAsync(Sql($"INSERT INTO {MigrationsTable} VALUES ({{0}}, '10.0.0')", TablesMigration), cancel);
-        }
+        await PartitionAsync(records.Select(record => ((int?)null, record.At / 1000)), cancel);
+        return await InsertAsync("records", records.ConvertAll(row => (object[])[row.Kind, row.Region, row.At, row.Key, row.Body]), Keep, cancel);
     }
 
     private static IEnumerable<PointRow> PointsOf(long series, IEnumerable<BatchSeries> parts) =>

@@ -75,7 +75,10 @@ internal sealed class ArchiveStore(ArchiveOptions options) : RecordReader, IDisp
         List<RecordRow> rows;
         do
         {
-            rows = await ReadAsync((database, limit) => database.RecordsAsync(range.OldestFirst ? Later() : Earlier(), limit), cancel);
+            // The narrowed period lets the database skip the partitions and index entries that were read.
+            var (first, last) = range.OldestFirst ? (Math.Max(from, at), to - 1) : (from, Math.Min(to - 1, at));
+            var query = new RecordQuery(range.Kind, range.Region, first, last) { NewestFirst = !range.OldestFirst, After = (at, key), Limit = Chunk };
+            rows = await ReadAsync((database, limit) => database.RecordsAsync(query, limit), cancel);
             foreach (var row in rows)
             {
                 (at, key) = (row.At, row.Key);
@@ -83,16 +86,6 @@ internal sealed class ArchiveStore(ArchiveOptions options) : RecordReader, IDisp
             }
         }
         while (rows.Count == Chunk);
-
-        FormattableString Later() => $"""
-            kind = {range.Kind} AND region = {range.Region} AND at >= {Math.Max(from, at)} AND at < {to} AND (at > {at} OR key > {key})
-            ORDER BY at, key LIMIT {Chunk}
-            """;
-
-        FormattableString Earlier() => $"""
-            kind = {range.Kind} AND region = {range.Region} AND at >= {from} AND at <= {Math.Min(to - 1, at)} AND (at < {at} OR key < {key})
-            ORDER BY at DESC, key DESC LIMIT {Chunk}
-            """;
     }
 
     public void Dispose()

@@ -29,13 +29,11 @@ internal sealed class Pictures(string region, string gateway)
     {
         var to = moment.ToUnixTimeMilliseconds();
         var from = to - (long)LongestAge.TotalMilliseconds;
-        FormattableString candidates = $"kind = {RecordKinds.Picture} AND region = {region} AND at <= {to} AND at >= {from} ORDER BY at DESC LIMIT 4";
+        var candidates = new RecordQuery(RecordKinds.Picture, region, from, to) { NewestFirst = true, Limit = 4 };
         foreach (var newest in await database.RecordsAsync(candidates, cancel))
         {
             var last = newest.Read<Frame>();
-            var chain = await database.RecordsAsync(
-                $"kind = {RecordKinds.Picture} AND region = {region} AND key = {newest.Key} AND at >= {last.BegunAt} AND at <= {newest.At} ORDER BY at",
-                cancel);
+            var chain = await database.RecordsAsync(new(RecordKinds.Picture, region, last.BegunAt, newest.At) { Keys = [newest.Key] }, cancel);
             if (chain.Count != last.Place + 1)
             {
                 continue;

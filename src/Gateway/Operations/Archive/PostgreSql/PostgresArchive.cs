@@ -1,54 +1,54 @@
+using System.Runtime.CompilerServices;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Migrations;
 using Npgsql;
 
 namespace Quorate.Gateway.Archive;
 
 /// <summary>The archive that gateways share. A partition holds a day, of the finest points an hour; its name ends in the second at which it ends.</summary>
-/// <remarks>Nothing here leaves session state, and the reset command would go to an arbitrary server connection behind a transaction pooler.</remarks>
-internal sealed class PostgresArchive(string connection)
-    : ArchiveDatabase(new NpgsqlConnection(new NpgsqlConnectionStringBuilder(connection) { NoResetOnClose = true }.ToString()))
+internal sealed partial class PostgresArchive : ArchiveDatabase
 {
     /// <summary>"quorate" in ASCII.</summary>
     private const long MigrationLock = 0x71756f72617465;
 
-    private const string Tables = """
-        CREATE TABLE positions (name text PRIMARY KEY, value bigint NOT NULL);
-        CREATE TABLE series (id bigint PRIMARY KEY, region text NOT NULL, name text NOT NULL, text text NOT NULL);
-        CREATE INDEX series_by_name ON series (name, region);
-        CREATE TABLE points (
-            step integer, series bigint, at bigint, min float8 NOT NULL, max float8 NOT NULL,
-            sum float8 NOT NULL, count integer NOT NULL, last float8 NOT NULL, last_at bigint NOT NULL,
-            PRIMARY KEY (step, series, at)) PARTITION BY LIST (step);
-        CREATE TABLE points_1 PARTITION OF points FOR VALUES IN (1) PARTITION BY RANGE (at);
-        CREATE TABLE points_10 PARTITION OF points FOR VALUES IN (10) PARTITION BY RANGE (at);
-        CREATE TABLE points_60 PARTITION OF points FOR VALUES IN (60) PARTITION BY RANGE (at);
-        CREATE TABLE points_3600 PARTITION OF points FOR VALUES IN (3600) PARTITION BY RANGE (at);
-        CREATE TABLE records (kind text, region text, at bigint, key text COLLATE "C", body text NOT NULL, PRIMARY KEY (kind, region, at, key))
-            PARTITION BY RANGE (at);
-        """;
+    private readonly ArchiveContext _context;
 
-    /// <remarks>The lock belongs to the transaction, so it is released even when a pooler such as PgBouncer keeps the server connection open.</remarks>
+    /// <remarks>Inlined into its caller, it would make a gateway without PostgreSQL load EF Core.</remarks>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public PostgresArchive(string connection) => _context = new ArchiveContext(connection);
+
+    public override ValueTask DisposeAsync() => _context.DisposeAsync();
+
+    /// <remarks>
+    /// EF Core's migrator creates its history table before it locks, and does not exclude gateways of earlier releases. Its script runs here under their
+    /// lock. That lock belongs to the transaction, so it is released even when a pooler such as PgBouncer keeps the server connection open.
+    /// </remarks>
     public override async Task MigrateAsync(CancellationToken cancel)
     {
-        if (await QueryNumberAsync($"SELECT count(to_regclass({MigrationsTable}))", cancel) > 0 && await IsMigratedAsync(cancel))
+        if (!(await _context.Database.GetPendingMigrationsAsync(cancel)).Any())
         {
             return;
         }
 
+        var script = _context.GetService<IMigrator>()
+            .GenerateScript(options: MigrationsSqlGenerationOptions.Idempotent | MigrationsSqlGenerationOptions.NoTransactions);
         await using var transaction = await BeginTransactionAsync(cancel);
         await BoundTransactionAsync(cancel);
         await ExecuteAsync($"SELECT pg_advisory_xact_lock({MigrationLock})", cancel);
-        await CreateTablesAsync(Tables, cancel);
-        await transaction.CommitAsync(cancel);
+        await ExecuteAsync(Sql(script), cancel);
+        await CommitAsync(cancel);
     }
 
     public override async Task PruneAsync(DateTimeOffset now, int days, CancellationToken cancel)
     {
         // One gateway whose clock is far ahead must not drop the history of all.
-        var second = Math.Min(now.ToUnixTimeSeconds(), await QueryNumberAsync($"SELECT extract(epoch FROM now())::bigint", cancel));
+        var clock = _context.Database.SqlQuery<long>($"SELECT extract(epoch FROM now())::bigint AS \"Value\"");
+        var second = Math.Min(now.ToUnixTimeSeconds(), await clock.SingleAsync(cancel));
         foreach (var (table, kept) in PointRow.Tiers.Select(tier => (TableOf(tier.Step), tier.Kept)).Append((TableOf(null), days * PointRow.Day)))
         {
-            FormattableString partitions = $"SELECT inhrelid::regclass::text FROM pg_inherits WHERE inhparent = {table}::regclass";
-            foreach (var partition in await QueryAsync(partitions, row => row.GetString(0), cancel))
+            var partitions = _context.Database.SqlQuery<string>($"SELECT inhrelid::regclass::text FROM pg_inherits WHERE inhparent = {table}::regclass");
+            foreach (var partition in await partitions.ToListAsync(cancel))
             {
                 if (long.TryParse(partition.Split('_')[^1], CultureInfo.InvariantCulture, out var end) && end <= second - kept)
                 {
@@ -57,6 +57,10 @@ internal sealed class PostgresArchive(string connection)
             }
         }
     }
+
+    protected override async Task<IAsyncDisposable> BeginTransactionAsync(CancellationToken cancel) => await _context.Database.BeginTransactionAsync(cancel);
+
+    protected override Task CommitAsync(CancellationToken cancel) => _context.Database.CommitTransactionAsync(cancel);
 
     protected override async Task PartitionAsync(IEnumerable<(int? Step, long At)> rows, CancellationToken cancel)
     {
@@ -100,7 +104,7 @@ internal sealed class PostgresArchive(string connection)
     {
         try
         {
-            return await base.ExecuteAsync(sql, cancel);
+            return await _context.Database.ExecuteSqlAsync(sql, cancel);
         }
         catch (PostgresException denied) when (denied.SqlState == PostgresErrorCodes.InsufficientPrivilege)
         {

@@ -5,10 +5,13 @@ using Quorate.Node.Storage;
 namespace Quorate.Gateway.Archive;
 
 /// <summary>The archive of one gateway, in a file of its data directory.</summary>
-internal sealed class SqliteArchive(string directory, long maxBytes)
-    : ArchiveDatabase(new SqliteConnection(new SqliteConnectionStringBuilder { DataSource = Path.Combine(directory, "archive.db") }.ToString()))
+internal sealed partial class SqliteArchive : ArchiveDatabase
 {
     private const long PageBytes = 4096;
+
+    /// <summary>Version 0.1.0 reads this table through EF Core, so its name and columns must stay.</summary>
+    private const string Migrations =
+        "CREATE TABLE IF NOT EXISTS __EFMigrationsHistory (MigrationId varchar(150) NOT NULL PRIMARY KEY, ProductVersion varchar(32) NOT NULL)";
 
     private const string Tables = """
         CREATE TABLE positions (name TEXT PRIMARY KEY, value INTEGER NOT NULL);
@@ -22,13 +25,27 @@ internal sealed class SqliteArchive(string directory, long maxBytes)
         CREATE INDEX records_by_time ON records (at);
         """;
 
+    private readonly string _directory;
+    private readonly long _maxBytes;
+
+    public SqliteArchive(string directory, long maxBytes)
+    {
+        (_directory, _maxBytes) = (directory, maxBytes);
+        _connection = new(new SqliteConnectionStringBuilder { DataSource = Path.Combine(directory, "archive.db") }.ToString());
+    }
+
     public override async Task MigrateAsync(CancellationToken cancel)
     {
-        DurableFile.CreateDirectory(directory);
+        DurableFile.CreateDirectory(_directory);
         await ExecuteAsync($"PRAGMA journal_mode = WAL", cancel);
         await using var transaction = await BeginTransactionAsync(cancel);
-        await CreateTablesAsync(Tables, cancel);
-        await transaction.CommitAsync(cancel);
+        await ExecuteAsync(Sql(Migrations), cancel);
+        if (await ExecuteAsync($"INSERT OR IGNORE INTO __EFMigrationsHistory VALUES ('20261224000000_Tables', '10.0.0')", cancel) == 1)
+        {
+            await ExecuteAsync(Sql(Tables), cancel);
+        }
+
+        await CommitAsync(cancel);
     }
 
     public override async Task PruneAsync(DateTimeOffset now, int days, CancellationToken cancel)
@@ -45,9 +62,9 @@ internal sealed class SqliteArchive(string directory, long maxBytes)
     /// <summary>From three quarters of its bound on, the oldest events give way: applications can publish any number of them. At the bound the database is full.</summary>
     protected override async Task BoundTransactionAsync(CancellationToken cancel)
     {
-        await ExecuteAsync(Sql($"PRAGMA max_page_count = {maxBytes / PageBytes}"), cancel);
+        await ExecuteAsync(Sql($"PRAGMA max_page_count = {_maxBytes / PageBytes}"), cancel);
         var usedPages = Sql("SELECT page_count - freelist_count FROM pragma_page_count, pragma_freelist_count");
-        for (var deleted = 1; deleted > 0 && await QueryNumberAsync(usedPages, cancel) * PageBytes > maxBytes / 4 * 3;)
+        for (var deleted = 1; deleted > 0 && await QueryNumberAsync(usedPages, cancel) * PageBytes > _maxBytes / 4 * 3;)
         {
             // Overview snapshots grow with the number of regions and systems, and could fill the file within the retention period.
             deleted = await EvictAsync(RecordKinds.Event, 100) is > 0 and var events ? events : await EvictAsync(RecordKinds.Overview, 10);

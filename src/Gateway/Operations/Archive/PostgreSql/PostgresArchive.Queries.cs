@@ -1,0 +1,47 @@
+using Microsoft.EntityFrameworkCore;
+using Quorate.Gateway.Records;
+
+namespace Quorate.Gateway.Archive;
+
+internal sealed partial class PostgresArchive
+{
+    public override Task<List<RecordRow>> RecordsAsync(RecordQuery query, CancellationToken cancel)
+    {
+        var rows = _context.Records.Where(row => row.Kind == query.Kind && row.Region == query.Region && row.At >= query.From && row.At <= query.To);
+        if (query.Keys is { } keys)
+        {
+            rows = rows.Where(row => keys.Contains(row.Key));
+        }
+
+        if (query.After is var (at, key))
+        {
+            rows = query.NewestFirst
+                ? rows.Where(row => EF.Functions.LessThan(ValueTuple.Create(row.At, row.Key), ValueTuple.Create(at, key)))
+                : rows.Where(row => EF.Functions.GreaterThan(ValueTuple.Create(row.At, row.Key), ValueTuple.Create(at, key)));
+        }
+
+        rows = query.NewestFirst ? rows.OrderByDescending(row => row.At).ThenByDescending(row => row.Key) : rows.OrderBy(row => row.At).ThenBy(row => row.Key);
+        return rows.Take(query.Limit).ToListAsync(cancel);
+    }
+
+    public override Task<List<SeriesPeak>> SeriesAsync(string name, string region, long from, long to, CancellationToken cancel)
+    {
+        var hour = PointRow.Tiers[^1].Step;
+        var hours = _context.Points.Where(point => point.Step == hour && point.At > from - hour && point.At <= to);
+        return _context.Series
+            .Where(series => series.Name == name && series.Region == region)
+            .Select(series => new { series.Id, series.Text, Peak = hours.Where(point => point.Series == series.Id).Max(point => (double?)point.Max) })
+            .Where(series => series.Peak != null)
+            .Select(series => new SeriesPeak(series.Id, series.Text, series.Peak!.Value))
+            .ToListAsync(cancel);
+    }
+
+    public override Task<List<PointRow>> PointsAsync(int step, IReadOnlyList<long> series, long from, long to, CancellationToken cancel)
+    {
+        var ids = series.ToList();
+        return _context.Points.Where(point => point.Step == step && ids.Contains(point.Series) && point.At >= from && point.At < to).ToListAsync(cancel);
+    }
+
+    protected override Task<long> PositionAsync(string name, CancellationToken cancel) =>
+        _context.Positions.Where(position => position.Name == name).Select(position => position.Value).SingleOrDefaultAsync(cancel);
+}

@@ -1,0 +1,64 @@
+using System.Data;
+using System.Data.Common;
+using Microsoft.Data.Sqlite;
+
+namespace Quorate.Gateway.Archive;
+
+/// <summary>The connection, which opens at the first statement. Each interpolated value of a statement is sent as a parameter.</summary>
+internal sealed partial class SqliteArchive
+{
+    private readonly SqliteConnection _connection;
+    private DbTransaction? _transaction;
+
+    public override ValueTask DisposeAsync() => _connection.DisposeAsync();
+
+    protected override async Task<IAsyncDisposable> BeginTransactionAsync(CancellationToken cancel)
+    {
+        await OpenAsync(cancel);
+        return _transaction = await _connection.BeginTransactionAsync(cancel);
+    }
+
+    protected override Task CommitAsync(CancellationToken cancel) => _transaction!.CommitAsync(cancel);
+
+    protected override async Task<int> ExecuteAsync(FormattableString sql, CancellationToken cancel)
+    {
+        await using var command = await CreateCommandAsync(sql, cancel);
+        return await command.ExecuteNonQueryAsync(cancel);
+    }
+
+    private async Task<List<T>> QueryAsync<T>(FormattableString sql, Func<DbDataReader, T> read, CancellationToken cancel)
+    {
+        await using var command = await CreateCommandAsync(sql, cancel);
+        await using var reader = await command.ExecuteReaderAsync(cancel);
+        var rows = new List<T>();
+        while (await reader.ReadAsync(cancel))
+        {
+            rows.Add(read(reader));
+        }
+
+        return rows;
+    }
+
+    /// <returns>The first column of the first row; 0 if there is no row.</returns>
+    private async Task<long> QueryNumberAsync(FormattableString sql, CancellationToken cancel) =>
+        (await QueryAsync(sql, row => row.GetInt64(0), cancel)).FirstOrDefault();
+
+    private async Task<DbCommand> CreateCommandAsync(FormattableString sql, CancellationToken cancel)
+    {
+        await OpenAsync(cancel);
+        var command = _connection.CreateCommand();
+        var names = new object?[sql.ArgumentCount];
+        for (var i = 0; i < names.Length; i++)
+        {
+            var parameter = command.CreateParameter();
+            names[i] = parameter.ParameterName = $"@p{i}";
+            parameter.Value = sql.GetArgument(i) ?? DBNull.Value;
+            command.Parameters.Add(parameter);
+        }
+
+        command.CommandText = string.Format(CultureInfo.InvariantCulture, sql.Format, names);
+        return command;
+    }
+
+    private Task OpenAsync(CancellationToken cancel) => _connection.State == ConnectionState.Open ? Task.CompletedTask : _connection.OpenAsync(cancel);
+}
