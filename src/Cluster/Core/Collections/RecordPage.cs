@@ -8,7 +8,7 @@ namespace Quorate.Core.Collections;
 /// </summary>
 /// <remarks>
 /// A record can have a one-byte tag to search by, and an attachment: immutable bytes that are referenced instead of copied.
-/// The owner clones a page that a frozen view shares before it changes the page; see <see cref="PageEpochs"/>.
+/// The owner clones a page of an earlier epoch before it changes the page, as <see cref="CowTree{TKey,TValue}"/> does with its nodes.
 /// </remarks>
 internal sealed class RecordPage(int epoch)
 {
@@ -31,14 +31,6 @@ internal sealed class RecordPage(int epoch)
 
     /// <summary>The total length of the records, without attachments.</summary>
     public int Length => _offsets[Count];
-
-    public int BufferLength => _bytes.Length;
-
-    /// <summary>Whether a record has, or once had, an attachment.</summary>
-    public bool HasAttachments => _attachments is not null;
-
-    /// <summary>Whether at most a quarter of the buffer is unused.</summary>
-    public bool IsCompact => Length >= _bytes.Length - (_bytes.Length / 4);
 
     /// <summary>Valid until the page changes.</summary>
     public ReadOnlyMemory<byte> this[int slot] => new(_bytes, _offsets[slot], _offsets[slot + 1] - _offsets[slot]);
@@ -100,9 +92,6 @@ internal sealed class RecordPage(int epoch)
         return first;
     }
 
-    /// <summary>Removes all records and keeps the buffer.</summary>
-    public void Clear(int epoch) => (Count, _attachments, Epoch) = (0, null, epoch);
-
     /// <summary>Reads the page's own fields, as <see cref="Prefetch(int)"/> reads a record.</summary>
     public int Prefetch() => _tags[0] + _offsets[Capacity / 2] + _offsets[Capacity];
 
@@ -132,8 +121,7 @@ internal sealed class RecordPage(int epoch)
         return sum;
     }
 
-    /// <param name="spare">An unused page with the same <see cref="BufferLength"/> and without attachments, to be overwritten.</param>
-    public RecordPage Clone(int epoch, RecordPage? spare) => Copy(Count, epoch, _bytes.Length, spare);
+    public RecordPage Clone(int epoch) => Copy(Count, epoch, _bytes.Length);
 
     /// <summary>Takes the page out of every epoch, so that its owner clones it before the next change.</summary>
     public void Freeze() => Epoch = -1;
@@ -141,11 +129,9 @@ internal sealed class RecordPage(int epoch)
     /// <summary>Releases the unused part of the buffer.</summary>
     public void Trim() => _bytes = Length == _bytes.Length ? _bytes : CopyBytes(Length, Length);
 
-    private RecordPage Copy(int count, int epoch, int capacity, RecordPage? spare = null)
+    private RecordPage Copy(int count, int epoch, int capacity)
     {
-        var copy = spare ?? new RecordPage(epoch) { _bytes = GC.AllocateUninitializedArray<byte>(capacity) };
-        (copy.Epoch, copy.Count, copy._tags, copy._offsets) = (epoch, count, _tags, _offsets);
-        _bytes.AsSpan(0, _offsets[count]).CopyTo(copy._bytes);
+        var copy = new RecordPage(epoch) { Count = count, _tags = _tags, _offsets = _offsets, _bytes = CopyBytes(_offsets[count], capacity) };
         for (var i = 0; _attachments is not null && i < count; i++)
         {
             if (!_attachments[i].IsEmpty)

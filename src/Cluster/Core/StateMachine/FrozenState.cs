@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Quorate.Core.Raft;
-using Quorate.Core.StateMachine.Kv;
 
 namespace Quorate.Core.StateMachine;
 
@@ -11,7 +10,6 @@ public sealed class FrozenState
     internal const int DigestBytes = 8;
 
     private readonly IEnumerable<SnapshotRecord>[] _tables;
-    private readonly ReleaseFlag _released;
 
     internal FrozenState(ClusterState state)
     {
@@ -21,8 +19,6 @@ public sealed class FrozenState
         {
             _tables[i] = state.Tables[i].Freeze();
         }
-
-        _released = state.Kv.NewestView;
     }
 
     public LogIndex AppliedIndex { get; }
@@ -33,9 +29,6 @@ public sealed class FrozenState
 
     public LeaseTime Lease { get; }
 
-    /// <summary>Lets the live state reuse memory that it shares with this copy. Optional. The copy cannot be read afterwards.</summary>
-    public void Release() => _released.IsSet = true;
-
     /// <summary>Where a snapshot of this state stands in the log.</summary>
     public SnapshotMeta MetaWith(Membership membership) => new(AppliedIndex, AppliedTerm, Time, Lease, membership);
 
@@ -44,7 +37,6 @@ public sealed class FrozenState
     /// </summary>
     public IEnumerable<ReadOnlyMemory<byte>> Records()
     {
-        ObjectDisposedException.ThrowIf(_released.IsSet, this);
         var writer = new ByteWriter();
         IEnumerable<SnapshotRecord>[] parts = [[new(StateSnapshot.HeaderTag, WriteHeader)], .. _tables, [new(StateSnapshot.EndTag, _ => { })]];
         foreach (var part in parts)
@@ -76,7 +68,6 @@ public sealed class FrozenState
     /// <summary>A short hash of each table, in the order of the tables. It shows where two states with different hashes differ.</summary>
     public byte[] TableDigests()
     {
-        ObjectDisposedException.ThrowIf(_released.IsSet, this);
         var (digests, writer) = (new byte[_tables.Length * DigestBytes], new ByteWriter());
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         for (var i = 0; i < _tables.Length; i++)

@@ -13,7 +13,7 @@ internal interface ISnapshotTaker
     /// <summary>Whether this much log fills the interval between two snapshots of the present state.</summary>
     bool IsDueAfter(int entries, long bytes);
 
-    /// <summary>Begins to write a snapshot of a state that does not change any more. May release the state.</summary>
+    /// <summary>Begins to write a snapshot of a state that does not change any more.</summary>
     void Take(FrozenState state, Membership membership);
 }
 
@@ -98,7 +98,6 @@ internal sealed class Snapshotter(
         {
             using var writer = store.Begin(meta);
             WriteRecords(writer, state);
-            state.Release();
             if (_stopping)
             {
                 return;

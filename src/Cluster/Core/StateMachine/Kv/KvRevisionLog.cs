@@ -8,24 +8,18 @@ namespace Quorate.Core.StateMachine.Kv;
 /// Sequence numbers are local to a replica and are not part of a snapshot. Page n holds the numbers from n × <see cref="RecordPage.Capacity"/> on.
 /// A revision that is removed ahead of its turn leaves an empty record, so that the other revisions keep their numbers.
 /// </remarks>
-/// <param name="epochs">Shared with the table's <see cref="KvTree"/>.</param>
 /// <param name="endEvicted">Called with the key and the sequence number of each deletion or expiry that is evicted.</param>
-internal sealed class KvRevisionLog(PageEpochs epochs, Action<string, long> endEvicted)
+internal sealed class KvRevisionLog(Action<string, long> endEvicted)
 {
     private const int PerPage = RecordPage.Capacity;
-
-    /// <summary>Enough for the revisions that the largest batch replaces.</summary>
-    private const int MaxSpares = 32;
 
     private readonly CowTree<long, RecordPage> _pages = new(Comparer<long>.Default);
     private readonly ByteWriter _writer = new();
 
-    // Evicted pages that no frozen view shares. A new page would survive two collections, and the collector would copy it in each.
-    private readonly Stack<RecordPage> _spares = [];
-
     // The page for the next revision. It is in the tree unless it is empty, and it is never full.
     private RecordPage _tail = new(epoch: 0);
     private long _next;
+    private int _epoch;
 
     /// <summary>All revisions with a lower sequence number have been evicted.</summary>
     public long First { get; private set; }
@@ -37,7 +31,11 @@ internal sealed class KvRevisionLog(PageEpochs epochs, Action<string, long> endE
 
     public KvPast this[long number] => Read(PageOf(number), number);
 
-    public Frozen Freeze() => new(_pages.Freeze(), First);
+    public Frozen Freeze()
+    {
+        _epoch++;
+        return new Frozen(_pages.Freeze(), First);
+    }
 
     /// <summary>Adds the newest past revision of a key. If the key's history is full, its oldest revision is removed.</summary>
     /// <param name="past">Its <see cref="KvPast.Until"/> must not be lower than that of any revision added before.</param>
@@ -56,19 +54,14 @@ internal sealed class KvRevisionLog(PageEpochs epochs, Action<string, long> endE
         }
 
         past.Record.Write(_writer);
-        var isShared = epochs.IsShared(_tail);
-        if (isShared || _tail.Count == 0)
+        if (_tail.Count == 0 || _tail.Epoch != _epoch)
         {
-            _tail = isShared ? epochs.Replace(_tail) : _tail;
+            _tail = _tail.Epoch == _epoch ? _tail : _tail.Clone(_epoch);
             _pages.Set(_next / PerPage, _tail);
         }
 
         _tail.Insert(_tail.Count, tag: 0, _writer.WrittenSpan, past.Record.Attachment);
-        if (_tail.IsFull && _tail.IsCompact && _spares.TryPop(out var spare))
-        {
-            (_tail = spare).Clear(epochs.Current);
-        }
-        else if (_tail.IsFull)
+        if (_tail.IsFull)
         {
             _pages.Set(_next / PerPage, _tail.TakeFirst(PerPage));
         }
@@ -132,10 +125,6 @@ internal sealed class KvRevisionLog(PageEpochs epochs, Action<string, long> endE
             }
 
             _pages.Remove(pageNumber);
-            if (!epochs.IsShared(page) && _spares.Count < MaxSpares)
-            {
-                _spares.Push(page);
-            }
         }
 
         return evicted ?? throw new InvalidOperationException("the history is empty");
@@ -171,9 +160,9 @@ internal sealed class KvRevisionLog(PageEpochs epochs, Action<string, long> endE
     /// <returns>The page, or its clone if a frozen view shares it.</returns>
     private RecordPage Erase(RecordPage page, long number)
     {
-        if (epochs.IsShared(page))
+        if (page.Epoch != _epoch)
         {
-            page = epochs.Replace(page);
+            page = page.Clone(_epoch);
             _pages.Set(number / PerPage, page);
             _tail = page.IsFull ? _tail : page;
         }

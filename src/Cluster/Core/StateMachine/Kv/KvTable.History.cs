@@ -31,8 +31,6 @@ public sealed partial class KvTable
     /// <summary>Revisions that were replaced up to this entry of the log may be forgotten, of any key, because of <see cref="MaxHistoryBytes"/>.</summary>
     public long ForgottenThrough { get; private set; }
 
-    internal ReleaseFlag NewestView => _epochs.NewestView;
-
     /// <summary>The revisions of a key that are still kept, newest first. The first is what it holds now, or its end.</summary>
     public IReadOnlyList<KvRevision> History(string key)
     {

@@ -30,11 +30,7 @@ public sealed partial class KvTable
 
     internal override StateFormat? Format => KvFormat.Declare;
 
-    internal override IEnumerable<SnapshotRecord> Freeze()
-    {
-        _epochs.Freeze();
-        return Records(_items.Freeze(), _ended.Freeze(), _revisions.Freeze(), ForgottenThrough);
-    }
+    internal override IEnumerable<SnapshotRecord> Freeze() => Records(_items.Freeze(), _ended.Freeze(), _revisions.Freeze(), ForgottenThrough);
 
     internal override bool Restore(byte tag, ref ByteReader reader)
     {

@@ -22,15 +22,14 @@ public sealed partial class KvTable : StateTable
     /// <summary>Expected of a key that must exist, whatever its revision.</summary>
     public const long AnyRevision = -1;
 
-    private readonly PageEpochs _epochs = new();
-    private readonly KvTree _items;
+    private readonly KvTree _items = new();
     private readonly ExpiryIndex<string> _expiry = new(StringComparer.Ordinal);
     private long _itemBytes;
 
     // The puts of a batch share their results.
     private CommandResult.KvWritten? _written;
 
-    public KvTable() => (_items, _revisions) = (new KvTree(_epochs), new KvRevisionLog(_epochs, OnEndEvicted));
+    public KvTable() => _revisions = new KvRevisionLog(OnEndEvicted);
 
     /// <summary>Whether writes emit <see cref="StateEvent.KvChanged"/>. Not part of the state: a node has no watchers, and saves the allocations.</summary>
     public bool EmitsChanges { get; set; } = true;
@@ -54,11 +53,7 @@ public sealed partial class KvTable : StateTable
     public int CountOf(string prefix) => prefix.Length == 0 ? Count : _items.From(prefix, prefix).Count();
 
     /// <summary>Releases memory that was reserved for further keys. Copies most keys and small values.</summary>
-    public void Trim()
-    {
-        _items.Trim();
-        _epochs.Trim();
-    }
+    public void Trim() => _items.Trim();
 
     /// <summary>What keys with a prefix have in common up to their next slash: each once, in order, from <paramref name="from"/> (excluded) on.</summary>
     /// <remarks>Keys within a folder cost nothing; those that lie beside folders are passed one by one.</remarks>

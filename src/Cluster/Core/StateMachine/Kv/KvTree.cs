@@ -29,18 +29,18 @@ internal sealed class KvTree
 
     private readonly CowTree<string, RecordPage> _pages = new(StringComparer.Ordinal);
     private readonly ByteWriter _writer = new();
-    private readonly PageEpochs _epochs;
+    private int _epoch;
 
-    public KvTree(PageEpochs epochs)
-    {
-        _epochs = epochs;
-        _pages.Set("", new RecordPage(epochs.Current));
-    }
+    public KvTree() => _pages.Set("", new RecordPage(_epoch));
 
     public int Count { get; private set; }
 
-    /// <summary>All keys as they are now. After <see cref="PageEpochs.Freeze"/>, any thread can enumerate them while the tree changes.</summary>
-    public IEnumerable<KvSlot> Freeze() => Slots(_pages.Freeze().All());
+    /// <summary>All keys as they are now. Any thread can enumerate them while the tree changes.</summary>
+    public IEnumerable<KvSlot> Freeze()
+    {
+        _epoch++;
+        return Slots(_pages.Freeze().All());
+    }
 
     /// <summary>The keys with a prefix that are not before <paramref name="start"/>, in order. The tree must not change during the enumeration.</summary>
     public IEnumerable<KvSlot> From(string prefix, string start)
@@ -168,7 +168,7 @@ internal sealed class KvTree
     {
         foreach (var (_, page) in _pages.All())
         {
-            if (!_epochs.IsShared(page))
+            if (page.Epoch == _epoch)
             {
                 page.Trim();
             }
@@ -244,9 +244,9 @@ internal sealed class KvTree
 
     private RecordPage Own(string bound, RecordPage page)
     {
-        if (_epochs.IsShared(page))
+        if (page.Epoch != _epoch)
         {
-            page = _epochs.Replace(page);
+            page = page.Clone(_epoch);
             _pages.Set(bound, page);
         }
 
