@@ -66,6 +66,25 @@ public sealed class UnknownKeyTests
     [InlineData("Auth://Mode")]
     public void KeyOfOthers_IsLeftAlone(string key) => Assert.Empty(UnknownKeys.Find(Json(Document(key, "\"x\""))));
 
+    [Theory]
+    [InlineData("AUTH_MODE", false)]
+    [InlineData("AUTH_JWT_AUDIENCE", false)]
+    [InlineData("APPROVALS_QUORUM", false)]
+    [InlineData("Auth__ClientId", false)]
+    [InlineData("Authentication__Mode", false)]
+    [InlineData("QUORATE_AUTH_MODE", true)]
+    [InlineData("AUTH__MOD", true)]
+    [InlineData("Approval__Operations", true)]
+    public void Variable_ThatCanBelongToAnotherProgram_IsOnlyAWarning(string name, bool stops)
+    {
+        var prefix = $"TEST{Guid.NewGuid():N}_";
+        Environment.SetEnvironmentVariable(prefix + name, "1");
+        var configuration = new ConfigurationBuilder().AddEnvironmentVariables(prefix).Build();
+        Environment.SetEnvironmentVariable(prefix + name, null);
+
+        Assert.Equal(stops, Assert.Single(UnknownKeys.Find(configuration)).StopsStart);
+    }
+
     [Fact]
     public void Environment_IsNamedAsThePlace_AndUnrelatedVariablesAreLeftAlone()
     {

@@ -25,7 +25,7 @@ internal static partial class NameSimilarity
 
     private static readonly ConcurrentDictionary<string, Spelling> KnownSpellings = new(StringComparer.Ordinal);
 
-    private enum Difference
+    public enum Difference
     {
         CaseOrSeparators,
         PluralOrUnit,
@@ -36,8 +36,9 @@ internal static partial class NameSimilarity
     }
 
     /// <param name="known">A fixed vocabulary, never user input: its spellings are cached. The first of equally close names wins.</param>
+    /// <param name="admits">Whether a known name counts at its difference. Default: all do.</param>
     /// <returns>Null if no known name resembles <paramref name="name"/>.</returns>
-    public static string? Closest(string name, IEnumerable<string> known)
+    public static string? Closest(string name, IEnumerable<string> known, Func<string, Difference, bool>? admits = null)
     {
         var given = Spelling.Of(name);
         (string? Name, (Difference, int, int) Rank) best = (null, (Difference.Unrelated, 0, 0));
@@ -48,7 +49,7 @@ internal static partial class NameSimilarity
 
             // Of several longer or shorter forms, the one that shares the longest beginning wins: 'ifValueSet' means 'ifValue', not 'value'.
             var rank = difference == Difference.Length ? (difference, -common, spelling.Letters.Length - common) : (difference, 0, 0);
-            if (rank.CompareTo(best.Rank) < 0)
+            if (rank.CompareTo(best.Rank) < 0 && admits?.Invoke(candidate, difference) != false)
             {
                 best = (candidate, rank);
             }
@@ -59,6 +60,9 @@ internal static partial class NameSimilarity
 
     /// <summary>The name without letter case, separators, plural and unit suffix: <c>ttl</c> for both <c>ttlMs</c> and <c>TTL_seconds</c>.</summary>
     public static string Stem(string name) => Spelling.Of(name).Stem;
+
+    /// <summary>The words of the name: lower case and singular, without the unit suffix.</summary>
+    public static string[] Words(string name) => Spelling.Of(name).Words;
 
     private static Difference Compare(Spelling given, Spelling known)
     {

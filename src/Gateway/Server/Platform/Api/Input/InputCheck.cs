@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.Net.Http.Headers;
 using Microsoft.OpenApi;
@@ -8,8 +7,8 @@ using Quorate.Gateway.Http;
 namespace Quorate.Gateway.Api.Input;
 
 /// <summary>
-/// Checks the names in the query and the body of one operation before its handler runs, whichever reader the handler uses. An unknown name is rejected if it
-/// is a near miss or the caller prefers strict handling. Otherwise it is ignored and reported.
+/// Checks the names in the query and the body of one operation before its handler runs, whichever reader the handler uses. An unknown name is rejected if
+/// <see cref="InputRule"/> says so or the caller prefers strict handling. Otherwise it is ignored and reported.
 /// </summary>
 internal sealed class InputCheck : IJsonBodyCheck
 {
@@ -29,8 +28,8 @@ internal sealed class InputCheck : IJsonBodyCheck
     private readonly Lazy<ObjectSchema> _body;
     private readonly Action<HttpContext, InputPart, IReadOnlyList<string>> _report;
 
-    /// <param name="responses">The responses that a caller may write back. Called at the first request, when all routes are known.</param>
-    private InputCheck(EndpointBuilder endpoint, Func<Type[]> responses)
+    /// <param name="schemaOf">The schema of the body's type. Called at the first request, when all routes are known.</param>
+    private InputCheck(EndpointBuilder endpoint, Func<Type?, ObjectSchema> schemaOf)
     {
         var docs = endpoint.Metadata.OfType<ParameterDoc>().ToLookup(doc => doc.In, doc => doc.Name);
         var type = endpoint.Metadata.OfType<IAcceptsMetadata>().LastOrDefault(body => body.ContentTypes.Contains(Answer.Json))?.RequestType;
@@ -38,7 +37,7 @@ internal sealed class InputCheck : IJsonBodyCheck
         var meter = endpoint.ApplicationServices.GetService<IgnoredInputMeter>();
         _parameters = [.. docs[ParameterLocation.Query]];
         _headers = [.. docs[ParameterLocation.Header].Intersect(WriteHeaderNames).Select(name => new OtherInput(name, $"the header '{name}'"))];
-        _body = new(() => new ObjectSchema(type, responses()));
+        _body = new(() => schemaOf(type));
         _report = (context, part, names) =>
         {
             IgnoredInputWarning.Add(context.Response, part, names);
@@ -49,7 +48,7 @@ internal sealed class InputCheck : IJsonBodyCheck
     /// <summary>Checks the input of all endpoints of a group. Call it last, so that the check precedes approvals and the routing to a region.</summary>
     public static RouteGroupBuilder ApplyTo(RouteGroupBuilder group)
     {
-        var reads = new ConcurrentDictionary<string, Type[]>();
+        var returned = new ReturnedObjects();
         ((IEndpointConventionBuilder)group).Finally(endpoint =>
         {
             // A probe must not fail because of what a load balancer appends to it.
@@ -58,14 +57,12 @@ internal sealed class InputCheck : IJsonBodyCheck
                 return;
             }
 
+            route = route.TrimEnd('/');
             var method = endpoint.Metadata.OfType<IHttpMethodMetadata>().First().HttpMethods[0];
             Type[] own = [.. endpoint.Metadata.OfType<IProducesResponseTypeMetadata>().Select(response => response.Type).OfType<Type>()];
-            if (HttpMethods.IsGet(method))
-            {
-                reads[route] = own;
-            }
-
-            var check = new InputCheck(endpoint, () => [.. own, .. HttpMethods.IsPut(method) ? reads.GetValueOrDefault(route, []) : []]);
+            returned.Add(method, route, Array.FindAll(own, type => type != typeof(Problem)));
+            var check = new InputCheck(endpoint, type => new ObjectSchema(
+                type, [.. own, .. HttpMethods.IsPut(method) ? returned.ResponsesOf(HttpMethods.Get, route) : []], returned, route));
             var handler = endpoint.RequestDelegate!;
             endpoint.Metadata.Add(check);
             endpoint.RequestDelegate = context =>
@@ -130,12 +127,11 @@ internal sealed class InputCheck : IJsonBodyCheck
                 Nested = _body.Value.NestedNames,
             };
 
-            // A bare '?dryRun' is a flag, whereas a bare '?prefix=' narrows nothing.
-            var isSet = value == "" ? NearMisses.IsPreview(name) : value != "false";
-
             // A list that is never paged returns all its items, which is what a client that pages through every list wants.
             var isPaging = name == PageQuery.LimitField && _body.Value.ResponseNames.Contains(nameof(Page<>.NextCursor));
-            if (((isPaging ? null : NearMisses.Explain(name, isSet, scope)) ?? (PrefersStrict(context.Request) ? StrictReason : null)) is { } reason)
+            var writes = !HttpMethods.IsGet(context.Request.Method) && !HttpMethods.IsHead(context.Request.Method);
+            var explained = isPaging ? null : InputRule.ExplainParameter(name, value.ToString(), scope, writes);
+            if ((explained ?? (PrefersStrict(context.Request) ? StrictReason : null)) is { } reason)
             {
                 throw Reject(InputPart.Query, name, reason, _parameters);
             }
@@ -152,13 +148,15 @@ internal sealed class InputCheck : IJsonBodyCheck
     private void RejectOrReport(HttpContext context, List<UnknownMember> unknown)
     {
         var strictReason = PrefersStrict(context.Request) ? StrictReason : null;
-        var seen = new HashSet<(ObjectSchema, ObjectVariant?, string, bool)>();
+        OtherInput[] others = [.. _parameters.Select(each => new OtherInput(each, $"the query parameter '{each}'")), .. _headers];
+        var seen = new HashSet<(ObjectSchema, ObjectVariant?, ulong, string, InputValue, bool, bool)>();
         foreach (var member in unknown)
         {
-            var isSet = member.Value.ValueKind is not (JsonValueKind.Null or JsonValueKind.False);
-            if (seen.Add((member.Schema, member.Variant, member.Name, isSet)) && (Explain(member, isSet) ?? strictReason) is { } reason)
+            var (variant, given) = member.Object;
+            if (seen.Add((member.Schema, variant, given, member.Name, member.Value, member.WasReturned, member.MarksOmittedContent))
+                && (InputRule.ExplainMember(member, others) ?? strictReason) is { } reason)
             {
-                throw Reject(InputPart.Body, member.Parent + member.Name, reason, member.Variant?.Names ?? member.Schema.Names);
+                throw Reject(InputPart.Body, member.Parent + member.Name, reason, variant?.Names ?? member.Schema.Names);
             }
 
             if (seen.Count > MaxUnknownNames)
@@ -168,27 +166,5 @@ internal sealed class InputCheck : IJsonBodyCheck
         }
 
         _report(context, InputPart.Body, unknown.ConvertAll(member => member.Parent + member.Name));
-    }
-
-    private string? Explain(UnknownMember member, bool isSet)
-    {
-        var (name, schema) = (member.Name, member.Schema);
-        if (schema.ResponseNames.Contains(name) && !(isSet && NearMisses.IsPreview(name)))
-        {
-            return null;
-        }
-
-        if (member.Variant is not { } variant)
-        {
-            var others = member.Parent.Length > 0 ? [] : _parameters.Select(each => new OtherInput(each, $"the query parameter '{each}'")).Concat(_headers);
-            return NearMisses.Explain(name, isSet, new InputScope(schema.Names, schema.Selects) { Others = [.. others], Nested = schema.NestedNames });
-        }
-
-        // The misspelled member may be the one that selects the variant, as 'colection' would.
-        var own = NearMisses.Explain(name, isSet, new InputScope(variant.Names, Selects: false));
-        var all = new InputScope(schema.Names, Selects: false) { Nested = schema.NestedNames };
-        return !schema.Names.Contains(name) ? own ?? NearMisses.Explain(name, isSet, all)
-            : variant.Tolerates(name) ? own
-            : NearMisses.Unsupported;
     }
 }

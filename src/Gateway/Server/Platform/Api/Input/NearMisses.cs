@@ -16,12 +16,15 @@ internal sealed record InputScope(string[] Names, bool Selects)
 
     /// <summary>The members one level down.</summary>
     public OtherInput[] Nested { get; init; } = [];
+
+    /// <summary>In a body, the known members that the object has. Null in a query.</summary>
+    public string[]? Given { get; init; }
 }
 
-/// <summary>Decides which unknown names are rejected, because ignoring them would give a wrong result. The tables are matched by stem.</summary>
+/// <summary>Recognizes unknown names that stand for a known name, or that restrict a request. The tables are matched by stem.</summary>
 internal static partial class NearMisses
 {
-    public const string Unsupported = "It is not supported here, and ignoring it could change the result.";
+    private const int ShortWord = 8;
 
     private const string Revisions = "ifRevision ifRev ifVersion ifMatch revision rev version etag cas expectedRevision expectedRev expectedVersion prevIndex";
     private const string Lifetimes = "ttl timeToLive expire expiresIn expiresAt expireAfter expiry expiration lifetime validFor ex px";
@@ -78,22 +81,27 @@ internal static partial class NearMisses
 
     private static readonly HashSet<string> LifetimeStems = StemsOf(Lifetimes);
 
+    private static readonly HashSet<string> Switches = StemsOf("ifNotExists ifAbsent createOnly nx xx keepTtl");
+
+    /// <summary>A name that ends in one of these words is a note about a member: <c>waitReason</c>.</summary>
+    private static readonly HashSet<string> Notes = StemsOf("host hostname pid label note comment description reason");
+
+    /// <summary>A longer name with one of these words changes what a member does: <c>previousValue</c>, <c>keyPattern</c>.</summary>
+    private static readonly HashSet<string> Modifiers = StemsOf(
+        "if only expect expected prev previous old current new default initial min max limit threshold exclude except not any all prefix pattern filter "
+        + "match range end mode policy group ttl timeout expire expiry delay after before until");
+
     /// <summary>Whether the name asks for a preview. A response may have such a member, but ignoring it in a request would make the change.</summary>
     public static bool IsPreview(string name) => Previews.Contains(NameSimilarity.Stem(name));
 
-    /// <param name="isSet">False if the value is null, false or empty, which restricts nothing.</param>
-    /// <returns>The sentence that tells the caller why the name is rejected; null if it can be ignored.</returns>
-    public static string? Explain(string name, bool isSet, InputScope scope)
+    /// <summary>Whether <c>false</c> under this name asks for what every operation does anyway.</summary>
+    public static bool IsOffByDefault(string name) => IsPreview(name) || Switches.Contains(NameSimilarity.Stem(name));
+
+    /// <returns>The input that the caller probably meant, as a message names it; null if there is none.</returns>
+    public static string? Suggest(string name, InputScope scope)
     {
         var stem = NameSimilarity.Stem(name);
-        return Suggest(name, stem, scope) is { } meant ? $"Did you mean {meant}?"
-            : isSet && Restricts(name, stem, scope) ? Unsupported
-            : null;
-    }
-
-    private static string? Suggest(string name, string stem, InputScope scope)
-    {
-        var closest = NameSimilarity.Closest(name, scope.Names);
+        var closest = NameSimilarity.Closest(name, scope.Names, (known, difference) => !IsSeparateMember(name, known, difference, scope));
         if (closest is not null && NameSimilarity.Stem(closest) == stem)
         {
             return $"'{closest}'";
@@ -110,6 +118,26 @@ internal static partial class NearMisses
                 : null;
     }
 
+    /// <summary>Whether the name is a preview, a condition or a filter.</summary>
+    public static bool Restricts(string name, InputScope scope) => Restricts(name, NameSimilarity.Stem(name), scope);
+
+    public static HashSet<string> StemsOf(string names) => [.. names.Split(' ').Select(NameSimilarity.Stem)];
+
+    /// <summary>Whether the name is the caller's own data that merely resembles a known member, as <c>ownerHost</c> does beside <c>owner</c>.</summary>
+    private static bool IsSeparateMember(string name, string known, NameSimilarity.Difference difference, InputScope scope)
+    {
+        // Where names select, any of them can be a filter. A consumer's name and a token's purpose select nothing.
+        if (scope.Given is null || difference < NameSimilarity.Difference.TwoEdits || (scope.Selects && known is not ("consumer" or "purpose")))
+        {
+            return false;
+        }
+
+        // Two edits turn a short word into another word. A longer form of a duration changes that duration: 'backoffFactor', 'ttlUnit'.
+        var words = NameSimilarity.Words(name);
+        return !words.Any(Modifiers.Contains) && (Notes.Contains(words[^1]) || (scope.Given.Contains(known)
+            && !known.EndsWith("Ms", StringComparison.Ordinal) && (difference == NameSimilarity.Difference.Length || known.Length <= ShortWord)));
+    }
+
     private static string? Describe(OtherInput[] others, string name) => Array.Find(others, other => other.Name == name)?.Description;
 
     private static bool Restricts(string name, string stem, InputScope scope) =>
@@ -120,8 +148,6 @@ internal static partial class NearMisses
 
     /// <summary>Such a value would be kept forever, unless it belongs to a lease.</summary>
     private static bool StoresValue(string[] names) => (names.Contains("value") || names.Contains("body")) && !names.Contains("fencingToken");
-
-    private static HashSet<string> StemsOf(string names) => [.. names.Split(' ').Select(NameSimilarity.Stem)];
 
     [GeneratedRegex("^(only[_-]?)?[iI]f[A-Z_-]")]
     private static partial Regex ConditionName();

@@ -4,11 +4,6 @@ using System.Text;
 
 namespace Quorate.Gateway.Api.Input;
 
-/// <summary>A member of a request body that no reader will use.</summary>
-/// <param name="Parent">The path of its object, such as <c>grants[0].</c>; empty at the top level.</param>
-/// <param name="Variant">The variant of its object; null if the schema has none, or none matches.</param>
-internal readonly record struct UnknownMember(string Parent, string Name, JsonElement Value, ObjectSchema Schema, ObjectVariant? Variant = null);
-
 /// <summary>The members that an object in a request body can have, derived from its contract type. Users' values and dictionaries are opaque.</summary>
 internal sealed class ObjectSchema
 {
@@ -28,19 +23,24 @@ internal sealed class ObjectSchema
 
     private readonly Member[] _members;
     private readonly ObjectVariant[] _variants;
+    private readonly ReturnedShape[] _shapes;
     private readonly bool _ignoresCase;
 
     /// <param name="type">Null for an operation that takes no body.</param>
     /// <param name="responses">The types at the same place in the responses that a caller may write back.</param>
-    public ObjectSchema(Type? type, IReadOnlyList<Type> responses)
+    /// <param name="objects">With <paramref name="route"/>, supplies the objects that a caller may send back.</param>
+    public ObjectSchema(Type? type, IReadOnlyList<Type> responses, ReturnedObjects? objects = null, string route = "")
     {
         var returned = responses.SelectMany(PropertiesOf).ToLookup(NameOf, property => ItemTypeOf(property.PropertyType));
         var properties = type is null ? [] : type.GetNestedTypes().Where(type.IsAssignableFrom).Prepend(type).SelectMany(PropertiesOf).DistinctBy(NameOf);
-        _members = [.. properties.Select(property => Member.Of(property, [.. returned[NameOf(property)]]))];
+        route = type == typeof(NewQueueMessage) ? Routes.Queues : route; // Also in a transaction.
+        _members = [.. properties.Select(property => Member.Of(property, item => new(item, [.. returned[NameOf(property)]], objects, route)))];
         Names = Array.ConvertAll(_members, member => member.Name);
         _variants = ObjectVariant.AllOf(type, Names);
         _ignoresCase = !CaseSensitiveTypes.Contains(type);
         Selects = type is null || SelectingTypes.Contains(type);
+        _shapes = (type is null ? objects?.OfPath(route) : Selects ? null : objects?.OfResource(route)) ?? [];
+        Array.ForEach(_variants, variant => variant.Shapes = objects?.OfVariant(variant.Names) ?? []);
         ResponseNames = returned.Select(member => member.Key).Except(Names).ToHashSet(StringComparer.OrdinalIgnoreCase);
         NestedNames =
         [
@@ -63,6 +63,12 @@ internal sealed class ObjectSchema
     public static PropertyInfo[] PropertiesOf(Type type) => type.GetProperties(BindingFlags.Public | BindingFlags.Instance);
 
     public static string NameOf(PropertyInfo property) => JsonNamingPolicy.CamelCase.ConvertName(property.Name);
+
+    public static Type ItemTypeOf(Type type) => type.IsGenericType && type.GetGenericArguments() is [var item] ? item : type.GetElementType() ?? type;
+
+    public static bool IsContract(Type type) => type.IsClass && type.Assembly == typeof(Problem).Assembly;
+
+    public string[] NamesOf(ulong mask) => [.. Names.Where((_, index) => (mask & (1UL << index)) != 0)];
 
     /// <summary>Whether the name is that of a member with no schema below it.</summary>
     public bool IsLeaf(ReadOnlySpan<byte> name) => IndexOf(name) is var index and >= 0 && _members[index].Schema is null;
@@ -107,12 +113,12 @@ internal sealed class ObjectSchema
             return;
         }
 
-        var (first, given, op) = (found?.Count ?? 0, 0UL, default(JsonElement));
+        var (hasUnknown, given, op) = (false, 0UL, default(JsonElement));
         foreach (var property in value.EnumerateObject())
         {
             if (IndexOf(property) is not (var index and >= 0))
             {
-                (found ??= []).Add(new UnknownMember("", Decode(property), property.Value, this));
+                hasUnknown = true;
             }
             else if (property.Value.ValueKind != JsonValueKind.Null)
             {
@@ -122,24 +128,13 @@ internal sealed class ObjectSchema
             }
         }
 
-        if (ObjectVariant.Find(_variants, op, given) is not { } variant)
+        var variant = ObjectVariant.Find(_variants, op, given);
+        var unread = variant is null ? 0 : given & ~variant.Read;
+        if (hasUnknown || unread != 0)
         {
-            return;
-        }
-
-        if ((given & ~variant.Read) is var unread and not 0)
-        {
-            AddUnread(value, unread, found ??= []);
-        }
-
-        for (var i = first; i < found?.Count; i++)
-        {
-            found[i] = found[i].Schema == this ? found[i] with { Variant = variant } : found[i];
+            AddUnknown(value, new InputObject(variant, given), unread, found ??= []);
         }
     }
-
-    private static Type ItemTypeOf(Type type) =>
-        type.IsGenericType && type.GetGenericArguments() is [var item] ? item : type.GetElementType() ?? type;
 
     private static string Decode(JsonProperty property)
     {
@@ -154,15 +149,27 @@ internal sealed class ObjectSchema
         }
     }
 
-    private void AddUnread(JsonElement value, ulong unread, List<UnknownMember> found)
+    /// <param name="unread">The members that belong to other variants.</param>
+    private void AddUnknown(JsonElement value, InputObject input, ulong unread, List<UnknownMember> found)
     {
+        var (names, unknown) = (new List<string>(), new List<string>());
         foreach (var property in value.EnumerateObject())
         {
-            if (IndexOf(property) is var index and >= 0 && (unread & (1UL << index)) != 0)
+            var index = IndexOf(property);
+            var name = index < 0 ? Decode(property) : Names[index];
+            names.Add(name);
+            if (index < 0 || (unread & (1UL << index)) != 0)
             {
-                found.Add(new UnknownMember("", Names[index], property.Value, this));
+                unknown.Add(name);
+                found.Add(new UnknownMember("", name, UnknownMember.ValueOf(property.Value), this, input));
+            }
+            else if (name is "value" or "body" && property.Value.ValueKind == JsonValueKind.Null)
+            {
+                input.StoresNull = input.Variant?.Names.Contains(name) != false;
             }
         }
+
+        input.Shapes = Array.FindAll(input.Variant?.Shapes ?? _shapes, shape => shape.Matches(names, unknown));
     }
 
     private int IndexOf(JsonProperty property)
@@ -188,10 +195,10 @@ internal sealed class ObjectSchema
     /// <param name="Schema">Of the value, or of its items; null if that is not one of the contract's objects.</param>
     private sealed record Member(string Name, byte[] Utf8Name, ObjectSchema? Schema, bool IsList)
     {
-        public static Member Of(PropertyInfo property, Type[] responses)
+        public static Member Of(PropertyInfo property, Func<Type, ObjectSchema> schemaOf)
         {
             var (name, item) = (NameOf(property), ItemTypeOf(property.PropertyType));
-            var schema = item.IsClass && item.Assembly == typeof(Problem).Assembly ? new ObjectSchema(item, responses) : null;
+            var schema = IsContract(item) ? schemaOf(item) : null;
             return new Member(name, Encoding.UTF8.GetBytes(name), schema, IsList: item != property.PropertyType);
         }
 

@@ -24,7 +24,7 @@ internal sealed class ObjectVariant
     ];
 
     /// <summary>Members that programs commonly carry over from one operation to another, such as the <c>ttlMs</c> of a renewal into a release.</summary>
-    private static readonly string[] CarriedOver = ["key", "value", "payload", "ttlMs", "owner", "candidate", "consumer"];
+    private static readonly string[] CarriedOver = ["key", "value", "payload", "ttlMs", "expiresAt", "sessionId", "owner", "candidate", "consumer"];
 
     private readonly byte[]? _quotedOp;
     private readonly ulong _subject;
@@ -47,6 +47,9 @@ internal sealed class ObjectVariant
 
     /// <summary>The members that the variant's reader looks at.</summary>
     public ulong Read { get; }
+
+    /// <summary>The objects that a caller may send back as this variant.</summary>
+    public ReturnedShape[] Shapes { get; set; } = [];
 
     /// <summary>The variants of a contract type, in the order in which they are tried; none for most types.</summary>
     public static ObjectVariant[] AllOf(Type? type, string[] all) =>
@@ -72,6 +75,9 @@ internal sealed class ObjectVariant
 
     /// <summary>Whether a member of another variant can be ignored without changing what the caller meant.</summary>
     public bool Tolerates(string name) => _quotedOp is not null && CarriedOver.Contains(name);
+
+    /// <summary>Whether the member belongs only to operations with another <c>op</c>.</summary>
+    public bool IsUnrelated(string name) => _quotedOp is not null && !Names.Contains(name) && name is not ("collection" or "cache" or "rev");
 
     private static ObjectVariant OfCondition(string[] names, string[] all) =>
         new(all, op: null, names[0], [.. names, OpMember], excluded: [.. Conditions.Select(other => other[0]).Except(names)]);

@@ -83,8 +83,18 @@ internal static partial class UnknownKeys
         }
 
         suggestion = GatewaySettings.All.FirstOrDefault(setting => setting.Alias is not null && setting.Alias == suggestion)?.Key ?? suggestion;
-        return new(key, suggestion, stops && suggestion is not null && Guarded.Contains(suggestion.Split(':')[0]), SettingOrigin.Of(configuration, key));
+        var origin = SettingOrigin.Of(configuration, key);
+        var isGuarded = stops && suggestion is not null && Guarded.Contains(suggestion.Split(':')[0]);
+        return new(key, suggestion, isGuarded && (origin.Source != SettingSources.Environment || IsOurVariable(key, suggestion!)), origin);
     }
+
+    /// <summary>
+    /// Programs share an environment, so <c>AUTH_MODE</c> can belong to any of them. Many .NET programs also have a section <c>Auth</c>: there, only a
+    /// misspelling of a whole key is ours, and <c>Auth__ClientId</c> is not.
+    /// </summary>
+    private static bool IsOurVariable(string key, string meant) =>
+        key.StartsWith(Product, StringComparison.OrdinalIgnoreCase) || (key.Contains(':') && (!meant.StartsWith("Auth:", StringComparison.Ordinal)
+            || NameSimilarity.Closest(key, [meant], (_, difference) => difference < NameSimilarity.Difference.Length) is not null));
 
     /// <summary>A real key with other separators, or nested under the product's name or one of our sections.</summary>
     private static string? Exact(string key)

@@ -1,0 +1,69 @@
+namespace Quorate.Gateway.Api.Input;
+
+/// <summary>Unknown input is rejected only where ignoring it could change what the caller meant.</summary>
+/// <remarks>
+/// The first step that applies decides:
+/// 1. A value that asks for nothing is ignored.
+/// 2. A member of an object that the gateway returned is ignored (<see cref="ReturnedObjects"/>).
+/// 3. A name that stands for a known one is rejected (<see cref="NearMisses.Suggest"/>).
+/// 4. A name that asks for a condition, a filter, a preview or another behavior is rejected (<see cref="NearMisses"/>, <see cref="Behaviors"/>).
+/// 5. Anything else is ignored.
+/// Each method returns the sentence that tells the caller why the name is rejected, or null if the name is ignored.
+/// </remarks>
+internal static class InputRule
+{
+    private const string Unsupported = "It is not supported here, and ignoring it could change the result.";
+    private const string Truncated = "The object comes from a list that omitted its large content. Read the object itself, and send that.";
+
+    public static string? ExplainParameter(string name, string value, InputScope scope, bool writes)
+    {
+        // A bare '?dryRun' is a flag, whereas a bare '?prefix=' narrows nothing.
+        var isSet = value == "" ? NearMisses.IsPreview(name) : value != "false";
+        return value == "false" && NearMisses.IsOffByDefault(name) ? null
+            : Explain(name, isSet, scope) ?? (writes && isSet && value != "0" && Behaviors.IsAskedFor(name, scope.Names) ? Unsupported : null);
+    }
+
+    /// <param name="others">The operation's query parameters and headers.</param>
+    public static string? ExplainMember(in UnknownMember member, OtherInput[] others)
+    {
+        var (name, schema, variant, isSet) = (member.Name, member.Schema, member.Object.Variant, member.Value > InputValue.False);
+        if (member.Value == InputValue.Null || (!isSet && NearMisses.IsOffByDefault(name)))
+        {
+            return null;
+        }
+
+        if (member.MarksOmittedContent)
+        {
+            return Truncated;
+        }
+
+        var asks = member.Value == InputValue.Other && Behaviors.IsAskedFor(name, variant?.Names ?? schema.Names);
+        if ((member.WasReturned || (schema.ResponseNames.Contains(name) && !asks)) && !NearMisses.IsPreview(name))
+        {
+            return null;
+        }
+
+        var scope = new InputScope(schema.Names, schema.Selects)
+        {
+            Others = member.Parent.Length > 0 ? [] : others,
+            Nested = schema.NestedNames,
+            Given = schema.NamesOf(member.Object.Given),
+        };
+        return (variant is null ? Explain(name, isSet, scope) : Explain(name, isSet, scope, variant)) ?? (asks ? Unsupported : null);
+    }
+
+    private static string? Explain(string name, bool isSet, InputScope all, ObjectVariant variant)
+    {
+        var own = Explain(name, isSet, all with { Names = variant.Names, Nested = [] });
+        if (all.Names.Contains(name))
+        {
+            return variant.Tolerates(name) ? own : Unsupported;
+        }
+
+        // The misspelled member may be the one that selects the variant, as 'colection' would.
+        return own ?? Explain(name, isSet, all with { Given = [.. all.Given!, .. all.Names.Where(variant.IsUnrelated)] });
+    }
+
+    private static string? Explain(string name, bool isSet, InputScope scope) =>
+        NearMisses.Suggest(name, scope) is { } meant ? $"Did you mean {meant}?" : isSet && NearMisses.Restricts(name, scope) ? Unsupported : null;
+}
