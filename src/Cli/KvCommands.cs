@@ -98,13 +98,22 @@ internal static class KvCommands
         var wanted = (call.Get(Revision) is { } number ? history.Where(each => each.Revision == number) : history.Skip(1)).FirstOrDefault(each => each.Change == KeyChangeKinds.Put)
             ?? throw new ExitException(Exit.NotFound, $"The history of '{call.Get(Key)}' has no such value.");
         wanted = await call.Client.GetKeyRevisionAsync(call.Get(Key), wanted.Revision, call.Stop);
-        var writer = new KeyWriter(call.Client, call.Get(Key), call.Reason ?? $"rollback to revision {wanted.Revision}");
+        var (reason, wasPermanent) = (call.Reason ?? $"rollback to revision {wanted.Revision}", wanted.Permanent == true);
+        var writer = new KeyWriter(call.Client, call.Get(Key), reason, DropsTtl: wasPermanent, DropsSession: wasPermanent);
         var latest = history[0].Change == KeyChangeKinds.Put ? history[0].Revision : 0;
 
         // The gateway's response escapes characters, which would make the stored value larger than it was.
         var value = JsonElement.Parse(JsonText.Of(wanted.Value));
-        var (written, _) = await writer.WriteAsync(value, call.Get(IfRevision) ?? latest, call.Stop);
+        var (written, keptLifetime) = await writer.WriteAsync(value, call.Get(IfRevision) ?? latest, call.Stop);
         call.Print(written, $"{written.Revision}");
+        if (keptLifetime)
+        {
+            Call.Complain($"'{written.Key}' keeps its TTL or session, and will expire with it. 'kv put --no-ttl --no-session' removes them.");
+        }
+        else if (wanted.Permanent == false)
+        {
+            Call.Complain($"Revision {wanted.Revision} had a TTL or a session, but '{written.Key}' is now permanent. 'kv put --ttl' sets a TTL.");
+        }
     }
 
     private static object? Shown(KeyView? key) => key is { Truncated: true } ? Large(key.Size) : key?.Value;

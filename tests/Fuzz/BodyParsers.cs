@@ -102,7 +102,8 @@ internal static class BodyParsers
         return new ServiceCollection()
             .AddOptions()
             .AddSingleton<IConfiguration>(configuration)
-            .AddSingleton(new OperationTable(operations.Select(type => (IOperations)Activator.CreateInstance(type)!), cluster))
+            .AddSingleton(cluster)
+            .AddSingleton(services => new OperationTable(operations.Select(type => (IOperations)ActivatorUtilities.CreateInstance(services, type)), cluster))
             .AddSingleton(new Region(ClusterOptions.Read(configuration, []), cluster, null))
             .BuildServiceProvider();
     }

@@ -299,10 +299,14 @@ class Problem(TypedDict):
 class PutKeyRequest(TypedDict):
     #: Any JSON value.
     value: Any
-    #: Milliseconds until the key expires: 1 to 31,536,000,000. Null: never.
+    #: Milliseconds until the key expires: 1 to 31,536,000,000. Without it or `expiresAt`, the key does not expire.
     ttlMs: NotRequired[int | None]
     #: Binds the key to a session, so that it is deleted when the session ends. Null removes any existing binding.
     sessionId: NotRequired[str | None]
+    #: When the key expires, as a read returned it. At most 365 days from now. `ttlMs` overrides it.
+    expiresAt: NotRequired[str | None]
+    #: The remaining lifetime in milliseconds, as a read returned it. `ttlMs` and `expiresAt` override it.
+    expiresInMs: NotRequired[int | None]
 
 
 class PutKeyResponse(TypedDict):
@@ -354,6 +358,8 @@ class RenewTermRequest(TypedDict):
     candidate: str
     #: The term's fencing token, as returned by campaign.
     fencingToken: int
+    #: If given, it must equal the TTL of the campaign. A renewal cannot change the TTL.
+    ttlMs: NotRequired[int | None]
 
 
 class ResignRequest(TypedDict):

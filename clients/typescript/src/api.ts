@@ -294,10 +294,14 @@ export interface Problem {
 export interface PutKeyRequest {
   /** Any JSON value. */
   value: unknown;
-  /** Milliseconds until the key expires: 1 to 31,536,000,000. Null: never. */
+  /** Milliseconds until the key expires: 1 to 31,536,000,000. Without it or `expiresAt`, the key does not expire. */
   ttlMs?: number | null;
   /** Binds the key to a session, so that it is deleted when the session ends. Null removes any existing binding. */
   sessionId?: string | null;
+  /** When the key expires, as a read returned it. At most 365 days from now. `ttlMs` overrides it. */
+  expiresAt?: string | null;
+  /** The remaining lifetime in milliseconds, as a read returned it. `ttlMs` and `expiresAt` override it. */
+  expiresInMs?: number | null;
 }
 
 export interface PutKeyResponse {
@@ -349,6 +353,8 @@ export interface RenewTermRequest {
   candidate: string;
   /** The term's fencing token, as returned by campaign. */
   fencingToken: number;
+  /** If given, it must equal the TTL of the campaign. A renewal cannot change the TTL. */
+  ttlMs?: number | null;
 }
 
 export interface ResignRequest {

@@ -16,6 +16,8 @@ public sealed class KeyEditor : ValueEditor<KeyView>
     /// <summary>Longer text is not indented: with deep nesting that can make it many times as long, too long to be typed in.</summary>
     private const int Indented = 256 << 10;
 
+    private (KeyRevisionView Revision, string Text)? _restored;
+
     private KeyEditor(string key, KeyView? start)
         : base(key, start, view => view.Value)
     {
@@ -23,6 +25,12 @@ public sealed class KeyEditor : ValueEditor<KeyView>
 
     /// <summary>The revision that a save expects; 0: that the key does not exist.</summary>
     public long ExpectedRevision => Base?.Revision ?? 0;
+
+    /// <summary>The earlier revision that a save would restore. Null once its text is edited.</summary>
+    public KeyRevisionView? Restored => Dirty && _restored?.Text == Text.Text ? _restored?.Revision : null;
+
+    /// <summary>The state whose TTL and session a save keeps. Null if the save restores a permanent revision.</summary>
+    public KeyView? Lifetime => Restored is { Permanent: true } ? null : Base;
 
     public static KeyEditor Open(KeyView key) => new(key.Key, key);
 
@@ -46,6 +54,12 @@ public sealed class KeyEditor : ValueEditor<KeyView>
         }
     }
 
+    public void Restore(KeyRevisionView revision)
+    {
+        Edit(new JsonText(Write(revision.Value)));
+        _restored = (revision, Text.Text);
+    }
+
     public void ReceiveRemoval() => Set(null);
 
     /// <summary>A save was refused.</summary>
@@ -61,7 +75,9 @@ public sealed class KeyEditor : ValueEditor<KeyView>
     public void Saved(JsonText text, long revision, DateTimeOffset at)
     {
         var typed = Text;
-        Restart(new KeyView(Key, text.Value, revision, Base?.CreateRevision ?? revision, (Base?.Version ?? 0) + 1, at, Base?.ExpiresAt, Size(text.Value), SessionId: Base?.SessionId));
+        var kept = _restored is { Revision.Permanent: true } restored && restored.Text == text.Text ? null : Base;
+        _restored = null;
+        Restart(new KeyView(Key, text.Value, revision, Base?.CreateRevision ?? revision, (Base?.Version ?? 0) + 1, at, kept?.ExpiresAt, Size(text.Value), SessionId: kept?.SessionId));
         if (typed.Text != text.Text)
         {
             Edit(typed);

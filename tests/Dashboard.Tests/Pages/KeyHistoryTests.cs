@@ -9,6 +9,8 @@ public class KeyHistoryTests : ConsoleContext
 {
     private const string Start = """{"rate":10,"burst":5,"note":"x"}""";
 
+    private KeyView _key = Examples.Key("a", Start, 5);
+
     [Fact]
     public void History_ShowsWhatEachWriteChanged()
     {
@@ -78,6 +80,25 @@ public class KeyHistoryTests : ConsoleContext
         Assert.Equal("8", Gateway.Requests.Last(request => request.Asked.StartsWith("PUT")).Headers["If-Match"]);
     }
 
+    [Theory]
+    [InlineData(true, "was permanent", null, null)]
+    [InlineData(null, "will expire", 5000L, "7")]
+    public void Restore_OverAnExpiringValue_IsPermanentIfTheRevisionWas(bool? permanent, string notice, long? ttlMs, string? session)
+    {
+        _key = _key with { ExpiresAt = _key.ModifiedAt.AddHours(1), ExpiresInMs = 5000, SessionId = "7" };
+        Gateway.Answer("PUT", "/api/v1/kv/a", new PutKeyResponse("a", 9, Created: false));
+        var page = OpenKey(Examples.Revision(5, Start), Examples.Revision(3, "1") with { Permanent = permanent });
+
+        Press(page, "kv-history-open-3");
+        Press(page, "kv-restore");
+        Eventually(page, () => Assert.Contains(notice, page.Markup, StringComparison.Ordinal));
+        Press(page, "kv-save");
+
+        Find(page, "kv-saved");
+        var put = JsonSerializer.Deserialize<PutKeyRequest>(Gateway.Requests.Last(request => request.Asked.StartsWith("PUT")).Body!, ContractJson.Options)!;
+        Assert.Equal((ttlMs, session), (put.TtlMs, put.SessionId));
+    }
+
     [Fact]
     public void History_NotToBeHad_SaysSo()
     {
@@ -88,7 +109,7 @@ public class KeyHistoryTests : ConsoleContext
 
     private IRenderedComponent<KeyValuePage> OpenKey(params KeyRevisionView[]? revisions)
     {
-        var key = Examples.Key("a", Start, 5);
+        var key = _key;
         Gateway.List(Routes.Kv, () => (KeyView[])[key]);
         Gateway.Answer("GET", "/api/v1/kv/a", key);
         if (revisions is not null)

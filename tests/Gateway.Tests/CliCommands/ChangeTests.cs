@@ -26,7 +26,8 @@ public sealed class ChangeTests(ClusterFixture cluster) : IDisposable
     }
 
     [Theory]
-    [InlineData("rollback $key", 1, 600_000L, true)]
+    [InlineData("rollback $key", 1, null, false)]
+    [InlineData("put $key 3; quorate kv rollback $key 2>&1 | grep 'will expire'", 2, 600_000L, true)]
     [InlineData("put $key 3", 3, 600_000L, true)]
     [InlineData("put $key 3 --ttl 1h", 3, 3_600_000L, true)]
     [InlineData("put $key 3 --no-ttl", 3, null, true)]

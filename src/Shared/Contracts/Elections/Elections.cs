@@ -76,7 +76,12 @@ public sealed record CampaignResponse(
 /// <param name="Candidate">The leader's candidate name.</param>
 /// <param name="FencingToken">The term's fencing token, as returned by campaign.</param>
 /// <example>{ "candidate": "worker-1", "fencingToken": 40 }</example>
-public sealed record RenewTermRequest(string Candidate, long? FencingToken);
+public sealed record RenewTermRequest(string Candidate, long? FencingToken)
+{
+    /// <summary>If given, it must equal the TTL of the campaign. A renewal cannot change the TTL.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? TtlMs { get; init; }
+}
 
 /// <param name="Candidate">The leader's candidate name.</param>
 /// <param name="FencingToken">The term's fencing token, as returned by campaign.</param>

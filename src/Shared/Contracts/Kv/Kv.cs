@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace Quorate.Contracts;
 
@@ -15,10 +16,19 @@ public static partial class Routes
 }
 
 /// <param name="Value">Any JSON value.</param>
-/// <param name="TtlMs">Milliseconds until the key expires: 1 to 31,536,000,000. Null: never.</param>
+/// <param name="TtlMs">Milliseconds until the key expires: 1 to 31,536,000,000. Without it or <c>expiresAt</c>, the key does not expire.</param>
 /// <param name="SessionId">Binds the key to a session, so that it is deleted when the session ends. Null removes any existing binding.</param>
 /// <example>{ "value": { "stock": 7 }, "ttlMs": 60000 }</example>
-public sealed record PutKeyRequest(JsonElement? Value, long? TtlMs = null, string? SessionId = null);
+public sealed record PutKeyRequest(JsonElement? Value, long? TtlMs = null, string? SessionId = null)
+{
+    /// <summary>When the key expires, as a read returned it. At most 365 days from now. <c>ttlMs</c> overrides it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? ExpiresAt { get; init; }
+
+    /// <summary>The remaining lifetime in milliseconds, as a read returned it. <c>ttlMs</c> and <c>expiresAt</c> override it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? ExpiresInMs { get; init; }
+}
 
 /// <param name="Revision">Log index of the write; every later write of any key has a higher one.</param>
 public sealed record PutKeyResponse(string Key, long Revision, bool Created);
@@ -57,7 +67,12 @@ public sealed record KeyView(
 /// <param name="Size">Bytes of the value as UTF-8 JSON.</param>
 /// <param name="Reason">The X-Reason header of the write.</param>
 public sealed record KeyRevisionView(
-    long Revision, string Change, DateTimeOffset At, JsonElement? Value, long Version, int Size, string? Reason, bool Truncated = false);
+    long Revision, string Change, DateTimeOffset At, JsonElement? Value, long Version, int Size, string? Reason, bool Truncated = false)
+{
+    /// <summary>Whether the value had neither a TTL nor a session. Omitted for a deletion or expiry, and for a value replaced before log format 8.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? Permanent { get; init; }
+}
 
 /// <summary>What a write made of a key.</summary>
 public static class KeyChangeKinds

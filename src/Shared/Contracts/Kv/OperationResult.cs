@@ -26,7 +26,7 @@ public abstract record OperationResult
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Remaining { get; init; }
 
-    /// <summary>For renew and proclaim: when the lease expires unless it is renewed.</summary>
+    /// <summary>For renew and proclaim: when the lease expires unless it is renewed. For get: when the key expires.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? ExpiresAt { get; init; }
 
@@ -53,6 +53,10 @@ public abstract record OperationResult
     /// <summary>For transfer, post and void: the transfer afterwards.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LedgerTransferView? Transfer { get; init; }
+
+    /// <summary>For get: the session that the key is bound to.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? SessionId { get; init; }
 }
 
 /// <param name="Op">One of <see cref="OperationNames"/>.</param>
@@ -122,4 +126,13 @@ public sealed record BatchCurrent(
     JsonElement Value,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] long? Revision = null,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Rev = null,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] DateTimeOffset? ModifiedAt = null);
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] DateTimeOffset? ModifiedAt = null)
+{
+    /// <summary>When the key expires, if it has a TTL.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? ExpiresAt { get; init; }
+
+    /// <summary>The session that the key is bound to, if any.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? SessionId { get; init; }
+}

@@ -176,7 +176,10 @@ public sealed partial class MisspellingTests(ClusterFixture cluster)
         }
 
         var members = properties.EnumerateObject().ToDictionary(member => member.Name, member => member.Value);
-        var place = new Place(path == "" ? "" : path + ".", members, before + "{", "}" + after);
+        var place = new Place(path == "" ? "" : path + ".", members, before + "{", "}" + after)
+        {
+            Required = schema.TryGetProperty("required", out var required) ? [.. required.EnumerateArray().Select(name => name.GetString()!)] : [],
+        };
         return members.SelectMany(member => ObjectsIn(member.Value, place.Path + member.Key, $"{place.Before}\"{member.Key}\":", place.After)).Prepend(place);
     }
 
@@ -211,6 +214,8 @@ public sealed partial class MisspellingTests(ClusterFixture cluster)
     /// <summary>An object of a request body, with the JSON text that surrounds its members.</summary>
     private sealed record Place(string Path, Dictionary<string, JsonElement> Members, string Before, string After)
     {
+        public required string[] Required { get; init; }
+
         public string Wrap(string member) => Before + member + After;
     }
 }

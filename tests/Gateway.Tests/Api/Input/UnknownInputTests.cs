@@ -67,6 +67,20 @@ public sealed class UnknownInputTests(ClusterFixture cluster)
     [InlineData("POST procedures/p/dry-run", """{"input":{"item":"lamp"}}""", "input", "mean 'args'")]
     [InlineData("POST limits/l/acquire", """{"tokens":5}""", "tokens", "mean 'permits'")]
     [InlineData("PUT alerts/rules/no_quorum", """{"threshold":5}""", "threshold", "mean 'expression'")]
+    [InlineData("POST queues/q/messages", """{"messages":[{"id":1,"body":1,"visibleAt":"2030-01-01T00:00:00Z"}]}""", "messages[0].visibleAt", "mean 'delayMs'")]
+    [InlineData("POST batch", """{"operations":[{"op":"put","key":"k","value":1,"revision":5}]}""", "operations[0].revision", "mean 'ifRevision'")]
+    [InlineData("POST batch", """{"operations":[{"op":"put","key":"k","value":1,"collectionName":"c"}]}""", "operations[0].collectionName", "collection'")]
+    [InlineData("POST batch", """{"operations":[{"op":"add","counter":"c","delta":1,"ttlMs":5}]}""", "operations[0].ttlMs", Unsupported)]
+    [InlineData("POST batch", """{"atomic":true,"operations":[]}""", "atomic", Unsupported)]
+    [InlineData("POST procedures/p/call", """{"args":1,"version":1}""", "version", Unsupported)]
+    [InlineData("POST sessions/1/keepalive", """{"ttlMs":5000}""", "ttlMs", Unsupported)]
+    [InlineData("DELETE collections/c/docs/d", """{"rev":"1-a"}""", "rev", "Did you mean")]
+    [InlineData("PUT counters/c?ttlMs=5", """{"value":1}""", "ttlMs", Unsupported)]
+    [InlineData("PUT kv/k", """{"value":1,"vaule":2}""", "vaule", "mean 'value'")]
+    [InlineData("PUT kv/k", """{"value":1,"previousValue":2}""", "previousValue", "mean 'value'")]
+    [InlineData("PUT kv/k", """{"value":1,"ttlMs":5,"ttlUnit":"s"}""", "ttlUnit", "mean 'ttlMs'")]
+    [InlineData("PUT kv/k", """{"value":1,"expiresAt":"2027-01-01T00:00:00"}""", "expiresAt", "with an offset")]
+    [InlineData("PUT kv/k", """{"value":1,"expiresAt":"9999-01-01T00:00:00Z"}""", "expiresAt", "365 days")]
     public async Task NearMiss_IsRejectedByName(string request, string? body, string field, string hint)
     {
         var answer = await SendAsync(request, body);
@@ -114,6 +128,10 @@ public sealed class UnknownInputTests(ClusterFixture cluster)
     [InlineData("PUT workflows/*", """{"steps":[{"name":"a","description":"d"}]}""", "members: steps[0].description", "steps[0].description")]
     [InlineData("GET kv?_=17&limit=1", null, "query parameters: _", "_")]
     [InlineData("GET access/roles?limit=100", null, "query parameters: limit", "limit")]
+    [InlineData("POST locks/*/acquire", """{"owner":"a","ownerHost":"h"}""", "members: ownerHost", "ownerHost")]
+    [InlineData("POST locks/*/acquire", """{"owner":"a","ownerTeam":"t","order":7,"waitReason":"r"}""", "members: ownerTeam, order, waitReason", "ownerTeam")]
+    [InlineData("PUT kv/*", """{"value":1,"ifRevision":null,"ifNotExists":false,"delayMs":0}""", "members: ifRevision, ifNotExists, delayMs", "ifRevision")]
+    [InlineData("POST txn", """{"then":[{"op":"put","key":"*","value":1,"ownerTeam":"t"}]}""", "members: then[0].ownerTeam", "then[0].ownerTeam")]
     public async Task OtherUnknownName_IsNamedInAWarning_AndRejectedByStrictHandling(string request, string? body, string ignored, string field)
     {
         var warning = Assert.Single((await SendAsync(request, body)).Ok().Headers.Warning);

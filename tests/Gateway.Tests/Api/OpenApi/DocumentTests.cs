@@ -251,7 +251,8 @@ public sealed partial class DocumentTests(ClusterFixture cluster) : IAsyncLifeti
         Assert.Equal(OperationNames.All, Words(Member("Operation", "op")));
         Assert.Equal(
             [
-                "amount", "cache", "candidate", "collection", "consumer", "counter", "delayMs", "delta", "election", "fencingToken", "from", "id", "ifRevision",
+                "amount", "cache", "candidate", "collection", "consumer", "counter", "delayMs", "delta", "election", "expiresAt", "expiresInMs",
+                "fencingToken", "from", "id", "ifRevision",
                 "ifValue", "key", "lock", "max", "memo", "messages", "min", "op", "owner", "payload", "pending", "queue", "receipts", "rev", "sessionId", "to",
                 "topic", "ttlMs", "value", "visibilityMs",
             ],

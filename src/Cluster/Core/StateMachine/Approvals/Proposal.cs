@@ -52,7 +52,9 @@ public sealed record ProposalOpen(
             .Json(Content, "content").Require(Content.Span is [(byte)'{', ..], "content").Range(TtlMs, 1, Footprint.YearMs, "ttlMs");
 
         // The proposer chooses the voters, so their votes add nothing to the proposer's own rights.
-        _ = CommandCodec.TryDecodeBody(Change) is Transaction { Else: [] } change ? footprint.Includes(change) : footprint.Require(Change.IsEmpty, "change");
+        _ = CommandCodec.TryDecodeBody(Change) is Transaction { Else: [] } change && footprint.State.Formats.Refuse(change) is null
+            ? footprint.Includes(change)
+            : footprint.Require(Change.IsEmpty, "change");
     }
 
     internal override IEnumerable<StateItem> Created(CommandResult result) =>

@@ -20,6 +20,9 @@ public abstract record CacheCommand(string Key) : Command
 /// <param name="Value">UTF-8 JSON of at most <see cref="CacheTable.MaxValueBytes"/>; the table does not look inside.</param>
 public sealed record CachePut(string Key, long? TtlMs, ReadOnlyMemory<byte> Value) : CacheCommand(Key)
 {
+    /// <summary>As in <see cref="KvPut.ExpiresAtMs"/>.</summary>
+    public long? ExpiresAtMs { get; init; }
+
     internal override void Declare(Footprint footprint) =>
         footprint.Writes(footprint.State.Cache, Key).Range(TtlMs, 1, Footprint.YearMs, "ttlMs").Json(Value, "value", CacheTable.MaxValueBytes);
 }

@@ -1,3 +1,5 @@
+using Quorate.Core.StateMachine.Formats;
+
 namespace Quorate.Core.StateMachine.Cache;
 
 /// <summary>The bytes of everything about the cache: commands, results, snapshot records. Never reuse a tag.</summary>
@@ -25,7 +27,17 @@ internal static class CacheFormat
                 (ref reader) => new CacheDelete(reader.String()) { Expected = reader.VarInt() },
                 (writer, delete) => writer.String(delete.Key).VarInt(delete.Expected!.Value),
                 when: delete => delete.Expected is not null,
-                since: 2);
+                since: 2)
+            .Add(
+                164,
+                (ref reader) => new CachePut(reader.String(), reader.OptionalInt64(), reader.OwnedBytes())
+                {
+                    Expected = reader.OptionalInt64(),
+                    ExpiresAtMs = reader.Int64(),
+                },
+                (writer, put) => writer.String(put.Key).OptionalInt64(put.TtlMs).Json(put.Value.Span).OptionalInt64(put.Expected).Int64(put.ExpiresAtMs!.Value),
+                when: put => put.ExpiresAtMs is not null,
+                since: FormatTable.KeepsExpiry);
         results
             .Add(
                 160,

@@ -100,12 +100,13 @@ public sealed class CacheTable : StateTable
 
     private CommandResult.CacheWritten Put(CachePut put, in ApplyContext context)
     {
-        if (Get(put.Key) is { } former)
+        var former = Get(put.Key);
+        if (former is not null)
         {
             Remove(former);
         }
 
-        var expiresAt = put.TtlMs is { } ttl ? context.Lease.AddMs(ttl) : (LeaseTime?)null;
+        var expiresAt = ValueExpiry.Of(put.TtlMs, put.ExpiresAtMs, former?.ExpiresAt, context);
         Store(new CacheItem(put.Key, put.Value, put.Value.Length, context.Index, context.Time, expiresAt));
         context.Events.Add(new StateEvent.CacheChanged(put.Key));
         MakeRoom(context);

@@ -51,6 +51,9 @@ public sealed class FormatTable : StateTable
     /// <summary>From this version on, a motion lapses when its target changes, and a member's write cannot use up another member's resources.</summary>
     internal const int IsolatesMembers = 8;
 
+    /// <summary>From this version on, a put can carry an absolute expiry, and a key's history records which revisions were permanent.</summary>
+    public const int KeepsExpiry = 8;
+
     /// <summary>The newest version that this program understands.</summary>
     public static int Newest => Math.Max(IsolatesMembers, StateFormats.Commands.Newest);
 

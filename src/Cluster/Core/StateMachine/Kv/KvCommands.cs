@@ -11,6 +11,9 @@ public sealed record KvPut(string Key, long? TtlMs, long? Expected, ReadOnlyMemo
     /// <summary>A name, after the prefix under which gateways keep shared state.</summary>
     internal const int MaxKeyBytes = Footprint.MaxNameBytes + 64;
 
+    /// <summary>When the key expires, in Unix milliseconds of the cluster's clock. Ignored beside a TTL. With a past time, it expires immediately.</summary>
+    public long? ExpiresAtMs { get; init; }
+
     internal override bool HasLongAnswer => Expected is not null;
 
     internal override IEnumerable<Claim>? Claims => Expected is null ? [new("key", Key)] : null;

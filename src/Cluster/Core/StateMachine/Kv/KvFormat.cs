@@ -1,3 +1,5 @@
+using Quorate.Core.StateMachine.Formats;
+
 namespace Quorate.Core.StateMachine.Kv;
 
 /// <summary>The bytes of commands and results about keys. Never reuse a tag.</summary>
@@ -9,7 +11,14 @@ internal static class KvFormat
             .Add(10, ReadPut, Write)
             .Add(11, (ref reader) => new KvDelete(reader.String(), reader.OptionalInt64()), (writer, delete) => writer.String(delete.Key).OptionalInt64(delete.Expected))
             .Add(12, (ref reader) => new KvRead(reader.String()), (writer, read) => writer.String(read.Key))
-            .Add(233, (ref reader) => new KvPutInSession(ReadPut(ref reader), reader.VarInt()), (writer, put) => writer.Item(put.Put, Write).VarInt(put.Session), since: 2);
+            .Add(233, (ref reader) => new KvPutInSession(ReadPut(ref reader), reader.VarInt()), (writer, put) => writer.Item(put.Put, Write).VarInt(put.Session), since: 2)
+            .Add(13, ReadPutUntil, WriteUntil, when: put => put.ExpiresAtMs is not null, since: FormatTable.KeepsExpiry)
+            .Add(
+                14,
+                (ref reader) => new KvPutInSession(ReadPutUntil(ref reader), reader.VarInt()),
+                (writer, put) => writer.Item(put.Put, WriteUntil).VarInt(put.Session),
+                when: put => put.Put.ExpiresAtMs is not null,
+                since: FormatTable.KeepsExpiry);
         results
             .Add(
                 10,
@@ -25,6 +34,10 @@ internal static class KvFormat
     }
 
     private static void Write(ByteWriter writer, KvPut put) => writer.String(put.Key).OptionalInt64(put.TtlMs).OptionalInt64(put.Expected).Json(put.Value.Span);
+
+    private static void WriteUntil(ByteWriter writer, KvPut put) => writer.Item(put, Write).Int64(put.ExpiresAtMs!.Value);
+
+    private static KvPut ReadPutUntil(ref ByteReader reader) => ReadPut(ref reader) with { ExpiresAtMs = reader.Int64() };
 
     private static KvPut ReadPut(ref ByteReader reader) => new(reader.String(), reader.OptionalInt64(), reader.OptionalInt64(), reader.OwnedBytes());
 }

@@ -21,12 +21,16 @@ public sealed record KvRevision(
 {
     /// <summary>Bytes that an earlier revision counts with, beside its value: its metadata and the link to it.</summary>
     public const int Overhead = 128;
+
+    /// <summary>Whether the value had neither a TTL nor a session. Null for an end of the key, and for a value replaced before log format 8.</summary>
+    public bool? IsPermanent { get; init; }
 }
 
 /// <summary>A past revision: a value that was replaced, or the deletion or expiry of the key.</summary>
-internal readonly record struct KvPast(long Until, KvChange Change, KvRecord Record)
+internal readonly record struct KvPast(long Until, KvChange Change, KvRecord Record, bool? IsPermanent = null)
 {
-    public KvRevision ToRevision() => new(Record.Revision, Until, Change, Record.ModifiedAt, Record.OwnedValue, Record.Version, Record.Reason);
+    public KvRevision ToRevision() =>
+        new(Record.Revision, Until, Change, Record.ModifiedAt, Record.OwnedValue, Record.Version, Record.Reason) { IsPermanent = IsPermanent };
 }
 
 /// <summary>The past revisions of one key, oldest first, as their sequence numbers in the <see cref="KvRevisionLog"/>.</summary>

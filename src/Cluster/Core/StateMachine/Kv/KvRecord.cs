@@ -13,6 +13,8 @@ internal readonly record struct KvRecord(
     /// <summary>The value in memory that never changes.</summary>
     public ReadOnlyMemory<byte> OwnedValue => Value.Length > MaxInlineBytes ? Value : Value.ToArray();
 
+    public bool IsPermanent => ExpiresAt is null && Session is null;
+
     public static KvRecord Read(ref ByteReader reader, ReadOnlyMemory<byte> attachment) => new(
         attachment.IsEmpty ? reader.Bytes() : attachment,
         reader.VarInt(),

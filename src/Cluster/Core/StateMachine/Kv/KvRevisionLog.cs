@@ -54,6 +54,11 @@ internal sealed class KvRevisionLog(Action<string, long> endEvicted)
         }
 
         past.Record.Write(_writer);
+        if (past.IsPermanent is { } isPermanent)
+        {
+            _writer.Bool(isPermanent);
+        }
+
         if (_tail.Count == 0 || _tail.Epoch != _epoch)
         {
             _tail = _tail.Epoch == _epoch ? _tail : _tail.Clone(_epoch);
@@ -144,7 +149,8 @@ internal sealed class KvRevisionLog(Action<string, long> endEvicted)
     private static KvPast Read(RecordPage page, long number)
     {
         var reader = new ByteReader(page[SlotOf(number)]);
-        return new KvPast(ReadHeader(ref reader, out var change, out _), change, KvRecord.Read(ref reader, page.AttachmentAt(SlotOf(number))));
+        var past = new KvPast(ReadHeader(ref reader, out var change, out _), change, KvRecord.Read(ref reader, page.AttachmentAt(SlotOf(number))));
+        return reader.Remaining == 0 ? past : past with { IsPermanent = reader.Bool() };
     }
 
     private static KeyNotFoundException Missing(long number) => new($"revision {number} is not in the history");

@@ -1,3 +1,5 @@
+using Quorate.Core.StateMachine.Formats;
+
 namespace Quorate.Core.StateMachine.Kv;
 
 /// <summary>
@@ -39,7 +41,8 @@ public sealed partial class KvTable
         var revisions = new List<KvRevision>();
         if (at.Exists)
         {
-            revisions.Add(new KvPast(Until: 0, KvChange.Put, at.Slot.Read()).ToRevision());
+            var current = at.Slot.Read();
+            revisions.Add(new KvPast(Until: 0, KvChange.Put, current, current.IsPermanent).ToRevision());
         }
 
         for (var i = history.Count - 1; i >= 0; i--)
@@ -75,11 +78,12 @@ public sealed partial class KvTable
     }
 
     /// <summary>Moves a key's current revision into its history, unless the same log entry wrote that revision.</summary>
-    private void Replaced(ref KvHistory history, string key, in KvRecord current, long index)
+    private void Replaced(ref KvHistory history, string key, in KvRecord current, in ApplyContext context)
     {
-        if (current.Revision != index)
+        if (current.Revision != context.Index)
         {
-            _revisions.Append(ref history, key, new KvPast(index, KvChange.Put, current));
+            bool? isPermanent = context.Format >= FormatTable.KeepsExpiry ? current.IsPermanent : null;
+            _revisions.Append(ref history, key, new KvPast(context.Index, KvChange.Put, current, isPermanent));
         }
     }
 

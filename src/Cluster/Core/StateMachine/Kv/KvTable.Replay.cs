@@ -85,7 +85,7 @@ public sealed partial class KvTable
         var created = 0L;
         for (var i = 0; i < past.Length; i++)
         {
-            var (_, change, record) = past[i];
+            var (_, change, record, _) = past[i];
             created = i > lastEnd && createRevision > 0 ? createRevision : record.Version == 1 ? record.Revision : record.Version == 0 ? 0 : created;
             if (record.Revision > revision)
             {

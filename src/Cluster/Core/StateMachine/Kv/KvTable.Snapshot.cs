@@ -11,6 +11,7 @@ public sealed partial class KvTable
     private const byte KeyRevisionTag = 51;
     private const byte KeysForgottenTag = 56;
     private const byte KeySessionTag = 57;
+    private const byte KeyRevisionWithLifetimeTag = 58;
 
     // A snapshot lists past revisions by key. They wait here until all are read, because the revision log needs them by age.
     private List<(string Key, KvPast Past)> _restoredRevisions = [];
@@ -45,8 +46,9 @@ public sealed partial class KvTable
             case KeySessionTag or KeyReasonTag:
                 RestoreAttribute(tag, ref reader);
                 return true;
-            case KeyRevisionTag:
-                _restoredRevisions.Add((reader.String(_restoredRevisions is [.., var last] ? last.Key : null), ReadRevision(ref reader)));
+            case KeyRevisionTag or KeyRevisionWithLifetimeTag:
+                var (key, past) = (reader.String(_restoredRevisions is [.., var last] ? last.Key : null), ReadRevision(ref reader));
+                _restoredRevisions.Add((key, tag == KeyRevisionTag ? past : past with { IsPermanent = reader.Bool() }));
                 return true;
             default:
                 return false;
@@ -84,11 +86,12 @@ public sealed partial class KvTable
             yield return new SnapshotRecord(KeysForgottenTag, writer => writer.VarInt(forgottenThrough));
         }
 
-        var (key, record, history, number) = (default(ReadOnlyMemory<byte>), default(KvRecord), default(KvHistory), 0L);
+        var (key, record, history, past) = (default(ReadOnlyMemory<byte>), default(KvRecord), default(KvHistory), default(KvPast));
         var item = new SnapshotRecord(KeyTag, writer => WriteItem(writer.Bytes(key.Span), record));
         var session = new SnapshotRecord(KeySessionTag, writer => writer.Bytes(key.Span).VarInt(record.Session!.Value));
         var reason = new SnapshotRecord(KeyReasonTag, writer => writer.Bytes(key.Span).String(record.Reason!));
-        var revision = new SnapshotRecord(KeyRevisionTag, writer => WriteRevision(writer.Bytes(key.Span), revisions[number]));
+        var revision = new SnapshotRecord(KeyRevisionTag, writer => WriteRevision(writer.Bytes(key.Span), past));
+        var withLifetime = new SnapshotRecord(KeyRevisionWithLifetimeTag, writer => WriteRevision(writer.Bytes(key.Span), past).Bool(past.IsPermanent!.Value));
         foreach (var slot in items)
         {
             key = slot.Utf8Key;
@@ -106,8 +109,8 @@ public sealed partial class KvTable
 
             for (var i = 0; i < history.Count; i++)
             {
-                number = history[i];
-                yield return revision;
+                past = revisions[history[i]];
+                yield return past.IsPermanent is null ? revision : withLifetime;
             }
         }
 
@@ -117,8 +120,8 @@ public sealed partial class KvTable
             history = KvHistory.Of(numbers, revisions.First);
             for (var i = 0; i < history.Count; i++)
             {
-                number = history[i];
-                yield return revision;
+                past = revisions[history[i]];
+                yield return past.IsPermanent is null ? revision : withLifetime;
             }
         }
     }
@@ -131,7 +134,7 @@ public sealed partial class KvTable
         .Time(record.ModifiedAt)
         .OptionalLease(record.ExpiresAt);
 
-    private static void WriteRevision(ByteWriter writer, in KvPast past) => writer
+    private static ByteWriter WriteRevision(ByteWriter writer, in KvPast past) => writer
         .VarInt(past.Record.Revision)
         .VarInt(past.Until)
         .Byte((byte)past.Change)

@@ -116,14 +116,14 @@ public sealed partial class KvTable : StateTable
 
         if (at.Exists)
         {
-            Replaced(ref history, at.Key, current, context.Index);
+            Replaced(ref history, at.Key, current, context);
         }
         else
         {
             Reopened(ref history, at.Key, context.Index);
         }
 
-        LeaseTime? expiresAt = put.TtlMs is { } ttl ? context.Lease.AddMs(ttl) : null;
+        var expiresAt = ValueExpiry.Of(put.TtlMs, put.ExpiresAtMs, current.ExpiresAt, context);
         var created = at.Exists ? current.CreateRevision : context.Index;
         var record = new KvRecord(put.Value, context.Index, created, current.Version + 1, context.Time, expiresAt, session, context.Reason);
         Store(at, current, record, history);
@@ -192,7 +192,7 @@ public sealed partial class KvTable : StateTable
     {
         var history = default(KvHistory);
         var current = at.Slot.Read(_revisions.First, ref history);
-        Replaced(ref history, at.Key, current, context.Index);
+        Replaced(ref history, at.Key, current, context);
         Unindex(at.Key, current);
         _items.Remove(at);
         Ended(ref history, at.Key, change, context);

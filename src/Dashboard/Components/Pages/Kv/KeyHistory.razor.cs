@@ -18,7 +18,7 @@ public partial class KeyHistory
 
     /// <summary>An earlier value is to stand in the editor.</summary>
     [Parameter, EditorRequired]
-    public EventCallback<JsonElement> OnRestore { get; set; }
+    public EventCallback<KeyRevisionView> OnRestore { get; set; }
 
     protected override async Task OnParametersSetAsync()
     {

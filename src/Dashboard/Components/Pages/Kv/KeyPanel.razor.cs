@@ -38,7 +38,10 @@ public partial class KeyPanel(TimeProvider time, KeyDeletion deletion)
     };
 
     private string SaveCommand => Curl.Write(
-        "PUT", Routes.Key(_editor!.Key), new PutKeyRequest(_editor.Text.Value, SessionId: _editor.Base?.SessionId), ifRevision: _editor.ExpectedRevision);
+        "PUT",
+        Routes.Key(_editor!.Key),
+        new PutKeyRequest(_editor.Text.Value, SessionId: _editor.Lifetime?.SessionId) { ExpiresAt = _editor.Lifetime?.ExpiresAt },
+        ifRevision: _editor.ExpectedRevision);
 
     protected override async Task OnInitializedAsync()
     {
@@ -128,10 +131,16 @@ public partial class KeyPanel(TimeProvider time, KeyDeletion deletion)
         _editor = KeyEditor.Create(key);
     }
 
-    private void Recreate(JsonElement value)
+    private void Recreate(KeyRevisionView revision)
     {
         StartNewKey(KeyName!);
-        Edit(new JsonText(KeyEditor.Write(value)));
+        Restore(revision);
+    }
+
+    private void Restore(KeyRevisionView revision)
+    {
+        _saved = false;
+        _editor!.Restore(revision);
     }
 
     private void Edit(JsonText text)
@@ -163,7 +172,7 @@ public partial class KeyPanel(TimeProvider time, KeyDeletion deletion)
         (_working, _failure) = (true, null);
         try
         {
-            var answer = await Client.PutKeyAsync(editor.Key, saved.Value, editor.ExpectedRevision, await RemainingTtlMsAsync(editor), sessionId: editor.Base?.SessionId);
+            var answer = await Client.PutKeyAsync(editor.Key, saved.Value, editor.ExpectedRevision, await RemainingTtlMsAsync(editor), sessionId: editor.Lifetime?.SessionId);
             editor.Saved(saved, answer.Revision, time.GetUtcNow());
             _saved = true;
             if (KeyName is null)
@@ -190,7 +199,7 @@ public partial class KeyPanel(TimeProvider time, KeyDeletion deletion)
     /// would end the key at once.
     /// </summary>
     private async Task<long?> RemainingTtlMsAsync(KeyEditor editor) =>
-        editor.Base?.ExpiresAt is null ? null : (await Client.GetKeyAsync(editor.Key)).ExpiresInMs is { } left ? Math.Max(1, left) : null;
+        editor.Lifetime?.ExpiresAt is null ? null : (await Client.GetKeyAsync(editor.Key)).ExpiresInMs is { } left ? Math.Max(1, left) : null;
 
     private static KeyView? CurrentOf(Problem problem) =>
         problem.Extensions?.TryGetValue("current", out var current) == true && current.ValueKind == JsonValueKind.Object

@@ -5,15 +5,18 @@ using Quorate.Gateway.Transactions;
 namespace Quorate.Gateway.Cache;
 
 /// <summary>What transactions and batches do with the cache.</summary>
-internal sealed class CacheOperations : IOperations
+internal sealed class CacheOperations(ClusterClient cluster) : IOperations
 {
     public Command? ToCommand(OperationBody operation) => operation.Op switch
     {
         not (OperationNames.Put or OperationNames.Delete) => null,
         _ when !operation.Has("cache") => null,
-        _ when operation.Has("key") || operation.Has("collection") => throw operation.Invalid("cache", "cannot be combined with 'key' or 'collection'."),
+
+        // A cached value that was read has its name in 'key'.
+        _ when (operation.Has("key") && (operation.Text("key") != operation.Text("cache") || !operation.Has("layer"))) || operation.Has("collection") =>
+            throw operation.Invalid("cache", "cannot be combined with 'key' or 'collection'."),
         _ when operation.Has("ifRevision") => throw operation.Invalid("ifRevision", "applies only to a key or a counter."),
-        OperationNames.Put => new CachePut(operation.Name("cache"), operation.Duration("ttlMs", PutKeyBody.MinTtlMs, PutKeyBody.MaxTtlMs), Value(operation)),
+        OperationNames.Put => Put(operation),
         _ => new CacheDelete(operation.Name("cache")),
     };
 
@@ -23,6 +26,12 @@ internal sealed class CacheOperations : IOperations
         CommandResult.CacheDeleted deleted => about.Deleted(deleted.Existed).At(deleted.Revision),
         _ => null,
     };
+
+    private CachePut Put(OperationBody operation)
+    {
+        var (key, expiry) = (operation.Name("cache"), ExpiryMembers.Resolve(operation, cluster));
+        return new CachePut(key, expiry.TtlMs, Value(operation)) { ExpiresAtMs = expiry.AtMs };
+    }
 
     private static byte[] Value(OperationBody operation) => operation.RequireJson("value") is { Length: <= CacheTable.MaxValueBytes } value
         ? value

@@ -59,8 +59,16 @@ internal static class ElectionEndpoints
     }
 
     /// <summary>Renews the lease of an election's leader, extending its term.</summary>
-    private static Execute<CampaignResponse> RenewTerm(SegmentName name, RenewTermRequest request) =>
-        Execute.Command(ElectionRequests.ToCommand(name.Value, request), Standing(name, request.Candidate));
+    private static Execute<CampaignResponse> RenewTerm(SegmentName name, RenewTermRequest request, ClusterClient cluster)
+    {
+        if (request.TtlMs is not null && cluster.Peek(state => state.Elections.Get(name.Value)?.Leader) is { } leader
+            && leader.Token == request.FencingToken && leader.Candidate.TtlMs != request.TtlMs)
+        {
+            throw new InvalidArgumentException("ttlMs", "'ttlMs' differs from the TTL of the campaign. To change the TTL, campaign again.");
+        }
+
+        return Execute.Command(ElectionRequests.ToCommand(name.Value, request), Standing(name, request.Candidate));
+    }
 
     /// <summary>Updates the value that an election's leader publishes to observers.</summary>
     private static Execute<CampaignResponse> Proclaim(SegmentName name, ProclaimRequest request) =>

@@ -6,14 +6,17 @@ using Quorate.Gateway.Transactions;
 namespace Quorate.Gateway.Kv;
 
 /// <summary>What transactions and batches do with keys.</summary>
-internal sealed class KvOperations : IOperations
+internal sealed class KvOperations(ClusterClient cluster) : IOperations
 {
     public Command? ToCommand(OperationBody operation) => operation.Op switch
     {
         OperationNames.Get => new KvRead(Key(operation)),
         OperationNames.Put or OperationNames.Delete when operation.Has("cache") || operation.Has("collection") => null,
         OperationNames.Put => PutKeyBody.ToCommand(
-            new KvPut(Key(operation), operation.Duration("ttlMs", PutKeyBody.MinTtlMs, PutKeyBody.MaxTtlMs), operation.Revision(), operation.RequireJson("value")),
+            Key(operation),
+            ExpiryMembers.Resolve(operation, cluster),
+            operation.Revision(),
+            operation.RequireJson("value"),
             operation.Text("sessionId") is { } session ? SessionIds.ParseOrNone(session) : null),
         OperationNames.Delete => new KvDelete(Key(operation), operation.Revision()),
         _ => null,
@@ -54,7 +57,14 @@ internal sealed class KvOperations : IOperations
     {
         CommandResult.KvWritten written => transaction with { Exists = !written.Created, Revision = written.Revision },
         CommandResult.KvDeleted => transaction with { Exists = true },
-        CommandResult.KvFound { Item: { } item } => transaction with { Exists = true, Revision = item.Revision, Value = JsonElement.Parse(item.Value.Span) },
+        CommandResult.KvFound { Item: { } item } => transaction with
+        {
+            Exists = true,
+            Revision = item.Revision,
+            Value = JsonElement.Parse(item.Value.Span),
+            ExpiresAt = Times.Of(item.ExpiresAt, calendar),
+            SessionId = SessionIds.Text(item.Session),
+        },
         _ => transaction with { Exists = false },
     };
 
@@ -73,7 +83,7 @@ internal sealed class KvOperations : IOperations
                 return true;
             case CommandResult.KvFound { Item: { } item }:
                 writer.WriteBoolean("ok"u8, true);
-                WriteItem(writer, item);
+                WriteItem(writer, item, calendar);
                 return true;
             case CommandResult.KvFound:
                 WriteFailure(writer, KvProblems.KeyNotFound);
@@ -83,7 +93,7 @@ internal sealed class KvOperations : IOperations
                 if (mismatch.Current is { } current)
                 {
                     writer.WriteStartObject("current"u8);
-                    WriteItem(writer, current);
+                    WriteItem(writer, current, calendar);
                     writer.WriteEndObject();
                 }
 
@@ -104,10 +114,19 @@ internal sealed class KvOperations : IOperations
         writer.WriteString("code"u8, problem.Code);
     }
 
-    private static void WriteItem(Utf8JsonWriter writer, KvItem item)
+    private static void WriteItem(Utf8JsonWriter writer, KvItem item, LeaseCalendar calendar)
     {
         writer.WriteNumber("revision"u8, item.Revision);
         writer.WritePropertyName("value"u8);
         writer.WriteRawValue(item.Value.Span, skipInputValidation: true);
+        if (Times.Of(item.ExpiresAt, calendar) is { } expiresAt)
+        {
+            writer.WriteString("expiresAt"u8, expiresAt);
+        }
+
+        if (SessionIds.Text(item.Session) is { } session)
+        {
+            writer.WriteString("sessionId"u8, session);
+        }
     }
 }

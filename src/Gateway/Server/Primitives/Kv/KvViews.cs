@@ -38,7 +38,7 @@ internal static class KvViews
             revision.Version,
             revision.Value.Length,
             revision.Reason,
-            truncated);
+            truncated) { Permanent = revision.IsPermanent };
     }
 
     public static KvWatchChange Of(StateEvent.KvChanged change, LeaseCalendar calendar) => new(

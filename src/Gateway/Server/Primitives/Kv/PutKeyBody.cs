@@ -11,7 +11,8 @@ namespace Quorate.Gateway.Kv;
 /// </summary>
 /// <param name="Value">UTF-8 JSON.</param>
 /// <param name="Session">The session that the key ends with; null: none.</param>
-internal sealed record PutKeyBody(ReadOnlyMemory<byte> Value, long? TtlMs, long? Session) : IBindableFromHttpContext<PutKeyBody>, IEndpointParameterMetadataProvider
+internal sealed record PutKeyBody(ReadOnlyMemory<byte> Value, ExpiryMembers Expiry, long? Session)
+    : IBindableFromHttpContext<PutKeyBody>, IEndpointParameterMetadataProvider
 {
     private const string ValueField = "value";
     private const string TtlField = "ttlMs";
@@ -23,7 +24,11 @@ internal sealed record PutKeyBody(ReadOnlyMemory<byte> Value, long? TtlMs, long?
         await JsonBody.ParseAsync(context, Parse);
 
     /// <param name="session">As <see cref="Session"/>.</param>
-    public static Command ToCommand(KvPut put, long? session) => session is { } id ? new KvPutInSession(put, id) : put;
+    public static Command ToCommand(string key, (long? TtlMs, long? AtMs) expiry, long? expected, ReadOnlyMemory<byte> value, long? session)
+    {
+        var put = new KvPut(key, expiry.TtlMs, expected, value) { ExpiresAtMs = expiry.AtMs };
+        return session is { } id ? new KvPutInSession(put, id) : put;
+    }
 
     public static void PopulateMetadata(ParameterInfo parameter, EndpointBuilder builder) =>
         builder.Metadata.Add(new AcceptsMetadata(["application/json"], typeof(PutKeyRequest)));
@@ -34,7 +39,7 @@ internal sealed record PutKeyBody(ReadOnlyMemory<byte> Value, long? TtlMs, long?
         JsonBody.ReadObjectStart(ref reader);
 
         byte[]? value = null;
-        long? ttlMs = null;
+        var expiry = new ExpiryMembers("");
         string? sessionId = null;
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
         {
@@ -44,7 +49,21 @@ internal sealed record PutKeyBody(ReadOnlyMemory<byte> Value, long? TtlMs, long?
             }
             else if (reader.ValueTextEquals("ttlMs"u8))
             {
-                ttlMs = JsonBody.ReadInteger(ref reader, TtlField);
+                (expiry.TtlMs, expiry.NamesTtl) = (Durations.Require(TtlField, JsonBody.ReadInteger(ref reader, TtlField), MinTtlMs, MaxTtlMs), true);
+            }
+            else if (reader.ValueTextEquals("expiresAt"u8))
+            {
+                (expiry.ExpiresAt, expiry.NamesExpiresAt) = (JsonBody.ReadText(ref reader, "expiresAt"), true);
+            }
+            else if (reader.ValueTextEquals("expiresInMs"u8))
+            {
+                expiry.ExpiresInMs = JsonBody.ReadInteger(ref reader, "expiresInMs");
+            }
+            else if (reader.ValueTextEquals("modifiedAt"u8))
+            {
+                reader.Read();
+                expiry.ModifiedAt = reader.TokenType == JsonTokenType.String ? JsonBody.Text(ref reader, "modifiedAt") : null;
+                reader.Skip();
             }
             else if (reader.ValueTextEquals("sessionId"u8))
             {
@@ -52,6 +71,7 @@ internal sealed record PutKeyBody(ReadOnlyMemory<byte> Value, long? TtlMs, long?
             }
             else
             {
+                expiry.WasRead |= reader.ValueTextEquals("revision"u8);
                 reader.Skip();
             }
         }
@@ -60,7 +80,7 @@ internal sealed record PutKeyBody(ReadOnlyMemory<byte> Value, long? TtlMs, long?
         reader.Read();
         return new PutKeyBody(
             value ?? throw new InvalidArgumentException(ValueField, "'value' is required; it may be null."),
-            Durations.Require(TtlField, ttlMs, MinTtlMs, MaxTtlMs),
+            expiry,
             sessionId is null ? null : SessionIds.Parse(sessionId));
     }
 }
