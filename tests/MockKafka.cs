@@ -43,7 +43,10 @@ internal sealed class MockKafka : IDisposable
     /// <param name="broker">From 1; -1: nobody.</param>
     public void Elect(string topic, int partition, int broker) => Check(rd_kafka_mock_partition_set_leader(_cluster, topic, partition, broker));
 
-    public void SetUp(bool isUp) => Check(isUp ? rd_kafka_mock_broker_set_up(_cluster, AllBrokers) : rd_kafka_mock_broker_set_down(_cluster, AllBrokers));
+    public void SetUp(bool isUp, int broker = AllBrokers) =>
+        Check(isUp ? rd_kafka_mock_broker_set_up(_cluster, broker) : rd_kafka_mock_broker_set_down(_cluster, broker));
+
+    public void SetCoordinator(string group, int broker) => Check(rd_kafka_mock_coordinator_set(_cluster, "group", group, broker));
 
     public void Delay(int ms) => Check(rd_kafka_mock_broker_set_rtt(_cluster, AllBrokers, ms));
 
@@ -77,4 +80,7 @@ internal sealed class MockKafka : IDisposable
 
     [DllImport(Library)]
     private static extern ErrorCode rd_kafka_mock_broker_set_rtt(nint cluster, int broker, int ms);
+
+    [DllImport(Library)]
+    private static extern ErrorCode rd_kafka_mock_coordinator_set(nint cluster, string keyType, string key, int broker);
 }

@@ -1,10 +1,16 @@
 using Quorate.Gateway;
 using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Kafka.Worker;
 using Quorate.Gateway.Replication;
 using Quorate.Node.Transport;
 
 // Some 350 are open before it serves anybody; ConnectionLimit then counts them.
 const int LeastFiles = 512;
+
+if (args is [KafkaWorker.Verb])
+{
+    return KafkaWorker.RunAsChild();
+}
 
 if (OpenFiles.Lack(LeastFiles) is { } lack)
 {

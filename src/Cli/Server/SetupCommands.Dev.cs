@@ -1,11 +1,19 @@
+using System.Runtime.CompilerServices;
 using Quorate.Gateway;
 using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Kafka.Worker;
 
 namespace Quorate.Cli;
 
 /// <summary><c>quorate dev</c>, the only command that loads the gateway.</summary>
 internal static partial class SetupCommands
 {
+    public const string KafkaWorkerVerb = KafkaWorker.Verb;
+
+    /// <summary>The child process of <c>quorate dev</c>. Inlining it would make every command load the gateway.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public static int RunKafkaWorker() => KafkaWorker.RunAsChild();
+
     private static async Task RunDevAsync(Call call) =>
         call.Exit = (Exit)await GatewayProcess.RunAsync(["--data", Path.Combine(Contexts.Home, NameOfDev(call)), .. call.Rest], arguments =>
         {

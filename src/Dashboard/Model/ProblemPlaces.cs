@@ -39,7 +39,7 @@ public static class ProblemPlaces
     public static string AddressOf(HealthProblem problem) => (PageOf(problem.Kind), problem.Subject) switch
     {
         (var page, { } id) when problem.Kind is ProblemKinds.SystemConflict or ProblemKinds.ReaderStuck or ProblemKinds.ReaderBehind => SystemPlaces.Of(SystemPlaces.FacetOf(page)!, open: id),
-        (_, { } system) when problem.Kind == ProblemKinds.SystemDegraded => SystemPlaces.Of(SystemFacets.Leaders, system),
+        (_, { } system) when problem.Kind == ProblemKinds.SystemDegraded => SystemPlaces.Of(SystemFacets.Leaders, system.Split('/')[0]),
         (Addresses.Systems, var system) => Addresses.With(Addresses.Systems, (SystemPlaces.OpenField, system)),
         (Addresses.Queues, { } queue) when problem.Kind == ProblemKinds.DeadLetters => Addresses.Queue(queue, MessageStates.Dead),
         (Addresses.Alerts, _) when problem.Kind == ProblemKinds.ChannelFailing => Addresses.With(Addresses.Alerts, ("view", "channels")),

@@ -5,6 +5,19 @@ internal static class RowWords
     public static string Leader(string? leader, Text text) =>
         leader == ConsortiumRowNames.Rotating ? text["Consensus.Rotating"] : Format.Name(leader ?? Format.Unknown);
 
+    /// <summary>A depth or backlog, marked if it is an upper bound.</summary>
+    public static string Count(SystemQueue row, long? count) => (row.IsAtMost && count > 0 ? "≤ " : "") + Format.Number(count);
+
+    /// <summary>A lag that cannot be computed is not shown as 0.</summary>
+    public static string Behind(SystemLag row, Text text) =>
+        row is { Behind: 0, State: SystemStates.Unknown, Caveats: not null, Lost: null } ? Format.Unknown
+        : row.Unit == "bytes" ? Format.Bytes(row.Behind)
+        : (row.Caveats?.Contains(SystemCaveats.NoCommit) == true ? "≤ " : "") + Format.Number(row.Behind) + Note(row.Lost, null, text);
+
+    public static string Behind(SystemPosition part, Text text) =>
+        (part.Caveat == SystemCaveats.CommitBeyondEnd ? Format.Unknown : Format.Number(Math.Max(part.End - part.Position, 0)))
+        + Note(part.Lost, part.Caveat, text);
+
     /// <summary>The most specific word for a row's evaluated state.</summary>
     public static string Of(SystemRow row, Text text, DateTimeOffset now) => row switch
     {
@@ -12,6 +25,7 @@ internal static class RowWords
         { State: SystemStates.Pending, Problems: [var kind, ..] } => text["Scope.PendingAlert", text.Word("RowProblem", kind)],
         { State: SystemStates.Contended, Severity: not RowSeverities.Info, Problems: [var kind, ..] } => text.Word("RowProblem", kind),
         { State: SystemStates.Unknown or SystemStates.NoQuorum } => text.Word("SystemState", row.State),
+        { RejectsWrites: not null, State: SystemStates.Ok or SystemStates.UnderReplicated } => text["Systems.RejectsWrites"],
         SystemLeader { Type: ConsortiumRowNames.Consensus } => text.Word("ConsensusState", row.State),
         SystemMember { System: SystemView.Own, Type: ConsortiumRowNames.Member } member => text.Word(
             "Standing",
@@ -26,4 +40,7 @@ internal static class RowWords
             text[$"Queue.Mood.{QueueStory.MoodOf(queue, queue.Rates, queue.Rates.Enqueued - queue.Rates.Delivered, now)}"],
         _ => text.Word("SystemState", row.State),
     };
+
+    private static string Note(long? lost, string? caveat, Text text) =>
+        lost > 0 ? $" ({text["Group.LostShort", Format.Number(lost)]})" : caveat is null ? "" : $" ({text.Word("PartCaveat", caveat)})";
 }

@@ -20,8 +20,10 @@ internal static class RuleTemplates
             $"lag-{row.Name}",
             new("quorate_system_lag", [("reader", row.Name), ("source", lag.Reads), ("system", row.System)], ">", "1000"),
             text["Rule.Advice.Queue"]),
-        (SystemQueue, false) => Rule(
-            $"depth-{row.Name}", new("quorate_system_depth", [("source", row.Name), ("system", row.System)], ">", "1000"), text["Rule.Advice.Queue"]),
+        (SystemQueue queue, false) => Rule(
+            $"depth-{row.Name}",
+            new(queue.Backlog is null ? "quorate_system_depth" : "quorate_system_backlog", [("source", row.Name), ("system", row.System)], ">", "1000"),
+            text["Rule.Advice.Queue"]),
         (SystemLock, false) => Rule(
             $"lock-{row.Name}", new("quorate_system_lock_waiters", [("source", row.Name), ("system", row.System)], ">", "0"), text["Rule.Advice.Lock"]),
         _ => null,

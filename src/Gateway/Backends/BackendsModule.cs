@@ -1,6 +1,7 @@
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Etcd;
 using Quorate.Gateway.Kafka;
+using Quorate.Gateway.Kafka.Worker;
 using Quorate.Gateway.Redis;
 using Quorate.Gateway.Systems;
 
@@ -9,6 +10,9 @@ namespace Quorate.Gateway;
 /// <summary>The attached Redis, Kafka and etcd systems.</summary>
 internal sealed class BackendsModule : GatewayModule
 {
+    public override void AddToProcess(WebApplicationBuilder builder) => builder.Services
+        .AddSingleton(provider => new KafkaSupervisor(WorkerCommand.Find, TimeProvider.System, provider.GetRequiredService<ILogger<KafkaSupervisor>>()));
+
     public override void AddToRegion(IServiceCollection services) => services
         .AddSingleton<IBackend, RedisBackend>()
         .AddSingleton<IBackend, KafkaBackend>()

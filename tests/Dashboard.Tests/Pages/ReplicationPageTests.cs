@@ -22,6 +22,18 @@ public class ReplicationPageTests : ConsoleContext
     }
 
     [Fact]
+    public void Page_GroupsWithLostRecordsOrAnUnknownLag_DoNotShowAPlainZero()
+    {
+        var group = new SystemLag("a", "group", SystemStates.Stopped, "orders", "records", 0, [new(0, 100, 100) { Lost = 90 }]) { System = "bus" };
+        Gateway.Rows<SystemLag>(() => [group, group with { Name = "b", State = SystemStates.Unknown, Parts = [], Caveats = [SystemCaveats.UnsupportedGroup] }]);
+        var page = Open<ReplicationPage>("/replication");
+        Feed.Snapshot(Topics.Lag, Examples.Lag());
+
+        Eventually(page, () => Assert.Contains("0 (90 lost)", page.Markup));
+        Assert.Contains("such as a share group", page.Markup);
+    }
+
+    [Fact]
     public void Page_NoFollowers_TeachesHowToRunOne()
     {
         Gateway.Rows<SystemLag>(() => []);

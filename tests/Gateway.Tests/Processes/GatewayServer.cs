@@ -22,6 +22,8 @@ internal sealed class GatewayServer : IAsyncDisposable
 
     public Uri Address { get; }
 
+    public int Id => _process.Id;
+
     public HttpClient Http { get; }
 
     public ApiClient Api { get; }

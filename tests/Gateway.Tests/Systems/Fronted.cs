@@ -1,4 +1,5 @@
 using Quorate.Client;
+using Quorate.Gateway.Health;
 using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway.Tests.Systems;
@@ -31,6 +32,26 @@ internal sealed class Fronted(GuardedFixture gateways) : IAsyncDisposable
         await UntilAsync(async () => (rows = (await Client.ListSystemRowsAsync<T>(Name)).Items) is var read && (are?.Invoke(read) ?? read.Count > 0));
         (await gateways.Plain.Api.GetAsync(Routes.SystemRows(SystemFacets.Of(typeof(T))))).Ok();
         return rows;
+    }
+
+    /// <summary>The row of this name, once it is as expected.</summary>
+    public async Task<T> RowAsync<T>(string name, Predicate<T> holds)
+        where T : SystemRow
+    {
+        T? row = null;
+        await UntilAsync(async () =>
+            (row = (await Client.ListSystemRowsAsync<T>(Name, search: name)).Items.FirstOrDefault(each => each.Name == name && holds(each))) is not null);
+        return row!;
+    }
+
+    /// <summary>Waits until a rule finds a problem, but not until it fires.</summary>
+    /// <param name="subject">What follows the system's name.</param>
+    public async Task<HealthProblem> FindingAsync(string kind, string subject, double value)
+    {
+        HealthProblem? found = null;
+        await Eventually.HoldsAsync(() => (found = gateways.Plain.Service<HealthMonitor>().Verdicts.Select(verdict => verdict.Problem)
+            .FirstOrDefault(problem => problem.Kind == kind && problem.Subject == $"{Name}/{subject}" && problem.Value == value)) is not null);
+        return found!;
     }
 
     /// <summary>Waits until the gateway's rules have found a problem of this kind in it.</summary>

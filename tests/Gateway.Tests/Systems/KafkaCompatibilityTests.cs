@@ -211,6 +211,7 @@ public sealed class KafkaCompatibilityTests(GuardedFixture gateways) : IDisposab
         kafka.Grant(DocumentedPermissions.Systems, Monitor, View, SystemActions.Publish);
         Assert.Contains("is denied", await system.PreviewFailsAsync(ErrorCodes.SystemUnavailable, SystemActions.Replay, "dead", ToOrders));
         kafka.Grant(DocumentedPermissions.Systems, Monitor, SystemActions.Replay);
+        orders.Partitions[0].InSync = [1, 1];
         foreach (var (setting, value, expected) in new[] { ("cleanup.policy", "compact", "no key"), ("min.insync.replicas", "4", "in-sync") })
         {
             orders.Settings = new() { [setting] = value };

@@ -25,6 +25,16 @@ public sealed class LagJudgeTests
         Assert.True(Watch(1, second => [new(0, second, second), new(1, 5, 9)]) is { State: SystemStates.Stalled, IsAtLeast: true, BehindSeconds: 600 });
 
     [Fact]
+    public void Judge_AnOffsetThatMayBeAMarker_IsNoStall_AndHidesNone()
+    {
+        var marker = new SystemPosition(0, 1, 2) { Caveat = SystemCaveats.MayBeMarker };
+
+        Assert.Equal(SystemStates.Unknown, Watch(1, _ => [marker]).State);
+        Assert.Equal(SystemStates.Ok, Watch(1, second => [marker with { Position = second, End = second + 1 }]).State);
+        Assert.Equal(SystemStates.Stalled, Watch(1, _ => [marker, new(1, 5, 9)]).State);
+    }
+
+    [Fact]
     public void Judge_TheFirstRecordOfAQuietTopic_IsNoAlarm() => Assert.Equal(SystemStates.Ok, Watch(1, second => [new(0, 0, second / 595)]).State);
 
     [Fact]

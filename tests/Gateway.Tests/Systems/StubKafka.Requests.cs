@@ -42,9 +42,12 @@ internal sealed partial class StubKafka
         {
             var topic = error == None ? _topics.GetValueOrDefault(name) : null;
             wire.Put(error == None && topic is null ? ErrorCode.UnknownTopicOrPart : error, name, (byte)0);
-
-            // The leader and its epoch, three replicas that are all in sync, and none offline.
-            wire.PutEach([.. Enumerable.Range(0, topic?.Partitions.Length ?? 0)], partition => wire.Put(None, partition, 1, -1, 3, 1, 1, 1, 3, 1, 1, 1, 0));
+            wire.PutEach([.. (topic?.Partitions ?? []).Index()], each =>
+            {
+                var (replicas, inSync) = (each.Item.Replicas, each.Item.InSync);
+                wire.Put(inSync is [] ? ErrorCode.LeaderNotAvailable : None, each.Index, inSync.FirstOrDefault(-1), -1);
+                Array.ForEach([replicas, inSync, replicas.Except(inSync).ToArray()], brokers => wire.PutEach(brokers, id => wire.Put(id)));
+            });
             wire.Put(principal.Operations("topic"));
         });
         wire.Put(int.MinValue);
@@ -79,7 +82,14 @@ internal sealed partial class StubKafka
         wire.EachPartition((topic, partition) =>
         {
             var (log, from, _, error) = (_topics[topic].Partitions[partition], wire.Int64(), wire.Int32(), principal.OnTopic(AclOperation.Read));
-            var batches = log.Batches.Where(batch => error == None && batch.End > from && batch.End <= (log.OpenAt ?? log.End)).Take(20);
+            _topics[topic].Fetches++;
+            if (error != None || _topics[topic].DeniesRead)
+            {
+                wire.Put(ErrorCode.TopicAuthorizationFailed, -1L, -1L, 0, 0);
+                return;
+            }
+
+            var batches = log.Batches.Where(batch => batch.End > from && batch.End <= (log.OpenAt ?? log.End)).Take(20);
             var records = batches.SelectMany(batch => batch.Bytes).ToArray();
             wire.Put(error, log.End, log.OpenAt ?? log.End, 0, records.Length, records);
         });
@@ -133,7 +143,9 @@ internal sealed partial class StubKafka
     private void ListGroups(KafkaWire wire, Principal principal)
     {
         wire.Put(None);
-        wire.PutEach([.. Groups.Keys.Where(group => principal.OnGroup(group, AclOperation.Describe) == None)], group => wire.Put(group, "consumer"));
+        wire.PutEach(
+            [.. Groups.Where(group => !group.Value.IsOmitted && principal.OnGroup(group.Key, AclOperation.Describe) == None)],
+            group => wire.Put(group.Key, group.Value.IsShare ? "share" : "consumer"));
     }
 
     /// <summary>Versions 0 and 3. Kafka reports a group of the new protocol as dead here.</summary>
@@ -143,10 +155,13 @@ internal sealed partial class StubKafka
         wire.Each(() =>
         {
             var name = wire.Text();
-            var group = Groups.GetValueOrDefault(name) is { IsNewProtocol: false } classic ? classic : null;
+            var group = Groups.GetValueOrDefault(name) is { IsNewProtocol: false, IsShare: false } classic ? classic : null;
+            byte[] assignment = group?.Assigned is { } topic ? [.. new object[] { (short)3, 1, topic, 1, 0, -1 }.SelectMany(KafkaWire.BytesOf)] : [];
             wire.Put(
-                principal.OnGroup(name, AclOperation.Describe), name, group is null ? "Dead" : group.Members > 0 ? "Stable" : "Empty", "consumer", "range");
-            wire.PutEach([.. Enumerable.Range(0, group?.Members ?? 0)], member => wire.Put($"m{member}", "client", "/127.0.0.1", 0, 0));
+                principal.OnGroup(name, AclOperation.Describe), name, group is null ? "Dead" : group.Members > 0 ? "Stable" : "Empty",
+                group is null ? "" : "consumer", "range");
+            wire.PutEach([.. Enumerable.Range(0, group?.Members ?? 0)], member =>
+                wire.Put($"m{member}", "client", "/127.0.0.1", 0, assignment.Length, assignment));
             wire.Put(wire.Version == 0 ? [] : KafkaWire.BytesOf(principal.Operations(Principal.ResourceOf(name))));
         });
     }

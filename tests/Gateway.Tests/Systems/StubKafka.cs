@@ -48,6 +48,9 @@ internal sealed partial class StubKafka : IDisposable
     /// <summary>Whether the broker never responds to ConsumerGroupDescribe.</summary>
     public bool HangsOnNewGroups { get; set; }
 
+    /// <summary>Whether the broker closes the connection after ApiVersions, as a SASL listener does for a client without credentials.</summary>
+    public bool RequiresSasl { get; init; }
+
     public Topic this[string topic] => _topics[topic];
 
     /// <summary>Creates a topic, or replaces it with an empty one.</summary>
@@ -77,6 +80,21 @@ internal sealed partial class StubKafka : IDisposable
         }
 
         static byte[] Utf8(string text) => System.Text.Encoding.UTF8.GetBytes(text);
+    }
+
+    /// <summary>Appends transaction markers to partition 0. They occupy offsets, and consumers skip them.</summary>
+    public async Task MarkAsync(string topic, int count)
+    {
+        await ProduceAsync(topic, Enumerable.Repeat<(string?, string)>(("\0\0\0\u0001", "\0\0\0\0\0\0"), count));
+        lock (_gate)
+        {
+            foreach (var (_, batch) in this[topic].Partitions[0].Batches.TakeLast(count))
+            {
+                // The attributes "transactional" and "control", and then the checksum that covers them.
+                batch[22] |= 0x30;
+                BinaryPrimitives.WriteUInt32BigEndian(batch.AsSpan(17), ~batch[21..].Aggregate(uint.MaxValue, System.Numerics.BitOperations.Crc32C));
+            }
+        }
     }
 
     public void Dispose()
@@ -111,6 +129,11 @@ internal sealed partial class StubKafka : IDisposable
                 continue;
             }
 
+            if (RequiresSasl && api != 18)
+            {
+                return;
+            }
+
             // Simulates the broker's long poll.
             await Task.Delay(api == Fetch ? 10 : 0, _stop.Token);
             lock (_gate)
@@ -124,7 +147,17 @@ internal sealed partial class StubKafka : IDisposable
     }
 
     /// <param name="IsNewProtocol">Whether the group uses the consumer protocol of KIP-848.</param>
-    public sealed record Group(int Members, bool IsNewProtocol = false);
+    public sealed record Group(int Members, bool IsNewProtocol = false)
+    {
+        /// <summary>Kafka 4.3.1 lists a share group, but describes it as dead or missing.</summary>
+        public bool IsShare { get; init; }
+
+        /// <summary>Whether ListGroups omits the group, as when its coordinator fails that request.</summary>
+        public bool IsOmitted { get; init; }
+
+        /// <summary>The topic whose partition 0 is assigned to each member of a classic group.</summary>
+        public string? Assigned { get; init; }
+    }
 
     public sealed class Topic(int partitions)
     {
@@ -134,11 +167,20 @@ internal sealed partial class StubKafka : IDisposable
 
         /// <summary>The number of batches that the topic accepts before it rejects all further ones.</summary>
         public int Accepts { get; set; } = int.MaxValue;
+
+        public bool DeniesRead { get; set; }
+
+        public int Fetches { get; set; }
     }
 
     public sealed class Log
     {
         public List<(long End, byte[] Bytes)> Batches { get; } = [];
+
+        public int[] Replicas { get; set; } = [1, 1, 1];
+
+        /// <summary>The first one leads. Kafka 4.3.1 reports an empty list for an offline partition.</summary>
+        public int[] InSync { get; set; } = [1, 1, 1];
 
         public long Start { get; set; }
 

@@ -12,6 +12,7 @@ public sealed class KafkaConnection : IDisposable
     private readonly ConnectionString _address;
     private readonly Lazy<IAdminClient> _admin;
     private volatile Error? _lastError;
+    private volatile bool _hasResponded;
     private bool _isDisposed;
 
     /// <param name="createsTopics">Whether a broker may create a topic because it is named.</param>
@@ -25,21 +26,24 @@ public sealed class KafkaConnection : IDisposable
             MessageTimeoutMs = 10_000,
             MessageMaxBytes = MaxMessageBytes,
             AllowAutoCreateTopics = createsTopics,
-
-            // Maps keys to partitions as the Java client does. The library's default is CRC32.
-            Partitioner = Partitioner.Murmur2Random,
         };
+
+        // By default, keys map to partitions as in the Java client. The library's own default is CRC32.
+        settings.Set("partitioner", address["partitioner"] switch { "crc32" => "consistent_random", "fnv1a" => "fnv1a_random", _ => "murmur2_random" });
         Producer = new ProducerBuilder<byte[]?, byte[]?>(settings).SetLogHandler((_, _) => { }).SetErrorHandler((_, error) => Note(error)).Build();
         _admin = new(() => new DependentAdminClientBuilder(Producer.Handle).Build());
     }
 
     /// <summary>Whether the brokers are from before 0.10, and cannot say their version.</summary>
-    public bool IsOld => _address["version"] is { } version && Version.Parse(version) < new Version(0, 10);
+    public bool IsOld => IsOldBroker(_address);
 
     public IProducer<byte[]?, byte[]?> Producer { get; }
 
     /// <summary>Never call <c>ListConsumerGroupsAsync</c>: it ends the process when a broker does not answer.</summary>
     public IAdminClient Admin => _admin.Value;
+
+    /// <inheritdoc cref="IsOld"/>
+    public static bool IsOldBroker(ConnectionString address) => address["version"] is { } version && Version.Parse(version) < new Version(0, 10);
 
     /// <param name="topic">Null: of all topics.</param>
     /// <exception cref="KafkaException">With the reason why a connection failed last: a request only says that it timed out, also when a password is wrong.</exception>
@@ -48,8 +52,15 @@ public sealed class KafkaConnection : IDisposable
         try
         {
             var metadata = await Blocking(() => topic is null ? Admin.GetMetadata(patience) : Admin.GetMetadata(topic, patience));
-            _lastError = null;
+            (_lastError, _hasResponded) = (null, true);
             return metadata;
+        }
+        catch (KafkaException error) when (_address.User is null && !_hasResponded && _lastError?.Reason.Contains("Disconnected") != false
+            && error.Error.Code is ErrorCode.Local_Transport or ErrorCode.Local_TimedOut)
+        {
+            // A SASL listener closes the connection without an error.
+            const string Advice = "The broker closed the connection or did not respond. If it requires SASL, add user:password@. For TLS, use kafkas://.";
+            throw new KafkaException(new Error(error.Error.Code, $"{Advice} {(_lastError ?? error.Error).Reason}"), error);
         }
         catch (KafkaException error) when (_lastError is { } cause)
         {

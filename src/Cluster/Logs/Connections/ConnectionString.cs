@@ -23,7 +23,7 @@ public sealed partial class ConnectionString
     private static readonly Dictionary<string, (int Port, string[] Options)> Kinds = new()
     {
         [Redis] = (6379, ["tls", .. Files, "allow", "locks", "queues", "master", "sentinelPassword"]),
-        [Kafka] = (9092, ["tls", .. Files, "allow", "sasl", "version", "groups", "unsafe"]),
+        [Kafka] = (9092, ["tls", .. Files, "allow", "sasl", "version", "groups", "partitioner", "unsafe"]),
         [Etcd] = (2379, ["tls", .. Files, "locks", "unsafe", "compact"]),
     };
 
@@ -31,7 +31,7 @@ public sealed partial class ConnectionString
 
     private ConnectionString(GroupCollection parts)
     {
-        Kind = parts["kind"].Value;
+        (Kind, WithSecrets) = (parts["kind"].Value, parts[0].Value);
         (User, Password, Path) = (Part("user"), Part("password"), Part("path"));
         Hosts = [.. parts["host"].Captures.Select(host => host.Value.LastIndexOf(':') > host.Value.LastIndexOf(']') ? host.Value : $"{host.Value}:{Kinds[Kind].Port}")];
         _options = parts["query"].Value.Split('&', StringSplitOptions.RemoveEmptyEntries).Select(pair => pair.Split('=', 2)).ToLookup(pair => pair[0], pair => pair.ElementAtOrDefault(1) ?? "");
@@ -53,6 +53,9 @@ public sealed partial class ConnectionString
     public string? Path { get; }
 
     public bool UsesTls { get; }
+
+    /// <summary>The whole connection string, for passing it to a child process over a pipe.</summary>
+    internal string WithSecrets { get; }
 
     public string? this[string option] => _options[option].Select(Uri.UnescapeDataString).LastOrDefault();
 
@@ -99,6 +102,7 @@ public sealed partial class ConnectionString
         .. new[]
         {
             this["sasl"] is null or "plain" or "scram-sha-256" or "scram-sha-512" ? null : "must set 'sasl' to plain, scram-sha-256 or scram-sha-512",
+            this["partitioner"] is null or "murmur2" or "crc32" or "fnv1a" ? null : "must set 'partitioner' to murmur2, crc32 or fnv1a",
             this["version"] is null || Version.TryParse(this["version"], out _) ? null : "must set 'version' to a Kafka version such as 0.9.0.1",
             Kind == Redis || User is null == Password is null ? null : "must have both a user and a password, or neither",
             Kind != Redis || Path is null || ushort.TryParse(Path, NumberStyles.None, null, out _) ? null : "must have a database number as its path",

@@ -70,6 +70,9 @@ public sealed partial class LogLink : INodeLink
     /// <summary>The processes that write the log now.</summary>
     public IReadOnlyList<KnownWriter> Writers => WithPeer(peer => peer.Log.Writers.Where(writer => peer.Log.Lease.Ms - writer.Lease.Ms <= Sequencer.PresentMs).ToList());
 
+    /// <summary>Whether the members of a consortium keep the log, instead of a log backend.</summary>
+    public bool HasMembers => _engine is IBlockEngine;
+
     public NodeId Id => Sequencer.Leader;
 
     public string Address => _engine.Address;

@@ -16,9 +16,19 @@ internal sealed partial class Budget(CancellationToken stop) : IDisposable
 
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
+    /// <summary>How long a cancelled request may take to report its own result. It is then abandoned.</summary>
+    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
+
     private readonly TokenBucketRateLimiter _requests = new(new() { TokenLimit = 60, TokensPerPeriod = 5, ReplenishmentPeriod = TimeSpan.FromMilliseconds(250), QueueLimit = int.MaxValue });
     private long _commands;
     private long _busyTicks;
+    private long _responses;
+
+    /// <summary>Cancelled when the system is detached or the gateway stops.</summary>
+    public CancellationToken Stopping => stop;
+
+    /// <summary>The number of requests that have succeeded.</summary>
+    public long Responses => Interlocked.Read(ref _responses);
 
     public long Commands => Interlocked.Read(ref _commands);
 
@@ -36,17 +46,22 @@ internal sealed partial class Budget(CancellationToken stop) : IDisposable
 
     /// <param name="what">Its name in a gap, by which somebody finds the permission.</param>
     /// <param name="commands">How many travel in this request.</param>
+    /// <param name="timeout">Replaces <see cref="Patience"/>. It holds even if <paramref name="ask"/> blocks or ignores its token.</param>
     /// <exception cref="SystemFailure">The system does not answer, or refuses.</exception>
-    public async Task<T> AskAsync<T>(string what, Func<CancellationToken, Task<T>> ask, int commands = 1)
+    public async Task<T> AskAsync<T>(string what, Func<CancellationToken, Task<T>> ask, int commands = 1, TimeSpan? timeout = null)
     {
+        stop.ThrowIfCancellationRequested();
         using var lease = await _requests.AcquireAsync(1, stop);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(Patience);
+        limit.CancelAfter(timeout ?? Patience);
         Interlocked.Add(ref _commands, commands);
         var began = Stopwatch.GetTimestamp();
         try
         {
-            return await ask(limit.Token);
+            var cancel = limit.Token;
+            var response = await Task.Run(() => ask(cancel), cancel).WaitAsync((timeout ?? Patience) + Grace, stop);
+            Interlocked.Increment(ref _responses);
+            return response;
         }
         catch (Exception error) when (error is RedisException or RedisCommandException or KafkaException or RpcException or IOException or SocketException or TimeoutException or OperationCanceledException
             && !stop.IsCancellationRequested)

@@ -19,3 +19,9 @@ internal interface ISystemActions
     /// <param name="action">One of <see cref="SystemActions"/> that the connection string allows.</param>
     Task<Plan> PlanAsync(string action, string target, SystemActionRequest request, ReplayCheckpoints checkpoints);
 }
+
+/// <summary>Reports changes that should not wait for the next poll.</summary>
+internal interface ISystemEvents
+{
+    event Action ConnectionChanged;
+}

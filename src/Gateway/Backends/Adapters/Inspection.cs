@@ -16,8 +16,7 @@ internal sealed record Inspection(string What, string Target, string? Position, 
 
     public const int ShownBytes = 16 << 10;
     public const int MaxBytes = 4 << 20;
-
-    private const int MaxScanned = 5000;
+    public const int MaxScanned = 5000;
 
     /// <summary>A value must fit into the answer around it.</summary>
     private static readonly JsonDocumentOptions Shallow = new() { MaxDepth = 32 };
@@ -30,17 +29,21 @@ internal sealed record Inspection(string What, string Target, string? Position, 
 
     public bool WantsNewest => Position is null && From is null && Text is null;
 
-    public bool IsDone => _found.Count >= Limit || _scanned >= MaxScanned || Bytes >= MaxBytes || Stopwatch.GetElapsedTime(_began) > Budget.Patience * 2;
+    public bool IsFull => _found.Count >= Limit || _scanned >= MaxScanned || Bytes >= MaxBytes;
+
+    public bool IsDone => IsFull || Stopwatch.GetElapsedTime(_began) > Budget.Patience * 2;
 
     /// <summary>Counts an entry, and keeps it if it has the text.</summary>
     /// <param name="bytes">Of the whole value, where this is its beginning.</param>
-    public void Add(string position, ReadOnlySpan<byte> value, DateTimeOffset? at = null, string? key = null, IReadOnlyDictionary<string, string>? headers = null, long? bytes = null)
+    public void Add(
+        string position, ReadOnlySpan<byte> value, DateTimeOffset? at = null, string? key = null, IReadOnlyDictionary<string, string>? headers = null,
+        long? bytes = null, bool isTombstone = false)
     {
         (_scanned, Bytes) = (_scanned + 1, Bytes + value.Length);
         if (Text is null || $"{key}\n{Encoding.UTF8.GetString(value)}\n{string.Join('\n', headers?.Values ?? [])}".Contains(Text, StringComparison.OrdinalIgnoreCase))
         {
-            var (decoded, encoding) = Decode(value[..Math.Min(value.Length, ShownBytes)]);
-            _found.Add(new SystemEntry(position, at, key, decoded, encoding, bytes ?? value.Length, headers));
+            var (decoded, encoding) = Decode(isTombstone ? "null"u8 : value[..Math.Min(value.Length, ShownBytes)]);
+            _found.Add(new SystemEntry(position, at, key, decoded, encoding, bytes ?? value.Length, headers) { IsTombstone = isTombstone });
         }
     }
 

@@ -12,5 +12,8 @@ internal sealed record Plan(IReadOnlyList<SystemChange> Changes, Func<Task> Appl
     /// <summary>What must be as it was in the preview; by default all changes.</summary>
     public object Seen { get; init; } = Changes;
 
+    /// <summary>The parts of the target that the action leaves out.</summary>
+    public IReadOnlyList<SystemGap> Skipped { get; init; } = [];
+
     public static RefusedRequestException Refuse(string why) => new(new ProblemResult(Refused, why));
 }

@@ -1,14 +1,26 @@
 using Quorate.Engines.Connections;
 using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Kafka.Worker;
 
 namespace Quorate.Gateway.Kafka;
 
 /// <summary>Composes the capabilities of an attached Kafka.</summary>
-internal sealed class KafkaBackend : IBackend
+internal sealed class KafkaBackend(KafkaSupervisor supervisor) : IBackend
 {
     public string Kind => ConnectionString.Kafka;
 
-    public IReadOnlyList<string> Allowable => KafkaSystem.Actions;
+    public IReadOnlyList<string> Allowable => KafkaActions.Supported;
 
-    public AttachedSystem Open(ConnectionString address, Budget budget) => new(new KafkaSystem(address, budget));
+    public AttachedSystem Open(ConnectionString address, Budget budget)
+    {
+        var kafka = new KafkaClient(address, budget, supervisor);
+        var topics = new KafkaTopics(kafka);
+        var groups = new KafkaGroups(kafka);
+        var checks = new KafkaChecks(kafka, topics);
+        return new(
+            new KafkaMonitor(topics, new(kafka), new(kafka, groups, address.List("groups")), new(kafka, topics)),
+            new KafkaInspector(topics),
+            new KafkaActions(kafka, topics, groups, checks, new(kafka, budget, topics, groups, checks)),
+            kafka);
+    }
 }

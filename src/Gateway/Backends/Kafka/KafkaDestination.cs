@@ -2,6 +2,7 @@ using System.Numerics;
 using System.Text;
 using Confluent.Kafka;
 using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Kafka.Calls;
 
 namespace Quorate.Gateway.Kafka;
 
@@ -11,11 +12,16 @@ internal sealed class KafkaDestination(string topic, Dictionary<string, string> 
 {
     private const int BatchHeaderBytes = 61;
 
-    public long MinInSync => Number("min.insync.replicas") ?? 0;
+    /// <summary>Current brokers limit <c>min.insync.replicas</c> to the number of replicas.</summary>
+    /// <returns>Null if the partition has enough in-sync replicas.</returns>
+    public string? WhyRejects(PartitionMetadata partition) =>
+        Math.Min(Number("min.insync.replicas") ?? 0, partition.Replicas.Length) is var needed && partition.InSyncReplicas.Length < needed
+            ? $"Partition {partition.PartitionId} of '{topic}' has fewer than the {needed} in-sync replicas that writes with acks=all need."
+            : null;
 
     /// <param name="name">Names the message at the start of a sentence.</param>
     /// <exception cref="RefusedRequestException">The topic would reject the message.</exception>
-    public void Require(Message<byte[]?, byte[]?> message, string name)
+    public void Require(KafkaMessage message, string name)
     {
         if (Number("max.message.bytes") is { } limit && SizeOf(message) > limit)
         {
@@ -29,11 +35,11 @@ internal sealed class KafkaDestination(string topic, Dictionary<string, string> 
     }
 
     /// <summary>The size of an uncompressed record batch that contains only this message.</summary>
-    private static long SizeOf(Message<byte[]?, byte[]?> message)
+    private static long SizeOf(KafkaMessage message)
     {
         // The attributes, the timestamp delta and the offset delta take one byte each.
-        var record = 3 + Field(message.Key?.Length) + Field(message.Value?.Length) + VarInt(message.Headers?.Count ?? 0)
-            + (message.Headers?.Sum(header => Field(Encoding.UTF8.GetByteCount(header.Key)) + Field(header.GetValueBytes()?.Length)) ?? 0);
+        var record = 3 + Field(message.Key?.Length) + Field(message.Value?.Length) + VarInt(message.Headers.Length)
+            + message.Headers.Sum(header => Field(Encoding.UTF8.GetByteCount(header.Name)) + Field(header.Value?.Length));
         return BatchHeaderBytes + Field(record);
 
         static long Field(long? length) => VarInt(length ?? 0) + (length ?? 0);

@@ -2,7 +2,7 @@ namespace Quorate.Gateway.Systems;
 
 /// <summary>
 /// Makes seconds and a verdict of where readers stand over time. Seconds are the time of the record that comes next; where it has none, the moment when the end
-/// passed the reader's position, between two readings. A reader that is not behind is always well, however quiet its topic.
+/// passed the reader's position, between two readings. A reader that is not behind and has lost nothing is healthy, however quiet its topic.
 /// </summary>
 internal sealed class LagJudge
 {
@@ -39,16 +39,23 @@ internal sealed class LagJudge
             {
                 // A position that could not be read again is no evidence of a stall.
                 var last = _last.Judged;
-                return reader with { LastState = last?.LastState ?? last?.State, BehindSeconds = last?.BehindSeconds ?? 0, IsAtLeast = true };
+                var known = last?.State == SystemStates.Unknown ? last.LastState : last?.State;
+                return reader with { LastState = known, BehindSeconds = last?.BehindSeconds ?? 0, IsAtLeast = true };
             }
 
             var waits = new List<(DateTimeOffset Since, bool IsAtLeast, TimeSpan Still)>();
+            var isInDoubt = false;
             foreach (var position in reader.Parts)
             {
                 var part = _parts[position.Partition] = _parts.GetValueOrDefault(position.Partition) ?? new(position, now);
                 _movedAt = part.HasMoved(position) && position.Position >= part.Last.Position ? now : _movedAt;
                 part.Note(position, now);
-                if (position.End > position.Position)
+                if (position.Caveat is SystemCaveats.CommitBeyondEnd or SystemCaveats.MayBeMarker)
+                {
+                    // Such a position proves neither a stall nor health. A reader that keeps moving is given the benefit of the doubt.
+                    isInDoubt |= position.End <= position.Position || reader.Members == 0 || now - part.StillSince >= Patience;
+                }
+                else if (position.End > position.Position)
                 {
                     var since = position.NextAt ?? part.PassedAt(position.Position);
                     waits.Add((since ?? part.Ends[0].At, since is null, now - part.StillSince));
@@ -63,19 +70,22 @@ internal sealed class LagJudge
 
             if (waits is [])
             {
-                return reader;
+                return reader.Lost > 0 ? reader with { State = reader.Members == 0 ? SystemStates.Stopped : SystemStates.Stalled }
+                    : isInDoubt ? reader with { State = SystemStates.Unknown }
+                    : reader;
             }
 
             var (oldest, first) = (waits.MinBy(wait => wait.Since), _lately.Peek());
             var gained = first.Behind - reader.Behind;
             var state = reader.Members == 0 && !(now - _movedAt < Patience) ? SystemStates.Stopped
                 : waits.Exists(wait => wait.Still >= Patience) ? SystemStates.Stalled
+                : reader.Lost > 0 ? SystemStates.Slow
                 : now - oldest.Since < Patience && !oldest.IsAtLeast ? SystemStates.Ok
                 : gained <= 0 && now - first.At >= Patience ? SystemStates.Slow
                 : SystemStates.CatchingUp;
             return reader with
             {
-                State = state,
+                State = isInDoubt && state == SystemStates.Ok ? SystemStates.Unknown : state,
                 BehindSeconds = Math.Max((now - oldest.Since).TotalSeconds, 0),
                 IsAtLeast = oldest.IsAtLeast,
                 CaughtUpInSeconds = gained > 0 && SystemStates.Rank(state) == 0 ? reader.Behind * (now - first.At).TotalSeconds / gained : null,

@@ -12,6 +12,7 @@ internal sealed class SystemMeter(SystemSet systems, PinnedObjects pinned) : IOb
     public IEnumerable<ObjectMetric> Metrics =>
     [
         Metric<SystemQueue>("quorate_system_depth", row => row.Depth, "Messages in a topic, stream or list."),
+        Metric<SystemQueue>("quorate_system_backlog", row => row.Backlog, "Messages in a topic that a consumer group has not consumed."),
         Metric<SystemLock>("quorate_system_lock_waiters", row => row.Waiters, "Clients waiting for a lock in a system.") with { IsExported = false },
         Metric<SystemLag>("quorate_system_lag", row => row.Behind, "Lag of a consumer group in records, or of a replica in bytes."),
         Metric<SystemLag>("quorate_system_lag_seconds", row => row.BehindSeconds, "Age of the oldest record that a group or replica has not read."),
@@ -50,7 +51,7 @@ internal sealed class SystemMeter(SystemSet systems, PinnedObjects pinned) : IOb
         IEnumerable<Measurement<double>> Measure(IEnumerable<SystemRow> rows) =>
             from TRow row in rows
             let value = read(row)
-            where value.HasValue
+            where value.HasValue && row is not SystemLag { Parts: [] }
             select new Measurement<double>(value.GetValueOrDefault(), LabelsOf(row));
     }
 

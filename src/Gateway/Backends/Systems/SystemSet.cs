@@ -20,6 +20,10 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable
     /// <summary>Connection strings, encrypted as cookies are.</summary>
     public static readonly SharedRecords<string> Kept = new("system/");
 
+    /// <summary>How long requests to systems may delay the gateway's shutdown.</summary>
+    private static readonly TimeSpan ShutdownGrace = TimeSpan.FromSeconds(2);
+
+    private readonly CancellationTokenSource _stopping = new();
     private readonly SemaphoreSlim _following = new(1);
     private readonly Dictionary<string, (long Revision, SystemWatch Watch)> _kept = [];
     private readonly ConcurrentDictionary<string, ReplayCheckpoints> _checkpoints = new();
@@ -31,8 +35,9 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable
     /// <exception cref="StartupException">A name or a connection string is wrong; lists every error.</exception>
     public SystemSet(
         IConfiguration configuration, Region region, RegionSet regions, OwnCluster own, ChangeFeed feed, IDataProtectionProvider protection,
-        IEnumerable<IBackend> backends)
+        IEnumerable<IBackend> backends, IHostApplicationLifetime lifetime)
     {
+        lifetime.ApplicationStopping.Register(() => _stopping.CancelAfter(ShutdownGrace));
         (_cluster, _feed, _backends, Protector) = (region.Cluster, feed, backends, protection.CreateProtector("systems"));
         All = _fixed = [new(SystemView.Own, SystemView.Own, region.Id, [], isKept: false, _ => new(own))];
         var errors = new List<string>();
@@ -68,7 +73,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable
 
     /// <summary>Creates a watch without starting it or adding it to the set.</summary>
     /// <exception cref="FormatException">The connection string is not valid.</exception>
-    public SystemWatch Create(string name, string connectionString, bool isKept) => SystemWatch.Of(name, connectionString, isKept, _backends);
+    public SystemWatch Create(string name, string connectionString, bool isKept) => SystemWatch.Of(name, connectionString, isKept, _backends, _stopping.Token);
 
     public SystemWatch? Find(string name) => All.FirstOrDefault(watch => watch.View.Name == name);
 

@@ -110,7 +110,7 @@ internal static class SystemUseEndpoints
                     watch.Refresh();
                 }
 
-                return TypedResults.Ok(new SystemPreview(id, plan.Changes));
+                return TypedResults.Ok(new SystemPreview(id, plan.Changes) { Skipped = plan.Skipped is [] ? null : plan.Skipped });
             },
             context.RequestAborted);
     }

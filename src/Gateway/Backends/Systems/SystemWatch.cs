@@ -18,7 +18,9 @@ internal sealed record SystemPicture(SystemView View, ILookup<string, SystemRow>
         .ToLookup(row => SystemFacets.Of(row.GetType()));
 
     public static IEnumerable<SystemRow> WorstFirst(IEnumerable<SystemRow> rows) =>
-        rows.OrderByDescending(row => SystemStates.Rank(row.State)).ThenBy(row => row.State == SystemStates.Stopped).ThenByDescending(row => (row as SystemLag)?.Behind ?? (row as SystemQueue)?.Depth);
+        rows.OrderByDescending(row => SystemStates.Rank(row.State)).ThenBy(row => row.State == SystemStates.Stopped)
+            .ThenByDescending(row => (row as SystemLag)?.Behind ?? (row as SystemQueue)?.Backlog ?? (row as SystemQueue)?.Depth)
+            .ThenByDescending(row => (row as SystemQueue)?.Depth);
 }
 
 /// <summary>Polls one system: often while somebody looks, seldom otherwise, and less the longer it takes to answer. Viewers get the last reading, and cost it nothing.</summary>
@@ -30,24 +32,30 @@ internal sealed class SystemWatch : IAsyncDisposable
     private static readonly TimeSpan Watched = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Unwatched = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan MaxDisposal = TimeSpan.FromSeconds(1);
 
-    private readonly CancellationTokenSource _stop = new();
+    private readonly Lock _opening = new();
+    private readonly CancellationTokenSource _stop;
     private readonly ConcurrencyLimiter _users = new(new() { PermitLimit = 1, QueueLimit = 8 });
     private readonly LagJudge _lag = new();
     private readonly Pulse _wake = new();
     private readonly Pulse _read = new();
     private readonly Budget _budget;
-    private readonly Lazy<AttachedSystem> _system;
+    private readonly Func<Budget, AttachedSystem> _open;
+    private AttachedSystem? _system;
+    private Action? _changed;
     private Task _polling = Task.CompletedTask;
     private long _lookedAt = long.MinValue / 2;
     private TimeSpan _busy;
     private volatile bool _isOutdated;
 
-    public SystemWatch(string name, string kind, string address, IReadOnlyList<string> actions, bool isKept, Func<Budget, AttachedSystem> open)
+    public SystemWatch(
+        string name, string kind, string address, IReadOnlyList<string> actions, bool isKept, Func<Budget, AttachedSystem> open,
+        CancellationToken stopping = default)
     {
+        _stop = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         _budget = new Budget(_stop.Token);
-        _system = new(() => open(_budget), LazyThreadSafetyMode.PublicationOnly);
+        _open = open;
         var none = new Dictionary<string, int>();
         Picture = new(new SystemView(name, kind, address, SystemFreshness.Connecting, ReadAt: null, Gaps: [], actions, isKept, none, none, Commands: 0), Array.Empty<SystemRow>().ToLookup(_ => ""));
     }
@@ -56,19 +64,41 @@ internal sealed class SystemWatch : IAsyncDisposable
 
     public SystemView View => Picture.View;
 
+    /// <summary>How much longer than the previous poll a poll may take before it is overdue.</summary>
+    public TimeSpan Grace { get; init; } = TimeSpan.FromSeconds(20);
+
+    /// <summary>The system's capabilities, which are created on first use.</summary>
+    public AttachedSystem Attached
+    {
+        get
+        {
+            lock (_opening)
+            {
+                _stop.Token.ThrowIfCancellationRequested();
+                if (_system is null)
+                {
+                    _system = _open(_budget);
+                    _system.Find<ISystemEvents>()?.ConnectionChanged += Refresh;
+                }
+
+                return _system;
+            }
+        }
+    }
+
     /// <summary>Whether a reading is overdue, as when the system accepts requests but does not respond.</summary>
     public bool IsStaleAt(DateTimeOffset now) => now - View.ReadAt > Pause(isWatched: false, _busy, failures: 0) + _busy + Grace;
 
     public bool IsWatched => Environment.TickCount64 - Volatile.Read(ref _lookedAt) < Unwatched.TotalMilliseconds;
 
     /// <exception cref="FormatException">As <see cref="ConnectionString.Parse"/>.</exception>
-    public static SystemWatch Of(string name, string connectionString, bool isKept, IEnumerable<IBackend> backends)
+    public static SystemWatch Of(string name, string connectionString, bool isKept, IEnumerable<IBackend> backends, CancellationToken stopping)
     {
         var address = ConnectionString.Parse(connectionString);
         var backend = backends.Single(each => each.Kind == address.Kind);
         return address.List("allow").Except(backend.Allowable).FirstOrDefault() is { } unknown
             ? throw new FormatException($"allows '{unknown}', but {address.Kind} supports only {string.Join(", ", backend.Allowable)}")
-            : new(name, address.Kind, address.ToString(), address.List("allow"), isKept, budget => backend.Open(address, budget));
+            : new(name, address.Kind, address.ToString(), address.List("allow"), isKept, budget => backend.Open(address, budget), stopping);
     }
 
     /// <summary>The time between two readings. The system is kept busy for a fifth of the time at most.</summary>
@@ -77,7 +107,7 @@ internal sealed class SystemWatch : IAsyncDisposable
         ? TimeSpan.FromSeconds(Math.Min(Math.Pow(2, failures - 1), Unwatched.TotalSeconds))
         : TimeSpan.FromTicks(Math.Clamp(4 * busy.Ticks, (isWatched ? Watched : Unwatched).Ticks, Longest.Ticks));
 
-    public void Start(Action changed) => _polling = Task.Run(() => PollAsync(changed));
+    public void Start(Action changed) => _polling = Task.Run(() => PollAsync(_changed = changed));
 
     /// <summary>Says that somebody looks. The first who does waits a moment for a fresh reading.</summary>
     public Task LookAsync()
@@ -108,12 +138,16 @@ internal sealed class SystemWatch : IAsyncDisposable
         try
         {
             return turn.IsAcquired && !_stop.IsCancellationRequested
-                ? await use(_system.Value)
+                ? await use(Attached)
                 : throw new RefusedRequestException(ApiProblems.Overload($"Too many concurrent requests are reading '{View.Name}'."));
         }
         catch (SystemFailure failure)
         {
             throw SystemProblems.Of(failure.Gap);
+        }
+        catch (OperationCanceledException) when (_stop.IsCancellationRequested)
+        {
+            throw SystemProblems.Of(new("The request", "The system was removed, or the gateway is stopping."));
         }
     }
 
@@ -123,7 +157,7 @@ internal sealed class SystemWatch : IAsyncDisposable
         var reading = new Reading(DateTimeOffset.UtcNow);
         try
         {
-            await _system.Value.Get<ISystemMonitor>().ReadAsync(reading);
+            await SuperviseAsync(Task.Run(() => Attached.Get<ISystemMonitor>().ReadAsync(reading)));
             Picture = PictureOf(reading);
             return true;
         }
@@ -136,19 +170,49 @@ internal sealed class SystemWatch : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits for whatever uses the clients: those of Kafka must not be destroyed under a call.</summary>
+    /// <summary>Abandons the requests in flight. A client that hangs while it closes is left behind.</summary>
     public async ValueTask DisposeAsync()
     {
-        await _stop.CancelAsync();
-        await _polling.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        while (!(await _users.AcquireAsync()).IsAcquired)
+        var closing = Task.Run(async () =>
         {
-            await Task.Delay(Budget.Patience);
-        }
+            await _stop.CancelAsync();
+            await _polling.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            while (!(await _users.AcquireAsync()).IsAcquired)
+            {
+                await Task.Delay(Budget.Patience);
+            }
 
-        (_system.IsValueCreated ? _system.Value : null)?.Dispose();
-        _budget.Dispose();
-        await _users.DisposeAsync();
+            lock (_opening)
+            {
+                _system?.Dispose();
+            }
+
+            _budget.Dispose();
+            await _users.DisposeAsync();
+        });
+        await closing.WaitAsync(MaxDisposal).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    /// <summary>Waits for a poll. While it is overdue, the system is down or, if some requests still succeed, partial.</summary>
+    private async Task SuperviseAsync(Task poll)
+    {
+        for (var limit = _busy + Grace; ; limit = Grace)
+        {
+            var responses = _budget.Responses;
+            await poll.WaitAsync(limit, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (poll.IsCompleted || _stop.IsCancellationRequested)
+            {
+                await poll.WaitAsync(_stop.Token);
+                return;
+            }
+
+            var freshness = _budget.Responses == responses ? SystemFreshness.Down
+                : View.Freshness == SystemFreshness.Live ? SystemFreshness.Partial
+                : View.Freshness;
+            var gaps = View.Gaps.Prepend(new("Polling", "The poll is overdue.")).Distinct();
+            Picture = Picture with { View = View with { Freshness = freshness, Gaps = [.. gaps] } };
+            _changed?.Invoke();
+        }
     }
 
     private async Task PollAsync(Action changed)

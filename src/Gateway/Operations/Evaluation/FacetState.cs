@@ -19,7 +19,7 @@ internal sealed record FacetState(
     /// <summary>Orders rows by severity, and rows of equal severity by size.</summary>
     public static long Weight(SystemRow row)
     {
-        var size = row switch { SystemQueue queue => queue.Depth, SystemLock held => held.Waiters, SystemLag lag => lag.Behind, _ => 0 };
+        var size = row switch { SystemQueue queue => queue.Backlog ?? queue.Depth, SystemLock held => held.Waiters, SystemLag lag => lag.Behind, _ => 0 };
         return ((long)RowSeverities.Rank(row.Severity) << SizeBits) + Math.Clamp(size ?? 0, 0, (1L << SizeBits) - 1);
     }
 

@@ -83,7 +83,7 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
         return row with
         {
             State = state,
-            Severity = RowSeverities.Worst(firing.Append(RowSeverities.Of(state))),
+            Severity = RowSeverities.Worst(firing.Append(row.RejectsWrites is null ? RowSeverities.Of(state) : row.Severity)),
             Problems = [.. verdicts.OrderByDescending(verdict => verdict.Fires).Select(verdict => verdict.Problem.Kind).Distinct()],
         };
     }

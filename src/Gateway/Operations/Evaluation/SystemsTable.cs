@@ -24,7 +24,7 @@ internal sealed class SystemsTable<TRow> : ITable<TRow>
         ("fencingToken", long? (SystemLock row) => row.Lock?.FencingToken),
         ("depth", long? (SystemQueue row) => row.Depth),
         ("oldestAt", long? (SystemQueue row) => row.OldestAt?.UtcTicks),
-        ("ready", long? (SystemQueue row) => row.Queue?.Ready ?? row.Depth),
+        ("ready", long? (SystemQueue row) => row.Queue?.Ready ?? row.Backlog ?? row.Depth),
         ("delayed", long? (SystemQueue row) => row.Queue?.Delayed),
         ("inFlight", long? (SystemQueue row) => row.Queue?.InFlight),
         ("dead", long? (SystemQueue row) => row.Queue?.Dead),

@@ -18,12 +18,15 @@ internal sealed class HealthJudge
         var since = new Dictionary<(string Rule, string? Subject), DateTimeOffset>();
         Verdicts = [.. facts.Rules.Where(rule => rule.Enabled).SelectMany(rule =>
             from found in rule.Problems(facts)
-            let problem = new HealthProblem(rule.Kind, rule.Severity, found.Subject, found.Since ?? Remember((rule.Name, found.Subject)), found.Value, found.Detail, found.Message, rule.Advice)
+            let severity = found.IsCritical && rule.Severity == ProblemSeverities.Warning ? ProblemSeverities.Critical : rule.Severity
+            let began = found.Since ?? Remember((rule.Name, found.Subject))
+            let problem = new HealthProblem(rule.Kind, severity, found.Subject, began, found.Value, found.Detail, found.Message, rule.Advice)
             {
                 Facet = ProblemTargets.Of(rule.Kind, found.Subject)?.Facet,
             }
             orderby problem.Value descending, problem.Since
-            select new Verdict(rule.Name, problem, facts.Now - problem.Since >= rule.After, found.Since is not null))];
+            select new Verdict(rule.Name, problem, facts.Now - problem.Since >= rule.After, found.Since is not null))
+            .OrderBy(verdict => ProblemGrouping.Order(verdict.Problem.Severity))];
         _since = since;
         var kinds = Verdicts.Where(verdict => verdict.Fires).Select(verdict => verdict.Problem).GroupBy(problem => (problem.Kind, problem.Severity)).ToList();
         return new ProblemsView(facts.Now, [.. kinds.SelectMany(kind => kind)], kinds.ConvertAll(kind => new ProblemCount(kind.Key.Kind, kind.Key.Severity, kind.Count())));

@@ -20,6 +20,16 @@ internal static partial class HealthRules
                 : $"{system.View.Name} has {Many(members, "unhealthy member")} and {Many(leaders, "leaderless or under-replicated partition")}.",
             members + leaders);
 
+    private static IEnumerable<Finding> SystemsRejectingWrites(HealthFacts facts) =>
+        from system in facts.Systems
+        let rows = system.Rows[SystemFacets.Members].Concat(system.Rows[SystemFacets.Leaders]).Where(row => row.RejectsWrites is not null).ToList()
+        where rows.Count > 0
+        let others = rows.Count > 1 ? $" This also affects {Many(rows.Count - 1, rows[^1] is SystemMember ? "other member" : "other partition")}." : ""
+        select new Finding($"{system.View.Name}/writes", $"{system.View.Name} rejects writes. {rows[0].RejectsWrites}{others}", rows.Count, rows[0].Name)
+        {
+            IsCritical = true,
+        };
+
     private static IEnumerable<Finding> SystemConflicts(HealthFacts facts) =>
         from conflict in RowsOf<SystemConflict>(facts)
         let claims = string.Join("; ", conflict.Claims)
@@ -27,11 +37,15 @@ internal static partial class HealthRules
 
     private static IEnumerable<Finding> StuckReaders(HealthFacts facts) =>
         from reader in RowsOf<SystemLag>(facts)
-        where reader.State is SystemStates.Stopped or SystemStates.Stalled
+        let isStuck = reader.State is SystemStates.Stopped or SystemStates.Stalled
+        where isStuck || reader.Lost > 0
+        let unit = reader.Unit[..^1]
         select new Finding(
             reader.Id,
-            $"'{reader.Name}' in {reader.System} has {reader.State} and is {Many(reader.Behind, reader.Unit[..^1])} behind '{reader.Reads}'.",
-            reader.Behind);
+            $"'{reader.Name}' in {reader.System} {(isStuck ? $"has {reader.State} and " : "")}is {Many(reader.Behind, unit)} behind '{reader.Reads}'."
+                + (reader.Lost is { } lost ? $" It lost up to {Many(lost, unit)}, deleted unread." : "")
+                + (reader.Caveats?.Contains(SystemCaveats.NoCommit) == true ? " Partitions without a commit count from their start." : ""),
+            reader.Behind + (reader.Lost ?? 0));
 
     private static IEnumerable<Finding> ReadersBehind(HealthFacts facts) =>
         from reader in RowsOf<SystemLag>(facts)

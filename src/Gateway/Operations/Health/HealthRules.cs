@@ -19,7 +19,12 @@ internal sealed record HealthRule(string Kind, string Severity, TimeSpan After, 
 
 /// <param name="Since">Null when the facts do not say it: since it was found first.</param>
 /// <param name="Measure">What the rule compares, unless that is the value.</param>
-internal readonly record struct Finding(string? Subject, string Message, double? Value = null, string? Detail = null, DateTimeOffset? Since = null, double? Measure = null);
+internal readonly record struct Finding(
+    string? Subject, string Message, double? Value = null, string? Detail = null, DateTimeOffset? Since = null, double? Measure = null)
+{
+    /// <summary>Raises a warning to critical. Such a finding needs its own subject, so that it is a new alert and is notified.</summary>
+    public bool IsCritical { get; init; }
+}
 
 /// <summary>Everything that this gateway calls a problem, the worst first. Console, API and metrics have their problems from here.</summary>
 internal static partial class HealthRules
@@ -105,7 +110,7 @@ internal static partial class HealthRules
             "follower.lag_seconds > 30", "Replication catches up automatically. Check the network and the load if the lag persists."),
         new(ProblemKinds.SystemAway, ProblemSeverities.Warning, TenSeconds, SystemsAway,
             "system.freshness is down or denied", "Check the system, its network and the credentials."),
-        new(ProblemKinds.SystemDegraded, ProblemSeverities.Warning, HalfAMinute, DegradedSystems,
+        new(ProblemKinds.SystemDegraded, ProblemSeverities.Warning, HalfAMinute, facts => [.. SystemsRejectingWrites(facts), .. DegradedSystems(facts)],
             "system.troubled_members_and_leaders > 0", "Restore the failed broker, server or member."),
         new(ProblemKinds.ReaderStuck, ProblemSeverities.Warning, HalfAMinute, StuckReaders,
             "reader.behind_while_stuck > 0", "Start the group's consumers, or inspect the message at its current position."),

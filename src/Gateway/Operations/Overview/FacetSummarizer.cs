@@ -64,7 +64,7 @@ internal static class FacetSummarizer
     private static double? ValueOf(SystemRow row) => row switch
     {
         SystemLock held => held.Waiters,
-        SystemQueue queue => queue.Depth,
+        SystemQueue queue => queue.Backlog ?? queue.Depth,
         SystemLag lag => Math.Round(lag.BehindSeconds, 3),
         _ => null,
     };

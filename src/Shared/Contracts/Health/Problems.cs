@@ -157,13 +157,16 @@ public static class ProblemKinds
     /// <summary>A Redis, Kafka or etcd does not answer, or refuses the credentials. Detail: why.</summary>
     public const string SystemAway = "system_away";
 
-    /// <summary>Members of a system are away, or partitions lack a leader or copies. Value: how many of both.</summary>
+    /// <summary>
+    /// Members of a system are away, or partitions lack a leader or copies. Value: how many of both. A system that rejects writes has a second, critical
+    /// problem with the subject <c>name/writes</c>.
+    /// </summary>
     public const string SystemDegraded = "system_degraded";
 
     /// <summary>Two primaries, two owners of a lock, or a corrupt member. Subject: the id of its row; detail: the claims.</summary>
     public const string SystemConflict = "system_conflict";
 
-    /// <summary>A consumer group or a replica has stopped or stalled. Subject: the id of its row; value: how far it is behind.</summary>
+    /// <summary>A consumer group or a replica has stopped, stalled or lost records. Subject: the id of its row; value: how far it is behind.</summary>
     public const string ReaderStuck = "reader_stuck";
 
     /// <summary>One that reads is far behind. Subject: the id of its row; value: seconds.</summary>

@@ -75,7 +75,7 @@ public abstract record SystemRow(string Name, string Type, string State)
     /// <summary>One of <see cref="RowSeverities"/>: the worst of the row's state and its firing alerts.</summary>
     public string Severity
     {
-        get => field ?? RowSeverities.Of(State);
+        get => field ?? (RejectsWrites is null || State == SystemStates.Unknown ? RowSeverities.Of(State) : RowSeverities.Critical);
         init;
     }
 
@@ -86,6 +86,14 @@ public abstract record SystemRow(string Name, string Type, string State)
     /// <summary>The last known state of a row whose state is <c>unknown</c>; otherwise absent.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? LastState { get; init; }
+
+    /// <summary>Why the object rejects writes, which makes the row critical; otherwise absent.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? RejectsWrites { get; init; }
+
+    /// <summary>Why the row's values are uncertain or incomplete; otherwise absent. The current reasons are <see cref="SystemCaveats"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Caveats { get; init; }
 }
 
 /// <summary>A broker, a server or a member.</summary>
@@ -135,6 +143,14 @@ public sealed record SystemQueue(string Name, string Type, string State, long? D
     /// <summary>The details of a Quorate queue; absent for external systems.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public QueueView? Queue { get; init; }
+
+    /// <summary>Whether <c>depth</c> and <c>backlog</c> are upper bounds, because they count offsets and not every offset has a message.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsAtMost { get; init; }
+
+    /// <summary>The messages that at least one consumer group has not consumed. Absent if it is unknown, or if consuming removes messages.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Backlog { get; init; }
 }
 
 /// <summary>The lag of a consumer group or replica.</summary>
@@ -147,6 +163,10 @@ public sealed record SystemLag(string Name, string Type, string State, string Re
     public override string Id => $"{base.Id}/{Uri.EscapeDataString(Reads)}";
 
     public long Behind => Parts.Sum(part => Math.Max(part.End - part.Position, 0));
+
+    /// <summary>The sum of <c>lost</c> over all partitions; absent if nothing was lost.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Lost => Parts.Sum(part => part.Lost) is > 0 and var lost ? lost : null;
 
     /// <summary>The age of the oldest unread record in seconds.</summary>
     public double BehindSeconds { get; init; }
@@ -203,6 +223,14 @@ public sealed record SystemPosition(int Partition, long Position, long End, Date
     /// <summary>The first offset of an open Kafka transaction that blocks a <c>read_committed</c> consumer at this position; otherwise absent.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? OpenTransactionAt { get; init; }
+
+    /// <summary>An upper bound of the records that were deleted before the reader read them; absent if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Lost { get; init; }
+
+    /// <summary>Why the position is uncertain; otherwise absent. The current reasons are <see cref="SystemCaveats"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Caveat { get; init; }
 }
 
 /// <summary>Competing claims to something exclusive, such as a lock or the primary role.</summary>

@@ -82,16 +82,27 @@ public sealed record PutSystemRequest(string ConnectionString);
 /// <param name="Type">The type of the object read, in the system's terminology, such as topic, stream or hash.</param>
 /// <param name="Scanned">The number of entries scanned to produce this result.</param>
 /// <param name="Next">The position to continue from; null at the end, or if reading cannot be continued.</param>
-/// <param name="Length">The total number of entries; null if unknown.</param>
+/// <param name="Length">The total number of entries, or an upper bound for a topic; null if unknown.</param>
 /// <param name="ExpiresAt">When the key expires; null if it does not.</param>
-public sealed record SystemEntries(string Type, IReadOnlyList<SystemEntry> Items, int Scanned, string? Next, long? Length, DateTimeOffset? ExpiresAt = null);
+public sealed record SystemEntries(string Type, IReadOnlyList<SystemEntry> Items, int Scanned, string? Next, long? Length, DateTimeOffset? ExpiresAt = null)
+{
+    /// <summary>What could not be read, such as an offline partition; absent if nothing was skipped.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<SystemGap>? Skipped { get; init; }
+}
 
 /// <summary>A message, a part of a key, a slow command or a client.</summary>
 /// <param name="Position">The system's own position of the entry; <c>partition:offset</c> in a topic.</param>
 /// <param name="Value">The first 16 KiB of the value. JSON is returned as JSON, text as a string, and other data as base64.</param>
 /// <param name="Encoding">One of <c>json</c>, <c>text</c>, <c>base64</c>.</param>
 /// <param name="Bytes">The size of the complete value in bytes.</param>
-public sealed record SystemEntry(string Position, DateTimeOffset? At, string? Key, JsonElement Value, string Encoding, long Bytes, IReadOnlyDictionary<string, string>? Headers = null);
+public sealed record SystemEntry(
+    string Position, DateTimeOffset? At, string? Key, JsonElement Value, string Encoding, long Bytes, IReadOnlyDictionary<string, string>? Headers = null)
+{
+    /// <summary>Whether the Kafka record has no value, which deletes its key in a compacted topic. <c>value</c> is then null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsTombstone { get; init; }
+}
 
 /// <summary>What can be done to a system. Each is off until the option <c>allow</c> of its connection string names it.</summary>
 public static class SystemActions
@@ -125,7 +136,12 @@ public sealed record SystemActionRequest(string? Topic = null, string? To = null
 
 /// <summary>The changes that an action makes.</summary>
 /// <param name="Id">Identifies the request and the state that the preview observed.</param>
-public sealed record SystemPreview(string Id, IReadOnlyList<SystemChange> Changes);
+public sealed record SystemPreview(string Id, IReadOnlyList<SystemChange> Changes)
+{
+    /// <summary>What the action leaves out, such as an offline partition; absent if nothing is skipped.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<SystemGap>? Skipped { get; init; }
+}
 
 /// <param name="Subject">A partition, a member or a message.</param>
 /// <param name="Before">The value before the action; null if there is none.</param>

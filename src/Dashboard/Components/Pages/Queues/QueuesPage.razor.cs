@@ -17,6 +17,8 @@ public partial class QueuesPage(Ticker ticker)
     /// <summary>Rates and recent depths have no last known value: they describe the present.</summary>
     private static QueueView? Current(SystemQueue row) => row.State == SystemStates.Unknown ? null : row.Queue;
 
+    private static long? Ready(SystemQueue row) => row.Queue?.Ready ?? row.Backlog ?? row.Depth;
+
     private int? Consumers(SystemQueue row) => Current(row) is { } queue ? QueueStory.ActiveConsumers(queue, ticker.Now) : null;
 
     private Series Line(QueueView queue) => new(Text["Queue.Ready"], "ready", "", value => Format.Number(value), new QueueTrail(queue, ticker.Now).Depths);
@@ -24,7 +26,7 @@ public partial class QueuesPage(Ticker ticker)
     private async Task<string?> HeadlineAsync(FacetSummary summary)
     {
         var page = await Client.In(Shown.Listed).ListSystemRowsAsync<SystemQueue>(SystemPlaces.Chosen(Navigation.Uri), limit: 1, sort: "-ready");
-        return page.Items is not [var deepest] ? null : (deepest.Queue?.Ready ?? deepest.Depth) switch
+        return page.Items is not [var deepest] ? null : Ready(deepest) switch
         {
             null => null,
             0 => Text.Count("Queues.Headline", summary.Total),

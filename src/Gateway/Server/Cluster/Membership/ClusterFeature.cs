@@ -20,6 +20,7 @@ internal static class ClusterFeature
         .AddHostedService(provider => provider.GetRequiredService<LeaderObservations>())
         .AddHostedService<MetricsSampler>()
         .AddHostedService<DiskWatch>()
+        .AddHostedService<LogBackendWatch>()
         .AddHostedService<ClusterGrowth>()
         .AddRoutes(ClusterEndpoints.Map)
         .AddRoutes(MemberEndpoints.Map)

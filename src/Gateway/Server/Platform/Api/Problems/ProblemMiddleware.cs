@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Connections;
+using Quorate.Engines.Links;
 
 namespace Quorate.Gateway.Api.Problems;
 
@@ -54,6 +55,17 @@ internal sealed class ProblemMiddleware(RequestDelegate next, ILogger<ProblemMid
 
     private ProblemResult ProblemOf(Exception error, HttpContext context)
     {
+        // A cluster on a log backend has no members to wait for.
+        if (error is NoQuorumException blocked && context.RequestServices?.GetService<ClusterClient>() is { } cluster
+            && LogLink.Of(cluster) is { HasMembers: false } log)
+        {
+            var outcome = blocked.MayHaveHappened ? "The write may still be applied, so retry it with the same Idempotency-Key." : "Nothing was changed.";
+            return new(ApiProblems.NoQuorum, $"The log backend is unavailable: {log.Failure?.TrimEnd('.') ?? "it does not respond"}. {outcome}")
+            {
+                RetryAfterMs = ApiProblems.NoQuorumRetryMs,
+            };
+        }
+
         if (ApiProblems.Of(error) is { } problem)
         {
             return problem;

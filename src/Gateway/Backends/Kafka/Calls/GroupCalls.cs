@@ -1,0 +1,93 @@
+using System.Buffers.Binary;
+using System.Text;
+using Confluent.Kafka;
+using Confluent.Kafka.Admin;
+using Quorate.Engines.Connections;
+using Quorate.Gateway.Kafka.Worker;
+
+namespace Quorate.Gateway.Kafka.Calls;
+
+/// <param name="Members">Null if the request does not reveal them.</param>
+/// <param name="Topics">The topics that are assigned to its members.</param>
+/// <param name="IsConsumer">False for groups that only coordinate, such as Kafka Connect's workers.</param>
+/// <param name="Permissions">Null or empty if they are unknown.</param>
+internal sealed record KafkaGroup(int? Members, string[] Topics, bool IsConsumer = true, List<AclOperation>? Permissions = null);
+
+/// <summary>Lists groups of all types, but has the members of classic groups only. It can omit the groups of a failing broker without an error.</summary>
+internal sealed record ListGroups : KafkaCall<Dictionary<string, KafkaGroup>>
+{
+    public override Task<Dictionary<string, KafkaGroup>> RunAsync(KafkaSession session, CancellationToken cancel) => KafkaConnection.Blocking(() =>
+        session.Kafka.Admin.ListGroups(KafkaClient.BrokerTimeout).DistinctBy(group => group.Group).ToDictionary(
+            group => group.Group,
+            group => group.Error.IsError || (group.State == "Dead" && !session.Kafka.IsOld) ? new KafkaGroup(null, [])
+                : group.ProtocolType != "consumer" ? new(group.Members.Count, [], IsConsumer: false)
+                : new(group.Members.Count, [.. group.Members.SelectMany(member => AssignedTopics(member.MemberAssignment)).Distinct()])));
+
+    /// <summary>Parses a ConsumerProtocolAssignment: a version, then an array of topics, each with an array of partitions.</summary>
+    public static List<string> AssignedTopics(ReadOnlySpan<byte> assignment)
+    {
+        var topics = new List<string>();
+        try
+        {
+            for (var (left, at) = (assignment.IsEmpty ? 0 : BinaryPrimitives.ReadInt32BigEndian(assignment[2..]), 6); left > 0; left--)
+            {
+                var name = assignment.Slice(at + 2, BinaryPrimitives.ReadInt16BigEndian(assignment[at..]));
+                at += 2 + name.Length;
+                at = checked(at + 4 + (4 * (int)BinaryPrimitives.ReadUInt32BigEndian(assignment[at..])));
+                topics.Add(Encoding.UTF8.GetString(name));
+            }
+        }
+        catch (Exception error) when (error is ArgumentOutOfRangeException or OverflowException)
+        {
+            // Clients write these bytes, and the broker does not validate them.
+        }
+
+        return topics;
+    }
+}
+
+/// <summary>Describes classic and KIP-848 groups. A missing group, or one of another type, has unknown members. Groups that fail are omitted.</summary>
+internal sealed record DescribeGroups(IReadOnlyList<string> Groups) : KafkaCall<Dictionary<string, KafkaGroup>>
+{
+    public override async Task<Dictionary<string, KafkaGroup>> RunAsync(KafkaSession session, CancellationToken cancel)
+    {
+        List<ConsumerGroupDescription> found;
+        try
+        {
+            found = (await session.AtCoordinatorAsync((admin, timeout) =>
+                admin.DescribeConsumerGroupsAsync(Groups, new() { RequestTimeout = timeout, IncludeAuthorizedOperations = true }))).ConsumerGroupDescriptions;
+        }
+        catch (DescribeConsumerGroupsException partly) when (partly.Results.ConsumerGroupDescriptions.Exists(IsDescribed))
+        {
+            found = partly.Results.ConsumerGroupDescriptions.FindAll(IsDescribed);
+        }
+
+        return found.ToDictionary(group => group.GroupId, group => new KafkaGroup(
+            group.Error.IsError || group.State == ConsumerGroupState.Dead ? null : group.Members.Count,
+            [.. group.Members.SelectMany(member => member.Assignment?.TopicPartitions ?? []).Select(partition => partition.Topic).Distinct()],
+            Permissions: group.AuthorizedOperations));
+
+        static bool IsDescribed(ConsumerGroupDescription group) => group.Error.Code is ErrorCode.NoError or ErrorCode.GroupIdNotFound;
+    }
+}
+
+/// <summary>Omits partitions without a commit.</summary>
+/// <param name="Partitions">Null for all.</param>
+internal sealed record FetchCommits(string Group, List<TopicPartition>? Partitions) : KafkaCall<Dictionary<TopicPartition, long>>
+{
+    public override async Task<Dictionary<TopicPartition, long>> RunAsync(KafkaSession session, CancellationToken cancel) =>
+        (await session.AtCoordinatorAsync((admin, timeout) =>
+            admin.ListConsumerGroupOffsetsAsync([new(Group, Partitions)], new() { RequestTimeout = timeout })))[0]
+            .Partitions.Where(each => each.Offset >= 0).ToDictionary(each => each.TopicPartition, each => each.Offset.Value);
+}
+
+/// <summary>The broker rejects the commit while the group has members.</summary>
+internal sealed record CommitOffsets(string Group, Dictionary<TopicPartition, long> Offsets) : KafkaCall<bool>
+{
+    public override async Task<bool> RunAsync(KafkaSession session, CancellationToken cancel)
+    {
+        var offsets = Offsets.Select(each => new TopicPartitionOffset(each.Key, each.Value)).ToList();
+        await session.AtCoordinatorAsync((admin, timeout) => admin.AlterConsumerGroupOffsetsAsync([new(Group, offsets)], new() { RequestTimeout = timeout }));
+        return true;
+    }
+}

@@ -1,0 +1,80 @@
+using Confluent.Kafka;
+using Confluent.Kafka.Admin;
+using Quorate.Gateway.Kafka.Worker;
+
+namespace Quorate.Gateway.Kafka.Calls;
+
+/// <param name="Topic">Null for all topics.</param>
+internal sealed record GetMetadata(string? Topic) : KafkaCall<Metadata>
+{
+    public override Task<Metadata> RunAsync(KafkaSession session, CancellationToken cancel) => session.Kafka.MetadataAsync(Topic, KafkaClient.BrokerTimeout);
+}
+
+/// <summary>Omits partitions that fail, unless all do.</summary>
+/// <param name="At">Unix milliseconds, <see cref="Earliest"/> or <see cref="Latest"/>.</param>
+internal sealed record ListOffsets(IReadOnlyList<TopicPartition> Partitions, long At, IsolationLevel Isolation) : KafkaCall<Dictionary<TopicPartition, long>>
+{
+    public const long Earliest = -2;
+    public const long Latest = -1;
+
+    public override async Task<Dictionary<TopicPartition, long>> RunAsync(KafkaSession session, CancellationToken cancel)
+    {
+        var which = At switch { Earliest => OffsetSpec.Earliest(), Latest => OffsetSpec.Latest(), _ => OffsetSpec.ForTimestamp(At) };
+        List<ListOffsetsResultInfo> found;
+        try
+        {
+            found = (await session.Kafka.Admin.ListOffsetsAsync(
+                Partitions.Select(each => new TopicPartitionOffsetSpec { TopicPartition = each, OffsetSpec = which }),
+                new() { RequestTimeout = KafkaClient.BrokerTimeout, IsolationLevel = Isolation })).ResultInfos;
+        }
+        catch (ListOffsetsException partly) when (partly.Result.ResultInfos.Exists(each => !each.TopicPartitionOffsetError.Error.IsError))
+        {
+            found = partly.Result.ResultInfos;
+        }
+
+        return found.Select(each => each.TopicPartitionOffsetError).Where(each => !each.Error.IsError)
+            .ToDictionary(each => each.TopicPartition, each => each.Offset.Value);
+    }
+}
+
+/// <summary>Returns the settings of each topic. Omits topics that fail, unless all do.</summary>
+internal sealed record DescribeTopicSettings(IReadOnlyList<string> Topics) : KafkaCall<Dictionary<string, Dictionary<string, string>>>
+{
+    public override async Task<Dictionary<string, Dictionary<string, string>>> RunAsync(KafkaSession session, CancellationToken cancel)
+    {
+        IEnumerable<(ConfigResource Topic, Dictionary<string, ConfigEntryResult> Entries)> found;
+        try
+        {
+            var resources = Topics.Select(topic => new ConfigResource { Type = ResourceType.Topic, Name = topic }).ToList();
+            found = (await session.Kafka.Admin.DescribeConfigsAsync(resources, new() { RequestTimeout = KafkaClient.BrokerTimeout }))
+                .Select(each => (each.ConfigResource, each.Entries));
+        }
+        catch (DescribeConfigsException partly) when (partly.Results.Exists(each => !each.Error.IsError))
+        {
+            found = partly.Results.Where(each => !each.Error.IsError).Select(each => (each.ConfigResource, each.Entries));
+        }
+
+        return found.ToDictionary(each => each.Topic.Name, each => each.Entries.ToDictionary(entry => entry.Key, entry => entry.Value.Value));
+    }
+}
+
+/// <summary>Returns the principal's permissions on a topic, or null if they are unknown.</summary>
+/// <remarks>
+/// Confluent.Kafka frees its admin client when DescribeTopics returns an empty in-sync list, and the next request on that client crashes. Such a topic is
+/// therefore not described. If a partition goes offline in between, the call never ends, and no other call gets its client.
+/// </remarks>
+internal sealed record DescribeTopicPermissions(string Topic) : KafkaCall<List<AclOperation>?>
+{
+    public override async Task<List<AclOperation>?> RunAsync(KafkaSession session, CancellationToken cancel)
+    {
+        if ((await session.Kafka.MetadataAsync(Topic, KafkaClient.BrokerTimeout)).Topics is not [{ Partitions: [_, ..] partitions }]
+            || partitions.Exists(each => each.Leader < 0 || each.InSyncReplicas is [] || each.Replicas is []))
+        {
+            return null;
+        }
+
+        var described = await session.ExclusivelyAsync(admin => admin.DescribeTopicsAsync(
+            TopicCollection.OfTopicNames([Topic]), new() { RequestTimeout = KafkaClient.BrokerTimeout, IncludeAuthorizedOperations = true }));
+        return described.TopicDescriptions[0].AuthorizedOperations;
+    }
+}

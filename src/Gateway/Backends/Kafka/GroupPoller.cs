@@ -1,0 +1,87 @@
+using Confluent.Kafka;
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Kafka.Calls;
+using Quorate.Gateway.Kafka.Worker;
+
+namespace Quorate.Gateway.Kafka;
+
+/// <summary>A group as of its last poll.</summary>
+/// <param name="Description">Null if it could not be read.</param>
+internal sealed record PolledGroup(string Name, KafkaGroup? Description, Dictionary<TopicPartition, long> Commits)
+{
+    /// <summary>The commits that have not moved since the previous poll.</summary>
+    public List<KeyValuePair<TopicPartition, long>> Unmoved { get; init; } = [];
+
+    /// <summary>Null until the offsets of its topics have been read. The same rows are repeated until its next poll.</summary>
+    public SystemLag[]? Rows { get; set; }
+
+    /// <summary>Whether the broker reports neither members nor commits, as for a share group.</summary>
+    public bool IsUnsupported => Description is { Members: null } && Commits.Count == 0;
+
+    public IEnumerable<string> Topics => Commits.Keys.Select(partition => partition.Topic).Union(Description?.Topics ?? []);
+}
+
+/// <summary>Polls consumer groups in turns. A group that is no longer listed is polled for as long as it has rows.</summary>
+/// <param name="configured">The option <c>groups</c>.</param>
+internal sealed class GroupPoller(KafkaClient kafka, KafkaGroups groups, string[] configured)
+{
+    private const int GroupsPerReading = 50;
+
+    private readonly Dictionary<string, PolledGroup> _known = [];
+    private string _last = "";
+    private bool _canDescribe;
+
+    public IEnumerable<PolledGroup> All => _known.Values;
+
+    public async Task ReadAsync(Reading reading, IEnumerable<TopicMetadata> topics)
+    {
+        var listed = await reading.OrGapAsync(groups.ListAsync());
+        var names = All.Where(group => listed is null || group.Rows is not []).Select(group => group.Name)
+            .Union(configured).Union(listed?.Keys.AsEnumerable() ?? []).Except([KafkaReplay.Group]).Order(StringComparer.Ordinal).ToList();
+        _known.Keys.Except(names).ToList().ForEach(name => _known.Remove(name));
+
+        // Brokers that cannot list groups also need the partitions to be named.
+        var all = topics.SelectMany(KafkaTopics.PartitionsOf).ToList();
+        var named = kafka.IsOld || (listed is null && all.Count <= KafkaTopics.PartitionsPerRequest) ? all : null;
+        var turn = all is [] ? names : Budget.InTurn(names, GroupsPerReading, ref _last);
+        var commits = all is [] ? [] : await ReadCommitsAsync(reading, turn, named);
+
+        // librdkafka aborts if a coordinator does not implement a request. A broker that can list groups can also describe them.
+        _canDescribe |= listed is not null;
+        var described = (_canDescribe ? await reading.OrGapAsync(groups.DescribeMissingAsync(listed, commits.Keys)) : null) ?? [];
+        foreach (var name in turn)
+        {
+            var before = _known.GetValueOrDefault(name) ?? new(name, null, []);
+            var description = listed?.GetValueOrDefault(name) is { Members: not null } classic ? classic : described.GetValueOrDefault(name);
+            _known[name] = commits.TryGetValue(name, out var offsets) && (offsets.Count > 0 || description is not null)
+                ? new(name, description, offsets) { Unmoved = [.. offsets.Where(each => before.Commits.GetValueOrDefault(each.Key, -1) == each.Value)] }
+                : before with { Rows = Array.ConvertAll(before.Rows ?? [], Reading.AsUnknown) };
+        }
+
+        reading.GapIf(_known.Count < names.Count, SystemFacets.Lag, $"Only {_known.Count} of {names.Count} consumer groups have been read so far.");
+        reading.GapIf(
+            described.Any(each => each.Value.Members > 0 && listed?.ContainsKey(each.Key) == false),
+            "ListGroups", "A broker did not list its groups, so some groups may be missing.");
+    }
+
+    private async Task<Dictionary<string, Dictionary<TopicPartition, long>>> ReadCommitsAsync(Reading reading, List<string> turn, List<TopicPartition>? named)
+    {
+        var read = new Dictionary<string, Dictionary<TopicPartition, long>>();
+        foreach (var group in turn)
+        {
+            var asked = groups.CommitsAsync(group, named);
+            if (await reading.OrGapAsync(asked) is { } commits)
+            {
+                read[group] = commits;
+            }
+            else if (asked.Exception?.InnerException is SystemFailure { Gap.IsDenied: false })
+            {
+                // Each further group might take as long to fail.
+                _last = group;
+                break;
+            }
+        }
+
+        return read;
+    }
+}

@@ -1,0 +1,73 @@
+using Confluent.Kafka.Admin;
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Kafka.Calls;
+using Quorate.Gateway.Kafka.Worker;
+
+namespace Quorate.Gateway.Kafka;
+
+/// <summary>The checks that make a preview fail if its action is certain to fail.</summary>
+internal sealed class KafkaChecks(KafkaClient kafka, KafkaTopics topics)
+{
+    private const int OptionalPauseMs = 10_000;
+
+    private long _optionalPausedUntil;
+
+    /// <summary>Verifies that at least one of the partitions can be read.</summary>
+    public async Task<TopicRanges> RequireSourceAsync(string topic, int? partition) =>
+        await topics.RangesOfAsync(topic, partition) is { Ranges.Count: > 0 } found ? found : throw Missing(topic, partition);
+
+    /// <summary>Verifies that a topic accepts writes now, and reads its rules for messages.</summary>
+    /// <param name="partition">Null: all partitions, because the producer can choose any of them.</param>
+    public async Task<KafkaDestination> RequireDestinationAsync(string topic, int? partition)
+    {
+        var partitions = (await topics.FindAsync(topic))?.Partitions.FindAll(each => each.PartitionId == (partition ?? each.PartitionId));
+        if (partitions is null or [] || partitions.Exists(each => each.Leader < 0))
+        {
+            throw Missing(topic, partition ?? partitions?.Find(each => each.Leader < 0)?.PartitionId);
+        }
+
+        await RequireOnTopicAsync(topic, AclOperation.Write);
+        var settings = await AskOptionalAsync("DescribeConfigs", new DescribeTopicSettings([topic]));
+        var destination = new KafkaDestination(topic, settings?.GetValueOrDefault(topic) ?? []);
+        return partitions.Select(destination.WhyRejects).OfType<string>().FirstOrDefault() is { } why ? throw Plan.Refuse(why) : destination;
+    }
+
+    /// <summary>A commit needs Read on both the topic and the group.</summary>
+    public async Task RequireCommitAsync(string group, string topic)
+    {
+        if (await RequireOnTopicAsync(topic, AclOperation.Read))
+        {
+            var described = await AskOptionalAsync("DescribeGroups", new DescribeGroups([group]));
+            RequireOperation(described?.GetValueOrDefault(group)?.Permissions, AclOperation.Read, $"the group '{group}'");
+        }
+    }
+
+    /// <inheritdoc cref="RequireOperation" path="/returns"/>
+    public async Task<bool> RequireOnTopicAsync(string topic, AclOperation needed) =>
+        RequireOperation(await AskOptionalAsync("DescribeTopics", new DescribeTopicPermissions(topic)), needed, $"the topic '{topic}'");
+
+    private static RefusedRequestException Missing(string topic, int? partition) =>
+        Plan.Refuse($"{(partition is null ? "The topic" : $"Partition {partition} of the topic")} '{topic}' does not exist or has no leader.");
+
+    /// <param name="granted">Null or empty if the broker does not report permissions, as before Kafka 2.3.</param>
+    /// <returns>Whether the broker reports permissions.</returns>
+    private static bool RequireOperation(List<AclOperation>? granted, AclOperation needed, string resource) =>
+        granted is [_, ..] && (granted.Contains(needed) || granted.Contains(AclOperation.All)
+            ? true
+            : throw new SystemFailure(new($"{needed} on {resource}", "The Kafka principal lacks this permission.", IsDenied: true)));
+
+    /// <summary>Makes a request that only improves a preview. Its failure does not prevent the action.</summary>
+    private async Task<T?> AskOptionalAsync<T>(string what, KafkaCall<T> call)
+    {
+        try
+        {
+            return kafka.IsOld || Environment.TickCount64 < _optionalPausedUntil ? default : await kafka.AskAsync(what, call);
+        }
+        catch (SystemFailure failure)
+        {
+            // A broker that does not implement these requests would let each of them time out.
+            _optionalPausedUntil = failure.Gap.IsDenied ? 0 : Environment.TickCount64 + OptionalPauseMs;
+            return default;
+        }
+    }
+}

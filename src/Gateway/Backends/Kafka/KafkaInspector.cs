@@ -1,0 +1,73 @@
+using System.Text;
+using Confluent.Kafka;
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Kafka.Calls;
+
+namespace Quorate.Gateway.Kafka;
+
+/// <summary>Browses and searches a topic without joining a group. The result names every part of the topic that could not be read.</summary>
+internal sealed class KafkaInspector(KafkaTopics topics) : ISystemInspector
+{
+    public async Task<SystemEntries> InspectAsync(Inspection inspection)
+    {
+        var topic = (inspection.What == Inspection.Messages ? await topics.RangesOfAsync(inspection.Target) : null) ?? throw inspection.NotHere();
+        var (ranges, skipped) = (topic.Ranges, new List<SystemGap>());
+        var starts = inspection.Position is not null ? PositionsOf(inspection, [.. ranges.Keys, .. topic.Offline])
+            : inspection.From is { } time ? await topics.OffsetsAtAsync(topic, time, "from")
+            : inspection.WantsNewest ? NewestRecords.Guess(ranges, inspection.Limit)
+            : ranges.ToDictionary(range => range.Key, _ => 0L);
+        var found = await FetchAsync(starts, ranges, inspection);
+        if (inspection.WantsNewest && found.Rest is [] && found.Records.Count < inspection.Limit && starts.Any(start => start.Value > ranges[start.Key].Low))
+        {
+            starts = await NewestRecords.SearchAsync(topics, ranges, inspection.Limit, skipped);
+            found = await FetchAsync(starts, ranges, inspection);
+        }
+
+        var taken = 0;
+        for (; taken < found.Records.Count && !inspection.IsFull; taken++)
+        {
+            Add(inspection, found.Records[taken]);
+        }
+
+        var next = string.Join(',', found.Records.Skip(taken).Select(record => (record.Partition, record.Offset))
+            .Concat(found.Rest.Where(slice => !found.Errors.ContainsKey(slice.Partition)).Select(slice => (slice.Partition, Offset: slice.From)))
+            .DistinctBy(each => each.Partition).Select(each => $"{each.Partition.Partition.Value}:{each.Offset}"));
+        skipped.AddRange([.. topic.OfflineGaps, .. topic.OpenTransactions, .. found.Errors.Select(each => TopicRanges.Skip(each.Key, each.Value.Reason))]);
+        skipped.AddRange(starts.Where(start => start.Value > 0 && start.Value < ranges.GetValueOrDefault(start.Key).Low)
+            .Select(start => TopicRanges.Skip(start.Key, $"Offsets {start.Value} to {ranges[start.Key].Low - 1} have been deleted.")));
+        return inspection.Result("topic", next.Length > 0 ? next : null, topic.Offline is [] ? ranges.Values.Sum(range => range.High - range.Low) : null) with
+        {
+            Skipped = skipped is [] ? null : skipped,
+        };
+    }
+
+    private static void Add(Inspection inspection, KafkaRecord record)
+    {
+        var (key, value, headers) = record.Message;
+        var texts = headers.DistinctBy(header => header.Name).ToDictionary(header => header.Name, header => TextOf(header.Value) ?? "");
+        inspection.Add(record.Position(), value, record.Time(), TextOf(key), texts, isTombstone: value is null);
+    }
+
+    private static string? TextOf(byte[]? bytes) => bytes is null ? null : Encoding.UTF8.GetString(bytes.AsSpan(0, Math.Min(bytes.Length, Names.MaxBytes)));
+
+    private static Dictionary<TopicPartition, long> PositionsOf(Inspection inspection, HashSet<TopicPartition> partitions)
+    {
+        return long.TryParse(inspection.Position, out var everywhere)
+            ? partitions.ToDictionary(partition => partition, _ => everywhere)
+            : inspection.Position!.Split(',').Select(Parse).DistinctBy(each => each.Partition).ToDictionary();
+
+        (TopicPartition Partition, long Offset) Parse(string pair) =>
+            pair.Split(':') is [var left, var right] && int.TryParse(left, out var id) && long.TryParse(right, out var offset)
+            && partitions.TryGetValue(new(inspection.Target, id), out var partition)
+                ? (partition, offset)
+                : throw inspection.WrongPosition("an offset, or partition:offset pairs such as 0:17,2:40");
+    }
+
+    private async Task<Fetched> FetchAsync(Dictionary<TopicPartition, long> starts, Dictionary<TopicPartition, OffsetRange> ranges, Inspection inspection)
+    {
+        var slices = starts.Where(start => ranges.ContainsKey(start.Key))
+            .Select(start => new Slice(start.Key, Math.Max(start.Value, ranges[start.Key].Low), ranges[start.Key].Stable));
+        var found = await topics.FetchAsync(new([.. slices], inspection.Text is null ? inspection.Limit : Inspection.MaxScanned));
+        return found.Records is [] && found.Errors.Values.FirstOrDefault() is { } error ? throw new SystemFailure(Budget.GapOf("Fetch", error.Reason)) : found;
+    }
+}

@@ -1,0 +1,57 @@
+using Confluent.Kafka;
+
+namespace Quorate.Gateway.Kafka;
+
+/// <summary>Computes the lag rows of a group: one for each topic that it has committed in or that is assigned to a member.</summary>
+internal static class KafkaLag
+{
+    public static SystemLag[] RowsOf(PolledGroup group, Dictionary<string, TopicMetadata> topics, LogPoller logs)
+    {
+        SystemLag[] rows = [.. group.Topics.Where(topics.ContainsKey).Select(topic => RowOf(group, topics[topic], logs))];
+        var unknown = group.IsUnsupported ? SystemCaveats.UnsupportedGroup
+            : group.Description is { Members: > 0, IsConsumer: true } && !group.Topics.Any() ? SystemCaveats.NoCommit
+            : null;
+        return unknown is null ? rows : [new(group.Name, "group", SystemStates.Unknown, "", "records", group.Description!.Members, []) { Caveats = [unknown] }];
+    }
+
+    private static SystemLag RowOf(PolledGroup group, TopicMetadata topic, LogPoller logs)
+    {
+        var partitions = KafkaTopics.PartitionsOf(topic).ToList();
+        var parts = partitions.Where(logs.Ranges.ContainsKey)
+            .Select(each => PositionOf(each, group.Commits.TryGetValue(each, out var commit) ? commit : null, logs)).ToList();
+        var caveats = parts.Select(part => part.Caveat).Append(logs.IsDenied(topic.Topic) ? SystemCaveats.ReadDenied : null)
+            .OfType<string>().Distinct().ToList();
+
+        // A group without any commit may be stuck, or may store its positions elsewhere.
+        var isUnknown = partitions is [] || !partitions.TrueForAll(logs.IsCurrent)
+            || (caveats.Contains(SystemCaveats.NoCommit) && !partitions.Exists(group.Commits.ContainsKey));
+        return new(group.Name, "group", isUnknown ? SystemStates.Unknown : SystemStates.Ok, topic.Topic, "records", group.Description?.Members, parts)
+        {
+            Caveats = caveats is [] ? null : caveats,
+        };
+    }
+
+    /// <summary>Records behind an open transaction count as lag, although a <c>read_committed</c> consumer cannot read them yet.</summary>
+    private static SystemPosition PositionOf(TopicPartition partition, long? commit, LogPoller logs)
+    {
+        var range = logs.Ranges[partition];
+        var next = Math.Max(commit ?? 0, range.Low);
+        var (probe, isDrained) = (logs.ProbeAt(partition, next), logs.IsDrained(partition, next));
+        var isBlocked = isDrained && range.Stable < range.High && next < range.High;
+        var end = isDrained && !isBlocked ? Math.Min(next, range.High) : range.High;
+
+        // A consumer that has read a transaction commits the offset of its marker. Only a probe shows whether one remaining or deleted offset is a record.
+        var atCommit = commit is { } offset ? logs.ProbeAt(partition, offset) : null;
+        var deleted = Math.Max(range.Low - (atCommit?.Offset ?? commit ?? range.Low), 0);
+        var mayBeMarker = logs.HasTransactions && commit > 0 && atCommit is null && deleted + end - next == 1;
+        return new(partition.Partition, next, end, probe?.Time, commit?.ToString(CultureInfo.InvariantCulture) ?? "none")
+        {
+            OpenTransactionAt = isBlocked && next <= range.Stable ? range.Stable : null,
+            Lost = deleted > 0 && !mayBeMarker ? deleted : null,
+            Caveat = next > range.High && logs.IsCurrent(partition) ? SystemCaveats.CommitBeyondEnd
+                : commit is null && end > next ? SystemCaveats.NoCommit
+                : mayBeMarker ? SystemCaveats.MayBeMarker
+                : null,
+        };
+    }
+}

@@ -1,0 +1,60 @@
+using Confluent.Kafka;
+using Quorate.Gateway.Adapters;
+
+namespace Quorate.Gateway.Kafka;
+
+/// <summary>Polls a Kafka. Commits are read before the ends of their partitions, so that a commit beyond the end is never an effect of timing.</summary>
+internal sealed class KafkaMonitor(KafkaTopics topics, ReplicaPoller replicas, GroupPoller groups, LogPoller logs) : ISystemMonitor
+{
+    private const int TopicsPerReading = 2500;
+    private const int NamedGroups = 3;
+
+    private string _lastTopic = "";
+
+    public async Task ReadAsync(Reading reading)
+    {
+        var cluster = await topics.MetadataAsync(null);
+        var all = cluster.Topics.ToDictionary(topic => topic.Topic);
+        var leaders = await replicas.ReadAsync(reading, cluster);
+        await groups.ReadAsync(reading, cluster.Topics);
+
+        var polled = groups.All.Where(group => group.Rows is null).ToList();
+        var shown = all.Keys.Where(topic => !topic.StartsWith("__", StringComparison.Ordinal)).Order(StringComparer.Ordinal).ToList();
+        await logs.ReadRangesAsync(reading, all, Budget.InTurn(shown, TopicsPerReading, ref _lastTopic).Union(polled.SelectMany(group => group.Topics)));
+        await reading.OrGapAsync(logs.ProbeAsync(reading, groups.All));
+        polled.ForEach(group => group.Rows = KafkaLag.RowsOf(group, all, logs));
+
+        var readers = groups.All.SelectMany(group => group.Rows!).ToLookup(row => row.Reads);
+        var queues = shown.ConvertAll(topic => QueueOf(all[topic], leaders[topic], readers[topic]));
+        reading.Rows.AddRange([.. queues, .. readers.SelectMany(rows => rows)]);
+
+        var unknown = queues.Count(queue => queue.State == SystemStates.Unknown);
+        reading.GapIf(unknown > 0, SystemFacets.Queues, $"The offsets of {unknown} of {queues.Count} topics have not been read.");
+        var unsupported = groups.All.Where(group => group.IsUnsupported).Select(group => $"'{group.Name}'").ToList();
+        var names = string.Join(", ", unsupported.Take(NamedGroups)) + (unsupported.Count > NamedGroups ? $" and {unsupported.Count - NamedGroups} more" : "");
+        reading.GapIf(unsupported.Count > 0, SystemFacets.Lag, $"The lag of share groups and other unsupported group types cannot be read: {names}.");
+        reading.GapIf(
+            reading.Gaps.Any(gap => gap.Request == SystemFacets.Lag) && queues.Exists(queue => queue.Depth > queue.Backlog),
+            SystemFacets.Queues, "Backlogs may be larger, because the lag of some groups is unknown.");
+    }
+
+    private SystemQueue QueueOf(TopicMetadata topic, IEnumerable<SystemLeader> leaders, IEnumerable<SystemLag> readers)
+    {
+        var known = (from partition in KafkaTopics.PartitionsOf(topic).Where(logs.Ranges.ContainsKey)
+                     let range = logs.Ranges[partition]
+                     let first = logs.ProbeAt(partition, range.Low)
+                     select (Id: partition.Partition.Value, Depth: range.High - (first?.Offset ?? range.Low), first?.Time)).ToList();
+        var behind = readers.SelectMany(reader => reader.Parts).ToLookup(part => part.Partition, part => part.End - part.Position);
+        var rejecting = leaders.Where(leader => leader.RejectsWrites is not null).MaxBy(leader => SystemStates.Rank(leader.State));
+        var state = rejecting?.State ?? (known.Count > 0 && KafkaTopics.PartitionsOf(topic).All(logs.IsCurrent) ? SystemStates.Ok : SystemStates.Unknown);
+        long? depth = known is [] ? null : known.Sum(each => each.Depth);
+        var caveats = new[] { depth > 0 && !readers.Any() ? SystemCaveats.NoGroup : null, logs.IsDenied(topic.Topic) ? SystemCaveats.ReadDenied : null };
+        return new(topic.Topic, "topic", state, depth, known.Min(each => each.Time), topic.Partitions.Count)
+        {
+            IsAtMost = depth > 0,
+            Backlog = known is [] ? null : known.Sum(each => Math.Min(behind[each.Id].Append(0).Max(), each.Depth)),
+            RejectsWrites = rejecting?.RejectsWrites,
+            Caveats = caveats.OfType<string>().ToList() is [_, ..] some ? some : null,
+        };
+    }
+}

@@ -1,0 +1,142 @@
+using System.Security.Cryptography;
+using System.Diagnostics;
+using Confluent.Kafka;
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Kafka.Calls;
+using Quorate.Gateway.Kafka.Worker;
+
+namespace Quorate.Gateway.Kafka;
+
+/// <summary>
+/// A replay copies one message at a time, so it preserves their order and knows exactly where it failed. It then saves its progress twice: as offsets of
+/// a consumer group, which Kafka's tools can show and reset, and as checkpoints, which do not expire.
+/// </summary>
+internal sealed class KafkaReplay(KafkaClient kafka, Budget budget, KafkaTopics topics, KafkaGroups groups, KafkaChecks checks)
+{
+    public const string Group = "quorate-replay";
+
+    /// <param name="count">The number of records, which can span many more offsets.</param>
+    public async Task<Plan> PlanAsync(string topic, string to, int count, ReplayCheckpoints checkpoints)
+    {
+        var destination = await checks.RequireDestinationAsync(to, null);
+        var source = await checks.RequireSourceAsync(topic, null);
+        var (starts, slices) = (await ResumeOffsetsAsync(source.Ranges, await checkpoints.ReadAsync(topic)), new List<Slice>());
+        await checks.RequireCommitAsync(Group, topic);
+        foreach (var (partition, from) in starts)
+        {
+            Slice? taken = null;
+            await foreach (var records in BatchesAsync([new(partition, from, source.Ranges[partition].Stable)], count))
+            {
+                records.ForEach(record => destination.Require(record.Message, $"The message at {record.Position()}"));
+                (taken, count) = (new(partition, taken?.From ?? records[0].Offset, records[^1].Offset + 1), count - records.Count);
+            }
+
+            slices.AddRange(taken is null ? [] : [taken]);
+        }
+
+        List<SystemGap> skipped = [.. source.OfflineGaps, .. source.OpenTransactions];
+        if (slices is [])
+        {
+            throw Plan.Refuse(skipped is [var first, ..]
+                ? $"'{topic}' has no readable messages left to replay. {first.Request}: {first.Why}"
+                : $"'{topic}' has no messages left to replay.");
+        }
+
+        var changes = slices.ConvertAll(each => new SystemChange($"{each.Partition.Partition.Value}:{each.From}–{each.End - 1}", topic, to));
+        return new Plan(changes, ApplyAsync) { Skipped = skipped };
+
+        async Task ApplyAsync()
+        {
+            await foreach (var records in BatchesAsync(slices, Plan.MaxCount))
+            {
+                await CopyAsync(topic, to, records, checkpoints);
+            }
+        }
+    }
+
+    private static string HashOf(KafkaRecord record) => Convert.ToHexStringLower(
+        SHA256.HashData([.. BitConverter.GetBytes(record.UnixMs), .. record.Message.Key ?? [], .. record.Message.Value ?? []]), 0, 12);
+
+    /// <summary>The next offset to replay in each partition. A committed offset wins unless a later commit failed, so that operators can reset it.</summary>
+    private async Task<Dictionary<TopicPartition, long>> ResumeOffsetsAsync(Dictionary<TopicPartition, OffsetRange> ranges, ReplayCheckpoint[] checkpoints)
+    {
+        var commits = (await groups.CommitsAsync(Group, [.. ranges.Keys])).Where(commit => commit.Value <= ranges[commit.Key].High).ToDictionary();
+        var starts = ranges.ToDictionary(range => range.Key, range => Math.Max(range.Value.Low, commits.GetValueOrDefault(range.Key)));
+        var ahead = (from range in ranges
+                     join last in checkpoints on range.Key.Partition.Value equals last.Partition
+                     where !(last.IsCommitted && commits.ContainsKey(range.Key)) && last.Offset >= starts[range.Key] && last.Offset < range.Value.Stable
+                     select (range.Key, last)).ToDictionary();
+        await foreach (var records in BatchesAsync([.. ahead.Select(each => new Slice(each.Key, each.Value.Offset, each.Value.Offset + 1))], ahead.Count))
+        {
+            records.FindAll(record => HashOf(record) == ahead[record.Partition].Hash).ForEach(record => starts[record.Partition] = record.Offset + 1);
+        }
+
+        return starts;
+    }
+
+    /// <summary>Reads up to <paramref name="count"/> records in batches that are neither empty nor unbounded.</summary>
+    private async IAsyncEnumerable<List<KafkaRecord>> BatchesAsync(List<Slice> slices, int count)
+    {
+        while (slices.Count > 0 && count > 0)
+        {
+            var (records, rest, errors) = await topics.FetchAsync(new(slices, count, AheadKiB: 256));
+            if (errors.Count > 0 || (records is [] && rest.Count == slices.Count))
+            {
+                throw new SystemFailure(Budget.GapOf("Fetch", errors.Values.FirstOrDefault()?.Reason ?? Budget.TimedOut));
+            }
+
+            if (records.Count > 0)
+            {
+                yield return records;
+            }
+
+            (slices, count) = (rest, count - records.Count);
+        }
+    }
+
+    private async Task CopyAsync(string topic, string to, List<KafkaRecord> records, ReplayCheckpoints checkpoints)
+    {
+        var copied = 0;
+        try
+        {
+            while (copied < records.Count)
+            {
+                await budget.AskAsync("Produce", CopySomeAsync, timeout: Budget.Patience + ProduceMessage.Timeout);
+            }
+        }
+        catch (SystemFailure failure) when (copied < records.Count)
+        {
+            var at = records[copied].Position();
+            throw new SystemFailure(failure.Gap with { Why = $"{failure.Gap.Why.TrimEnd('.')}. The replay stopped at {at}, and the next one resumes there." });
+        }
+        finally
+        {
+            await SaveProgressAsync(topic, [.. records.Take(copied).GroupBy(record => record.Partition, (_, all) => all.Last())], checkpoints);
+        }
+
+        async Task<int> CopySomeAsync(CancellationToken cancel)
+        {
+            for (var began = Stopwatch.GetTimestamp(); copied < records.Count && Stopwatch.GetElapsedTime(began) < Budget.Patience; copied++)
+            {
+                await kafka.CallAsync(new ProduceMessage(new(to, Partition.Any), records[copied].Message), cancel);
+            }
+
+            return copied;
+        }
+    }
+
+    /// <param name="last">The last copied record of each partition.</param>
+    private async Task SaveProgressAsync(string topic, List<KafkaRecord> last, ReplayCheckpoints checkpoints)
+    {
+        var isCommitted = false;
+        try
+        {
+            await (last is [] ? Task.CompletedTask : groups.CommitAsync(Group, last.ToDictionary(each => each.Partition, each => each.Offset + 1)));
+            isCommitted = true;
+        }
+        finally
+        {
+            await checkpoints.SaveAsync(topic, last.ConvertAll(each => new ReplayCheckpoint(each.Partition.Partition, each.Offset, HashOf(each), isCommitted)));
+        }
+    }
+}

@@ -1,0 +1,109 @@
+using Confluent.Kafka;
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Kafka.Calls;
+using Quorate.Gateway.Kafka.Worker;
+
+namespace Quorate.Gateway.Kafka;
+
+/// <summary>What a consumer would read first from some offset. Compaction, transaction markers and aborted records leave offsets without a record.</summary>
+/// <param name="Offset">The record's offset or, if there was none, the last stable offset at that time.</param>
+internal sealed record Probe(long Offset, bool IsRecord, DateTimeOffset? Time = null);
+
+/// <summary>Polls the offsets of partitions, and probes them at their starts and at the positions of groups.</summary>
+internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics)
+{
+    private const int ProbesPerReading = 32;
+
+    private static readonly TimeSpan FirstDenialPause = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan LongestDenialPause = TimeSpan.FromHours(1);
+
+    private readonly HashSet<TopicPartition> _unreadable = [];
+    private Dictionary<TopicPartition, OffsetRange> _ranges = [];
+    private Dictionary<(TopicPartition Partition, long Offset), Probe> _probes = [];
+    private Dictionary<string, (int Count, long RetryAt)> _denials = [];
+    private string _lastUnmoved = "";
+    private string _lastOther = "";
+
+    public bool HasTransactions => !kafka.IsOld;
+
+    /// <summary>The last known offsets of each partition.</summary>
+    public IReadOnlyDictionary<TopicPartition, OffsetRange> Ranges => _ranges;
+
+    public bool IsCurrent(TopicPartition partition) => _ranges.ContainsKey(partition) && !_unreadable.Contains(partition);
+
+    public bool IsDenied(string topic) => _denials.ContainsKey(topic);
+
+    public Probe? ProbeAt(TopicPartition partition, long offset) => _probes.GetValueOrDefault((partition, offset));
+
+    /// <summary>Whether no committed record can be read from this offset.</summary>
+    public bool IsDrained(TopicPartition partition, long offset) => (ProbeAt(partition, offset)?.Offset ?? offset) >= _ranges[partition].Stable;
+
+    public async Task ReadRangesAsync(Reading reading, Dictionary<string, TopicMetadata> all, IEnumerable<string> names)
+    {
+        var due = names.Where(all.ContainsKey).Select(name => all[name]).ToList();
+        var existing = all.Values.SelectMany(KafkaTopics.PartitionsOf).ToHashSet();
+        _ranges = _ranges.Where(range => existing.Contains(range.Key)).ToDictionary();
+        _denials = _denials.Where(denial => all.ContainsKey(denial.Key)).ToDictionary();
+        _unreadable.IntersectWith(existing);
+        _unreadable.UnionWith(due.SelectMany(KafkaTopics.PartitionsOf));
+        var truncated = new HashSet<TopicPartition>();
+        foreach (var some in due.SelectMany(KafkaTopics.Led).Chunk(KafkaTopics.PartitionsPerRequest))
+        {
+            foreach (var (partition, range) in await reading.OrGapAsync(topics.RangesAsync(some)) ?? [])
+            {
+                truncated.UnionWith(range.High < _ranges.GetValueOrDefault(partition).High ? [partition] : []);
+                _ranges[partition] = range;
+                _unreadable.Remove(partition);
+            }
+        }
+
+        _probes = _probes.Where(probe => !truncated.Contains(probe.Key.Partition)).ToDictionary();
+    }
+
+    public async Task ProbeAsync(Reading reading, IEnumerable<PolledGroup> groups)
+    {
+        var starts = _ranges.Select(range => (range.Key, range.Value.Low)).ToList();
+        var kept = Places(groups.SelectMany(group => group.Commits)).Concat(starts).ToHashSet();
+        _probes = _probes.Where(probe => kept.Contains(probe.Key)).ToDictionary();
+
+        // A probe decides whether a group that does not move is stalled, so those come first. A fetch reads one place of each partition.
+        var polled = groups.Where(group => group.Rows is null).ToList();
+        var turn = InTurn(Places(polled.SelectMany(group => group.Unmoved)), ProbesPerReading, ref _lastUnmoved);
+        turn.AddRange(InTurn(starts.Concat(Places(polled.SelectMany(group => group.Commits))), ProbesPerReading - turn.Count, ref _lastOther));
+        turn = [.. turn.DistinctBy(slice => slice.Partition)];
+        var found = await topics.FetchAsync(new(turn, turn.Count, AheadKiB: 1) { FirstOnly = true, OmitsData = true });
+        foreach (var slice in turn.Except(found.Rest))
+        {
+            _denials.Remove(slice.Partition.Topic);
+            _probes[(slice.Partition, slice.From)] = found.Records.Find(record => record.Partition == slice.Partition) is { } first
+                ? new(first.Offset, IsRecord: true, first.Time())
+                : new(slice.End, IsRecord: false);
+        }
+
+        foreach (var (partition, error) in found.Errors.DistinctBy(each => each.Key.Topic))
+        {
+            // Monitoring works without Read. A denial is a gap once, and afterwards a caveat of the topic's rows.
+            reading.Gaps.UnionWith(IsDenied(partition.Topic) ? [] : [Budget.GapOf("Fetch", $"{partition.Topic}: {error.Reason}")]);
+            if (error.Code == ErrorCode.TopicAuthorizationFailed)
+            {
+                var count = _denials.GetValueOrDefault(partition.Topic).Count;
+                var pause = Backoff.After(count, FirstDenialPause, LongestDenialPause);
+                _denials[partition.Topic] = (count + 1, Environment.TickCount64 + (long)pause.TotalMilliseconds);
+            }
+        }
+    }
+
+    private IEnumerable<(TopicPartition, long)> Places(IEnumerable<KeyValuePair<TopicPartition, long>> commits) =>
+        commits.Where(commit => _ranges.ContainsKey(commit.Key)).Select(commit => (commit.Key, commit.Value));
+
+    private List<Slice> InTurn(IEnumerable<(TopicPartition Partition, long Offset)> places, int most, ref string last)
+    {
+        var due = places.Where(each => NeedsProbe(each.Partition, each.Offset)).DistinctBy(each => each.Partition)
+            .ToDictionary(each => each.Partition.ToString(), each => new Slice(each.Partition, each.Offset, _ranges[each.Partition].Stable));
+        return most == 0 ? [] : Budget.InTurn(due.Keys.Order(StringComparer.Ordinal), most, ref last).ConvertAll(name => due[name]);
+    }
+
+    private bool NeedsProbe(TopicPartition partition, long offset) =>
+        !kafka.IsOld && IsCurrent(partition) && offset >= _ranges[partition].Low && !IsDrained(partition, offset)
+        && ProbeAt(partition, offset) is not { IsRecord: true } && Environment.TickCount64 >= _denials.GetValueOrDefault(partition.Topic).RetryAt;
+}

@@ -1,0 +1,26 @@
+namespace Quorate.Contracts;
+
+/// <summary>Why the values of a row are uncertain or incomplete. Later versions can add reasons.</summary>
+public static class SystemCaveats
+{
+    /// <summary>The group has no committed offset in some or all partitions. Their lag counts from the start of the log.</summary>
+    public const string NoCommit = "no_commit";
+
+    /// <summary>A committed offset is beyond the end of the log. Consumers may skip records until it is reset.</summary>
+    public const string CommitBeyondEnd = "commit_beyond_end";
+
+    /// <summary>The only unread offset of a partition may be a transaction marker instead of a record.</summary>
+    public const string MayBeMarker = "may_be_marker";
+
+    /// <summary>The gateway cannot read the lag of this type of group, such as a share group.</summary>
+    public const string UnsupportedGroup = "unsupported_group";
+
+    /// <summary>The gateway may not read this topic. Timestamps are unknown, and transaction markers and aborted records count as lag.</summary>
+    public const string ReadDenied = "read_denied";
+
+    /// <summary>No known consumer group reads this topic, so its messages do not count as backlog.</summary>
+    public const string NoGroup = "no_group";
+
+    /// <summary>The topic's min.insync.replicas could not be read, so the partition may reject writes.</summary>
+    public const string MinInSyncUnknown = "min_in_sync_unknown";
+}

@@ -1,0 +1,101 @@
+using System.Diagnostics;
+using Microsoft.Extensions.Logging.Abstractions;
+using Quorate.Client;
+using Quorate.Gateway.Kafka;
+using Quorate.Gateway.Kafka.Worker;
+using Quorate.Gateway.Systems;
+using Quorate.Gateway.Tests.Processes;
+
+namespace Quorate.Gateway.Tests.Systems;
+
+/// <summary>The child process that runs the Kafka client.</summary>
+[Trait("Category", "Slow")]
+public sealed class KafkaWorkerTests : IDisposable
+{
+    private readonly StubKafka _kafka = new();
+    private readonly string _directory = Directory.CreateTempSubdirectory("quorate-kafka-").FullName;
+
+    public void Dispose()
+    {
+        _kafka.Dispose();
+        Directory.Delete(_directory, recursive: true);
+    }
+
+    [Fact]
+    public async Task Worker_KilledAndFrozenWhileLocksAreTaken_IsRestarted_AndNeverOutlivesTheGateway()
+    {
+        _kafka.Create("orders");
+        _kafka.Grant(DocumentedPermissions.Systems, "Monitor depth and lag");
+        await using var gateway = await GatewayServer.StartAsync(_directory, "--Cluster:Embedded:Nodes=1");
+        var (client, locks) = (new QuorateClient(gateway.Http), 0);
+        Assert.Empty(Children());
+        await client.PutSystemAsync("k", $"kafka://{_kafka.Address}");
+        await UntilAsync(SystemStates.Ok);
+        Assert.EndsWith($"Quorate.Gateway.dll\0{KafkaWorker.Verb}\0", Read(Worker().Id, "cmdline"));
+        Assert.Contains("librdkafka", Read(Worker().Id, "maps"));
+
+        Worker().Kill();
+        await UntilAsync(SystemStates.Unknown, "exited with code 137");
+        await UntilAsync(SystemStates.Ok);
+        Worker().Stop();
+        await UntilAsync(SystemStates.Unknown, "not respond");
+        await UntilAsync(SystemStates.Ok);
+
+        Assert.DoesNotContain("librdkafka", Read(gateway.Id, "maps"));
+        await GuardedFixture.RefusedAsync(ErrorCodes.LockHeld, client.AcquireLockAsync("lock-0", new AcquireLockRequest("other")));
+        using var last = Worker();
+        last.Stop();
+        await gateway.KillAsync();
+        await Eventually.HoldsAsync(() => Read(last.Id, "cmdline") == "");
+
+        Process Worker() => Process.GetProcessById(Children().Single());
+
+        IEnumerable<int> Children() => Process.GetProcesses().Select(each => each.Id).Where(id => Read(id, "status").Contains($"PPid:\t{gateway.Id}\n"));
+
+        Task UntilAsync(string state, string reason = "") => Eventually.HoldsAsync(async () =>
+        {
+            await client.AcquireLockAsync($"lock-{locks++}", new AcquireLockRequest("test", TtlMs: 600_000));
+            return (await client.ListSystemRowsAsync<SystemQueue>("k")).Items.SingleOrDefault()?.State == state
+                && (await gateway.Http.GetStringAsync(Routes.Systems)).Contains(reason);
+        });
+    }
+
+    [Theory]
+    [InlineData(null, false)]
+    [InlineData("missing.dll", false)]
+    [InlineData("quorate.dll", true)]
+    public async Task Worker_RunsInTheCommandLineTool_OrInProcessWhereNoChildStarts(string? assembly, bool isChild)
+    {
+        using var supervisor = new KafkaSupervisor(
+            () => assembly is null ? null : new("dotnet", [Path.Combine(AppContext.BaseDirectory, assembly), KafkaWorker.Verb]),
+            new ShortDelays(),
+            NullLogger<KafkaSupervisor>.Instance);
+        await using (var watch = SystemWatch.Of("k", $"kafka://{_kafka.Address}", isKept: false, [new KafkaBackend(supervisor)], default))
+        {
+            await Eventually.HoldsAsync(watch.ReadAsync);
+            Assert.Equal(("broker-1", isChild), (watch.Picture.Rows[SystemFacets.Members].Single().Name, supervisor.ProcessId is not null));
+        }
+
+        await Eventually.HoldsAsync(() => supervisor.ConnectAsync().IsFaulted && supervisor.ProcessId is null);
+    }
+
+    /// <returns>Empty if the process has ended.</returns>
+    private static string Read(int process, string file)
+    {
+        try
+        {
+            return File.ReadAllText($"/proc/{process}/{file}");
+        }
+        catch (IOException)
+        {
+            return "";
+        }
+    }
+
+    /// <summary>Shortens the backoff and the wait of an unused worker, but not the periodic check for a hang.</summary>
+    private sealed class ShortDelays : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            base.CreateTimer(callback, state, period == Timeout.InfiniteTimeSpan ? dueTime / 100 : dueTime, period);
+    }
+}

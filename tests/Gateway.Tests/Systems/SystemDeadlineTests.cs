@@ -1,0 +1,51 @@
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Api.Problems;
+using Quorate.Gateway.Systems;
+
+namespace Quorate.Gateway.Tests.Systems;
+
+/// <summary>Deadlines hold against a fake client library that blocks its thread and ignores cancellation.</summary>
+public sealed class SystemDeadlineTests : IDisposable
+{
+    private readonly HangingSystem _system = new();
+
+    public void Dispose() => _system.Responds.Set();
+
+    [Fact]
+    public async Task Request_ThatBlocks_TimesOut()
+    {
+        using var budget = new Budget(default);
+
+        var asked = budget.AskAsync("INFO", _ => _system.CallAsync(), timeout: TimeSpan.FromMilliseconds(100));
+
+        Assert.Equal(new("INFO", Budget.TimedOut), (await Assert.ThrowsAsync<SystemFailure>(() => asked.WaitAsync(Eventually.Deadline))).Gap);
+    }
+
+    [Fact]
+    public async Task Poll_ThatIsOverdue_IsDown_AndShutdownWaitsNeitherForItNorForARequest()
+    {
+        var watch = new SystemWatch("s", "redis", "", [], isKept: false, budget => new(_system, budget)) { Grace = TimeSpan.FromMilliseconds(50) };
+        _system.Responds.Set();
+        watch.Start(() => { });
+        await Eventually.HoldsAsync(() => watch.View.Freshness == SystemFreshness.Live);
+
+        _system.Responds.Reset();
+        watch.Refresh();
+        await Eventually.HoldsAsync(() => watch.View is { Freshness: SystemFreshness.Down, Gaps: [{ Why: "The poll is overdue." }] });
+        var request = watch.UseAsync(system => system.Get<Budget>().AskAsync("GET", _ => _system.CallAsync(), timeout: TimeSpan.FromHours(1)), default);
+
+        await watch.DisposeAsync().AsTask().WaitAsync(Eventually.Deadline);
+        await Assert.ThrowsAsync<RefusedRequestException>(() => request.WaitAsync(Eventually.Deadline));
+    }
+
+    private sealed class HangingSystem : ISystemMonitor, IDisposable
+    {
+        public ManualResetEventSlim Responds { get; } = new();
+
+        public Task<bool> CallAsync() => Task.FromResult(Responds.Wait(Eventually.Deadline * 2));
+
+        public Task ReadAsync(Reading reading) => CallAsync();
+
+        public void Dispose() => CallAsync();
+    }
+}
