@@ -8,19 +8,13 @@ cd "$(dirname "$0")/.."
 [ $# -gt 0 ] || set -- linux-x64 linux-arm64 osx-arm64 osx-x64 win-x64
 rm -rf artifacts/release
 
-native=$(dotnet msbuild src/Cli -getProperty:NETCoreSdkPortableRuntimeIdentifier)
-[[ $native = linux-* ]] && { command -v clang || command -v gcc; } >/dev/null || native=
+# Adds the commit and links to the sources.
+export ContinuousIntegrationBuild=true
 
-dotnet pack -v quiet -o artifacts/release -p:PrecompiledPlatforms="$*"
+# The tool has one package for each platform, and a portable one for all others.
+ToolPackageRuntimeIdentifiers="$(printf '%s;' "$@")any" dotnet pack -v quiet -o artifacts/release
 for platform; do
   case $platform in win-*) ending=.exe ;; *) ending= ;; esac
-  dotnet publish src/Cli -v quiet -r "$platform" -o "artifacts/publish/$platform"
-  cp "artifacts/publish/$platform/quorate$ending" "artifacts/release/quorate-$platform$ending"
-  if [ "$platform" = "$native" ]; then
-    dotnet publish deploy/native -v quiet -r "$platform" -o "artifacts/native/$platform"
-    deploy/native/bundle.sh "artifacts/native/$platform/quorate" "artifacts/publish/$platform/quorate" >"artifacts/release/quorate-$platform"
-  elif [[ $platform = linux-* ]]; then
-    echo "quorate-$platform starts more slowly than it could: native code needs a $platform machine with clang or gcc." >&2
-  fi
+  deploy/single-file.sh "$platform" "artifacts/release/quorate-$platform$ending"
 done
 cd artifacts/release && openssl dgst -sha256 -r -- * | tee ../SHA256SUMS && mv ../SHA256SUMS .

@@ -1,13 +1,11 @@
 # For `docker compose up` on a machine without the .NET SDK. The same layout as deploy/Image.targets gives, and a HEALTHCHECK, which the SDK cannot write.
 FROM --platform=$BUILDPLATFORM mcr.microsoft.com/dotnet/sdk:10.0 AS build
-ARG BUILDPLATFORM
-ARG TARGETPLATFORM
+ARG TARGETARCH
 WORKDIR /source
 COPY . .
-# Precompiled code runs only on the build machine's platform.
-RUN precompile=$([ "$BUILDPLATFORM" = "$TARGETPLATFORM" ] && echo true || echo false) \
- && dotnet publish src/Cluster/Node -o /out/node -p:UseAppHost=false -p:Precompile="$precompile" \
- && dotnet publish src/Gateway -o /out/gateway -p:UseAppHost=false -p:Precompile="$precompile"
+RUN platform=linux-$(echo "$TARGETARCH" | sed s/amd64/x64/) \
+ && dotnet publish src/Cluster/Node -r "$platform" -o /out/node -p:UseAppHost=false \
+ && dotnet publish src/Gateway -r "$platform" -o /out/gateway -p:UseAppHost=false
 
 FROM mcr.microsoft.com/dotnet/aspnet:10.0 AS base
 RUN install -d -o 1654 -g 1654 -m 700 /data
@@ -15,12 +13,16 @@ USER 1654
 
 FROM base AS node
 LABEL org.opencontainers.image.title="quorate/node" org.opencontainers.image.description="A node of a Quorate cluster"
+# The minimum budget of generation 0, in hexadecimal: 8 MiB.
+ENV DOTNET_GCgen0size=800000
 COPY --from=build /out/node /app
 HEALTHCHECK --interval=5s --timeout=10s --start-period=2m CMD ["dotnet", "/app/quorate-node.dll", "probe", "http://127.0.0.1:7080/healthz/ready"]
 ENTRYPOINT ["dotnet", "/app/quorate-node.dll"]
 
 FROM base AS gateway
 LABEL org.opencontainers.image.title="quorate/gateway" org.opencontainers.image.description="The API and console of a Quorate cluster"
+# The minimum budget of generation 0, in hexadecimal: 32 MiB.
+ENV DOTNET_GCgen0size=2000000
 COPY --from=build /out/gateway /app
 HEALTHCHECK --interval=5s --timeout=10s --start-period=2m CMD ["dotnet", "/app/quorate-node.dll", "probe", "http://127.0.0.1:5080/healthz/ready"]
 ENTRYPOINT ["dotnet", "/app/Quorate.Gateway.dll"]

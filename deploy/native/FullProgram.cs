@@ -6,7 +6,7 @@ using System.Text;
 namespace Quorate.Cli;
 
 /// <summary>
-/// The single-file build of src/Cli, which contains the gateway and the .NET runtime. deploy/release.sh appends it to this program, followed by a trailer:
+/// The single-file build of src/Cli, which contains the gateway and the .NET runtime. deploy/single-file.sh appends it to this program, with a trailer:
 /// its length as 20 decimal digits, and its SHA-256 digest as 64 hexadecimal digits.
 /// </summary>
 internal static class FullProgram

@@ -7,7 +7,4 @@ public sealed class WarmupTests
 {
     [Fact]
     public void Run_Failover_ComesToItsEnd() => Assert.True(Warmup.Run());
-
-    [Fact]
-    public void CompileFailover_AllListedTypes_Succeeds() => Assert.Null(Record.Exception(Warmup.CompileFailover));
 }

@@ -34,7 +34,6 @@ internal static class RunCommand
         using var probes = settings.Probes is { } address ? Probes.Serve(address, node) : null;
         node.Start();
         Introduce(settings, node);
-        new Thread(Warmup.CompileFailover) { Name = "warm-up", IsBackground = true }.Start();
 
         if (end.Task.GetAwaiter().GetResult() is { } reason)
         {

@@ -13,7 +13,7 @@ namespace Quorate.Node.Commands;
 /// commits a write. The runtime compiles code when it is first used, and for most processes the first election they win is the
 /// one after a crash, when every millisecond is one without a leader. Nothing of it is kept.
 /// </summary>
-internal static partial class Warmup
+internal static class Warmup
 {
     private const int MaxMessages = 1_000;
 
