@@ -7,10 +7,13 @@ usage() {
   cat <<'TEXT'
 Usage: ./test.sh [--quick] [AREA]
 
-Builds with the analyzers, runs ./lint.sh and runs every test once. On Debian and Ubuntu it installs
-missing servers and tools when it runs as root, or through sudo with CI=true. It starts no
-system service. If micromamba is present, it installs helm, rclone and Valkey under artifacts/.
-It installs anvil there with npm.
+Builds with the analyzers and with warnings as errors, runs ./lint.sh and runs every test once.
+It needs Linux, the .NET 10 SDK, curl and openssl. A test that lacks an optional program is skipped,
+and the report says how to install that program.
+
+On Debian and Ubuntu it installs missing servers and tools when it runs as root, or through sudo with
+CI=true. It starts no system service. It installs anvil into its cache with npm. If micromamba is
+present, it also installs helm, rclone, Valkey and the oldest supported .NET SDK there.
 
   --quick  Leave out e2e/, external servers and tests marked [Trait("Category", "Slow")].
            Installs no system packages.
@@ -20,7 +23,8 @@ It installs anvil there with npm.
 
 Environment:
   QUORATE_HISTORIES   Directory of recorded histories for the linearizability checker.
-  QUORATE_TEST_HANG   How long a project may go without finishing a test (default 10m).
+  QUORATE_TEST_CACHE  Absolute path for tools and builds of earlier releases (default ~/.cache/quorate-tests).
+  QUORATE_TEST_HANG   How long a project may go without finishing a test (default 15m).
 
 The last line is "N passed, N failed, N skipped". Results are in artifacts/test-results.
 Exit code: 0 if nothing failed; 1 after a failure, crash, hang or missing result; 2 for a usage error.
@@ -30,13 +34,16 @@ TEXT
 export DOTNET_CLI_UI_LANGUAGE=en DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_SKIP_FIRST_TIME_EXPERIENCE=1
 # Most processes here are too short-lived to gain from profiling or early recompilation, and no core is free to spin on.
 export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=800 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
-PATH=$PWD/artifacts/anvil/bin:$PWD/artifacts/helm/bin:$PWD/artifacts/rclone/bin:$PATH:/usr/sbin:$PWD/artifacts/valkey-server/bin
+cache=${QUORATE_TEST_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/quorate-tests}
+PATH=$cache/anvil/bin:$cache/helm/bin:$cache/rclone/bin:$PATH:/usr/sbin:$cache/valkey-server/bin
 configuration=Release
 results=artifacts/test-results
-quick='' area='' filter='' projects=()
+quick='' area='' filter='' projects=() runs=()
 passed=0 failed=0 skipped=0
 
 say() { printf '\n== %s\n' "$*"; }
+
+note() { echo "$*" >>"$results/notes"; }
 
 give_up() { # message, exit code
   wait
@@ -90,12 +97,8 @@ is_named() { # project file: whether the area is its name or its directory
 
 select_projects() {
   local project all=() stem=${area%s}
-  # The longest come first, so that the lanes finish together.
   [ -n "$quick" ] || all=(e2e/*.csproj)
-  all+=(tests/Gateway.Tests/*.csproj)
-  for project in tests/*.Tests/*.csproj; do
-    [[ $project = tests/Gateway.Tests/* ]] || all+=("$project")
-  done
+  all+=(tests/*.Tests/*.csproj)
   [ -z "$quick" ] || filter='Category!=Slow'
   for project in "${all[@]}"; do
     if [ -z "$area" ] || is_named "$project"; then projects+=("$project"); fi
@@ -109,6 +112,25 @@ select_projects() {
     fi
   done
   if [ -z "$stem" ] || [ ${#projects[@]} -eq 0 ]; then no_match; fi
+}
+
+# Each run is "name project filter". e2e/ is too long for one lane, so the classes with a browser run apart from all others.
+# The longest runs come first, so that the lanes finish together.
+plan_runs() {
+  local project name browser first=() rest=()
+  for project in "${projects[@]}"; do
+    name=$(basename "$project" .csproj)
+    if [[ $project = e2e/* && -z $filter ]]; then
+      browser=$(grep -rh --include='*Tests.cs' 'class .*Chromium browser' e2e | sed -E 's/.*class (\w+).*/FullyQualifiedName~.\1./' | paste -sd'|')
+      first+=("$name $project $(sed 's/~/!~/g; s/|/\&/g' <<<"$browser")")
+      rest+=("$name.Browser $project $browser")
+    elif [[ $name =~ \.(Gateway|Node)\. ]]; then
+      first+=("$name $project $filter")
+    else
+      rest+=("$name $project $filter")
+    fi
+  done
+  runs=("${first[@]}" "${rest[@]}")
 }
 
 no_match() { give_up "No test matches '$area'${quick:+ with --quick}. See ./test.sh --help." 2; }
@@ -131,6 +153,7 @@ find_missing() {
   need default-jre-headless java
   need etcd-client etcdctl
   need etcd-server etcd
+  need build-essential gcc
   need git git
   need haproxy haproxy
   need mypy mypy
@@ -178,29 +201,38 @@ install_debian_packages() {
 }
 
 # For optional tools that Debian lacks, or has in too old a version. Their tests are skipped without them.
-install_from_conda_forge() { # command, package
-  command -v "$1" >/dev/null || ! command -v micromamba >/dev/null ||
-    micromamba create -y -q -p "$PWD/artifacts/$1" -c conda-forge "$2" >/dev/null || say "micromamba could not install $2"
+install_from_conda_forge() { # directory in the cache, package, command
+  command -v "${3:-$1}" >/dev/null && return
+  if ! command -v micromamba >/dev/null; then
+    note "$2 is missing. Put micromamba on PATH, and ./test.sh installs it from conda-forge."
+  elif ! micromamba create -y -q -p "$cache/$1" -c conda-forge "$2" >/dev/null; then
+    rm -rf "${cache:?}/$1"
+    note "$2 is missing. This command failed: micromamba create -p '$cache/$1' -c conda-forge $2"
+  fi
 }
 
 # The package's install script is not needed: its dependency for this platform contains the program.
 install_anvil() {
-  local folder=$PWD/artifacts/anvil
-  command -v anvil >/dev/null || ! command -v npm >/dev/null || {
-    mkdir -p "$folder/bin" && npm install --prefix "$folder" --silent --ignore-scripts --no-audit --no-fund @foundry-rs/anvil@1.7.1 &&
+  local folder=$cache/anvil
+  command -v anvil >/dev/null || {
+    command -v npm >/dev/null && mkdir -p "$folder/bin" &&
+      npm install --prefix "$folder" --silent --ignore-scripts --no-audit --no-fund @foundry-rs/anvil@1.7.1 &&
       cp "$folder"/node_modules/@foundry-rs/anvil-*/bin/anvil "$folder/bin/"
-  } || say "npm could not install anvil"
+  } || note "anvil is missing. Install npm, and ./test.sh installs @foundry-rs/anvil with it."
 }
 
 install_programs() {
+  local sdk
+  sdk=$(sed -n 's/.*"version": "\(.*\)".*/\1/p' global.json)
   install_debian_packages || return
+  [[ ${projects[0]} != e2e/* ]] || install_from_conda_forge "dotnet-$sdk" "dotnet=$sdk" "$cache/dotnet-$sdk/lib/dotnet/dotnet"
   install_from_conda_forge helm kubernetes-helm
   install_from_conda_forge rclone rclone
   install_from_conda_forge valkey-server valkey-server
   install_anvil
   find_missing
   if [ ${#missing[@]} -gt 0 ]; then
-    echo "Tests that need these packages were skipped or left out, because they are not installed: ${missing[*]}" >>"$results/notes"
+    note "Tests that need a missing package were skipped or left out. On Debian, run: sudo apt-get install ${missing[*]}"
   elif [ "${CI:-}" = true ]; then
     export QUORATE_TEST_SERVERS=required
   fi
@@ -208,14 +240,22 @@ install_programs() {
 
 # Execution
 
-# Most tests wait more than they compute, so two lanes share the projects: each takes the next one that is unclaimed.
+# The tests of e2e/ run what users deploy. It is precompiled, so each of their many processes also starts sooner.
+publish_programs() {
+  export QUORATE_TEST_PROGRAMS=$PWD/artifacts/programs
+  rm -rf "$QUORATE_TEST_PROGRAMS" &&
+    dotnet publish src/Gateway -o "$QUORATE_TEST_PROGRAMS" -v quiet &&
+    dotnet publish src/Cli -o "$QUORATE_TEST_PROGRAMS/cli" -v quiet
+}
+
+# Most tests wait more than they compute, so two lanes share the runs: each takes the next one that is unclaimed.
 run_lane() {
-  local project name
-  for project in "${projects[@]}"; do
-    name=$(basename "$project" .csproj)
+  local run name project filter
+  for run in "${runs[@]}"; do
+    read -r name project filter <<<"$run"
     mkdir "$results/$name" 2>/dev/null || continue
-    phase "$name" dotnet test "$(dirname "$project")/bin/$configuration/net10.0/$name.dll" --nologo ${filter:+--filter "$filter"} \
-      --blame-hang-timeout "${QUORATE_TEST_HANG:-10m}" --blame-hang-dump-type none \
+    phase "$name" dotnet test "$(dirname "$project")/bin/$configuration/net10.0/$(basename "$project" .csproj).dll" --nologo ${filter:+--filter "$filter"} \
+      --blame-hang-timeout "${QUORATE_TEST_HANG:-15m}" --blame-hang-dump-type none \
       --results-directory "$results" --logger "trx;LogFileName=$name.trx" --logger "console;verbosity=minimal" >"$results/$name/output" 2>&1
     printf '\n== %s\n%s\n' "$name" "$(cat "$results/$name/output")"
   done
@@ -255,7 +295,21 @@ evaluate_project() { # project name
   fi
 }
 
+slowest_classes() {
+  cat "$results"/*.trx 2>/dev/null | LC_ALL=C awk '
+    /<UnitTestResult / && match($0, / duration="[^"]*/) {
+      split(substr($0, RSTART + 11, RLENGTH - 11), time, ":")
+      match($0, / testName="[^"(]*/)
+      class = substr($0, RSTART + 11, RLENGTH - 11)
+      sub(/\.[^.]*$/, "", class)
+      seconds[class] += time[1] * 3600 + time[2] * 60 + time[3]
+    }
+    END { for (class in seconds) printf "%5.0f s  %s\n", seconds[class], class }' | sort -rn | sed -n 1,20p
+}
+
 report() {
+  say "The 20 slowest classes (the sum of their tests, without fixtures)"
+  slowest_classes
   say "Time (projects run two at a time)"
   cat "$results/times"
   printf '%5d s  in total\n' "$SECONDS"
@@ -266,10 +320,13 @@ report() {
 }
 
 main() {
-  local project build target=Admin.sln
+  local run build target=Admin.sln
   parse_arguments "$@"
   select_projects
+  plan_runs
   command -v dotnet >/dev/null || give_up "The .NET 10 SDK is missing: https://dotnet.microsoft.com/download"
+  # The programs' launchers do not search PATH for .NET.
+  export DOTNET_ROOT=${DOTNET_ROOT:-$(dotnet --list-runtimes | sed -n '1s|.*\[\(.*\)/shared/.*|\1|p')}
   { rm -rf "$results" && mkdir -p "$results"; } || give_up "Cannot create $results."
   trap 'stop_descendants $$; give_up "Interrupted."' INT TERM
 
@@ -279,20 +336,21 @@ main() {
   build=$!
   if [ -n "$quick" ]; then
     export QUORATE_TEST_SERVERS=off
-    echo "--quick leaves out e2e/, external servers and slow tests." >>"$results/notes"
+    note "--quick leaves out e2e/, external servers and slow tests."
   else
     phase install install_programs || give_up "apt-get could not install: ${missing[*]}"
   fi
   [ -n "$area" ] || phase lint ./lint.sh || fail "./lint.sh"
   wait $build || give_up "The build failed."
+  [[ ${projects[0]} != e2e/* ]] || phase publish publish_programs || give_up "The publish failed."
 
   say "Testing"
   run_lane &
   run_lane &
   wait
 
-  for project in "${projects[@]}"; do
-    evaluate_project "$(basename "$project" .csproj)"
+  for run in "${runs[@]}"; do
+    evaluate_project "${run%% *}"
   done
   [ $((passed + failed + skipped)) -gt 0 ] || no_match
   report

@@ -11,7 +11,7 @@ internal static class CliPart
 {
     public const string Title = "Command line";
 
-    private const string Build = "Release build";
+    private const string Build = ".NET tool";
 
     /// <summary>Runs for each round.</summary>
     private const int Runs = 3;

@@ -23,14 +23,22 @@ internal sealed class Workspace : IDisposable
     /// <summary>The name of a system in reports.</summary>
     public string Named(string system) => Version is null ? system : $"{Version}, {system}";
 
-    /// <summary>An executable of this repository, from the same configuration as this program.</summary>
+    /// <summary>A program as it is published. Versions up to 0.2.0 precompiled their build output, which is used instead.</summary>
     /// <exception cref="BenchException">It has not been built.</exception>
     public string Executable(string project, string name)
     {
         var framework = new DirectoryInfo(Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory));
-        var path = Path.Combine(Repository, project, "bin", framework.Parent!.Name, framework.Name, name);
+        var path = project != "bench" && File.Exists(Path.Combine(Repository, "deploy/Platform.targets"))
+            ? Path.Combine(Repository, "artifacts/programs", project == "src/Cli" ? "cli" : "", name)
+            : Path.Combine(Repository, project, "bin", framework.Parent!.Name, framework.Name, name);
         return File.Exists(path) ? path : throw new BenchException($"{path} is missing: build it first, as bench/compare.sh does");
     }
+
+    /// <summary>The variables that this version's systemd unit sets, and those that make the process report its usage.</summary>
+    /// <param name="unit"><c>node</c> or <c>gateway</c>.</param>
+    public Dictionary<string, string> EnvironmentOf(string unit) => File.ReadLines(Path.Combine(Repository, $"deploy/systemd/quorate-{unit}.service"))
+        .Select(line => line.Split('=', 3)).Where(parts => parts is ["Environment", _, _]).Select(parts => KeyValuePair.Create(parts[1], parts[2]))
+        .Concat(Peers.Usage.Reporting).ToDictionary();
 
     /// <summary>Makes a directory for one process.</summary>
     public string Folder(string name) => Directory.CreateDirectory(Path.Combine(_directory, name)).FullName;

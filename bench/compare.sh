@@ -35,6 +35,9 @@ fi
 
 printf 'Building\n' >&2
 dotnet build "$repository/bench/Quorate.Bench.csproj" -c Release --nologo -v quiet >&2
+rm -rf "$repository/artifacts/programs"
+dotnet publish "$repository/src/Gateway" -o "$repository/artifacts/programs" --nologo -v quiet >&2
+dotnet publish "$repository/src/Cli" -o "$repository/artifacts/programs/cli" --nologo -v quiet >&2
 # The load that the build leaves behind is not to be taken for somebody else's.
 for _ in $(seq 36); do
   awk '{ exit !($1 < 0.9) }' /proc/loadavg && break

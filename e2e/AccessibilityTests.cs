@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Quorate.EndToEnd;
 
-/// <summary>axe finds nothing serious or critical on any page, panel or dialog.</summary>
+/// <summary>axe finds nothing serious or critical on any page, panel or dialog. The same visit checks that the Chinese texts fit.</summary>
 [Collection(SharedCollection.Name)]
 public sealed class AccessibilityTests(SharedGateway shared, Chromium browser)
 {
@@ -16,7 +16,7 @@ public sealed class AccessibilityTests(SharedGateway shared, Chromium browser)
     {
         await _gateway.PutAsync("axe/key", new { a = 1 });
         await _gateway.Client.AcquireLockAsync("axe/lock", new AcquireLockRequest("erin", TtlMs: 300_000));
-        await using var tab = await browser.OpenAsync(_gateway, "/");
+        await using var tab = await browser.OpenAsync(_gateway, "/", Look.Chinese);
         await CheckAsync(tab, "overview");
 
         await tab.TestId("command-palette-open").ClickAsync();
@@ -120,18 +120,25 @@ public sealed class AccessibilityTests(SharedGateway shared, Chromium browser)
         await Expect(tab.TestId("cache-value")).ToBeVisibleAsync();
         await CheckAsync(tab, "cache with panel");
 
+        foreach (var page in (string[])["/blobs", "/queues/detail?queue=axe/queue&view=configuration", "/kv?create=true"])
+        {
+            await tab.GoAsync(page);
+            await tab.ExpectFitsAsync(page);
+        }
+
         await _gateway.Client.ForceReleaseLockAsync("axe/lock");
     }
 
     [BrowserTheory]
     [InlineData("<button></button>", "Light:\nbutton-name")]
     [InlineData("<style>@media (prefers-color-scheme: dark) { p { color: #eee } }</style><p>Faint text</p>", "Dark:\ncolor-contrast")]
+    [InlineData("<p style='width: 200vw'>Text</p>", "Wider than its window")]
     public async Task Check_ofAPageWithAViolation_fails(string body, string expected)
     {
         await using var tab = await browser.OpenBlankAsync(_gateway.Address);
         await tab.Page.SetContentAsync($"<html lang=en><title>Test</title><main>{body}</main></html>");
 
-        Assert.Contains(expected, (await Assert.ThrowsAsync<Xunit.Sdk.TrueException>(() => CheckAsync(tab, "test"))).Message);
+        Assert.Contains(expected, (await Assert.ThrowsAnyAsync<Xunit.Sdk.XunitException>(() => CheckAsync(tab, "test"))).Message);
     }
 
     /// <summary>In the dark only colours differ.</summary>
@@ -143,5 +150,7 @@ public sealed class AccessibilityTests(SharedGateway shared, Chromium browser)
             var grave = await Axe.ViolationsAsync(tab, rules, Grave);
             Assert.True(grave.Length == 0, $"{page}, {scheme}:\n{string.Join('\n', grave)}");
         }
+
+        await tab.ExpectFitsAsync(page);
     }
 }

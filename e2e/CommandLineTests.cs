@@ -23,14 +23,14 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
     public async Task Token_forAGatewayOnThisMachine_isNotHandedToTheProxy() =>
         Assert.Equal("0", await terminal.RunAsync($"http_proxy=http://127.0.0.1:{FreePort.Next()} no_proxy=example.org code quorate status"));
 
-    /// <summary>As printed, but for the port and the home directory, and without building again.</summary>
+    /// <summary>As printed, but for the port and the home directory, and without building the sample again.</summary>
     [Fact]
     public async Task Readme_installsTheTool_whichServesTheConsole_andGuardsAJob()
     {
         var (address, built) = ($"localhost:{FreePort.Next()}", $"--no-build -c {Paths.Configuration}");
         var blocks = Terminal.Blocks("README.md");
         var script = $"""
-            cd {Paths.Repository}; unset QUORATE_URL QUORATE_TOKEN
+            cd '{Paths.Repository}'; unset QUORATE_URL QUORATE_TOKEN
             {blocks[0]}
             PATH=$QUORATE_HOME/tools:$PATH
             quorate dev --urls http://{address} > $QUORATE_HOME/banner &
@@ -39,14 +39,15 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
             {blocks[1]}
             cd $QUORATE_HOME; echo 'echo by cron' > report.sh; chmod +x report.sh
             env -i PATH=/usr/bin:/bin QUORATE_HOME=$PWD DOTNET_ROOT=$(dirname $(realpath $(which dotnet))) sh -c '{Terminal.Blocks("README.md", "crontab")[0].Split("* ")[^1].Replace("~/.dotnet", ".")}'
-            cd {Paths.Repository}
+            cd '{Paths.Repository}'
             {blocks[2]}
             kill $!; wait $!
             """;
 
         Assert.Contains(await File.ReadAllTextAsync(Paths.Repository + "samples/Hello/Program.cs"), await File.ReadAllTextAsync(Paths.Repository + "README.md"));
         Assert.Matches(@"Only I am here, with token \d+\. by cron Only I am here.*fencingToken", await terminal.RunAsync(script
-            .Replace("dotnet pack", $"dotnet pack {built}").Replace("dotnet run", $"dotnet run {built}").Replace("--global", "--tool-path $QUORATE_HOME/tools")
+            .Replace("dotnet pack", $"dotnet pack -c {Paths.Configuration}").Replace("dotnet run", $"dotnet run {built}")
+            .Replace("--global", "--tool-path $QUORATE_HOME/tools")
             .Replace("~/.quorate", "$QUORATE_HOME").Replace("localhost:5080", address)));
     }
 
@@ -85,7 +86,7 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
         touch go; code wait $holder
         """));
 
-    [Fact]
+    [ServerFact("python3")]
     public async Task Doctor_withoutAQuorum_saysWhatToDo_andBundlesNoSecret()
     {
         await using var gateway = await Gateway.StartAsDeliveredAsync("--nodes", "1", "--Archive:Enabled", "false");

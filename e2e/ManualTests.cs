@@ -194,7 +194,7 @@ public sealed partial class ManualTests : IAsyncLifetime
         return await output;
     }
 
-    private ProcessStartInfo Shell(string command) => new("bash", ["-c", "exec " + command.Replace("quorate-node ", $"dotnet {Paths.NodeAssembly} ")])
+    private ProcessStartInfo Shell(string command) => new("bash", ["-c", "exec " + command.Replace("quorate-node ", $"dotnet '{Paths.NodeAssembly}' ")])
     {
         WorkingDirectory = _directory.Path,
         RedirectStandardOutput = true,

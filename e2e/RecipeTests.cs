@@ -94,7 +94,7 @@ public sealed class RecipeTests(Terminal terminal) : IClassFixture<Terminal>
 
         Assert.Equal("0 3 2", await terminal.RunAsync($"""
             export PGHOST={connection.Host} PGPORT={connection.Port} PGUSER={connection.Username}
-            psql -q -f {Paths.Repository}src/Client/Quorate.Client.PostgreSql/fence.sql -c 'create table prices as select 0 as cents'
+            psql -q -f '{Paths.Repository}src/Client/Quorate.Client.PostgreSql/fence.sql' -c 'create table prices as select 0 as cents'
             paused=$(quorate lock prices -- env | grep -E '^QUORATE_(LOCK|FENCING)')
             code quorate lock prices -- fenced-write.sh 'update prices set cents = 2'
             code env $paused fenced-write.sh 'update prices set cents = 1'

@@ -1,6 +1,7 @@
 namespace Quorate.EndToEnd;
 
 /// <summary>No page is wider than its window. With <c>SCREENSHOTS=true</c>, each is saved in artifacts/screenshots.</summary>
+/// <remarks>This is each page's one visit in English. <see cref="AccessibilityTests"/> checks the width in Chinese.</remarks>
 [Collection(OwnGatewayCollection.Name)]
 public sealed class ScreenshotTests(Chromium browser)
 {
@@ -46,29 +47,21 @@ public sealed class ScreenshotTests(Chromium browser)
     public async Task Pages_inEveryLook_fitTheirWindow()
     {
         await using var gateway = await Gateway.StartAsDeliveredAsync("--demo", "--nodes", "3");
-        var tooWide = new List<string>();
-        foreach (var look in Look.All)
+        Look[][] visits = Look.WantsPictures ? [.. Look.All.Select(look => new[] { look })] : [[Look.Phone, Look.Light]];
+        foreach (var looks in visits)
         {
-            await using var tab = await browser.OpenAsync(gateway, "/", look);
+            await using var tab = await browser.OpenAsync(gateway, "/", looks[0]);
             foreach (var (name, path, ready) in Pages)
             {
-                await tab.GoAsync(path);
-                await Expect(ready == "data" ? tab.Page.Locator(".data-table") : tab.TestId(ready).First).ToBeVisibleAsync();
-                if (ready == "node-graph")
+                foreach (var look in looks)
                 {
-                    await Expect(tab.TestId(ready)).ToHaveAttributeAsync("data-layout", look == Look.Phone ? "narrow" : "wide");
-                    Assert.False(await tab.TestId(ready).EvaluateAsync<bool>("graph => graph.parentElement.scrollWidth > graph.parentElement.clientWidth"), "the graph scrolls sideways");
-                }
+                    await tab.Page.SetViewportSizeAsync(look.Width, look.Height);
+                    if (look == looks[0])
+                    {
+                        await tab.GoAsync(path);
+                    }
 
-                await tab.ShootAsync($"{name}-{look.Name}");
-                if (look == Look.Phone && await tab.Page.EvaluateAsync<bool>("[...document.querySelectorAll('table.stacked')].some(table => table.scrollWidth > table.parentElement.clientWidth)"))
-                {
-                    tooWide.Add($"a table of {name}");
-                }
-
-                if (await tab.Page.EvaluateAsync<bool>("document.documentElement.scrollWidth > innerWidth"))
-                {
-                    tooWide.Add($"{name} {look.Name}");
+                    await CheckAsync(tab, look, name, ready);
                 }
             }
         }
@@ -79,8 +72,22 @@ public sealed class ScreenshotTests(Chromium browser)
             await ReadmeImagesAsync(gateway);
             await OverviewImageAsync();
         }
+    }
 
-        Assert.Empty(tooWide);
+    private static async Task CheckAsync(Tab tab, Look look, string name, string ready)
+    {
+        await Expect(ready == "data" ? tab.Page.Locator(".data-table") : tab.TestId(ready).First).ToBeVisibleAsync();
+        if (ready == "node-graph")
+        {
+            await Expect(tab.TestId(ready)).ToHaveAttributeAsync("data-layout", look == Look.Phone ? "narrow" : "wide");
+            const string Scrolls = "graph => graph.parentElement.scrollWidth > graph.parentElement.clientWidth";
+            Assert.False(await tab.TestId(ready).EvaluateAsync<bool>(Scrolls), "the graph scrolls sideways");
+        }
+
+        await tab.ShootAsync($"{name}-{look.Name}");
+        const string HasWideTable = "[...document.querySelectorAll('table.stacked')].some(table => table.scrollWidth > table.parentElement.clientWidth)";
+        Assert.False(look == Look.Phone && await tab.Page.EvaluateAsync<bool>(HasWideTable), $"a table of {name} is too wide");
+        await tab.ExpectFitsAsync($"{name}, {look.Name}");
     }
 
     private async Task DialogsAsync(Gateway gateway)

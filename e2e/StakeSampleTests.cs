@@ -6,7 +6,7 @@ public sealed class StakeSampleTests
     [Fact]
     public async Task Sample_bonds_splitsFees_andSlashesAMember()
     {
-        var output = await Terminal.RunAsync($"{Paths.Repository}samples/Consortium/stake.sh {FreePort.Next()}", gateway: null);
+        var output = await Terminal.RunAsync($"'{Paths.Repository}samples/Consortium/stake.sh' {FreePort.Next()}", gateway: null);
 
         string[] expected =
         [

@@ -55,7 +55,7 @@ public sealed class StartUpTests : IDisposable
     [InlineData("--Kestrel:Endpoints:Own:Url https://127.0.0.1:0")]
     public async Task Start_withHttpsAndNoCertificate_saysSoInOneLine(string arguments) => Assert.Equal(
         $"https requires a certificate: set Gateway:Tls to its directory. {ConfigurationError}",
-        await Terminal.RunAsync($"HOME=$PWD code dotnet {Paths.GatewayAssembly} {arguments} 2>&1", gateway: null));
+        await Terminal.RunAsync($"HOME=$PWD code dotnet '{Paths.GatewayAssembly}' {arguments} 2>&1", gateway: null));
 
     [Fact]
     public async Task Start_withAnUnknownOption_pointsToTheHelp()

@@ -20,7 +20,6 @@ public sealed class UpgradeTests : IAsyncLifetime
     [EarlierVersionFact]
     public async Task ReleasedNodesAndGateway_runBesideThisVersion_forwardAndBack()
     {
-        // Building the gateway builds the node too.
         var releasedGateway = await Release.BuildGatewayAsync();
         string[] released = [await Release.BuildNodeAsync()];
         await StartAllAsync(released);

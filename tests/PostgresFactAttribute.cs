@@ -3,5 +3,5 @@ namespace Quorate.Testing;
 /// <summary>A test that needs PostgreSQL on this machine. See <see cref="LocalServer.WhySkipped"/>.</summary>
 internal sealed class PostgresFactAttribute : FactAttribute
 {
-    public PostgresFactAttribute() => Skip = LocalPostgres.WhyMissing;
+    public PostgresFactAttribute(params string[] programs) => Skip = LocalPostgres.WhyMissing ?? LocalServer.WhyMissing(programs);
 }

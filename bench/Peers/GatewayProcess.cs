@@ -32,7 +32,7 @@ internal sealed class GatewayProcess : IDisposable
         _http2 = Http2.Client(_address);
         _tokenFile = arguments.Contains("Tokens") ? Path.Combine(workspace.Folder(name), "data", "admin-token") : null;
         _process = new ChildProcess(
-            name, workspace.Executable("src/Gateway", "Quorate.Gateway"), workspace.Folder(name), Usage.Reporting,
+            name, workspace.Executable("src/Gateway", "Quorate.Gateway"), workspace.Folder(name), workspace.EnvironmentOf("gateway"),
             ["--Auth:Mode", "None", .. arguments, "--urls", http, "--Gateway:Http2Urls", _address.GetLeftPart(UriPartial.Authority)]);
     }
 

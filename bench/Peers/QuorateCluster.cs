@@ -136,7 +136,7 @@ internal sealed class QuorateCluster : GatewayPeer, IFailoverPeer
     {
         var folder = _workspace.Folder(_prefix + node);
         _nodes[node] = new ChildProcess(
-            node, Program, folder, Usage.Reporting,
+            node, Program, folder, _workspace.EnvironmentOf("node"),
             ["--id", node, "--listen", $"127.0.0.1:{_ports[node]}", "--peers", Members, "--data", Path.Combine(folder, "data"), .. Tls("--tls", node)]);
     }
 }

@@ -28,7 +28,8 @@ public sealed class ChartTests
 
     [HelmFact]
     public async Task CommandsOfTheManual_render() => Assert.Matches("registry.example.org/quorate/node.*kind: CronJob", await Terminal.RunAsync(gateway: null, script: $"""
-        cd {Paths.Repository}; sed -nE 's/ --reuse-values//; s/^helm (install|upgrade)/helm template/p' docs/operations/deploy.md docs/operations/backup.md | sh -e
+        cd '{Paths.Repository}'
+        sed -nE 's/ --reuse-values//; s/^helm (install|upgrade)/helm template/p' docs/operations/deploy.md docs/operations/backup.md | sh -e
         """));
 
     [HelmFact]

@@ -1,4 +1,5 @@
 using System.Formats.Tar;
+using System.Reflection.PortableExecutable;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
@@ -12,16 +13,16 @@ namespace Quorate.EndToEnd.Deployment;
 public sealed class ImageTests
 {
     [Theory]
-    [InlineData("node", "amd64")]
-    [InlineData("gateway", "arm64")]
-    public async Task Image_runsAsAUser_whoOwnsData_andChecksItsHealth(string name, string architecture)
+    [InlineData("node", "arm64", "800000")]
+    [InlineData("gateway", "amd64", "2000000")]
+    public async Task Image_runsAsAUser_whoOwnsData_andChecksItsHealth(string name, string architecture, string gen0Size)
     {
         using var folder = new TempDirectory();
         var address = $"localhost:{FreePort.Next()}";
         await using var registry = await ServeEmptyImageAsync(address, architecture);
         await LocalServer.RunAsync(
-            "env", $"DOTNET_CONTAINER_INSECURE_REGISTRIES={address}", Paths.Repository + "deploy/image.sh", name, architecture, In("image.tar"), "--no-build", "--disable-build-servers",
-            "-c", Paths.Configuration, $"-p:ContainerBaseImage={address}/empty:1");
+            "env", $"DOTNET_CONTAINER_INSECURE_REGISTRIES={address}", Paths.Repository + "deploy/image.sh", name, architecture, In("image.tar"),
+            "--disable-build-servers", $"-p:ContainerBaseImage={address}/empty:1");
         TarFile.ExtractToDirectory(In("image.tar"), folder.Path, overwriteFiles: false);
         var manifest = JsonNode.Parse(File.ReadAllText(In("manifest.json")))![0]!;
         var config = JsonNode.Parse(File.ReadAllText(In($"{manifest["Config"]}")))!["config"]!;
@@ -29,13 +30,29 @@ public sealed class ImageTests
 
         Assert.Equal(("1654", $"quorate/{name}"), ($"{config["User"]}", $"{config["Labels"]!["org.opencontainers.image.title"]}"));
         Assert.Matches(@"(?m)^drwx\S+ 1654/.* \./data/?$", await LocalServer.RunAsync("tar", "xvvf", layer, "--numeric-owner", "--no-same-owner", "-C", folder.Path));
-        Assert.Contains("--data", await LocalServer.RunAsync($"{config["Entrypoint"]![0]}", folder.Path + config["Entrypoint"]![1], "--help"));
         Assert.Equal(Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(In($"{manifest["Config"]}")))) + ".json", $"{manifest["Config"]}");
 
+        Assert.Contains($"DOTNET_GCgen0size={gen0Size}", config["Env"]!.AsArray().GetValues<string>());
+        Assert.False(Directory.Exists(In("app/runtimes")), "The image has libraries for other platforms.");
+        Assert.All(["app/quorate-node.dll", "app/Quorate.Core.dll"], file => Assert.Equal(architecture, PrecompiledFor(In(file))));
+        if (architecture.Replace("amd", "x") != Paths.Architecture)
+        {
+            return;
+        }
+
+        Assert.Contains("--data", await LocalServer.RunAsync($"{config["Entrypoint"]![0]}", folder.Path + config["Entrypoint"]![1], "--help"));
         var check = config["Healthcheck"]!["Test"]!.AsArray().GetValues<string>().ToArray();
         Assert.Equal("well", (await LocalServer.RunAsync(check[1], folder.Path + check[2], check[3], $"http://{address}{new Uri(check[4]).AbsolutePath}")).Trim());
 
         string In(string file) => Path.Combine(folder.Path, file);
+    }
+
+    /// <summary>ReadyToRun code combines the machine type with a constant for the operating system.</summary>
+    private static string PrecompiledFor(string assembly)
+    {
+        const int Linux = 0x7B79;
+        using var reader = new PEReader(File.OpenRead(assembly));
+        return ((Machine)((int)reader.PEHeaders.CoffHeader.Machine ^ Linux)).ToString().ToLowerInvariant();
     }
 
     private static async Task<WebApplication> ServeEmptyImageAsync(string address, string architecture)

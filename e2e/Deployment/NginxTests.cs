@@ -25,7 +25,7 @@ public sealed class NginxTests(Chromium browser, NginxTests.Proxied proxied) : I
         timeout 60 sh -c "until grep -q ^data: stream; do sleep 0.05; done"
         quorate backup backups >&2
         ls backups | wc -l
-        PYTHONPATH={{Paths.Repository}}clients/python python3 -B -c \
+        PYTHONPATH='{{Paths.Repository}}clients/python' python3 -B -c \
           'from quorate.connection import Connection; print(Connection().request("GET", "kv/w%2Fa")["value"])'
         """,
         proxied.Gateway));

@@ -22,10 +22,10 @@ public sealed class SystemdTests
     /// <summary>With the certificates of docs/operations/deploy.md, on one machine.</summary>
     [Fact]
     public async Task CommandsOfTheUnits_withTheirFiles_runAClusterAndBackItUp() => Assert.Matches(@"tls.crt: OK quorate-\w+\.tar$", await Terminal.RunAsync(gateway: null, script: $$"""
-        mkdir artifacts; ln -s {{Path.GetDirectoryName(Paths.GatewayAssembly)}} artifacts/quorate
+        mkdir artifacts; ln -s '{{Path.GetDirectoryName(Paths.GatewayAssembly)}}' artifacts/quorate
         {{Regex.Replace(Terminal.Blocks("docs/operations/deploy.md").Single(block => block.Contains(" certs ")), "dotnet publish.*", "").Replace("console.example.org", "localhost")}}
         openssl verify -x509_strict -CAfile artifacts/certs/{ca.crt,localhost/tls.crt}
-        cp {{Folder}}/* .
+        cp '{{Folder}}'/* .
         sed -i 's/,n2=.*//; s/console.example.org/localhost/; s/n1.example.org\|0\.0\.0\.0/127.0.0.1/; s/:7000$/:{{FreePort.Next()}}/; s/:7080$/:{{FreePort.Next()}}/; s/:8443$/:{{FreePort.Next()}}/' *.env
         sed -i "s|/opt/quorate/cli/||; s|/opt/|$PWD/artifacts/|; s|/etc/quorate|$PWD/artifacts/certs|g; s|/var/lib/quorate|$PWD|" *.env *.service
         unit() { set -au; . ./$1.env; eval "exec $(sed -z 's/\\\n//g' quorate-$1.service | sed -n 's/^ExecStart=//p')"; }

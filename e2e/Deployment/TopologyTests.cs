@@ -24,7 +24,7 @@ public sealed class TopologyTests : IDisposable
     [Fact]
     public void Script_givesGatewaysTheSettingsThatComposeDoes() => Assert.Equal(Find(@"\w+__\w+", Compose), Find(@"\w+__\w+", File.ReadAllText(Script)));
 
-    [ServerFact("curl", "haproxy", "psql", "redis-server", "java", "npm")]
+    [PostgresFact("curl", "haproxy", "psql", "redis-server", "java", "npm")]
     public async Task Processes_serveThroughTheProxy_outliveANodeAndAGateway_andEndTogether()
     {
         using var script = Process.Start(new ProcessStartInfo(Script, [_data.Path])

@@ -8,7 +8,7 @@ internal static class Deadlines
     public static readonly TimeSpan ProcessStart = TimeSpan.FromSeconds(120);
 
     /// <summary>For a shell script, which may pack, restore and build.</summary>
-    public static readonly TimeSpan Script = TimeSpan.FromMinutes(8);
+    public static readonly TimeSpan Script = TimeSpan.FromMinutes(14);
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 

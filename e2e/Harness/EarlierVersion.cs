@@ -3,12 +3,12 @@ using System.Formats.Tar;
 
 namespace Quorate.EndToEnd.Harness;
 
-/// <summary>A version from the history of the repository. Its programs are built on first use and cached in <c>artifacts/earlier</c>.</summary>
+/// <summary>A version from the history of the repository. Its programs are built on first use and cached in <see cref="Paths.Cache"/>.</summary>
 /// <param name="Format">The newest log format that it writes.</param>
 internal sealed record EarlierVersion(string Commit, int Format)
 {
     /// <summary>The latest release.</summary>
-    public static EarlierVersion Release { get; } = new("f9340098", 6);
+    public static EarlierVersion Release { get; } = new("82403acc", 7);
 
     /// <summary>The last version with the log format before today's.</summary>
     public static EarlierVersion PreviousFormat => Release;
@@ -24,23 +24,44 @@ internal sealed record EarlierVersion(string Commit, int Format)
     /// <summary>The sources stay beside the result: the gateway serves the console's files from there.</summary>
     private async Task<string> BuildAsync(string project, string assembly)
     {
-        var source = Directory.CreateDirectory(Path.Combine(Paths.Repository, "artifacts", "earlier", Commit)).FullName;
-        var (archive, built) = (Path.Combine(source, "source.tar"), Path.Combine(source, assembly + ".built"));
+        // The build refers to packages that come with the installed runtime.
+        var source = Path.Combine(Directory.CreateDirectory(Paths.Cache).FullName, $"release-{Commit}-{Environment.Version}");
+        var (archive, built) = (source + ".tar", Path.Combine(source, "built"));
+        await using var exclusive = await LockAsync(source + ".lock");
         if (!File.Exists(built))
         {
-            await GitAsync("archive", "--output", archive, Commit, "src", "deploy", ".editorconfig", ":(glob)*.props");
-            await TarFile.ExtractToDirectoryAsync(archive, source, overwriteFiles: true);
+            // Discards an interrupted build.
+            Directory.CreateDirectory(source).Delete(recursive: true);
+            await GitAsync("archive", "--output", archive, Commit, "src", "deploy", "docs", "global.json", ":(glob)*.props", ":(glob)*.targets");
+            await TarFile.ExtractToDirectoryAsync(archive, Directory.CreateDirectory(source).FullName, overwriteFiles: false);
             File.Delete(archive);
 
-            // Nothing of today's build, in the directories above, may take part.
+            // The gateway's build includes the node. The release's Directory.Build.targets does not work with every SDK.
             await LocalServer.RunAsync(
-                "dotnet", "build", Path.Combine(source, project), "-c", "Release", "--disable-build-servers", "-noAutoResponse", "-p:RunAnalyzers=false",
+                "dotnet", "build", Path.Combine(source, "src/Gateway"), "-c", "Release", "--disable-build-servers", "-p:RunAnalyzers=false",
                 "-p:ImportDirectoryBuildTargets=false", "-p:EnableSourceControlManagerQueries=false", "-p:ContinuousIntegrationBuild=false",
                 "-p:TreatWarningsAsErrors=false", "-p:NuGetAudit=false");
             await File.WriteAllTextAsync(built, "");
         }
 
         return Path.Combine(Directory.GetDirectories(Path.Combine(source, project, "bin", "Release")).Single(), assembly);
+    }
+
+    /// <summary>The tests of another clone may be building the same version.</summary>
+    private static async Task<FileStream> LockAsync(string path)
+    {
+        var end = DateTime.UtcNow + Deadlines.Script;
+        while (true)
+        {
+            try
+            {
+                return File.Open(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
+            }
+            catch (IOException) when (DateTime.UtcNow < end)
+            {
+                await Task.Delay(TimeSpan.FromSeconds(1));
+            }
+        }
     }
 }
 

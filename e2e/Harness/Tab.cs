@@ -57,6 +57,9 @@ internal sealed partial class Tab : IAsyncDisposable
 
     public Task ExpectUrlAsync(string part) => Expect(Page).ToHaveURLAsync(new Regex(Regex.Escape(part)));
 
+    public async Task ExpectFitsAsync(string name) =>
+        Assert.False(await Page.EvaluateAsync<bool>("document.documentElement.scrollWidth > innerWidth"), $"Wider than its window: {name}");
+
     /// <summary>Leaves a mark in the page that a reload would wipe out.</summary>
     public Task MarkAsync() => Page.EvaluateAsync("window.notReloaded = true");
 

@@ -38,10 +38,11 @@ public sealed class Terminal : IAsyncLifetime
             WorkingDirectory = home.Path,
             Environment =
             {
-                ["PATH"] = $"{Path.GetDirectoryName(Paths.Built("src/Cli", "quorate"))}:{Paths.Repository}samples/recipes:{Environment.GetEnvironmentVariable("PATH")}",
+                ["PATH"] = $"{Path.GetDirectoryName(Paths.CliAssembly)}:{Paths.Repository}samples/recipes:{Environment.GetEnvironmentVariable("PATH")}",
                 ["AWS_EC2_METADATA_DISABLED"] = "true",
                 ["AWS_CONFIG_FILE"] = Path.Combine(home.Path, "aws-config"),
                 ["AWS_SHARED_CREDENTIALS_FILE"] = Path.Combine(home.Path, "aws-credentials"),
+                ["MSBUILDDISABLENODEREUSE"] = "1",
                 ["QUORATE_HOME"] = home.Path,
                 ["QUORATE_URL"] = gateway?.Address.GetLeftPart(UriPartial.Authority),
                 ["QUORATE_TOKEN"] = gateway?.Token,

@@ -10,7 +10,7 @@ public sealed class PostgresAccessTests(Databases databases)
 {
     private static readonly DateTimeOffset Noon = new(2025, 3, 4, 12, 0, 0, TimeSpan.Zero);
 
-    [ServerFact("pgbouncer", "psql")]
+    [PostgresFact("pgbouncer", "psql")]
     public async Task Gateways_BehindATransactionPoolOfOne_MigrateAndWrite_AndLeaveNoLock()
     {
         var direct = new NpgsqlConnectionStringBuilder(await databases.CreateAsync());

@@ -1,6 +1,6 @@
 namespace Quorate.Soak.Processes;
 
-/// <summary>The programs of this repository, from the same configuration as this one.</summary>
+/// <summary>The programs of this repository: those that test.sh published, or the build with the configuration of this program.</summary>
 internal static class Executables
 {
     public static string Node => Find("src/Cluster/Node", "quorate-node");
@@ -10,7 +10,9 @@ internal static class Executables
     private static string Find(string project, string name)
     {
         var framework = new DirectoryInfo(Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory));
-        var path = Path.Combine(Root(), project, "bin", framework.Parent!.Name, framework.Name, name);
+        var path = Environment.GetEnvironmentVariable("QUORATE_TEST_PROGRAMS") is { Length: > 0 } published
+            ? Path.Combine(published, name)
+            : Path.Combine(Root(), project, "bin", framework.Parent!.Name, framework.Name, name);
         return File.Exists(path) ? path : throw new SoakFailure($"{path} is missing: build it first, as soak.sh does");
     }
 
