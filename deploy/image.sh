@@ -11,7 +11,7 @@ esac
 work=$(mktemp -d)
 trap 'rm -r "$work"' EXIT
 
-dotnet publish "$(dirname "$0")/../$project" -t:PublishContainer -r "linux-${2/amd/x}" \
+dotnet publish "$(dirname "$0")/../$project" -t:PublishContainer -r "linux-${2/amd/x}" -p:IsRidAgnostic=true \
   -p:ContainerImageFormat=Docker -p:ContainerArchiveOutputPath="$work/sdk.tar" "${@:4}"
 mkdir "$work/image" && tar xf "$work/sdk.tar" -C "$work/image"
 (

@@ -12,7 +12,7 @@ rm -rf artifacts/release
 export ContinuousIntegrationBuild=true
 
 # The tool has one package for each platform, and a portable one for all others.
-ToolPackageRuntimeIdentifiers="$(printf '%s;' "$@")any" dotnet pack -v quiet -o artifacts/release
+ToolPackageRuntimeIdentifiers="$(printf '%s;' "$@")any" dotnet pack -p:IsRidAgnostic=true -v quiet -o artifacts/release
 for platform; do
   case $platform in win-*) ending=.exe ;; *) ending= ;; esac
   deploy/single-file.sh "$platform" "artifacts/release/quorate-$platform$ending"

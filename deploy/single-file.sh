@@ -13,7 +13,8 @@ native=$(dotnet msbuild "$deploy/native" -getProperty:NETCoreSdkPortableRuntimeI
 
 full=$work/full/quorate
 [[ $platform != win-* ]] || full+=.exe
-dotnet publish "$deploy/../src/Cli" -v quiet -r "$platform" -o "$work/full"
+# IsRidAgnostic compiles the referenced projects once for all platforms.
+dotnet publish "$deploy/../src/Cli" -p:IsRidAgnostic=true -v quiet -r "$platform" -o "$work/full"
 cp "$full" "$file"
 if [ "$platform" = "$native" ]; then
   dotnet publish "$deploy/native" -v quiet -r "$platform" -o "$work/native"

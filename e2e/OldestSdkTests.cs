@@ -24,8 +24,10 @@ public sealed class OldestSdkTests
             dotnet --version
 
             url=http://127.0.0.1:{{FreePort.Next()}}
+
+            # A compiler server of its own, which ends with the process group.
             set -m
-            {{command}} --disable-build-servers -- --demo --urls $url > log 2>&1 &
+            SharedCompilationId=quorate-$$ {{command}} -- --demo --urls $url > log 2>&1 &
             trap "cat log; kill -9 -- -$!; wait" EXIT
             until grep -qs /sign-in/ log && [ -s data/curlrc ]; do kill -0 $!; sleep 0.2; done
 

@@ -56,7 +56,9 @@ public sealed class ScreenshotTests(Chromium browser)
                 foreach (var look in looks)
                 {
                     await tab.Page.SetViewportSizeAsync(look.Width, look.Height);
-                    if (look == looks[0])
+
+                    // The graph chooses its layout when the page loads.
+                    if (look == looks[0] || ready == "node-graph")
                     {
                         await tab.GoAsync(path);
                     }

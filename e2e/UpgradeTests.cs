@@ -185,13 +185,14 @@ public sealed class UpgradeTests : IAsyncLifetime
         _data.Dispose();
     }
 
-    /// <summary>Tries a behavior of today's log format: a condition that ignores the order of members. Replace it when there is a new format.</summary>
+    /// <summary>Tries a behavior of today's log format: the history records that a value was permanent. Replace it when there is a new format.</summary>
     private static async Task<bool> UsesNewestFormatAsync(Gateway gateway)
     {
-        await gateway.Client.PutKeyAsync("ordered", JsonElement.Parse("""{"a":1,"b":2}"""));
-        var compare = new[] { new { key = "ordered", value = new { b = 2, a = 1 } } };
-        var transaction = new { compare, then = new[] { new { op = "get", key = "ordered" } } };
-        return (await PostAsync(gateway, "txn", transaction)).GetProperty("succeeded").GetBoolean();
+        var key = $"probe-{Guid.NewGuid():N}";
+        await gateway.PutAsync(key, "replaced");
+        await gateway.PutAsync(key, "current");
+        var history = await gateway.Http.GetFromJsonAsync<JsonElement>(Routes.KeyHistory(key));
+        return history.GetProperty("items").EnumerateArray().All(revision => revision.TryGetProperty("permanent", out _));
     }
 
     /// <summary>One gateway starts a workflow run under a lock and the other finishes both, so each handles what the other wrote.</summary>

@@ -22,7 +22,7 @@ public sealed class ImageTests
         await using var registry = await ServeEmptyImageAsync(address, architecture);
         await LocalServer.RunAsync(
             "env", $"DOTNET_CONTAINER_INSECURE_REGISTRIES={address}", Paths.Repository + "deploy/image.sh", name, architecture, In("image.tar"),
-            "--disable-build-servers", $"-p:ContainerBaseImage={address}/empty:1");
+            "-nodeReuse:false", $"-p:ContainerBaseImage={address}/empty:1");
         TarFile.ExtractToDirectory(In("image.tar"), folder.Path, overwriteFiles: false);
         var manifest = JsonNode.Parse(File.ReadAllText(In("manifest.json")))![0]!;
         var config = JsonNode.Parse(File.ReadAllText(In($"{manifest["Config"]}")))!["config"]!;

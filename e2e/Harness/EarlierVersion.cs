@@ -38,7 +38,7 @@ internal sealed record EarlierVersion(string Commit, int Format)
 
             // The gateway's build includes the node. The release's Directory.Build.targets does not work with every SDK.
             await LocalServer.RunAsync(
-                "dotnet", "build", Path.Combine(source, "src/Gateway"), "-c", "Release", "--disable-build-servers", "-p:RunAnalyzers=false",
+                "dotnet", "build", Path.Combine(source, "src/Gateway"), "-c", "Release", "-nodeReuse:false", "-p:RunAnalyzers=false",
                 "-p:ImportDirectoryBuildTargets=false", "-p:EnableSourceControlManagerQueries=false", "-p:ContinuousIntegrationBuild=false",
                 "-p:TreatWarningsAsErrors=false", "-p:NuGetAudit=false");
             await File.WriteAllTextAsync(built, "");
