@@ -13,6 +13,8 @@ native=$(dotnet msbuild "$deploy/native" -getProperty:NETCoreSdkPortableRuntimeI
 
 full=$work/full/quorate
 [[ $platform != win-* ]] || full+=.exe
+# Only client commands are precompiled, and the native program takes those over.
+[ "$platform" != "$native" ] || export Precompile=false
 # IsRidAgnostic compiles the referenced projects once for all platforms.
 dotnet publish "$deploy/../src/Cli" -p:IsRidAgnostic=true -v quiet -r "$platform" -o "$work/full"
 cp "$full" "$file"
