@@ -59,7 +59,7 @@ internal sealed class ArbitraryCommands(Random random, ClusterState state)
         _ when type == typeof(string) => Chance(1) ? Pick(OddTexts) : Text(name),
         _ when type == typeof(bool) => Chance(70),
         _ when type == typeof(byte) => (byte)random.Next(3),
-        _ when type == typeof(int) => Chance(1) ? (int)Pick(Extremes) : name == "Version" ? 7 : name == "Quorum" ? 1 : random.Next(1, 3),
+        _ when type == typeof(int) => Chance(1) ? (int)Pick(Extremes) : name == "Version" ? state.Formats.Version : name == "Quorum" ? 1 : random.Next(1, 3),
         _ when type == typeof(long) => Chance(1) ? Pick(Extremes) : Number(name),
         _ when type == typeof(ReadOnlyMemory<byte>) => new ReadOnlyMemory<byte>(Bytes(name)),
         _ when type == typeof(KeyValuePair<string, string>) => KeyValuePair.Create(Text(""), "value"),

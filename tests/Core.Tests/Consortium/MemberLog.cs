@@ -22,9 +22,14 @@ internal sealed class MemberLog
     private long _nowMs = 1_000_000;
 
     public MemberLog(long quota = 64 << 20, params MemberPolicy[] policies)
+        : this(FormatTable.Newest, quota, policies)
+    {
+    }
+
+    public MemberLog(int format, long quota, MemberPolicy[] policies)
     {
         State.Consortium.BeginBlock(0, new StubPeerVerifier());
-        Apply(null, new FormatRaise(FormatTable.Newest));
+        Apply(null, new FormatRaise(format));
         Apply(null, new QuotaSet(quota));
         Assert.IsType<CommandResult.Done>(Apply(null, new ConsortiumFound([.. Names.Select(name => Member(name))], policies)));
     }

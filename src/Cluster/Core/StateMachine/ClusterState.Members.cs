@@ -1,5 +1,6 @@
 using Quorate.Core.Raft;
 using Quorate.Core.StateMachine.Access;
+using Quorate.Core.StateMachine.Consortium;
 using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Core.StateMachine.Sessions;
 
@@ -68,8 +69,29 @@ public sealed partial class ClusterState
         var answers = Sessions.Size;
         var result = ApplyDecoded(Consortium.Gate.Bind(envelope, signer), body, audit, context);
         Consortium.Gate.ChargeAnswer(envelope.Session, Sessions.Size - answers);
+        Consortium.Votes.LapseChanged(context);
         return result;
     }
+
+    /// <summary>A write and the proposal of that write are one request, so they share an idempotency key or a sequence number.</summary>
+    private Command RequestOf(Command command) =>
+        Consortium.IsolatesMembers && command is MotionPropose propose ? CommandCodec.TryDecodeBody(propose.Change) ?? command : command;
+
+    /// <summary>The result to remember for a retry. The end of a pending motion replaces it.</summary>
+    private CommandResult BindToMotion(Command command, CommandResult result) =>
+        Consortium.IsolatesMembers && command is MotionPropose && result is ConsortiumResult.Voted { Status: MotionStatus.Pending } voted
+            ? new ConsortiumResult.Awaiting(voted.Id)
+            : result;
+
+    /// <summary>A remembered result, as a retry gets it. A write whose motion has passed gets its own result.</summary>
+    /// <param name="command">Null if it is not known.</param>
+    private CommandResult AsOfNow(Command? command, CommandResult kept) => kept switch
+    {
+        ConsortiumResult.Awaiting awaiting => new ConsortiumResult.Voted(awaiting.Ticket, MotionStatus.Pending, Outcome: null),
+        ConsortiumResult.Voted { Status: MotionStatus.Passed, Outcome: { } outcome } when command is not (null or MotionPropose or MotionVote) =>
+            command.AsOfNow(outcome, this),
+        _ => command?.AsOfNow(kept, this) ?? kept,
+    };
 
     private static CommandEnvelope? TryDecode(ReadOnlyMemory<byte> data, out ReadOnlyMemory<byte> body, out ReadOnlyMemory<byte> audit)
     {

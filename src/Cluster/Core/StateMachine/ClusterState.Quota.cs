@@ -131,7 +131,8 @@ public sealed partial class ClusterState
                 Sessions.Shorten(Math.Max(Sessions.Size - Beyond(Quota.GiveWayAt), Quota.Bytes / LeastAnswers));
             }
 
-            Ledger.Journal.Shorten(Math.Max(Ledger.Journal.Bytes - Beyond(Quota.GiveWayAt), Quota.Bytes / LeastAnswers));
+            // Members keep the ids of their transfers apart from the journal.
+            Ledger.Journal.Shorten(Math.Max(Ledger.Journal.Bytes - Beyond(Quota.GiveWayAt), Consortium.IsolatesMembers ? least : Quota.Bytes / LeastAnswers));
             size = Bytes;
         }
 

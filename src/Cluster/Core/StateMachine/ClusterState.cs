@@ -131,12 +131,12 @@ public sealed partial class ClusterState
         var fingerprint = FingerprintOf(envelope, CommandCodec.Body(envelope.Command));
         var kept = (envelope.Session is { } number ? Sessions.Repeated(number, fingerprint) : null)
             ?? (envelope.IdempotencyKey is { } key ? Retries.Refuse(key, fingerprint) : null);
-        return kept is null ? null : envelope.Command.AsOfNow(kept, this);
+        return kept is null ? null : AsOfNow(envelope.Command, kept);
     }
 
     /// <summary>What became of a numbered write: its answer, as a retry would get it. Null when none is kept.</summary>
     public SessionReply? OutcomeOf(SessionSequence number) =>
-        Sessions.Reply(number) is { Write.Command: { } command } reply ? reply with { Result = command.AsOfNow(reply.Result, this) } : Sessions.Reply(number);
+        Sessions.Reply(number) is { } reply ? reply with { Result = AsOfNow(reply.Write?.Command, reply.Result) } : null;
 
     /// <summary>A copy that does not change, taken in no time.</summary>
     public FrozenState Freeze() => new(this);
@@ -194,16 +194,17 @@ public sealed partial class ClusterState
             return result;
         }
 
+        var kept = Signer is null ? result : BindToMotion(envelope.Command, result);
         if (envelope.Session is { } applied)
         {
             var write = new NumberedWrite(fingerprint, envelope.Command.CanBeWithdrawn ? envelope.Command : null);
             var hasRoom = Signer is null ? HasRoomForAnswers : Consortium.Gate.HasRoomFor(result, Signer);
-            Sessions.Remember(applied, result, Formats.Version >= FormatTable.KeepsWrites ? write : null, hasRoom, context);
+            Sessions.Remember(applied, kept, Formats.Version >= FormatTable.KeepsWrites ? write : null, hasRoom, context);
         }
 
         if (envelope.IdempotencyKey is { } remembered)
         {
-            Retries.Remember(remembered, fingerprint, result, context);
+            Retries.Remember(remembered, fingerprint, kept, context);
         }
 
         return result;
@@ -215,7 +216,7 @@ public sealed partial class ClusterState
         var isExact = Formats.Version < FormatTable.ComparesJsonByValue
             || (envelope.Session is { } number && IsOfBody(Sessions.Reply(number)?.Write?.Fingerprint))
             || (envelope.IdempotencyKey is { } key && IsOfBody(Retries.Get(key)?.Fingerprint));
-        return RetryTable.Fingerprint(isExact ? body : CommandCodec.Body(envelope.Command, isCanonical: true));
+        return RetryTable.Fingerprint(isExact ? body : CommandCodec.Body(RequestOf(envelope.Command), isCanonical: true));
 
         bool IsOfBody(ReadOnlyMemory<byte>? kept) => kept is { } known && known.Span.SequenceEqual(RetryTable.Fingerprint(body).Span);
     }
@@ -295,7 +296,7 @@ public sealed partial class ClusterState
             Grants.Repeat(new Sharer(envelope.Request, index, envelope.Session));
         }
 
-        return envelope.Command.AsOfNow(answer, this);
+        return AsOfNow(envelope.Command, answer);
     }
 
     /// <summary>Passes events on, and lets the remembered answer of a waiting request become its final one.</summary>

@@ -24,6 +24,9 @@ internal enum ItemKind : byte
 
     /// <summary>A delivered message, a leased task or a block of permits.</summary>
     Delivery = 7,
+
+    /// <summary>Everything that is stored under the name. It can be a motion's target, and has no owner.</summary>
+    Contents = 8,
 }
 
 /// <summary>Something in the state that a member of a Byzantine cluster owns or is charged for.</summary>
@@ -97,6 +100,9 @@ internal sealed class Footprint(ClusterState state, ApplyContext context)
 
     public List<(StateItem Item, ItemUse Use)> Items { get; } = [];
 
+    /// <summary>What a motion for the command depends on, beyond <see cref="Written"/> and <see cref="Items"/>.</summary>
+    public List<StateItem> Dependencies { get; } = [];
+
     /// <summary>An area in which the command affects every name, so that all of the area's policies apply.</summary>
     public string? WholeArea { get; set; }
 
@@ -125,7 +131,11 @@ internal sealed class Footprint(ClusterState state, ApplyContext context)
     public Footprint Unreserved(string name, string field) => Require(!name.StartsWith(Ledger.LedgerTable.SystemPrefix, StringComparison.Ordinal), field);
 
     /// <summary>Credits an account. The fee account is the only system account that accepts payments.</summary>
-    public Footprint Credits(string account, string field) => account == StakeAccounts.Fees ? this : Unreserved(account, field);
+    public Footprint Credits(string account, string field)
+    {
+        Dependencies.Add(new(state.Ledger.Area, account, ItemKind.Whole));
+        return account == StakeAccounts.Fees ? this : Unreserved(account, field);
+    }
 
     /// <summary>Creates, changes or deletes an account. The account of a member's free credit must stay as it is.</summary>
     public Footprint Manages(string account) => Unreserved(account, "name")
@@ -161,6 +171,28 @@ internal sealed class Footprint(ClusterState state, ApplyContext context)
 
     /// <summary>Takes or uses a lease under a name that the caller chose.</summary>
     public Footprint Holds(string holder, string field) => Name(holder, field).Owns(ItemKind.Holder, holder);
+
+    public Footprint DependsOn(ItemKind kind, string part = "")
+    {
+        Dependencies.Add(new(_subject.Area, _subject.Name, kind, part));
+        return this;
+    }
+
+    /// <summary>
+    /// Deletes or moves whatever the name contains. A motion depends on the contents only if adding to them needs agreement. Otherwise, ordinary traffic would
+    /// end every such motion.
+    /// </summary>
+    /// <param name="work">The cost of computing the version of the contents.</param>
+    public Footprint Empties(long work = 0)
+    {
+        if (!state.Consortium.IsolatesMembers || state.Consortium.PolicyOf(_subject.Area, _subject.Name) is not { Required: > 1 })
+        {
+            return this;
+        }
+
+        WorkDone += work;
+        return DependsOn(ItemKind.Contents);
+    }
 
     /// <summary>Ends the leases of all holders.</summary>
     public Footprint Clears()

@@ -13,6 +13,15 @@ internal class StateRules
     /// <summary>Whether a numbered write that comes again gets its first answer, and is not applied again (dissertation §6.3).</summary>
     public virtual bool AppliesOnce => true;
 
+    /// <summary>Whether a motion ends when its target changes.</summary>
+    public virtual bool LapsesMotions => true;
+
+    /// <summary>Whether each member's transfer ids are kept apart from the shared journal.</summary>
+    public virtual bool RetainsTransfers => true;
+
+    /// <summary>Whether a member is charged for what it adds to another member's item.</summary>
+    public virtual bool ChargesSender => true;
+
     public virtual long[] WeightsOf(IReadOnlyList<long> bonds) => StakeWeights.Of(bonds);
 
     public virtual CommandResult Apply(Command command, ClusterState state, in ApplyContext context) => command.Apply(state, context);

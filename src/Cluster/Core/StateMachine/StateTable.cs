@@ -18,6 +18,10 @@ public abstract class StateTable
     /// <summary>What an item counts for in its member's share of the quota; null if the item does not exist. See <see cref="Footprint"/>.</summary>
     internal virtual long? Measure(StateItem item) => null;
 
+    /// <summary>Writes the version of an item, which may not exist. A motion lapses when these bytes change, so omit what a renewal changes.</summary>
+    /// <returns>Null if no motion depends on items of this kind.</returns>
+    internal virtual ByteWriter? WriteVersion(StateItem item, ByteWriter writer) => null;
+
     /// <summary>Ends what has ended by now; comes before every entry.</summary>
     internal virtual void ExpireDue(in ApplyContext context)
     {

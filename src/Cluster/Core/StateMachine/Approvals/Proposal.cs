@@ -70,7 +70,8 @@ public sealed record ProposalClose(long Id, bool Commits) : Command
 {
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Approvals.Apply(this, state, context);
 
-    internal override void Declare(Footprint footprint) => footprint.Alone().BelongsTo(footprint.State.Approvals.GetProposal(Id)?.Member, "proposal");
+    internal override void Declare(Footprint footprint) => footprint.Alone(when: Commits || !footprint.State.Consortium.IsolatesMembers)
+        .BelongsTo(footprint.State.Approvals.GetProposal(Id)?.Member, "proposal");
 }
 
 /// <summary>The change of a proposal was carried out. The state keeps it no longer.</summary>

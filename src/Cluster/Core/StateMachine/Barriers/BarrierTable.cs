@@ -158,6 +158,9 @@ public sealed class BarrierTable : StateTable
 
     internal override string Area => "barriers";
 
+    internal override ByteWriter? WriteVersion(StateItem item, ByteWriter writer) => writer.OptionalInt64(
+        item.Kind != ItemKind.Whole ? Get(item.Name)?.Find(item.Part)?.Ticket : Get(item.Name)?.Members is [var first, ..] ? first.Ticket : null);
+
     internal override long? Measure(StateItem item) => Get(item.Name)?.Find(item.Part) is null ? null : StateSize.Of(item.Name) + StateSize.Of(item.Part);
 
     /// <summary>The last party has come: a round begins for all who wait.</summary>

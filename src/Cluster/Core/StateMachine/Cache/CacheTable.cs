@@ -98,6 +98,8 @@ public sealed class CacheTable : StateTable
 
     internal override string Area => "cache";
 
+    internal override ByteWriter? WriteVersion(StateItem item, ByteWriter writer) => writer.OptionalInt64(Get(item.Name)?.Revision);
+
     private CommandResult.CacheWritten Put(CachePut put, in ApplyContext context)
     {
         var former = Get(put.Key);

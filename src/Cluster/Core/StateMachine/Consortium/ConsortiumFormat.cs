@@ -1,4 +1,5 @@
 using Quorate.Core.StateMachine.Formats;
+using Quorate.Core.StateMachine.Ledger;
 using Quorate.Core.StateMachine.Transactions;
 
 namespace Quorate.Core.StateMachine.Consortium;
@@ -45,7 +46,9 @@ internal static class ConsortiumFormat
             .Add(
                 96,
                 (ref reader) => new ConsortiumResult.StateAgreed(reader.VarInt(), reader.VarInt(), reader.Bytes().ToArray()),
-                (writer, agreed) => writer.VarInt(agreed.Mark).VarInt(agreed.Length).Bytes(agreed.Hash.Span));
+                (writer, agreed) => writer.VarInt(agreed.Mark).VarInt(agreed.Length).Bytes(agreed.Hash.Span))
+            .Add(180, (ref reader) => new ConsortiumResult.Lapsed(reader.String()), (writer, lapsed) => writer.String(lapsed.Subject))
+            .Add(181, (ref reader) => new ConsortiumResult.Awaiting(reader.VarInt()), (writer, awaiting) => writer.VarInt(awaiting.Ticket));
     }
 
     public static void Write(ByteWriter writer, ConsortiumMember member) =>
@@ -72,7 +75,8 @@ internal static class ConsortiumFormat
     public static void Write(ByteWriter writer, Motion motion) => writer
         .Bytes(motion.Change.Span).VarInt(motion.Id).String(motion.Proposer).List(motion.Agreed, WriteName).List(motion.Refused, WriteName)
         .Byte((byte)motion.Status).OptionalString(motion.Reason).Time(motion.CreatedAt).Lease(motion.ExpiresAt).Optional(motion.Missing, Write)
-        .Optional(motion.Outcome, ResultCodec.Write).Bytes(motion.Audit.Span).List(motion.Seconders, WriteName);
+        .Optional(motion.Outcome, ResultCodec.Write).Bytes(motion.Audit.Span).List(motion.Seconders, WriteName)
+        .TrailingList(motion.Targets, (to, target) => to.Item(target.Item, Write).Int64(target.Version));
 
     public static Motion ReadMotion(ref ByteReader reader)
     {
@@ -85,6 +89,7 @@ internal static class ConsortiumFormat
             Change = change,
             Audit = reader.Bytes().ToArray(),
             Seconders = ReadNames(ref reader),
+            Targets = reader.Remaining == 0 ? [] : reader.List((ref each) => new MotionTarget(ReadItem(ref each), each.Int64())),
         };
     }
 
@@ -95,10 +100,23 @@ internal static class ConsortiumFormat
         new(reader.String(), reader.String(), reader.OneOf<ItemKind>(), reader.String(), reader.VarInt());
 
     public static void Write(ByteWriter writer, Holding holding) =>
-        writer.Item(holding.Item, Write).String(holding.Member).VarInt(holding.Bytes).Optional(holding.Waiter, StateFormats.Commands.Write);
+        writer.Item(holding.Item, Write).String(holding.Member).VarInt(holding.Bytes).Optional(holding.Waiter, StateFormats.Commands.Write)
+            .TrailingList(holding.Contributions, (to, each) => to.String(each.Member).VarInt(each.Bytes));
 
     public static Holding ReadHolding(ref ByteReader reader) =>
-        new(ReadItem(ref reader), reader.String(), reader.VarInt(), reader.Optional(StateFormats.Commands.Read));
+        new(ReadItem(ref reader), reader.String(), reader.VarInt(), reader.Optional(StateFormats.Commands.Read))
+        {
+            Contributions = reader.Remaining == 0 ? [] : reader.List((ref each) => (each.String(), each.VarInt())),
+        };
+
+    public static void Write(ByteWriter writer, RetainedTransfer retained) =>
+        writer.VarInt(retained.Sequence).String(retained.Payer).Item(retained.Transfer, LedgerFormat.Write);
+
+    public static RetainedTransfer ReadTransfer(ref ByteReader reader) => new(reader.VarInt(), reader.String(), LedgerFormat.ReadTransfer(ref reader));
+
+    /// <summary>An empty list at the end of a record is omitted, so records of format 7 keep their bytes.</summary>
+    private static ByteWriter TrailingList<T>(this ByteWriter writer, IReadOnlyList<T> items, Action<ByteWriter, T> write) =>
+        items.Count == 0 ? writer : writer.List(items, write);
 
     private static void Write(ByteWriter writer, ConsortiumResult.Rejected rejected) =>
         writer.Byte((byte)rejected.Kind).String(rejected.Subject).List(rejected.Members, WriteName).VarInt(rejected.Required);

@@ -61,6 +61,13 @@ public abstract record ConsortiumResult : CommandResult
     /// <param name="Outcome">As in <see cref="Motion"/>.</param>
     public sealed record Voted(long Id, MotionStatus Status, CommandResult? Outcome) : ConsortiumResult;
 
+    /// <summary>The outcome of a motion whose target changed while it was pending. Nothing was applied.</summary>
+    /// <param name="Subject">The target's area and name.</param>
+    public sealed record Lapsed(string Subject) : ConsortiumResult;
+
+    /// <summary>Remembered for a proposal while its motion is pending. The ticket is the motion's id. A retry gets a <see cref="Voted"/>.</summary>
+    public sealed record Awaiting(long Ticket) : ConsortiumResult, IQueuedResult;
+
     /// <summary>A procedure's effects wait for other members. The ticket is the motion's id, and a <see cref="MotionEnded"/> has the result.</summary>
     public sealed record Confirming(long Ticket) : ConsortiumResult, IQueuedResult;
 

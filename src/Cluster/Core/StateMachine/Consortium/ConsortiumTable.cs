@@ -1,4 +1,5 @@
 using Quorate.Core.StateMachine.Access;
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Core.StateMachine.Sessions;
 
@@ -46,6 +47,9 @@ public sealed class ConsortiumTable : StateTable
 
     public bool IsFounded { get; private set; }
 
+    /// <summary>Whether this is a Byzantine cluster with the rules of <see cref="FormatTable.IsolatesMembers"/>.</summary>
+    public bool IsolatesMembers => IsFounded && _state.Formats.Version >= FormatTable.IsolatesMembers;
+
     public Roster Roster { get; private set; } = Roster.Empty;
 
     /// <summary>Longest prefix first. A policy for one area precedes the policy for all areas.</summary>
@@ -76,6 +80,9 @@ public sealed class ConsortiumTable : StateTable
 
     internal OwnerIndex Owners => field ??= new(_state);
 
+    /// <summary>Exists once the cluster is founded.</summary>
+    internal RetainedTransfers Transfers => _state.Ledger.Retained!;
+
     internal IList<MemberState> Members => _members.Values;
 
     internal bool CanAdmit => _admissions < MaxAdmissions;
@@ -86,7 +93,7 @@ public sealed class ConsortiumTable : StateTable
     {
         get
         {
-            var size = 0L;
+            var size = IsFounded ? Transfers.Bytes : 0;
             for (var i = 0; i < _members.Count; i++)
             {
                 var member = _members.GetValueAtIndex(i);
@@ -128,6 +135,17 @@ public sealed class ConsortiumTable : StateTable
 
     public string? SessionOwner(long session) => _state.Sessions.Get(session) is null ? null : Owners.Get(SessionTable.ItemOf(session))?.Member;
 
+    /// <summary>The members and weights that a command would leave. A bond that would be refused changes nothing.</summary>
+    public Roster RosterAfter(Command command, string signer) => command switch
+    {
+        MemberPut put when Roster.With(put.Member.Name, put.Member) is var roster => Stake?.Weigh(roster) ?? roster,
+        MemberRemove remove when Roster.With(remove.Name, null) is { Members.Count: > 0 } roster => Stake?.Weigh(roster) ?? roster,
+        StakeBond bond when Stake is not null && bond.Amount <= Math.Min(_state.Ledger.Get(StakeAccounts.Of(signer))?.Available ?? 0, StakeBond.MaxBonded) =>
+            Stake.Weigh(Roster, signer, bond.Amount),
+        StakeUnbond unbond when unbond.Amount <= Stake?.Get(signer)?.Bonded => Stake.Weigh(Roster, signer, -unbond.Amount),
+        _ => Roster,
+    };
+
     /// <summary>The member whose <see cref="PrivatePrefix"/> a name has; null if it has none.</summary>
     internal static string? PrivateOwner(string name) =>
         name.StartsWith(PrivateRoot, StringComparison.Ordinal) && name.IndexOf('/', PrivateRoot.Length) is > 0 and var end
@@ -143,7 +161,7 @@ public sealed class ConsortiumTable : StateTable
             return ConsortiumResult.Reject(RejectionKind.Invalid, field);
         }
 
-        (IsFounded, Roster) = (true, new Roster(found.Members));
+        (IsFounded, Roster, _state.Ledger.Retained) = (true, new Roster(found.Members), new(_state));
         foreach (var member in Roster.Members)
         {
             _members.Add(member.Name, new MemberState(member.Name, ++_admissions));
@@ -167,6 +185,17 @@ public sealed class ConsortiumTable : StateTable
         Stake = new StakeBook(_state, found.Periods);
         Stake.Found(found, context);
         return new CommandResult.Done();
+    }
+
+    /// <summary>Converts the state of format 7. Its pending motions end, because the state that they were meant for is not known.</summary>
+    internal void BeginIsolation(in ApplyContext context)
+    {
+        Votes.LapseAll("format", context);
+        foreach (var entry in _state.Ledger.Journal.Entries())
+        {
+            Transfers.Add(entry.Sequence, entry.Transfer);
+            Transfers.Shorten();
+        }
     }
 
     /// <summary>Makes the weights follow the bonds.</summary>
@@ -218,6 +247,7 @@ public sealed class ConsortiumTable : StateTable
         }
 
         Votes.ExpireDue(context);
+        Transfers.ExpireDue(context.Over);
         Stake?.ExpireDue(context);
     }
 
@@ -239,7 +269,8 @@ public sealed class ConsortiumTable : StateTable
                 RecordOf(Part.MemberRecord, writer => record.Write(writer.String(table.Name).Byte(record.Tag)))))
             .Prepend(RecordOf(Part.Head, writer => writer.Raw(head.WrittenSpan)))
             .Concat(Votes.Freeze().Select(motion => RecordOf(Part.Motion, writer => ConsortiumFormat.Write(writer, motion))))
-            .Concat(Owners.Freeze().Select(holding => RecordOf(Part.Holding, writer => ConsortiumFormat.Write(writer, holding))));
+            .Concat(Owners.Freeze().Select(holding => RecordOf(Part.Holding, writer => ConsortiumFormat.Write(writer, holding))))
+            .Concat(Transfers.Freeze().Select(transfer => RecordOf(Part.Transfer, writer => ConsortiumFormat.Write(writer, transfer))));
     }
 
     internal override bool Restore(byte tag, ref ByteReader reader)
@@ -248,6 +279,7 @@ public sealed class ConsortiumTable : StateTable
         {
             case Part.Head:
                 (IsFounded, _admissions, Roster) = (true, reader.VarInt(), new Roster(reader.List(ConsortiumFormat.ReadMember)));
+                _state.Ledger.Retained = new(_state);
                 Policies = reader.List(ConsortiumFormat.ReadPolicy);
                 Array.ForEach(reader.List(ConsortiumFormat.ReadMemberState), member => _members[member.Name] = member);
                 Marks.Read(ref reader);
@@ -270,6 +302,9 @@ public sealed class ConsortiumTable : StateTable
                 return true;
             case Part.Holding:
                 Owners.Store(ConsortiumFormat.ReadHolding(ref reader));
+                return true;
+            case Part.Transfer when IsFounded:
+                Transfers.Store(ConsortiumFormat.ReadTransfer(ref reader));
                 return true;
             default:
                 return false;
@@ -300,5 +335,6 @@ public sealed class ConsortiumTable : StateTable
         MemberRecord = 2,
         Motion = 3,
         Holding = 4,
+        Transfer = 5,
     }
 }

@@ -6,7 +6,6 @@ using Quorate.Core.StateMachine.Procedures;
 using Quorate.Core.StateMachine.Queues;
 using Quorate.Core.StateMachine.Sessions;
 using Quorate.Core.StateMachine.Transactions;
-using Quorate.Core.StateMachine.Workflows;
 
 namespace Quorate.Core.StateMachine.Consortium;
 
@@ -19,7 +18,7 @@ namespace Quorate.Core.StateMachine.Consortium;
 /// <remarks>
 /// A short command can return or compare many bytes. Each member therefore has a budget of work, counted in bytes, that refills with lease time.
 /// </remarks>
-internal sealed class MemberGate(ClusterState state, ConsortiumTable table)
+internal sealed partial class MemberGate(ClusterState state, ConsortiumTable table)
 {
     private const long MaxWorkPerCommand = 32 << 20;
     private const long MaxWorkBurst = 64 << 20;
@@ -188,17 +187,21 @@ internal sealed class MemberGate(ClusterState state, ConsortiumTable table)
         var before = footprint.Items.ConvertAll(each => Owners.Measure(each.Item));
         var (outer, events) = (state.Actor, Events.Count);
         state.Actor = member;
+        table.Transfers.Caller = command is ProcedureCommit ? member : null;
         var result = state.Admit(command, context);
+        table.Transfers.Caller = null;
         for (var i = 0; i < before.Count; i++)
         {
             var (item, use) = footprint.Items[i];
             if (Owners.Measure(item) is var bytes && bytes != before[i])
             {
-                Owners.Update(item, bytes, before[i] is null || use == ItemUse.Stores ? member : null, item.Kind == ItemKind.Wait ? command : null);
+                Owners.Update(item, bytes, before[i] is null || use == ItemUse.Stores ? member : null, item.Kind == ItemKind.Wait ? command : null, member);
             }
         }
 
         NoteCreated(command, result, member);
+        ChargeRun(command, result, member);
+        table.Votes.Targets.Touch(command, footprint);
         state.Actor = outer;
         Spend(member, ResultCodec.Measure(_measure, result) + (WorkPerItem * (1L + Events.Count - events)));
         return result;
@@ -257,6 +260,7 @@ internal sealed class MemberGate(ClusterState state, ConsortiumTable table)
         NoteEvents();
         Owners.Sweep();
         state.Grants.EvictLong();
+        table.Transfers.Shorten();
         for (var i = 0; i < table.Members.Count; i++)
         {
             table.Members[i].Retries.Shorten(Math.Min(RetryTable.MaxBytes, Share / 6));
@@ -355,37 +359,4 @@ internal sealed class MemberGate(ClusterState state, ConsortiumTable table)
     /// <summary>A new consumer or a remembered result declares no growth. Both stay possible until the share is exceeded by a quarter.</summary>
     private CommandResult.QuotaExceeded? RefuseBeyondCeiling(string member, long growth) =>
         table.UsageOf(member) is var usage && usage + growth > Share + (Share / 4) ? new(usage, Share) : null;
-
-    /// <summary>Records the items that tables created without a command: what a waiting request got, and the proposals that a run opened.</summary>
-    private void NoteEvents()
-    {
-        for (; _eventsSeen < Events.Count; _eventsSeen++)
-        {
-            if (Events[_eventsSeen] is IWaitEnded ended)
-            {
-                for (var i = 0; i < table.Members.Count; i++)
-                {
-                    table.Members[i].Retries.Revise(ended.Ticket, ended.Result);
-                }
-
-                if (Owners.WaitOf(ended.Ticket) is { Waiter: { } waiter } wait)
-                {
-                    NoteCreated(waiter, ended.Result, wait.Member);
-                    Owners.Update(wait.Item, member: null);
-                }
-            }
-            else if (Events[_eventsSeen] is RunChanged changed
-                && Owners.Get(new StateItem(state.Workflows.Area, changed.Workflow, ItemKind.Part, changed.Id)) is { } run)
-            {
-                Owners.Update(run.Item, member: null);
-                foreach (var step in state.Workflows.GetRun(changed.Workflow, changed.Id)?.Steps ?? [])
-                {
-                    if (step.Proposal is { } id && Approvals.ApprovalTable.ItemOf(id, isProposal: true) is var item && Owners.Get(item) is null)
-                    {
-                        Owners.Update(item, run.Member);
-                    }
-                }
-            }
-        }
-    }
 }

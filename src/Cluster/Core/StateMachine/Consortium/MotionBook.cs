@@ -18,7 +18,7 @@ public enum MotionStatus : byte
     /// <summary>No member votes for it any more.</summary>
     Withdrawn = 5,
 
-    /// <summary>The command is no longer valid, or does not fit the quota. Nothing was changed.</summary>
+    /// <summary>The target has changed, or the command is no longer valid or does not fit the quota. Nothing was changed.</summary>
     Failed = 6,
 }
 
@@ -31,7 +31,7 @@ public sealed record Motion(
     long Id, string Proposer, Command Command, IReadOnlyList<string> Agreed, IReadOnlyList<string> Refused, MotionStatus Status, string? Reason,
     HlcTimestamp CreatedAt, LeaseTime ExpiresAt, ConsortiumResult.Rejected? Missing, CommandResult? Outcome)
 {
-    /// <summary>Pending motions of one proposer, other than procedure calls.</summary>
+    /// <summary>Pending motions of one proposer, other than procedure calls. From format 8, changes of the cluster are counted apart from writes.</summary>
     public const int MaxPending = 64;
 
     /// <summary>Procedure calls of one member that wait for confirmation.</summary>
@@ -46,7 +46,13 @@ public sealed record Motion(
     /// <summary>The members that proposed the same bytes after <see cref="Proposer"/>. One of them can replace it when the motion passes.</summary>
     internal IReadOnlyList<string> Seconders { get; init; } = [];
 
+    /// <summary>The state that the votes are for. Empty for a procedure call, which has conditions, and once the motion has ended.</summary>
+    internal IReadOnlyList<MotionTarget> Targets { get; init; } = [];
+
     internal bool IsCall => Command is ProcedureCommit;
+
+    /// <summary>Whether a command changes data rather than the cluster.</summary>
+    public static bool IsWrite(Command command) => command is not (ConsortiumCommand or Quotas.QuotaSet or Formats.FormatRaise);
 }
 
 /// <summary>The motions. They have limits of their own outside of the quota, because a full cluster must be able to vote for a larger quota.</summary>
@@ -61,6 +67,11 @@ internal sealed class MotionBook(ClusterState state, ConsortiumTable table)
     private readonly CowTree<long, Motion> _motions = new(Comparer<long>.Default);
     private readonly ExpiryIndex<long> _expiry = new(Comparer<long>.Default);
 
+    // The motion whose command is being applied. It is still stored as pending. 0 between entries.
+    private long _passing;
+
+    public MotionTargets Targets { get; } = new(state);
+
     public LeaseTime? NextDue => _expiry.NextDue;
 
     public IEnumerable<Motion> All() => _motions.All().Select(pair => pair.Value);
@@ -73,7 +84,7 @@ internal sealed class MotionBook(ClusterState state, ConsortiumTable table)
     {
         var expiresAt = context.Lease.AddMs(propose.TtlMs);
         if (All().FirstOrDefault(each => each is { Status: MotionStatus.Pending, IsCall: false } && each.Change.Span.SequenceEqual(propose.Change.Span))
-            is { } same)
+            is { } same && LapseIfChanged(same, context) is null)
         {
             same = same with { Seconders = signer == same.Proposer ? same.Seconders : [.. same.Seconders.Union([signer])] };
 
@@ -86,14 +97,20 @@ internal sealed class MotionBook(ClusterState state, ConsortiumTable table)
             return ConsortiumResult.Reject(RejectionKind.Invalid, "change");
         }
 
-        var motion = New(command, propose.Change, signer, expiresAt, context);
-        return MemberGate.Validate(table.Gate.Declare(command, context), isNested: true) ?? RefuseBeyondLimits(motion) ?? Vote(motion, signer, true, context);
+        var footprint = table.Gate.Declare(command, context);
+        if (MemberGate.Validate(footprint, isNested: true) is { } invalid)
+        {
+            return invalid;
+        }
+
+        var motion = New(command, propose.Change, signer, expiresAt, context) with { Targets = table.IsolatesMembers ? Targets.Of(command, footprint) : [] };
+        return RefuseBeyondLimits(motion) ?? Vote(motion, signer, true, context);
     }
 
     public CommandResult Apply(MotionVote vote, string signer, in ApplyContext context) => Get(vote.Id) switch
     {
         null => ConsortiumResult.Reject(RejectionKind.MotionNotFound, ""),
-        { Status: MotionStatus.Pending } pending => Vote(pending, signer, vote.Agrees, context),
+        { Status: MotionStatus.Pending } pending => LapseIfChanged(pending, context) ?? Vote(pending, signer, vote.Agrees, context),
         var ended => new ConsortiumResult.Voted(ended.Id, ended.Status, ended.Outcome),
     };
 
@@ -120,6 +137,23 @@ internal sealed class MotionBook(ClusterState state, ConsortiumTable table)
         }
     }
 
+    /// <summary>Ends the motions whose targets the current entry has changed.</summary>
+    public void LapseChanged(in ApplyContext context)
+    {
+        foreach (var (item, id) in Targets.TakeChanged())
+        {
+            Lapse(Get(id)!, item, context);
+        }
+    }
+
+    public void LapseAll(string subject, in ApplyContext context)
+    {
+        foreach (var motion in All().Where(each => each is { Status: MotionStatus.Pending, IsCall: false } && each.Id != _passing).ToList())
+        {
+            End(motion, MotionStatus.Failed, new ConsortiumResult.Lapsed(subject), context);
+        }
+    }
+
     /// <summary>Removes the motions and votes of a former member.</summary>
     public void Remove(string member, in ApplyContext context)
     {
@@ -128,6 +162,7 @@ internal sealed class MotionBook(ClusterState state, ConsortiumTable table)
             if (motion.Proposer == member)
             {
                 Evict(motion, context);
+                AnswerRetries(motion, MotionStatus.Withdrawn, outcome: null);
             }
             else if (motion.Status == MotionStatus.Pending)
             {
@@ -140,6 +175,7 @@ internal sealed class MotionBook(ClusterState state, ConsortiumTable table)
     {
         _expiry.Remove(Get(motion.Id)?.ExpiresAt, motion.Id);
         _expiry.Add(motion.Status == MotionStatus.Pending ? motion.ExpiresAt : null, motion.Id);
+        Targets.Replace(motion.Id, Get(motion.Id)?.Targets ?? [], motion.Targets);
         _motions.Set(motion.Id, motion);
     }
 
@@ -154,11 +190,36 @@ internal sealed class MotionBook(ClusterState state, ConsortiumTable table)
     /// <summary>The result of a call whose reads have changed; null if they have not.</summary>
     private CommandResult? Conflict(ProcedureCommit call, in ApplyContext context) => call.IsCurrent(state) ? null : state.Carry(call, context);
 
+    private ConsortiumResult.Voted? LapseIfChanged(Motion motion, in ApplyContext context) =>
+        Targets.ChangedOf(motion) is { } item ? Lapse(motion, item, context) : null;
+
+    private ConsortiumResult.Voted Lapse(Motion motion, StateItem changed, in ApplyContext context) =>
+        End(motion, MotionStatus.Failed, new ConsortiumResult.Lapsed(changed.Name.Length == 0 ? changed.Area : $"{changed.Area}:{changed.Name}"), context);
+
+    /// <summary>Stores the end of a motion under the idempotency keys and sequence numbers with which it was proposed.</summary>
+    private void AnswerRetries(Motion motion, MotionStatus status, CommandResult? outcome)
+    {
+        if (table.IsolatesMembers && !motion.IsCall && motion.Id != _passing)
+        {
+            // Any number of sequence numbers can wait for one motion, so sessions keep only a short result.
+            var result = new ConsortiumResult.Voted(motion.Id, status, outcome);
+            state.Sessions.Revise(motion.Id, result, hasRoom: false);
+            table.Members.ToList().ForEach(member => member.Retries.Revise(motion.Id, result));
+        }
+    }
+
+    /// <summary>A proposer that has withdrawn its vote no longer pays for the motion. The first supporter with room for it becomes the proposer.</summary>
+    /// <returns>Null if there is no such supporter.</returns>
+    private Motion? Sponsored(Motion motion) => !table.IsolatesMembers || motion.IsCall || motion.Agreed.Contains(motion.Proposer)
+        ? motion
+        : motion.Agreed.Select(member => motion with { Proposer = member, Reason = null }).FirstOrDefault(each => RefuseBeyondLimits(each) is null);
+
     private ConsortiumResult.Rejected? RefuseBeyondLimits(Motion motion)
     {
-        var pending = All().Where(each => each.Proposer == motion.Proposer && each.Status == MotionStatus.Pending && each.IsCall == motion.IsCall).ToList();
+        var pending = All().Where(each => each.Proposer == motion.Proposer && each.Status == MotionStatus.Pending && each.IsCall == motion.IsCall
+            && (!table.IsolatesMembers || Motion.IsWrite(each.Command) == Motion.IsWrite(motion.Command))).ToList();
         return pending.Count >= (motion.IsCall ? Motion.MaxPendingCalls : Motion.MaxPending)
-            || pending.Append(motion).Sum(each => (long)each.Change.Length) > MaxBytes
+            || pending.Append(motion).Sum(each => each.Change.Length + each.Targets.Sum(target => target.Size)) > MaxBytes
             ? ConsortiumResult.Reject(RejectionKind.LimitReached, "motions")
             : null;
     }
@@ -183,12 +244,12 @@ internal sealed class MotionBook(ClusterState state, ConsortiumTable table)
             return End(motion, MotionStatus.Failed, invalid, context);
         }
 
-        if (motion.Agreed.Count == 0)
+        if (motion.Agreed.Count == 0 || Sponsored(motion) is not { } sponsored)
         {
             return End(motion, MotionStatus.Withdrawn, outcome: null, context);
         }
 
-        motion = motion with { Missing = Missing(motion.Agreed) };
+        motion = sponsored with { Missing = Missing(motion.Agreed) };
         if (motion.Missing is not null)
         {
             var isLost = call is null
@@ -203,10 +264,16 @@ internal sealed class MotionBook(ClusterState state, ConsortiumTable table)
             motion = motion with { Proposer = table.Gate.ChooseProposer(candidates, motion.Command, footprint, context) ?? motion.Proposer };
         }
 
+        _passing = motion.Id;
+
         // A vote for a call confirms a computation. It does not lend the voter's rights to the caller.
         var outcome = (call is null ? null : Conflict(call, context) ?? table.Gate.Authorize(footprint, [motion.Proposer]))
             ?? table.Gate.Apply(motion.Command, footprint, motion.Proposer, context with { Reason = motion.Reason });
-        return End(motion, outcome.IsTransient ? MotionStatus.Failed : MotionStatus.Passed, outcome, context);
+        _passing = 0;
+
+        // The deciding vote can be the write itself, so it also gets a result that is too long to keep.
+        var ended = End(motion, outcome.IsTransient ? MotionStatus.Failed : MotionStatus.Passed, outcome, context);
+        return table.IsolatesMembers && call is null ? ended with { Outcome = outcome } : ended;
 
         ConsortiumResult.Rejected? Missing(IReadOnlyList<string> voters) =>
             call is null ? table.Gate.Authorize(footprint, voters) : table.Roster.ExceedsOneThird(voters) ? null : Unconfirmed(call);
@@ -222,13 +289,14 @@ internal sealed class MotionBook(ClusterState state, ConsortiumTable table)
     private ConsortiumResult.Voted End(Motion motion, MotionStatus status, CommandResult? outcome, in ApplyContext context)
     {
         var kept = outcome is not null && ResultCodec.Measure(new ByteWriter(), outcome) <= MaxOutcomeBytes ? outcome : null;
+        AnswerRetries(motion, status, kept);
         if (motion.IsCall || table.Roster.Get(motion.Proposer) is null)
         {
             Evict(motion, context, outcome);
             return new(motion.Id, status, kept);
         }
 
-        var result = Change(motion with { Status = status, Outcome = kept }, context);
+        var result = Change(motion with { Status = status, Outcome = kept, Targets = [] }, context);
         var (count, bytes) = (0, 0L);
         var ended = All().Where(each => each.Proposer == motion.Proposer && each.Status != MotionStatus.Pending && each.Id != motion.Id).Reverse().ToList();
         foreach (var old in ended)
@@ -245,6 +313,7 @@ internal sealed class MotionBook(ClusterState state, ConsortiumTable table)
     private void Evict(Motion motion, in ApplyContext context, CommandResult? outcome = null)
     {
         _expiry.Remove(Get(motion.Id)?.ExpiresAt, motion.Id);
+        Targets.Replace(motion.Id, Get(motion.Id)?.Targets ?? [], []);
         _motions.Remove(motion.Id);
         context.Events.Add(new MotionChanged(motion.Id));
         if (motion.Command is ProcedureCommit call)

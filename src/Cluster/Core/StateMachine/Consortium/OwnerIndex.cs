@@ -1,9 +1,5 @@
 namespace Quorate.Core.StateMachine.Consortium;
 
-/// <summary>The member that an item belongs to, and the bytes that it is charged for the item.</summary>
-/// <param name="Waiter">The command of a waiting request. It names the items that the end of the wait creates.</param>
-internal sealed record Holding(StateItem Item, string Member, long Bytes, Command? Waiter = null);
-
 /// <summary>The owner of each item. It is kept beside the tables, so that other clusters store nothing for it.</summary>
 /// <remarks>
 /// Tables do not report when an item expires or is evicted. A holding therefore counts as ownership only while <see cref="StateTable.Measure"/> finds its
@@ -37,6 +33,8 @@ internal sealed class OwnerIndex(ClusterState state)
     // Holdings added since the last sweep. The sweep must outpace them.
     private long _added;
 
+    public bool ChargesSender => state.Consortium.IsolatesMembers && state.Rules.ChargesSender;
+
     public long UsageOf(string member) => _usage.GetValueOrDefault(member);
 
     public int CountOf(string member, string area, ItemKind kind) => _counts.GetValueOrDefault((member, area, kind));
@@ -52,17 +50,19 @@ internal sealed class OwnerIndex(ClusterState state)
     public IEnumerable<Holding> LeasesOf(string area, string name) => _holdings.From(new StateItem(area, name, ItemKind.Holder, "", long.MinValue))
         .Select(pair => pair.Value).TakeWhile(holding => holding.Item.Area == area && holding.Item.Name == name);
 
-    public long? Measure(StateItem item) => _tables.GetValueOrDefault(item.Area)?.Measure(item);
+    public StateTable? TableOf(StateItem item) => _tables.GetValueOrDefault(item.Area);
+
+    public long? Measure(StateItem item) => TableOf(item)?.Measure(item);
 
     /// <summary>Charges an item at its current size, or removes its holding if the item no longer exists.</summary>
     /// <param name="member">Null keeps the owner, and creates no holding.</param>
-    public void Update(StateItem item, string? member) => Update(item, Measure(item), member, waiter: null);
+    /// <param name="sender">If the owner is kept, the member that is charged for the growth. Null: the owner.</param>
+    public void Update(StateItem item, string? member, string? sender = null) => Update(item, Measure(item), member, waiter: null, sender);
 
     /// <summary>As the other, with the item's current size.</summary>
-    public void Update(StateItem item, long? bytes, string? member, Command? waiter)
+    public void Update(StateItem item, long? bytes, string? member, Command? waiter, string? sender = null)
     {
         var before = Get(item);
-        member ??= before?.Member;
         if (bytes is null && before is not null)
         {
             _holdings.Remove(item);
@@ -72,6 +72,10 @@ internal sealed class OwnerIndex(ClusterState state)
         {
             _added += before is null ? 1 : 0;
             Replace(before, new Holding(item, member, bytes.Value, before?.Waiter ?? waiter));
+        }
+        else if (bytes is not null && before is not null)
+        {
+            Replace(before, before.Resized(bytes.Value, ChargesSender ? sender : null) with { Waiter = before.Waiter ?? waiter });
         }
     }
 
@@ -143,6 +147,12 @@ internal sealed class OwnerIndex(ClusterState state)
 
         var (member, item) = (holding.Member, holding.Item);
         _usage[member] = UsageOf(member) + (sign * holding.Bytes);
+        foreach (var (sender, bytes) in holding.Contributions)
+        {
+            _usage[member] -= sign * bytes;
+            _usage[sender] = UsageOf(sender) + (sign * bytes);
+        }
+
         _counts[(member, item.Area, item.Kind)] = CountOf(member, item.Area, item.Kind) + sign;
         if (item.Kind == ItemKind.Wait)
         {

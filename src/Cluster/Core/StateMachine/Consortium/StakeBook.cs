@@ -138,9 +138,10 @@ public sealed class StakeBook
     }
 
     /// <summary>The members with the weights that their bonds give them.</summary>
-    internal Roster Weigh(Roster roster)
+    /// <param name="added">Is counted as part of the bond of <paramref name="staker"/>.</param>
+    internal Roster Weigh(Roster roster, string? staker = null, long added = 0)
     {
-        var weights = _state.Rules.WeightsOf([.. roster.Members.Select(member => _stakers[member.Name].Bonded)]);
+        var weights = _state.Rules.WeightsOf([.. roster.Members.Select(member => (Get(member.Name)?.Bonded ?? 0) + (member.Name == staker ? added : 0))]);
         return weights.SequenceEqual(roster.Members.Select(member => member.Weight))
             ? roster
             : new Roster(roster.Members.Select((member, i) => member with { Weight = weights[i] }));

@@ -84,6 +84,8 @@ public sealed class CounterTable : StateTable
 
     internal override string Area => "counters";
 
+    internal override ByteWriter? WriteVersion(StateItem item, ByteWriter writer) => writer.OptionalInt64(Get(item.Name)?.Revision);
+
     internal override long? Measure(StateItem item) => Get(item.Name) is null ? null : StateSize.Of(item.Name);
 
     private CounterResult.Counted Store(string name, long value, in ApplyContext context)

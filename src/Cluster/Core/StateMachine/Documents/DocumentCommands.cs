@@ -36,7 +36,8 @@ public sealed record CollectionCreate(string Collection, ConflictStrategy Strate
 /// <summary>Drops a collection with everything in it.</summary>
 public sealed record CollectionDrop(string Collection) : DocumentCommand(Collection)
 {
-    internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Documents, Collection).Changes();
+    internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Documents, Collection).Changes()
+        .Empties(work: 16L * (footprint.State.Documents.Get(Collection)?.Count ?? 0));
 }
 
 /// <summary>Writes a document.</summary>

@@ -104,6 +104,13 @@ public sealed partial class DocumentTable(SyncTable sync, RegionTable regions, B
 
     internal override string Area => "documents";
 
+    internal override ByteWriter? WriteVersion(StateItem item, ByteWriter writer) => writer.Optional(Get(item.Name), (to, collection) => _ = item.Kind switch
+    {
+        ItemKind.Whole => to.Time(collection.CreatedAt),
+        ItemKind.Contents => to.OptionalInt64(collection.Range("").Max(document => (long?)document.Sequence)),
+        _ => to.OptionalInt64(collection.Get(item.Part)?.Sequence),
+    });
+
     internal override long? Measure(StateItem item) => Get(item.Name) is not { } collection ? null
         : item.Kind == ItemKind.Whole ? StateSize.Of(item.Name)
         : collection.Get(item.Part) is { } document ? DocumentCollection.SizeOf(document)

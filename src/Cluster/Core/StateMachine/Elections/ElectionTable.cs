@@ -154,6 +154,10 @@ public sealed partial class ElectionTable : StateTable
 
     internal override string Area => "elections";
 
+    internal override ByteWriter? WriteVersion(StateItem item, ByteWriter writer) => item.Kind == ItemKind.Whole
+        ? writer.Optional(Get(item.Name)?.Leader, (to, leader) => to.VarInt(leader.Token).Bytes(leader.Candidate.Value.Span))
+        : writer.Optional(Get(item.Name)?.Find(item.Part), (to, candidate) => to.Time(candidate.Since));
+
     internal override long? Measure(StateItem item) => Get(item.Name) is not { } election ? null
         : item.Kind == ItemKind.Whole ? StateSize.Of(item.Name) + election.Past.Sum(term => StateSize.Of(term.Leader + term.Reason) + term.Value.Length)
         : StateSize.Of(item.Part) + election.Find(item.Part)?.Value.Length;

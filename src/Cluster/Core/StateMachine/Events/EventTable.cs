@@ -158,6 +158,9 @@ public sealed partial class EventTable(GatewayRecordTable records) : StateTable
 
     internal override string Area => "events";
 
+    /// <summary>The item without a name is the routing. A topic has no state that an event overwrites.</summary>
+    internal override ByteWriter? WriteVersion(StateItem item, ByteWriter writer) => item.Name.Length == 0 ? writer.VarInt(Routing.Version) : null;
+
     private void Add(BusEvent item)
     {
         LastSequence = item.Sequence;

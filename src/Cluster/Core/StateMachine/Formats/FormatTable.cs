@@ -7,7 +7,17 @@ namespace Quorate.Core.StateMachine.Formats;
 /// <param name="Version">From 2; what is allowed stays allowed.</param>
 public sealed record FormatRaise(int Version) : Command
 {
-    internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Formats.Apply(this);
+    internal override CommandResult Apply(ClusterState state, in ApplyContext context)
+    {
+        var wasIsolating = state.Consortium.IsolatesMembers;
+        var result = state.Formats.Apply(this);
+        if (state.Consortium.IsolatesMembers && !wasIsolating)
+        {
+            state.Consortium.BeginIsolation(context);
+        }
+
+        return result;
+    }
 
     internal override void Declare(Footprint footprint) =>
         footprint.Governs("format").Range(Version, footprint.State.Formats.Version, byte.MaxValue, "version");

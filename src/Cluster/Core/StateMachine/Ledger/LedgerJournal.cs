@@ -79,6 +79,9 @@ public sealed class LedgerJournal
         }
     }
 
+    /// <summary>Oldest first. The journal must not change meanwhile.</summary>
+    internal IEnumerable<JournalEntry> Entries() => Enumerable.Range(1 - Count, Count).Select(offset => Read(LastSequence + offset)!.Value);
+
     internal Transfer? Get(string id) => Count > 0 && _byId.TryGetValue(id, out var sequence, out _) ? Read(sequence)!.Value.Transfer : null;
 
     /// <exception cref="FormatException">The entry does not follow the last one, or repeats an id, as only a corrupt snapshot can.</exception>

@@ -23,7 +23,7 @@ public sealed partial class LedgerTable
     internal override LeaseTime? NextDue => _expiry.NextDue;
 
     /// <returns>Null if no transfer had the id, or the transfer was evicted.</returns>
-    public Transfer? GetTransfer(string id) => _pending.TryGet(id, out var pending) ? pending : Journal.Get(id);
+    public Transfer? GetTransfer(string id) => _pending.TryGet(id, out var pending) ? pending : Journal.Get(id) ?? Retained?.Get(id);
 
     /// <summary>The pending transfers from and to an account, by id, from <paramref name="from"/> (excluded) on. The table must not change meanwhile.</summary>
     public IEnumerable<Transfer> Pending(string account, string? from = null) => _pendingByAccount?
@@ -165,6 +165,7 @@ public sealed partial class LedgerTable
         if (entry is { } sequence)
         {
             Journal.Append(new JournalEntry(sequence, transfer!, context.Time, debited.Balance, credited.Balance, from.LastEntry, to.LastEntry));
+            Retained?.Add(sequence, transfer!);
         }
         else if (transfer is not null)
         {

@@ -12,6 +12,9 @@ public sealed partial class LedgerTable : StateTable
 
     public LedgerJournal Journal { get; } = new();
 
+    /// <summary>Null outside of a Byzantine cluster.</summary>
+    internal Consortium.RetainedTransfers? Retained { get; set; }
+
     public int Count => _accounts.Count;
 
     public int LowCount => _low.Count;
@@ -106,6 +109,10 @@ public sealed partial class LedgerTable : StateTable
     }
 
     internal override string Area => "ledger";
+
+    /// <summary>Omits the balance, which any member can raise. A transfer happens once because of its id.</summary>
+    internal override ByteWriter? WriteVersion(StateItem item, ByteWriter writer) =>
+        item.Kind == ItemKind.Whole ? writer.Optional(Get(item.Name), (to, account) => to.Bool(account.IsIssuer).OptionalInt64(account.LowBalance)) : null;
 
     internal override long? Measure(StateItem item) => item.Kind == ItemKind.Whole
         ? (Get(item.Name) is null ? null : LedgerAccount.SizeOf(item.Name))

@@ -186,6 +186,9 @@ public sealed class LimitTable : StateTable
 
     internal override string Area => AreaName;
 
+    internal override ByteWriter? WriteVersion(StateItem item, ByteWriter writer) =>
+        item.Kind == ItemKind.Whole ? writer.Optional(Get(item.Name), LimitFormat.Write) : null;
+
     internal override long? Measure(StateItem item) =>
         item.Kind == ItemKind.Whole ? (Get(item.Name) is null ? null : StateSize.Of(item.Name))
         : !_uses.TryGet((item.Name, item.Part), out var use) ? null

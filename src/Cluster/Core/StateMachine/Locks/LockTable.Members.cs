@@ -8,6 +8,10 @@ public sealed partial class LockTable
 
     internal override string Area => "locks";
 
+    /// <summary>A command about one holder names its token, so a holder needs no version.</summary>
+    internal override ByteWriter? WriteVersion(StateItem item, ByteWriter writer) =>
+        item.Kind == ItemKind.Whole ? writer.OptionalInt64(Get(item.Name) is { Holds.Count: > 0 } held ? held.NewestToken : null) : null;
+
     /// <summary>Whether a cycle of owner names is a deadlock, given the locks that its first owner asks for. Only a Byzantine cluster sets it.</summary>
     internal Func<IReadOnlyList<CycleStep>, IReadOnlyList<LockPart>, bool>? IsDeadlock { get; set; }
 

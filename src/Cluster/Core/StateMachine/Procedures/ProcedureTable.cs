@@ -72,6 +72,8 @@ public sealed class ProcedureTable : StateTable
 
     internal override string Area => "procedures";
 
+    internal override ByteWriter? WriteVersion(StateItem item, ByteWriter writer) => writer.OptionalInt64(Get(item.Name)?.Revision);
+
     private static long SizeOf(string name, string source, IReadOnlyList<string> grants) =>
         StateSize.Of(name) + (2L * source.Length) + grants.Sum(grant => 2L * grant.Length);
 

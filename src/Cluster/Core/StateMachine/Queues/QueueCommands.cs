@@ -29,6 +29,7 @@ public abstract record QueueCommand(string Name) : Command
     {
         footprint.Writes(footprint.State.Queues, Name).Range(ids?.Count, 1, MaxItems, "ids").Range(max, 1, MessageQueue.MaxMoved, "max");
         footprint.Work += StateSize.Item * Math.Min(footprint.State.Queues.Get(Name)?.CountOf(from) ?? 0, ids?.Count ?? max ?? MessageQueue.MaxMoved);
+        _ = ids is null ? footprint.Empties() : footprint;
         return from != MessageState.InFlight ? footprint
             : ids is null ? footprint.Clears()
             : footprint.Each(ids, 1, MaxItems, "ids", id => footprint.Owns(ItemKind.Delivery, number: id));
@@ -49,7 +50,7 @@ public sealed record QueueConfigure(string Name, QueueSettings Settings) : Queue
 /// <summary>Deletes a queue with everything in it.</summary>
 public sealed record QueueDelete(string Name) : QueueCommand(Name)
 {
-    internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Queues, Name).Changes().Clears();
+    internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Queues, Name).Changes().Clears().Empties();
 }
 
 /// <summary>Adds messages, all of them or, when a full queue rejects, none.</summary>

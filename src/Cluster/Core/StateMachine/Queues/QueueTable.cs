@@ -111,6 +111,14 @@ public sealed class QueueTable : StateTable
 
     internal override string Area => AreaName;
 
+    internal override ByteWriter? WriteVersion(StateItem item, ByteWriter writer) => item.Kind switch
+    {
+        ItemKind.Whole => writer.Optional(Get(item.Name), (to, queue) => to.Time(queue.CreatedAt).Item(queue.Settings, QueueFormat.Write)),
+        ItemKind.Contents => writer.OptionalInt64(Get(item.Name)?.Counters.Enqueued),
+        ItemKind.Delivery => writer.OptionalInt64(Get(item.Name)?.Find(MessageState.InFlight, item.Number)?.Receipt.Delivery),
+        _ => null,
+    };
+
     internal override long? Measure(StateItem item) => Get(item.Name)?.Measure(item);
 
     private QueueResult Configure(QueueConfigure configure, in ApplyContext context)

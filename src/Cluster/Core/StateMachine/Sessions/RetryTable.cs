@@ -154,6 +154,12 @@ public sealed class RetryTable : StateTable
 
     private void Drop(KeyValuePair<long, string> aged)
     {
+        // A motion can wait for weeks, so its list must not keep evicted keys.
+        if (_waiting.Count > 0 && Get(aged.Value)?.Result is IQueuedResult queued && _waiting.TryGetValue(queued.Ticket, out var keys))
+        {
+            keys.Remove(aged.Value);
+        }
+
         _replies.Remove(aged.Value);
         _byAge.Remove(aged.Key);
     }

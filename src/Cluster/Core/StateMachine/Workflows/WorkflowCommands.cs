@@ -76,7 +76,7 @@ public abstract record RunCommand(string Workflow, string Id) : Command
 {
     internal override CommandResult Apply(ClusterState state, in ApplyContext context) => state.Workflows.Apply(this, context);
 
-    internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Workflows, Workflow).Name(Id, "id");
+    internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Workflows, Workflow).Name(Id, "id").DependsOn(ItemKind.Part, Id);
 }
 
 /// <summary>Completes a step of <see cref="StepKind.Signal"/>: now, or when its turn comes.</summary>

@@ -190,6 +190,13 @@ public sealed partial class WorkflowTable : StateTable
 
     internal override string Area => AreaName;
 
+    internal override ByteWriter? WriteVersion(StateItem item, ByteWriter writer) => item.Kind switch
+    {
+        ItemKind.Whole => writer.Optional(Get(item.Name), (to, workflow) => to.VarInt(workflow.Version).VarInt(workflow.Size).OptionalString(workflow.Member)),
+        ItemKind.Part => writer.Optional(GetRun(item.Name, item.Part), (to, run) => to.VarInt(run.Number).Byte((byte)run.Status)),
+        _ => null,
+    };
+
     /// <summary>A run that has not ended counts for the approvals that it can still open.</summary>
     internal override long? Measure(StateItem item) => item.Kind switch
     {
