@@ -3,9 +3,9 @@ using System.Diagnostics;
 using Quorate.Tendermint.Tests.Simulation;
 
 const int MaxFailures = 10;
-const string Usage = "usage: (--seeds N [--from S] | --seed S) [--scenario stake] [--mutation NAME]. A single seed prints its trace.";
+const string Usage = "usage: (--seeds N [--from S] | --seed S) [--scenario stake|sharing] [--mutation NAME]. A single seed prints its trace.";
 
-var (count, from, isTraced, hasStake, mutation) = (0, 1, false, false, Mutation.None);
+var (count, from, isTraced, scenario, mutation) = (0, 1, false, "", Mutation.None);
 foreach (var pair in args.Chunk(2))
 {
     var isValid = pair switch
@@ -13,7 +13,7 @@ foreach (var pair in args.Chunk(2))
         ["--seeds", var text] => int.TryParse(text, out count),
         ["--from", var text] => int.TryParse(text, out from),
         ["--seed", var text] => isTraced = int.TryParse(text, out from),
-        ["--scenario", var text] => hasStake = text == "stake",
+        ["--scenario", var text] => (scenario = text) is "stake" or "sharing",
         ["--mutation", var text] => Enum.TryParse(text, out mutation) && Enum.IsDefined(mutation),
         _ => false,
     };
@@ -34,7 +34,8 @@ var (totals, finished, failures, watch) = (new ConcurrentDictionary<string, long
 var seeds = Partitioner.Create(Enumerable.Range(from, count), EnumerablePartitionerOptions.NoBuffering);
 Parallel.ForEach(seeds, new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount }, (seed, loop) =>
 {
-    var world = new World(hasStake ? Scenario.WithStake(seed) : Scenario.Of(seed), mutation, isTraced ? Console.Out : null);
+    var chosen = scenario switch { "stake" => Scenario.WithStake(seed), "sharing" => Scenario.WithSharing(seed), _ => Scenario.Of(seed) };
+    var world = new World(chosen, mutation, isTraced ? Console.Out : null);
     if (world.Run() is { } failure)
     {
         Console.WriteLine($"FAILED {world.Scenario}\n  {failure.Message}");

@@ -10,8 +10,6 @@ internal sealed class ApplicationWatch(World world)
 {
     public const string GuardedKey = "guarded/key";
 
-    private const long QuotaBytes = 1L << 30;
-
     /// <summary>Lease time is in whole milliseconds.</summary>
     private const int RoundingMs = 2;
 
@@ -21,6 +19,7 @@ internal sealed class ApplicationWatch(World world)
     private readonly Dictionary<string, long> _lastsUntilMs = [];
     private readonly List<(string Name, long Token)> _held = [];
     private readonly StakeWatch? _stake = world.Scenario.Stake is { } stake ? new(world, stake) : null;
+    private readonly SharingWatch? _sharing = world.Scenario.Shares ? new(world) : null;
     private long _index;
     private long _leastAheadMs = long.MaxValue / 2;
     private long _leaseMs;
@@ -32,7 +31,7 @@ internal sealed class ApplicationWatch(World world)
     /// <summary>Only honest members may write <see cref="GuardedKey"/>, and none does.</summary>
     public GenesisState Genesis => field ??= new(
         World.Cluster.ToString()[..32], Replica.EpochMs, [.. world.Genesis.Validators.Members.Select(MemberOf)],
-        [new MemberPolicy(MemberPolicy.AllAreas, GuardedKey, [.. HonestFounders.Select(member => member.Name)], Required: 1)],
+        [new MemberPolicy(MemberPolicy.AllAreas, GuardedKey, [.. HonestFounders.Select(member => member.Name)], Required: 1), .. SharingPolicies],
         QuotaBytes, FormatTable.Newest, (short)(2 * world.Config.ProposeTimeoutMs))
     {
         Stake = world.Scenario.Stake,
@@ -43,6 +42,12 @@ internal sealed class ApplicationWatch(World world)
 
     public bool HasRecovered =>
         _isChanged && _leaseMs >= _leaseAtHealingMs + LeaseProgressMs && world.Processes.TrueForAll(process => !process.IsHonest || process.Replica.HasWritten);
+
+    private long QuotaBytes => _sharing is null ? 1L << 30 : 1L << 20;
+
+    private MemberPolicy[] SharingPolicies => _sharing is not null && world.Genesis.Validators.Members is var founders
+        ? [new(MemberPolicy.AllAreas, SharingClient.AgreedPrefix, [.. founders.Select(member => member.Name)], Required: (founders.Count / 2) + 1)]
+        : [];
 
     private Validator[] HonestFounders =>
         field ??= [.. world.Genesis.Validators.Members.Where(member => world.Honest.Any(process => process.Key == member.Key))];
@@ -78,6 +83,7 @@ internal sealed class ApplicationWatch(World world)
 
         (_leaseAtStartMs, _index, _leaseMs) = (_index == 0 ? entry.Lease.Ms : _leaseAtStartMs, entry.Index.Value, entry.Lease.Ms);
         _stake?.Applied(entry, result, state);
+        _sharing?.Applied(entry, result, state);
         CheckTimes(entry);
         CheckLocks(entry, result, state);
         if (entry.Signer is not null)

@@ -24,6 +24,12 @@ public enum Mutation
     FeeRemainderDropped,
     EvidenceCountsAgain,
     EvidenceNotVerified,
+
+    // Bugs in motions and shares.
+    RetryVotesAgain,
+    MotionOutlivesTarget,
+    TransferIdsShared,
+    ReceiverCharged,
 }
 
 internal sealed class MutatedRules(Mutation mutation) : SafetyRules

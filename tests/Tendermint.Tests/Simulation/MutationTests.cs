@@ -25,6 +25,10 @@ public sealed class MutationTests
         [Mutation.FeeRemainderDropped] = Invariant.CreditIsConserved,
         [Mutation.EvidenceCountsAgain] = Invariant.SlashedOnce,
         [Mutation.EvidenceNotVerified] = Invariant.HonestAreNotSlashed,
+        [Mutation.RetryVotesAgain] = Invariant.VoteIsForOneChange,
+        [Mutation.MotionOutlivesTarget] = Invariant.VoteIsForOneChange,
+        [Mutation.TransferIdsShared] = Invariant.ResourcesAreOwn,
+        [Mutation.ReceiverCharged] = Invariant.ResourcesAreOwn,
     };
 
     public static TheoryData<Mutation> Mutations() => new(Enum.GetValues<Mutation>().Where(mutation => mutation != Mutation.None));
@@ -33,7 +37,9 @@ public sealed class MutationTests
     [MemberData(nameof(Mutations))]
     public void InjectedBug_IsDetected_OnASeedThatPassesWithoutIt(Mutation mutation)
     {
-        var scenarios = Enumerable.Range(1, MaxSeeds).Select(seed => mutation >= Mutation.WeightNotCapped ? Scenario.WithStake(seed) : Scenario.Of(seed))
+        var scenarios = Enumerable.Range(1, MaxSeeds)
+            .Select(seed => mutation >= Mutation.RetryVotesAgain ? Scenario.WithSharing(seed)
+                : mutation >= Mutation.WeightNotCapped ? Scenario.WithStake(seed) : Scenario.Of(seed))
             .Where(each => each.ContestsLocks || Expected[mutation] != Invariant.LockIsKept);
         var detected = scenarios.FirstOrDefault(each => new World(each, mutation).Run()?.Invariant == Expected[mutation]);
 

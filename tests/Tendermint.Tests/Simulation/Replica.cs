@@ -24,6 +24,7 @@ internal sealed class Replica
     private readonly SimProcess _self;
     private readonly HostileClient? _hostile;
     private readonly StakeClient? _stake;
+    private readonly SharingClient? _sharing;
     private readonly ChainVerifier _verifier;
     private readonly int _skewMs;
     private readonly List<Entry> _entries = [];
@@ -42,8 +43,9 @@ internal sealed class Replica
         (_world, _self, _skewMs) = (world, self, world.Random.Next(-MaxSkewMs, MaxSkewMs));
         _hostile = (self.Fault & (Misbehavior.LieAboutTime | Misbehavior.HostileCommands)) == 0 ? null : new HostileClient(world, self);
         _stake = world.Scenario.Stake is null ? null : new StakeClient(world, self);
+        _sharing = world.Scenario.Shares ? new SharingClient(world, self) : null;
         _verifier = new ChainVerifier(World.Cluster, world.Mutation == Mutation.EvidenceNotVerified ? new FakeAcceptingVerifier() : new FakeVerifier());
-        State.Rules = new MutatedStakeRules(world.Mutation);
+        State.Rules = new MutatedStateRules(world.Mutation);
         _peer = NewPeer();
         _peer.Found(world.Application.Genesis, Now, _entries);
         ApplyEntries();
@@ -73,6 +75,11 @@ internal sealed class Replica
         {
             _requestAtMs = _world.Now + (_hostile?.Hurries == true ? 60 : _world.Random.Next(250 * _world.Scenario.Weights.Length));
             Request();
+            foreach (var (command, key) in _sharing?.Next(State) ?? [])
+            {
+                Propose(command, key);
+            }
+
             if (_stake is not null)
             {
                 Propose(_stake.NextCommand(State, node.Height));
@@ -123,7 +130,8 @@ internal sealed class Replica
         return (Hash.Of(_results.WrittenSpan), _members!.Value.Validators);
     }
 
-    private LogPeer NewPeer() => new(new WriterCard(_world.Random.NextInt64(), "sim", FormatTable.Newest, 0), partBytes: 4096) { Member = _self.Member };
+    private LogPeer NewPeer() =>
+        new(new WriterCard(_world.Random.NextInt64(), "sim", FormatTable.Newest, 0), partBytes: _sharing is null ? 4096 : 256 << 10) { Member = _self.Member };
 
     private void Request()
     {
@@ -154,9 +162,9 @@ internal sealed class Replica
         }
     }
 
-    private long Propose(Command command)
+    private long Propose(Command command, string? key = null)
     {
-        _peer.Propose(++_requests, CommandCodec.Encode(new CommandEnvelope(new RequestId(WriterId, _requests), command)));
+        _peer.Propose(++_requests, CommandCodec.Encode(new CommandEnvelope(new RequestId(WriterId, _requests), command, IdempotencyKey: key)));
         _sendAtMs = _peer.UnderWay is null ? 0 : _sendAtMs;
         return _requests;
     }

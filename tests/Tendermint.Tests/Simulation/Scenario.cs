@@ -76,6 +76,9 @@ internal sealed record Scenario(int Seed, long[] Weights, Misbehavior[] Faults)
     /// <summary>Null without proof of stake.</summary>
     public StakeFound? Stake { get; init; }
 
+    /// <summary>Whether each process also runs a <see cref="SharingClient"/>, under a small quota.</summary>
+    public bool Shares { get; init; }
+
     public static Scenario Of(int seed)
     {
         var random = new Random(seed * 7919 + 13);
@@ -131,6 +134,9 @@ internal sealed record Scenario(int Seed, long[] Weights, Misbehavior[] Faults)
         return (plain with { Faults = faults, Change = change, FaultMs = plain.FaultMs + 1500 })
             .Staking([.. faults.Select(fault => fault == Misbehavior.None ? LeastHonestBond + random.Next(300) : random.Next(100, 200))]);
     }
+
+    /// <summary>The faults of <see cref="Of"/> for as long as several motions in a row take.</summary>
+    public static Scenario WithSharing(int seed) => Of(seed) with { Shares = true, FaultMs = 10_000 };
 
     public Scenario Staking(long[] bonds)
     {

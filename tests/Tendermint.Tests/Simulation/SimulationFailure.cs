@@ -19,6 +19,8 @@ public enum Invariant
     CreditIsConserved,
     SlashedOnce,
     HonestAreNotSlashed,
+    VoteIsForOneChange,
+    ResourcesAreOwn,
     Progress,
     NoException,
 }

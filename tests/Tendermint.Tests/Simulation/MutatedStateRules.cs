@@ -3,9 +3,17 @@ using Quorate.Core.StateMachine.Consortium;
 
 namespace Quorate.Tendermint.Tests.Simulation;
 
-/// <summary>The rules of the state machine with one injected bug in proof of stake.</summary>
-internal sealed class MutatedStakeRules(Mutation mutation) : StateRules
+/// <summary>The rules of the state machine with one injected bug.</summary>
+internal sealed class MutatedStateRules(Mutation mutation) : StateRules
 {
+    public override bool AppliesOnce => mutation != Mutation.RetryVotesAgain;
+
+    public override bool LapsesMotions => mutation != Mutation.MotionOutlivesTarget;
+
+    public override bool RetainsTransfers => mutation != Mutation.TransferIdsShared;
+
+    public override bool ChargesSender => mutation != Mutation.ReceiverCharged;
+
     public override long[] WeightsOf(IReadOnlyList<long> bonds) =>
         mutation == Mutation.WeightNotCapped ? [.. bonds.Select(bond => Math.Max(bond, 1))] : base.WeightsOf(bonds);
 
