@@ -17,6 +17,11 @@ internal sealed class Call(ParseResult parsed, Signals signals)
         Description = "The reason for the change, recorded in the history and the audit log.", Recursive = true,
     };
 
+    public static readonly Option<bool> Override = new("--override")
+    {
+        Description = "Byzantine mode: if a policy or an owner denies the write, vote to override them.", Recursive = true,
+    };
+
     public static readonly Option<string> Format = new Option<string>("--output", "-o")
     {
         Description = "Output format: table (default), or one line of JSON for each result.", Recursive = true,
@@ -27,7 +32,7 @@ internal sealed class Call(ParseResult parsed, Signals signals)
     {
         get => field ??= ((Get(Url) ?? (Get(ContextName) is null ? Environment.GetEnvironmentVariable("QUORATE_URL") : null)) is { Length: > 0 } url
             ? new Context(url)
-            : Contexts.Load().Choose(Get(ContextName))).Connect();
+            : Contexts.Load().Choose(Get(ContextName))).Connect() is var client && Get(Override) ? client.WithOverride() : client;
         set;
     }
 

@@ -90,6 +90,7 @@ internal static class CommandTree
         root.Add(Call.ContextName);
         root.Add(Call.Format);
         root.Add(Call.Why);
+        root.Add(Call.Override);
     }
 
     /// <summary>Looks for the options and directives of a <see cref="RootCommand"/>.</summary>

@@ -34,9 +34,10 @@ internal static class ConsortiumCommands
                 .Runs(OfflineCommands.InitAsync),
             Admit(),
             Update(),
-            new Command("remove", "Proposes to remove a member, or votes for that motion.") { Name }.Proposes(call => new(Remove: call.Get(Name))),
+            new Command("remove", "Proposes to remove a member, or votes for that motion.") { Name, MotionCommands.Force }
+                .Proposes(call => new(Remove: call.Get(Name))),
             new Command("quota", "Proposes a state quota, or votes for that motion.") { bytes }.Proposes(call => new(QuotaBytes: call.Get(bytes))),
-            new Command("format", "Proposes to raise the log format, which cannot be undone, or votes for that motion.") { format }
+            new Command("format", "Proposes to raise the log format, which cannot be undone, or votes for that motion.") { format, MotionCommands.Force }
                 .Proposes(call => new(Format: call.Get(format))),
         }.Runs(async call => PrintStatus(call, await call.Client.GetConsortiumAsync(call.Stop)));
     }
@@ -78,7 +79,8 @@ internal static class ConsortiumCommands
     {
         var key = Word("key", "The voting key, from 'quorate consortium init'.");
         var organization = new Option<string>("--organization") { Description = "The organization that operates the member.", Required = true };
-        return new Command("admit", "Proposes to admit a member, or votes for that motion.") { Name, key, organization, Weight, GatewayKeys }
+        const string Description = "Proposes to admit a member, or votes for that motion.";
+        return new Command("admit", Description) { Name, key, organization, Weight, GatewayKeys, MotionCommands.Force }
             .Proposes(call => new(Admit: new(call.Get(Name), call.Get(organization)!, call.Get(key), call.Get(Weight), GivenKeys(call))));
     }
 
@@ -88,7 +90,7 @@ internal static class ConsortiumCommands
         var organization = Flag<string>("--organization", "The organization that operates the member.");
         var none = Flag<bool>("--no-gateway-keys", "Remove all further gateways.");
         const string Description = "Proposes to replace a member's keys, weight or organization, or votes for that motion.";
-        return new Command("update", Description) { Name, key, organization, Weight, GatewayKeys, none }.Proposes(call =>
+        return new Command("update", Description) { Name, key, organization, Weight, GatewayKeys, none, MotionCommands.Force }.Proposes(call =>
         {
             var gateways = !call.Get(none) ? GivenKeys(call)
                 : GivenKeys(call) is null ? []

@@ -5,6 +5,8 @@ namespace Quorate.Cli;
 /// <summary>Motions and policies in Byzantine mode.</summary>
 internal static class MotionCommands
 {
+    public static readonly Option<bool> Force = Flag<bool>("--force", "Proceed even if the healthy members would not be a quorum after the change.");
+
     private static readonly Argument<long> Id = new("id") { Description = "The motion's id." };
     private static readonly Argument<string> Area = Word("area", "The area, such as keys or locks. '*' means every area.");
     private static readonly Argument<string> Prefix = Word("prefix", "The beginning of the names. '' means the entire area.");
@@ -16,7 +18,7 @@ internal static class MotionCommands
     {
         new Command("list", "Lists the open motions.").Runs(ListAsync),
         new Command("show", "Shows everything that a motion changes, and who has voted.") { Id }.Runs(ShowAsync),
-        new Command("approve", "Votes for a motion.") { Id, As }.Runs(call => VoteAsync(call, agrees: true)),
+        new Command("approve", "Votes for a motion.") { Id, As, Force }.Runs(call => VoteAsync(call, agrees: true)),
         new Command("reject", "Votes against a motion, replacing any earlier vote.") { Id, As }.Runs(call => VoteAsync(call, agrees: false)),
     };
 
@@ -40,17 +42,20 @@ internal static class MotionCommands
         command.Add(Ttl);
         return command.Runs(async call =>
         {
-            var request = change(call) with { Member = call.Get(As), TtlMs = (long?)call.Get(Ttl)?.TotalMilliseconds };
+            var request = change(call) with { Member = call.Get(As), TtlMs = (long?)call.Get(Ttl)?.TotalMilliseconds, Force = IsForced(call) };
             Print(call, await call.Client.ProposeMotionAsync(request, call.Reason, call.Stop), agrees: true);
         });
     }
+
+    /// <summary>Null without the flag, so that a gateway of an earlier version accepts the request.</summary>
+    public static bool? IsForced(Call call) => call.Get(Force) ? true : null;
 
     public static string WritersOf(IReadOnlyList<string> members) => Names(members) ?? "all members";
 
     private static string? Names(IReadOnlyList<string> members) => members.Count == 0 ? null : string.Join(',', members);
 
     private static async Task VoteAsync(Call call, bool agrees) =>
-        Print(call, await call.Client.VoteOnMotionAsync(call.Get(Id), new(agrees, call.Get(As)), call.Reason, call.Stop), agrees);
+        Print(call, await call.Client.VoteOnMotionAsync(call.Get(Id), new(agrees, call.Get(As)) { Force = IsForced(call) }, call.Reason, call.Stop), agrees);
 
     private static async Task ListAsync(Call call)
     {

@@ -13,12 +13,14 @@ internal static class StakeCommands
 
     public static Command Create() => new Command("stake", "Proof of stake: shows bonds, weights, fees and slashings, or changes a member's bond.")
     {
-        new Command("bond", "Moves credit from the member's account into its bond.") { Amount, As }
-            .Runs(async call => Print(call, await call.Client.BondAsync(new(call.Get(Amount), call.Get(As)), call.Reason, call.Stop))),
-        new Command("unbond", "Lowers the member's bond. The credit returns after the unbonding period.") { Amount, As }
-            .Runs(async call => Print(call, await call.Client.UnbondAsync(new(call.Get(Amount), call.Get(As)), call.Reason, call.Stop))),
+        new Command("bond", "Moves credit from the member's account into its bond.") { Amount, As, MotionCommands.Force }
+            .Runs(async call => Print(call, await call.Client.BondAsync(RequestOf(call), call.Reason, call.Stop))),
+        new Command("unbond", "Lowers the member's bond. The credit returns after the unbonding period.") { Amount, As, MotionCommands.Force }
+            .Runs(async call => Print(call, await call.Client.UnbondAsync(RequestOf(call), call.Reason, call.Stop))),
         new Command("evidence", "Submits two conflicting votes, which burns the signer's bond and removes the signer.") { Proof, As }.Runs(SubmitAsync),
     }.Runs(ShowAsync);
+
+    private static BondRequest RequestOf(Call call) => new(call.Get(Amount), call.Get(As)) { Force = MotionCommands.IsForced(call) };
 
     private static async Task ShowAsync(Call call)
     {

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using Quorate.Byzantine;
 using Quorate.Core.StateMachine.Consortium;
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Node.Storage;
 using Quorate.Peers;
 using Quorate.Tendermint;
@@ -40,7 +41,7 @@ internal static class OfflineCommands
             .Select(member => stake is null ? member : member with { Weight = 1, Stake = member.Weight, Credit = credit });
         var genesis = new Genesis(
             call.Get(ConsortiumCommands.ClusterName)!, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), members,
-            quotaBytes: call.Get(ConsortiumCommands.Quota) ?? Genesis.DefaultQuotaBytes, stake: stake);
+            quotaBytes: call.Get(ConsortiumCommands.Quota) ?? Genesis.DefaultQuotaBytes, format: FormatTable.Newest, stake: stake);
         await using (var file = PrivateFile.CreateNew(call.Get(ConsortiumCommands.GenesisFile), isPrivate: false))
         {
             await file.WriteAsync(Encoding.UTF8.GetBytes(genesis.ToJson()));

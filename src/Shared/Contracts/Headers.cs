@@ -39,6 +39,9 @@ public static class Headers
     /// <summary>In Byzantine mode, <c>true</c> requests a receipt for a write. The response header of the same name contains the receipt's id.</summary>
     public const string Receipt = "Quorate-Receipt";
 
+    /// <summary>In Byzantine mode, <c>true</c> turns a write that a policy or an owner denies into a vote to override them.</summary>
+    public const string Override = "Quorate-Override";
+
     /// <summary>Of answers of a gateway that reaches no leader: see <see cref="IdentityView.PermissionsAsOf"/>.</summary>
     public const string PermissionsAsOf = "Quorate-Permissions-As-Of";
 }

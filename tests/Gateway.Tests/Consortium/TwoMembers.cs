@@ -1,5 +1,6 @@
 using Quorate.Byzantine;
 using Quorate.Client;
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Tendermint;
 
 namespace Quorate.Gateway.Tests.Consortium;
@@ -19,7 +20,7 @@ public sealed class TwoMembers : IAsyncLifetime
     public async Task InitializeAsync()
     {
         var (file, first) = (Path.Combine(_directory, "genesis.json"), $"127.0.0.1:{FreePort.Next()}");
-        Genesis = new Genesis("test", DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), [Member("alpha", 3), Member("beta", 2)]);
+        Genesis = new Genesis("test", DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), [Member("alpha", 3), Member("beta", 2)], format: FormatTable.Newest);
         await File.WriteAllTextAsync(file, Genesis.ToJson());
         var gateways = await Task.WhenAll(
             StartAsync("alpha", $"--Deployment:Listen={first}"), StartAsync("beta", "--Deployment:Listen=127.0.0.1:0", $"--Deployment:BootstrapNodes={first}"));

@@ -1,3 +1,4 @@
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Soak.Network;
 using Quorate.Tendermint;
 
@@ -24,7 +25,7 @@ internal sealed class MemberCluster : IDisposable
         Members = [.. _all.Take(Founders)];
         _genesisFile = Path.Combine(directory, "genesis.json");
         var founders = Members.Select(member => new GenesisMember(member.Name, member.Name, member.Key));
-        File.WriteAllText(_genesisFile, new Genesis("soak", DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), founders).ToJson());
+        File.WriteAllText(_genesisFile, new Genesis("soak", DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), founders, format: FormatTable.Newest).ToJson());
         Array.ForEach(_all, AssignAddress);
     }
 

@@ -10,11 +10,25 @@ internal sealed record ActingMember(ClusterClient Cluster)
         ?? throw new InvalidArgumentException(
             "member", $"This gateway can act only as {string.Join(", ", consortium.View.ActsAs.DefaultIfEmpty("itself"))}, but 'member' is '{member}'."));
 
-    public Execute<T> Executes<TResult, T>(Command command, Func<TResult, LeaseCalendar, T> view)
+    /// <param name="guarded">The change that the command makes or votes for, if <see cref="QuorumGuard"/> is to check it.</param>
+    public Execute<T> Executes<TResult, T>(Command command, Func<TResult, LeaseCalendar, T> view, Command? guarded = null)
         where TResult : CommandResult
-        where T : class => Execute.By<TResult, T>(
-            (own, headers, context) => Cluster == own ? own.ExecuteAsync(command, headers, context)
-                : headers.Options.Answered is null ? Cluster.ExecuteAsync(command, headers.Options, context.RequestAborted)
-                : throw new InvalidArgumentException(Headers.Receipt, $"{Headers.Receipt} cannot be combined with another member's name in 'member'."),
-            view);
+        where T : class => Execute.By<TResult, T>((own, headers, context) => ExecuteAsync(command, guarded, own, headers, context), view);
+
+    private async Task<CommandResult> ExecuteAsync(Command command, Command? guarded, ClusterClient own, WriteHeaders headers, HttpContext context)
+    {
+        if (Cluster != own && headers.Options.Answered is not null)
+        {
+            throw new InvalidArgumentException(Headers.Receipt, $"{Headers.Receipt} cannot be combined with another member's name in 'member'.");
+        }
+
+        if (guarded is not null)
+        {
+            await QuorumGuard.RequireAsync(guarded, Cluster, context);
+        }
+
+        // The command can remove the caller's own member with its accounts. The caller still gets the response.
+        Admission.Of(context)?.ChangesAccess = true;
+        return await (Cluster == own ? own.ExecuteAsync(command, headers, context) : Cluster.ExecuteAsync(command, headers.Options, context.RequestAborted));
+    }
 }

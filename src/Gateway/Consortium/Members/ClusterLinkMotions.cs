@@ -16,6 +16,7 @@ internal static class ClusterLinkMotions
         Require(spec.Name is not null && Roster.IsName(spec.Name), "openLink.name", NameRule);
         var (links, peer) = (state.ClusterLinks, ClusterLinkProofs.ReadGenesis("openLink.genesis", spec.Genesis));
         Require(peer.Hash != cluster, "openLink.genesis", "must be the genesis file of the other cluster, but is that of this one");
+        Require(peer.Format <= state.Formats.Version, "openLink.genesis", $"has log format {peer.Format}, so raise this cluster's format first");
         var settings = new ClusterLinkSettings(
             spec.SourceQueue is null ? null : Names.Require("openLink.sourceQueue", spec.SourceQueue),
             spec.TargetQueue is null ? null : Names.Require("openLink.targetQueue", spec.TargetQueue),

@@ -36,10 +36,10 @@ internal static class ClusterLinkProofs
 
     /// <returns>The text is canonical, so that members who propose the same link vote for the same bytes.</returns>
     /// <exception cref="InvalidArgumentException">It is not a genesis file.</exception>
-    public static (string Text, string Hash, long? UnbondingMs) ReadGenesis(string field, JsonElement file)
+    public static (string Text, string Hash, long? UnbondingMs, int Format) ReadGenesis(string field, JsonElement file)
     {
         var genesis = Parse(field, file, Genesis.Parse);
-        return (genesis.ToJson(), genesis.Hash.ToString(), genesis.Stake?.UnbondingMs);
+        return (genesis.ToJson(), genesis.Hash.ToString(), genesis.Stake?.UnbondingMs, genesis.Format);
     }
 
     /// <param name="json">From a motion, which the state has validated.</param>

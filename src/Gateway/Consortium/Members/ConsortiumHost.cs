@@ -81,8 +81,8 @@ internal sealed class ConsortiumHost : IConsortium, IAsyncDisposable
         return new(new ReceiptView(TextOf(id), Receipt.Version, Convert.ToBase64String(receipt.Encode())), request?.Member, receipt.Command);
     }
 
-    public Task<CommandResult> SeekAgreementAsync(Command command, ConsortiumResult.Rejected rejected, WriteOptions options, HttpContext context) =>
-        MotionWrites.ProposeAsync(Cluster, command, rejected, options, context);
+    public Task<CommandResult> SeekAgreementAsync(Command command, ConsortiumResult result, WriteOptions options, HttpContext context) =>
+        MotionWrites.ProposeAsync(Cluster, command, result, options, context);
 
     public string? KeyOf(string peerId) => PeerIdText.KeyOf(peerId)?.ToString();
 

@@ -16,8 +16,8 @@ internal static class MotionEndpoints
         group.MapQuery(Routes.Motions + "/{id}", GetMotion, needed, ConsortiumProblems.MotionNotFound);
 
         var votes = group.MapGroup(Routes.Motions).Needs(AccessAreas.Members, AccessLevels.Manage, byName: false).CatchesUp();
-        votes.MapCommand(HttpMethods.Post, "", ProposeMotion, ConsortiumProblems.MotionConflict);
-        votes.MapCommand(HttpMethods.Post, "/{id}/vote", VoteOnMotion, ConsortiumProblems.MotionNotFound, ConsortiumProblems.MotionConflict);
+        votes.MapCommand(HttpMethods.Post, "", ProposeMotion, QuorumGuard.Unsafe);
+        votes.MapCommand(HttpMethods.Post, "/{id}/vote", VoteOnMotion, ConsortiumProblems.MotionNotFound, QuorumGuard.Unsafe);
     }
 
     /// <summary>Lists the policies, ordered by area and prefix. The longest matching prefix applies. Without a policy, every member may write.</summary>
@@ -66,7 +66,7 @@ internal static class MotionEndpoints
         var ttlMs = Durations.Require("ttlMs", request.TtlMs, MotionPropose.MinTtlMs, MotionPropose.MaxTtlMs) ?? MotionWrites.DefaultTtlMs;
         var change = cluster.Peek(state => MotionRequests.ToCommand(request, state, consortium, time.GetUtcNow()));
         RequireRightsFor(change, context);
-        return Vote(MotionPropose.Of(change, ttlMs), request.Member, context);
+        return Vote(MotionPropose.Of(change, ttlMs), request.Force is true ? null : change, request.Member, context);
     }
 
     /// <summary>
@@ -82,7 +82,8 @@ internal static class MotionEndpoints
             RequireRightsFor(motion.Command, context);
         }
 
-        return Vote(new MotionVote(id.Value, agrees), request?.Member, context);
+        var isGuarded = agrees && motion.Status == MotionStatus.Pending && request?.Force is not true;
+        return Vote(new MotionVote(id.Value, agrees), isGuarded ? motion.Command : null, request?.Member, context);
     }
 
     /// <summary>Gateways confirm a procedure's effects by computing them. No person votes on those.</summary>
@@ -90,12 +91,12 @@ internal static class MotionEndpoints
 
     /// <summary>A key that is admitted receives a copy of everything.</summary>
     private static void RequireRightsFor(Command change, HttpContext context) => context.Rights().Require(
-        change is MemberPut ? AccessAreas.Everything : MotionViews.IsWrite(change) ? AccessAreas.Data : AccessAreas.Members, AccessLevels.Manage, null);
+        change is MemberPut ? AccessAreas.Everything : Motion.IsWrite(change) ? AccessAreas.Data : AccessAreas.Members, AccessLevels.Manage, null);
 
-    private static Execute<MotionResponse> Vote(Command vote, string? member, HttpContext context)
+    private static Execute<MotionResponse> Vote(Command vote, Command? guarded, string? member, HttpContext context)
     {
         var (voter, views) = (ActingMember.Of(context.Consortium(), member), new MotionViews(context));
         return voter.Executes(vote, (ConsortiumResult.Voted voted, LeaseCalendar calendar) => views.Of(
-            voted, voter.Cluster.Peek(state => MotionViews.MissingOf(state.Consortium.GetMotion(voted.Id), state.Consortium.Roster)), calendar));
+            voted, voter.Cluster.Peek(state => MotionViews.MissingOf(state.Consortium.GetMotion(voted.Id), state.Consortium.Roster)), calendar), guarded);
     }
 }

@@ -12,9 +12,6 @@ internal sealed class MotionViews(HttpContext context)
 {
     private readonly IConsortium _keys = context.Consortium();
 
-    /// <summary>Whether the command changes data rather than the cluster.</summary>
-    public static bool IsWrite(Command command) => command is not (ConsortiumCommand or QuotaSet or FormatRaise);
-
     public static string WordOf(MotionStatus status) => status.ToString().ToLowerInvariant();
 
     public static PolicySpec SpecOf(MemberPolicy policy) => new(policy.Area, policy.Members, policy.Prefix, policy.Required);
@@ -25,7 +22,9 @@ internal sealed class MotionViews(HttpContext context)
             [.. member.GatewayKeys.Select(keys.PeerIdOf)]);
 
     public static long MissingOf(Motion? motion, Roster roster) => motion is not { Status: MotionStatus.Pending, Missing: { } rule } ? 0 : Math.Max(
-        rule.Required > 0 ? rule.Required - motion.Agreed.Count(name => Counts(rule, name)) : (2 * roster.TotalWeight / 3) + 1 - roster.WeightOf(motion.Agreed),
+        rule.Kind == RejectionKind.Policy && motion.Agreed.Count(name => Counts(rule, name)) is > 0 and var counted
+            ? rule.Required - counted
+            : (2 * roster.TotalWeight / 3) + 1 - roster.WeightOf(motion.Agreed),
         1);
 
     public MotionResponse Of(ConsortiumResult.Voted voted, long missing, LeaseCalendar calendar)
@@ -37,12 +36,12 @@ internal sealed class MotionViews(HttpContext context)
     public MotionView Of(Motion motion, Roster roster, LeaseCalendar calendar)
     {
         var (isPending, error) = (motion.Status == MotionStatus.Pending, ErrorOf(motion.Outcome, calendar));
-        var isHidden = IsWrite(motion.Command) && !context.Rights().Allows(AccessAreas.Data, AccessLevels.Read, null);
+        var isHidden = Motion.IsWrite(motion.Command) && !context.Rights().Allows(AccessAreas.Data, AccessLevels.Read, null);
         var (kind, summary, change) = isHidden
             ? (MotionKinds.Write, "A write. Its content requires read access to all data.", new object())
             : Describe(motion.Command, isPending && motion.Command is MemberPut put && roster.Get(put.Member.Name) is null);
         var awaited = roster.Members.Select(member => member.Name).Except(motion.Agreed).Except(motion.Refused)
-            .Where(name => isPending && motion.Missing is { } rule && (rule.Kind == RejectionKind.NotOwner || Counts(rule, name)));
+            .Where(name => isPending && motion.Missing is { } rule && (Counts(rule, name) || !motion.Agreed.All(voter => Counts(rule, voter))));
         return new(
             motion.Id,
             kind,
@@ -93,6 +92,8 @@ internal sealed class MotionViews(HttpContext context)
     private string? ErrorOf(CommandResult? outcome, LeaseCalendar calendar) => (outcome, context.RequestServices.GetRequiredService<ResultViews>()) switch
     {
         (null, _) => null,
+        (ConsortiumResult.Lapsed { Subject: "format" }, _) => "The log format was raised while the motion was pending. Propose it again.",
+        (ConsortiumResult.Lapsed, _) => "Its target changed while the motion was pending. Propose it again if it is still wanted.",
         (CommandResult.TransactionDone { Succeeded: false, Results: [] }, _) => "A condition of the change no longer held.",
         ({ } result, var results) => results.HasRefusal([result], calendar) ? $"The change was rejected: {results.WordOf(result, calendar)}." : null,
     };

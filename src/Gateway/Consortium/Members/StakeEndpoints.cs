@@ -13,8 +13,9 @@ internal static class StakeEndpoints
         group.MapQuery(Routes.Stake, GetStake, ConsortiumRoutes.Needed, StakeProblems.Needed);
 
         var writes = group.MapGroup("").Needs(AccessAreas.Members, AccessLevels.Manage, byName: false).CatchesUp();
-        writes.MapCommand(HttpMethods.Post, Routes.StakeBond, BondStake, StakeProblems.Needed, ApiProblems.InsufficientFunds, ApiProblems.LimitReached);
-        writes.MapCommand(HttpMethods.Post, Routes.StakeUnbond, UnbondStake, StakeProblems.Needed, ApiProblems.InsufficientFunds);
+        writes.MapCommand(
+            HttpMethods.Post, Routes.StakeBond, BondStake, StakeProblems.Needed, ApiProblems.InsufficientFunds, ApiProblems.LimitReached, QuorumGuard.Unsafe);
+        writes.MapCommand(HttpMethods.Post, Routes.StakeUnbond, UnbondStake, StakeProblems.Needed, ApiProblems.InsufficientFunds, QuorumGuard.Unsafe);
         writes.MapCommand(HttpMethods.Post, Routes.StakeEvidence, SubmitEvidence, StakeProblems.Needed, StakeProblems.EvidenceRejected);
     }
 
@@ -51,8 +52,13 @@ internal static class StakeEndpoints
             : throw new RefusedRequestException(StakeProblems.NotEvidence);
     }
 
-    private static Execute<BondResponse> Change(BondRequest request, Func<long, StakeCommand> command, HttpContext context) =>
-        ActingMember.Of(context.Consortium(), request.Member).Executes(
-            command(LedgerRequests.OptionalAmount("amount", request.Amount)!.Value),
-            (StakeResult.Changed done, LeaseCalendar _) => new BondResponse(done.Member, done.Bonded, done.Weight, done.Unbonding));
+    private static Execute<BondResponse> Change(BondRequest request, Func<long, StakeCommand> command, HttpContext context)
+    {
+        var member = ActingMember.Of(context.Consortium(), request.Member);
+        var change = command(LedgerRequests.OptionalAmount("amount", request.Amount)!.Value);
+        return member.Executes(
+            change,
+            (StakeResult.Changed done, LeaseCalendar _) => new BondResponse(done.Member, done.Bonded, done.Weight, done.Unbonding),
+            guarded: request.Force is true ? null : change);
+    }
 }

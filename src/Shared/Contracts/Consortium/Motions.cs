@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace Quorate.Contracts;
 
@@ -36,7 +37,12 @@ public sealed record MotionRequest(
     long? TtlMs = null,
     ClusterLinkSpec? OpenLink = null,
     string? ResumeLink = null,
-    ClusterLinkClosure? CloseLink = null);
+    ClusterLinkClosure? CloseLink = null)
+{
+    /// <summary>Proceeds even if the healthy members would not be a quorum after the change. Default false.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? Force { get; init; }
+}
 
 /// <param name="Name">The member's permanent name.</param>
 /// <param name="Key">The voting key, as a libp2p peer id.</param>
@@ -64,7 +70,12 @@ public sealed record PolicySpec(string Area, IReadOnlyList<string> Members, stri
 /// <param name="Agrees">False votes against the motion, or withdraws the member's earlier vote. Default true.</param>
 /// <param name="Member">The voting member. Default: the gateway's own. Another member must run in the gateway's process.</param>
 /// <example>{ "agrees": true }</example>
-public sealed record MotionVoteRequest(bool? Agrees = null, string? Member = null);
+public sealed record MotionVoteRequest(bool? Agrees = null, string? Member = null)
+{
+    /// <summary>Proceeds even if the healthy members would not be a quorum after the change. Default false.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? Force { get; init; }
+}
 
 /// <param name="Status">One of <see cref="MotionStatuses"/>.</param>
 /// <param name="Missing">The weight that is still required, or the number of members if a policy requires the motion.</param>
@@ -142,6 +153,6 @@ public static class MotionStatuses
     public const string Rejected = "rejected";
     public const string Expired = "expired";
 
-    /// <summary>The change could not be applied. Nothing was changed.</summary>
+    /// <summary>The change could not be applied, or its target changed while it was pending. Nothing was changed.</summary>
     public const string Failed = "failed";
 }

@@ -47,7 +47,12 @@ public sealed record SlashingView(string Member, string Key, long Height, long B
 /// <param name="Amount">The credit to bond or to unbond: at least 1.</param>
 /// <param name="Member">The member whose bond changes. Default: the gateway's own. Another member must run in the gateway's process.</param>
 /// <example>{ "amount": 100 }</example>
-public sealed record BondRequest(long Amount, string? Member = null);
+public sealed record BondRequest(long Amount, string? Member = null)
+{
+    /// <summary>Proceeds even if the healthy members would not be a quorum after the change. Default false.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? Force { get; init; }
+}
 
 /// <summary>A member's stake after a change.</summary>
 /// <param name="Stake">The bonded credit.</param>

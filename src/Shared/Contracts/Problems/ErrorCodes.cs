@@ -190,7 +190,7 @@ public static class ErrorCodes
     /// <summary>Another member has this address.</summary>
     public const string NodeAddressTaken = "node_address_taken";
 
-    /// <summary>Removing the member would lose the quorum. <c>change</c> has the details.</summary>
+    /// <summary>The change would lose the quorum. With Raft, <c>change</c> has the details. In Byzantine mode, <c>force</c> skips the check.</summary>
     public const string UnsafeChange = "unsafe_change";
 
     /// <summary>The leadership transfer did not complete in time.</summary>

@@ -15,7 +15,7 @@ internal static class FeatureRoutesExtensions
         ApiProblems.InvalidArgument, ApiProblems.SessionNotFound, ApiProblems.StaleToken, ApiProblems.SequenceTooOld,
         ApiProblems.IdempotencyKeyReused, ApiProblems.NoQuorum, ApiProblems.ClusterUpgrading,
         ApiProblems.Overloaded, ApiProblems.DiskFull, ApiProblems.QuotaExceeded,
-        OwnNodes.Needed, ConsortiumRoutes.Needed, ConsortiumRoutes.MemberDenied, ConsortiumRoutes.AgreementRequired,
+        OwnNodes.Needed, ConsortiumRoutes.Needed, ConsortiumRoutes.MemberDenied, ConsortiumRoutes.AgreementRequired, ConsortiumRoutes.MotionConflict,
     ];
 
     public static IServiceCollection AddRoutes(this IServiceCollection services, Action<IEndpointRouteBuilder> map) => services.AddSingleton(new FeatureRoutes(map));

@@ -16,7 +16,7 @@ internal static class Granting
         {
             // A request that was ended may have had its body already.
             context.RequestAborted.ThrowIfCancellationRequested();
-            admission.ChangesAccess = command is AccessPut or AccessDelete;
+            admission.ChangesAccess |= command is AccessPut or AccessDelete;
             var owned = await owner.BindAsync(command, cluster, context.RequestAborted);
             command = headers.RetriesUnowned ? command : owned;
         }

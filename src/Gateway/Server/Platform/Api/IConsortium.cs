@@ -26,9 +26,10 @@ internal interface IConsortium
     Task<IssuedReceipt?> ReceiptAsync(long index, long? ticket, CancellationToken cancel);
 
     /// <summary>Votes for a rejected write, if the agreement of other members would allow it.</summary>
+    /// <param name="result">The write's rejection, or the state of its motion if the write is a retry.</param>
     /// <returns>The write's result if this vote completed the motion, and otherwise a refusal.</returns>
     /// <exception cref="RefusedRequestException">The motion awaits further votes.</exception>
-    Task<CommandResult> SeekAgreementAsync(Command command, ConsortiumResult.Rejected rejected, WriteOptions options, HttpContext context);
+    Task<CommandResult> SeekAgreementAsync(Command command, ConsortiumResult result, WriteOptions options, HttpContext context);
 
     /// <summary>Converts a peer id to the form in which the state stores keys.</summary>
     /// <returns>Null if it is not a peer id.</returns>
@@ -50,9 +51,12 @@ internal static class ConsortiumRoutes
     public static readonly ProblemKind AgreementRequired = new(
         ErrorCodes.AgreementRequired, StatusCodes.Status409Conflict, "Other members must agree", ("motion", typeof(long)), ("missing", typeof(long)));
 
-    /// <summary>Passes the result on, unless it is a rejection in Byzantine mode; see <see cref="IConsortium.SeekAgreementAsync"/>.</summary>
+    public static readonly ProblemKind MotionConflict = new(
+        ErrorCodes.MotionConflict, StatusCodes.Status409Conflict, "The motion conflicts with the cluster's state");
+
+    /// <summary>Passes the result on, unless it is specific to Byzantine mode; see <see cref="IConsortium.SeekAgreementAsync"/>.</summary>
     public static ValueTask<CommandResult> OrAgreedAsync(this CommandResult result, Command command, WriteHeaders headers, HttpContext context) =>
-        result is ConsortiumResult.Rejected rejected ? new(context.Consortium().SeekAgreementAsync(command, rejected, headers.Options, context)) : new(result);
+        result is ConsortiumResult shared ? new(context.Consortium().SeekAgreementAsync(command, shared, headers.Options, context)) : new(result);
 
     /// <exception cref="RefusedRequestException">The gateway runs in another mode.</exception>
     public static IConsortium Consortium(this HttpContext context, string? field = null) => context.RequestServices.GetService<IConsortium>()

@@ -59,10 +59,18 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
         await (
             await IdentifyAsync(context) is { } caller ? AdmitAsync(context, route, caller, isApi, isHub)
             : route.IsPage ? Results.LocalRedirect($"{Routes.SignIn}?to={Uri.EscapeDataString(request.Path + request.QueryString)}").ExecuteAsync(context)
+            : MemberProblem(context) is { } problem ? problem.ExecuteAsync(context)
             : hasCredential && (wasEmpty || directory.IsEmpty) ? AccessProblems.NotKnownYet.ExecuteAsync(context)
             : lags ? AccessProblems.Lagging.ExecuteAsync(context)
             : (limits.Failed(context) ?? AccessProblems.SignIn).ExecuteAsync(context));
     }
+
+    /// <summary>Why no token can be valid at this member of a Byzantine cluster; null if one can.</summary>
+    private ProblemResult? MemberProblem(HttpContext context) =>
+        context.RequestServices.GetService<IConsortium>() is not { Cluster: var cluster } ? null
+        : !directory.IsEmpty && cluster.Peek(state => state.Consortium.Roster.Get(state.LocalMember ?? "")) is null ? AccessProblems.MemberRemoved
+        : own.IsAwaited ? AccessProblems.MemberNotReady
+        : null;
 
     private static ReadOnlySpan<char> TokenOf(HttpRequest request) =>
         request.Headers.Authorization.ToString() is var header && header.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase) ? header.AsSpan(Bearer.Length).Trim() : [];

@@ -19,6 +19,13 @@ internal static class AccessProblems
         "This gateway has not caught up with a leader since it started, so its permissions may be stale. Only cluster health can be read until it has.")
     { RetryAfterMs = ApiProblems.NoQuorumRetryMs };
 
+    public static ProblemResult MemberNotReady => new(
+        ApiProblems.NoQuorum, "This member cannot check tokens: it is starting, has no quorum, or its key is not admitted. Its log has the reason.")
+    { RetryAfterMs = ApiProblems.NoQuorumRetryMs };
+
+    public static ProblemResult MemberRemoved => new(
+        ConsortiumRoutes.MemberDenied, "This gateway's member has been removed from the cluster, together with its accounts and tokens.");
+
     public static ProblemResult Lagging => new(ApiProblems.NoQuorum, "This gateway lags behind the leader, so it cannot check the token yet.")
     { RetryAfterMs = ApiProblems.NoQuorumRetryMs };
 

@@ -26,6 +26,7 @@ internal sealed record WriteHeaders(WriteOptions Options) : IBindable<WriteHeade
         ReasonHeader.Doc,
         FencingHeader.Doc,
         ReceiptHeader.Doc,
+        OverrideHeader.Doc,
         new(Headers.SessionId, ParameterLocation.Header,
             $"The session that this write belongs to. With {Headers.Sequence}, the write is applied exactly once."),
         new(Headers.Sequence, ParameterLocation.Header, $"The sequence number of this write within its session, starting at 1. Requires {Headers.SessionId}.")
@@ -61,6 +62,7 @@ internal sealed record WriteHeaders(WriteOptions Options) : IBindable<WriteHeade
         var reason = ReasonHeader.Read(headers);
         var fence = FencingHeader.Read(headers);
         var receipt = ReceiptHeader.Read(context);
+        _ = OverrideHeader.Read(context);
         var audit = AuditOf(context);
         if (NodeTraces.AreWanted && Activity.Current is { Recorded: true } span)
         {

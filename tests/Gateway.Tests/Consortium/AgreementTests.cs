@@ -1,0 +1,110 @@
+using System.Net;
+using Quorate.Core.StateMachine.Consortium;
+using Quorate.Core.StateMachine.Elections;
+using Quorate.Core.StateMachine.Kv;
+using Quorate.Core.StateMachine.Ledger;
+using Quorate.Gateway.Tests.Procedures;
+using Quorate.Peers;
+
+namespace Quorate.Gateway.Tests.Consortium;
+
+/// <summary>Retries of agreed writes, overrides, and changes that would lose the quorum.</summary>
+public sealed class AgreementTests(FourMembers members) : IClassFixture<FourMembers>
+{
+    private const string One = """{"value":1}""";
+
+    private static readonly (string, string) Override = (Headers.Override, "true");
+
+    private ApiClient Api => members.Api;
+
+    [Fact]
+    public async Task Retry_ReturnsTheOutcomeOfItsMotion()
+    {
+        await members.SetPolicyAsync("*", "release", required: 3);
+        var (first, late) = (await PutAsync("1.5"), await PutAsync("1.4"));
+        Assert.Equal(first["motion"].GetInt64(), (await PutAsync("1.5"))["motion"].GetInt64());
+
+        await members.PassAsync(first);
+
+        Assert.True((await PutAsync("1.5")).Ok()["created"].GetBoolean());
+        (await PutAsync("1.4")).Problem(HttpStatusCode.Conflict, ErrorCodes.MotionConflict);
+        Assert.Contains("target changed", (await Api.GetAsync(Routes.Motion(late["motion"].GetInt64()))).Ok()["error"].GetString());
+        Assert.Equal(1, (await Api.GetAsync(Routes.Key("release"))).Ok()["version"].GetInt64());
+
+        Task<Answer> PutAsync(string value) => Api.PutAsync(Routes.Key("release"), ProcedureApi.Json(new { value }), (Headers.IdempotencyKey, value));
+    }
+
+    [Fact]
+    public async Task Policy_ThatOmitsThreeMembers_IsOverriddenOnlyOnRequest()
+    {
+        await members.SetPolicyAsync("keys", "theirs", required: 1, "m4");
+        using var http = new HttpClient { BaseAddress = members.Gateway.Address };
+        var client = new Client.QuorateClient(http, members.Gateway.Token);
+        await client.PutAccountAsync("shop", ["developer"]);
+        using var shop = new ApiClient(members.Gateway.Address, token: (await client.IssueTokenAsync("shop")).Token);
+        var key = Routes.Key("theirs");
+
+        Assert.Contains(Headers.Override, (await Api.PutAsync(key, One)).Problem(HttpStatusCode.Forbidden, ErrorCodes.MemberDenied).Text);
+        (await shop.PutAsync(key, One, Override)).Problem(HttpStatusCode.Forbidden, ErrorCodes.Forbidden);
+        (await Api.PutAsync(key, One, (Headers.Override, "yes"))).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, Headers.Override);
+        var opened = await Api.PutAsync(key, One, Override);
+
+        Assert.True(await client.GetMotionAsync(opened["motion"].GetInt64()) is { Missing: 2, Awaited: ["m2", "m3", "m4"] });
+        await members.PassAsync(opened);
+        (await Api.GetAsync(key)).Ok();
+        await GuardedFixture.RefusedAsync(ErrorCodes.AgreementRequired, client.WithOverride().DeleteKeyAsync("theirs"));
+    }
+
+    [Fact]
+    public async Task LeaderAndPrivateKey_OfAnotherMember_YieldToThreeVotes()
+    {
+        var key = ConsortiumTable.PrivatePrefix("m4") + "k";
+        await members.SignAsync("m4", new ElectionCampaign("boss", "dora", default, 600_000, null));
+        await members.SignAsync("m4", new KvPut(key, null, null, "1"u8.ToArray()));
+
+        await members.PassAsync(await Api.PostAsync($"{Routes.ElectionOf("boss")}/resign", """{"candidate":"dora"}"""));
+        await members.PassAsync(await Api.DeleteAsync(Routes.Key(key)));
+
+        Assert.True(await members.Member("m1").ReadAsync(state => state.Kv.Get(key) is null && state.Elections.Get("boss")!.Leader is null, default));
+    }
+
+    [Fact]
+    public async Task Changes_ThatWouldLoseTheQuorum_NeedForce_AndARemovedMemberSaysSo()
+    {
+        await using var gateway = await ClusterFixture.StartAsync("--Deployment:Mode=P2P", "--FaultInjection:Enabled=true", "--Auth:Mode=Tokens");
+        using var newcomer = PeerKey.Generate();
+        var (api, consortium) = (gateway.Api, gateway.Service<Quorate.Gateway.Api.IConsortium>());
+        await consortium.ClusterOf("m4")!.ExecuteAsync(new LedgerAccountPut("left", null, null), new(), default);
+        await Eventually.HoldsAsync(() => consortium.View.Members.All(member => member.IsHealthy));
+        var vote = Routes.Motion((await ProposeAsync(new { remove = "m3" })).Ok()["id"].GetInt64()) + "/vote";
+        (await api.PostAsync(vote, """{"member":"m2"}""")).Ok();
+        (await api.PostAsync(Routes.NodeFault("m4", FaultActions.Stop))).Ok();
+        await Eventually.HoldsAsync(() => !consortium.View.Members[3].IsHealthy);
+
+        var refusals = await Task.WhenAll(
+            api.PostAsync(vote, """{"member":"m3"}"""),
+            ProposeAsync(new { remove = "m2" }),
+            ProposeAsync(new { admit = new { name = "m5", organization = "o", key = $"{newcomer.Id}" } }),
+            ProposeAsync(new { update = new { name = "m4", weight = 2 } }),
+            ProposeAsync(new { update = new { name = "m2", key = $"{newcomer.Id}" } }));
+
+        Assert.All(refusals, each => Assert.Contains("m4 is not healthy", each.Problem(HttpStatusCode.Conflict, ErrorCodes.UnsafeChange, "force").Text));
+        (await ProposeAsync(new { remove = "m2", force = true })).Ok();
+        (await api.PostAsync(vote, """{"member":"m2","force":true}""")).Ok();
+        (await api.PostAsync(vote, """{"agrees":false}""")).Ok();
+        (await ProposeAsync(new { update = new { name = "m4", key = $"{newcomer.Id}" } })).Ok();
+        await RemoveAsync("m4");
+        (await api.PutAsync(Routes.LedgerAccount("left"), """{"lowBalance":1}""")).Problem(HttpStatusCode.Conflict, ErrorCodes.AgreementRequired);
+        await RemoveAsync("m1");
+        (await api.PutAsync(Routes.Key("k"), One)).Problem(HttpStatusCode.Forbidden, ErrorCodes.MemberDenied);
+
+        Task<Answer> ProposeAsync(object motion) => api.PostAsync(Routes.Motions, ProcedureApi.Json(motion));
+
+        async Task RemoveAsync(string remove)
+        {
+            (await ProposeAsync(new { remove, member = "m2" })).Ok();
+            (await ProposeAsync(new { remove, member = "m3" })).Ok();
+            Assert.Equal(MotionStatuses.Passed, (await ProposeAsync(new { remove })).Ok()["status"].GetString());
+        }
+    }
+}

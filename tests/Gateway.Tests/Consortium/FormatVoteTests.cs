@@ -1,0 +1,57 @@
+using System.Net;
+using Quorate.Byzantine;
+using Quorate.Core.StateMachine.Consortium;
+using Quorate.Engines.Links;
+using Quorate.Tendermint;
+
+namespace Quorate.Gateway.Tests.Consortium;
+
+public sealed class FormatVoteTests : IDisposable
+{
+    private const string Raise = """{"format":8}""";
+
+    private readonly string _directory = Directory.CreateTempSubdirectory("quorate-format-").FullName;
+
+    [Fact]
+    public async Task ClusterOfFormat7_ReachesFormat8_OnceItsMembersSupportIt()
+    {
+        var (file, address) = (PathOf("genesis.json"), $"127.0.0.1:{FreePort.Next()}");
+        var founders = ((string[])["alpha", "beta"]).Select(name => new GenesisMember(name, name, MemberDirectory.Initialize(PathOf(name))));
+        var genesis = new Genesis("test", DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), founders, [new MemberPolicy("keys", "k", [], 2)], format: 7);
+        await File.WriteAllTextAsync(file, genesis.ToJson());
+        var earlier = StartBeta(format: 7);
+        await using var alpha = await ClusterFixture.StartAsync(
+            $"--Consensus:Genesis={file}", $"--Cluster:DataDirectory={PathOf("alpha")}", $"--Deployment:Listen={address}");
+        long pending;
+        await using (earlier)
+        {
+            pending = (await PutAsync())["motion"].GetInt64();
+            await Eventually.HoldsAsync(async () => (await alpha.Api.PostAsync(Routes.Motions, Raise))
+                .Problem(HttpStatusCode.Conflict, ErrorCodes.UnsafeChange).Text.Contains("beta does not support format 8"));
+        }
+
+        await using var beta = StartBeta(format: 8);
+        await Eventually.HoldsAsync(async () => (await alpha.Api.PostAsync(Routes.Motions, Raise)).Status == HttpStatusCode.OK);
+        await ApproveAsync((await alpha.Api.PostAsync(Routes.Motions, Raise))["id"].GetInt64());
+
+        Assert.Equal(MotionStatuses.Failed, (await alpha.Api.GetAsync(Routes.Motion(pending))).Ok()["status"].GetString());
+        await ApproveAsync((await PutAsync())["motion"].GetInt64());
+        await alpha.RestartAsync();
+        Assert.True((await PutAsync()).Ok()["created"].GetBoolean());
+
+        ByzantineMember StartBeta(int format) => ByzantineMember.Start(genesis, new MemberOptions(PathOf("beta"))
+        {
+            BootstrapNodes = [address],
+            DiscoveryInterval = TimeSpan.FromMilliseconds(200),
+            Link = new LogLinkOptions("beta") { Format = format, Timeout = Eventually.Deadline },
+        });
+
+        Task<Answer> PutAsync() => alpha.Api.PutAsync(Routes.Key("k"), """{"value":1}""", (Headers.IdempotencyKey, "once"));
+
+        Task ApproveAsync(long id) => beta.Cluster.ExecuteAsync(new MotionVote(id, true), new(), default);
+    }
+
+    public void Dispose() => Directory.Delete(_directory, recursive: true);
+
+    private string PathOf(string name) => Path.Combine(_directory, name);
+}
