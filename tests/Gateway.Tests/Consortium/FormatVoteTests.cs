@@ -27,7 +27,7 @@ public sealed class FormatVoteTests : IDisposable
         {
             pending = (await PutAsync())["motion"].GetInt64();
             await Eventually.HoldsAsync(async () => (await alpha.Api.PostAsync(Routes.Motions, Raise))
-                .Problem(HttpStatusCode.Conflict, ErrorCodes.UnsafeChange).Text.Contains("beta does not support format 8"));
+                .Problem(HttpStatusCode.Conflict, ErrorCodes.UnsafeChange, "force").Text.Contains("beta does not support format 8"));
         }
 
         await using var beta = StartBeta(format: 8);

@@ -47,8 +47,8 @@ internal static class ConsortiumFormat
                 96,
                 (ref reader) => new ConsortiumResult.StateAgreed(reader.VarInt(), reader.VarInt(), reader.Bytes().ToArray()),
                 (writer, agreed) => writer.VarInt(agreed.Mark).VarInt(agreed.Length).Bytes(agreed.Hash.Span))
-            .Add(180, (ref reader) => new ConsortiumResult.Lapsed(reader.String()), (writer, lapsed) => writer.String(lapsed.Subject))
-            .Add(181, (ref reader) => new ConsortiumResult.Awaiting(reader.VarInt()), (writer, awaiting) => writer.VarInt(awaiting.Ticket));
+            .Add(165, (ref reader) => new ConsortiumResult.Lapsed(reader.String()), (writer, lapsed) => writer.String(lapsed.Subject))
+            .Add(166, (ref reader) => new ConsortiumResult.Awaiting(reader.VarInt()), (writer, awaiting) => writer.VarInt(awaiting.Ticket));
     }
 
     public static void Write(ByteWriter writer, ConsortiumMember member) =>
