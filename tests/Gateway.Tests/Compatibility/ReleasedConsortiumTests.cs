@@ -43,6 +43,13 @@ public sealed class ReleasedConsortiumTests
         });
 
         data.AssertSame($"{name}-responses.json", await data.ReplayAsync($"{name}-responses.json", api));
+
+        // Leaving format 7 ends the motions that are still pending.
+        foreach (var motion in ((string[])["log", "snapshot"]).SelectMany(each => data.Facts.GetProperty(each).GetProperty("pendingMotions").EnumerateArray()))
+        {
+            await PassAsync(api, motion, "m3");
+        }
+
         await ContinueAsync(api, data.Facts, "log");
         if (JsonElement.Parse(await File.ReadAllTextAsync(Path.Combine(directory, "genesis.json"))).GetProperty("format").GetInt32() < FormatTable.Newest)
         {
@@ -75,16 +82,11 @@ public sealed class ReleasedConsortiumTests
         Assert.Equal(receipt.GetProperty("proof").GetString(), issued["proof"].GetString());
 
         var balance = await BalanceAsync();
-        foreach (var motion in facts.GetProperty("pendingMotions").EnumerateArray())
-        {
-            await PassAsync(api, motion, "m3");
-        }
-
         (await api.PostAsync($"{Api}/ledger/transfers/{place}.pending/post", "{}")).Ok();
         var repeated = await api.PostAsync(
             $"{Api}/ledger/transfers", $$"""{"id":"{{place}}.first","from":"{{place}}.tenant","to":"{{place}}.revenue","amount":10}""");
         Assert.True(repeated.Ok()["replayed"].GetBoolean());
-        Assert.Equal(balance + 9 - 10, await BalanceAsync());
+        Assert.Equal(balance - 10, await BalanceAsync());
         Assert.Equal(2, (await api.GetAsync($"{Api}/kv/{place}.agreed.pending")).Ok()["value"].GetInt32());
         Assert.Equal(4, (await api.PostAsync($"{Api}/procedures/{place}.count/call", "{}")).Ok()["result"].GetInt32());
 
