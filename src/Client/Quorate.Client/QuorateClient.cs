@@ -27,7 +27,8 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
 
     /// <summary>A client whose writes happen only while the lock is held with the token: each is checked in the step that writes.</summary>
     /// <remarks>A write that comes too late throws <see cref="QuorateException"/> with <c>stale_token</c>.</remarks>
-    public QuorateClient With(LockFence fence) => new(http, accessToken) { _fence = fence, _region = _region, _onReceipt = _onReceipt, _overrides = _overrides };
+    public QuorateClient With(LockFence fence) =>
+        new(http, accessToken) { _fence = fence, _region = _region, _onReceipt = _onReceipt, _overrides = _overrides };
 
     private Task<T> GetAsync<T>(string path, CancellationToken cancellation) =>
         SendAsync<T>(Request(HttpMethod.Get, path), cancellation);
