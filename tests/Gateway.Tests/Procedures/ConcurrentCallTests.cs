@@ -47,7 +47,7 @@ public sealed class ConcurrentCallTests(GuardedFixture gateways)
     public async Task Conflict_OfAnOlderCall_MakesYoungerCallsYield()
     {
         using var pipeline = new CommitPipeline(gateways.Plain.Cluster);
-        var run = new ProcedureTransaction(pipeline.Read, [Rights.All], maxBytes: 100);
+        var run = new ProcedureTransaction(pipeline.Read, new("blind", 1, 1, "", [], null, default), Rights.All, maxBytes: 100);
         run.Put("claimed", "1"u8.ToArray(), null);
         var (older, younger) = (new Contender(0, 1, Since: 4, 0), new Contender(0, 1, Since: 6, 0));
         (Task? Older, Task? Younger) obstacles = default;

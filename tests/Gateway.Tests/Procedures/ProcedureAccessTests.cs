@@ -74,7 +74,11 @@ public sealed class ProcedureAccessTests(GuardedFixture gateways)
         Assert.Equal("1", (await api.CallAsync("granted", new { key = "stock/a" })).Result());
         Denied(await api.GetAsync(Routes.Key("stock/a")));
         Denied(await api.PostAsync(Routes.Procedure("granted") + "/dry-run", """{"args":{"key":"stock/a"}}"""));
-        Denied(await Admin.CallAsync("granted", new { key = "other" }));
+        Assert.All(
+            [await Admin.CallAsync("granted", new { key = "b" }), await api.PostAsync(Routes.Procedure("granted") + "/dry-run", """{"args":{"key":"b"}}""")],
+            answer => Assert.StartsWith(
+                "The grants of procedure 'granted' (keys:write:stock/) do not allow it to read 'b' in keys.",
+                answer.Problem(HttpStatusCode.Forbidden, ErrorCodes.Forbidden)["detail"].GetString()));
     }
 
     [Fact]

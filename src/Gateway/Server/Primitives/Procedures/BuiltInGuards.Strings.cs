@@ -12,29 +12,6 @@ namespace Quorate.Gateway.Procedures;
 /// <summary>The rules for built-ins that build or search strings.</summary>
 internal sealed partial class BuiltInGuards
 {
-    /// <summary><c>JSON.stringify</c> with a replacer that checks the budget for every value.</summary>
-    /// <param name="isStored">Whether the JSON leaves the procedure. <c>NaN</c> and infinities are then errors instead of <c>null</c>.</param>
-    public JsValue Stringify(JsValue value, JsValue replacer, JsValue space, bool isStored = false)
-    {
-        var names = replacer is JsArray listed ? CheckScan([.. (JsArray)CheckArrayLike(listed)]).Select(TypeConverter.ToString).Distinct().ToArray() : null;
-        var length = 0L;
-        var guard = new ClrFunction(engine, "replacer", (holder, pair) =>
-        {
-            var member = replacer.IsCallable() ? engine.Call(replacer, holder, pair) : pair[1];
-            length += 1 + (member is JsString text ? text.Length : 0) + (holder is not JsArray && pair[0] is JsString key ? key.Length : 0);
-            budget.RequireString(length);
-            return member switch
-            {
-                JsNumber when isStored && !double.IsFinite(member.AsNumber()) =>
-                    throw new JavaScriptException(engine.Intrinsics.TypeError, $"{member} cannot be represented in JSON"),
-                JsArray => CheckArrayLike(member),
-                JsObject members when names is not null => Select(members, names),
-                _ => member,
-            };
-        });
-        return new Jint.Native.Json.JsonSerializer(engine).Serialize(value, guard, space);
-    }
-
     [GeneratedRegex(@"\$(?:[$&`']|[0-9]{1,2}|<[^>]{0,256}>)")]
     private static partial Regex Placeholder();
 
@@ -147,12 +124,5 @@ internal sealed partial class BuiltInGuards
         };
 
         static string TextOf(JsValue capture) => capture.IsUndefined() ? "" : TypeConverter.ToString(capture);
-    }
-
-    private JsObject Select(JsObject members, string[] names)
-    {
-        var selected = new JsObject(engine);
-        Array.ForEach(names, name => selected.CreateDataProperty(name, members.Get(name)));
-        return selected;
     }
 }

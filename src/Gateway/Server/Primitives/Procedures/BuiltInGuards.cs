@@ -15,7 +15,7 @@ namespace Quorate.Gateway.Procedures;
 /// Keeps built-ins within the budget. Every built-in checks the budget before and after it runs. One whose cost can far exceed the size of its
 /// arguments has a rule that checks the cost first. A rule converts the arguments that it checks, so the built-in cannot see other values.
 /// </summary>
-internal sealed partial class BuiltInGuards(Engine engine, ScriptBudget budget)
+internal sealed partial class BuiltInGuards(Engine engine, ScriptBudget budget, InexactNumbers numbers)
 {
     /// <summary>More digits than any number needs. Parsing takes more than linear time.</summary>
     private const int MaxDigits = 4096;
@@ -28,7 +28,7 @@ internal sealed partial class BuiltInGuards(Engine engine, ScriptBudget budget)
     /// <param name="label">The built-in's path, such as <c>String.prototype.repeat</c>.</param>
     public JsValue Guard(string label, JsValue original)
     {
-        var guarded = RuleOf(label, original, (self, arguments) => engine.Call(original, self, arguments));
+        var guarded = WithSpelledNumbers(label, RuleOf(label, original, (self, arguments) => engine.Call(original, self, arguments)));
         return new ClrFunction(engine, label[(label.LastIndexOf('.') + 1)..], (self, arguments) =>
         {
             budget.Require(0);
@@ -47,12 +47,6 @@ internal sealed partial class BuiltInGuards(Engine engine, ScriptBudget budget)
         return value;
     }
 
-    public JsValue CheckStringLength(JsValue length)
-    {
-        budget.RequireString(length.AsNumber());
-        return length;
-    }
-
     /// <summary>Checks the right operand of <c>**</c> or a shift.</summary>
     public JsValue CheckExponent(JsValue value)
     {
@@ -63,7 +57,7 @@ internal sealed partial class BuiltInGuards(Engine engine, ScriptBudget budget)
     /// <summary>Converts a value that becomes part of a longer string.</summary>
     public JsValue CheckText(JsValue value)
     {
-        var text = TypeConverter.ToString(value);
+        var text = TextOf(value);
         budget.Reserve(2L * text.Length);
         return text;
     }
@@ -77,20 +71,12 @@ internal sealed partial class BuiltInGuards(Engine engine, ScriptBudget budget)
         return value;
     }
 
-    /// <summary>Checks that there is memory to parse JSON of this length.</summary>
-    public void CheckJson(int length) => budget.Require(8.0 * length);
-
     private BuiltIn RuleOf(string label, JsValue original, BuiltIn call) => label switch
     {
         "RegExp" => (_, arguments) => engine.Construct(original, CheckPattern(arguments.At(0)), arguments.At(1)),
         "BigInt" or "parseInt" or "Number.parseInt" => (self, arguments) => call(self, [CheckDigits(arguments.At(0)), arguments.At(1)]),
         "JSON.stringify" => (_, arguments) => Stringify(arguments.At(0), arguments.At(1), arguments.At(2)),
-        "JSON.parse" => (self, arguments) =>
-        {
-            var json = TypeConverter.ToString(arguments.At(0));
-            CheckJson(json.Length);
-            return call(self, [json, arguments.At(1)]);
-        },
+        "JSON.parse" => (_, arguments) => ParseJson(call, TypeConverter.ToString(arguments.At(0)), arguments.At(1)),
         "Function.prototype.apply" => (self, arguments) => call(self, [arguments.At(0), CheckArrayLike(arguments.At(1))]),
 
         // A bound constructor is the only way for built-ins to call each other with arguments and without a guard.
@@ -202,7 +188,7 @@ internal sealed partial class BuiltInGuards(Engine engine, ScriptBudget budget)
     private JsValue CompareAsText(JsValue self, JsValue[] pair)
     {
         budget.Require(0);
-        return string.CompareOrdinal(TypeConverter.ToString(pair[0]), TypeConverter.ToString(pair[1]));
+        return string.CompareOrdinal(TextOf(pair[0]), TextOf(pair[1]));
     }
 
     /// <summary>Replaces the built-in, which follows cycles and shared arrays without calling anything that could check the budget.</summary>

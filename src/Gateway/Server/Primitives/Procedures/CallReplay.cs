@@ -48,8 +48,7 @@ internal sealed class CallReplay(ProcedureCommit commit, string caller, Procedur
     public bool? Matches(Sandbox sandbox)
     {
         // Without grants, the state machine checks the calling member's rights. The size limit is a setting of the caller's gateway.
-        var rights = procedure.Grants.Count == 0 ? Rights.All : ProcedureGrants.RightsOf(procedure);
-        var run = new ProcedureTransaction(reads.GetValueOrDefault, [rights], int.MaxValue) { Member = caller };
+        var run = new ProcedureTransaction(reads.GetValueOrDefault, procedure, Rights.All, int.MaxValue) { Member = caller };
         RunOutcome outcome;
         try
         {

@@ -11,7 +11,7 @@ internal static class Intrinsics
         (guard) => {
           'use strict';
           const { defineProperty, freeze, getOwnPropertyDescriptor, getPrototypeOf } = Object;
-          const { ownKeys } = Reflect;
+          const { construct, ownKeys } = Reflect;
           const errors = [Error, EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError];
           const allowed = ['globalThis', 'undefined', 'NaN', 'Infinity', 'isFinite', 'isNaN', 'parseFloat', 'parseInt', 'decodeURI', 'decodeURIComponent',
             'encodeURI', 'encodeURIComponent', 'Array', 'BigInt', 'Boolean', 'Function', 'JSON', 'Map', 'Math', 'Number', 'Object', 'RegExp', 'Set', 'String',
@@ -37,6 +37,15 @@ internal static class Intrinsics
             stub.prototype = original.prototype;
             original.prototype.constructor = globalThis[original.name] = stub;
           }
+
+          // The guard corrects the digits of a long integer.
+          const text = String, toText = guard('String', text);
+          text.prototype.constructor = globalThis.String = function String(value) {
+            return new.target ? construct(text, arguments, new.target)
+              : typeof value === 'number' && (value > 9e15 || value < -9e15) ? toText(value)
+              : value === undefined && !arguments.length ? '' : text(value);
+          };
+          ownKeys(text).forEach(key => defineProperty(String, key, getOwnPropertyDescriptor(text, key)));
 
           // A frozen inherited property would prevent assignments such as error.name = 'X' or counts.constructor = 1.
           const overridable = [Object.prototype, ...errors.map(error => error.prototype)];

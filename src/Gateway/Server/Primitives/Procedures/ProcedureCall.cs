@@ -125,7 +125,7 @@ internal sealed class ProcedureCall(
         Run Execute(ScriptLane lane)
         {
             var (sandbox, startedAt) = (lane.Sandbox, Stopwatch.GetTimestamp());
-            var transaction = new ProcedureTransaction(Read, RightsOf(procedure), runtime.MaxWrittenBytes) { Member = runtime.Commits.Member };
+            var transaction = new ProcedureTransaction(Read, procedure, RightsOf(procedure), runtime.MaxWrittenBytes) { Member = runtime.Commits.Member };
             var outcome = sandbox.Run(procedure, arguments, transaction);
             var holdMs = (FirstHoldMs << Math.Min(Retries, 7)) + (2 * (long)Stopwatch.GetElapsedTime(startedAt).TotalMilliseconds);
             var run = new Run(procedure, transaction, outcome, new Contender(_isHeavy ? 0 : runtime.Pipeline.Origin, _id, _since, holdMs));
@@ -142,8 +142,7 @@ internal sealed class ProcedureCall(
     /// <summary>Other members can confirm a result only from its reads, so among them a run without writes commits like any other.</summary>
     private bool Commits(Run run) => run.HasEffects || (runtime.Commits.RecordsCalls && NeedsEntry && run.Outcome.Failure is null);
 
-    private Rights[] RightsOf(Procedure procedure) =>
-        procedure.Grants.Count == 0 ? [rights] : IsDryRun ? [rights, ProcedureGrants.RightsOf(procedure)] : [ProcedureGrants.RightsOf(procedure)];
+    private Rights RightsOf(Procedure procedure) => procedure.Grants.Count == 0 || IsDryRun ? rights : Rights.All;
 
     private WriteOptions OptionsOf(Procedure procedure) =>
         options.Audit is { } audit ? options with { Audit = ProcedureRuntime.AuditOf(audit, procedure) } : options;

@@ -12,7 +12,18 @@ internal static class ProcedureGrants
     private static readonly string[] Areas = [AccessAreas.Keys, AccessAreas.Counters, AccessAreas.Queues, AccessAreas.Locks, AccessAreas.Ledger];
     private static readonly ConditionalWeakTable<Procedure, Rights> Parsed = [];
 
-    public static Rights RightsOf(Procedure procedure) => Parsed.GetValue(procedure, static each => new Rights(null, [], ViewOf(each)));
+    /// <exception cref="RefusedRequestException">The procedure declares grants, and none of them allows the access.</exception>
+    public static void RequireAccess(Procedure procedure, string area, string level, string name)
+    {
+        if (procedure.Grants.Count > 0 && !Parsed.GetValue(procedure, static each => new Rights(null, [], ViewOf(each))).Allows(area, level, name))
+        {
+            throw new RefusedRequestException(new ProblemResult(
+                AccessProblems.NotAllowed,
+                $"The grants of procedure '{procedure.Name}' ({string.Join(", ", procedure.Grants)}) do not allow it to {level} '{name}' in {area}. "
+                    + $"To allow it, store the procedure with a grant such as {Rights.Text(new(area, level, name))}.")
+                .With("area", area).With("level", level));
+        }
+    }
 
     public static AccessGrant[] ViewOf(Procedure procedure) => [.. procedure.Grants.Select(Rights.Parse)];
 

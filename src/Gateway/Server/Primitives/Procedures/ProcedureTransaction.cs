@@ -3,6 +3,7 @@ using Quorate.Core.StateMachine.Counters;
 using Quorate.Core.StateMachine.Kv;
 using Quorate.Core.StateMachine.Ledger;
 using Quorate.Core.StateMachine.Locks;
+using Quorate.Core.StateMachine.Procedures;
 using Quorate.Core.StateMachine.Queues;
 using Quorate.Core.StateMachine.Transactions;
 using Quorate.Gateway.Permissions;
@@ -42,9 +43,9 @@ internal sealed class TransactionTooLargeException(string limit, string reason) 
 }
 
 /// <summary>Records the reads and buffers the writes of one run. Reads are repeatable and see the run's own writes.</summary>
-/// <param name="rights">Each of these must allow an access.</param>
+/// <param name="rights">These must allow an access, as must the procedure's grants.</param>
 /// <param name="maxBytes">The total size of the written names, values and messages.</param>
-internal sealed class ProcedureTransaction(Func<ObjectName, StoredValue> read, Rights[] rights, int maxBytes)
+internal sealed class ProcedureTransaction(Func<ObjectName, StoredValue> read, Procedure procedure, Rights rights, int maxBytes)
 {
     private readonly List<Fence> _fences = [];
     private readonly List<(ProcedureWrite Description, Command Command)> _appended = [];
@@ -180,11 +181,8 @@ internal sealed class ProcedureTransaction(Func<ObjectName, StoredValue> read, R
     private string Allowed(string area, string level, string field, string name)
     {
         Names.RequireReference(field, name);
-        foreach (var each in rights)
-        {
-            each.Require(area, level, name);
-        }
-
+        ProcedureGrants.RequireAccess(procedure, area, level, name);
+        rights.Require(area, level, name);
         return name;
     }
 

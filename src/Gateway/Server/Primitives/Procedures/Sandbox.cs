@@ -35,6 +35,8 @@ internal sealed partial class Sandbox
     private readonly long _allocatedBefore = GC.GetAllocatedBytesForCurrentThread();
     private readonly Engine _engine;
     private readonly ScriptBudget _budget;
+    private readonly InexactNumbers _numbers;
+    private readonly BuiltInGuards _guards;
     private readonly TransactionObject _tx;
     private readonly GlobalSnapshot _globals;
     private int? _failedAt;
@@ -50,18 +52,23 @@ internal sealed partial class Sandbox
             options.Constraints.RegexTimeout = limits.MatchTime;
             options.Constraints.MaxArraySize = (uint)limits.ArrayLength;
         });
-        var guards = new BuiltInGuards(_engine, _budget);
-        _tx = new TransactionObject(_engine, guards);
-        _engine.Call(_engine.Evaluate(Intrinsics.Harden), new ClrFunction(_engine, "guard", (_, pair) => guards.Guard(pair[0].AsString(), pair[1])));
-        Define(ScriptCompiler.CheckValue, guards.CheckValue);
-        Define(ScriptCompiler.CheckLength, guards.CheckStringLength);
-        Define(ScriptCompiler.CheckExponent, guards.CheckExponent);
-        Define(ScriptCompiler.CheckText, guards.CheckText);
-        Define(ScriptCompiler.CheckSpread, guards.CheckSpread);
+        _numbers = new InexactNumbers(_engine, _budget);
+        _guards = new BuiltInGuards(_engine, _budget, _numbers);
+        _tx = new TransactionObject(_engine, _guards, _numbers);
+        _engine.Call(_engine.Evaluate(Intrinsics.Harden), new ClrFunction(_engine, "guard", (_, pair) => _guards.Guard(pair[0].AsString(), pair[1])));
+        Define(ScriptRewriter.CheckValue, given => _guards.CheckValue(given.At(0)));
+        Define(ScriptRewriter.CheckKey, given => _guards.CheckKey(given.At(0)));
+        Define(ScriptRewriter.CheckExponent, given => _guards.CheckExponent(given.At(0)));
+        Define(ScriptRewriter.CheckText, given => _guards.CheckText(given.At(0)));
+        Define(ScriptRewriter.CheckSpread, given => _guards.CheckSpread(given.At(0)));
+        Define(ScriptRewriter.Add, given => _guards.Add(given.At(0), given.At(1), appends: false));
+        Define(ScriptRewriter.Append, given => _guards.Add(given.At(0), given.At(1), appends: true));
+        Define(ScriptRewriter.Left, _ => _guards.Deferred.Left);
+        Define(ScriptRewriter.Right, _ => _guards.Deferred.Right);
         _globals = _engine.Advanced.CaptureGlobalSnapshot();
 
-        void Define(string name, Func<JsValue, JsValue> check) => _engine.Global.DefineOwnProperty(
-            name, new PropertyDescriptor(_tx.Freeze(new ClrFunction(_engine, name, (_, operand) => check(operand.At(0)))), PropertyFlag.AllForbidden));
+        void Define(string name, Func<JsValue[], JsValue> guard) => _engine.Global.DefineOwnProperty(
+            name, new PropertyDescriptor(_tx.Freeze(new ClrFunction(_engine, name, (_, given) => guard(given))), PropertyFlag.AllForbidden));
     }
 
     public bool IsWornOut => GC.GetAllocatedBytesForCurrentThread() - _allocatedBefore > LifetimeBytes;
@@ -92,6 +99,7 @@ internal sealed partial class Sandbox
         finally
         {
             _tx.Current = null;
+            _numbers.Clear();
             _engine.Advanced.ResetCallStack();
             _engine.Advanced.RestoreGlobalSnapshot(_globals);
         }
@@ -152,7 +160,7 @@ internal sealed partial class Sandbox
     {
         try
         {
-            return thrown.Error is JsObject members ? Encoding.UTF8.GetString(_tx.Serialize(members, "error")) : TypeConverter.ToString(thrown.Error);
+            return TypeConverter.ToString(thrown.Error is JsObject ? _guards.Stringify(thrown.Error, JsValue.Undefined, JsValue.Undefined) : thrown.Error);
         }
         catch (Exception)
         {

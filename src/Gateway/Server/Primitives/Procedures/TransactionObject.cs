@@ -22,12 +22,13 @@ internal sealed class TransactionObject
 
     private readonly Engine _engine;
     private readonly BuiltInGuards _guards;
+    private readonly InexactNumbers _numbers;
     private readonly JsValue _freeze;
     private readonly Jint.Native.Json.JsonParser _parser;
 
-    public TransactionObject(Engine engine, BuiltInGuards guards)
+    public TransactionObject(Engine engine, BuiltInGuards guards, InexactNumbers numbers)
     {
-        (_engine, _guards, _freeze) = (engine, guards, engine.Intrinsics.Object.Get("freeze"));
+        (_engine, _guards, _numbers, _freeze) = (engine, guards, numbers, engine.Intrinsics.Object.Get("freeze"));
         (_parser, Instance) = (new(engine), new JsObject(engine));
         Query("get", (tx, given) => tx.Get(Text(given.At(0), "key")) is { IsEmpty: false } json ? Parse(json.Span) : JsValue.Null);
         Command("put", (tx, given) => tx.Put(Text(given.At(0), "key"), Serialize(given.At(1), "value"), TtlOf(given.At(2))));
@@ -55,15 +56,15 @@ internal sealed class TransactionObject
     {
         // A large value must not be parsed within the quick limits.
         _guards.CheckJson(json.Length);
-        return _parser.Parse(json);
+        return _numbers.Track(json, _parser.Parse(json));
     }
 
     /// <exception cref="InvalidArgumentException">The value cannot be stored as JSON.</exception>
-    public byte[] Serialize(JsValue value, string field) => value is JsNumber && double.IsFinite(value.AsNumber())
-        ? Encoding.UTF8.GetBytes(TypeConverter.ToString(value))
+    public byte[] Serialize(JsValue value, string field) => value is JsNumber
+        ? Encoding.UTF8.GetBytes(_guards.TextOf(_guards.CheckStored(value, JsString.Empty)))
         : _guards.Stringify(value, JsValue.Undefined, JsValue.Undefined, isStored: true) is JsString json
             ? JsonBody.Checked(Encoding.UTF8.GetBytes(json.ToString()), field)
-            : throw new InvalidArgumentException(field, $"'{field}' must be a JSON value, and not undefined, a function or a symbol.");
+            : throw new InvalidArgumentException(field, $"'{field}' must be a JSON value, and not undefined.");
 
     private static string Text(JsValue value, string field) =>
         value.IsString() ? value.AsString() : throw new InvalidArgumentException(field, $"'{field}' must be a string.");
