@@ -4,7 +4,9 @@ namespace Quorate.EndToEnd;
 public sealed class RecipeTests(Terminal terminal) : IClassFixture<Terminal>
 {
     [Fact]
-    public async Task Cron_runsOncePerPeriod() => Assert.Equal("ran 3", await terminal.RunAsync("""
+    public async Task Cron_runsOncePerPeriod() => Assert.Equal("once 75 ran 3", await terminal.RunAsync("""
+        AT_LEAST=10m cron.sh short echo once; cron.sh short echo twice
+        code quorate lock cron/short --try -- true
         export PERIOD=first
         cron.sh job echo ran & cron.sh job echo ran; wait $!
         cron.sh job echo ran

@@ -26,10 +26,16 @@ internal static class LeaseCommands
     public static Command Lock()
     {
         var permits = Flag<int?>("--permits", "Number of commands that may run concurrently (a semaphore). Default: 1.");
+        var atLeast = Duration("--at-least", "Keep the lock until this long after it was granted, up to 1d. This process still exits with the command.");
         const string Description = "Runs a command while holding a lock, and stops it before another process can acquire the lock.";
-        return new Command("lock", Description) { Name, Guarded, Try, Wait, Ttl, permits }.Runs(async call =>
+        return new Command("lock", Description) { Name, Guarded, Try, Wait, Ttl, permits, atLeast }.Runs(async call =>
         {
-            var options = new LockOptions { Ttl = TtlOf(call.Get(Ttl)), Permits = call.Get(permits) };
+            var options = new LockOptions { Ttl = TtlOf(call.Get(Ttl)), Permits = call.Get(permits), AtLeast = call.Get(atLeast) ?? TimeSpan.Zero };
+            if (options.AtLeast > TimeSpan.FromDays(1))
+            {
+                throw new ExitException(Exit.Usage, "--at-least must be at most 1d.");
+            }
+
             using var supervisor = new Supervisor(call.Get(Guarded));
             await using var held = await WaitForAsync(call, LockOptions.LongestWait, (wait, cancel) => call.Client.Locks.TryAcquireAsync(call.Get(Name), options with { Wait = wait }, cancel));
             call.Exit = (Exit)await supervisor.GuardAsync(

@@ -24,13 +24,15 @@ public sealed class LockClient
         var request = new AcquireLockRequest(
             OwnerOf(options),
             options.Mode,
-            (long)options.Ttl.TotalMilliseconds,
+            (long)Math.Max(options.Ttl.TotalMilliseconds, options.AtLeast.TotalMilliseconds),
             (long)options.Wait.TotalMilliseconds,
             Permits: options.Permits,
             Take: options.Take);
         var sentAt = _clock.GetTimestamp();
         var granted = await GrantedAsync(_client.AcquireLockAsync(name, request, cancellation), name);
-        return await StartedAsync(new LockHandle(_client, _clock, granted, options, sentAt), cancellation);
+        var handle = await StartedAsync(new LockHandle(_client, _clock, granted, options, sentAt), cancellation);
+        handle.WasHandedOut = true;
+        return handle;
     }
 
     /// <summary>As <see cref="AcquireAsync"/>, but null instead of <c>lock_held</c>.</summary>

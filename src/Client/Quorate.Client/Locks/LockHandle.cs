@@ -5,12 +5,15 @@ public sealed class LockHandle : Lease
 {
     private readonly QuorateClient _client;
     private readonly TimeSpan _ttl;
+    private readonly TimeSpan _atLeast;
+    private readonly TimeProvider _clock;
+    private readonly long _grantedBy;
     private long? _longerMs;
 
     internal LockHandle(QuorateClient client, TimeProvider clock, AcquireLockResponse granted, LockOptions options, long sentAt)
         : base(options.Timing, clock, sentAt)
     {
-        (_client, _ttl) = (client, options.Ttl);
+        (_client, _ttl, _atLeast, _clock, _grantedBy) = (client, options.Ttl, options.AtLeast, clock, clock.GetTimestamp());
         Owner = granted.Owner;
         Fence = new LockFence(granted.Name, granted.FencingToken);
     }
@@ -21,6 +24,12 @@ public sealed class LockHandle : Lease
 
     /// <summary>For <see cref="QuorateClient.With"/> and for resources that check tokens themselves.</summary>
     public LockFence Fence { get; }
+
+    /// <summary>A lock that its caller never received guarded no work, so it is released regardless of <see cref="LockOptions.AtLeast"/>.</summary>
+    internal bool WasHandedOut { get; set; }
+
+    /// <summary>What remains of <see cref="LockOptions.AtLeast"/>. It counts from the response, so it never ends early.</summary>
+    private long MinimumMs => (long)Math.Ceiling((_atLeast - _clock.GetElapsedTime(_grantedBy)).TotalMilliseconds);
 
     /// <summary>Renews it now, and from now on, for longer than it was taken for. A shorter time renews it for as long as before: somebody may count on that.</summary>
     /// <exception cref="LockLostException">It is not held any more.</exception>
@@ -43,7 +52,8 @@ public sealed class LockHandle : Lease
     {
         try
         {
-            await _client.RenewLockAsync(Name, new RenewLockRequest(Owner, Fence.Token, _longerMs), cancellation);
+            var ttlMs = _atLeast > _ttl ? Math.Max(MinimumMs, _longerMs ?? (long)_ttl.TotalMilliseconds) : _longerMs;
+            await _client.RenewLockAsync(Name, new RenewLockRequest(Owner, Fence.Token, ttlMs), cancellation);
             return Renewal.Renewed;
         }
         catch (QuorateException refused) when (refused.Code == ErrorCodes.StaleToken)
@@ -60,7 +70,9 @@ public sealed class LockHandle : Lease
     {
         try
         {
-            await _client.ReleaseLockAsync(Name, new ReleaseLockRequest(Owner, Fence.Token), cancellation);
+            await (WasHandedOut && MinimumMs is > 0 and var leftMs
+                ? _client.RenewLockAsync(Name, new RenewLockRequest(Owner, Fence.Token, leftMs), cancellation)
+                : (Task)_client.ReleaseLockAsync(Name, new ReleaseLockRequest(Owner, Fence.Token), cancellation));
         }
         catch (Exception error) when (error is QuorateException or HttpRequestException or IOException or OperationCanceledException)
         {

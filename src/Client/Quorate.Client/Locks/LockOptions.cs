@@ -32,6 +32,9 @@ public sealed record LockOptions
     /// </summary>
     public TimeSpan? DriftMargin { get; init; }
 
+    /// <summary>How long a single lock stays held after its grant, even if the handle is disposed or the process dies.</summary>
+    internal TimeSpan AtLeast { get; init; }
+
     internal LeaseTiming Timing => DriftMargin is { } margin ? new LeaseTiming(Ttl, margin) : new LeaseTiming(Ttl);
 
     /// <exception cref="ArgumentOutOfRangeException">A duration is out of its range.</exception>
