@@ -56,6 +56,13 @@ internal sealed class Call(ParseResult parsed, Signals signals)
 
     public T? Get<T>(Option<T> option) => parsed.GetValue(option);
 
+    /// <summary>Whether the option that resets a setting is given.</summary>
+    /// <exception cref="ExitException">The option that sets it is given too.</exception>
+    public bool Resets(Option<bool> reset, Option setting) => Get(reset)
+        && (Has(setting) ? throw new ExitException(Exit.Usage, $"{setting.Name} and {reset.Name} cannot be combined.") : true);
+
+    public bool Has(Option option) => parsed.GetResult(option) is { Implicit: false };
+
     public T Get<T>(Argument<T> argument) => parsed.GetValue(argument)!;
 
     public void Print(object answer, string line) => Console.WriteLine(Get(Format) == "json" ? JsonText.Of(answer) : line);

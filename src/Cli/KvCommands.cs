@@ -42,13 +42,9 @@ internal static class KvCommands
 
     private static async Task PutAsync(Call call)
     {
-        if (call.Get(NoTtl) && call.Get(Ttl) is not null)
-        {
-            throw new ExitException(Exit.Usage, "--ttl and --no-ttl cannot be combined.");
-        }
-
+        var dropsTtl = call.Resets(NoTtl, Ttl);
         var value = JsonText.Parse(await OrInputAsync(call.Get(Value), call.Stop), call.Get(AsString));
-        var writer = new KeyWriter(call.Client, call.Get(Key), call.Reason, call.Get(Ttl), call.Get(NoTtl), call.Get(NoSession));
+        var writer = new KeyWriter(call.Client, call.Get(Key), call.Reason, call.Get(Ttl), dropsTtl, call.Get(NoSession));
         var (written, keptLifetime) = await writer.WriteAsync(value, call.Get(IfRevision), call.Stop);
         call.Print(written, $"{written.Revision}");
         if (keptLifetime)

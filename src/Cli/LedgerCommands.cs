@@ -11,7 +11,7 @@ internal static class LedgerCommands
     private static readonly Argument<string> From = Word("from", "The account to debit.");
     private static readonly Argument<string> To = Word("to", "The account to credit.");
     private static readonly Argument<string> Payee = Word(
-        "to", "The account to credit. With proof of stake, omit it to split the charges among the members.", isOptional: true);
+        "to", "The account to credit. A new meter needs it, except with proof of stake, where the members split the charges.", isOptional: true);
     private static readonly Argument<string> Amount = Word("amount", "A positive 64-bit integer.");
     private static readonly Argument<string> Part = Word("amount", "The part to move; the rest is released. Default: all of it.", isOptional: true);
     private static readonly Argument<string> Transfer = Word("id", "The transfer's id.");
@@ -22,22 +22,27 @@ internal static class LedgerCommands
 
     private static readonly Option<bool> Issuer = Flag<bool>("--issuer", "Let the balance go negative.");
     private static readonly Option<long?> LowBalance = Flag<long?>(
-        "--low-balance", "Alert while less than this is available; 0: never. Default: at 10% of the highest balance.");
+        "--low-balance", "Alert while less than this is available; 0: never. Default for a new account: at 10% of the highest balance.");
+    private static readonly Option<bool> NoIssuer = Flag<bool>("--no-issuer", "Turn an issuer into an ordinary account.");
+    private static readonly Option<bool> DefaultLowBalance = Flag<bool>("--default-low-balance", "Alert at 10% of the highest balance again.");
 
     private static readonly Option<string> Id = Flag<string>("--id", "The transfer's id. Repeating it moves nothing more. Default: generated.");
     private static readonly Option<bool> Pending = Flag<bool>("--pending", "Only reserve the amount, until it is posted, is voided or expires.");
     private static readonly Option<TimeSpan?> Ttl = Duration("--ttl", "When a pending transfer expires. Default: 1h.");
     private static readonly Option<string> Memo = Flag<string>("--memo", "A note for the statements of both accounts.");
     private static readonly Option<int?> Limit = Flag<int?>("--limit", "Print only this many of the newest lines: 1 to 1000. Default: all lines.");
-    private static readonly Option<long?> Price = Flag<long?>("--price", "The amount charged for each byte. Default: 1.");
-    private static readonly Option<string[]> Areas = Flag<string[]>("--area", "Meter only keys, queues, documents or events. Repeatable. Default: all four.");
+    private static readonly Option<long?> Price = Flag<long?>("--price", "The amount charged for each byte. Default for a new meter: 1.");
+    private static readonly Option<string[]> Areas = Flag<string[]>(
+        "--area", "Meter only keys, queues, documents or events. Repeatable. Default for a new meter: all four.");
     private static readonly Option<string> Interval = Flag<string>("--interval", "The length of a time bucket. Default: hour.")
         .AcceptOnlyFromAmong(SpendIntervals.Minute, SpendIntervals.Hour, SpendIntervals.Day);
 
     public static Command Create() => new("ledger", "Ledger accounts, transfers and meters.")
     {
-        new Command("put", "Creates an account, or replaces its settings.") { Account, Issuer, LowBalance }.Runs(async call => PrintAccount(
-            call, await call.Client.PutLedgerAccountAsync(call.Get(Account), call.Get(Issuer), call.Get(LowBalance), call.Reason, call.Stop))),
+        new Command("put", "Creates an account. If it exists, changes only the settings that are given.")
+        {
+            Account, Issuer, NoIssuer, LowBalance, DefaultLowBalance,
+        }.Runs(PutAsync),
         new Command("show", "Shows an account with its balance and pending amounts.") { Account }
             .Runs(async call => PrintAccount(call, await call.Client.GetLedgerAccountAsync(call.Get(Account), call.Stop))),
         new Command("list", "Lists accounts.") { Prefix }.Runs(ListAsync),
@@ -57,12 +62,26 @@ internal static class LedgerCommands
         new Command("spend", "Prints what an account has spent over time.") { Account, Interval }.Runs(SpendAsync),
         new Command("meter", "Charges the bytes written under a prefix to an account.")
         {
-            new Command("put", "Creates or changes a meter.") { Metered, From, Payee, Price, Areas }.Runs(PutMeterAsync),
+            new Command("put", "Creates a meter. If it exists, changes only the settings that are given.") { Metered, From, Payee, Price, Areas }
+                .Runs(PutMeterAsync),
             new Command("list", "Lists meters with their totals.") { Prefix }.Runs(ListMetersAsync),
             new Command("delete", "Deletes a meter.") { Metered }
                 .Runs(async call => PrintDeleted(call, await call.Client.DeleteLedgerMeterAsync(call.Get(Metered), call.Reason, call.Stop))),
         },
     };
+
+    private static async Task PutAsync(Call call)
+    {
+        var (dropsIssuer, dropsLowBalance) = (call.Resets(NoIssuer, Issuer), call.Resets(DefaultLowBalance, LowBalance));
+        var existing = await call.Client.GetLedgerAccountAsync(call.Get(Account), call.Stop).OrNullAsync();
+        var isIssuer = call.Has(Issuer) ? call.Get(Issuer) : !dropsIssuer && existing is { Issuer: true };
+
+        // An issuer has no threshold.
+        var lowBalance = call.Get(LowBalance) ?? (isIssuer || dropsLowBalance ? null : existing?.LowBalance);
+        PrintAccount(call, existing is { Issuer: true } && isIssuer && lowBalance is null
+            ? existing
+            : await call.Client.PutLedgerAccountAsync(call.Get(Account), isIssuer, lowBalance, call.Reason, call.Stop));
+    }
 
     private static async Task ListAsync(Call call)
     {
@@ -128,7 +147,9 @@ internal static class LedgerCommands
 
     private static async Task PutMeterAsync(Call call)
     {
-        var request = new PutLedgerMeterRequest(call.Get(From), call.Get(Payee), call.Get(Price), call.Get(Areas) is { Length: > 0 } areas ? areas : null);
+        var existing = await call.Client.GetLedgerMeterAsync(call.Get(Metered), call.Stop).OrNullAsync();
+        var request = new PutLedgerMeterRequest(
+            call.Get(From), call.Get(Payee) ?? existing?.To, call.Get(Price) ?? existing?.PricePerByte, call.Has(Areas) ? call.Get(Areas) : existing?.Areas);
         var meter = await call.Client.PutLedgerMeterAsync(call.Get(Metered), request, call.Reason, call.Stop);
         PrintMeters(call, meter, [meter]);
     }

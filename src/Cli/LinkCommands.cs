@@ -32,14 +32,20 @@ internal static class LinkCommands
     private static Command Open()
     {
         var source = Flag<string>("--source", "The queue whose messages are sent to the peer. Default: none.");
-        var target = Flag<string>("--target", "The queue that receives the peer's messages. Default: none.");
+        var target = Flag<string>("--target", "The queue that receives the peer's messages; '' removes it. Default: none.");
         var timeout = Duration("--timeout", "The time within which a message or transfer must reach the peer, 1s to 30d. Default: 1d.");
         var trust = Duration("--trust", "How long the peer is trusted after a proof. Default: 14d, but at most two thirds of its unbonding period.");
         var limit = Flag<long?>("--credit-limit", "How much more credit may arrive than was sent. Default: 0.");
-        const string Description = "Proposes to open this cluster's end of a link or to replace all of its settings, or votes for that motion.";
-        return new Command("open", Description) { Name, Genesis, source, target, timeout, trust, limit }.Proposes(call => new(OpenLink: new(
-            call.Get(Name), ReadJson(call.Get(Genesis)!), call.Get(source), call.Get(target),
-            (long?)call.Get(timeout)?.TotalMilliseconds, (long?)call.Get(trust)?.TotalMilliseconds, call.Get(limit))));
+        const string Description = "Proposes to open this cluster's end of a link or to change only the given settings, or votes for that motion.";
+        return new Command("open", Description) { Name, Genesis, source, target, timeout, trust, limit }.ProposesAfterReading(async call =>
+        {
+            var genesis = ReadJson(call.Get(Genesis)!);
+            var open = await call.Client.GetClusterLinkAsync(call.Get(Name), cancellation: call.Stop).IfReadableAsync() is { IsClosed: false } it ? it : null;
+            return new(OpenLink: new(
+                call.Get(Name), genesis, call.Get(source) ?? open?.SourceQueue, call.Get(target) is "" ? null : call.Get(target) ?? open?.TargetQueue,
+                (long?)call.Get(timeout)?.TotalMilliseconds ?? open?.TimeoutMs, (long?)call.Get(trust)?.TotalMilliseconds ?? open?.TrustMs,
+                call.Get(limit) ?? open?.CreditLimit));
+        });
     }
 
     private static Command Transfer()

@@ -35,16 +35,8 @@ internal static class MessageCommands
     /// <summary>The API replaces all settings and takes no precondition, so this writes only when there is something to change.</summary>
     private static async Task CreateAsync(Call call)
     {
-        var (name, existing) = (call.Get(Name), (QueueConfiguration?)null);
-        try
-        {
-            existing = (await call.Client.GetQueueAsync(name, call.Stop)).Configuration;
-        }
-        catch (QuorateException error) when (error.Code == ErrorCodes.QueueNotFound)
-        {
-            // It is created below.
-        }
-
+        var name = call.Get(Name);
+        var existing = (await call.Client.GetQueueAsync(name, call.Stop).OrNullAsync())?.Configuration;
         var wanted = (existing ?? new()) with { MaxDeliveries = call.Get(MaxDeliveries) ?? existing?.MaxDeliveries };
         call.Print(wanted == existing ? new(name, Created: false, wanted) : await call.Client.PutQueueAsync(name, wanted, call.Reason, call.Stop), "Ready.");
     }

@@ -24,31 +24,59 @@ internal static class MotionCommands
 
     public static Command Policy()
     {
-        var members = Flag<string[]>("--member", "A member that may write. Repeatable. Default: all members, including later ones.");
-        var required = Flag<int?>("--required", "The number of those members that must agree to each write. Default: 1.");
+        var members = Flag<string[]>("--member", "A member that may write. Repeatable. Default for a new policy: all members.");
+        var all = Flag<bool>("--all-members", "Let all members write, including later ones.");
+        var required = Flag<int?>("--required", "The number of those members that must agree to each write. Default for a new policy: 1.");
         return new("policy", "Byzantine mode: which members may write under a prefix, and how many must agree.")
         {
             new Command("list", "Lists the policies.").Runs(ListPoliciesAsync),
-            new Command("set", "Proposes to create or replace a policy, or votes for that motion.") { Area, Prefix, members, required }
-                .Proposes(call => new(SetPolicy: new(call.Get(Area), call.Get(members) ?? [], call.Get(Prefix), call.Get(required) ?? 1))),
+            new Command("set", "Proposes to create a policy or to change the given settings, or votes for that motion.")
+            {
+                Area, Prefix, members, all, required,
+            }.ProposesAfterReading(async call =>
+            {
+                var (area, prefix, dropsMembers) = (call.Get(Area), call.Get(Prefix), call.Resets(all, members));
+                var existing = (await call.Client.ListPoliciesAsync(call.Stop).IfReadableAsync())?.Items
+                    .FirstOrDefault(it => it.Area == area && it.Prefix == prefix);
+                var writers = dropsMembers || call.Has(members) ? call.Get(members) : existing?.Members;
+                return new(SetPolicy: new(area, writers ?? [], prefix, call.Get(required) ?? existing?.Required ?? 1));
+            }),
             new Command("delete", "Proposes to delete a policy, or votes for that motion.") { Area, Prefix }
                 .Proposes(call => new(DeletePolicy: new(call.Get(Area), call.Get(Prefix)))),
         };
     }
 
-    public static Command Proposes(this Command command, Func<Call, MotionRequest> change)
+    public static Command Proposes(this Command command, Func<Call, MotionRequest> change) =>
+        command.ProposesAfterReading(call => Task.FromResult(change(call)));
+
+    public static Command ProposesAfterReading(this Command command, Func<Call, Task<MotionRequest>> change)
     {
         command.Add(As);
         command.Add(Ttl);
         return command.Runs(async call =>
         {
-            var request = change(call) with { Member = call.Get(As), TtlMs = (long?)call.Get(Ttl)?.TotalMilliseconds, Force = IsForced(call) };
+            var request = await change(call) with { Member = call.Get(As), TtlMs = (long?)call.Get(Ttl)?.TotalMilliseconds, Force = IsForced(call) };
             Print(call, await call.Client.ProposeMotionAsync(request, call.Reason, call.Stop), agrees: true);
         });
     }
 
     /// <summary>Null without the flag, so that a gateway of an earlier version accepts the request.</summary>
     public static bool? IsForced(Call call) => call.Get(Force) ? true : null;
+
+    /// <summary>What a motion would replace; null if there is nothing. The permission to vote does not include reading it.</summary>
+    public static async Task<T?> IfReadableAsync<T>(this Task<T> read)
+        where T : class
+    {
+        try
+        {
+            return await read.OrNullAsync();
+        }
+        catch (QuorateException error) when (error.Code == ErrorCodes.Forbidden)
+        {
+            Call.Complain($"The current settings cannot be read, so the motion has defaults for those that are not given. {error.Message}");
+            return null;
+        }
+    }
 
     public static string WritersOf(IReadOnlyList<string> members) => Names(members) ?? "all members";
 

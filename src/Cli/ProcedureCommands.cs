@@ -11,7 +11,8 @@ internal static class ProcedureCommands
     private static readonly Argument<string> Arguments = Word(
         "args", "The arguments: JSON, or otherwise a string. '-' reads standard input. Default: an empty object.", isOptional: true);
     private static readonly Option<string[]> Grants = Flag<string[]>(
-        "--grant", "AREA:LEVEL[:PREFIX]: a permission that calls run with instead of the caller's. Repeatable. Not inherited from earlier versions.");
+        "--grant", "AREA:LEVEL[:PREFIX]: a permission that calls run with instead of the caller's. Repeatable. Default: keep the current grants.");
+    private static readonly Option<bool> NoGrants = Flag<bool>("--no-grants", "Remove the grants, so that calls run with the caller's permissions.");
     private static readonly Option<long?> IfVersion = Flag<long?>("--if-version", "Store only if this is the current version. 0: only if there is none.");
     private static readonly Option<long?> Number = Flag<long?>("--number", "Print this version instead of the current one.");
     private static readonly Option<bool> AsString = Flag<bool>("--string", "Send the arguments as a string, even if they are valid JSON.");
@@ -20,7 +21,7 @@ internal static class ProcedureCommands
 
     public static Command Create() => new("procedure", "Stored JavaScript procedures, which run as one transaction.")
     {
-        new Command("put", "Stores a new version.") { Name, Source, Grants, IfVersion }.Runs(PutAsync),
+        new Command("put", "Stores a new version.") { Name, Source, Grants, NoGrants, IfVersion }.Runs(PutAsync),
         new Command("call", "Calls a procedure, and prints its result.") { Name, Arguments, AsString, DryRun, Key }.Writes(CallAsync),
         new Command("get", "Prints a procedure's source.") { Name, Number }.Runs(GetAsync),
         new Command("list", "Lists procedures, with their calls through one gateway since it started.") { Prefix }.Runs(ListAsync),
@@ -32,9 +33,18 @@ internal static class ProcedureCommands
     private static async Task PutAsync(Call call)
     {
         AccessGrant[] grants = [.. (call.Get(Grants) ?? []).Select(GrantOf)];
-        var request = new PutProcedureRequest(await FileOrInputAsync(call.Get(Source), call.Stop), grants);
-        var stored = await call.Client.PutProcedureAsync(call.Get(Name), request, call.Get(IfVersion), call.Reason, call.Stop);
+        var keepsGrants = !call.Resets(NoGrants, Grants) && grants.Length == 0;
+        var source = await FileOrInputAsync(call.Get(Source), call.Stop);
+        var kept = keepsGrants && await call.Client.GetProcedureAsync(call.Get(Name), call.Stop).OrNullAsync() is { Grants.Count: > 0 } found ? found : null;
+
+        // The precondition prevents restoring a grant that was removed after the read.
+        var stored = await call.Client.PutProcedureAsync(
+            call.Get(Name), new(source, kept?.Grants ?? grants), call.Get(IfVersion) ?? kept?.Version, call.Reason, call.Stop);
         call.Print(stored, stored.Changed ? $"Version {stored.Version}." : $"Version {stored.Version} is unchanged.");
+        if (kept is not null)
+        {
+            Call.Complain($"The procedure keeps its grants: {TextOf(kept.Grants)}. --no-grants removes them.");
+        }
     }
 
     private static async Task CallAsync(Call call)

@@ -104,6 +104,20 @@ public class AccessPageTests : ConsoleContext
     }
 
     [Fact]
+    public void NewRole_WithTheNameOfARole_DoesNotReplaceIt()
+    {
+        Gateway.Answer("GET", Routes.Roles, new Page<RoleView>([new("orders", Deployment.Grants, BuiltIn: false)], null));
+        var page = Open<RolesPage>("/roles");
+        Press(page, "role-add");
+        Type(page, "role-name", "orders");
+        Choose(page, "grant-area", AccessAreas.Locks);
+
+        Submit(page, "confirm-dialog");
+
+        Eventually(page, () => Assert.Contains("already exists", Find(page, "confirm-error").TextContent));
+    }
+
+    [Fact]
     public void Role_ThatIsEdited_IsPreviewedAndSaved()
     {
         var role = new RoleView("orders", Deployment.Grants, BuiltIn: false);

@@ -164,6 +164,24 @@ public class ConsortiumPagesTests : ConsoleContext
     }
 
     [Fact]
+    public void Propose_ForAnExistingPolicy_KeepsWhatIsNotEdited()
+    {
+        Gateway.Answer("POST", Routes.Motions, new MotionResponse(13, MotionStatuses.Pending, 2));
+        var page = ShowMotions(Healthy);
+        Gateway.Answer("GET", Routes.Policies, new Page<PolicySpec>([new("keys", ["m1", "m2"], "kept/", 2)], null));
+        Press(page, "motion-propose");
+        Choose(page, "motion-kind", "set_policy");
+        Type(page, "motion-writers", "m1,m3");
+        Type(page, "motion-prefix", "kept/");
+        Eventually(page, () => Assert.Equal("2", Find(page, "motion-required").GetAttribute("value")));
+
+        Submit(page, "confirm-dialog");
+
+        Find(page, "motion-outcome");
+        Assert.Equivalent(new PolicySpec("keys", ["m1", "m3"], "kept/", 2), Posted<MotionRequest>()!.SetPolicy, strict: true);
+    }
+
+    [Fact]
     public void Write_ThatBecameAVote_LinksToTheMotions()
     {
         var words = new Dashboard.Resources.Text().Refusal(ErrorCodes.AgreementRequired, "Motion 12 is open.");

@@ -59,6 +59,7 @@ public class QueuesPageTests : ConsoleContext
     [Fact]
     public void Create_NameTyped_PutsTheQueueAndOpensIt()
     {
+        Gateway.Refuse("GET", "/api/v1/queues/orders%2Fnew", FakeGateway.Problem(404, ErrorCodes.QueueNotFound));
         Gateway.Answer("PUT", "/api/v1/queues/orders%2Fnew", new PutQueueResponse("orders/new", true, new QueueConfiguration()));
         var page = Show("/queues");
         Press(page, "queue-create");
@@ -70,6 +71,19 @@ public class QueuesPageTests : ConsoleContext
 
         Eventually(page, () => Assert.Equal("/queues/detail?queue=orders%2Fnew", Address));
         Assert.Contains("\"maxLength\":500", Gateway.Requests.Single(request => request.Asked.StartsWith("PUT")).Body);
+    }
+
+    [Fact]
+    public void Create_WithTheNameOfAQueue_DoesNotResetIt()
+    {
+        Gateway.Answer("GET", Routes.Queue("q"), new { name = "q" });
+        var page = Show("/queues");
+        Press(page, "queue-create");
+        Type(page, "queue-form-name", "q");
+
+        Submit(page, "confirm-dialog");
+
+        Eventually(page, () => Assert.Contains("already exists", ErrorAt(page, "queue-form-name")));
     }
 
     [Fact]

@@ -25,6 +25,34 @@ public sealed class ChangeTests(ClusterFixture cluster) : IDisposable
         Assert.Equal(Settings.Replace(":7,", ":50,"), (await cluster.Api.GetAsync(Routes.Queue("cli-kept")))["configuration"].GetRawText());
     }
 
+    [Fact]
+    public async Task LedgerAndProcedurePut_KeepWhatIsNotNamed()
+    {
+        (await cluster.Api.PutAsync(Routes.LedgerAccount("kept-bank"), """{"issuer":true}""")).Ok();
+        (await cluster.Api.PutAsync(Routes.LedgerAccount("kept-team"), """{"lowBalance":7}""")).Ok();
+        (await cluster.Api.PutAsync(Routes.LedgerMeter("kept/"), """{"account":"kept-team","to":"kept-bank","areas":["queues"]}""")).Ok();
+        (await Procedures.ProcedureApi.StoreAsync(cluster.Api, "kept", "", new AccessGrant(AccessAreas.Keys, AccessLevels.Read, "kept/"))).Ok();
+
+        var outcome = await _shell.RunAsync("""
+            quorate ledger meter put kept/ kept-team kept-bank --price 4 -o json
+            quorate ledger meter put kept/ kept-team --area events -o json
+            quorate ledger put kept-bank -o json
+            quorate ledger put kept-bank --no-issuer -o json
+            quorate ledger put kept-team -o json
+            quorate ledger put kept-team --default-low-balance -o json
+            for option in '' --no-grants; do echo 'function run() {}' | quorate procedure put kept $option >/dev/null; done
+            """);
+
+        string[] expected =
+        [
+            """ "pricePerByte":4,"areas":["queues"] """, """ "to":"kept-bank","pricePerByte":4,"areas":["events"] """,
+            """ "issuer":true """, """ "issuer":false """, """ "lowBalance":7 """, """ "lowBalance":null """,
+        ];
+        Assert.All(expected, (part, line) => Assert.Contains(part.Trim(), outcome.Succeeded().Split('\n')[line]));
+        var versions = (await cluster.Api.GetAsync(Routes.Procedure("kept") + "/versions"))["items"];
+        Assert.Equal([0, 1, 1], versions.EnumerateArray().Select(version => version.GetProperty("grants").GetArrayLength()));
+    }
+
     [Theory]
     [InlineData("rollback $key", 1, null, false)]
     [InlineData("put $key 3; quorate kv rollback $key 2>&1 | grep 'will expire'", 2, 600_000L, true)]
