@@ -8,15 +8,21 @@ internal static class KeyTransferCommands
     private static readonly Argument<string> Prefix = Word("prefix", "Default: all keys.", isOptional: true);
     private static readonly Argument<string> Source = Word("file", "A JSON file. Default: the standard input.", isOptional: true);
     private static readonly Option<string> Target = Flag<string>("--file", "Replace this file once the export is complete. Default: the standard output.");
-    private static readonly Option<bool> DryRun = Flag<bool>("--dry-run", "Show the changes without applying them.");
+    private static readonly Option<bool> DryRun = Flag<bool>("--dry-run", "Show the changes and what would prevent them, without applying them.");
     private static readonly Option<string> StripPrefix = Flag<string>("--strip-prefix", "Remove this prefix from every key. All keys must have it.");
     private static readonly Option<string> AddPrefix = Flag<string>("--add-prefix", "Prepend this prefix to every key.");
+    private static readonly Option<string> Values = Flag<string>(
+        "--values", "How to store the values of etcd or Consul. Default: auto, which is JSON if the text is JSON, and otherwise a string.")
+        .AcceptOnlyFromAmong(ForeignKeys.Auto, ForeignKeys.AsString, ForeignKeys.AsBase64);
+    private static readonly Option<TimeSpan?> LeaseTtl = Duration("--lease-ttl", "The TTL for keys with an etcd lease or Consul session. Default: skip them.");
 
     public static Command Export() =>
         new Command("export", "Writes keys and their remaining TTLs as JSON. Skips keys that belong to a session.") { Prefix, Target }.Runs(ExportAsync);
 
-    public static Command Import() =>
-        new Command("import", "Creates and updates keys from a JSON file. Deletes no keys.") { Source, DryRun, StripPrefix, AddPrefix }.Runs(ImportAsync);
+    public static Command Import() => new Command("import", "Creates and updates keys from a JSON file, which may come from etcd or Consul. Deletes no keys.")
+    {
+        Source, DryRun, StripPrefix, AddPrefix, Values, LeaseTtl,
+    }.Runs(ImportAsync);
 
     private static async Task ExportAsync(Call call)
     {
@@ -61,8 +67,22 @@ internal static class KeyTransferCommands
 
     private static async Task ImportAsync(Call call)
     {
-        var entries = KeyFile.Place(KeyFile.Parse(await FileOrInputAsync(call.Get(Source), call.Stop)), call.Get(StripPrefix) ?? "", call.Get(AddPrefix) ?? "");
+        var entries = KeyFile.Place(await ReadAsync(call), call.Get(StripPrefix) ?? "", call.Get(AddPrefix) ?? "");
         var import = await KeyImport.PreviewAsync(call.Client, entries, Progress("Compared"), call.Stop);
+        if (!import.IsChecked)
+        {
+            Call.Complain("This gateway is too old to check sizes, permissions, the quota and meters in advance.");
+        }
+
+        if (import.Obstacles is [var obstacle, ..] && (call.Get(DryRun) || !import.CanStart))
+        {
+            Report(call, import, import.Obstacles.ToDictionary(each => each.Key, each => each.Code), dryRun: true);
+            throw new ExitException(
+                obstacle.Code is ErrorCodes.Forbidden or ErrorCodes.MemberDenied or ErrorCodes.AgreementRequired ? Exit.Denied : Exit.Failed,
+                $"Nothing was imported. Keys that cannot be written: {import.Obstacles.Count}. The first is '{obstacle.Key}' ({obstacle.Code}). "
+                    + obstacle.Detail);
+        }
+
         if (!call.Get(DryRun))
         {
             try
@@ -76,7 +96,7 @@ internal static class KeyTransferCommands
             }
         }
 
-        Report(call, import);
+        Report(call, import, import.Rejected.ToDictionary(failure => failure.Key, failure => failure.Code), call.Get(DryRun));
         if (import.Rejected.Count > 0)
         {
             var (first, count) = (import.Rejected[0], import.Rejected.Count);
@@ -86,14 +106,39 @@ internal static class KeyTransferCommands
         }
     }
 
-    private static void Report(Call call, KeyImport import)
+    private static async Task<List<KeyFileEntry>> ReadAsync(Call call)
     {
-        var errors = import.Rejected.ToDictionary(failure => failure.Key, failure => failure.Code);
+        var leaseTtlMs = (long?)call.Get(LeaseTtl)?.TotalMilliseconds;
+        var foreign = leaseTtlMs is < 1 or > KeyFile.MaxTtlMs
+            ? throw new ExitException(Exit.Usage, "--lease-ttl must be from 1ms to 365d.")
+            : new ForeignKeys(call.Get(Values) ?? ForeignKeys.Auto, leaseTtlMs);
+        var entries = KeyFile.Parse(await FileOrInputAsync(call.Get(Source), call.Stop), foreign);
+        if (!foreign.IsConverted && entries.Count > 0 && (call.Has(Values) || call.Has(LeaseTtl)))
+        {
+            throw new ExitException(Exit.Usage, "--values and --lease-ttl apply only to the output of etcd or Consul.");
+        }
+
+        if (foreign.Leased > 0)
+        {
+            Call.Complain($"Keys skipped because they have a lease or session, whose TTL is not in the file: {foreign.Leased}. --lease-ttl imports them.");
+        }
+
+        if (foreign.Flagged > 0)
+        {
+            Call.Complain($"Keys whose Consul flags are not imported: {foreign.Flagged}.");
+        }
+
+        return entries;
+    }
+
+    /// <param name="errors">Error codes by key.</param>
+    private static void Report(Call call, KeyImport import, Dictionary<string, string> errors, bool dryRun)
+    {
         var changes = import.Changes.Select(item => new Change(
             item.Entry.Key, item.Current is null ? "create" : "update", item.Current is null ? null : KeyExport.ValueOf(item.Current), item.Entry.Value,
             item.Entry.TtlMs, errors.GetValueOrDefault(item.Entry.Key))).ToList();
         var (created, updated) = (Count("create"), Count("update"));
-        var (unchanged, dryRun) = (import.Count(KeyImportAction.Unchanged), call.Get(DryRun));
+        var unchanged = import.Count(KeyImportAction.Unchanged);
         call.PrintTable(
             new { dryRun, created, updated, unchanged, failed = errors.Count, changes },
             ["KEY", "CHANGE", "BEFORE", "AFTER", "TTL_MS"],

@@ -56,6 +56,7 @@ namespace Quorate.Client;
 [JsonSerializable(typeof(ProposalView)), JsonSerializable(typeof(ProposeRequest)), JsonSerializable(typeof(PublishEventRequest)), JsonSerializable(typeof(PublishEventResponse))]
 [JsonSerializable(typeof(PurgeRequest)), JsonSerializable(typeof(PurgeResponse)), JsonSerializable(typeof(PutAccountRequest)), JsonSerializable(typeof(PutAlertRuleRequest))]
 [JsonSerializable(typeof(PutBlobResponse)), JsonSerializable(typeof(PutCacheResponse)), JsonSerializable(typeof(PutDocumentRequest)), JsonSerializable(typeof(PutDocumentResponse))]
+[JsonSerializable(typeof(KeyPreflightRequest)), JsonSerializable(typeof(KeyPreflightResponse))]
 [JsonSerializable(typeof(PutKeyRequest)), JsonSerializable(typeof(PutKeyResponse)), JsonSerializable(typeof(PutLimitRequest)), JsonSerializable(typeof(PutLimitResponse))]
 [JsonSerializable(typeof(PutQueueResponse)), JsonSerializable(typeof(PutRoleRequest)), JsonSerializable(typeof(PutStateRequest)), JsonSerializable(typeof(PutStateResponse))]
 [JsonSerializable(typeof(PutSystemRequest)), JsonSerializable(typeof(QueueConfiguration)), JsonSerializable(typeof(QueueHistory)), JsonSerializable(typeof(QueueMessageView))]

@@ -60,6 +60,10 @@ public sealed partial class QuorateClient
     public Task<BatchResponse> RunBatchAsync(BatchRequest request, string? reason = null, CancellationToken cancellation = default) =>
         SendAsync<BatchResponse>(Request(HttpMethod.Post, Routes.Batch, request, reason), cancellation);
 
+    /// <summary>Reports which of a series of puts the gateway would reject now. It changes nothing.</summary>
+    public Task<KeyPreflightResponse> PreflightKeysAsync(KeyPreflightRequest request, CancellationToken cancellation = default) =>
+        PostAsync<KeyPreflightResponse>(Routes.KvPreflight, request, cancellation);
+
     /// <summary>The revision goes as the bare number of the contract, which HttpClient's typed header would refuse without quotes.</summary>
     private static void AddIfMatch(HttpRequestMessage request, long? revision)
     {

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Quorate.Dashboard.Components.Pages;
 using Quorate.Dashboard.Resources;
+using Quorate.Dashboard.Tests.Fakes;
 
 namespace Quorate.Dashboard.Tests.Pages;
 
@@ -29,6 +30,19 @@ public class KeyImportTests : ConsoleContext
 
         Type(page, "kv-import-strip", "app/");
         Eventually(page, () => Assert.Empty(ErrorAt(page, "kv-import-strip")));
+    }
+
+    [Fact]
+    public void EtcdOutput_WithAKeyThatWouldBeRejected_CannotBeImported()
+    {
+        Gateway.Refuse("GET", Routes.Key("a"), FakeGateway.Problem(404, ErrorCodes.KeyNotFound));
+        Gateway.Answer("POST", Routes.KvPreflight, new KeyPreflightResponse([new("a", ErrorCodes.Forbidden, "")], 1024, 0, new Dictionary<string, long>()));
+
+        var page = Import("""{"header":{"revision":2},"kvs":[{"key":"YQ==","value":"MQ=="},{"key":"Yg==","lease":7}]}""");
+
+        Eventually(page, () => Assert.Contains("The first is a.", Find(page, "kv-import-blocked").TextContent));
+        Assert.Contains("lease or session: 1.", Find(page, "confirm-dialog").TextContent);
+        Assert.True(Find(page, "confirm-submit").HasAttribute("disabled"));
     }
 
     private IRenderedComponent<KeyValuePage> Import(string content)

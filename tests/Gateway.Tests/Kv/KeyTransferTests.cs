@@ -85,6 +85,48 @@ public sealed class KeyTransferTests(GuardedFixture gateways)
         Assert.Equal(session.Id, (await Admin.GetKeyAsync("life/session")).SessionId);
     }
 
+    [Fact]
+    public async Task Preview_FindsTheKeysThatTheGatewayRejects_ForSizeFundsAndQuota()
+    {
+        await using var small = await ClusterFixture.StartAsync("--Gateway:MaxPayloadBytes=16384", "--Cluster:QuotaBytes=1048576");
+        using var http = new HttpClient { BaseAddress = small.Address };
+        var client = new QuorateClient(http, small.Token);
+        await Task.WhenAll(client.PutLedgerAccountAsync("bank", issuer: true), client.PutLedgerAccountAsync("payer"));
+        await client.CreateTransferAsync(new("credit", "bank", "payer", 2500));
+        await client.PutLedgerMeterAsync("paid/", new("payer", "bank"));
+        await Eventually.HoldsAsync(() => Task.FromResult(small.Service<Node.Access.ClusterClient>().Peek(state => state.Quota.Bytes > 0)));
+
+        await CompareAsync(ErrorCodes.PayloadTooLarge, Enumerable.Range(16_335, 45).Select(size => Entry($"size/{size}", size)));
+        await CompareAsync(ErrorCodes.InsufficientFunds, Enumerable.Range(100, 300).Select(number => Entry($"paid/{number}", 0)));
+        await CompareAsync(ErrorCodes.QuotaExceeded, Enumerable.Range(100, 300).Select(number => Entry($"many/{number}", 5000)));
+
+        static KeyFileEntry Entry(string key, int length) => new(key, JsonSerializer.SerializeToElement(new string('x', length)));
+
+        async Task CompareAsync(string code, IEnumerable<KeyFileEntry> entries)
+        {
+            var import = await KeyImport.PreviewAsync(client, [.. entries], (_, _) => { }, default);
+            await import.ApplyAsync(null, (_, _) => { }, default);
+
+            Assert.Equal((false, true), (import.CanStart, import.Written > 0));
+            Assert.All(import.Obstacles, obstacle => Assert.Equal(code, obstacle.Code));
+
+            // Events and records also use a little of the quota.
+            Assert.InRange(import.Rejected.Count - import.Obstacles.Count, 0, code == ErrorCodes.QuotaExceeded ? 2 : 0);
+        }
+    }
+
+    [Fact]
+    public async Task Preview_FindsKeysThatTheCallerMayNotWrite()
+    {
+        await Admin.PutRoleAsync("importer", [new(AccessAreas.Keys, AccessLevels.Read), new(AccessAreas.Keys, AccessLevels.Write, "mine/")]);
+        using var http = new HttpClient { BaseAddress = gateways.Plain.Address };
+        var client = new QuorateClient(http, await gateways.TokenAsync("importer", "importer"));
+
+        var import = await KeyImport.PreviewAsync(client, KeyFile.Parse("""{"mine/a":1,"yours/a":1}"""), (_, _) => { }, default);
+
+        Assert.Equal([("yours/a", ErrorCodes.Forbidden)], import.Obstacles.Select(obstacle => (obstacle.Key, obstacle.Code)));
+    }
+
     private Task<KeyImport> PreviewAsync(List<KeyFileEntry> entries) => KeyImport.PreviewAsync(Admin, entries, (_, _) => { }, default);
 
     private async Task ImportAsync(List<KeyFileEntry> entries)

@@ -10,9 +10,10 @@ internal sealed record KeyFileEntry(string Key, JsonElement Value, long? TtlMs =
 /// <summary>Reads a file of keys. It checks every entry first, so that an invalid file changes nothing.</summary>
 internal static class KeyFile
 {
+    public const int MaxDepth = 48;
+    public const long MaxTtlMs = 31_536_000_000;
+
     private const int MaxKeyBytes = 512;
-    private const int MaxDepth = 48;
-    private const long MaxTtlMs = 31_536_000_000;
 
     /// <summary>The members of an entry, followed by those that the API's lists add.</summary>
     private static readonly string[] Members =
@@ -22,9 +23,11 @@ internal static class KeyFile
     ];
 
     /// <summary>Accepts an array of entries, one entry per line, a page of the API's key list, or an object that maps keys to values.</summary>
+    /// <param name="foreign">Converts the exports of other tools, and counts what it omits.</param>
     /// <exception cref="FormatException">The text has none of these forms, or an entry is invalid.</exception>
-    public static List<KeyFileEntry> Parse(string text) => WrittenJson.Parse(text) switch
+    public static List<KeyFileEntry> Parse(string text, ForeignKeys? foreign = null) => WrittenJson.Parse(text) switch
     {
+        var documents when (foreign ?? new()).Convert(documents) is { } converted => converted,
         [] => throw new FormatException("The file is empty.").Coded("empty"),
         [{ ValueKind: JsonValueKind.Array } array] => EntriesOf(array.EnumerateArray()),
         [{ ValueKind: JsonValueKind.Object } single] => EntriesOf(single),
@@ -104,7 +107,7 @@ internal static class KeyFile
             : children.Select(child => ProblemOf(child, depth + 1)).FirstOrDefault(problem => problem is not null);
     }
 
-    private static JsonElement? Member(JsonElement entry, string name) =>
+    internal static JsonElement? Member(JsonElement entry, string name) =>
         entry.TryGetProperty(name, out var member) && member.ValueKind != JsonValueKind.Null ? member : null;
 
     private static FormatException Invalid(int index, string key, Fault problem) =>

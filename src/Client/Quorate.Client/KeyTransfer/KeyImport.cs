@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Text.Json;
 
 namespace Quorate.Client;
 
@@ -31,10 +32,14 @@ internal sealed class KeyImport
     /// <summary>Well below the default limit of a request body. A larger value is sent alone.</summary>
     private const int MaxBatchBytes = 128 << 10;
 
+    /// <summary>An upper bound for the JSON around one key and its value, or around a batch.</summary>
+    private const int FramingBytes = 160;
+
     /// <summary>Listing this many keys costs about as much as reading one.</summary>
     private const int ListedPerRead = 20;
 
     private readonly QuorateClient _client;
+    private int? _maxPayloadBytes;
 
     private KeyImport(QuorateClient client, List<KeyImportItem> items) => (_client, Items) = (client, items);
 
@@ -44,9 +49,18 @@ internal sealed class KeyImport
 
     public List<KeyImportFailure> Rejected { get; } = [];
 
+    /// <summary>The changes that the gateway would reject at the time of the preview.</summary>
+    public List<KeyObstacle> Obstacles { get; } = [];
+
+    /// <summary>False if the gateway is too old to report <see cref="Obstacles"/>.</summary>
+    public bool IsChecked => _maxPayloadBytes is not null || !Changes.Any();
+
+    /// <summary>A single write that needs the agreement of other members opens a motion. A batch does not.</summary>
+    public bool CanStart => Obstacles is [] || (Obstacles is [{ Code: ErrorCodes.AgreementRequired }] && Changes.Count() == 1);
+
     public IEnumerable<KeyImportItem> Changes => Items.Where(item => item.Action != KeyImportAction.Unchanged);
 
-    /// <summary>Compares the entries with the current keys. It changes nothing.</summary>
+    /// <summary>Compares the entries with the current keys, and finds the obstacles. It changes nothing.</summary>
     /// <param name="progress">Receives the number of entries compared so far, and their total.</param>
     public static async Task<KeyImport> PreviewAsync(QuorateClient client, List<KeyFileEntry> entries, Action<long, long> progress, CancellationToken stop)
     {
@@ -62,7 +76,9 @@ internal sealed class KeyImport
             progress(items.Count, entries.Count);
         }
 
-        return new(client, items);
+        var import = new KeyImport(client, items);
+        await (import.Changes.Any() ? import.FindObstaclesAsync(stop) : Task.CompletedTask);
+        return import;
 
         async Task<KeyView?> CurrentAsync(string key) => listed is not null && listed.GetValueOrDefault(key) is not { Truncated: true } and var found
             ? found
@@ -76,7 +92,7 @@ internal sealed class KeyImport
     public async Task ApplyAsync(string? reason, Action<long, long> progress, CancellationToken stop)
     {
         var total = Changes.Count();
-        foreach (var batch in Batches())
+        foreach (var batch in Batches(SizeOf, () => 0))
         {
             var puts = new List<Operation.Put>(batch.Count);
             foreach (var item in batch)
@@ -108,14 +124,47 @@ internal sealed class KeyImport
             : (await Answers.AllAsync(cursor => client.ListKeysAsync(folder, Answers.PageSize, cursor, cancellation: stop))).ToDictionary(key => key.Key);
     }
 
-    private IEnumerable<List<KeyImportItem>> Batches()
+    private static int SizeOf(KeyImportItem item) => JsonMarshal.GetRawUtf8Value(item.Entry.Value).Length;
+
+    /// <summary>The request that writes this key alone.</summary>
+    private static int BodySizeOf(KeyImportItem item) => JsonSerializer.SerializeToUtf8Bytes(
+        new PutKeyRequest(item.Entry.Value, item.Entry.TtlMs ?? (item.Current?.ExpiresAt is null ? null : KeyFile.MaxTtlMs), item.Current?.SessionId),
+        ClientJson.Of<PutKeyRequest>()).Length;
+
+    private async Task FindObstaclesAsync(CancellationToken stop)
     {
+        KeyPreflightResponse last;
+        try
+        {
+            last = await _client.PreflightKeysAsync(new([]), stop);
+        }
+        catch (QuorateException error) when (error.Code == ErrorCodes.NotFound)
+        {
+            return;
+        }
+
+        var limit = _maxPayloadBytes = last.MaxPayloadBytes;
+        foreach (var batch in Batches(_ => 0, () => last.Charges.Keys.Sum(account => FramingBytes + (6 * account.Length))))
+        {
+            var byExcess = batch.ToLookup(item => SizeOf(item) + FramingBytes > limit && BodySizeOf(item) > limit);
+            Obstacles.AddRange(byExcess[true].Select(item => new KeyObstacle(
+                item.Entry.Key, ErrorCodes.PayloadTooLarge, $"Its request has {BodySizeOf(item)} bytes, and the limit is {limit} (Gateway:MaxPayloadBytes).")));
+            PlannedKey[] planned = [.. byExcess[false].Select(item => new PlannedKey(item.Entry.Key, SizeOf(item)))];
+            last = await _client.PreflightKeysAsync(new(planned, last.GrowthBytes, last.Charges), stop);
+            Obstacles.AddRange(last.Obstacles);
+        }
+    }
+
+    /// <param name="otherBytes">What the next request contains besides its items.</param>
+    private IEnumerable<List<KeyImportItem>> Batches(Func<KeyImportItem, int> valueBytes, Func<int> otherBytes)
+    {
+        var maxBytes = Math.Min(MaxBatchBytes, _maxPayloadBytes ?? MaxBatchBytes) - FramingBytes;
         var (batch, bytes) = (new List<KeyImportItem>(), 0);
         foreach (var item in Changes)
         {
             // A character of a key may be sent as a six-byte escape.
-            var size = JsonMarshal.GetRawUtf8Value(item.Entry.Value).Length + (6 * item.Entry.Key.Length);
-            if (batch.Count == MaxBatchKeys || (batch.Count > 0 && bytes + size > MaxBatchBytes))
+            var size = FramingBytes + valueBytes(item) + (6 * item.Entry.Key.Length);
+            if (batch.Count == MaxBatchKeys || (batch.Count > 0 && bytes + size + otherBytes() > maxBytes))
             {
                 yield return batch;
                 (batch, bytes) = (new List<KeyImportItem>(), 0);

@@ -93,6 +93,25 @@ public sealed partial class LedgerTable
     /// <summary>The account that a meter would charge for a command; null if the command is free.</summary>
     internal string? PayerOf(Command command, ClusterState state, in ApplyContext context) => ChargeFor(command, state, context)?.Meter.Account;
 
+    /// <summary>Adds the charge for a command with <paramref name="moreBytes"/> to <paramref name="charges"/>, or returns why it could not be paid.</summary>
+    internal CommandResult? ForecastCharge(Command command, int moreBytes, Dictionary<string, long> charges, ClusterState state, in ApplyContext context)
+    {
+        if (ChargeFor(command, state, context) is not var (meter, bytes))
+        {
+            return null;
+        }
+
+        var charge = new Charge(meter, bytes + moreBytes);
+        if (charge.Movement is not { } movement || (movement.Posted + charges.GetValueOrDefault(meter.Account) is var total && total < 0)
+            || (movement with { Posted = total }).Refusal(id: "", Get(meter.Account), Get(meter.To)) is not null)
+        {
+            return charge.Failure;
+        }
+
+        charges[meter.Account] = total;
+        return null;
+    }
+
     private static long BytesOf(string name, ReadOnlyMemory<byte> value) => Encoding.UTF8.GetByteCount(name) + (long)value.Length;
 
     /// <returns>Null if the command is free.</returns>

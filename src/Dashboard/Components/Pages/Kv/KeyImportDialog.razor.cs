@@ -18,6 +18,7 @@ public partial class KeyImportDialog(IOptions<DashboardOptions> options, ISnackb
     private Throttle? _previewing;
     private IBrowserFile? _file;
     private List<KeyFileEntry>? _entries;
+    private ForeignKeys _foreign = new();
     private KeyImport? _import;
     private (long Done, long Total)? _progress;
     private string? _stripPrefix;
@@ -27,7 +28,7 @@ public partial class KeyImportDialog(IOptions<DashboardOptions> options, ISnackb
     private bool _isApplying;
     private int _shown;
 
-    private bool IsReady => !_isApplying && _import?.Changes.Any() == true;
+    private bool IsReady => !_isApplying && _import is { CanStart: true } && _import.Changes.Any();
 
     private string? StripError => _errorCode == "prefix" ? _error : null;
 
@@ -55,6 +56,10 @@ public partial class KeyImportDialog(IOptions<DashboardOptions> options, ISnackb
     private string Summary(KeyImport import) => Text[
         "KeyImport.Summary", Format.Number(import.Count(KeyImportAction.Create)), Format.Number(import.Count(KeyImportAction.Update)),
         Format.Number(import.Count(KeyImportAction.Unchanged))];
+
+    private string? Obstacle(KeyImport import) => import is { CanStart: false, Obstacles: [var first, ..] }
+        ? Text["KeyImport.Blocked", Format.Number(import.Obstacles.Count), Format.Name(first.Key), Text.Refusal(first.Code, first.Detail)]
+        : null;
 
     private string Note(KeyImportItem item) => Text[item.Current is null ? "KeyImport.Create" : "KeyImport.Update"]
         + (item.Entry.TtlMs is { } ttl ? $" · TTL {Text.Duration(TimeSpan.FromMilliseconds(ttl))}" : "");
@@ -84,7 +89,7 @@ public partial class KeyImportDialog(IOptions<DashboardOptions> options, ISnackb
             bytes.Position = 0;
             if (file == _file)
             {
-                _entries = KeyFile.Parse(options.Value.DecodeText(bytes));
+                _entries = KeyFile.Parse(options.Value.DecodeText(bytes), _foreign = new());
                 Preview();
             }
         }

@@ -12,6 +12,9 @@ internal static class KvEndpoints
             .Needs(AccessAreas.Keys);
         keys.MapQuery("", ListKeys);
         routes.MapQuery(Routes.KvFolders, ListKeyFolders).WithTags("Key-value").Needs(AccessAreas.Keys);
+        routes.MapOperation(
+                HttpMethods.Post, Routes.KvPreflight, KeyPreflight.PreflightKeys, ApiProblems.InvalidArgument, ApiProblems.NoQuorum, ApiProblems.Overloaded)
+            .WithTags("Key-value").NeedsAccount();
         keys.MapQuery("/{key}", GetKey, KvProblems.KeyNotFound).AnswersWithETag();
         keys.MapCommand(HttpMethods.Put, "/{key}", PutKey, ApiProblems.RevisionMismatch, ApiProblems.InsufficientFunds).AnswersWithETag();
         keys.MapCommand(HttpMethods.Delete, "/{key}", DeleteKey, KvProblems.KeyNotFound, ApiProblems.RevisionMismatch);
