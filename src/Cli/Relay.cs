@@ -169,7 +169,7 @@ internal sealed class Relay(Call call, string link, QuorateClient peerClient)
     /// <summary>One cluster, and the attempts to submit statements to it.</summary>
     private sealed class End(string label, QuorateClient client)
     {
-        private (object? Work, ClusterLinkView? View, long At, int BackoffSeconds) _last;
+        private (object? Work, ClusterLinkView? View, long At, TimeSpan Backoff) _last;
 
         public string Label => label;
 
@@ -188,12 +188,13 @@ internal sealed class Relay(Call call, string link, QuorateClient peerClient)
 
             // A long series of member changes arrives in several proofs, which raise only the height.
             var isRepeated = work.Equals(_last.Work) && (View.VerifiedAt != _last.View!.VerifiedAt || View.PeerHeight == _last.View.PeerHeight);
-            if (isRepeated && Stopwatch.GetElapsedTime(_last.At).TotalSeconds < _last.BackoffSeconds)
+            if (isRepeated && Stopwatch.GetElapsedTime(_last.At) < _last.Backoff)
             {
                 return false;
             }
 
-            _last = (work, View, Stopwatch.GetTimestamp(), isRepeated ? Math.Min(2 * _last.BackoffSeconds, MaxBackoffSeconds) : 1);
+            var backoff = isRepeated ? RetryDelay.Next(_last.Backoff, TimeSpan.FromSeconds(MaxBackoffSeconds)) : TimeSpan.FromSeconds(1);
+            _last = (work, View, Stopwatch.GetTimestamp(), backoff);
             return true;
         }
     }

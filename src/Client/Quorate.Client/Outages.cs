@@ -14,7 +14,7 @@ internal static class Outages
     /// <summary>Asks until there is an answer, with pauses that grow from 50 ms to 3 s. Only for what may be asked twice.</summary>
     public static async Task<T> OutlastAsync<T>(Func<CancellationToken, Task<T>> ask, CancellationToken cancellation, Action<Exception>? failed = null)
     {
-        for (var pauseMs = 50; ; pauseMs = Math.Min(2 * pauseMs, 3000))
+        for (var pause = TimeSpan.FromMilliseconds(50); ; pause = RetryDelay.Next(pause, TimeSpan.FromSeconds(3)))
         {
             using var attempt = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
             attempt.CancelAfter(Patience);
@@ -26,7 +26,7 @@ internal static class Outages
             {
                 cancellation.ThrowIfCancellationRequested();
                 failed?.Invoke(error);
-                await Task.Delay(Random.Shared.Next(pauseMs / 2, pauseMs), cancellation);
+                await Task.Delay(pause * ((1 + Random.Shared.NextDouble()) / 2), cancellation);
             }
         }
     }

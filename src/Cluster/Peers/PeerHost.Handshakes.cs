@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using Quorate.Core.Clocks;
 
 namespace Quorate.Peers;
 
@@ -215,8 +216,8 @@ public sealed partial class PeerHost
             delay = Stopwatch.GetElapsedTime(connection.EstablishedAt) > MaxRedialDelay ? MinRedialDelay : delay;
         }
 
-        await Task.Delay(delay * (0.5 + (Random.Shared.NextDouble() / 2)), ct).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return delay * 2 < MaxRedialDelay ? delay * 2 : MaxRedialDelay;
+        await Task.Delay(Backoff.Jittered(delay, Random.Shared.NextDouble()), ct).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return Backoff.Next(delay, MaxRedialDelay);
     }
 
     private CancellationTokenSource Deadline(CancellationToken ct)

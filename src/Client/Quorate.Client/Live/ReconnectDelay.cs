@@ -14,9 +14,5 @@ public sealed record ReconnectDelay
 
     /// <param name="attempt">Failed attempts so far, from 0.</param>
     /// <param name="chance">Uniform in [0, 1); spreads clients that lost the same gateway.</param>
-    public TimeSpan For(int attempt, double chance)
-    {
-        var delay = First * Math.Pow(2, Math.Clamp(attempt, 0, MaxDoublings));
-        return (delay < Longest ? delay : Longest) * (1 + (JitterShare * chance));
-    }
+    public TimeSpan For(int attempt, double chance) => RetryDelay.After(Math.Min(attempt, MaxDoublings), First, Longest) * (1 + (JitterShare * chance));
 }

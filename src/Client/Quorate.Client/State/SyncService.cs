@@ -82,7 +82,7 @@ public sealed class SyncService(ISyncBackend backend, SyncOptions? options = nul
 
             // Jitter, so that the same processes do not collide again.
             await Task.Delay(backoff * Random.Shared.NextDouble(), _time, cancellation);
-            backoff = backoff * 2 < _options.MaxBackoff ? backoff * 2 : _options.MaxBackoff;
+            backoff = RetryDelay.Next(backoff, _options.MaxBackoff);
         }
     }
 

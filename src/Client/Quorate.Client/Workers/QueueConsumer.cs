@@ -55,7 +55,9 @@ public static class QueueConsumer
             {
                 span?.SetStatus(ActivityStatusCode.Error, error.Message);
                 options.OnError?.Invoke(error);
-                await options.ReportAsync(each => client.NackAsync(queue, cancel.IsCancellationRequested ? new(receipts, Uncounted: true) : new(receipts, 1000 << Math.Min(message.Deliveries - 1, 6)), each), cancel);
+                var delayMs = (int)RetryDelay.After(message.Deliveries - 1, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(64)).TotalMilliseconds;
+                await options.ReportAsync(
+                    each => client.NackAsync(queue, cancel.IsCancellationRequested ? new(receipts, Uncounted: true) : new(receipts, delayMs), each), cancel);
                 return;
             }
 

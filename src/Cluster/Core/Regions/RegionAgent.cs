@@ -278,7 +278,7 @@ public sealed partial class RegionAgent(AgentSettings settings)
         [.. refusals.Select(refusal => new RefusedChange(refusal, Jittered(settings.FirstPauseMs)))];
 
     private long Pause(int failures) =>
-        Jittered(Math.Min(settings.LongestPauseMs, settings.FirstPauseMs << Math.Min(failures, MostDoublings)));
+        Jittered(Math.Min(settings.LongestPauseMs, Backoff.Doubled(settings.FirstPauseMs, failures, MostDoublings)));
 
     /// <summary>Give or take a quarter, so that many do not come back at the same moment.</summary>
     private long Jittered(long ms) => (long)(ms * (0.75 + (_sight.Random / 2)));

@@ -1,3 +1,4 @@
+using Quorate.Core.Clocks;
 using Quorate.Core.Raft;
 using Quorate.Core.Sequencing;
 using Quorate.Core.StateMachine;
@@ -157,7 +158,7 @@ public sealed partial class LogLink : INodeLink
     /// <summary>Until it succeeds or the link ends, with growing pauses.</summary>
     private async Task RetryAsync(Func<CancellationToken, Task> attempt)
     {
-        for (var pause = FirstPause; ; pause = pause * 2 < LongestPause ? pause * 2 : LongestPause)
+        for (var pause = FirstPause; ; pause = Backoff.Next(pause, LongestPause))
         {
             try
             {

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Quorate.Core.Clocks;
 using Quorate.Node.Clients;
 using Quorate.Node.Diagnostics;
 using Quorate.Node.Hosting;
@@ -32,8 +33,8 @@ public sealed partial class TcpNodeLink
                 Report(e);
             }
 
-            WaitBeforeRetry(backoff / 2 + backoff / 2 * Random.Shared.NextDouble());
-            backoff = backoff * 2 < _options.ReconnectMax ? backoff * 2 : _options.ReconnectMax;
+            WaitBeforeRetry(Backoff.Jittered(backoff, Random.Shared.NextDouble()));
+            backoff = Backoff.Next(backoff, _options.ReconnectMax);
         }
     }
 

@@ -1,3 +1,4 @@
+using Quorate.Core.Clocks;
 using Quorate.Core.StateMachine.Blobs.Manifests;
 using Quorate.Node.Diagnostics;
 using Quorate.Node.Hosting;
@@ -95,7 +96,7 @@ internal sealed class ChunkKeeper(string node, ChunkStore store, IStateReader st
     /// <summary>Ends at a multiple of <see cref="Pause"/>, so that the nodes in one process share their wake-ups.</summary>
     private static TimeSpan Aligned(TimeSpan pause) => pause - TimeSpan.FromMilliseconds(Environment.TickCount64 % (long)Pause.TotalMilliseconds);
 
-    private static TimeSpan Longer(TimeSpan pause) => pause * 2 < LongestPause ? pause * 2 : LongestPause;
+    private static TimeSpan Longer(TimeSpan pause) => Backoff.Next(pause, LongestPause);
 
     private void OnDamaged(Digest chunk)
     {

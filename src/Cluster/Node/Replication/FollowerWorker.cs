@@ -1,3 +1,4 @@
+using Quorate.Core.Clocks;
 using Quorate.Core.Raft;
 using Quorate.Core.StateMachine.Nodes;
 using Quorate.Core.StateMachine.Replication;
@@ -75,7 +76,7 @@ public sealed partial class FollowerWorker(string id, ReplicaStore store, ISyncS
                 // Whoever forgot the follower meanwhile learns of it again.
                 (Error, reported) = (error.Message, -1);
                 await Task.Delay(pause, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                pause = pause * 2 < LongestPause ? pause * 2 : LongestPause;
+                pause = Backoff.Next(pause, LongestPause);
             }
         }
     }

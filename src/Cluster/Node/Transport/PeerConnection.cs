@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net.Sockets;
+using Quorate.Core.Clocks;
 using Quorate.Core.Codec;
 using Quorate.Node.Diagnostics;
 
@@ -191,11 +192,11 @@ internal sealed class PeerConnection
                 _handlers.Refused(refusal, refused.Message);
             }
 
-            WaitBeforeRetry(backoff / 2 + backoff / 2 * Random.Shared.NextDouble());
+            WaitBeforeRetry(Backoff.Jittered(backoff, Random.Shared.NextDouble()));
 
             // One that says "not at the moment" is there, and waits for an entry of the log.
             var longest = cause is HandshakeException { Refusal: HandshakeRefusal.Unavailable } ? _options.ReconnectMax / 8 : _options.ReconnectMax;
-            backoff = backoff * 2 < longest ? backoff * 2 : longest;
+            backoff = Backoff.Next(backoff, longest);
         }
     }
 

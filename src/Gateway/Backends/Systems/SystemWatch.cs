@@ -104,7 +104,7 @@ internal sealed class SystemWatch : IAsyncDisposable
     /// <summary>The time between two readings. The system is kept busy for a fifth of the time at most.</summary>
     /// <param name="busy">How long it took to answer the last one.</param>
     public static TimeSpan Pause(bool isWatched, TimeSpan busy, int failures) => failures > 0
-        ? TimeSpan.FromSeconds(Math.Min(Math.Pow(2, failures - 1), Unwatched.TotalSeconds))
+        ? Backoff.After(failures - 1, TimeSpan.FromSeconds(1), Unwatched)
         : TimeSpan.FromTicks(Math.Clamp(4 * busy.Ticks, (isWatched ? Watched : Unwatched).Ticks, Longest.Ticks));
 
     public void Start(Action changed) => _polling = Task.Run(() => PollAsync(_changed = changed));

@@ -101,7 +101,7 @@ internal sealed partial class ArchiveWriter(ArchiveOptions options, ArchiveIntak
                 stop.ThrowIfCancellationRequested();
                 Fail(ref _failure, error);
                 await Task.Delay(pause, time, stop);
-                pause = pause * 2 < LongestRetry ? pause * 2 : LongestRetry;
+                pause = Backoff.Next(pause, LongestRetry);
             }
         }
     }

@@ -38,7 +38,8 @@ internal sealed class AlertChannel(AlertChannelView view, Func<ChannelAddress> a
         catch (Exception error) when (!cancel.IsCancellationRequested)
         {
             View = View with { Failure = deadline.IsCancellationRequested ? $"No response within {Timeout.TotalSeconds:0} s." : Describe(error) };
-            RetryAt = now + (deadline.IsCancellationRequested ? Timeout : TimeSpan.Zero) + TimeSpan.FromSeconds(Math.Min(60, Math.Pow(2, _failures++)));
+            RetryAt = now + (deadline.IsCancellationRequested ? Timeout : TimeSpan.Zero)
+                + Backoff.After(_failures++, TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
             return false;
         }
     }

@@ -27,7 +27,7 @@ public sealed record WorkflowStep(
     private const int MaxDoublings = 6;
 
     /// <summary>The pause after so many failed attempts: it doubles with each, up to 64 times the first.</summary>
-    internal long BackoffMs(int attempts) => DelayMs << Math.Clamp(attempts - 1, 0, MaxDoublings);
+    internal long BackoffMs(int attempts) => Backoff.Doubled(DelayMs, attempts - 1, MaxDoublings);
 }
 
 /// <summary>A directed acyclic graph of steps.</summary>

@@ -67,7 +67,7 @@ internal sealed class CircuitBreaker(TimeSpan minBackoff, TimeSpan maxBackoff)
                 return Open();
             }
 
-            _backoff = _backoff == TimeSpan.Zero ? minBackoff : _backoff * 2 is var longer && longer < maxBackoff ? longer : maxBackoff;
+            _backoff = _backoff == TimeSpan.Zero ? minBackoff : Core.Clocks.Backoff.Next(_backoff, maxBackoff);
             return false;
         }
     }

@@ -127,7 +127,7 @@ internal sealed class ProcedureCall(
             var (sandbox, startedAt) = (lane.Sandbox, Stopwatch.GetTimestamp());
             var transaction = new ProcedureTransaction(Read, procedure, RightsOf(procedure), runtime.MaxWrittenBytes) { Member = runtime.Commits.Member };
             var outcome = sandbox.Run(procedure, arguments, transaction);
-            var holdMs = (FirstHoldMs << Math.Min(Retries, 7)) + (2 * (long)Stopwatch.GetElapsedTime(startedAt).TotalMilliseconds);
+            var holdMs = Backoff.Doubled(FirstHoldMs, Retries, maxDoublings: 7) + (2 * (long)Stopwatch.GetElapsedTime(startedAt).TotalMilliseconds);
             var run = new Run(procedure, transaction, outcome, new Contender(_isHeavy ? 0 : runtime.Pipeline.Origin, _id, _since, holdMs));
             return view is not null || !Commits(run) ? run
                 : runtime.Pipeline.FindObstacle(transaction, run.Contender, Age) is { } obstacle ? run with { Obstacle = obstacle }

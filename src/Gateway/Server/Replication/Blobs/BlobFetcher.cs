@@ -112,8 +112,8 @@ internal sealed partial class BlobFetcher(
         }
         catch (Exception error) when (error is ChunkSourceException or ClusterUnavailableException or OverloadedException or BlobDamagedException)
         {
-            var length = _resting.TryGetValue(arrival.Id, out var last) ? last.Length * 2 : Tick * 2;
-            length = error is BlobDamagedException || length > LongestRest ? LongestRest : length;
+            var previous = _resting.TryGetValue(arrival.Id, out var last) ? last.Length : Tick;
+            var length = error is BlobDamagedException ? LongestRest : Backoff.Next(previous, LongestRest);
             _resting[arrival.Id] = (Environment.TickCount64 + (long)length.TotalMilliseconds, length);
             if (last.Length == TimeSpan.Zero || error is BlobDamagedException)
             {

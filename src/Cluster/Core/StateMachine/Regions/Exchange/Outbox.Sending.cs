@@ -131,7 +131,7 @@ public sealed partial class Outbox
         };
         Move(item, attempts >= maxAttempts
             ? next with { State = OutboxState.Parked }
-            : next with { State = OutboxState.Retrying, NextRetry = context.Lease.AddMs(delayMs << Math.Min(item.Attempts, MostDoublings)) });
+            : next with { State = OutboxState.Retrying, NextRetry = context.Lease.AddMs(Backoff.Doubled(delayMs, item.Attempts, MostDoublings)) });
     }
 
     private void ReturnDue(LeaseTime now)
