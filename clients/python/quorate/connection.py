@@ -8,7 +8,7 @@ from contextlib import contextmanager
 from http.client import HTTPException, HTTPResponse
 from typing import Any, cast
 from urllib.error import HTTPError
-from urllib.parse import quote
+from urllib.parse import quote, urljoin
 from urllib.request import Request
 from uuid import uuid4
 
@@ -19,6 +19,7 @@ from .proxy import send
 FIRST_PAUSE = 0.05
 LONGEST_PAUSE = 2.0
 SILENCE = 20.0  # A stream says something every 15 seconds.
+_REDIRECTED = "The request was not executed: it was redirected to {}. Use that address for the gateway."
 
 
 class QuorateError(Exception):
@@ -102,11 +103,11 @@ class Connection:
             try:
                 with send(request, timeout) as response:
                     if method == "POST" and response.geturl() != request.full_url:  # urllib follows a redirect with a GET.
-                        raise QuorateError(f"The request was not executed: it was redirected to {response.geturl()}. Use that address for the gateway.", 302)
+                        raise QuorateError(_REDIRECTED.format(response.geturl()), 302)
                     yield response
                 return
             except HTTPError as answer:
-                error = refusal(url, answer)
+                error = _redirection(request, answer, refusal(url, answer))
             except QuorateError as reported:
                 error = reported
         except (OSError, HTTPException, json.JSONDecodeError, UnicodeDecodeError) as cause:
@@ -133,6 +134,20 @@ def refusal(url: str, answer: HTTPError) -> QuorateError:
         problem = json.loads(answer.read() or "null") if "problem+json" in answer.headers.get("Content-Type", "") else None
     after = answer.headers.get("Retry-After", "")
     return QuorateError(problem["detail"] if problem else f"{url} returned status {answer.code}.", answer.code, problem, int(after) if after.isdigit() else 0)
+
+
+def _redirection(request: Request, answer: HTTPError, error: QuorateError) -> QuorateError:
+    """Names the new address if a redirect caused the error. urllib follows a redirect without the token, and with a GET in place of a POST."""
+    if answer.code < 400 and (location := answer.headers.get("Location")):
+        return QuorateError(_REDIRECTED.format(urljoin(answer.url, location)), answer.code)
+    if answer.url == request.full_url or error.transient:
+        return error
+    message = _REDIRECTED.format(answer.url)
+    if answer.code == 401:
+        if error.problem:
+            error.problem["detail"] = message
+        return QuorateError(message, 401, error.problem)
+    return QuorateError(message, 302) if request.get_method() == "POST" else error
 
 
 def back_off() -> Iterator[float]:

@@ -158,13 +158,20 @@ async function resultOf(response: Response, alwaysBigInt: boolean): Promise<unkn
   return result;
 }
 
+const redirectedTo = (address: string) => `The request was not executed: it was redirected to ${address}. Use that address for the gateway.`;
+
 async function send(url: string, path: string, request: HttpRequest, alwaysBigInt: boolean): Promise<Response> {
   const response = await fetchBypassingProxy(`${url}/api/v1/${path}`, request);
   if (response.ok) return response;
   const text = await response.text();
   const location = response.status < 400 && response.headers.get("Location");
-  if (location) throw new QuorateError(`The request was not executed: it was redirected to ${location}. Use that address for the gateway.`, response.status);
+  if (location) throw new QuorateError(redirectedTo(location), response.status);
   const problem = text && response.headers.get("Content-Type")?.includes("problem+json") ? (parse(text, alwaysBigInt) as QuorateError["problem"]) : undefined;
+  // The token is not sent to another origin.
+  if (response.status === 401 && response.url && new URL(response.url).origin !== new URL(url).origin) {
+    const detail = redirectedTo(response.url);
+    throw new QuorateError(detail, 401, problem && { ...problem, detail });
+  }
   const retryAfterMs = 1000 * Number(response.headers.get("Retry-After")) || 0;
   throw new QuorateError(problem?.detail ?? `${url} returned status ${response.status}.`, response.status, problem, retryAfterMs);
 }

@@ -70,3 +70,18 @@ it("a write follows only redirects that keep its method", async () => {
   for (const status of [301, 302, 303]) await rejects(enqueue(status), { status, message: /redirected to \/moved/ });
   for (const status of [307, 308]) deepEqual(await enqueue(status), { method: "POST" });
 });
+
+it("a redirect to another origin names the new address", async () => {
+  const fakeGateway = createServer((request, response) => response.writeHead(request.headers.authorization ? 200 : 401).end());
+  await once(fakeGateway.listen(0, "127.0.0.1").unref(), "listening");
+  const moved = `http://127.0.0.1:${fakeGateway.address().port}/moved`;
+  const fakeProxy = createServer((request, response) => response.writeHead(Number(request.url?.slice(1, 4)), { Location: moved }).end());
+  await once(fakeProxy.listen(0, "127.0.0.1").unref(), "listening");
+  const expected = { message: new RegExp(`redirected to ${moved}`) };
+  for (const status of [301, 302, 303, 307, 308]) {
+    const redirected = new Quorate({ url: `http://127.0.0.1:${fakeProxy.address().port}/${status}`, token: "secret" });
+    for (const method of ["GET", "PUT", "POST", "DELETE"]) await rejects(redirected.request(method, "kv/a"), expected);
+    await rejects(redirected.watch("a").next(), expected);
+  }
+  await rejects(new Quorate({ url: moved, token: "" }).request("GET", "kv/a"), { message: /returned status 401/ });
+});

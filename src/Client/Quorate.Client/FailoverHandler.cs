@@ -52,10 +52,13 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
             request.Headers.Add(Headers.IdempotencyKey, Guid.NewGuid().ToString("N"));
         }
 
+        // Following a redirect changes these parts of the request, and the next attempt needs the originals.
+        var original = (request.Method, request.Content, request.Headers.Authorization);
         for (var attempt = 1; ; attempt++)
         {
             var (place, asked) = (Volatile.Read(ref _current), Stopwatch.StartNew());
             request.RequestUri = Routes.At(gateways[place], target);
+            (request.Method, request.Content, request.Headers.Authorization) = original;
             try
             {
                 var response = await (repetition.IsSafe ? AttemptAsync(request, place, repetition.Wait, cancellation) : ActAsync(request, place, cancellation));

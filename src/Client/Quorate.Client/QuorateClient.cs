@@ -106,14 +106,12 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
             request.RequestUri = Routes.At(gateway, route.OriginalString);
         }
 
-        var method = request.Method;
+        var (method, hadToken) = (request.Method, (request.Headers.Authorization ?? http.DefaultRequestHeaders.Authorization) is not null);
         var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation);
-        if (response.RequestMessage is { } last && last.Method != method)
+        if (Redirects.ErrorOf(response, method, hadToken) is { } redirected)
         {
-            // HttpClient follows a 301, 302 or 303 with a GET, whose success says nothing about the write.
             response.Dispose();
-            var detail = $"The request was not executed: it was redirected to {last.RequestUri}. Use that address for the gateway.";
-            throw new QuorateException(QuorateException.ProblemOf(302, "The request was redirected", detail, QuorateException.Redirected));
+            throw redirected;
         }
 
         if (_onReceipt is not null && response.Headers.TryGetValues(Headers.Receipt, out var receipts))

@@ -6,7 +6,7 @@ public sealed class QuorateException(Problem problem) : Exception(Describe(probl
     /// <summary>Somebody else has to agree before the request is sent again: the gateway answered 202.</summary>
     public const string ApprovalNeeded = "approval_needed";
 
-    /// <summary>A proxy redirected a write in a way that turns it into a GET.</summary>
+    /// <summary>A redirect removed the token, turned a write into a GET, or was not followed. The message names the new address.</summary>
     public const string Redirected = "redirected";
 
     public Problem Problem { get; } = problem;

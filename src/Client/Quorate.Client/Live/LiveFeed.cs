@@ -63,7 +63,16 @@ public sealed class LiveFeed(LiveFeedOptions options, TimeProvider time) : ILive
         using (var limited = CancellationTokenSource.CreateLinkedTokenSource(cancellation))
         {
             limited.CancelAfter(options.ConnectTimeout);
-            await connection.StartAsync(limited.Token);
+            try
+            {
+                await connection.StartAsync(limited.Token);
+            }
+            catch (Exception error) when (error is WebSocketException { WebSocketErrorCode: WebSocketError.NotAWebSocket }
+                or HttpRequestException { StatusCode: not null })
+            {
+                await Redirects.ThrowIfMovedAsync(options.GatewayUrl(), limited.Token);
+                throw;
+            }
         }
 
         SetStatus(new FeedStatus(FeedState.Connected, time.GetUtcNow()));
