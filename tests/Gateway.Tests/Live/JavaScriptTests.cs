@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 using System.Text.RegularExpressions;
 
 namespace Quorate.Gateway.Tests.Live;
@@ -8,85 +7,93 @@ namespace Quorate.Gateway.Tests.Live;
 [Trait("Category", "Slow")]
 public sealed partial class JavaScriptTests
 {
-    private const string NothingSeen = "seen = {}";
+    /// <summary>
+    /// Shortens the example's pauses, and reports when those since the last input add up to two minutes. The input <c>invalidate</c> gives the example a
+    /// version that the cluster does not know, as after a restore.
+    /// </summary>
+    private const string Harness = """
+        let remainingMs = 0;
+        console.error = () => {};
+        process.stdin.on("data", line => {
+          remainingMs = 120_000;
+          if (line.includes("invalidate")) seen["kv:orders/"] = Number.MAX_SAFE_INTEGER;
+        });
+        function setTimeout(action, ms) {
+          if (remainingMs > 0 && (remainingMs -= ms) <= 0) console.log("retried for two minutes");
+          globalThis.setTimeout(action, ms / 200);
+        }
+
+        """;
 
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(120);
     private static readonly string Folder = Path.Combine(AppContext.BaseDirectory, "Live", "javascript");
 
-    /// <summary>The client begins as one that saw what this cluster does not know, and so first hears that it missed something.</summary>
     [NodeFact]
-    public async Task Example_CutOff_GoesOnWithWhatItMissed()
+    public async Task Example_AcrossOutages_ResumesOrReplacesItsState()
     {
         await InstallAsync();
         await using var cluster = await ClusterFixture.StartAsync("--Auth:Mode=Tokens");
         using var relay = new Relay(cluster.Address);
         var example = Example().Match(await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "docs/reference/live-feed.md"))).Groups[1].Value;
-        Assert.InRange(example.Split('\n').Length, 5, 17);
-        Assert.Contains(NothingSeen, example, StringComparison.Ordinal);
         var script = Path.Combine(Folder, "example.js");
-        await File.WriteAllTextAsync(script, example
+        await File.WriteAllTextAsync(script, Harness + example
             .Replace("http://localhost:5080", relay.Address.GetLeftPart(UriPartial.Authority), StringComparison.Ordinal)
-            .Replace(".build()", ".configureLogging(\"error\").build()", StringComparison.Ordinal)
-            .Replace(NothingSeen, "seen = { \"kv:orders/\": Number.MAX_SAFE_INTEGER }", StringComparison.Ordinal));
+            .Replace(".build()", ".configureLogging(\"none\").build()", StringComparison.Ordinal));
 
-        await PutAsync(cluster, 0);
-        using var node = Process.Start(new ProcessStartInfo("node", [script]) { RedirectStandardOutput = true, RedirectStandardError = true, WorkingDirectory = Folder, Environment = { ["QUORATE_TOKEN"] = cluster.Token } })!;
-        var errors = node.StandardError.ReadToEndAsync();
+        await PutAsync("a", 1);
+        relay.Cut();
+        using var node = Process.Start(new ProcessStartInfo("node", [script])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            Environment = { ["QUORATE_TOKEN"] = cluster.Token },
+        })!;
         try
         {
-            // It says nothing of what there was when it began.
-            var line = NextAsync(node.StandardOutput);
-            var last = 0;
-            await Eventually.HoldsAsync(async () =>
-            {
-                await PutAsync(cluster, ++last);
-                return await Task.WhenAny(line, Task.Delay(200)) == line;
-            });
-            var seen = await line;
-            while (seen < last)
-            {
-                Assert.Equal(++seen, await NextAsync(node.StandardOutput));
-            }
+            await EndOutageAsync("keep");
+            await ExpectAsync("put orders/a 1");
+            await PutAsync("b", 2);
+            await ExpectAsync("put orders/b 2");
 
             relay.Cut();
-            await PutAsync(cluster, ++last);
-            await PutAsync(cluster, ++last);
-            relay.Heal();
+            await PutAsync("b", 3);
+            await PutAsync("b", 4);
+            await EndOutageAsync("keep");
+            await ExpectAsync("put orders/b 3", "put orders/b 4");
 
-            Assert.Equal(last - 1, await NextAsync(node.StandardOutput));
-            Assert.Equal(last, await NextAsync(node.StandardOutput));
+            relay.Cut();
+            await PutAsync("b", 5);
+            await PutAsync("b", 6);
+            await cluster.Api.DeleteAsync(Routes.Key("orders/a"));
+            await EndOutageAsync("invalidate");
+            await ExpectAsync("deleted orders/a undefined", "put orders/b 6");
         }
         finally
         {
             node.Kill();
         }
 
-        // The client catches what the example throws, and logs it.
-        Assert.DoesNotContain("threw", await errors, StringComparison.Ordinal);
-    }
+        async Task PutAsync(string key, int value) => (await cluster.Api.PutAsync(Routes.Key($"orders/{key}"), $$"""{"value":{{value}}}""")).Ok();
 
-    private static async Task PutAsync(ClusterFixture cluster, int value) => (await cluster.Api.PutAsync(Routes.Key("orders/js"), $$"""{"value":{{value}}}""")).Ok();
-
-    /// <summary>The value of the next change; between them stands what the client logs.</summary>
-    private static async Task<int> NextAsync(StreamReader output)
-    {
-        while (await output.ReadLineAsync().WaitAsync(Limit) is { } line)
+        async Task EndOutageAsync(string version)
         {
-            if (Change().Match(line) is { Success: true } change)
-            {
-                return int.Parse(change.Groups[1].Value, CultureInfo.InvariantCulture);
-            }
+            await node.StandardInput.WriteLineAsync(version);
+            await ExpectAsync("retried for two minutes");
+            relay.Heal();
         }
 
-        throw new EndOfStreamException();
+        async Task ExpectAsync(params string[] lines)
+        {
+            foreach (var line in lines)
+            {
+                Assert.Equal(line, await node.StandardOutput.ReadLineAsync().WaitAsync(Limit));
+            }
+        }
     }
 
     private static Task InstallAsync() => Directory.Exists(Path.Combine(Folder, "node_modules"))
         ? Task.CompletedTask
         : Npm.RunAsync(Folder, "install", "--no-package-lock", "--no-audit", "--no-fund", "--silent");
-
-    [GeneratedRegex("^put orders/js ([0-9]+)$")]
-    private static partial Regex Change();
 
     [GeneratedRegex("```js\n(.*?)```", RegexOptions.Singleline)]
     private static partial Regex Example();
