@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # Runs ruff, ESLint and shellcheck on every Python, TypeScript, JavaScript and shell file that .ci/lint/exempt.txt does not list.
+# Runs Redocly on the OpenAPI document.
 # Installs missing linters under artifacts/lint. A linter that cannot be installed is reported as skipped; with CI=true, that is a failure.
-#   ./lint.sh                                  exit code 0 unless a linter failed
-#   ./lint.sh --list python|javascript|shell   prints the files that would be checked
+#   ./lint.sh                                          exit code 0 unless a linter failed
+#   ./lint.sh --list python|javascript|shell|openapi   prints the files that would be checked
 set -uo pipefail
 cd "$(dirname "$0")" || exit 1
 
@@ -27,6 +28,7 @@ list() { # language
       *.py | *.pyi) language=python ;;
       *.ts | *.tsx | *.mts | *.cts | *.js | *.jsx | *.mjs | *.cjs) language=javascript ;;
       *.sh | *.bash) language=shell ;;
+      openapi.json) language=openapi ;;
       *.*) ;;
       *)
         IFS= read -r -n 100 first <"$file"
@@ -73,6 +75,14 @@ install_eslint() {
     cp package-lock.json installed)
 }
 
+# One lock file pins both tools.
+install_redocly() { install_eslint; }
+
+run_redocly() {
+  REDOCLY_TELEMETRY=off REDOCLY_SUPPRESS_UPDATE_NOTICE=true \
+    node "$tools/eslint/node_modules/@redocly/cli/bin/cli.js" lint --config $config/redocly.yaml --format stylish "$@"
+}
+
 run_ruff() { ruff check --quiet --no-cache --config $config/ruff.toml -- "$@"; }
 
 run_eslint() { node "$tools/eslint/node_modules/eslint/bin/eslint.js" --config "$tools/eslint/eslint.config.mjs" --max-warnings 0 -- "$@"; }
@@ -109,12 +119,13 @@ lint() { # linter, language
 
 case "$*" in
   "") ;;
-  "--list python" | "--list javascript" | "--list shell") list "$2"; exit ;;
-  *) echo "Usage: ./lint.sh [--list python|javascript|shell]" >&2; exit 2 ;;
+  "--list python" | "--list javascript" | "--list shell" | "--list openapi") list "$2"; exit ;;
+  *) echo "Usage: ./lint.sh [--list python|javascript|shell|openapi]" >&2; exit 2 ;;
 esac
 
 lint ruff python
 lint eslint javascript
 lint shellcheck shell
+lint redocly openapi
 echo "Linters: $passed passed, $failed failed, $skipped skipped"
 [ $failed -eq 0 ]

@@ -42,6 +42,8 @@ def generate(language, names):
     def record(name):
         if name not in records:
             schema = SCHEMAS[name]
+            # The members of single error codes stay untyped, as callers cast them.
+            schema = {**schema, "properties": {key: value for key, value in schema["properties"].items() if "x-error-codes" not in value}}
             syntax = PYTHON_KEYWORDS if language is PYTHON and any(map(keyword.iskeyword, schema["properties"])) else language
             members = (member(syntax, key, typed(name, key, value), key in schema.get("required", [])) for key, value in schema["properties"].items())
             records[name] = syntax["record"].format(name=name, members="".join(members))
@@ -52,14 +54,16 @@ def generate(language, names):
         return {**schema, "type": "amount"} if is_amount else schema
 
     def member(syntax, name, schema, required):
-        text = "" if "enum" in schema else " ".join(schema.get("description", "").split())
+        text = "" if "enum" in schema or "x-extensible-enum" in schema else " ".join(schema.get("description", "").split())
         return syntax["required" if required else "optional"].format(name=name, type=type_of(schema), comment=text and language["comment"].format(text))
 
     def type_of(schema):
         match schema:
             case {"$ref": reference} | {"allOf": [{"$ref": reference}]}:
                 text = record(reference.split("/")[-1])
-            case {"enum": words}:
+            case {"oneOf": [{"$ref": _} as inner, {"enum": [None]}]}:
+                return language["nullable"].format(type_of(inner))
+            case {"enum": words} | {"x-extensible-enum": words}:  # Neither language checks a literal type at run time.
                 text = language["enum"].format(language["or"].join(json.dumps(word) for word in words if word is not None))
             case {"type": kind, "items": inner} | {"type": kind, "additionalProperties": inner}:
                 text = language[kind].format(type_of(inner))

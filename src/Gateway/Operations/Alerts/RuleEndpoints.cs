@@ -16,7 +16,8 @@ internal static class RuleEndpoints
     private const int MaxExpressionBytes = 2 * Names.MaxBytes;
     private const string Example = """quorate_queue_messages{state="ready"} > 1000""";
 
-    private static readonly ParameterDoc ExpressionDoc = new("expression", ParameterLocation.Query, $"Required: a rule's condition, such as `{Example}`.");
+    private static readonly ParameterDoc ExpressionDoc =
+        new("expression", ParameterLocation.Query, $"A rule's condition, such as `{Example}`.") { Required = true };
     private static readonly ParameterDoc ForDoc = new("forMs", ParameterLocation.Query, "Milliseconds for which the condition must hold. Default 0.")
     { Type = JsonSchemaType.Integer, Minimum = 0, Maximum = (int)DayMs };
 

@@ -46,7 +46,10 @@ internal sealed record SeriesQuery(SeriesSelector Selector, DateTimeOffset From,
 
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter) =>
     [
-        new("query", ParameterLocation.Query, """Required: a metric from `/metrics`, optionally with labels: `quorate_queue_messages{state="ready"}`."""),
+        new("query", ParameterLocation.Query, """A metric from `/metrics`, optionally with labels: `quorate_queue_messages{state="ready"}`.""")
+        {
+            Required = true,
+        },
         .. QueryFilters.TimeDocs,
         new("width", ParameterLocation.Query,
             "Approximate maximum number of points per series. Default 300.") { Type = JsonSchemaType.Integer, Minimum = 1, Maximum = MaxWidth },

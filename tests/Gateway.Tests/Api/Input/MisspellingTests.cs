@@ -160,7 +160,7 @@ public sealed partial class MisspellingTests(ClusterFixture cluster)
     private static IEnumerable<Place> ObjectsIn(JsonElement schema, string path, string before, string after)
     {
         schema = Document.Resolve(schema);
-        if (schema.TryGetProperty("allOf", out var parts))
+        if (schema.TryGetProperty("allOf", out var parts) || schema.TryGetProperty("oneOf", out parts))
         {
             return ObjectsIn(parts[0], path, before, after);
         }

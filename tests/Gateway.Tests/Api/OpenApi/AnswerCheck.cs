@@ -36,6 +36,14 @@ internal static class AnswerCheck
         {
             var errors = new SchemaCheck(api).Errors(content.GetProperty("schema"), answer.Json).ToArray();
             Assert.True(errors.Length == 0, $"{operation.Name} answers {status} otherwise than described: {string.Join("; ", errors)}");
+            if (type == "application/problem+json" && CodesOf(described.Value) is { } codes)
+            {
+                var members = api.Part(content.GetProperty("schema"), "properties")!.Value;
+                Assert.True(codes.Contains(answer["code"].ToString()), $"{operation.Name} returns a code that is not described: {answer.Text}");
+                Assert.DoesNotContain(answer.Json.EnumerateObject(), member => CodesOf(members.GetProperty(member.Name))?.Overlaps(codes) == false);
+            }
         }
+
+        HashSet<string>? CodesOf(JsonElement part) => api.Part(part, "x-error-codes")?.EnumerateArray().Select(code => code.ToString()).ToHashSet();
     }
 }

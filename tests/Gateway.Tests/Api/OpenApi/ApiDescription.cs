@@ -30,6 +30,16 @@ internal sealed class ApiDescription(string text)
             ?? (method == "HEAD" ? Find("GET", target) : null);
     }
 
+    /// <summary>The values of a closed or open set, with null as an empty string. Null if the schema is not a set.</summary>
+    public static string[]? ValuesOf(JsonElement schema) => schema.TryGetProperty("enum", out var set) || schema.TryGetProperty("x-extensible-enum", out set)
+        ? [.. set.EnumerateArray().Select(value => value.ToString())]
+        : null;
+
+    public IEnumerable<string> QueryParameters(DescribedOperation operation, bool required) =>
+        from parameter in Part(operation.Json, "parameters")?.EnumerateArray().Select(Resolve) ?? []
+        where parameter.GetProperty("in").ValueEquals("query") && (Part(parameter, "required")?.GetBoolean() ?? false) == required
+        select parameter.GetProperty("name").GetString()!;
+
     /// <summary>The part itself, or what it refers to.</summary>
     public JsonElement Resolve(JsonElement part) => part.ValueKind == JsonValueKind.Object && part.TryGetProperty("$ref", out var reference)
         ? Resolve(reference.GetString()!.Split('/')[1..].Aggregate(Json, (at, name) => at.GetProperty(name)))

@@ -105,20 +105,38 @@ public sealed partial class DocumentTests(ClusterFixture cluster) : IAsyncLifeti
     [InlineData("GET /healthz/live", "400", "foreign_host")]
     public void Document_NamesTheCodesOfProblems(string operation, string status, params string[] codes)
     {
-        var (description, schema) = Problem(operation, status);
+        var response = _api.Part(_api.Operations.Single(each => each.Name == operation).Json.GetProperty("responses"), status)!.Value;
+        var schema = response.GetProperty("content").GetProperty("application/problem+json").GetProperty("schema");
 
-        Assert.All(codes, code => Assert.Contains($"`{code}`", description, StringComparison.Ordinal));
-        Assert.Superset(codes.ToHashSet(), Words(schema.GetProperty("properties").GetProperty("code")).ToHashSet());
+        Assert.All(codes, code => Assert.Contains($"`{code}`", response.GetProperty("description").GetString(), StringComparison.Ordinal));
+        Assert.Superset(codes.ToHashSet(), response.GetProperty("x-error-codes").EnumerateArray().Select(code => code.ToString()).ToHashSet());
+
+        // Kiota drops a member that an error schema both inherits and declares.
+        Assert.Equal("#/components/schemas/Problem", schema.GetProperty("$ref").GetString());
     }
 
     [Theory]
-    [InlineData("POST /api/v1/locks/{name}/acquire", "409", "holders", """{"type":"array","items":{"$ref":"#/components/schemas/LockHolder"}}""")]
-    [InlineData("POST /api/v1/locks/{name}/acquire", "409", "cycle", """{"type":"array","items":{"$ref":"#/components/schemas/DeadlockStep"}}""")]
-    [InlineData("POST /api/v1/locks/{name}/renew", "409", "newestToken", """{"type":"integer","format":"int64","nullable":true}""")]
-    [InlineData("PUT /api/v1/kv/{key}", "412", "current", """{"allOf":[{"$ref":"#/components/schemas/CurrentRevision"}],"nullable":true}""")]
-    [InlineData("PUT /api/v1/collections/{collection}/docs/{key}", "409", "current", """{"allOf":[{"$ref":"#/components/schemas/CurrentDocument"}],"nullable":true}""")]
-    public void Document_TypesTheMembersOfProblems(string operation, string status, string member, string expected) =>
-        Assert.True(JsonElement.DeepEquals(JsonElement.Parse(expected), Problem(operation, status).Schema.GetProperty("properties").GetProperty(member)));
+    [InlineData("holders", "[]", "[{}]")]
+    [InlineData("cycle", "[]", "[{}]")]
+    [InlineData("newestToken", "null", "1.5")]
+    [InlineData("current", """{"revision":1}""", """{"revision":"1"}""")]
+    [InlineData("current", """{"rev":"1"}""", """{"rev":1}""")]
+    public void Document_TypesTheMembersOfProblems(string member, string valid, string invalid)
+    {
+        Assert.True(Accepts("Problem", member, valid));
+        Assert.False(Accepts("Problem", member, invalid));
+    }
+
+    [Theory]
+    [InlineData("GET /api/v1/series", "query")]
+    [InlineData("GET /api/v1/series/export", "query")]
+    [InlineData("GET /api/v1/alerts/preview", "expression")]
+    public void Document_MarksRequiredParameters(string operation, string name) =>
+        Assert.True(Parameters(operation)[(name, "query")].GetProperty("required").GetBoolean());
+
+    /// <summary>NSwag does not infer this from an empty schema.</summary>
+    [Fact]
+    public void Document_AnyJsonValue_AdmitsNullExplicitly() => Assert.Equal([""], Words(Member("KeyView", "value").GetProperty("oneOf")[1]));
 
     [Theory]
     [InlineData("PutKeyRequest", "value")]
@@ -139,7 +157,7 @@ public sealed partial class DocumentTests(ClusterFixture cluster) : IAsyncLifeti
     [InlineData("LockView", "history")]
     [InlineData("ConflictView", "current")]
     [InlineData("AcquireLockRequest", "ttlMs")]
-    public void Document_SaysWhatCanBeNull(string schema, string member) => Assert.True(Member(schema, member).GetProperty("nullable").GetBoolean());
+    public void Document_SaysWhatCanBeNull(string schema, string member) => Assert.True(Accepts(schema, member, "null"));
 
     [Theory]
     [InlineData("KeyView", "revision")]
@@ -149,7 +167,7 @@ public sealed partial class DocumentTests(ClusterFixture cluster) : IAsyncLifeti
     [InlineData("Problem", "title")]
     [InlineData("Problem", "detail")]
     [InlineData("Problem", "traceId")]
-    public void Document_SaysWhatCannotBeNull(string schema, string member) => Assert.False(Member(schema, member).TryGetProperty("nullable", out _));
+    public void Document_SaysWhatCannotBeNull(string schema, string member) => Assert.False(Accepts(schema, member, "null"));
 
     [Theory]
     [InlineData("KeyRevisionView", "change", "put", "deleted", "expired")]
@@ -168,8 +186,9 @@ public sealed partial class DocumentTests(ClusterFixture cluster) : IAsyncLifeti
             from member in schema.Value.GetProperty("properties").EnumerateObject()
             where $"{schema.Name}.{member.Name}" is not ("CodedMessage.code" or "EventView.code") // Message codes are open, unlike error codes.
             where !(schema.Name.Contains("Procedure", StringComparison.Ordinal) && member.Name == "source") // Source code, not the origin of a value.
+            where !member.Value.TryGetProperty("x-error-codes", out _)
             where member.Name != "name" && member.Value.TryGetProperty("type", out var type) && type.GetString() == "string"
-            group (Name: $"{schema.Name}.{member.Name}", IsClosed: member.Value.TryGetProperty("enum", out _)) by member.Name;
+            group (Name: $"{schema.Name}.{member.Name}", IsClosed: ApiDescription.ValuesOf(member.Value) is not null) by member.Name;
 
         Assert.Empty(texts.Where(same => same.Any(member => member.IsClosed)).SelectMany(same => same.Where(member => !member.IsClosed)));
     }
@@ -204,7 +223,7 @@ public sealed partial class DocumentTests(ClusterFixture cluster) : IAsyncLifeti
 
     [Fact]
     public void Document_EveryCodeOfABatch_IsListed() => Assert.Equal(
-        typeof(ErrorCodes).GetFields().Select(code => (string)code.GetRawConstantValue()!).Append(""), Words(Member("BatchResult", "code")));
+        typeof(ErrorCodes).GetFields().Select(code => (string)code.GetRawConstantValue()!), Words(Member("BatchResult", "code")));
 
     [Fact]
     public void Document_SpeaksOfMembersAsClientsKnowThem() => Assert.All(
@@ -269,11 +288,7 @@ public sealed partial class DocumentTests(ClusterFixture cluster) : IAsyncLifeti
 
     private JsonElement Member(string schema, string name) => Schema(schema).GetProperty("properties").GetProperty(name);
 
-    private (string Description, JsonElement Schema) Problem(string operation, string status)
-    {
-        var response = _api.Part(_api.Operations.Single(each => each.Name == operation).Json.GetProperty("responses"), status)!.Value;
-        return (response.GetProperty("description").GetString()!, response.GetProperty("content").GetProperty("application/problem+json").GetProperty("schema"));
-    }
+    private bool Accepts(string schema, string member, string json) => !new SchemaCheck(_api).Errors(Member(schema, member), JsonElement.Parse(json)).Any();
 
     private Dictionary<(string Name, string In), JsonElement> Parameters(string operation) =>
         _api.Operations.Single(each => each.Name == operation).Json.TryGetProperty("parameters", out var parameters)
@@ -281,7 +296,7 @@ public sealed partial class DocumentTests(ClusterFixture cluster) : IAsyncLifeti
             : [];
 
     /// <summary>Null is empty.</summary>
-    private static IEnumerable<string> Words(JsonElement schema) => schema.GetProperty("enum").EnumerateArray().Select(word => word.ToString());
+    private static string[] Words(JsonElement schema) => ApiDescription.ValuesOf(schema)!;
 
     private static IEnumerable<string> Descriptions(JsonElement part) => part.ValueKind switch
     {

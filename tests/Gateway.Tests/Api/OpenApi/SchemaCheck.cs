@@ -25,26 +25,49 @@ internal sealed class SchemaCheck(ApiDescription api)
     {
         schema = api.Resolve(schema);
         var type = schema.TryGetProperty("type", out var named) ? named.GetString() : null;
-        if (value.ValueKind == JsonValueKind.Null)
-        {
-            var canBeNull = (schema.TryGetProperty("nullable", out var nullable) && nullable.GetBoolean()) || (type is null && !schema.TryGetProperty("allOf", out _));
-            return canBeNull ? [] : [$"{at} is null"];
-        }
+        var isNull = value.ValueKind == JsonValueKind.Null;
 
-        if (type is not null && !IsOfType(value, type))
+        // "nullable" only widens the type beside it. Every other keyword still applies to null.
+        if (type is not null && !(isNull ? api.Part(schema, "nullable")?.GetBoolean() == true : IsOfType(value, type)))
         {
             return [$"{at} is no {type}: {value.GetRawText()}"];
         }
 
-        var wrong = schema.TryGetProperty("enum", out var words) && words.EnumerateArray().All(word => word.ToString() != value.ToString())
-            ? [$"{at} is none of {words}: {value.GetRawText()}"]
-            : Enumerable.Empty<string>();
-        return wrong
+        // An open set must list every value that this version returns.
+        var isSet = schema.TryGetProperty("enum", out var words) || (!isNull && schema.TryGetProperty("x-extensible-enum", out words));
+        if (isSet && !words.EnumerateArray().Any(word => JsonElement.DeepEquals(word, value)))
+        {
+            return [$"{at} is none of {words}"];
+        }
+
+        if (schema.TryGetProperty("not", out var excluded) && !ErrorsOfPart(excluded, value, at).Any())
+        {
+            return [$"{at} must not match {excluded}"];
+        }
+
+        return ErrorsOfAlternatives(schema, value, at)
             .Concat(schema.TryGetProperty("allOf", out var parts) ? parts.EnumerateArray().SelectMany(part => ErrorsOfPart(part, value, at)) : [])
             .Concat(value.ValueKind == JsonValueKind.Object ? ErrorsOfMembers(schema, value, at) : [])
             .Concat(value.ValueKind == JsonValueKind.Array && schema.TryGetProperty("items", out var items)
                 ? value.EnumerateArray().SelectMany((item, i) => Errors(items, item, $"{at}[{i}]"))
                 : []);
+    }
+
+    private IEnumerable<string> ErrorsOfAlternatives(JsonElement schema, JsonElement value, string at)
+    {
+        var isExclusive = schema.TryGetProperty("oneOf", out var alternatives);
+        if (!isExclusive && !schema.TryGetProperty("anyOf", out alternatives))
+        {
+            return [];
+        }
+
+        var errors = alternatives.EnumerateArray().Select(alternative => Errors(alternative, value, at).ToArray()).ToArray();
+        return errors.Count(each => each.Length == 0) switch
+        {
+            0 => errors.SelectMany(each => each),
+            > 1 when isExclusive => [$"{at} matches more than one alternative"],
+            _ => [],
+        };
     }
 
     private IEnumerable<string> ErrorsOfMembers(JsonElement schema, JsonElement value, string at)

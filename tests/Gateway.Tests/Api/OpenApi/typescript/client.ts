@@ -32,5 +32,5 @@ console.log("transaction", done.data?.succeeded, JSON.stringify(done.data?.resul
 
 const revision = written.data!.revision;
 const former = await GET("/api/v1/kv/{key}/history/{revision}", { params: { path: { ...key.path, revision } } });
-const change: "put" | "deleted" | "expired" | undefined = former.data?.change;
+const change: string | undefined = former.data?.change;
 console.log("revision", change);

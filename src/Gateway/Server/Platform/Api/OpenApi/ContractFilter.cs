@@ -38,6 +38,13 @@ internal sealed class ContractFilter(ContractComments comments) : ISchemaFilter,
             Collect(body.Schema, sent, document);
         }
 
+        var returned = new HashSet<string>();
+        var responses = document.Paths.Values.SelectMany(path => path.Operations!.Values).SelectMany(operation => operation.Responses!.Values);
+        foreach (var content in responses.SelectMany(response => response.Content?.Values ?? []))
+        {
+            Collect(content.Schema, returned, document);
+        }
+
         foreach (var (id, schema) in document.Components!.Schemas!)
         {
             if (schema is OpenApiSchema { Properties: { } members } record && TypeOf(schema) is { } type)
@@ -46,7 +53,12 @@ internal sealed class ContractFilter(ContractComments comments) : ISchemaFilter,
                 Require(record, type, sent.Contains(id));
                 foreach (var member in members.Values.OfType<OpenApiSchema>())
                 {
+                    NullableSchemas.Apply(member);
                     ClosedSet.Apply(member);
+                    if (returned.Contains(id))
+                    {
+                        OpenSet.Apply(member);
+                    }
                 }
             }
         }
@@ -93,7 +105,8 @@ internal sealed class ContractFilter(ContractComments comments) : ISchemaFilter,
         }
         else if (schema is not null)
         {
-            foreach (var part in (schema.Properties?.Values ?? []).Concat(schema.AllOf ?? []).Append(schema.Items).Append(schema.AdditionalProperties))
+            var parts = (schema.Properties?.Values ?? []).Concat(schema.AllOf ?? []).Concat(schema.AnyOf ?? []).Concat(schema.OneOf ?? []);
+            foreach (var part in parts.Append(schema.Items).Append(schema.AdditionalProperties))
             {
                 Collect(part, ids, document);
             }

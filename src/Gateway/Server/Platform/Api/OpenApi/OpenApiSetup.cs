@@ -12,9 +12,6 @@ internal static class OpenApiSetup
     private const string Version = "v1";
     private const string Token = "token";
 
-    /// <summary>In OpenAPI 3.0 a schema without a type cannot say so otherwise.</summary>
-    private static readonly Dictionary<string, IOpenApiExtension> CanBeNull = new() { ["nullable"] = new JsonNodeExtension(true) };
-
     /// <param name="handlers">The assemblies whose comments describe the operations.</param>
     public static IServiceCollection AddQuorateOpenApi(this IServiceCollection services, Assembly[] handlers) =>
         services.AddEndpointsApiExplorer().AddSwaggerGen(options => Configure(options, handlers));
@@ -55,6 +52,7 @@ internal static class OpenApiSetup
                 - **Time.** Members that end in `Ms` are durations in milliseconds. Timestamps are ISO 8601, such as `2026-05-01T12:30:00Z`.
                 - **Pagination.** Pass a page's `nextCursor` as `cursor` until it is null.
                 - **Retries.** Send an `Idempotency-Key` header with a write that accepts it, so that a retry cannot apply the write twice.
+                - **Open sets.** `x-extensible-enum` lists the values that a string has today. A later version can return others.
                 - **Errors.** Error responses are problem details (RFC 9457). Test `code`, which is stable, rather than the message.
                 """,
         });
@@ -69,7 +67,7 @@ internal static class OpenApiSetup
         options.DocInclusionPredicate((_, operation) => !IsImplied(operation));
         options.SupportNonNullableReferenceTypes();
         options.UseAllOfToExtendReferenceSchemas();
-        options.MapType<JsonElement>(() => new OpenApiSchema { Description = "Any JSON value.", Extensions = CanBeNull });
+        options.MapType<JsonElement>(NullableSchemas.AnyValue);
         options.CustomSchemaIds(SchemaId);
         options.OperationFilter<AnyContentFilter>();
         options.OperationFilter<ParameterFilter>();
@@ -82,6 +80,7 @@ internal static class OpenApiSetup
         var contract = new ContractFilter(comments);
         options.AddSchemaFilterInstance(contract);
         options.SchemaFilter<OperationFilter>();
+        options.DocumentFilter<ProblemSchemaFilter>();
         options.AddDocumentFilterInstance(contract);
         options.DocumentFilter<SharedPartsFilter>();
         options.DocumentFilter<TagFilter>();

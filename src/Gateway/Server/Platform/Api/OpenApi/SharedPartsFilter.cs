@@ -18,7 +18,7 @@ internal sealed class SharedPartsFilter : IDocumentFilter
         // Of those that have a name in common, the one that is used most.
         var shared = operations
             .SelectMany(operation => operation.Parameters ?? [])
-            .GroupBy(parameter => (parameter.Name, parameter.In, parameter.Description))
+            .GroupBy(parameter => (parameter.Name, parameter.In, parameter.Description, parameter.Required))
             .Where(same => same.Count() > 1)
             .GroupBy(same => same.Key.Name!)
             .ToDictionary(named => named.Key, named => named.MaxBy(same => same.Count())!);
@@ -32,7 +32,7 @@ internal sealed class SharedPartsFilter : IDocumentFilter
             for (var i = 0; i < parameters.Count; i++)
             {
                 var parameter = parameters[i];
-                if (shared.GetValueOrDefault(parameter.Name!)?.Key == (parameter.Name, parameter.In, parameter.Description))
+                if (shared.GetValueOrDefault(parameter.Name!)?.Key == (parameter.Name, parameter.In, parameter.Description, parameter.Required))
                 {
                     parameters[i] = new OpenApiParameterReference(parameter.Name!, document);
                 }
