@@ -67,6 +67,7 @@ public sealed class CompiledApplicationTests
 
             mkdir after
             cp '{Path.GetDirectoryName(Paths.GatewayAssembly)}'/*.dll before/Shop.dll before/Shop.runtimeconfig.json after
+            cp '{Path.ChangeExtension(Paths.GatewayAssembly, "deps.json")}' after/Shop.deps.json
             dotnet after/Shop.dll
             """);
 
