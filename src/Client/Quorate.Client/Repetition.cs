@@ -17,7 +17,7 @@ internal readonly record struct Repetition(bool IsSafe, bool NeedsKey, bool IsRe
     public static Repetition Of(HttpRequestMessage request)
     {
         var (url, isPost) = (request.RequestUri!, request.Method == HttpMethod.Post);
-        if (request.Method == HttpMethod.Get || (isPost && url.Segments[^1] == "dry-run" && IsBelow(Routes.Procedures)))
+        if (request.Method == HttpMethod.Get || IsBelow(Routes.KvPreflight) || (isPost && url.Segments[^1] == "dry-run" && IsBelow(Routes.Procedures)))
         {
             return new(IsSafe: true, NeedsKey: false, IsRenewal: false, url.Query.Length == 0 ? TimeSpan.Zero : WaitIn(url.Query));
         }
