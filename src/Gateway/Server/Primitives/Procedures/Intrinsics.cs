@@ -8,10 +8,10 @@ internal static class Intrinsics
     /// freezes all that remains. No call can then leave anything behind for the next one.
     /// </summary>
     public const string Harden = """
-        (guard) => {
+        (guard, text) => {
           'use strict';
           const { defineProperty, freeze, getOwnPropertyDescriptor, getPrototypeOf } = Object;
-          const { construct, ownKeys } = Reflect;
+          const { ownKeys } = Reflect;
           const errors = [Error, EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError];
           const allowed = ['globalThis', 'undefined', 'NaN', 'Infinity', 'isFinite', 'isNaN', 'parseFloat', 'parseInt', 'decodeURI', 'decodeURIComponent',
             'encodeURI', 'encodeURIComponent', 'Array', 'BigInt', 'Boolean', 'Function', 'JSON', 'Map', 'Math', 'Number', 'Object', 'RegExp', 'Set', 'String',
@@ -38,14 +38,9 @@ internal static class Intrinsics
             original.prototype.constructor = globalThis[original.name] = stub;
           }
 
-          // The guard corrects the digits of a long integer.
-          const text = String, toText = guard('String', text);
-          text.prototype.constructor = globalThis.String = function String(value) {
-            return new.target ? construct(text, arguments, new.target)
-              : typeof value === 'number' && (value > 9e15 || value < -9e15) ? toText(value)
-              : value === undefined && !arguments.length ? '' : text(value);
-          };
-          ownKeys(text).forEach(key => defineProperty(String, key, getOwnPropertyDescriptor(text, key)));
+          // See StringFunction.
+          ownKeys(String).forEach(key => defineProperty(text, key, getOwnPropertyDescriptor(String, key)));
+          text.prototype.constructor = globalThis.String = Object.setPrototypeOf(text, Function.prototype);
 
           // A frozen inherited property would prevent assignments such as error.name = 'X' or counts.constructor = 1.
           const overridable = [Object.prototype, ...errors.map(error => error.prototype)];

@@ -55,7 +55,8 @@ internal sealed partial class Sandbox
         _numbers = new InexactNumbers(_engine, _budget);
         _guards = new BuiltInGuards(_engine, _budget, _numbers);
         _tx = new TransactionObject(_engine, _guards, _numbers);
-        _engine.Call(_engine.Evaluate(Intrinsics.Harden), new ClrFunction(_engine, "guard", (_, pair) => _guards.Guard(pair[0].AsString(), pair[1])));
+        var wrap = new ClrFunction(_engine, "guard", (_, pair) => _guards.Guard(pair[0].AsString(), pair[1]));
+        _engine.Call(_engine.Evaluate(Intrinsics.Harden), JsValue.Undefined, [wrap, new StringFunction(_engine, _guards)]);
         Define(ScriptRewriter.CheckValue, given => _guards.CheckValue(given.At(0)));
         Define(ScriptRewriter.CheckKey, given => _guards.CheckKey(given.At(0)));
         Define(ScriptRewriter.CheckExponent, given => _guards.CheckExponent(given.At(0)));
