@@ -51,7 +51,17 @@ public sealed class KeyTests
     }
 
     [Theory]
+    [InlineData("bafzaajaiaejcbv22taayfmikw7kux7wtzfsaooqo4fzphwvgems26aq2nd3qoui2")]
+    [InlineData("BAFZAAJAIAEJCBV22TAAYFMIKW7KUX7WTZFSAOOQO4FZPHWVGEMS26AQ2ND3QOUI2")]
+    [InlineData("k51qzi5uqu5dljtg5upm7x7ugan9lql3ewyknv4r4mhhkwzn8n7cnbd1unfwgq")]
+    [InlineData("z5AanNVJCxnVL32fP9WPsJtH8X7gmLVMuY1sXcrC5vZ9tdEMMsXin25")]
+    [InlineData("f0172002408011220d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a")]
+    public void PeerId_AsCid_IsTheSameKey(string text) =>
+        Assert.Equal("d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a", Convert.ToHexStringLower(PeerId.Parse(text).PublicKey));
+
+    [Theory]
     [InlineData("")]
+    [InlineData("bafyaajaiaejcbv22taayfmikw7kux7wtzfsaooqo4fzphwvgems26aq2nd3qoui2")]
     [InlineData("QmfXbAwNjJLXfesgztEHe8HwgVDCMMpZ9Eax1HYq6hn9uE")]
     [InlineData("12D3KooWKz2nHY8tmcX7ziGsF3gBoUZVvCXcmkvn86DaBsGktZf0")]
     [InlineData("12D3KooWKz2nHY8tmcX7ziGsF3gBoUZVvCXcmkvn86DaBsGktZfé")]

@@ -10,7 +10,7 @@ public sealed class PeerId : IEquatable<PeerId>, IComparable<PeerId>
     public const int KeyLength = 32;
     public const int SignatureLength = 64;
 
-    private const int TextLength = 52;
+    private const int TextLength = PeerIdFormat.Length;
 
     private readonly byte[] _key;
     private readonly int _hash;
@@ -42,11 +42,10 @@ public sealed class PeerId : IEquatable<PeerId>, IComparable<PeerId>
     public static PeerId Parse(string text) =>
         TryParse(text, out var id) ? id : throw new FormatException($"'{text}' is not an Ed25519 peer id ({TextLength} characters, starting with 12D3KooW).");
 
+    /// <summary>Also accepts the CID form.</summary>
     public static bool TryParse(string? text, [NotNullWhen(true)] out PeerId? id)
     {
-        var isBase58 = text is { Length: TextLength } && text.All(Base58Alphabet.Bitcoin.Value.Contains);
-        ReadOnlySpan<byte> bytes = isBase58 ? Base58.Bitcoin.Decode(text) : [];
-        id = bytes.StartsWith(MultihashPrefix) ? FromProtobuf(bytes[MultihashPrefix.Length..]) : null;
+        id = PeerIdFormat.KeyOf(text) is { } key ? new(key) : null;
         return id is not null;
     }
 
