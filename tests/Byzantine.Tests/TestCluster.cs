@@ -25,7 +25,7 @@ internal sealed class TestCluster : IAsyncDisposable
 
     public static IVerifier Verifier { get; } = new Ed25519(PeerKey.Generate());
 
-    public Genesis Genesis { get; }
+    public Genesis Genesis { get; set; }
 
     public ByzantineMember this[string name] => _running[name];
 

@@ -37,9 +37,9 @@ internal sealed class Harness
     public static IEnumerable<IMessage> MessagesOf(Ready ready) => ready.SendAtOnce.Concat(ready.SendAfterSave).Select(each => each.Message);
 
     /// <summary>A node at the first height that is connected to all other keys.</summary>
-    public TendermintNode Create(int index, SigningState? saved = null)
+    public TendermintNode Create(int index, SigningState? saved = null, TendermintConfig? config = null)
     {
-        var node = new TendermintNode(new(), Genesis, saved, Signers[index], Verifiers[index], Now);
+        var node = new TendermintNode(config ?? new(), Genesis, saved, Signers[index], Verifiers[index], Now);
         Array.ForEach([.. Signers.Where(signer => signer != Signers[index]).Select(signer => signer.Key)], node.Connected);
         return node;
     }

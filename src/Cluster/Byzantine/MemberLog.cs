@@ -29,4 +29,8 @@ internal static partial class MemberLog
 
     [LoggerMessage(2408, LogLevel.Warning, "Stored block {Height} is incomplete or corrupt. The member fetches it and all later blocks again.")]
     public static partial void BlockDiscarded(ILogger logger, long height);
+
+    [LoggerMessage(2409, LogLevel.Warning,
+        "The data directory is an older copy: it lacks this key's vote at height {Height}. The member signs nothing until it has caught up.")]
+    public static partial void OlderCopy(ILogger logger, long height);
 }

@@ -25,6 +25,9 @@ public sealed record MemberOptions(string DataDirectory)
 
     /// <summary>False for members in one process, whose ports change at each start.</summary>
     internal bool KeepsAddresses { get; init; } = true;
+
+    /// <summary>The member only replays its blocks. It binds no port and casts no vote.</summary>
+    internal bool IsOffline { get; init; }
 }
 
 /// <summary>A member cannot start. The message is one line that names the cause and the remedy.</summary>

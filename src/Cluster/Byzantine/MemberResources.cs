@@ -26,6 +26,7 @@ internal sealed class MemberResources : IAsyncDisposable
             Signing = Own(SigningRecord.Open(Path.Combine(directory, MemberDirectory.SigningFolder), Signer.Key));
             Evidence = new EvidenceFile(Path.Combine(directory, "evidence"));
             Snapshots = new SnapshotFiles(Path.Combine(directory, MemberDirectory.SnapshotsFolder), genesis, Signer);
+            Initial = new InitialState(directory, genesis);
             _snapshot = Snapshots.Open();
             var segmentBytes = Math.Clamp(options.RetainedBytes / Segments, MinSegmentBytes, MaxSegmentBytes);
             Blocks = Own(new BlockStore(Path.Combine(directory, MemberDirectory.BlocksFolder), _snapshot?.Chain.Height ?? 1, segmentBytes));
@@ -53,6 +54,8 @@ internal sealed class MemberResources : IAsyncDisposable
     public EvidenceFile Evidence { get; }
 
     public SnapshotFiles Snapshots { get; }
+
+    public InitialState Initial { get; }
 
     public BlockStore Blocks { get; }
 

@@ -14,6 +14,16 @@ public sealed class GenesisTests
         """;
 
     [Fact]
+    public void Key_AsCid_IsTheSameKey()
+    {
+        var member = new GenesisMember("a", "org", "bafzaajaiaejcbv22taayfmikw7kux7wtzfsaooqo4fzphwvgems26aq2nd3qoui2");
+        var usual = new Genesis("test", 1, [member]).Members[0].Key;
+
+        Assert.StartsWith("12D3KooW", usual, StringComparison.Ordinal);
+        Assert.Contains("repeats", Assert.Throws<FormatException>(() => new Genesis("test", 1, [member, new("b", "org", usual)])).Message);
+    }
+
+    [Fact]
     public void Hash_OfAFile_NeverChanges() =>
         Assert.Equal("ccdbbac83b25cfca6eae49393adc51f972e4d9df5a9c1105513b622f0ea5aaf9", Genesis.Parse(Sample).Hash.ToString());
 

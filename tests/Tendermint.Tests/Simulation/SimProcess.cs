@@ -55,6 +55,9 @@ internal sealed class SimProcess
         var honestKeys = _world.Honest.Select(process => process.Key).ToArray();
         var config = Fault.HasFlag(Misbehavior.Censor) ? _world.Config with { Censors = record => honestKeys.Contains(record.Signer) } : _world.Config;
         var saved = _saved is null ? null : SigningState.Decode(_saved.Encode());
+
+        // The wait is for older copies only. Most seeds omit it, so that it cannot mask a fault of the saved state.
+        config = config with { CatchesUpBeforeSigning = saved is not null && _world.Scenario.Seed % 3 == 0 };
         Node = new TendermintNode(config, ChainState.Decode(_chain.Encode()), saved, Signer, new FakeVerifier(), _world.Now) { FirstHeight = _firstHeight };
         (_connected, _isSaving, _busyUntilMs, _wakeAtMs) = ([], false, 0, long.MaxValue);
         Replica.Restart();

@@ -14,9 +14,34 @@ internal sealed partial class BlockEngine
     private int _fetchTurn;
     private bool _isNew;
     private bool _hasStarted;
+    private bool _hasReportedOlderCopy;
 
     // Why the member serves no requests; null while it does.
     private volatile Exception? _halt;
+
+    private bool LacksInitialState => _resources.Snapshots.Current is null && _resources.Initial.IsMissing;
+
+    /// <summary>A member of a recovered cluster fetches the backup that the genesis names before it executes a block.</summary>
+    private bool AwaitsInitialState()
+    {
+        if (!LacksInitialState)
+        {
+            return false;
+        }
+
+        // Stored blocks may have removed initial members, which must not be served. Such a member fetches from its bootstrap nodes.
+        if (_resources.Blocks.Next == 1)
+        {
+            AdmitKeys(_executor.Chain);
+        }
+
+        if (_fetching.IsCompleted && NextPeer() is { } peer)
+        {
+            _fetching = Task.Run(() => FetchAsync(_sync.FetchInitialStateAsync(peer)));
+        }
+
+        return true;
+    }
 
     private void Recover()
     {
@@ -35,6 +60,12 @@ internal sealed partial class BlockEngine
             _stop.Token.ThrowIfCancellationRequested();
             if (blocks.Read(height) is not { } stored)
             {
+                // No peer can replace the later blocks. The last one may be an interrupted write, which was never acknowledged.
+                if (_isOffline && height + 1 < blocks.Next)
+                {
+                    throw new InvalidDataException($"Block {height} is corrupt. Back up another member, or start this one to discard the blocks from there.");
+                }
+
                 MemberLog.BlockDiscarded(_logger, height);
                 blocks.Truncate(height);
                 break;
@@ -64,6 +95,7 @@ internal sealed partial class BlockEngine
         {
             // Lease time loses nothing to a faulty proposer if the slack covers two timeouts.
             ProposeTimeoutMs = _genesis.State.SlackMs / 2,
+            CatchesUpBeforeSigning = _node?.IsJoining ?? true,
             Censors = record => Misbehavior == Misbehavior.Censor && record.Signer != OwnKey,
         };
         var (signer, signing) = (_resources.Signer, _resources.Signing);
@@ -72,7 +104,7 @@ internal sealed partial class BlockEngine
             IsVoting = signing is not null,
             FirstHeight = _resources.Blocks.First,
         };
-        _submittedAtHeight = 0;
+        _submittedNumber = null;
         foreach (var link in _network.Links)
         {
             _node.Connected(link.Key);
@@ -93,6 +125,12 @@ internal sealed partial class BlockEngine
             _log.Trim(before: (_resources.Snapshots.Current?.File.Height ?? 0) + 1);
             node.FirstHeight = _resources.Blocks.First;
             node.ExpireEvidence(OldestEvidenceHeight);
+            if (node.ForgottenVote is { } forgotten && !_hasReportedOlderCopy)
+            {
+                _hasReportedOlderCopy = true;
+                MemberLog.OlderCopy(_logger, forgotten.Height);
+            }
+
             if (_status is { Phase: MemberPhase.Running, HasQuorum: true, Member: { } member })
             {
                 (_isNew, _fetchFailure) = (false, null);
@@ -107,7 +145,7 @@ internal sealed partial class BlockEngine
             if (_fetching.IsCompleted && (node.NeedsSnapshot || (_isNew && node.HighestPeerHeight > node.Height + MinSkippedBlocks)) && NextPeer() is { } peer)
             {
                 var minHeight = node.Height + (node.NeedsSnapshot ? 0 : MinSkippedBlocks);
-                _fetching = Task.Run(() => FetchSnapshotAsync(peer, minHeight));
+                _fetching = Task.Run(() => FetchAsync(FetchSnapshotAsync(peer, minHeight)));
             }
         }
 
@@ -121,12 +159,17 @@ internal sealed partial class BlockEngine
 
     private async Task FetchSnapshotAsync(PeerConnection peer, long minHeight)
     {
+        if (await _sync.FetchSnapshotAsync(peer, minHeight) is { } snapshot)
+        {
+            Post(() => Install(snapshot, peer.Peer));
+        }
+    }
+
+    private async Task FetchAsync(Task transfer)
+    {
         try
         {
-            if (await _sync.FetchSnapshotAsync(peer, minHeight) is { } snapshot)
-            {
-                Post(() => Install(snapshot, peer.Peer));
-            }
+            await transfer;
         }
         catch (IOException error) when (!_stop.IsCancellationRequested)
         {

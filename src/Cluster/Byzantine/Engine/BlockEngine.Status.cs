@@ -66,7 +66,7 @@ internal sealed partial class BlockEngine
         var status = _status with
         {
             Member = member,
-            Votes = node is { IsVoting: true } && chain.Validators.IndexOf(OwnKey) >= 0,
+            Votes = node is { IsVoting: true, IsJoining: false } && chain.Validators.IndexOf(OwnKey) >= 0,
             Phase = phase,
             Problem = DescribePhase(phase) ?? (hasQuorum ? null : DescribeQuorum(members)),
             Height = chain.Height - 1,
@@ -107,6 +107,8 @@ internal sealed partial class BlockEngine
 
     private string? DescribePhase(MemberPhase phase) => phase switch
     {
+        MemberPhase.Starting when LacksInitialState =>
+            "The member waits for a peer to send the backup that the genesis names. If no member has it, stop one and run 'quorate restore --genesis'.",
         MemberPhase.Starting => "The member is replaying its blocks.",
         MemberPhase.CatchingUp => "The member is catching up with its peers.",
         MemberPhase.NotAdmitted => $"Key {_status.Key} is not admitted, or no member is reachable. The process waits until the members vote to admit it.",

@@ -37,11 +37,12 @@ internal sealed partial class BlockEngine : IBlockEngine
     private readonly ManualResetEventSlim _wake = new(false, spinCount: 0);
     private readonly TaskCompletionSource _exited = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lazy<Task> _disposal;
+    private readonly bool _isOffline;
 
     // Null while the member replays its blocks, and after it has halted.
     private TendermintNode? _node;
     private long _maintainAtMs;
-    private long _submittedAtHeight;
+    private long? _submittedNumber;
 
     /// <param name="resources">Belong to the engine once this returns.</param>
     /// <exception cref="System.Net.Sockets.SocketException">The port cannot be bound.</exception>
@@ -50,14 +51,18 @@ internal sealed partial class BlockEngine : IBlockEngine
         (_genesis, _resources, _logger, _disposal) = (genesis, resources, options.Loggers.CreateLogger<ByzantineMember>(), new(StopAsync));
         _status = new MemberStatus { ClusterId = genesis.ClusterId.Value, Key = resources.Host.Id.ToString() };
         _network = new MemberNetwork(resources.Host, Post, OnReceived, _stop.Token);
-        _sync = new StateSync(_network, resources.Snapshots, resources.Blocks, _stop.Token);
+        _sync = new StateSync(_network, resources.Snapshots, resources.Blocks, resources.Initial, _stop.Token);
         resources.Host.Handle(StateSync.Protocol, _sync.ServeAsync);
-        _network.Start();
-        MemberLog.Listening(_logger, _status.Key, _status.ClusterId, string.Join(", ", resources.Host.Addresses));
+        _isOffline = options.IsOffline;
+        if (!_isOffline)
+        {
+            _network.Start();
+            MemberLog.Listening(_logger, _status.Key, _status.ClusterId, string.Join(", ", resources.Host.Addresses));
+        }
 
         _log = new BlockLog(resources.Blocks, options.RetainedBytes, record => Post(() => Submit(record)), _stop.Token);
         Link = new LogLink(this, options.Link);
-        _executor = new BlockExecutor(genesis, Link, _log, resources.Signer, options.Link.Format);
+        _executor = new BlockExecutor(genesis, Link, _log, resources.Initial, resources.Signer, options.Link.Format);
         _checkpoints = new Checkpoints(resources.Snapshots, Link, options.Link.SnapshotBytes, _logger, _stop.Token);
         Receipts = new Receipts(Link.Cluster, resources.Blocks, _executor);
         new Thread(Run) { IsBackground = true, Name = "Consensus" }.Start();
@@ -66,6 +71,9 @@ internal sealed partial class BlockEngine : IBlockEngine
     public LogLink Link { get; }
 
     public Receipts Receipts { get; }
+
+    /// <summary>An offline engine stops after it has replayed its blocks.</summary>
+    public Task Replayed => _exited.Task;
 
     /// <summary>The height of the next block to store. Unlike the status, it is current.</summary>
     public long NextHeight => _resources.Blocks.Next;
@@ -121,6 +129,12 @@ internal sealed partial class BlockEngine : IBlockEngine
             {
                 Halt(error);
             }
+
+            if (_isOffline)
+            {
+                PublishStatus();
+                break;
+            }
         }
 
         _exited.SetResult();
@@ -128,7 +142,7 @@ internal sealed partial class BlockEngine : IBlockEngine
 
     private void Step()
     {
-        if (_node is null && _halt is null)
+        if (_node is null && _halt is null && !AwaitsInitialState())
         {
             Recover();
         }
@@ -148,7 +162,7 @@ internal sealed partial class BlockEngine : IBlockEngine
                 return;
             }
 
-            node.IsVoting = _resources.Signing is not null && Misbehavior != Misbehavior.Abstain;
+            node.IsVoting = !_isOffline && _resources.Signing is not null && Misbehavior != Misbehavior.Abstain;
             for (var ready = node.TakeReady(); ready != Ready.Nothing && !_stop.IsCancellationRequested; ready = node.TakeReady())
             {
                 Perform(node, ready);
@@ -239,10 +253,10 @@ internal sealed partial class BlockEngine : IBlockEngine
     {
         foreach (var (recipients, message) in Misbehavior == Misbehavior.Equivocate ? WithConflictingVotes(messages) : messages)
         {
-            var encoded = MessageCodec.Encode(message);
+            var outgoing = new OutgoingMessage(message, OwnKey);
             foreach (var recipient in recipients)
             {
-                _network.Send(recipient, encoded);
+                _network.Send(recipient, outgoing);
             }
         }
     }
@@ -252,22 +266,31 @@ internal sealed partial class BlockEngine : IBlockEngine
         var bytes = 0;
         for (var height = range.From; height < range.From + range.Count && bytes < BlockRange.MaxBytes; height++)
         {
-            if (_resources.Blocks.Read(height) is not { } block || !_network.Send(range.To, block.Message))
+            if (_resources.Blocks.Read(height) is not { } block || !TrySend(block))
             {
                 return;
             }
 
             bytes += block.Message.Length;
         }
+
+        bool TrySend(StoredBlock block) => block.Message.Length < Outline.MinPayloadBytes
+            ? _network.Send(range.To, block.Message)
+            : _network.Send(range.To, new OutgoingMessage(block.Decode(), OwnKey));
     }
 
-    /// <summary>The link repeats a record until it is read back. The core still holds the first copy if no block has been decided since.</summary>
+    /// <summary>The link repeats a record, with a new time, until it is read back. A copy is needed only if the first is neither pending nor applied.</summary>
     private void Submit(byte[] record)
     {
-        if (_node is { } node && node.Height != _submittedAtHeight && node.Submit(Misbehavior == Misbehavior.LieAboutTime ? WithFalseTime(record) : record))
+        var own = Submission.Decode(record)!;
+        if (_node is { } node && !(own.Number == _submittedNumber && (node.HasOwnPendingRecord || Link.Writers.Any(HasApplied)))
+            && node.Submit(Misbehavior == Misbehavior.LieAboutTime ? WithFalseTime(record) : record))
         {
-            _submittedAtHeight = node.Height;
+            _submittedNumber = own.Number;
         }
+
+        bool HasApplied(KnownWriter writer) =>
+            writer.Member == _executor.OwnerOf(OwnKey) && writer.Last.Writer.Id == own.Writer.Id && writer.Last.Number >= own.Number;
     }
 
     private void OnReceived(PublicKey peer, IMessage? message)

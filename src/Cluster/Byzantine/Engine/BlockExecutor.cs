@@ -13,6 +13,7 @@ internal sealed class BlockExecutor
     private readonly Genesis _genesis;
     private readonly LogLink _link;
     private readonly BlockLog _log;
+    private readonly InitialState _initial;
     private readonly ChainVerifier _verifier;
     private readonly int _format;
     private readonly Dictionary<PublicKey, string> _owners = [];
@@ -22,9 +23,9 @@ internal sealed class BlockExecutor
     private ValidatorSet _members;
 
     /// <param name="format">The newest log format that this process supports.</param>
-    public BlockExecutor(Genesis genesis, LogLink link, BlockLog log, IVerifier verifier, int format)
+    public BlockExecutor(Genesis genesis, LogLink link, BlockLog log, InitialState initial, IVerifier verifier, int format)
     {
-        (_genesis, _link, _log, _format, _members) = (genesis, link, log, format, genesis.Validators);
+        (_genesis, _link, _log, _initial, _format, _members) = (genesis, link, log, initial, format, genesis.Validators);
         Chain = ChainState.Genesis(genesis.Hash, genesis.Validators);
         _verifier = new ChainVerifier(genesis.Hash, verifier);
         link.Cluster.Applied += Record;
@@ -59,13 +60,14 @@ internal sealed class BlockExecutor
     /// <param name="snapshot">Null starts from the genesis.</param>
     public void Restore(LoadedSnapshot? snapshot)
     {
-        if (snapshot is null)
+        if (snapshot is null && _genesis.Backup is null)
         {
             _link.Found(_genesis.State);
         }
         else
         {
-            _link.Restore(snapshot.Log, snapshot.State);
+            var (log, state) = snapshot is null ? _initial.Load() : (snapshot.Log, snapshot.State);
+            _link.Restore(log, state);
         }
 
         Chain = snapshot?.Chain ?? ChainState.Genesis(_genesis.Hash, _genesis.Validators);

@@ -7,16 +7,20 @@ namespace Quorate.Byzantine;
 internal sealed record PhaseReport(MemberPhase Phase, long Height = 0, long Entry = 0);
 
 /// <summary>The consensus stream to one peer.</summary>
-internal sealed class PeerLink(PeerStream stream)
+internal sealed class PeerLink(PeerStream stream, PayloadLink payloads)
 {
     public PeerStream Stream => stream;
+
+    public PayloadLink Payloads => payloads;
+
+    public TaskCompletionSource Closed { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public PublicKey Key { get; } = stream.Peer.ToKey();
 
     public PhaseReport? Report { get; set; }
 }
 
-/// <summary>Keeps one consensus stream to each connected peer, and decodes what arrives on it.</summary>
+/// <summary>Keeps one consensus stream and one payload stream to each connected peer, and decodes what arrives on them.</summary>
 /// <param name="post">Queues work for the consensus thread.</param>
 /// <param name="received">Receives each message on that thread. The message is null when the peer's link has opened or closed.</param>
 internal sealed class MemberNetwork(PeerHost host, Action<Action> post, Action<PublicKey, IMessage?> received, CancellationToken stop)
@@ -34,6 +38,7 @@ internal sealed class MemberNetwork(PeerHost host, Action<Action> post, Action<P
     private readonly ConcurrentDictionary<PublicKey, PeerLink> _links = new();
     private readonly ConcurrentDictionary<PeerId, long> _acceptedAtMs = new();
     private readonly ConcurrentDictionary<PeerConnection, bool> _opened = new();
+    private readonly PayloadExchange _exchange = new(() => Environment.TickCount64);
 
     // An inbox outlasts its link, so that a peer cannot multiply its backlog by replacing its stream.
     private readonly ConcurrentDictionary<PublicKey, PeerInbox> _inboxes = new();
@@ -64,6 +69,7 @@ internal sealed class MemberNetwork(PeerHost host, Action<Action> post, Action<P
     public void Start()
     {
         host.Handle(Protocol, AcceptAsync);
+        host.Handle(PayloadExchange.Protocol, AcceptPayloadsAsync);
         host.Connected += _ => OpenMissing();
         host.Start();
         _ = RetryAsync();
@@ -73,6 +79,9 @@ internal sealed class MemberNetwork(PeerHost host, Action<Action> post, Action<P
 
     /// <returns>False if the message was dropped.</returns>
     public bool Send(PublicKey to, ReadOnlyMemory<byte> message) => !IsMuted && Find(to)?.Stream.TrySend(message) == true;
+
+    /// <returns>False if the message was dropped.</returns>
+    public bool Send(PublicKey to, OutgoingMessage message) => Find(to) is { } link && _exchange.Send(link.Payloads, message);
 
     public void Announce(PhaseReport report)
     {
@@ -97,6 +106,7 @@ internal sealed class MemberNetwork(PeerHost host, Action<Action> post, Action<P
         while (!stop.IsCancellationRequested)
         {
             OpenMissing();
+            _exchange.Maintain();
             await Task.Delay(RetryInterval, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -119,7 +129,7 @@ internal sealed class MemberNetwork(PeerHost host, Action<Action> post, Action<P
         {
             using var deadline = new CancellationTokenSource(OpenTimeout);
             using var stream = await connection.OpenAsync(Protocol, deadline.Token);
-            await ReceiveAsync(stream);
+            await ReceiveAsync(stream, opensPayloads: true);
         }
         catch (Exception error) when (error is IOException or OperationCanceledException)
         {
@@ -140,45 +150,96 @@ internal sealed class MemberNetwork(PeerHost host, Action<Action> post, Action<P
         }
 
         _acceptedAtMs[stream.Peer] = now;
-        return ReceiveAsync(stream);
+        return ReceiveAsync(stream, opensPayloads: false);
     }
 
-    private async Task ReceiveAsync(PeerStream stream)
+    private async Task ReceiveAsync(PeerStream stream, bool opensPayloads)
     {
-        var link = new PeerLink(stream);
-        var inbox = _inboxes.GetOrAdd(link.Key, _ => new PeerInbox(post));
-        Find(link.Key)?.Stream.Reset();
-        _links[link.Key] = link;
+        var key = stream.Peer.ToKey();
+        var inbox = _inboxes.GetOrAdd(key, _ => new PeerInbox(post));
+        var link = new PeerLink(stream, new PayloadLink(frame => !IsMuted && stream.TrySend(frame), Deliver));
+        Find(key)?.Stream.Reset();
+        _exchange.Add(link.Payloads);
+        _links[key] = link;
         try
         {
             if (_misbehavior != Misbehavior.Isolate)
             {
-                inbox.Add(() => received(link.Key, null));
-                SendReport(link.Key);
-                await stream.ReceiveAsync(MessageCodec.MaxBytes, data => Decode(link, inbox, data), stop);
+                inbox.Add(() => received(key, null));
+                SendReport(key);
+                await stream.ReceiveAsync(MessageCodec.MaxBytes, OnFrame, stop);
             }
         }
         catch (FormatException error)
         {
-            stream.Connection.Close($"The peer sent an invalid message: {error.Message}");
+            Reject(error);
         }
         finally
         {
-            _links.TryRemove(KeyValuePair.Create(link.Key, link));
-            inbox.Add(() => received(link.Key, null));
+            _links.TryRemove(KeyValuePair.Create(key, link));
+            _exchange.Remove(link.Payloads);
+            link.Closed.SetResult();
+            inbox.Add(() => received(key, null));
+        }
+
+        void OnFrame(byte[] frame)
+        {
+            if (frame is not [ReportTag, ..])
+            {
+                _exchange.OnFrame(link.Payloads, frame);
+                return;
+            }
+
+            // The first report shows that the peer has registered the link.
+            _ = opensPayloads && link.Report is null ? OpenPayloadsAsync(link) : null;
+            link.Report = ChainCodec.Decode(frame.AsMemory(1), (ref reader) => new PhaseReport(reader.OneOf<MemberPhase>(), reader.VarInt(), reader.VarInt()));
+        }
+
+        // Another peer's payload can complete a message, so an error must not reach the caller.
+        void Deliver(ReadOnlyMemory<byte> data)
+        {
+            try
+            {
+                if (!inbox.IsFull && MessageCodec.Decode(data) is var message)
+                {
+                    inbox.Add(() => received(key, message), data.Length);
+                }
+            }
+            catch (FormatException error)
+            {
+                Reject(error);
+            }
+        }
+
+        void Reject(FormatException error) => stream.Connection.Close($"The peer sent an invalid message: {error.Message}");
+    }
+
+    private async Task OpenPayloadsAsync(PeerLink link)
+    {
+        try
+        {
+            using var stream = await link.Stream.Connection.OpenAsync(PayloadExchange.Protocol, stop);
+            await ReceivePayloadsAsync(link, stream);
+        }
+        catch (Exception error) when (error is IOException or OperationCanceledException)
+        {
+            // The link has closed, or the peer runs release 0.2.0 and receives whole messages.
         }
     }
 
-    private void Decode(PeerLink link, PeerInbox inbox, byte[] data)
+    private Task AcceptPayloadsAsync(PeerStream stream) =>
+        Find(stream.Peer.ToKey()) is { Payloads.SendPayload: null } link && link.Stream.Connection == stream.Connection
+            ? ReceivePayloadsAsync(link, stream)
+            : Task.CompletedTask;
+
+    /// <summary>Both streams of a link end together.</summary>
+    private async Task ReceivePayloadsAsync(PeerLink link, PeerStream stream)
     {
-        if (data is [ReportTag, ..])
-        {
-            link.Report = ChainCodec.Decode(data.AsMemory(1), (ref reader) => new PhaseReport(reader.OneOf<MemberPhase>(), reader.VarInt(), reader.VarInt()));
-        }
-        else if (!inbox.IsFull)
-        {
-            var message = MessageCodec.Decode(data);
-            inbox.Add(() => received(link.Key, message), data.Length);
-        }
+        link.Payloads.SendPayload = payload => !IsMuted && stream.TrySend(payload);
+        var receiving = stream.ReceiveAsync(SignedRecord.MaxPayloadBytes, payload => _exchange.OnPayload(link.Payloads, payload), stop);
+        await Task.WhenAny(receiving, link.Closed.Task);
+        link.Stream.Reset();
+        stream.Reset();
+        await receiving;
     }
 }

@@ -4,12 +4,13 @@ using System.Diagnostics;
 namespace Quorate.Byzantine;
 
 /// <summary>Serves and fetches snapshots and the hashes of results. Only admitted keys are served, and no response is trusted.</summary>
-internal sealed class StateSync(MemberNetwork network, SnapshotFiles snapshots, BlockStore blocks, CancellationToken stop)
+internal sealed class StateSync(MemberNetwork network, SnapshotFiles snapshots, BlockStore blocks, InitialState initial, CancellationToken stop)
 {
     public const string Protocol = "/quorate/sync/1.0.0";
 
     private const byte SnapshotRequest = 1;
     private const byte ResultsRequest = 2;
+    private const byte InitialStateRequest = 3;
     private const int ChunkBytes = 256 << 10;
     private const int MaxRequestBytes = 16;
     private const int MaxResponseBytes = 16 << 20;
@@ -34,7 +35,11 @@ internal sealed class StateSync(MemberNetwork network, SnapshotFiles snapshots, 
             var (kind, height) = ChainCodec.Decode(request, (ref reader) => (reader.Byte(), reader.Int64()));
             if (kind == SnapshotRequest && snapshots.Current is { } snapshot && snapshot.File.Height >= height)
             {
-                await SendSnapshotAsync(stream, snapshot);
+                await SendFileAsync(stream, snapshot.Certificate.Encode(), snapshot.File.Path, snapshot.File.Length);
+            }
+            else if (kind == InitialStateRequest && File.Exists(initial.Path))
+            {
+                await SendFileAsync(stream, offer: [], initial.Path, initial.Length);
             }
             else if (kind == ResultsRequest && blocks.Read(height) is { } block)
             {
@@ -56,7 +61,7 @@ internal sealed class StateSync(MemberNetwork network, SnapshotFiles snapshots, 
     /// <exception cref="IOException">The transfer failed, or the peer sent something invalid.</exception>
     public async Task<LoadedSnapshot?> FetchSnapshotAsync(PeerConnection peer, long minHeight)
     {
-        var (path, isValid, began) = (snapshots.NewTemporaryPath(), false, Stopwatch.GetTimestamp());
+        var (path, isValid) = (snapshots.NewTemporaryPath(), false);
         try
         {
             using var stream = await RequestAsync(peer, SnapshotRequest, minHeight);
@@ -67,31 +72,14 @@ internal sealed class StateSync(MemberNetwork network, SnapshotFiles snapshots, 
 
             var certificate = Receipt.Decode(offer);
             var agreed = snapshots.Verify(certificate);
-            await using (var file = new FileStream(path, FileMode.CreateNew, FileAccess.Write))
-            {
-                for (var left = agreed.Length; left > 0; left -= ChunkBytes)
-                {
-                    if (Stopwatch.GetElapsedTime(began) > _downloadLimit)
-                    {
-                        _downloadLimit *= 2;
-                        throw new OperationCanceledException();
-                    }
-
-                    var chunk = await ReadAsync(stream, ChunkBytes);
-                    file.Write(chunk?.Length == Math.Min(left, ChunkBytes) ? chunk : throw new FormatException("it is incomplete"));
-                }
-
-                file.Flush(flushToDisk: true);
-            }
-
+            await DownloadAsync(stream, path, agreed.Length);
             var loaded = SnapshotFiles.Load(path, agreed, certificate);
             isValid = loaded.Source.File.Height >= minHeight;
             return isValid ? loaded : throw new FormatException("it is older than requested");
         }
         catch (Exception error) when (error is FormatException or InvalidReceiptException or IOException or OperationCanceledException)
         {
-            var reason = error is OperationCanceledException ? "the transfer timed out" : error.Message.TrimEnd('.');
-            throw new IOException($"The snapshot from {peer.Peer} was rejected: {reason}.", error);
+            throw Rejected(peer, error);
         }
         finally
         {
@@ -99,6 +87,27 @@ internal sealed class StateSync(MemberNetwork network, SnapshotFiles snapshots, 
             {
                 File.Delete(path);
             }
+        }
+    }
+
+    /// <summary>Downloads and stores the backup that the genesis names, if the peer has it.</summary>
+    /// <exception cref="IOException">The transfer failed, or the peer sent another file.</exception>
+    public async Task FetchInitialStateAsync(PeerConnection peer)
+    {
+        var path = snapshots.NewTemporaryPath();
+        try
+        {
+            using var stream = await RequestAsync(peer, InitialStateRequest, height: 0);
+            if (await ReadAsync(stream, maxLength: 0) is not null)
+            {
+                await DownloadAsync(stream, path, initial.Length);
+                initial.Adopt(path);
+            }
+        }
+        catch (Exception error) when (error is FormatException or IOException or OperationCanceledException)
+        {
+            File.Delete(path);
+            throw Rejected(peer, error);
         }
     }
 
@@ -117,11 +126,33 @@ internal sealed class StateSync(MemberNetwork network, SnapshotFiles snapshots, 
         }
     }
 
-    private async Task SendSnapshotAsync(PeerStream stream, CertifiedSnapshot snapshot)
+    private static IOException Rejected(PeerConnection peer, Exception error) => new(
+        $"The snapshot from {peer.Peer} was rejected: {(error is OperationCanceledException ? "the transfer timed out" : error.Message.TrimEnd('.'))}.", error);
+
+    private async Task DownloadAsync(PeerStream stream, string path, long length)
     {
-        await using var file = new FileStream(snapshot.File.Path, FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete, bufferSize: 0);
-        await SendAsync(stream, snapshot.Certificate.Encode());
-        for (var left = snapshot.File.Length; left > 0; left -= ChunkBytes)
+        var began = Stopwatch.GetTimestamp();
+        await using var file = new FileStream(path, FileMode.CreateNew, FileAccess.Write);
+        for (var left = length; left > 0; left -= ChunkBytes)
+        {
+            if (Stopwatch.GetElapsedTime(began) > _downloadLimit)
+            {
+                _downloadLimit *= 2;
+                throw new OperationCanceledException();
+            }
+
+            var chunk = await ReadAsync(stream, ChunkBytes);
+            file.Write(chunk?.Length == Math.Min(left, ChunkBytes) ? chunk : throw new FormatException("it is incomplete"));
+        }
+
+        file.Flush(flushToDisk: true);
+    }
+
+    private async Task SendFileAsync(PeerStream stream, byte[] offer, string path, long length)
+    {
+        await using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete, bufferSize: 0);
+        await SendAsync(stream, offer);
+        for (var left = length; left > 0; left -= ChunkBytes)
         {
             var chunk = new byte[Math.Min(left, ChunkBytes)];
             await file.ReadExactlyAsync(chunk, stop);

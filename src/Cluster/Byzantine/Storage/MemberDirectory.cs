@@ -70,15 +70,18 @@ public static class MemberDirectory
         return PeerKey.Load(path);
     }
 
+    /// <returns>Null if no member has started in the directory.</returns>
+    internal static string? ClusterOf(string directory) =>
+        Path.Combine(directory, ClusterFile) is var path && File.Exists(path) ? File.ReadAllText(path).Trim() : null;
+
     /// <summary>Records the cluster at the first start, and rejects any other afterwards.</summary>
     internal static void Bind(string directory, string clusterId)
     {
-        var path = Path.Combine(directory, ClusterFile);
-        if (!File.Exists(path))
+        if (ClusterOf(directory) is not { } known)
         {
-            DurableFile.Replace(path, Encoding.ASCII.GetBytes(clusterId + "\n"));
+            DurableFile.Replace(Path.Combine(directory, ClusterFile), Encoding.ASCII.GetBytes(clusterId + "\n"));
         }
-        else if (File.ReadAllText(path).Trim() is var known && known != clusterId)
+        else if (known != clusterId)
         {
             throw new MemberStartException(
                 $"{Path.GetFullPath(directory)} belongs to cluster {known}, but the genesis file describes cluster {clusterId}. Check both paths.");

@@ -81,6 +81,12 @@ internal static class RestoreCommand
             return NodeCommandLine.Complain(ExitCode.Fault, backup.Damage);
         }
 
+        if (backup.IsByzantine)
+        {
+            return NodeCommandLine.Complain(
+                ExitCode.Configuration, "The backup is from Byzantine mode. Run 'quorate genesis create --from-backup', then 'quorate restore --genesis'.");
+        }
+
         var meta = backup.Meta!;
         var layout = new DataLayout(directory);
         var identity = new DirectoryIdentity("", DirectoryIdentity.Draw()).Refounded();

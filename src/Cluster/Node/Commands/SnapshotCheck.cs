@@ -7,6 +7,8 @@ namespace Quorate.Node.Commands;
 /// <param name="Damage">What is wrong, with the offset in bytes; null when nothing is.</param>
 internal sealed record SnapshotCheck(string Path, long Bytes, SnapshotMeta? Meta, string? Damage)
 {
+    public bool IsByzantine { get; private init; }
+
     /// <exception cref="IOException">The file cannot be read.</exception>
     public static SnapshotCheck Of(string path)
     {
@@ -22,20 +24,19 @@ internal sealed record SnapshotCheck(string Path, long Bytes, SnapshotMeta? Meta
             return new SnapshotCheck(path, file.Length, reader?.Meta, $"{path} is corrupt at offset {reader?.BlockOffset ?? 0}: {e.Message}");
         }
 
-        return new SnapshotCheck(path, file.Length, reader.Meta, ReadState(path));
+        return new SnapshotCheck(path, file.Length, reader.Meta, Damage: null).WithState();
     }
 
-    private static string? ReadState(string path)
+    private SnapshotCheck WithState()
     {
-        using var reader = new SnapshotReader(File.OpenRead(path));
+        using var reader = new SnapshotReader(File.OpenRead(Path));
         try
         {
-            StateSnapshot.Read(reader.Records());
-            return null;
+            return this with { IsByzantine = StateSnapshot.Read(reader.Records()).Consortium.IsFounded };
         }
         catch (FormatException e)
         {
-            return $"{path} contains state that this version cannot read, at offset {reader.BlockOffset}: {e.Message}";
+            return this with { Damage = $"{Path} contains state that this version cannot read, at offset {reader.BlockOffset}: {e.Message}" };
         }
     }
 }

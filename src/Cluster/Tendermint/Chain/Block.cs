@@ -32,7 +32,7 @@ public sealed class Block
     public static Block Create(ChainState chain, IReadOnlyList<SignedRecord> records) =>
         new(new Header(chain.Cluster, chain.Height, chain.Previous, RootOf(records), chain.Results, chain.Validators.Hash, chain.NextValidators.Hash), records);
 
-    public static void Write(ByteWriter writer, Block it) => writer.Item(it.Header, Header.Write).List(it.Records, SignedRecord.Write);
+    public static void Write(ByteWriter writer, Block it) => it.WriteWith(writer, SignedRecord.Write);
 
     public static Block Read(ref ByteReader reader)
     {
@@ -41,6 +41,9 @@ public sealed class Block
             ? block
             : throw new FormatException($"the records of block {block.Height} do not match its header");
     }
+
+    internal ByteWriter WriteWith(ByteWriter writer, Action<ByteWriter, SignedRecord> writeRecord) =>
+        writer.Item(Header, Header.Write).List(Records, writeRecord);
 
     private static Hash RootOf(IReadOnlyList<SignedRecord> records) => Merkle.Root([.. records.Select(record => record.Id)]);
 }

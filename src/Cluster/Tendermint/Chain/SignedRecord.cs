@@ -8,11 +8,9 @@ public sealed class SignedRecord : IMessage
     /// <summary>The most that the encoding adds to a payload.</summary>
     private const int Overhead = 112;
 
-    private readonly Hash _digest;
-
     private SignedRecord(PublicKey signer, long sequence, ReadOnlyMemory<byte> payload, Hash digest, ReadOnlyMemory<byte> signature)
     {
-        (Signer, Sequence, Payload, _digest, Signature) = (signer, sequence, payload, digest, signature);
+        (Signer, Sequence, Payload, Digest, Signature) = (signer, sequence, payload, digest, signature);
         Id = Merkle.Leaf(new ByteWriter(144).Key(signer).VarInt(sequence).Hash(digest).Bytes(signature.Span).WrittenSpan);
     }
 
@@ -22,6 +20,9 @@ public sealed class SignedRecord : IMessage
     public long Sequence { get; }
 
     public ReadOnlyMemory<byte> Payload { get; }
+
+    /// <summary>The hash of the payload.</summary>
+    public Hash Digest { get; }
 
     public ReadOnlyMemory<byte> Signature { get; }
 
@@ -38,9 +39,9 @@ public sealed class SignedRecord : IMessage
         return new SignedRecord(signer.Key, sequence, payload, digest, signer.Sign(ToSign(cluster, sequence, digest)));
     }
 
-    public bool IsSigned(Hash cluster, IVerifier verifier) => verifier.Verify(Signer, ToSign(cluster, Sequence, _digest), Signature.Span);
+    public bool IsSigned(Hash cluster, IVerifier verifier) => verifier.Verify(Signer, ToSign(cluster, Sequence, Digest), Signature.Span);
 
-    public static void Write(ByteWriter writer, SignedRecord it) => writer.Key(it.Signer).VarInt(it.Sequence).Bytes(it.Payload.Span).Bytes(it.Signature.Span);
+    public static void Write(ByteWriter writer, SignedRecord it) => WriteWith(writer, it, static (to, record) => to.Bytes(record.Payload.Span));
 
     public static SignedRecord Read(ref ByteReader reader)
     {
@@ -49,6 +50,9 @@ public sealed class SignedRecord : IMessage
         var payload = reader.Bytes(MaxPayloadBytes, "payload");
         return new SignedRecord(signer, sequence, payload, Hash.Of(payload.Span), reader.Signature());
     }
+
+    internal static void WriteWith(ByteWriter writer, SignedRecord it, Action<ByteWriter, SignedRecord> writePayload) =>
+        writer.Key(it.Signer).VarInt(it.Sequence).Item(it, writePayload).Bytes(it.Signature.Span);
 
     // Ed25519 hashes its input twice with SHA-512, so a large payload is signed through its digest.
     private static ReadOnlySpan<byte> ToSign(Hash cluster, long sequence, Hash digest) =>

@@ -40,27 +40,25 @@ public static class MessageCodec
 
     private const int MaxKeys = ValidatorSet.MaxMembers * (ValidatorSet.MaxGatewayKeys + 1);
 
-    public static byte[] Encode(IMessage message)
-    {
-        var writer = new ByteWriter(SizeOf(message));
-        return (message switch
-        {
-            Vote it => writer.Byte(1).Item(it, Vote.Write),
-            Proposal it => writer.Byte(2).Item(it.Vote, Vote.Write).Item(it.Block, Block.Write).Optional(it.Justification, QuorumCertificate.Write),
-            SignedRecord it => writer.Byte(3).Item(it, SignedRecord.Write),
-            CertifiedBlock it => writer.Byte(4).Item(it, CertifiedBlock.Write),
-            Evidence it => writer.Byte(5).Item(it, Evidence.Write),
-            StatusMessage it => writer.Byte(6).VarInt(it.Height).VarInt(it.Round).VarInt(it.ValidRound + 1).VarInt(it.FirstHeight).Bool(it.IsVoting)
-                .Bytes(it.Votes.Span).List(it.Pending, (to, each) => to.Key(each.Signer).VarInt(each.Sequence)),
-            BlockRequest it => writer.Byte(7).VarInt(it.From),
-            _ => throw new ArgumentException($"{message.GetType().Name} has no wire format.", nameof(message)),
-        }).ToArray();
-    }
+    public static byte[] Encode(IMessage message) => Write(new ByteWriter(SizeOf(message)), message, SignedRecord.Write).ToArray();
 
     /// <param name="data">Payloads are slices of it, so the caller must not reuse the buffer.</param>
     /// <exception cref="FormatException">The bytes are not a message, or exceed a limit.</exception>
     public static IMessage Decode(ReadOnlyMemory<byte> data) =>
         data.Length <= MaxBytes ? ChainCodec.Decode(data, Read) : throw new FormatException($"the message is longer than {MaxBytes} bytes");
+
+    internal static ByteWriter Write(ByteWriter writer, IMessage message, Action<ByteWriter, SignedRecord> writeRecord) => message switch
+    {
+        Vote it => writer.Byte(1).Item(it, Vote.Write),
+        Proposal it => it.Block.WriteWith(writer.Byte(2).Item(it.Vote, Vote.Write), writeRecord).Optional(it.Justification, QuorumCertificate.Write),
+        SignedRecord it => writer.Byte(3).Item(it, writeRecord),
+        CertifiedBlock it => it.Block.WriteWith(writer.Byte(4), writeRecord).Item(it.Certificate, QuorumCertificate.Write),
+        Evidence it => writer.Byte(5).Item(it, Evidence.Write),
+        StatusMessage it => writer.Byte(6).VarInt(it.Height).VarInt(it.Round).VarInt(it.ValidRound + 1).VarInt(it.FirstHeight).Bool(it.IsVoting)
+            .Bytes(it.Votes.Span).List(it.Pending, (to, each) => to.Key(each.Signer).VarInt(each.Sequence)),
+        BlockRequest it => writer.Byte(7).VarInt(it.From),
+        _ => throw new ArgumentException($"{message.GetType().Name} has no wire format.", nameof(message)),
+    };
 
     /// <summary>An estimate of the encoded length.</summary>
     internal static int SizeOf(IMessage message) => message switch

@@ -25,6 +25,9 @@ internal sealed class Peer(PublicKey key)
 
     public bool IsVoting { get; set; } = true;
 
+    /// <summary>The first report on this connection. It is later than every vote that this node signed before it started.</summary>
+    public StatusMessage? FirstStatus { get; set; }
+
     public long HeardAtMs { get; set; }
 
     // The earliest times at which this node does more work for the peer.

@@ -23,6 +23,9 @@ public sealed record TendermintConfig
     /// <summary>A peer that sends nothing for this long is treated as disconnected.</summary>
     public int SilenceMs { get; init; } = 1500;
 
+    /// <summary>Whether the saved state may be an older copy. The node then signs nothing until it has caught up with a quorum.</summary>
+    public bool CatchesUpBeforeSigning { get; init; }
+
     /// <summary>For fault injection: the node omits matching records from its proposals.</summary>
     public Func<SignedRecord, bool>? Censors { get; init; }
 

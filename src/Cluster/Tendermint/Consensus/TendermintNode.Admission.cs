@@ -168,6 +168,7 @@ public sealed partial class TendermintNode
         }
 
         book.Add(vote, index, _nowMs);
+        NoteIfForgotten(vote);
         NoteVote(vote.Signer, vote.Height);
         return true;
     }

@@ -91,7 +91,7 @@ public sealed partial class TendermintNode
         && (FindPresent(key) is not { IsVoting: true } peer || peer.Height < Height - MaxProposerLag);
 
     private StatusMessage Status() => new(
-        Height, Round, _executing is null ? ValidRound : -1, Math.Max(FirstHeight, 1), IsVoting && Divergence is null && Height >= (_restored?.Height ?? 0),
+        Height, Round, _executing is null ? ValidRound : -1, Math.Max(FirstHeight, 1), TakesPart && Divergence is null && Height >= (_restored?.Height ?? 0),
         _executing is null ? _votes.Current.Fingerprints() : default, _pool.HighestSequences());
 
     private void Gossip()
@@ -101,9 +101,9 @@ public sealed partial class TendermintNode
             return;
         }
 
-        if (IsStalled || _nowMs >= _statusAtMs || IsVoting != _reportedVoting)
+        if (IsStalled || _nowMs >= _statusAtMs || TakesPart != _reportedVoting)
         {
-            (_statusAtMs, _reportedVoting) = (_nowMs + _config.HeartbeatMs, IsVoting);
+            (_statusAtMs, _reportedVoting) = (_nowMs + _config.HeartbeatMs, TakesPart);
             Send([.. _peers.Select(peer => peer.Key)], Status());
         }
 
@@ -144,6 +144,7 @@ public sealed partial class TendermintNode
     private void OnStatus(Peer peer, StatusMessage status)
     {
         (peer.Height, peer.FirstHeight, peer.IsVoting) = (status.Height, status.FirstHeight, status.IsVoting);
+        peer.FirstStatus ??= status;
         if (!peer.IsAdmitted || _nowMs < peer.RepairAtMs || Math.Abs(status.Height - Height) > 1 || !_rules.Relays)
         {
             return;

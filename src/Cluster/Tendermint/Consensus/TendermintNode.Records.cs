@@ -15,6 +15,8 @@ public sealed partial class TendermintNode
 
     public int PendingRecords => _pool.Count;
 
+    public bool HasOwnPendingRecord => _skipped.Count > 0 || _pool.Of(_signer.Key).Length > 0;
+
     /// <summary>
     /// Signs a payload and sends it to all members. While the node runs and its key is admitted, it keeps the payload until a block contains it.
     /// A payload can be decided more than once, and payloads can overtake each other.

@@ -27,11 +27,14 @@ public sealed partial class TendermintNode
     private int ValidRound => _valid?.Certificate.Round ?? -1;
 
     /// <summary>Below the restored height, the node has forgotten what it signed.</summary>
-    private bool MaySign => IsVoting && Chain.Height >= (_restored?.Height ?? 0) && Chain.Validators.IndexOf(_signer.Key) >= 0;
+    private bool MaySign => TakesPart && Chain.Height >= (_restored?.Height ?? 0) && Chain.Validators.IndexOf(_signer.Key) >= 0;
+
+    private bool TakesPart => IsVoting && !SitsOut;
 
     private void ApplyRules()
     {
-        while (IsAgreeing && (TryDecide() || TrySkipRound() || TryUpdateValid() || TryActivate() || (MaySign && TrySign()) || TryNextRound()))
+        while (IsAgreeing && (TryDecide() || TrySkipRound() || TryUpdateValid() || TryActivate() || TryJoin()
+            || (MaySign && !IsJoining && (TryAdopt() || TrySign())) || TryNextRound()))
         {
         }
     }

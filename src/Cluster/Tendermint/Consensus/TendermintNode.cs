@@ -13,6 +13,7 @@ namespace Quorate.Tendermint.Consensus;
 /// <item>Admission: checks of votes, proposals and certificates, and evidence of double signing.</item>
 /// <item>Records: submitting and validating records.</item>
 /// <item>Gossip: peers, relaying, and catching up with certified blocks.</item>
+/// <item>Joining: when a node that has started may sign.</item>
 /// </list>
 /// </remarks>
 public sealed partial class TendermintNode

@@ -19,6 +19,9 @@ public sealed record GenesisMember(string Name, string Organization, string Key,
     public long Credit { get; init; }
 }
 
+/// <summary>Identifies the snapshot file in a backup.</summary>
+public sealed record GenesisBackup(Hash Sha256, long Bytes);
+
 /// <summary>What the initial members agree on before the first block. Every signature of the cluster covers its <see cref="Hash"/>.</summary>
 public sealed class Genesis
 {
@@ -47,6 +50,15 @@ public sealed class Genesis
         int format = FirstFormat,
         long leaseSlackMs = DefaultLeaseSlackMs,
         StakePeriods? stake = null)
+        : this(name, createdAtMs, members, policies, quotaBytes, format, leaseSlackMs, stake, backup: null)
+    {
+    }
+
+    /// <param name="backup">The state with which the cluster begins; null for an empty one.</param>
+    /// <exception cref="FormatException">The message names the field as the file does.</exception>
+    public Genesis(
+        string name, long createdAtMs, IEnumerable<GenesisMember> members, IEnumerable<MemberPolicy>? policies, long quotaBytes, int format, long leaseSlackMs,
+        StakePeriods? stake, GenesisBackup? backup)
     {
         Require(Roster.IsName(name), "name", NameRule);
         RequireRange(createdAtMs, 0, MaxCreatedAtMs, "createdAtMs");
@@ -54,7 +66,7 @@ public sealed class Genesis
         RequireRange(leaseSlackMs, 100, 30_000, "leaseSlackMs");
         Require(format >= FirstFormat && format <= FormatTable.Newest, "format", $"must be at least {FirstFormat}. This release supports {FormatTable.Newest}");
 
-        Name = name;
+        (Name, Backup) = (name, backup);
         Members = Sorted(Weighed([.. members], stake));
         var roster = new Roster(Members.Select(member => new ConsortiumMember(
             member.Name, member.Organization, member.Weight, HexOf(member.Key), [.. member.GatewayKeys.Select(HexOf)])));
@@ -72,6 +84,14 @@ public sealed class Genesis
             state = state with { Stake = new StakeFound(stake, [.. Members.Select(member => new InitialStake(member.Name, member.Stake, member.Credit))]) };
         }
 
+        if (backup is not null)
+        {
+            RequireRange(backup.Bytes, 1, MaxQuotaBytes, "backup.bytes");
+            Require(state.Policies.Count == 0, "policies", "must be empty with 'backup', whose policies apply");
+            Require(Members.All(member => member.Credit == 0), "credit", "must be 0 with 'backup', whose balances apply");
+            content = new ByteWriter().Bytes("quorate/recovery/1"u8).Bytes(content.WrittenSpan).Hash(backup.Sha256).VarInt(backup.Bytes);
+        }
+
         Hash = Hash.Of(content.WrittenSpan);
         State = state with { ClusterId = ClusterId.Value };
         Require(State.InvalidField is null, State.InvalidField!, "is not valid");
@@ -80,6 +100,9 @@ public sealed class Genesis
     }
 
     public string Name { get; }
+
+    /// <summary>Null unless the cluster continues from the backup of another.</summary>
+    public GenesisBackup? Backup { get; }
 
     /// <summary>Ordered by name.</summary>
     public IReadOnlyList<GenesisMember> Members { get; }
@@ -160,11 +183,14 @@ public sealed class Genesis
             foreach (var (key, field) in member.GatewayKeys.Select((each, j) => (each, $"gatewayKeys[{j}]")).Prepend((member.Key, "key")))
             {
                 Require(PeerIdText.KeyOf(key) is not null, at + field, "must be a peer id: 52 characters that begin with 12D3KooW");
-                Require(keys.Add(key), at + field, "repeats an earlier key. Each process needs its own");
+                Require(keys.Add(Canonical(key)), at + field, "repeats an earlier key. Each process needs its own");
             }
         }
 
-        return [.. members.OrderBy(it => it.Name, StringComparer.Ordinal).Select(it => it with { GatewayKeys = Sorted(it.GatewayKeys) })];
+        var sorted = members.OrderBy(it => it.Name, StringComparer.Ordinal);
+        return [.. sorted.Select(it => it with { Key = Canonical(it.Key), GatewayKeys = Sorted(it.GatewayKeys.Select(Canonical)) })];
+
+        static string Canonical(string key) => PeerIdText.Of(PeerIdText.KeyOf(key)!.Value);
     }
 
     private static MemberPolicy[] Sorted(MemberPolicy[] policies, Roster roster, GenesisState state)

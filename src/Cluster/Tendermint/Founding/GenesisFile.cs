@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Quorate.Core.StateMachine.Consortium;
+using Quorate.Tendermint.Chain;
 
 namespace Quorate.Tendermint;
 
@@ -23,14 +24,15 @@ internal static class GenesisFile
             throw file.Error("version", $"must be {Version}. A later version needs a newer release of Quorate");
         }
 
-        file.Only("version", "name", "hash", "createdAtMs", "format", "quotaBytes", "leaseSlackMs", "stake", "members", "policies");
+        file.Only("version", "name", "hash", "createdAtMs", "format", "quotaBytes", "leaseSlackMs", "stake", "members", "policies", "backup");
         var stake = file.Object("stake")?.Only("evidenceMs", "unbondingMs") is { } periods
             ? new StakePeriods(periods.Integer("evidenceMs", StakePeriods.DefaultEvidenceMs), periods.Integer("unbondingMs", StakePeriods.DefaultUnbondingMs))
             : null;
         var genesis = new Genesis(
             file.String("name"), file.Integer("createdAtMs"), file.Objects("members", member => ReadMember(member, stake is not null)),
             file.Objects("policies", ReadPolicy), file.Integer("quotaBytes", Genesis.DefaultQuotaBytes),
-            int.CreateSaturating(file.Integer("format", Genesis.FirstFormat)), file.Integer("leaseSlackMs", Genesis.DefaultLeaseSlackMs), stake);
+            int.CreateSaturating(file.Integer("format", Genesis.FirstFormat)), file.Integer("leaseSlackMs", Genesis.DefaultLeaseSlackMs), stake,
+            file.Object("backup") is { } backup ? ReadBackup(backup.Only("sha256", "bytes")) : null);
 
         // A peer id has no checksum, so only this field reveals a corrupt copy.
         return !file.Has("hash") || file.String("hash").Equals(genesis.Hash.ToString(), StringComparison.OrdinalIgnoreCase) ? genesis : throw file.Error(
@@ -55,6 +57,14 @@ internal static class GenesisFile
                 json.WriteStartObject("stake");
                 json.WriteNumber("evidenceMs", stake.EvidenceMs);
                 json.WriteNumber("unbondingMs", stake.UnbondingMs);
+                json.WriteEndObject();
+            }
+
+            if (genesis.Backup is { } backup)
+            {
+                json.WriteStartObject("backup");
+                json.WriteString("sha256", backup.Sha256.ToString());
+                json.WriteNumber("bytes", backup.Bytes);
                 json.WriteEndObject();
             }
 
@@ -102,6 +112,10 @@ internal static class GenesisFile
             Credit = member.Integer("credit", 0),
         };
     }
+
+    private static GenesisBackup ReadBackup(JsonFields backup) => backup.String("sha256") is { Length: 2 * Hash.Length } hex && hex.All(char.IsAsciiHexDigit)
+        ? new(Hash.Parse(hex), backup.Integer("bytes"))
+        : throw backup.Error("sha256", "must be 64 hexadecimal digits");
 
     private static MemberPolicy ReadPolicy(JsonFields policy)
     {

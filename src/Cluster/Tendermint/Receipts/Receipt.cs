@@ -16,6 +16,9 @@ public sealed record Receipt(IReadOnlyList<ValidatorChange> Changes, ResultProof
     /// <summary>For the end of a wait, the proof of the command that waited. Only that command names the member and the resource.</summary>
     public ResultProof? Request { get; init; }
 
+    /// <summary>The id that the file states. No signature covers it, so <see cref="Verify"/> compares it with the proof.</summary>
+    private string? StatedId { get; init; }
+
     /// <param name="allChanges">In order. Those that take effect after the result's header are omitted.</param>
     public static Receipt Create(IEnumerable<ValidatorChange> allChanges, ResultProof result, ReadOnlyMemory<byte>? command = null, ResultProof? request = null)
     {
@@ -35,12 +38,12 @@ public sealed record Receipt(IReadOnlyList<ValidatorChange> Changes, ResultProof
         return data.Span.SequenceEqual(receipt.Encode()) ? receipt : throw new FormatException("the encoding is not canonical");
     }
 
-    /// <summary>Reads a receipt file. No signature covers fields other than the proof, so they are ignored.</summary>
+    /// <summary>Reads a receipt file. Fields other than the version, the proof and the id are ignored.</summary>
     /// <exception cref="FormatException">The message names the field.</exception>
     public static Receipt Parse(string json)
     {
         var file = JsonFields.Parse(json);
-        var proof = file.String("proof");
+        var (proof, id) = (file.String("proof"), file.Has("id") ? file.String("id") : null);
         if (file.Integer("version") != Version)
         {
             throw file.Error("version", $"must be {Version}. A later version needs a newer release of Quorate");
@@ -49,7 +52,9 @@ public sealed record Receipt(IReadOnlyList<ValidatorChange> Changes, ResultProof
         var bytes = new byte[proof.Length];
         try
         {
-            return Convert.TryFromBase64String(proof, bytes, out var length) ? Decode(bytes.AsMemory(0, length)) : throw new FormatException("invalid Base64");
+            return Convert.TryFromBase64String(proof, bytes, out var length)
+                ? Decode(bytes.AsMemory(0, length)) with { StatedId = id }
+                : throw new FormatException("invalid Base64");
         }
         catch (FormatException error)
         {
@@ -64,7 +69,12 @@ public sealed record Receipt(IReadOnlyList<ValidatorChange> Changes, ResultProof
 
     /// <summary>Checks every part. The conclusion holds if no set of members in <see cref="Changes"/> ever had a faulty third of its weight.</summary>
     /// <exception cref="InvalidReceiptException">A part is not proved.</exception>
-    public VerifiedReceipt Verify(Genesis genesis, IVerifier verifier) => new ReceiptVerifier(genesis, verifier).Verify(this);
+    public VerifiedReceipt Verify(Genesis genesis, IVerifier verifier)
+    {
+        var proved = new ReceiptVerifier(genesis, verifier).Verify(this);
+        var id = ResultLeaf.IdOf(Result.Leaf.Span)?.Ticket is { } ticket ? $"{proved.Leaf.Index}-{ticket}" : $"{proved.Leaf.Index}";
+        return (StatedId ?? id) == id ? proved : throw new InvalidReceiptException($"Its 'id' is not {id}, which is the result that it proves.");
+    }
 }
 
 /// <summary>What a receipt proves.</summary>

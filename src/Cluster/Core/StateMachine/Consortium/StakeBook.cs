@@ -137,6 +137,17 @@ public sealed class StakeBook
         Store(after is null && staker.Bonded > 0 ? Unbond(staker, staker.Bonded, context) : staker, context);
     }
 
+    /// <summary>A recovered cluster counts its blocks from 1, and accepts no evidence from the old one.</summary>
+    internal void RestartHeights()
+    {
+        _samples.Clear();
+        OldestEvidenceHeight = 0;
+        foreach (var staker in _stakers.Values.ToList())
+        {
+            _stakers[staker.Name] = staker with { RetiredKeys = [], Unbondings = [.. staker.Unbondings.Select(each => each with { LastHeight = 0 })] };
+        }
+    }
+
     /// <summary>The members with the weights that their bonds give them.</summary>
     /// <param name="added">Is counted as part of the bond of <paramref name="staker"/>.</param>
     internal Roster Weigh(Roster roster, string? staker = null, long added = 0)
