@@ -76,15 +76,17 @@ internal sealed partial class AnchorCheck(Call call, Uri url, string account)
         $"The history may have been rewritten: transaction {repeated.Transaction} anchors blocks from {repeated.Anchor.First} on, behind an earlier anchor.";
 
     /// <summary>A gateway anchors each height once, in order. The first anchor that breaks this rule and all later ones prove nothing.</summary>
-    private (MinedAnchor Covering, MinedAnchor? Repeated) Choose(List<MinedAnchor> anchors, long height, long chainId)
+    private (MinedAnchor Covering, MinedAnchor? Repeated) Choose(AnchorHistory history, long height, long chainId)
     {
-        var ordered = anchors.TakeWhile((mined, i) => i == 0 || mined.Anchor.First > anchors[i - 1].Anchor.Last).ToList();
-        var (repeated, last) = (anchors.ElementAtOrDefault(ordered.Count), ordered.LastOrDefault()?.Anchor.Last ?? 0);
+        var repeated = history.Repeated;
+        var ordered = history.Anchors.TakeWhile(mined => mined != repeated).ToList();
+        var last = ordered.LastOrDefault()?.Anchor.Last ?? 0;
         return ordered.Find(mined => mined.Anchor.Covers(height)) is { } covering ? (covering, repeated)
             : repeated is not null ? throw new ExitException(Exit.Failed, $"The receipt is not anchored. {Rewrite(repeated)}")
             : height < last ? throw new ExitException(Exit.Failed, $"The receipt is not anchored. The anchors of {account} omit header {height}.")
             : throw new ExitException(Exit.Busy, $"The receipt is not anchored yet. It needs header {height}, and on chain {chainId}, {account} has anchored "
-                + (last == 0 ? "no block of this cluster." : $"blocks up to {last}."));
+                + (last == 0 ? "no block of this cluster." : $"blocks up to {last}.")
+                + (history.IsLagging ? " The endpoint's logs omit a newer anchor." : ""));
     }
 
     private async Task<AnchorProofView> ProveAsync(MinedAnchor mined, Header header, JsonElement receipt)

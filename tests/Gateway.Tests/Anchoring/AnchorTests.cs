@@ -42,6 +42,19 @@ public sealed class AnchorTests
         Assert.Equal(isValid ? anchor : null, Anchor.Decode(anchor.ToCode(default).AsSpan(46)));
     }
 
+    [Theory]
+    [InlineData(null, false, null, 125, false)]
+    [InlineData(null, false, 100, 100, false)]
+    [InlineData(null, false, 99, null, true)]
+    [InlineData(125, false, null, null, false)]
+    [InlineData(125, true, null, 156, false)]
+    [InlineData(125, true, 140, 140, false)]
+    [InlineData(125, true, 130, null, true)]
+    [InlineData(380, true, null, null, false)]
+    [InlineData(90, false, null, 125, false)]
+    public void Offer_AtAMarketPriceOf100_RisesWhileStuck_UpToTheCeiling(int? pending, bool isStuck, int? ceiling, int? price, bool isAtCeiling) =>
+        Assert.Equal((price, isAtCeiling), GasPrice.Offer(100, pending, isStuck, ceiling));
+
     [Fact]
     public void Archive_ReturnsConsecutiveHashes_AcrossItsEnd_AndNoOverwrittenOnes()
     {

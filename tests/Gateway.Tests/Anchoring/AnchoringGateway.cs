@@ -14,6 +14,7 @@ internal sealed class AnchoringGateway : IAsyncDisposable
     private readonly string _member;
     private HttpClient? _http;
     private ClusterFixture? _running;
+    private string[] _settings = [];
 
     public AnchoringGateway()
     {
@@ -35,9 +36,8 @@ internal sealed class AnchoringGateway : IAsyncDisposable
 
     public string PathOf(string name) => Path.Combine(_directory, name);
 
-    public async Task StartAsync(string url, int chainId = Anvil.ChainId)
+    public async Task StartAsync(string url, int chainId = Anvil.ChainId, params string[] settings)
     {
-        await StopAsync();
         var data = PathOf($"{Guid.NewGuid():N}");
         foreach (var file in Directory.GetFiles(_member, "*", SearchOption.AllDirectories))
         {
@@ -46,9 +46,19 @@ internal sealed class AnchoringGateway : IAsyncDisposable
             File.Copy(file, copy.FullName);
         }
 
-        _running = await ClusterFixture.StartAsync(
+        _settings =
+        [
             $"--Consensus:Genesis={PathOf("genesis.json")}", $"--Cluster:DataDirectory={data}", "--Deployment:Listen=127.0.0.1:0", $"--Anchoring:Url={url}",
-            $"--Anchoring:ChainId={chainId}", $"--Anchoring:KeyFile={PathOf("anchor.key")}", "--Anchoring:Interval=1s");
+            $"--Anchoring:ChainId={chainId}", $"--Anchoring:KeyFile={PathOf("anchor.key")}", "--Anchoring:Interval=1s", .. settings,
+        ];
+        await RestartAsync();
+    }
+
+    /// <summary>Keeps the history.</summary>
+    public async Task RestartAsync()
+    {
+        await StopAsync();
+        _running = await ClusterFixture.StartAsync(_settings);
         _http = new HttpClient { BaseAddress = _running.Address };
         Account = (await AwaitAsync(_ => true)).Account;
     }

@@ -88,6 +88,7 @@ public sealed class AnchoringTests
         await Eventually.HoldsAsync(async () => (await anvil.CallAsync("eth_getTransactionReceipt", again)).ValueKind != JsonValueKind.Null);
         (await gateway.VerifyAsync("late", options)).Failed(1, "The history may have been rewritten");
         (await gateway.VerifyAsync("saved", options)).Failed(0, "belongs to the history that was anchored first");
+        await gateway.AwaitAsync(view => view.Failure?.Contains("for a second time") is true);
     }
 
     [OptionalToolFact("anvil")]
@@ -112,6 +113,66 @@ public sealed class AnchoringTests
         await gateway.AwaitAsync(view => view is { Height: not null, Failure: null });
         Volatile.Write(ref omitsLogs, true);
         await gateway.AwaitAsync(view => view.Failure?.Contains("omit the mined anchor") is true);
+    }
+
+    [OptionalToolFact("anvil")]
+    public async Task EndpointWithLimitedRangesAndStaleLogs_AcrossARestart_YieldsAnchorsThatVerify()
+    {
+        await using var anvil = new Anvil();
+        await anvil.StartAgainAsync();
+        await anvil.CallAsync("anvil_mine", "0x50");
+        Func<long, bool> hides = _ => false;
+        await using var proxy = await StartFakeEndpointAsync(async context =>
+        {
+            var request = await context.Request.ReadFromJsonAsync<JsonElement>();
+            var (method, parameters) = (request.GetProperty("method").GetString()!, request.GetProperty("params"));
+            var result = await anvil.CallAsync(method, parameters.Deserialize<object[]>()!);
+            await context.Response.WriteAsJsonAsync<object>(method != "eth_getLogs" ? new { result }
+                : Number(parameters[0], "toBlock") - Number(parameters[0], "fromBlock") >= 20 ? new { error = new { message = "range too large" } }
+                : new { result = result.EnumerateArray().Where(log => !hides(Number(log, "blockNumber"))) });
+        });
+        await using var gateway = new AnchoringGateway();
+        await gateway.StartAsync(proxy.Urls.Single());
+        var options = $"--anchor-url {proxy.Urls.Single()} --anchor-account {gateway.Account}";
+        await anvil.FundAsync(gateway.Account);
+        await gateway.AwaitAsync(view => view.Height is not null);
+        await anvil.CallAsync("anvil_mine", "0x50");
+
+        hides = block => block > 0xA0;
+        await gateway.AwaitAsync(view => view.Failure?.Contains("anchor") is true);
+        await gateway.RestartAsync();
+        await gateway.AwaitAsync(view => view.Failure?.Contains("has no anchor for") is true);
+        var height = await gateway.WriteAsync("order");
+        (await gateway.VerifyAsync("order", options)).Failed(75, "logs omit a newer anchor");
+
+        hides = _ => false;
+        await gateway.AwaitAsync(view => view.Height >= height);
+        Assert.Contains("valid and anchored", (await gateway.VerifyAsync("order", options)).Succeeded());
+        hides = block => block == 0x51;
+        (await gateway.VerifyAsync("order", options)).Failed(69, "omit the mined anchor with the nonce 0");
+
+        static long Number(JsonElement item, string name) => EvmChain.Number(item.GetProperty(name));
+    }
+
+    [OptionalToolFact("anvil")]
+    public async Task FeeCeiling_IsShownAndKept_AndAStuckPriceRisesUpToIt()
+    {
+        await using var anvil = new Anvil();
+        await using var gateway = new AnchoringGateway();
+        await anvil.StartAgainAsync();
+        await anvil.CallAsync("evm_setAutomine", false);
+        await anvil.CallAsync("anvil_setNextBlockBaseFeePerGas", "0xE8D4A51000");
+        await gateway.StartAsync(anvil.Url, Anvil.ChainId, "--Anchoring:MaxGasPriceWei=145000000000");
+        await anvil.FundAsync(gateway.Account);
+        Assert.Null((await gateway.AwaitAsync(view => view.Failure?.Contains("Anchoring:MaxGasPriceWei") is true)).PendingTransaction);
+
+        // At 100 gwei, the first offer is about 125. The restarted gateway must outbid it.
+        await anvil.CallAsync("anvil_setNextBlockBaseFeePerGas", "0x174876E800");
+        await gateway.AwaitAsync(view => view.PendingTransaction is not null);
+        await gateway.RestartAsync();
+        var replaced = await gateway.AwaitAsync(view => view.PendingTransaction is not null);
+        var transaction = await anvil.CallAsync("eth_getTransactionByHash", replaced.PendingTransaction!);
+        Assert.Equal(145_000_000_000, EvmChain.Number(transaction.GetProperty("gasPrice")));
     }
 
     [OptionalToolFact("anvil")]

@@ -67,4 +67,4 @@ internal sealed record Anchor(long First, long Last, Hash Header, Hash Root)
 }
 
 /// <param name="Block">The number of the EVM chain's block that contains the transaction.</param>
-internal sealed record MinedAnchor(Anchor Anchor, string Transaction, long Block, long LogIndex);
+internal sealed record MinedAnchor(Anchor Anchor, string Transaction, long Block);

@@ -18,6 +18,7 @@ internal sealed partial class Anchorer : BackgroundService
 
     private static readonly TimeSpan CopyInterval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan LongestPoll = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan AuditTimeout = TimeSpan.FromMinutes(1);
 
     private readonly ConsortiumHost _host;
     private readonly AnchoringOptions _options;
@@ -31,6 +32,8 @@ internal sealed partial class Anchorer : BackgroundService
     private TimeSpan _due;
     private Posting? _posting;
     private (long Nonce, long Anchored) _seen;
+    private bool _isAudited;
+    private MinedAnchor? _repeated;
 
     public Anchorer(ConsortiumHost host, ClusterOptions cluster, ILogger<Anchorer> logger)
     {
@@ -73,6 +76,9 @@ internal sealed partial class Anchorer : BackgroundService
 
     [LoggerMessage(3492, LogLevel.Critical, "This member's history does not contain the anchored block {Height}. No further anchor is posted.")]
     private static partial void LogConflict(ILogger logger, long height);
+
+    [LoggerMessage(3493, LogLevel.Warning, "The account's older anchors were not checked for overlaps. {Cause}")]
+    private static partial void LogNotAudited(ILogger logger, string cause);
 
     /// <summary>Each start copies all retained blocks again, which replaces hashes that a crash lost.</summary>
     private async Task ArchiveAsync(CancellationToken stop)
@@ -147,14 +153,21 @@ internal sealed partial class Anchorer : BackgroundService
             return await SendAsync(_posting, stop);
         }
 
-        var newest = (await _chain.AnchorsAsync(head, newestOnly: true, stop)).LastOrDefault();
-        if (!await AcceptAsync(newest, stop))
+        var history = await _chain.AnchorsAsync(head, newestOnly: true, stop);
+        var newest = history.Anchors.LastOrDefault();
+        if (!history.IsLagging && !await AcceptAsync(newest, stop))
         {
             return _options.Interval;
         }
 
+        if ((_repeated ??= history.Repeated ?? await AuditAsync(head, stop)) is { } repeated)
+        {
+            throw new EvmChainException($"Transaction {repeated.Transaction} anchored blocks from {repeated.Anchor.First} on for a second time, "
+                + $"so verifiers ignore all later anchors of this account. Set {GatewaySettings.AnchoringKeyFile.Key} to a new key.");
+        }
+
         var (anchored, wait) = (newest?.Anchor.Last ?? 0, _due - _clock.Elapsed);
-        RequireCompleteLogs(head.Nonce, anchored);
+        RequireCompleteLogs(head.Nonce, anchored, history.IsLagging);
 
         // A backlog of more than one anchor does not wait for the interval.
         var (archived, hasBacklog) = (Volatile.Read(ref _archived), _posting is { IsPartial: true } part && anchored >= part.Anchor.Last);
@@ -175,7 +188,7 @@ internal sealed partial class Anchorer : BackgroundService
     }
 
     /// <summary>An endpoint's logs can lag behind its nonces. Anchoring the same blocks again would look like a rewritten history to every verifier.</summary>
-    private void RequireCompleteLogs(long nonce, long anchored)
+    private void RequireCompleteLogs(long nonce, long anchored, bool isLagging)
     {
         _seen = nonce < _seen.Nonce || anchored >= _seen.Anchored
             ? (nonce, anchored)
@@ -183,10 +196,34 @@ internal sealed partial class Anchorer : BackgroundService
         if (_posting is { } ended && anchored < ended.Anchor.First)
         {
             ended.MissedAt ??= _clock.Elapsed;
-            if (_clock.Elapsed < _due || _clock.Elapsed - ended.MissedAt < MiningTimeout)
-            {
-                throw new EvmChainException("The chain has no anchor for the account's last transaction.");
-            }
+            isLagging |= _clock.Elapsed < _due || _clock.Elapsed - ended.MissedAt < MiningTimeout;
+        }
+
+        if (isLagging)
+        {
+            throw new EvmChainException("The chain has no anchor for the account's last transaction.");
+        }
+    }
+
+    /// <summary>Searches all of the account's anchors for an overlap, once. An endpoint that cannot list old logs can still take new anchors.</summary>
+    private async Task<MinedAnchor?> AuditAsync((long Block, long Nonce) head, CancellationToken stop)
+    {
+        if (_isAudited)
+        {
+            return null;
+        }
+
+        _isAudited = true;
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        limit.CancelAfter(AuditTimeout);
+        try
+        {
+            return (await _chain.AnchorsAsync(head, newestOnly: false, limit.Token)).Repeated;
+        }
+        catch (Exception error) when (error is EvmChainException or OperationCanceledException && !stop.IsCancellationRequested)
+        {
+            LogNotAudited(_logger, error is EvmChainException ? error.Message : "The search took too long.");
+            return null;
         }
     }
 
@@ -225,26 +262,43 @@ internal sealed partial class Anchorer : BackgroundService
     /// <summary>Sends the transaction unless the chain holds it at a sufficient price. A replacement has the same nonce, so only one is mined.</summary>
     private async Task<TimeSpan> SendAsync(Posting posting, CancellationToken stop)
     {
-        var price = await _chain.CallAsync("eth_gasPrice", [], EvmChain.Number, stop);
-        if (price > posting.Price || posting.Transaction is null
-            || await _chain.CallAsync("eth_getTransactionByHash", [posting.Transaction], found => found.ValueKind == JsonValueKind.Null, stop))
+        var market = await _chain.CallAsync("eth_gasPrice", [], EvmChain.Number, stop);
+        var isHeld = posting.Transaction is not null
+            && await _chain.CallAsync("eth_getTransactionByHash", [posting.Transaction], found => found.ValueKind != JsonValueKind.Null, stop);
+        var isStuck = posting.IsUnderpriced || _clock.Elapsed - posting.PricedAt > MiningTimeout;
+        var (offer, isAtCeiling) = GasPrice.Offer(market, isHeld || posting.IsUnderpriced ? posting.Price : null, isStuck, _options.MaxGasPriceWei);
+        posting.IsUnderpriced = false;
+        if (offer is { } price)
         {
-            var data = EvmChain.Hex(posting.Anchor.ToCode(Member.Genesis.Hash));
-            var gas = await _chain.CallAsync("eth_estimateGas", [new { from = View.Account, data }], EvmChain.Number, stop);
-            var signed = new LegacyTransactionSigner().SignTransaction(
-                _options.Key, new BigInteger(_options.ChainId), "", BigInteger.Zero, new BigInteger(posting.Nonce), WithMargin(price), WithMargin(gas), data);
-            await _chain.CallAsync("eth_sendRawTransaction", ["0x" + signed], _ => true, stop);
-            (posting.Transaction, posting.Price) = ("0x" + Sha3Keccack.Current.CalculateHashFromHex(signed), WithMargin(price));
-            posting.PostedAt ??= _clock.Elapsed;
-            View = View with { PendingTransaction = posting.Transaction };
+            await PostAsync(posting, price, stop);
         }
 
-        return _clock.Elapsed - posting.PostedAt > MiningTimeout
-            ? throw new EvmChainException("The transaction was posted, but is not mined.")
+        return isAtCeiling ? throw new EvmChainException(
+                $"The fee ceiling is reached: the transaction needs a gas price above {GatewaySettings.AnchoringMaxGasPrice.Key} ({_options.MaxGasPriceWei}).")
+            : _clock.Elapsed - posting.PostedAt > MiningTimeout || posting.PostedAt is null
+                ? throw new EvmChainException("The transaction was posted, but is not mined.")
             : Poll;
+    }
 
-        // Nodes accept a replacement only at a price that is at least 10% higher.
-        static BigInteger WithMargin(long number) => new BigInteger(number) * 5 / 4;
+    private async Task PostAsync(Posting posting, BigInteger price, CancellationToken stop)
+    {
+        var data = EvmChain.Hex(posting.Anchor.ToCode(Member.Genesis.Hash));
+        var gas = await _chain.CallAsync("eth_estimateGas", [new { from = View.Account, data }], EvmChain.Number, stop);
+        var signed = new LegacyTransactionSigner().SignTransaction(
+            _options.Key, new BigInteger(_options.ChainId), "", BigInteger.Zero, new BigInteger(posting.Nonce), price, GasPrice.WithMargin(gas), data);
+        try
+        {
+            await _chain.CallAsync("eth_sendRawTransaction", ["0x" + signed], _ => true, stop);
+        }
+        catch (EvmChainException error) when (error.Message.Contains("underpriced", StringComparison.OrdinalIgnoreCase))
+        {
+            (posting.Price, posting.IsUnderpriced) = (price, true);
+            throw;
+        }
+
+        (posting.Transaction, posting.Price, posting.PricedAt) = ("0x" + Sha3Keccack.Current.CalculateHashFromHex(signed), price, _clock.Elapsed);
+        posting.PostedAt ??= _clock.Elapsed;
+        View = View with { PendingTransaction = posting.Transaction };
     }
 
     /// <param name="IsPartial">Later blocks were already archived, but did not fit into the anchor.</param>
@@ -253,6 +307,11 @@ internal sealed partial class Anchorer : BackgroundService
         public string? Transaction { get; set; }
 
         public BigInteger Price { get; set; }
+
+        public TimeSpan PricedAt { get; set; }
+
+        /// <summary>The chain rejected <see cref="Price"/> as too low, for example because it holds a transaction from before a restart.</summary>
+        public bool IsUnderpriced { get; set; }
 
         public TimeSpan? PostedAt { get; set; }
 

@@ -6,7 +6,15 @@ using Quorate.Tendermint.Chain;
 namespace Quorate.Gateway.Anchoring;
 
 /// <summary>A request to the EVM chain failed. The message contains no part of the URL.</summary>
-internal sealed class EvmChainException(string message) : Exception(message);
+internal sealed class EvmChainException(string message, bool isRejection = false) : Exception(message)
+{
+    /// <summary>The endpoint responded with an error that other parameters may avoid.</summary>
+    public bool IsRejection => isRejection;
+}
+
+/// <summary>The log of one of the account's transactions.</summary>
+/// <param name="Mined">Null if the log is not an anchor of this cluster.</param>
+internal sealed record AccountLog(long Nonce, long Block, MinedAnchor? Mined);
 
 /// <summary>Reads an account's anchors from the JSON-RPC endpoint of an EVM chain, and sends other requests to it.</summary>
 internal sealed class EvmChain(Uri url, string account, Hash cluster) : IDisposable
@@ -14,7 +22,6 @@ internal sealed class EvmChain(Uri url, string account, Hash cluster) : IDisposa
     private const int TimeoutSeconds = 15;
     private const int MaxResponseBytes = 8 << 20;
     private const int MaxQuotedCharacters = 200;
-    private const int NoncesPerQuery = 256;
     private const int MaxNonce = 1_000_000;
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) })
@@ -35,33 +42,36 @@ internal sealed class EvmChain(Uri url, string account, Hash cluster) : IDisposa
     public async Task<(long Block, long Nonce)> HeadAsync(CancellationToken cancel)
     {
         var block = await CallAsync("eth_blockNumber", [], Number, cancel);
-        var nonce = await CallAsync("eth_getTransactionCount", [account, Hex(block)], Number, cancel);
+        var nonce = await NonceAsync(block, cancel);
         return nonce <= MaxNonce ? (block, nonce) : throw new EvmChainException($"The account has sent more than {MaxNonce} transactions. Use another key.");
     }
 
-    /// <summary>Returns anchors in the order of mining. A log's address derives from the sender and the nonce, so no other account can emit it.</summary>
-    /// <param name="newestOnly">Omits older anchors if that saves requests.</param>
-    public async Task<List<MinedAnchor>> AnchorsAsync((long Block, long Nonce) head, bool newestOnly, CancellationToken cancel)
-    {
-        var anchors = new List<MinedAnchor>();
-        for (var end = (int)head.Nonce; end > 0 && !(newestOnly && anchors.Count > 0); end -= NoncesPerQuery)
-        {
-            var addresses = Enumerable.Range(Math.Max(end - NoncesPerQuery, 0), Math.Min(end, NoncesPerQuery))
-                .Select(nonce => "0x" + ContractUtils.CalculateContractAddress(account, nonce)[^40..].ToLowerInvariant()).ToHashSet();
-            var topic = Hex(cluster.ToArray());
-            var filter = new { fromBlock = Hex(0), toBlock = Hex(head.Block), address = addresses, topics = new[] { topic } };
-            anchors.AddRange(await CallAsync<MinedAnchor[]>("eth_getLogs", [filter], logs =>
-            [
-                .. from log in logs.EnumerateArray()
-                   where addresses.Contains(Hex(Bytes(log.GetProperty("address")))) && Hex(Bytes(log.GetProperty("topics")[0])) == topic
-                   let anchor = Anchor.Decode(Bytes(log.GetProperty("data")))
-                   where anchor is not null
-                   let transaction = Hex(new Hash(Bytes(log.GetProperty("transactionHash"))).ToArray())
-                   select new MinedAnchor(anchor, transaction, Number(log.GetProperty("blockNumber")), Number(log.GetProperty("logIndex"))),
-            ], cancel));
-        }
+    public Task<long> NonceAsync(long block, CancellationToken cancel) => CallAsync("eth_getTransactionCount", [account, Hex(block)], Number, cancel);
 
-        return [.. anchors.OrderBy(mined => (mined.Block, mined.LogIndex))];
+    /// <inheritdoc cref="AnchorSearch.RunAsync"/>
+    public Task<AnchorHistory> AnchorsAsync((long Block, long Nonce) head, bool newestOnly, CancellationToken cancel) =>
+        new AnchorSearch(this, head, cancel).RunAsync(newestOnly);
+
+    /// <summary>Whether a transaction created a contract without code, as an anchor does. A created contract has the nonce 1 (EIP-161).</summary>
+    public async Task<bool> HasLogAsync(long nonce, long block, CancellationToken cancel) =>
+        await CallAsync("eth_getTransactionCount", [AddressOf(nonce), Hex(block)], Number, cancel) > 0
+        && await CallAsync("eth_getCode", [AddressOf(nonce), Hex(block)], Bytes, cancel) is [];
+
+    /// <summary>Includes the anchors of other clusters, so that those do not count as missing.</summary>
+    public Task<AccountLog[]> LogsAsync((long First, long Last) nonces, (long First, long Last) blocks, CancellationToken cancel)
+    {
+        var byAddress = Enumerable.Range((int)nonces.First, (int)(nonces.Last - nonces.First + 1)).ToDictionary(nonce => AddressOf(nonce));
+        var filter = new { fromBlock = Hex(blocks.First), toBlock = Hex(blocks.Last), address = byAddress.Keys };
+        return CallAsync<AccountLog[]>("eth_getLogs", [filter], logs =>
+        [
+            .. from log in logs.EnumerateArray()
+               let address = Hex(Bytes(log.GetProperty("address")))
+               let anchor = Anchor.Decode(Bytes(log.GetProperty("data")))
+               where byAddress.ContainsKey(address) && anchor is not null
+               let block = Number(log.GetProperty("blockNumber"))
+               let mined = new MinedAnchor(anchor, Hex(new Hash(Bytes(log.GetProperty("transactionHash"))).ToArray()), block)
+               select new AccountLog(byAddress[address], block, new Hash(Bytes(log.GetProperty("topics")[0])) == cluster ? mined : null),
+        ], cancel);
     }
 
     /// <exception cref="EvmChainException">The request failed, or <paramref name="read"/> cannot read its result.</exception>
@@ -74,9 +84,10 @@ internal sealed class EvmChain(Uri url, string account, Hash cluster) : IDisposa
             using var response = await _http.PostAsync(url, body, cancel);
             var reply = response.IsSuccessStatusCode
                 ? JsonElement.Parse(await response.Content.ReadAsByteArrayAsync(cancel))
-                : throw new EvmChainException($"The chain responded to {method} with HTTP status {(int)response.StatusCode}.");
+                : throw new EvmChainException(
+                    $"The chain responded to {method} with HTTP status {(int)response.StatusCode}.", (int)response.StatusCode is not (401 or 429));
             return reply.TryGetProperty("error", out var error) && error.ValueKind != JsonValueKind.Null
-                ? throw new EvmChainException($"The chain rejected {method}: {Redacted($"{error.GetProperty("message")}")}.")
+                ? throw new EvmChainException($"The chain rejected {method}: {Redacted($"{error.GetProperty("message")}")}.", isRejection: true)
                 : read(reply.GetProperty("result"));
         }
         catch (HttpRequestException error)
@@ -101,6 +112,9 @@ internal sealed class EvmChain(Uri url, string account, Hash cluster) : IDisposa
 
     private static string BasicCredential(Uri url) =>
         Convert.ToBase64String(Encoding.UTF8.GetBytes(Uri.UnescapeDataString(url.UserInfo.Contains(':') ? url.UserInfo : url.UserInfo + ":")));
+
+    /// <summary>The address of a created contract derives from the sender and the nonce, so no other account can emit its log.</summary>
+    private string AddressOf(long nonce) => "0x" + ContractUtils.CalculateContractAddress(account, nonce)[^40..].ToLowerInvariant();
 
     /// <summary>Providers put API keys into any part of the URL, and may quote them in errors.</summary>
     private string Redacted(string message)

@@ -19,24 +19,31 @@ internal sealed class AnchoringOptions(Uri url, long chainId, byte[] key, TimeSp
 
     public TimeSpan Interval => interval;
 
+    /// <summary>Null: no ceiling.</summary>
+    public long? MaxGasPriceWei { get; private init; }
+
+    public static Setting[] Settings => [.. Required, GatewaySettings.AnchoringInterval, GatewaySettings.AnchoringMaxGasPrice];
+
+    private static Setting[] Required => [GatewaySettings.AnchoringUrl, GatewaySettings.AnchoringChainId, GatewaySettings.AnchoringKeyFile];
+
     public static Uri? UrlOf(string? text) => Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https" ? url : null;
 
     /// <param name="errors">Receives a line for each problem, beginning with the key.</param>
     /// <returns>Null if anchoring is off, or if a setting is invalid.</returns>
     public static AnchoringOptions? Read(IConfiguration configuration, List<string> errors)
     {
-        Setting[] required = [GatewaySettings.AnchoringUrl, GatewaySettings.AnchoringChainId, GatewaySettings.AnchoringKeyFile];
-        if (required.Append(GatewaySettings.AnchoringInterval).FirstOrDefault(setting => setting.IsSet(configuration)) is not { } given)
+        if (Settings.FirstOrDefault(setting => setting.IsSet(configuration)) is not { } given)
         {
             return null;
         }
 
-        errors.AddRange(required.Where(setting => !setting.IsSet(configuration)).Select(setting => $"{setting.Key} is required with {given.Key}."));
+        errors.AddRange(Required.Where(setting => !setting.IsSet(configuration)).Select(setting => $"{setting.Key} is required with {given.Key}."));
         var (text, file) = (GatewaySettings.AnchoringUrl.Read(configuration, errors), GatewaySettings.AnchoringKeyFile.Read(configuration, errors));
         var (url, key, chainId) = (UrlOf(text), file == "" ? null : ReadKey(file, errors), GatewaySettings.AnchoringChainId.Find(configuration, errors));
         errors.AddRange(url is null && text != "" ? [$"{GatewaySettings.AnchoringUrl.Key} {UrlRule}."] : []);
         var interval = TimeSpan.FromMilliseconds(GatewaySettings.AnchoringInterval.Read(configuration, errors));
-        return url is null || key is null || chainId is null ? null : new(url, chainId.Value, key, interval);
+        var ceiling = GatewaySettings.AnchoringMaxGasPrice.Find(configuration, errors);
+        return url is null || key is null || chainId is null ? null : new(url, chainId.Value, key, interval) { MaxGasPriceWei = ceiling };
     }
 
     private static byte[]? ReadKey(string file, List<string> errors)

@@ -83,6 +83,8 @@ public static partial class CommandLine
           Anchoring:KeyFile               File with the private key of the account that posts and pays for anchors, as 64
                                           hexadecimal digits.
           Anchoring:Interval              Interval between anchors. 1s to 24h. Default: 1h
+          Anchoring:MaxGasPriceWei        Fee ceiling: the highest gas price that the gateway offers, in wei. Unset: no ceiling.
+                                          1 or more.
 
         Authentication:
           Auth:Mode                       None disables authentication, on loopback only. Default: Tokens

@@ -36,9 +36,7 @@ internal sealed record ConsortiumOptions(
         if (deployment.Mode != DeploymentMode.P2P)
         {
             Reject([.. OfOneMember, GatewaySettings.DiscoveryInterval, GatewaySettings.RetainedBytes], $"requires {Mode}.");
-            Reject(
-                [GatewaySettings.AnchoringUrl, GatewaySettings.AnchoringChainId, GatewaySettings.AnchoringKeyFile, GatewaySettings.AnchoringInterval],
-                $"requires {Mode}.");
+            Reject(AnchoringOptions.Settings, $"requires {Mode}.");
             Require(!hasKey && !hasGenesis, $"holds a cluster in Byzantine mode. Set {Mode}, or choose another directory.");
             return null;
         }

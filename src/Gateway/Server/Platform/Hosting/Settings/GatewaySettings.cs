@@ -133,6 +133,9 @@ internal static class GatewaySettings
 
     public static readonly NumberSetting AnchoringInterval = new("Anchoring:Interval", Milliseconds, 3_600_000, 1000, 86_400_000, "Interval between anchors.");
 
+    public static readonly NumberSetting AnchoringMaxGasPrice = new(
+        "Anchoring:MaxGasPriceWei", Count, null, 1, long.MaxValue, "Fee ceiling: the highest gas price that the gateway offers, in wei. Unset: no ceiling.");
+
     [Category("Authentication")]
     public static readonly TextSetting AuthMode = new(
         GatewayConfiguration.ModeKey, "Tokens", "`None` disables [authentication](../security/authentication.md), on loopback only.",
