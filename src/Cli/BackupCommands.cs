@@ -11,10 +11,15 @@ internal static partial class BackupCommands
     private static readonly Option<string> Data = new("--data")
         { Description = "The empty data directory of the node that bootstraps the restored cluster.", Required = true };
     private static readonly Option<bool> Offline = Flag<bool>("--offline", "Skip authorization by the running cluster. The data directory records this.");
+    private static readonly Option<string> MemberData = Flag<string>("--data", "Byzantine mode: back up this directory of a stopped member. Needs no quorum.");
+    private static readonly Option<string> MemberGenesis = Flag<string>("--genesis", "With --data, that member's genesis file.");
+    private static readonly Option<string> NewGenesis = Flag<string>(
+        "--genesis", "Byzantine mode: the file from 'quorate genesis create --from-backup'. --data is then a directory from 'quorate consortium init'.");
 
-    public static Command Backup() => new Command("backup", "Saves and verifies the whole state, including blobs.") { Place, Keep, Every }.Runs(RunBackupAsync);
+    public static Command Backup() =>
+        new Command("backup", "Saves and verifies the whole state, including blobs.") { Place, Keep, Every, MemberData, MemberGenesis }.Runs(RunBackupAsync);
 
     public static Command Restore() => new Command(
-        "restore", "Prepares one node's data directory from the newest backup. Other nodes start empty and join.") { Place, Data, Offline }
+        "restore", "Prepares one node's data directory from the newest backup. Other nodes start empty and join.") { Place, Data, Offline, NewGenesis }
         .Runs(RunRestoreAsync);
 }

@@ -18,6 +18,8 @@ internal static class ConsortiumCommands
     public static readonly Option<long?> Credit = Flag<long?>("--credit", "With proof of stake, the free credit of each member. Default: 0.");
     public static readonly Option<TimeSpan?> EvidencePeriod = Duration("--evidence-period", "How long conflicting votes can be punished. Default: 14d.");
     public static readonly Option<TimeSpan?> UnbondingPeriod = Duration("--unbonding-period", "How long unbonded credit stays locked. Default: 21d.");
+    public static readonly Option<string> FromBackup = Flag<string>(
+        "--from-backup", "Begin with the state, policies, quota and stake in this backup file. A member that keeps its name keeps what it owns.");
 
     private static readonly Argument<string> Name = Word("name", "The member's permanent name.");
     private static readonly Option<long?> Weight = Flag<long?>("--weight", "The voting weight. A new member has 1 by default. Not with proof of stake.");
@@ -46,7 +48,7 @@ internal static class ConsortiumCommands
     {
         new Command("create", "Writes a new genesis file, and prints its hash.")
         {
-            GenesisFile, ClusterName, Founders, Quota, ProofOfStake, Credit, EvidencePeriod, UnbondingPeriod,
+            GenesisFile, ClusterName, Founders, Quota, ProofOfStake, Credit, EvidencePeriod, UnbondingPeriod, FromBackup,
         }.Runs(OfflineCommands.CreateGenesisAsync),
         new Command("show", "Validates a genesis file, and prints its hash, members and policies.") { GenesisFile }.Runs(OfflineCommands.ShowGenesisAsync),
         new Command("fetch", "Prints a gateway's genesis file. Compare its hash with one from a source that you trust.")

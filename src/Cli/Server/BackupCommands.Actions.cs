@@ -14,6 +14,12 @@ internal static partial class BackupCommands
         }
 
         var (store, name) = Open(call.Get(Place));
+        if ((call.Get(MemberData) ?? call.Get(MemberGenesis)) is not null)
+        {
+            await BackUpMemberAsync(call, store, name ?? BackupStore.NewName());
+            return;
+        }
+
         if (call.Get(Every) is { TotalHours: >= 24 })
         {
             Call.Complain("By default, the backup_old alert fires after 24 hours. Use a shorter interval such as 12h, or raise the alert's limit.");
@@ -44,6 +50,12 @@ internal static partial class BackupCommands
         var (store, name) = Open(call.Get(Place));
         name ??= (await store.BackupsAsync(call.Stop)).FirstOrDefault() ?? throw new ExitException(Exit.NotFound, $"There is no backup in {call.Get(Place)}.");
         var directory = Path.GetFullPath(call.Get(Data)!);
+        if (call.Get(NewGenesis) is not null)
+        {
+            await store.ReadAsync(name, file => RestoreMemberAsync(call, file, name, directory), call.Stop);
+            return;
+        }
+
         RestoreCommand.RequireEmpty(directory);
         await store.ReadAsync(name, RestoreAsync, call.Stop);
 

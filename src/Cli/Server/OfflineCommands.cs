@@ -39,7 +39,7 @@ internal static class OfflineCommands
         var (stake, credit) = (StakeOf(call), call.Get(ConsortiumCommands.Credit) ?? 0);
         var members = call.Get(ConsortiumCommands.Founders)!.Select(MemberOf)
             .Select(member => stake is null ? member : member with { Weight = 1, Stake = member.Weight, Credit = credit });
-        var genesis = new Genesis(
+        var genesis = call.Get(ConsortiumCommands.FromBackup) is { } backup ? GenesisFrom(backup, call, [.. members]) : new Genesis(
             call.Get(ConsortiumCommands.ClusterName)!, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), members,
             quotaBytes: call.Get(ConsortiumCommands.Quota) ?? Genesis.DefaultQuotaBytes, format: FormatTable.Newest, stake: stake);
         await using (var file = PrivateFile.CreateNew(call.Get(ConsortiumCommands.GenesisFile), isPrivate: false))
@@ -59,6 +59,7 @@ internal static class OfflineCommands
         [
             ("hash", genesis.Hash), ("created", DateTimeOffset.FromUnixTimeMilliseconds(genesis.State.CreatedAtMs)),
             ("quota", $"{genesis.QuotaBytes} bytes"), ("format", genesis.Format), ("lease slack", $"{genesis.State.SlackMs} ms"),
+            ("backup", genesis.Backup?.Sha256),
             ("evidence period", genesis.Stake is null ? null : $"{genesis.Stake.EvidenceMs} ms"),
             ("unbonding period", genesis.Stake is null ? null : $"{genesis.Stake.UnbondingMs} ms"),
             .. genesis.Members.SelectMany(member => member.GatewayKeys.Select(key => ("gateway", (object?)$"{key} {member.Name}"))
@@ -90,7 +91,24 @@ internal static class OfflineCommands
         }
     }
 
-    private static Genesis ReadGenesis(string path) => Named(path, () => Genesis.Parse(SavedText.Read(path)));
+    public static Genesis ReadGenesis(string path) => Named(path, () => Genesis.Parse(SavedText.Read(path)));
+
+    private static Genesis GenesisFrom(string backup, Call call, GenesisMember[] members)
+    {
+        if (call.Get(ConsortiumCommands.ProofOfStake))
+        {
+            throw new ExitException(Exit.Usage, "--proof-of-stake cannot be combined with --from-backup, which takes any stake from the backup.");
+        }
+
+        var (genesis, removed) = MemberBackup.CreateGenesis(
+            backup, call.Get(ConsortiumCommands.ClusterName)!, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), members, call.Get(ConsortiumCommands.Quota));
+        if (removed.Length > 0)
+        {
+            Call.Complain($"The genesis removes these members of the backup: {string.Join(", ", removed)}.");
+        }
+
+        return genesis;
+    }
 
     private static T Named<T>(string source, Func<T> read)
     {

@@ -135,12 +135,12 @@ public class ConsortiumPagesTests : ConsoleContext
     }
 
     [Fact]
-    public void Backups_AreNotOffered()
+    public void Backups_AreRestoredIntoANewGenesis()
     {
         var page = Show<BackupsPage>("/backups", Healthy);
 
-        Eventually(page, () => Assert.Equal("Byzantine mode has no backups", Find(page, "headline").TextContent));
-        Assert.Empty(All(page, "backup-download").Concat(All(page, "backup-restore")));
+        Eventually(page, () => Assert.Contains("--from-backup", Find(page, "backup-restore").TextContent));
+        Assert.Single(All(page, "backup-download"));
     }
 
     [Fact]

@@ -28,7 +28,7 @@ public sealed class AllInOneTests(AllInOneTests.Cluster cluster) : IClassFixture
         Assert.All(
             [
                 await Api.PutAsync(Routes.Blob("b"), "1"), await Api.PostAsync(Routes.Members, """{"id":"n4"}"""), await Api.DeleteAsync(Routes.Member("m2")),
-                await Api.PostAsync(Routes.Election), await Api.GetAsync(Routes.Backup), await Api.PostAsync($"{Routes.Restores}/a", """{"to":"b"}"""),
+                await Api.PostAsync(Routes.Election), await Api.PostAsync($"{Routes.Restores}/a", """{"to":"b"}"""),
             ],
             answer => Assert.Contains("Byzantine mode", answer.Problem(HttpStatusCode.Conflict, ErrorCodes.NeedsNodes).Text));
     }

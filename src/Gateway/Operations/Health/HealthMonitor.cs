@@ -119,8 +119,10 @@ internal sealed class HealthMonitor(
             Known = Known,
             Systems = [.. systems.Others],
             Samples = sampler.Latest,
-            BackedUpAt = topology.Current.Consortium is not null ? null
-                : Backup.Last.Read(cluster).Values.FirstOrDefault()?.Value.At ?? cluster.Peek(state => Times.Of(state.Terms.All().FirstOrDefault()?.From)),
+
+            // In Byzantine mode, another member may take the backups, so the alert begins with this member's first one.
+            BackedUpAt = Backup.Last.Read(cluster).Values.FirstOrDefault()?.Value.At
+                ?? (topology.Current.Consortium is null ? cluster.Peek(state => Times.Of(state.Terms.All().FirstOrDefault()?.From)) : null),
             Certificates = certificates.Ends(),
             Archive = archive.Status,
             Channels = [.. channels.All.Where(channel => now - channel.RetryAt < HealthRules.Recently).Select(channel => channel.View)],

@@ -5,15 +5,15 @@ namespace Quorate.Gateway.Backups;
 
 internal static class BackupFeature
 {
-    private const string InConsortium = "It has no backups or restores: every member stores the whole state, and a new member copies it from the others.";
+    private const string InConsortium = "Restore its backup into a new genesis, with 'quorate genesis create --from-backup'.";
 
     public static IServiceCollection AddBackups(this IServiceCollection services) => services.AddRoutes(routes =>
     {
         routes.MapQuery(Routes.Backup, Backup.GetBackup).WithName("backup").WithTags("Members").Needs(AccessAreas.Everything).WithMetadata(new ActsOnRead())
-            .Produces<Stream>(StatusCodes.Status200OK, "application/octet-stream", "application/x-tar").NeedsNodes(null, InConsortium);
+            .Produces<Stream>(StatusCodes.Status200OK, "application/octet-stream", "application/x-tar");
         routes.MapOperation(HttpMethods.Post, Routes.BackupConfirmations, Backup.ConfirmBackup, ApiProblems.InvalidArgument, ApiProblems.NoQuorum)
             .WithTag("Members", "Backups and restores. The operations that add and remove nodes are under Cluster.")
-            .Needs(AccessAreas.Everything, AccessLevels.Read).NeedsNodes(null, InConsortium);
+            .Needs(AccessAreas.Everything, AccessLevels.Read);
         routes.MapOperation(HttpMethods.Post, Routes.Restores + "/{backup}", Restore, ApiProblems.InvalidArgument).WithTags("Members")
             .Needs(AccessAreas.Everything, AccessLevels.Manage, byName: false).NeedsNodes(null, InConsortium);
     });
