@@ -116,6 +116,13 @@ internal sealed class ReleasedData(string release, string dataSet = "cluster") :
                 members.Remove("to");
             }
 
+            // The status of an alert rule depends on what this process has measured so far.
+            if (members.ContainsKey("expression"))
+            {
+                members.Remove("status");
+                members.Remove("statusDetail");
+            }
+
             members.Select(member => member.Value).OfType<JsonNode>().ToList().ForEach(value => Stored(value));
         }
         else if (node is JsonArray items)
