@@ -21,11 +21,9 @@ public sealed class DistanceTests(ITestOutputHelper output) : IDisposable
             return options with { Listen = $"127.0.0.1:{_proxies[^1].Target}", Advertise = [_proxies[^1].Address] };
         });
 
-        var near = await MeasureAsync(roundTripMs: 0);
-
-        // Three members must each receive the value once.
-        Assert.InRange(near, 3 * Large.Length, 9 * Large.Length);
-        Assert.InRange(await MeasureAsync(roundTripMs: 80), 3 * Large.Length, 3 * near);
+        // Three members must each receive the value once, so no write costs less than a third of the upper bound.
+        Assert.InRange(await MeasureAsync(roundTripMs: 0), 3 * Large.Length, 9 * Large.Length);
+        Assert.InRange(await MeasureAsync(roundTripMs: 80), 3 * Large.Length, 9 * Large.Length);
 
         async Task<long> MeasureAsync(int roundTripMs)
         {

@@ -31,14 +31,15 @@ public sealed class OlderCopyTests
         _cluster.Nodes[3].IsVoting = false;
         _cluster.Advance(10);
         _cluster.Commit(submitter: 1, blocks);
-        _cluster.Drops = (_, to, message) => to == 0 && message is Vote;
+        _cluster.Nodes[2].IsVoting = false;
         _cluster.Commit(submitter: 1);
         Assert.Equal(blocks, _cluster.Blocks[1].Count);
 
-        _cluster.Drops = (_, _, _) => false;
         Restore(0);
         _cluster.Commit(submitter: 0);
-        _cluster.Advance(5000);
+        _cluster.Advance(3000);
+        _cluster.Nodes[2].IsVoting = true;
+        _cluster.Advance(3000);
 
         Assert.False(HasSignedTwice);
         Assert.Equal(blocks + 2, _cluster.Blocks[1].Count);
