@@ -15,6 +15,8 @@ NOTE = "Generated from docs/openapi.json by clients/generate.py. Do not edit."
 #: The ledger's amounts use all 64 bits. Its other integers, such as revisions and durations, are exact as a JavaScript number.
 LEDGER = re.compile("Ledger|PostTransfer")
 NOT_AMOUNTS = {"revision", "ttlMs"}
+#: For callers of routes that the clients have no methods for.
+RECORDS = ["ProduceRequest", "ProduceResponse", "ConsumeRecordsRequest", "ConsumedRecords", "AckRecordsRequest", "AckRecordsResponse", "TailMessage"]
 
 TYPESCRIPT = {
     "file": "typescript/src/api.ts", "head": f"// {NOTE}\n", "record": "\nexport interface {name} {{\n{members}}}\n",
@@ -81,7 +83,7 @@ def generate(language, names):
 for language in TYPESCRIPT, PYTHON:
     file = CLIENTS / language["file"]
     sources = "".join(source.read_text("utf-8") for source in file.parent.glob("*" + file.suffix) if source != file)
-    types = generate(language, re.findall(r"\bapi\.([A-Z]\w+)", sources))
+    types = generate(language, re.findall(r"\bapi\.([A-Z]\w+)", sources) + RECORDS)
     if "--check" not in sys.argv:
         file.write_text(types, "utf-8")
     elif file.read_text("utf-8") != types:

@@ -9,7 +9,8 @@ internal static class Outages
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(2 * LongPollMs);
 
     /// <summary>Whether asking again can help.</summary>
-    public static bool IsTransient(Exception error) => error is HttpRequestException or IOException or OperationCanceledException or QuorateException { Problem.Status: 429 or >= 500 };
+    public static bool IsTransient(Exception error) =>
+        error is HttpRequestException or IOException or OperationCanceledException or QuorateException { Problem.Status: 424 or 429 or >= 500 };
 
     /// <summary>Asks until there is an answer, with pauses that grow from 50 ms to 3 s. Only for what may be asked twice.</summary>
     public static async Task<T> OutlastAsync<T>(Func<CancellationToken, Task<T>> ask, CancellationToken cancellation, Action<Exception>? failed = null)

@@ -9,17 +9,24 @@ public sealed partial class QuorateClient
     private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(20);
 
     /// <summary>Follows a route of server-sent events, such as <see cref="Routes.WatchKeys"/>: a snapshot, then changes. Once it has begun it outlasts outages, and goes on where it was.</summary>
-    public async IAsyncEnumerable<LiveMessage> WatchAsync(string route, [EnumeratorCancellation] CancellationToken cancellation = default)
+    public IAsyncEnumerable<LiveMessage> WatchAsync(string route, CancellationToken cancellation = default) => ReadEventsAsync<LiveMessage, long?>(
+        null,
+        (version, message) => message.Kind == LiveKinds.Missed ? version : message.Version,
+        version => WithQuery(route, ("after", Text(version))),
+        cancellation);
+
+    /// <summary>Reads server-sent events, and reconnects at the position after the last one.</summary>
+    private async IAsyncEnumerable<T> ReadEventsAsync<T, TPosition>(
+        TPosition position, Func<TPosition, T, TPosition> advance, Func<TPosition, string> routeAt, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        long? version = null;
         for (var isFirst = true; ; isFirst = false)
         {
             using var response = await (isFirst ? ConnectAsync(cancellation) : Outages.OutlastAsync(ConnectAsync, cancellation));
             using var lines = new StreamReader(await response.Content.ReadAsStreamAsync(cancellation));
             while (await NextAsync(lines) is { } data)
             {
-                var message = JsonSerializer.Deserialize(data, ClientJson.Of<LiveMessage>())!;
-                version = message.Kind == LiveKinds.Missed ? version : message.Version;
+                var message = JsonSerializer.Deserialize(data, ClientJson.Of<T>())!;
+                position = advance(position, message);
                 yield return message;
             }
 
@@ -28,7 +35,7 @@ public sealed partial class QuorateClient
 
         async Task<HttpResponseMessage> ConnectAsync(CancellationToken cancel)
         {
-            using var request = Request(HttpMethod.Get, WithQuery(route, ("after", Text(version))));
+            using var request = Request(HttpMethod.Get, routeAt(position));
             return await AnswerAsync(request, cancel);
         }
 

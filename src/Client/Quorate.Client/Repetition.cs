@@ -14,6 +14,9 @@ internal readonly record struct Repetition(bool IsSafe, bool NeedsKey, bool IsRe
     /// <summary>They do no harm twice, and their keys would push others out of the cluster's memory.</summary>
     private static readonly string[] Renewals = ["renew", "extend", "keepalive"];
 
+    /// <summary>How long a gateway can wait for a broker, or for another gateway's attempt with the same key.</summary>
+    private static readonly TimeSpan BrokerWait = TimeSpan.FromSeconds(45);
+
     public static Repetition Of(HttpRequestMessage request)
     {
         var (url, isPost) = (request.RequestUri!, request.Method == HttpMethod.Post);
@@ -26,6 +29,11 @@ internal readonly record struct Repetition(bool IsSafe, bool NeedsKey, bool IsRe
         {
             // Sequence numbers and transfer ids make these writes happen once.
             return new(IsSafe: true, NeedsKey: false, IsRenewal: false, TimeSpan.Zero);
+        }
+
+        if ((request.Content as JsonContent)?.Value is (ProduceRequest or ConsumeRecordsRequest or AckRecordsRequest) and var records)
+        {
+            return new(IsSafe: true, NeedsKey: records is ProduceRequest, IsRenewal: false, BrokerWait + WaitOf((records as IWaitingRequest)?.WaitMs));
         }
 
         var isSafe = request.Content is null or JsonContent && !Acts.Any(IsBelow);

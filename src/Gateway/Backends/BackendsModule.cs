@@ -3,6 +3,7 @@ using Quorate.Gateway.Etcd;
 using Quorate.Gateway.Kafka;
 using Quorate.Gateway.Kafka.Worker;
 using Quorate.Gateway.Redis;
+using Quorate.Gateway.Streaming;
 using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway;
@@ -17,5 +18,6 @@ internal sealed class BackendsModule : GatewayModule
         .AddSingleton<IBackend, RedisBackend>()
         .AddSingleton<IBackend, KafkaBackend>()
         .AddSingleton<IBackend, EtcdBackend>()
-        .AddSystems();
+        .AddSystems()
+        .AddRecords();
 }

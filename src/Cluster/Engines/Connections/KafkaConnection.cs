@@ -10,6 +10,7 @@ public sealed class KafkaConnection : IDisposable
     private const int MaxMessageBytes = 100 << 20;
 
     private readonly ConnectionString _address;
+    private readonly ProducerConfig _producing;
     private readonly Lazy<IAdminClient> _admin;
     private volatile Error? _lastError;
     private volatile bool _hasResponded;
@@ -19,7 +20,7 @@ public sealed class KafkaConnection : IDisposable
     public KafkaConnection(ConnectionString address, bool createsTopics = false)
     {
         _address = address;
-        var settings = new ProducerConfig(Settings())
+        var settings = _producing = new ProducerConfig(Settings())
         {
             Acks = Acks.All,
             LingerMs = 0,
@@ -127,6 +128,15 @@ public sealed class KafkaConnection : IDisposable
         FetchQueueBackoffMs = 10,
         MaxPartitionFetchBytes = aheadKiB << 10,
         QueuedMaxMessagesKbytes = aheadKiB,
+    }).SetLogHandler((_, _) => { }).SetErrorHandler((_, error) => Note(error)).Build();
+
+    /// <summary>Creates a producer whose own retries neither duplicate nor reorder records. An old broker cannot ensure that, so it gets no retries.</summary>
+    public IProducer<byte[]?, byte[]?> CreateOrderedProducer() => new ProducerBuilder<byte[]?, byte[]?>(new ProducerConfig(_producing.ToDictionary())
+    {
+        EnableIdempotence = !IsOld,
+        MessageSendMaxRetries = IsOld ? 0 : null,
+        LingerMs = 1,
+        DeliveryReportFields = "status",
     }).SetLogHandler((_, _) => { }).SetErrorHandler((_, error) => Note(error)).Build();
 
     public void Dispose()

@@ -9,7 +9,7 @@ internal sealed class KafkaBackend(KafkaSupervisor supervisor) : IBackend
 {
     public string Kind => ConnectionString.Kafka;
 
-    public IReadOnlyList<string> Allowable => KafkaActions.Supported;
+    public IReadOnlyList<string> Allowable => [.. KafkaActions.Supported, .. KafkaRecordLog.Supported];
 
     public AttachedSystem Open(ConnectionString address, Budget budget)
     {
@@ -21,6 +21,7 @@ internal sealed class KafkaBackend(KafkaSupervisor supervisor) : IBackend
             new KafkaMonitor(topics, new(kafka), new(kafka, groups, address.List("groups")), new(kafka, topics)),
             new KafkaInspector(topics),
             new KafkaActions(kafka, topics, groups, checks, new(kafka, budget, topics, groups, checks)),
+            new KafkaRecordLog(kafka),
             kafka);
     }
 }

@@ -1,3 +1,5 @@
+using Quorate.Gateway.Adapters;
+
 namespace Quorate.Gateway.Systems;
 
 internal static class SystemProblems
@@ -8,4 +10,17 @@ internal static class SystemProblems
     public static readonly ProblemKind NotAllowed = new(ErrorCodes.ActionNotAllowed, StatusCodes.Status409Conflict, "The action is not allowed for this system");
 
     public static RefusedRequestException Of(SystemGap gap) => new(new ProblemResult(Unavailable, $"{gap.Request} {(gap.IsDenied ? "is denied" : "failed")}: {gap.Why}"));
+
+    /// <summary>Converts a failure of the system to its error response.</summary>
+    public static async Task<T> OrRefusedAsync<T>(Task<T> call)
+    {
+        try
+        {
+            return await call;
+        }
+        catch (SystemFailure failure)
+        {
+            throw Of(failure.Gap);
+        }
+    }
 }

@@ -37,7 +37,9 @@ internal static class SystemUseEndpoints
         looks.MapOperation(HttpMethods.Get, "/slowlog/{member}", ListSlowCommands, [.. Problems, ApiProblems.NotFound]);
         looks.MapOperation(HttpMethods.Get, "/clients/{member}", ListSystemClients, [.. Problems, ApiProblems.NotFound]);
         system.MapOperation(HttpMethods.Post, "/previews/{action}/{target}", PreviewSystemAction, [.. Problems, SystemProblems.NotAllowed, Plan.Refused]);
-        system.MapOperation(HttpMethods.Post, "/actions/{action}/{target}", ActOnSystem, [.. Problems, SystemProblems.NotAllowed, Plan.Refused]).Needs(AccessAreas.Systems, AccessLevels.Manage);
+        system.MapOperation(HttpMethods.Post, "/actions/{action}/{target}", ActOnSystem,
+            [.. Problems, .. IdempotentWrite.Problems, SystemProblems.NotAllowed, Plan.Refused])
+            .WithMetadata(WriteHeaders.Docs[0]).Needs(AccessAreas.Systems, AccessLevels.Manage);
     }
 
     /// <summary>
@@ -66,20 +68,40 @@ internal static class SystemUseEndpoints
     /// Executes a previewed action in an external system and returns the changes. Fails if the previewed state has changed. Requires an <c>X-Reason</c> header,
     /// and is recorded in the audit log.
     /// </summary>
-    private static Task<Ok<SystemPreview>> ActOnSystem(
+    private static async Task<Ok<SystemPreview>> ActOnSystem(
         SegmentName name, SegmentName action, SegmentName target, SystemActionRequest request, ReasonHeader reason, SystemSet systems, HttpContext context)
     {
         var watch = systems.Require(name.Value);
         RequireAllowed(watch, action.Value);
         Require(reason.Value is not null, Headers.Reason, "is required for this action");
         Require(request.Preview is not null, "preview", "is required: request a preview first, and send its id");
-        return PlanAsync(systems, watch, action.Value, target.Value, request, context);
+        if (action.Value != SystemActions.Publish)
+        {
+            // The other actions change the previewed state, so a retry cannot apply them twice.
+            return await PlanAsync(systems, watch, action.Value, target.Value, request, context);
+        }
+
+        var outcome = await IdempotentWrite.RunAsync<Published>(context, [name.Value, target.Value, request], _ => PublishAsync(), _ => true);
+        return outcome.Done is { } done ? TypedResults.Ok(done) : throw new RefusedRequestException(new(SystemProblems.Unavailable, outcome.Error!));
+
+        async Task<Published> PublishAsync()
+        {
+            var isSent = false;
+            try
+            {
+                return new((await PlanAsync(systems, watch, action.Value, target.Value, request, context, applying: () => isSent = true)).Value, null);
+            }
+            catch (RefusedRequestException failure) when (isSent && failure.Problem.Kind == SystemProblems.Unavailable)
+            {
+                return new(null, failure.Message);
+            }
+        }
     }
 
     private static Task<Ok<SystemEntries>> LookAsync(SystemWatch watch, string what, SegmentName target, HttpContext context) => watch.UseAsync(
         async system =>
         {
-            RequireForOwnTopics(watch, AccessLevels.Read, context, target.Value);
+            RequireForOwnTopics(watch, AccessLevels.Read, context.RequestServices, context.Rights(), target.Value);
             var position = context.Request.Query["position"].ToString() is { Length: > 0 } given ? given : null;
             var inspection = new Inspection(what, target.Value, position, QueryFilters.Time(context, "from"), QueryFilters.Text(context, "text"), PageQuery.Read(context).Limit);
             var found = await (system.Find<ISystemInspector>() ?? throw inspection.NotHere()).InspectAsync(inspection);
@@ -90,10 +112,10 @@ internal static class SystemUseEndpoints
 
     /// <summary>With a preview in the request the plan is carried out.</summary>
     private static Task<Ok<SystemPreview>> PlanAsync(
-        SystemSet systems, SystemWatch watch, string action, string target, SystemActionRequest request, HttpContext context)
+        SystemSet systems, SystemWatch watch, string action, string target, SystemActionRequest request, HttpContext context, Action? applying = null)
     {
         RequireAllowed(watch, action);
-        RequireForOwnTopics(watch, AccessLevels.Manage, context, target, request.To);
+        RequireForOwnTopics(watch, AccessLevels.Manage, context.RequestServices, context.Rights(), target, request.To);
         Require(request.Count is null or (>= 1 and <= Plan.MaxCount), "count", $"must be 1 to {Plan.MaxCount}");
         Require(action != SystemActions.Publish || request.Value is not null, "value", "is required");
         Require(action != SystemActions.Replay || Names.Require("to", request.To) != target, "to", "must differ from the source of the messages");
@@ -105,6 +127,7 @@ internal static class SystemUseEndpoints
                 var id = Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes<object[]>([watch.View.Address, action, target, request with { Preview = null }, plan.Seen])), 0, 12);
                 if (request.Preview is { } previewed)
                 {
+                    applying?.Invoke();
                     await (previewed == id ? plan.Apply() : throw Plan.Refuse(
                         "The state has changed since the preview, or the preview was for another request. Nothing was changed. Request a new preview."));
                     watch.Refresh();
@@ -117,13 +140,13 @@ internal static class SystemUseEndpoints
 
     /// <summary>The topics that hold a cluster's log, or carry changes between regions, tell and change everything. By their names alone: a broker has many.</summary>
     /// <exception cref="RefusedRequestException">One of the names is such a topic, and the caller may not do so with everything.</exception>
-    private static void RequireForOwnTopics(SystemWatch watch, string level, HttpContext context, params string?[] names)
+    public static void RequireForOwnTopics(SystemWatch watch, string level, IServiceProvider services, Rights rights, params string?[] names)
     {
-        var regions = context.RequestServices.GetRequiredService<RegionSet>();
+        var regions = services.GetRequiredService<RegionSet>();
         var own = regions.First.Options.Log is { Kind: ConnectionString.Kafka } log ? KafkaEngine.TopicsOf(log) : [];
         if (watch.View.Kind == ConnectionString.Kafka && own.Append(regions.Options.Topic?.Path).OfType<string>().Any(names.Contains))
         {
-            context.Rights().Require(AccessAreas.Everything, level, null);
+            rights.Require(AccessAreas.Everything, level, null);
         }
     }
 
@@ -144,4 +167,7 @@ internal static class SystemUseEndpoints
             throw new InvalidArgumentException(field, $"'{field}' {otherwise}.");
         }
     }
+
+    /// <param name="Error">A failure after the message was sent. It is final, because the message may have been written.</param>
+    private sealed record Published(SystemPreview? Done, string? Error);
 }

@@ -57,10 +57,14 @@ internal sealed class SystemWatch : IAsyncDisposable
         _budget = new Budget(_stop.Token);
         _open = open;
         var none = new Dictionary<string, int>();
-        Picture = new(new SystemView(name, kind, address, SystemFreshness.Connecting, ReadAt: null, Gaps: [], actions, isKept, none, none, Commands: 0), Array.Empty<SystemRow>().ToLookup(_ => ""));
+        var capabilities = actions.Except(SystemActions.All).ToList();
+        var view = new SystemView(name, kind, address, SystemFreshness.Connecting, null, [], [.. actions.Except(capabilities)], isKept, none, none, 0);
+        Picture = new(view with { Capabilities = capabilities is [] ? null : capabilities }, Array.Empty<SystemRow>().ToLookup(_ => ""));
     }
 
     public SystemPicture Picture { get; private set; }
+
+    public CancellationToken Stopping => _stop.Token;
 
     public SystemView View => Picture.View;
 

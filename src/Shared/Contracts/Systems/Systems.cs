@@ -48,6 +48,10 @@ public sealed record SystemView(
     /// <summary>Name and kind of our own cluster.</summary>
     public const string Own = "quorate";
 
+    /// <summary>The data operations that its connection string allows, such as <c>produce</c>. Absent if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Capabilities { get; init; }
+
     /// <summary>The region that monitors the system. Absent if there is only one region.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Region { get; init; }

@@ -97,6 +97,9 @@ public sealed partial class MisspellingTests(ClusterFixture cluster)
         string[] notFilters =
         [
             "interval", "region", "cursor", "position", "waitMs", "format", "width", "list", "blobs", "follower", "missingChunks", "forMs", "record", "local",
+
+            // These select only the records of a tail. Callers of 0.2.0 may send them to other operations.
+            "header", "field", "partition",
         ];
         var deletion = Operations.Single(operation => operation.Name == "DELETE /api/v1/queues/{name}");
         foreach (var filter in Operations.SelectMany(ParametersOf).Distinct().Except(notFilters))

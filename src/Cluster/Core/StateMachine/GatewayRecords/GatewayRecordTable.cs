@@ -34,6 +34,12 @@ public sealed class GatewayRecordTable : StateTable
             (ref reader) => new GatewayRecordPut(reader.String(), reader.OwnedBytes(), reader.VarInt()),
             (writer, put) => writer.String(put.Name).Json(put.Value.Span).VarInt(put.Expected),
             since: 5);
+        commands.Add(
+            178,
+            (ref reader) => new GatewayMemo(reader.OwnedBytes(), reader.Bytes().ToArray()),
+            (writer, memo) => writer.Bytes(memo.Request.Span).Bytes(writer.IsCanonical ? [] : memo.Value.Span),
+            since: 8);
+        results.Add(178, (ref reader) => new GatewayMemoized(reader.Bytes().ToArray()), (writer, memo) => writer.Bytes(memo.Value.Span));
         results.Add(250, (ref reader) => new GatewayRecordRefused(reader.Bool()), (writer, refused) => writer.Bool(refused.IsFull));
     };
 

@@ -11,7 +11,7 @@ namespace Quorate.Gateway.Http;
 
 /// <summary>What one event of a stream carries.</summary>
 /// <param name="Id">What a client that was cut off sends as <c>Last-Event-ID</c>; null: it goes on from the event before.</param>
-internal readonly record struct StreamEvent<T>(long? Id, T Data);
+internal readonly record struct StreamEvent<T>(IConvertible? Id, T Data);
 
 /// <summary>
 /// Server-sent events (HTML, §9.2), each with its data as one line of JSON. The framework's own result writes no comments: here one is sent after every
@@ -25,6 +25,9 @@ internal sealed class EventStream<T>(IAsyncEnumerable<StreamEvent<T>> events) : 
     private static readonly byte[] Retry = "retry: 1000\n\n"u8.ToArray();
 
     private static readonly byte[] Comment = ":\n\n"u8.ToArray();
+
+    /// <summary>Whether the response starts with the first event, so that a failure before it gets its own status.</summary>
+    public bool AwaitsFirstEvent { get; init; }
 
     public static void PopulateMetadata(MethodInfo method, EndpointBuilder builder) =>
         builder.Metadata.Add(new ProducesResponseTypeMetadata(StatusCodes.Status200OK, typeof(T), [MediaType]));
@@ -55,8 +58,13 @@ internal sealed class EventStream<T>(IAsyncEnumerable<StreamEvent<T>> events) : 
 
     private async Task SendAsync(PipeWriter body, TimeProvider time, CancellationToken end)
     {
-        await body.WriteAsync(Retry, end);
         await using var each = events.GetAsyncEnumerator(end);
+        if (AwaitsFirstEvent && await each.MoveNextAsync())
+        {
+            Write(body, each.Current);
+        }
+
+        await body.WriteAsync(Retry, end);
         while (true)
         {
             var next = each.MoveNextAsync().AsTask();

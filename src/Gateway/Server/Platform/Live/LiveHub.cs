@@ -37,14 +37,7 @@ public sealed class LiveHub(RegionSet regions, RegionServices services, IService
             throw new HubException($"A subscription can have at most {MaxTopics} topics.");
         }
 
-        var request = Context.GetHttpContext()!;
-        var (caller, rights) = (request.Caller(), request.Rights());
-        if (caller is not null && gateway.GetRequiredService<RequestLimits>().Asked(caller) is not null)
-        {
-            throw Refusal(caller, ErrorCodes.Overloaded, "", "Your account has exceeded its request rate limit.");
-        }
-
-        var own = services.Of(regions.Require(request.Request.Query[RegionSet.Parameter]));
+        var (caller, rights, own) = Admit();
         var all = own.GetRequiredService<LiveTopics>();
         var names = topics.Distinct(StringComparer.Ordinal).ToList();
         if (names.Find(name => !all.Exists(name)) is { } unknown)
@@ -63,6 +56,49 @@ public sealed class LiveHub(RegionSet regions, RegionServices services, IService
         return FollowAsync(messages, caller, gateway.GetRequiredService<AccessDirectory>());
     }
 
+    /// <summary>Streams the records of a topic in an attached system until the caller cancels. It commits nothing.</summary>
+    /// <exception cref="HubException">The request is not valid or not allowed, or a limit is reached.</exception>
+    public IAsyncEnumerable<TailMessage> Tail(string system, string topic, TailOptions? options, CancellationToken cancel)
+    {
+        var (caller, rights, own) = Admit();
+        return FollowAsync(ReadAsync(), caller, gateway.GetRequiredService<AccessDirectory>());
+
+        async IAsyncEnumerable<TailMessage> ReadAsync()
+        {
+            IAsyncEnumerator<TailMessage> messages;
+            try
+            {
+                messages = own.GetRequiredService<IRecordTails>()
+                    .Tail(Names.Require("system", system), Names.Require("topic", topic), options ?? new(), rights, cancel).GetAsyncEnumerator(cancel);
+                await messages.MoveNextAsync();
+            }
+            catch (BadHttpRequestException error)
+            {
+                throw error.StatusCode == StatusCodes.Status403Forbidden
+                    ? Refusal(caller!, ErrorCodes.Forbidden, $"{system}/{topic}", error.Message)
+                    : new HubException(error.Message);
+            }
+
+            await using (messages)
+            {
+                do
+                {
+                    yield return messages.Current;
+                }
+                while (await messages.MoveNextAsync());
+            }
+        }
+    }
+
+    private (Caller? Caller, Rights Rights, IServiceProvider Region) Admit()
+    {
+        var request = Context.GetHttpContext()!;
+        var caller = request.Caller();
+        return caller is not null && gateway.GetRequiredService<RequestLimits>().Asked(caller) is not null
+            ? throw Refusal(caller, ErrorCodes.Overloaded, "", "Your account has exceeded its request rate limit.")
+            : (caller, request.Rights(), services.Of(regions.Require(request.Request.Query[RegionSet.Parameter])));
+    }
+
     private HubException Refusal(Caller caller, string code, string topics, string message)
     {
         var context = new AuditContext(caller.Account, caller.SignedIn.Credential, caller.AddressIn(Context.GetHttpContext()!), "", AccessLevels.Read, Guarded.Subscribe, topics);
@@ -71,7 +107,7 @@ public sealed class LiveHub(RegionSet regions, RegionServices services, IService
     }
 
     /// <summary>Ends with the rights that it began with. Between the requests of a long poll nobody else looks.</summary>
-    private async IAsyncEnumerable<LiveMessage> FollowAsync(IAsyncEnumerable<LiveMessage> messages, Caller? caller, AccessDirectory directory)
+    private async IAsyncEnumerable<T> FollowAsync<T>(IAsyncEnumerable<T> messages, Caller? caller, AccessDirectory directory)
     {
         if (!Room.Wait(0))
         {

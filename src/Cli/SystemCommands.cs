@@ -1,0 +1,129 @@
+using System.Text.Json.Nodes;
+using static Quorate.Cli.Syntax;
+
+namespace Quorate.Cli;
+
+/// <summary>Attached systems and their records.</summary>
+internal static class SystemCommands
+{
+    private const int BatchRecords = 100;
+    private const int PollMs = 20_000;
+
+    private static readonly Argument<string> Name = Word("system", "The name of the attached system.");
+    private static readonly Argument<string> Topic = Word("topic", "The topic.");
+    private static readonly Argument<string> Value = Word(
+        "value", "The value, stored exactly as written. Default: one record for each line of standard input that is not empty.", isOptional: true);
+    private static readonly Option<string> Key = Flag<string>("--key", "The key of the records.");
+    private static readonly Option<int?> Partition = Flag<int?>("--partition", "The partition of the records.");
+    private static readonly Option<string[]> NewHeaders = Flag<string[]>("--header", "A header, as name=value. Can be repeated.");
+    private static readonly Option<bool> Base64 = Flag<bool>("--base64", "The value is bytes in base64.");
+    private static readonly Option<bool> Tombstone = Flag<bool>("--tombstone", "Write one record without a value. Requires --key.");
+    private static readonly Option<string> Group = new("--group") { Description = "The consumer group.", Required = true };
+    private static readonly Option<uint?> Count = Flag<uint?>("--count", "Stop after this many records. Default: run until interrupted.");
+    private static readonly Option<string> Position = Flag<string>("--position", "latest (default), earliest, an offset, or a position such as 0:17,1:4.");
+    private static readonly Option<DateTimeOffset?> From = Flag<DateTimeOffset?>("--from", "Start at this time, such as 2026-05-01T12:30:00Z.");
+    private static readonly Option<string> Header = Flag<string>("--header", "Only records with this header: name or name=value.");
+    private static readonly Option<string> Field = Flag<string>("--field", "Only records with this JSON field: customer.id or customer.id=7.");
+    private static readonly Option<string> Text = Flag<string>("--text", "Only records that contain this string, ignoring case.");
+
+    public static Command Create() => new("system", "Lists attached systems, and writes and reads their records.")
+    {
+        new Command("list", "Lists the systems, their state, and what each allows.").Runs(ListAsync),
+        new Command("produce", "Writes records, and prints their positions.") { Name, Topic, Value, Key, NewHeaders, Partition, Base64, Tombstone }
+            .Runs(ProduceAsync),
+        new Command("consume", "Prints the records of a consumer group, and acknowledges each printed batch.") { Name, Topic, Group, Count }.Runs(ConsumeAsync),
+        new Command("tail", "Prints records as they arrive. Commits nothing.") { Name, Topic, Position, From, Key, Header, Field, Text, Partition, Count }
+            .Runs(TailAsync),
+    };
+
+    private static async Task ListAsync(Call call)
+    {
+        var systems = await call.Client.ListSystemsAsync(call.Stop);
+        call.PrintTable(systems, ["NAME", "KIND", "STATE", "ADDRESS", "ALLOWS"], systems.Items.Select(system =>
+            new object?[] { system.Name, system.Kind, system.Freshness, system.Address, string.Join(',', system.Actions.Concat(system.Capabilities ?? [])) }));
+    }
+
+    private static async Task ProduceAsync(Call call)
+    {
+        if (call.Get(Tombstone) && (call.Get(Value) is not null || call.Get(Key) is null))
+        {
+            throw new ExitException(Exit.Usage, "--tombstone takes a --key and no value.");
+        }
+
+        var headers = Array.ConvertAll(call.Get(NewHeaders) ?? [], header => header.Split('=', 2) is [[_, ..] name, var text]
+            ? new RawRecordHeader(name, Convert.ToBase64String(System.Text.Encoding.UTF8.GetBytes(text)))
+            : throw new ExitException(Exit.Usage, $"--header must be name=value, but is '{header}'."));
+        var isSingle = call.Get(Tombstone) || call.Get(Value) is not (null or "-");
+        IEnumerable<string?> values = isSingle ? new[] { call.Get(Value) } : StandardStreams.Lines().Where(line => line.Length > 0);
+        var (each, written) = (values.GetEnumerator(), 0L);
+        try
+        {
+            while (await Task.Run(each.MoveNext).WaitAsync(call.Stop))
+            {
+                var record = new NewRecord(
+                    JsonOf(each.Current), JsonOf(call.Get(Key)), call.Get(Base64) ? RecordEncodings.Base64 : null,
+                    RawHeaders: headers, Partition: call.Get(Partition));
+                var result = (await call.Client.ProduceRecordsAsync(call.Get(Name), call.Get(Topic), [record], null, call.Reason, call.Stop)).Results[0];
+                var position = result.Position
+                    ?? throw new ExitException(Exit.Failed, $"The record {(result.MayBeWritten ? "may not have been" : "was not")} written: {result.Error}");
+                written++;
+                call.Print(result, position);
+            }
+        }
+        catch (Exception error) when (!isSingle && ExitException.CodeOf(error) is { } code)
+        {
+            throw new ExitException(code, $"{error.Message.TrimEnd('.')}. Stopped at this point; records written: {written}.");
+        }
+    }
+
+    private static async Task ConsumeAsync(Call call)
+    {
+        for (var left = call.Get(Count) ?? long.MaxValue; left > 0;)
+        {
+            var request = new ConsumeRecordsRequest(call.Get(Group)!, (int)Math.Min(left, BatchRecords), PollMs);
+            var batch = await call.Client.ConsumeRecordsAsync(call.Get(Name), call.Get(Topic), request, call.Stop);
+            left -= Print(call, batch.Records, batch.Missed, batch.Warning, left);
+            if (batch.Receipt is { } receipt)
+            {
+                await (Signals.IsOutputClosed()
+                    ? throw new ExitException(Exit.Failed, "Standard output was closed. The last batch will be delivered again.")
+                    : call.Client.AckRecordsAsync(call.Get(Name), call.Get(Topic), receipt));
+            }
+        }
+    }
+
+    private static async Task TailAsync(Call call)
+    {
+        var left = call.Get(Count) ?? long.MaxValue;
+        var start = new TailOptions(call.Get(Position), call.Get(From), call.Get(Key), call.Get(Header), call.Get(Field), call.Get(Text), call.Get(Partition));
+        await foreach (var message in call.Client.TailRecordsAsync(call.Get(Name), call.Get(Topic), start, call.Stop))
+        {
+            if ((left -= Print(call, message.Records, message.Missed, message.Warning, left)) == 0)
+            {
+                return;
+            }
+        }
+    }
+
+    /// <returns>The number of printed records.</returns>
+    private static int Print(Call call, IReadOnlyList<SystemRecord> records, IReadOnlyList<MissedRecords> missed, string? warning, long max)
+    {
+        foreach (var notice in missed.Select(range => $"Skipped from {range.From} to {range.To} ({range.Cause}).").Append(warning).OfType<string>())
+        {
+            Call.Complain(notice);
+        }
+
+        var count = (int)Math.Min(records.Count, max);
+        foreach (var record in records.Take(count))
+        {
+            call.PrintRow(record, record.Position, TextOf(record.Key, record.KeyEncoding), TextOf(record.Value, record.Encoding) ?? "(tombstone)");
+        }
+
+        return count;
+    }
+
+    private static string? TextOf(JsonElement? value, string? encoding) =>
+        value is null ? null : (encoding == RecordEncodings.Base64 ? "base64:" : "") + Call.TextOf(value);
+
+    private static JsonElement JsonOf(string? text) => JsonElement.Parse(JsonValue.Create(text)?.ToJsonString() ?? "null");
+}

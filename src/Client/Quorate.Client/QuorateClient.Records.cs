@@ -1,0 +1,40 @@
+namespace Quorate.Client;
+
+public sealed partial class QuorateClient
+{
+    /// <summary>Writes records to a topic of an attached system. Check <see cref="ProduceResponse.Failed"/>: each record succeeds or fails by itself.</summary>
+    /// <param name="idempotencyKey">A later call with the same key and records sends only the records that were certainly not written.</param>
+    /// <exception cref="QuorateException"><c>action_not_allowed</c> without <c>allow=produce</c>; <c>not_found</c> if the topic does not exist.</exception>
+    public Task<ProduceResponse> ProduceRecordsAsync(
+        string system, string topic, IReadOnlyList<NewRecord> records, string? idempotencyKey = null, string? reason = null,
+        CancellationToken cancellation = default)
+    {
+        var request = Request(HttpMethod.Post, Routes.OfSystem(system, "records", topic), new ProduceRequest(records), reason);
+        if (idempotencyKey is not null)
+        {
+            request.Headers.Add(Headers.IdempotencyKey, idempotencyKey);
+        }
+
+        return SendAsync<ProduceResponse>(request, cancellation);
+    }
+
+    /// <summary>Returns the next batch for a consumer group. It is delivered again unless <see cref="AckRecordsAsync"/> is called in time.</summary>
+    /// <exception cref="QuorateException"><c>action_refused</c> if the group has other members.</exception>
+    public Task<ConsumedRecords> ConsumeRecordsAsync(string system, string topic, ConsumeRecordsRequest request, CancellationToken cancellation = default) =>
+        PostAsync<ConsumedRecords>(Routes.OfSystem(system, "records", topic, "consume"), request, cancellation);
+
+    /// <summary>Commits the group's offsets after a batch.</summary>
+    /// <exception cref="QuorateException"><c>stale_receipt</c> if the batch has expired, or the offsets have changed.</exception>
+    public Task<AckRecordsResponse> AckRecordsAsync(string system, string topic, string receipt, CancellationToken cancellation = default) =>
+        PostAsync<AckRecordsResponse>(Routes.OfSystem(system, "records", topic, "ack"), new AckRecordsRequest(receipt), cancellation);
+
+    /// <summary>Streams the records of a topic without committing offsets. After an outage, it resumes at the last position.</summary>
+    public IAsyncEnumerable<TailMessage> TailRecordsAsync(string system, string topic, TailOptions? options = null, CancellationToken cancellation = default) =>
+        ReadEventsAsync<TailMessage, TailOptions>(
+            options ?? new(),
+            (start, message) => start with { Position = message.Position, From = null },
+            start => WithQuery(
+                Routes.OfSystem(system, "records", topic, "tail"), ("position", start.Position), ("from", start.From?.ToString("O")), ("key", start.Key),
+                ("header", start.Header), ("field", start.Field), ("text", start.Text), ("partition", Text(start.Partition))),
+            cancellation);
+}

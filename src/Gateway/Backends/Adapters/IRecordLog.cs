@@ -1,0 +1,59 @@
+namespace Quorate.Gateway.Adapters;
+
+/// <summary>Writes and reads the records of topics. Calls can overlap. A map of offsets is keyed by partition, and holds the next offset to read.</summary>
+internal interface IRecordLog
+{
+    /// <summary>As an offset: the oldest retained record.</summary>
+    const long Oldest = -2;
+
+    /// <returns>Null if the topic does not exist.</returns>
+    Task<TopicLayout?> DescribeAsync(string topic);
+
+    /// <summary>Returns after the system has acknowledged or rejected every record.</summary>
+    Task<ProduceResult[]> ProduceAsync(string topic, RawRecord[] records);
+
+    /// <param name="time">Null for the ends of the partitions.</param>
+    Task<Dictionary<int, long>> OffsetsAsync(string topic, int[] partitions, DateTimeOffset? time);
+
+    Task<RecordBatch> FetchAsync(FetchRequest request);
+}
+
+/// <summary>The committed offsets of consumer groups.</summary>
+internal interface IGroupOffsets
+{
+    /// <summary>Whether consumers outside Quorate are members of the group.</summary>
+    Task<bool> HasMembersAsync(string group);
+
+    /// <returns><see cref="IRecordLog.Oldest"/> for a partition without a commit.</returns>
+    Task<Dictionary<int, long>> CommittedAsync(string group, string topic, int[] partitions);
+
+    /// <summary>Commits without joining the group, so the system rejects the commit if the group has members.</summary>
+    Task CommitAsync(string group, string topic, Dictionary<int, long> offsets);
+}
+
+/// <param name="Offline">The partitions without a leader.</param>
+internal sealed record TopicLayout(int[] Partitions, int[] Offline)
+{
+    public string? Warning => Offline.Length == 0 ? null : $"These partitions have no leader and cannot be read: {string.Join(", ", Offline)}.";
+}
+
+/// <param name="Partition">In a new record, -1 lets the key choose.</param>
+/// <param name="Value">Null for a tombstone.</param>
+internal sealed record RawRecord(int Partition, byte[]? Key, byte[]? Value, KeyValuePair<string, byte[]?>[] Headers, long Offset = 0, DateTimeOffset? At = null)
+{
+    public int Size() => (Key?.Length ?? 0) + (Value?.Length ?? 0) + Headers.Sum(header => header.Key.Length + (header.Value?.Length ?? 0));
+}
+
+/// <param name="MaxBytes">The result ends with the record that reaches this size.</param>
+/// <param name="WaitMs">How long to wait at the end of the partitions for a first record.</param>
+internal sealed record FetchRequest(string Topic, Dictionary<int, long> From, int MaxRecords, int MaxBytes, int WaitMs);
+
+/// <param name="Next">Has every requested partition. It also advances over transaction markers, aborted records and jumps.</param>
+/// <param name="Warning">Set if the fetch ended before each partition had responded.</param>
+internal sealed record RecordBatch(List<RawRecord> Records, Dictionary<int, long> Next, List<OffsetJump> Jumps, string? Warning = null);
+
+/// <summary>An offset that the partition does not have, and the oldest offset that it has.</summary>
+internal sealed record OffsetJump(int Partition, long From, long To)
+{
+    public MissedRecords ToView() => new($"{Partition}:{From}", $"{Partition}:{To}", To > From ? "deleted" : "truncated");
+}

@@ -1,0 +1,79 @@
+using Quorate.Engines.Connections;
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Kafka.Worker;
+
+namespace Quorate.Gateway.Kafka.Calls;
+
+/// <summary>Reads the records after a position. A request that continues an earlier one gets the same reader, with its prefetched records.</summary>
+internal sealed record PollRecords(FetchRequest Request) : KafkaCall<RecordBatch>
+{
+    public override Task<RecordBatch> RunAsync(KafkaSession session, CancellationToken cancel) => KafkaConnection.Blocking(() =>
+    {
+        var idle = session.Resource(() => new IdleReaders());
+        var reader = idle.Take(Request) ?? new TopicReader(session.Kafka, Request.Topic);
+        try
+        {
+            var batch = reader.Read(Request);
+            reader = idle.Return(reader);
+            return batch;
+        }
+        finally
+        {
+            reader?.Dispose();
+        }
+    });
+
+    /// <summary>An idle reader still fetches from the brokers, so it is closed soon.</summary>
+    private sealed class IdleReaders : IDisposable
+    {
+        private const int MaxIdle = 32;
+        private const int MaxPerTopic = 4;
+        private const int IdleMs = 10_000;
+
+        private readonly List<(TopicReader Reader, long Since)> _idle = [];
+        private readonly Timer _timer;
+
+        public IdleReaders() => _timer = new(_ => Close(before: Environment.TickCount64 - IdleMs), null, IdleMs, IdleMs);
+
+        public TopicReader? Take(FetchRequest request)
+        {
+            lock (_idle)
+            {
+                var same = _idle.ConvertAll(each => each.Reader).FindAll(reader => reader.Topic == request.Topic);
+                var found = same.FindLast(reader => reader.IsAt(request.From)) ?? (same.Count >= MaxPerTopic ? same[0] : null);
+                _idle.RemoveAll(each => each.Reader == found);
+                return found;
+            }
+        }
+
+        /// <returns>A reader that the caller must close, if there are too many.</returns>
+        public TopicReader? Return(TopicReader reader)
+        {
+            lock (_idle)
+            {
+                _idle.Add((reader, Environment.TickCount64));
+                var evicted = _idle.Count > MaxIdle ? _idle[0].Reader : null;
+                _idle.RemoveAll(each => each.Reader == evicted);
+                return evicted;
+            }
+        }
+
+        public void Dispose()
+        {
+            _timer.Dispose();
+            Close(before: long.MaxValue);
+        }
+
+        private void Close(long before)
+        {
+            List<(TopicReader Reader, long Since)> expired;
+            lock (_idle)
+            {
+                expired = _idle.FindAll(each => each.Since < before);
+                _idle.RemoveRange(0, expired.Count);
+            }
+
+            expired.ForEach(each => each.Reader.Dispose());
+        }
+    }
+}

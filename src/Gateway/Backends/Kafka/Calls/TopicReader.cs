@@ -1,0 +1,104 @@
+using System.Diagnostics;
+using Confluent.Kafka;
+using Quorate.Engines.Connections;
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Kafka.Worker;
+
+namespace Quorate.Gateway.Kafka.Calls;
+
+/// <summary>A consumer of one topic that knows its offsets. It joins no group, and reads only committed records.</summary>
+internal sealed class TopicReader(KafkaConnection kafka, string topic) : IDisposable
+{
+    private const int FetchWaitMs = 100;
+
+    /// <summary>A record that was written just before the request can still be in transit.</summary>
+    private const int MinWaitMs = 3 * FetchWaitMs;
+
+    private readonly IConsumer<byte[]?, byte[]?> _consumer = kafka.CreateReader(aheadKiB: 1024, FetchWaitMs);
+
+    /// <summary>The partitions whose end has not been reached since their last record.</summary>
+    private HashSet<int> _unfinished = [];
+    private Dictionary<int, long> _next = [];
+
+    public string Topic => topic;
+
+    /// <summary>The last request, if it returned nothing. A group's commit stays there, although the reader has passed transaction markers.</summary>
+    private Dictionary<int, long>? EmptyFrom { get; set; }
+
+    public bool IsAt(Dictionary<int, long> offsets) => AreEqual(offsets, _next) || AreEqual(offsets, EmptyFrom);
+
+    public RecordBatch Read(FetchRequest request)
+    {
+        if (!IsAt(request.From))
+        {
+            _next = new(request.From);
+            Assign();
+        }
+
+        var (records, jumps, bytes, waited) = (new List<RawRecord>(), new List<OffsetJump>(), 0, Stopwatch.StartNew());
+        while (records.Count < request.MaxRecords && bytes < request.MaxBytes && waited.Elapsed < KafkaClient.BrokerTimeout)
+        {
+            var read = Poll(records.Count == 0 ? FetchWaitMs : _unfinished.Count > 0 ? FetchWaitMs / 5 : 0, jumps);
+            if (read is { IsPartitionEOF: false })
+            {
+                records.Add(RecordOf(read));
+                bytes += records[^1].Size();
+            }
+
+            var hasWaited = waited.ElapsedMilliseconds >= Math.Max(request.WaitMs, MinWaitMs);
+            if (records.Count > 0 ? read is null : hasWaited && _unfinished.Count == 0)
+            {
+                break;
+            }
+        }
+
+        EmptyFrom = records.Count + jumps.Count == 0 ? request.From : null;
+        return new(records, new(_next), jumps, records.Count > 0 || _unfinished.Count == 0 ? null
+            : $"These partitions returned no records in time: {string.Join(", ", _unfinished.Order())}.");
+    }
+
+    public void Dispose() => _consumer.Dispose();
+
+    private static bool AreEqual(Dictionary<int, long> left, Dictionary<int, long>? right) => left.Count == right?.Count && left.All(right.Contains);
+
+    private static RawRecord RecordOf(ConsumeResult<byte[]?, byte[]?> read)
+    {
+        var message = KafkaMessage.Of(read.Message);
+        var time = new KafkaRecord(read.TopicPartition, read.Offset, read.Message.Timestamp.UnixTimestampMs, message).Time();
+        var headers = Array.ConvertAll(message.Headers, header => KeyValuePair.Create(header.Name, header.Value));
+        return new(read.Partition, message.Key, message.Value, headers, read.Offset, time);
+    }
+
+    private void Assign()
+    {
+        _unfinished = [.. _next.Keys];
+        _consumer.Assign(_next.Select(each => new TopicPartitionOffset(topic, each.Key, each.Value)));
+    }
+
+    private ConsumeResult<byte[]?, byte[]?>? Poll(int waitMs, List<OffsetJump> jumps)
+    {
+        try
+        {
+            var read = KafkaConnection.Read(_consumer, waitMs);
+            if (read is not null)
+            {
+                _next[read.Partition] = Math.Max(_next[read.Partition], read.Offset.Value + (read.IsPartitionEOF ? 0 : 1));
+                _ = read.IsPartitionEOF ? _unfinished.Remove(read.Partition) : _unfinished.Add(read.Partition);
+            }
+
+            return read;
+        }
+        catch (ConsumeException error) when (error.Error.Code is ErrorCode.Local_AutoOffsetReset or ErrorCode.OffsetOutOfRange)
+        {
+            var partition = error.ConsumerRecord.Partition.Value;
+            var (range, wanted) = (_consumer.QueryWatermarkOffsets(new(topic, partition), KafkaClient.BrokerTimeout), _next[partition]);
+            if (wanted >= 0 && (wanted < range.Low.Value || wanted > range.High.Value))
+            {
+                jumps.Add(new(partition, wanted, _next[partition] = range.Low.Value));
+            }
+
+            Assign();
+            return null;
+        }
+    }
+}

@@ -1,0 +1,98 @@
+using Confluent.Kafka;
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Kafka.Calls;
+using Quorate.Gateway.Kafka.Worker;
+
+namespace Quorate.Gateway.Kafka;
+
+/// <summary>The data path of an attached Kafka. Its callers are bounded, so it does not use the request budget of monitoring.</summary>
+internal sealed class KafkaRecordLog(KafkaClient kafka) : IRecordLog, IGroupOffsets
+{
+    public static readonly string[] Supported = [SystemCapabilities.Produce, SystemCapabilities.Consume, SystemCapabilities.Tail];
+
+    /// <summary>Longer than the producer's <c>message.timeout.ms</c>, so that the producer has stopped retrying when a call fails.</summary>
+    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(15);
+
+    public async Task<TopicLayout?> DescribeAsync(string topic) =>
+        // The native library would cut a name at a zero byte, and so address another topic.
+        topic.Length > 249 || !topic.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '_' or '-') ? null
+        : (await CallAsync("Metadata", new GetMetadata(topic))).Topics switch
+        {
+            [{ Partitions: [_, ..] all }] =>
+                new([.. all.Select(each => each.PartitionId).Order()], [.. all.Where(each => each.Leader < 0).Select(each => each.PartitionId).Order()]),
+            [{ Error: { Code: not (ErrorCode.UnknownTopicOrPart or ErrorCode.TopicException) } error }] => throw Failure("Metadata", error.Reason),
+            _ => null,
+        };
+
+    public Task<ProduceResult[]> ProduceAsync(string topic, RawRecord[] records) => CallAsync("Produce", new ProduceBatch(topic, records));
+
+    public async Task<Dictionary<int, long>> OffsetsAsync(string topic, int[] partitions, DateTimeOffset? time)
+    {
+        if (time is not null && kafka.IsOld)
+        {
+            throw new InvalidArgumentException("from", "'from' needs timestamps, which Kafka stores from version 0.10.");
+        }
+
+        // The ends come first, so that a record that is written between the two requests is not skipped.
+        var ends = await ListAsync(ListOffsets.Latest);
+        return time is not { } start ? ends
+            : (await ListAsync(Math.Max(start.ToUnixTimeMilliseconds(), 0)))
+                .ToDictionary(each => each.Key, each => each.Value < 0 ? ends[each.Key] : each.Value);
+
+        async Task<Dictionary<int, long>> ListAsync(long at)
+        {
+            var found = ByNumber(await CallAsync("ListOffsets", new ListOffsets(Named(topic, partitions), at, IsolationLevel.ReadCommitted)));
+            return found.Count == partitions.Length ? found
+                : throw Failure("ListOffsets", $"These partitions did not respond: {string.Join(", ", partitions.Except(found.Keys))}.");
+        }
+    }
+
+    public Task<RecordBatch> FetchAsync(FetchRequest request) => CallAsync("Fetch", new PollRecords(request));
+
+    public async Task<bool> HasMembersAsync(string group)
+    {
+        try
+        {
+            var groups = await CallAsync<Dictionary<string, KafkaGroup>>("DescribeGroups", kafka.IsOld ? new ListGroups() : new DescribeGroups([group]));
+            return groups.GetValueOrDefault(group)?.Members > 0;
+        }
+        catch (SystemFailure)
+        {
+            // Some Kafka-compatible services cannot describe groups. The coordinator still rejects a commit for a group with members.
+            return false;
+        }
+    }
+
+    public async Task<Dictionary<int, long>> CommittedAsync(string group, string topic, int[] partitions)
+    {
+        var found = ByNumber(await CallAsync("OffsetFetch", new FetchCommits(group, Named(topic, partitions))));
+        return partitions.ToDictionary(partition => partition, partition => found.GetValueOrDefault(partition, IRecordLog.Oldest));
+    }
+
+    public Task CommitAsync(string group, string topic, Dictionary<int, long> offsets) =>
+        CallAsync("OffsetCommit", new CommitOffsets(group, offsets.ToDictionary(each => new TopicPartition(topic, each.Key), each => each.Value)));
+
+    private static List<TopicPartition> Named(string topic, int[] partitions) => [.. partitions.Select(partition => new TopicPartition(topic, partition))];
+
+    private static Dictionary<int, long> ByNumber(Dictionary<TopicPartition, long> offsets) =>
+        offsets.ToDictionary(each => each.Key.Partition.Value, each => each.Value);
+
+    private static SystemFailure Failure(string what, string why) => new(Budget.GapOf(what, why));
+
+    private async Task<T> CallAsync<T>(string what, KafkaCall<T> call)
+    {
+        using var deadline = new CancellationTokenSource(Deadline);
+        try
+        {
+            return await kafka.CallAsync(call, deadline.Token);
+        }
+        catch (KafkaException error) when (error.Error.Code is ErrorCode.UnknownMemberId or ErrorCode.IllegalGeneration or ErrorCode.RebalanceInProgress)
+        {
+            throw Plan.Refuse("The group has other members, so the broker rejected the commit. Stop those consumers, or use another group.");
+        }
+        catch (Exception error) when (error is KafkaException or IOException or OperationCanceledException)
+        {
+            throw Failure(what, error is OperationCanceledException ? Budget.TimedOut : error.Message);
+        }
+    }
+}

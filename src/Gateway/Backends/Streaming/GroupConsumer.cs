@@ -1,0 +1,121 @@
+using System.Diagnostics;
+using System.Security.Cryptography;
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Queues;
+
+namespace Quorate.Gateway.Streaming;
+
+/// <summary>Delivers the records of a topic to a consumer group, at least once.</summary>
+/// <remarks>
+/// A batch starts at the group's committed offsets, and its acknowledgement commits the offsets after it. No commit can therefore skip a record.
+/// The gateway keeps no state in memory and never joins the group. <see cref="PartitionLeases"/> only prevent concurrent delivery.
+/// </remarks>
+internal sealed class GroupConsumer(SystemTopics topics, string system, string topic, ClusterClient cluster, TimeProvider time)
+{
+    private const int DefaultRecords = 100;
+    private const int MaxBatchBytes = 1 << 20;
+    private const int RoundMs = 1000;
+    private const int LeasePollMs = 100;
+
+    public async Task<ConsumedRecords> ConsumeAsync(ConsumeRecordsRequest request, CancellationToken cancel)
+    {
+        var group = Names.Require("group", request.Group);
+        var max = request.Max is < 1 or > RecordProducer.MaxRecords
+            ? throw new InvalidArgumentException("max", $"'max' must be 1 to {RecordProducer.MaxRecords}, but is {request.Max}.")
+            : request.Max ?? DefaultRecords;
+        var waitMs = Durations.Require("waitMs", request.WaitMs, 0, 600_000) ?? 0;
+        var visibility = TimeSpan.FromMilliseconds(Durations.Require("visibilityMs", request.VisibilityMs, 1, 3_600_000) ?? 30_000);
+        var encoding = RecordFormat.RequireEncoding(request.Encoding, "encoding") ?? RecordEncodings.Json;
+
+        using var admitted = await SystemTopics.AdmitAsync(topics.Consumers, "concurrent consume requests", cancel);
+        var (leases, waited) = (new PartitionLeases(cluster, time, system, topic, group), Stopwatch.StartNew());
+        for (var conflicts = 0; ;)
+        {
+            var layout = await topics.LayoutAsync(topic);
+            await RequireNoMembersAsync(group);
+            int[] free = [.. layout.Partitions.Except(layout.Offline).Except(await leases.TakenAsync(cancel))];
+            var committed = free.Length == 0 ? [] : await topics.Groups.CommittedAsync(group, topic, free);
+            var fetched = free.Length == 0 ? new([], [], [])
+                : await topics.Log.FetchAsync(new(topic, committed, max, MaxBatchBytes, (int)Math.Clamp(waitMs - waited.ElapsedMilliseconds, 0, RoundMs)));
+            cancel.ThrowIfCancellationRequested();
+            int[] read = [.. fetched.Records.Select(record => record.Partition).Union(fetched.Jumps.Select(jump => jump.Partition))];
+            if (read.Length > 0)
+            {
+                if (await TryLeaseAsync(leases, new(group, committed.Only(read), fetched.Next.Only(read)), visibility) is { } receipt)
+                {
+                    var records = fetched.Records.ConvertAll(record => RecordFormat.ViewOf(record, encoding));
+                    return new(records, receipt, fetched.Jumps.ConvertAll(jump => jump.ToView()), layout.Warning);
+                }
+
+                // Another consumer was first. Other partitions can still have records.
+                if (conflicts++ < layout.Partitions.Length)
+                {
+                    continue;
+                }
+            }
+
+            if (waited.ElapsedMilliseconds >= waitMs || topics.Detached.IsCancellationRequested)
+            {
+                return new([], null, [], layout.Warning ?? fetched.Warning);
+            }
+
+            await Task.Delay(free.Length == 0 ? LeasePollMs : 0, cancel);
+        }
+    }
+
+    public async Task<AckRecordsResponse> AckAsync(string? receipt, CancellationToken cancel)
+    {
+        var batch = receipt?.Split('~', 4) is [_, var start, var end, [_, ..] name]
+            && Positions.Parse(start) is { } from && Positions.Parse(end) is { Count: > 0 } next
+            ? new Delivery(Names.Require("receipt", name), from.Only(next.Keys), next)
+            : throw new InvalidArgumentException("receipt", "'receipt' must be the receipt of a consumed batch.");
+        using var admitted = await SystemTopics.AdmitAsync(topics.Requests, "requests", cancel);
+        var leases = new PartitionLeases(cluster, time, system, topic, batch.Group);
+        var (isLeased, committed) = (await leases.HasAsync(receipt, cancel), await CommittedAsync(batch));
+
+        // An earlier attempt may have committed some of the partitions.
+        var commits = isLeased && committed.All(each => each.Value == batch.From[each.Key] || each.Value == batch.Next[each.Key]);
+        if (commits)
+        {
+            await RequireNoMembersAsync(batch.Group);
+            await topics.Groups.CommitAsync(batch.Group, topic, batch.Next);
+        }
+
+        await (isLeased ? leases.ReleaseAsync(receipt) : Task.CompletedTask);
+        const string Stale = "The batch has expired, or the group's offsets have changed since its delivery. Nothing was committed.";
+        return commits || committed.All(each => each.Value >= batch.Next[each.Key] && each.Value != batch.From[each.Key])
+            ? new(batch.Group, Positions.Format(batch.Next))
+            : throw new RefusedRequestException(new ProblemResult(QueueProblems.StaleReceipt, Stale).With("stale", new[] { receipt }));
+    }
+
+    /// <returns>The receipt; null if another consumer has received the records.</returns>
+    private async Task<string?> TryLeaseAsync(PartitionLeases leases, Delivery batch, TimeSpan visibility)
+    {
+        var receipt = $"{RandomNumberGenerator.GetHexString(16, lowercase: true)}~{Positions.Format(batch.From)}~{Positions.Format(batch.Next)}~{batch.Group}";
+        if (!await leases.TryTakeAsync(receipt, [.. batch.Next.Keys], visibility))
+        {
+            return null;
+        }
+
+        // Another consumer may have leased and acknowledged the partitions during the fetch.
+        if ((await CommittedAsync(batch)).All(each => each.Value == batch.From[each.Key]))
+        {
+            return receipt;
+        }
+
+        await leases.ReleaseAsync(receipt);
+        return null;
+    }
+
+    private Task<Dictionary<int, long>> CommittedAsync(Delivery batch) => topics.Groups.CommittedAsync(batch.Group, topic, [.. batch.Next.Keys]);
+
+    private async Task RequireNoMembersAsync(string group)
+    {
+        if (await topics.Groups.HasMembersAsync(group))
+        {
+            throw Plan.Refuse($"The group '{group}' has other members, so its offsets were not changed. Stop those consumers, or use another group.");
+        }
+    }
+
+    private sealed record Delivery(string Group, Dictionary<int, long> From, Dictionary<int, long> Next);
+}

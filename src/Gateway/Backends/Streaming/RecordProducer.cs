@@ -1,0 +1,64 @@
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Systems;
+
+namespace Quorate.Gateway.Streaming;
+
+/// <summary>Writes the records of one request. It validates all of them before it sends any.</summary>
+internal static class RecordProducer
+{
+    public const int MaxRecords = 1000;
+
+    public static async Task<ProduceResponse> ProduceAsync(SystemTopics topics, string system, string topic, ProduceRequest request, HttpContext context)
+    {
+        if (request.Records is { Count: > MaxRecords })
+        {
+            var detail = $"'records' can have at most {MaxRecords} items, but has {request.Records.Count}.";
+            throw new RefusedRequestException(new ProblemResult(ApiProblems.PayloadTooLarge, detail) { Field = "records" });
+        }
+
+        RawRecord[] records = request.Records is { Count: > 0 }
+            ? [.. request.Records.Select((record, i) => RecordFormat.Parse(record, $"records[{i}]"))]
+            : throw new InvalidArgumentException("records", "'records' must have at least one item.");
+        using var admitted = await SystemTopics.AdmitAsync(topics.Requests, "requests", context.RequestAborted);
+        var layout = await topics.LayoutAsync(topic);
+        foreach (var (i, record) in records.Index().Where(each => each.Item.Partition >= layout.Partitions.Length))
+        {
+            // The partition may have been added a moment ago.
+            layout = await topics.Log.DescribeAsync(topic) ?? layout;
+            RequirePartitions(layout, $"records[{i}].partition", [record.Partition]);
+        }
+
+        var results = await IdempotentWrite.RunAsync<ProduceResult[]>(context, [system, topic, records], SendAsync, all => !all.Any(IsUnwritten));
+        return new(results, results.Count(result => result.Error is not null));
+
+        async Task<ProduceResult[]> SendAsync(ProduceResult[]? earlier)
+        {
+            var all = earlier ?? new ProduceResult[records.Length];
+            var open = Enumerable.Range(0, all.Length).Where(i => IsUnwritten(all[i])).ToList();
+            try
+            {
+                foreach (var (i, result) in open.Zip(await topics.Log.ProduceAsync(topic, [.. open.Select(i => records[i])])))
+                {
+                    all[i] = result;
+                }
+            }
+            catch (Exception error) when (error is SystemFailure or OperationCanceledException)
+            {
+                open.ForEach(i => all[i] = new(Position: null, error.Message, MayBeWritten: true));
+            }
+
+            return all;
+        }
+    }
+
+    /// <exception cref="InvalidArgumentException">The topic lacks one of the partitions.</exception>
+    public static void RequirePartitions(TopicLayout layout, string field, IEnumerable<int> partitions)
+    {
+        if (partitions.Except(layout.Partitions).ToList() is [var unknown, ..])
+        {
+            throw new InvalidArgumentException(field, $"'{field}' names partition {unknown}, but the topic has partitions 0 to {layout.Partitions.Max()}.");
+        }
+    }
+
+    private static bool IsUnwritten(ProduceResult? result) => result is null or { Error: not null, MayBeWritten: false };
+}

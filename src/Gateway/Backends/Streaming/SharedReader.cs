@@ -1,0 +1,109 @@
+using Quorate.Gateway.Adapters;
+
+namespace Quorate.Gateway.Streaming;
+
+/// <summary>Reads one topic for all its viewers, at the pace of the fastest one. Slower viewers read the batches that it retains.</summary>
+internal sealed class SharedReader(SystemTopics topics, string topic, Dictionary<int, long> ends)
+{
+    private const int MaxRetainedBytes = 4 << 20;
+    private const int MaxBatchBytes = 64 << 10;
+    private const int MaxBatchRecords = 200;
+    private const int WaitMs = 1000;
+
+    /// <summary>The estimated memory of a record or a partition's offsets, beyond the record's bytes.</summary>
+    private const int Overhead = 256;
+
+    /// <summary>If a viewer is this many offsets ahead in a partition, all other viewers are slow, and the reader skips to it.</summary>
+    private const int MaxLead = 10_000;
+
+    private readonly Lock _gate = new();
+    private readonly List<TailBatch> _retained = [];
+    private Dictionary<int, long> _next = ends;
+    private Task _fetching = Task.CompletedTask;
+    private long _first;
+    private long _bytes;
+
+    /// <summary>Guarded by <see cref="SystemTopics"/>.</summary>
+    public int Viewers { get; set; }
+
+    /// <summary>Finds the newest batch that does not start after a viewer's position.</summary>
+    /// <returns>Its number; or else the partitions in which the viewer is behind all retained batches.</returns>
+    public (long Number, int[] Behind) Locate(Dictionary<int, long> position)
+    {
+        lock (_gate)
+        {
+            for (var i = _retained.Count; ; i--)
+            {
+                int[] behind = [.. from each in i == _retained.Count ? _next : _retained[i].From where position.At(each.Key) < each.Value select each.Key];
+                if (behind.Length == 0 || i == 0)
+                {
+                    return (_first + i, behind);
+                }
+            }
+        }
+    }
+
+    /// <summary>Waits for a batch. Returns the oldest retained batch if the requested one was evicted.</summary>
+    public async Task<(long Number, TailBatch Batch)> ReadAsync(long number, Dictionary<int, long> position, CancellationToken cancel)
+    {
+        while (true)
+        {
+            Task fetching;
+            lock (_gate)
+            {
+                number = Math.Max(number, _first);
+                if (number - _first < _retained.Count)
+                {
+                    return (number, _retained[(int)(number - _first)]);
+                }
+
+                if (_fetching.IsCompleted)
+                {
+                    var from = _next.ToDictionary(each => each.Key, each => position.At(each.Key) - each.Value > MaxLead ? position[each.Key] : each.Value);
+                    _fetching = Task.Run(async () => Retain(await FetchAsync(from, addsPartitions: true)), CancellationToken.None);
+                }
+
+                fetching = _fetching;
+            }
+
+            await fetching.WaitAsync(cancel);
+        }
+    }
+
+    /// <summary>Reads one batch. A failure is an empty batch with a warning, after a pause.</summary>
+    public async Task<TailBatch> FetchAsync(Dictionary<int, long> from, bool addsPartitions)
+    {
+        try
+        {
+            var layout = await topics.LayoutAsync(topic);
+            from = addsPartitions ? from.Only(layout.Partitions) : from;
+            var fetched = await topics.Log.FetchAsync(new(topic, from, MaxBatchRecords, MaxBatchBytes, addsPartitions ? WaitMs : 0));
+            return new(
+                from, fetched.Next, [.. fetched.Records.Select(record => (record.Offset, RecordFormat.ViewOf(record)))], fetched.Jumps,
+                layout.Warning ?? fetched.Warning, fetched.Records.Sum(record => record.Size() + Overhead) + (from.Count * Overhead));
+        }
+        catch (Exception error) when (error is SystemFailure or RefusedRequestException)
+        {
+            await Task.Delay(WaitMs, topics.Detached);
+            return new(from, from, [], [], error.Message, from.Count * Overhead);
+        }
+    }
+
+    private void Retain(TailBatch batch)
+    {
+        lock (_gate)
+        {
+            _retained.Add(batch);
+            (_next, _bytes) = (batch.Next, _bytes + batch.Bytes);
+            for (; _bytes > MaxRetainedBytes && _retained.Count > 1; _first++)
+            {
+                _bytes -= _retained[0].Bytes;
+                _retained.RemoveAt(0);
+            }
+        }
+    }
+}
+
+/// <summary>All records from one position to the next. Viewers share it and must not change it.</summary>
+internal sealed record TailBatch(
+    Dictionary<int, long> From, Dictionary<int, long> Next, (long Offset, SystemRecord View)[] Records, List<OffsetJump> Jumps, string? Warning, int Bytes);
