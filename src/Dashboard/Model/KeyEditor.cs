@@ -77,7 +77,8 @@ public sealed class KeyEditor : ValueEditor<KeyView>
         var typed = Text;
         var kept = _restored is { Revision.Permanent: true } restored && restored.Text == text.Text ? null : Base;
         _restored = null;
-        Restart(new KeyView(Key, text.Value, revision, Base?.CreateRevision ?? revision, (Base?.Version ?? 0) + 1, at, kept?.ExpiresAt, Size(text.Value), SessionId: kept?.SessionId));
+        Restart(new KeyView(Key, text.Value, revision, Base?.CreateRevision ?? revision, (Base?.Version ?? 0) + 1, at, kept?.ExpiresAt, Size(text.Value),
+            SessionId: kept?.SessionId));
         if (typed.Text != text.Text)
         {
             Edit(typed);

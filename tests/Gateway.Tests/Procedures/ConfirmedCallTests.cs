@@ -123,7 +123,8 @@ public sealed class ConfirmedCallTests(FourMembers members) : IClassFixture<Four
     {
         await members.AdmitAsync("count", ProcedureApi.Increment);
         var options = members.Gateway.Service<IOptions<GatewayOptions>>();
-        using var second = new ProcedureRuntime(members.Member("m2"), options, new ConfirmedCommits(members.Member("m2"), members.Gateway.Service<IConsortium>()));
+        using var second = new ProcedureRuntime(members.Member("m2"), options,
+            new ConfirmedCommits(members.Member("m2"), members.Gateway.Service<IConsortium>()));
 
         var results = await Task.WhenAll(Enumerable.Range(0, 40).Select(async i =>
         {

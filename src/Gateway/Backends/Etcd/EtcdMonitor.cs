@@ -69,7 +69,8 @@ internal sealed class EtcdMonitor(ConnectionString address, EtcdConnection conne
         {
             var leases = await reading.OrGapAsync(budget.AskAsync(
                 "LeaseTimeToLive",
-                cancel => Task.WhenAll(some.Select(name => connection.AskAsync((etcd, call) => new Lease.LeaseClient(etcd).LeaseTimeToLiveAsync(new() { ID = locks[name].First().Lease }, call), cancel))),
+                cancel => Task.WhenAll(some.Select(name => connection.AskAsync((etcd, call) => new Lease.LeaseClient(etcd)
+                    .LeaseTimeToLiveAsync(new() { ID = locks[name].First().Lease }, call), cancel))),
                 some.Length));
             foreach (var (name, lease) in some.Zip(leases ?? []))
             {

@@ -16,9 +16,11 @@ internal sealed class RedisFailover(RedisServers redis, RedisTopology topology)
         }
 
         var candidates = RedisServers.Items(await redis.AskAsync(sentinel, "SENTINEL REPLICAS", name)).Select(RedisServers.Fields)
-            .Where(replica => replica["flags"] == "slave" && replica["slave-priority"] != "0").Select(replica => RedisServers.AddressOf(replica["ip"], replica["port"])).Order(StringComparer.Ordinal).ToList();
+            .Where(replica => replica["flags"] == "slave" && replica["slave-priority"] != "0")
+                .Select(replica => RedisServers.AddressOf(replica["ip"], replica["port"])).Order(StringComparer.Ordinal).ToList();
         return candidates is []
             ? throw Plan.Refuse($"'{name}' has no replica that can be promoted.")
-            : new Plan([new(name, RedisServers.AddressOf(primary["ip"], primary["port"]), string.Join(" | ", candidates))], () => redis.AskAsync(sentinel, "SENTINEL FAILOVER", name));
+            : new Plan([new(name, RedisServers.AddressOf(primary["ip"], primary["port"]), string.Join(" | ", candidates))], () =>
+                redis.AskAsync(sentinel, "SENTINEL FAILOVER", name));
     }
 }

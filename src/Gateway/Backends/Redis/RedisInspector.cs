@@ -19,7 +19,8 @@ internal sealed partial class RedisInspector(RedisServers redis, RedisTopology t
     {
         if (inspection.What is Inspection.SlowLog or Inspection.Clients)
         {
-            return await InspectServerAsync(Array.Find(topology.Up, each => each.Address == inspection.Target)?.Address ?? throw inspection.NotHere(), inspection);
+            return await InspectServerAsync(Array.Find(topology.Up, each => each.Address == inspection.Target)?.Address ?? throw inspection.NotHere(),
+                inspection);
         }
 
         var (server, type) = await topology.FindAsync(inspection.Target) is [var first, ..] ? (first.Server.Address, first.Type) : throw inspection.NotHere();
@@ -36,7 +37,8 @@ internal sealed partial class RedisInspector(RedisServers redis, RedisTopology t
             next = await ReadPageAsync(server, type, length, next, inspection);
         }
 
-        return inspection.Result(type, next, type == "string" ? null : length) with { ExpiresAt = RedisServers.EndOf(await redis.AskAsync(server, "PTTL", inspection.Target)) };
+        return inspection.Result(type, next, type == "string" ? null : length)
+            with { ExpiresAt = RedisServers.EndOf(await redis.AskAsync(server, "PTTL", inspection.Target)) };
     }
 
     /// <returns>Where it goes on; null at the end.</returns>
@@ -50,7 +52,8 @@ internal sealed partial class RedisInspector(RedisServers redis, RedisTopology t
                 return null;
             case "list" or "zset":
                 var (start, index) = (long.Parse(from, CultureInfo.InvariantCulture), long.Parse(from, CultureInfo.InvariantCulture));
-                var range = await (type == "list" ? redis.AskAsync(server, "LRANGE", key, start, start + count - 1) : redis.AskAsync(server, "ZRANGE", key, start, start + count - 1, "WITHSCORES"));
+                var range = await (type == "list" ? redis.AskAsync(server, "LRANGE", key, start, start + count - 1)
+                    : redis.AskAsync(server, "ZRANGE", key, start, start + count - 1, "WITHSCORES"));
                 foreach (var element in RedisServers.Items(range).Chunk(type == "list" ? 1 : 2).TakeWhile(_ => !into.IsDone))
                 {
                     into.Add($"{index++}", (byte[]?)element[0], key: element.ElementAtOrDefault(1)?.ToString());

@@ -26,7 +26,8 @@ internal sealed partial class RedisKeyTracker(ConnectionString address, RedisSer
 
     public async Task ReadAsync(Reading reading)
     {
-        var live = topology.Stores.OrderByDescending(primary => primary.Number("connected_slaves")).DistinctBy(topology.GroupOf).ToDictionary(primary => topology.GroupOf(primary)!);
+        var live = topology.Stores.OrderByDescending(primary => primary.Number("connected_slaves")).DistinctBy(topology.GroupOf)
+            .ToDictionary(primary => topology.GroupOf(primary)!);
         _keys = topology.Groups.ToDictionary(group => group, group => _keys.GetValueOrDefault(group) ?? new());
         var queried = new Dictionary<RedisNode, Task<List<Subscription>>>();
         foreach (var (group, keys) in _keys)
@@ -65,7 +66,8 @@ internal sealed partial class RedisKeyTracker(ConnectionString address, RedisSer
         var open = Searches.Index().ToList();
         for (var step = 0; step < StepsPerReading && open.Count > 0; step++)
         {
-            var pages = await redis.AskEachAsync(scanned.Address, "SCAN", open.Select(search => (object[])[keys.Cursors.GetValueOrDefault(search.Index, "0"), .. search.Item, "COUNT", ScanStep]));
+            var pages = await redis.AskEachAsync(scanned.Address, "SCAN",
+                open.Select(search => (object[])[keys.Cursors.GetValueOrDefault(search.Index, "0"), .. search.Item, "COUNT", ScanStep]));
             foreach (var (search, page) in open.Zip(pages))
             {
                 keys.Cursors[search.Index] = $"{page[0]}";
@@ -95,7 +97,8 @@ internal sealed partial class RedisKeyTracker(ConnectionString address, RedisSer
     {
         var turn = Budget.InTurn(keys.Rows.Keys, KeysPerReading, ref keys.Last);
         keys.MarkUnknown(turn);
-        foreach (var alike in turn.Zip(await reading.OrGapAsync(redis.EachAsync(primary, "TYPE", turn)) ?? []).GroupBy(each => $"{each.Second}", each => each.First))
+        foreach (var alike in turn.Zip(await reading.OrGapAsync(redis.EachAsync(primary, "TYPE", turn)) ?? [])
+            .GroupBy(each => $"{each.Second}", each => each.First))
         {
             if (await reading.OrGapAsync(RowsAsync(primary, alike.Key, [.. alike], subscriptions, reading)) is { } found)
             {
@@ -108,7 +111,8 @@ internal sealed partial class RedisKeyTracker(ConnectionString address, RedisSer
         reading.GapIf(unread > 0, $"TYPE at {primary.Address}", $"{unread} keys were found but have not been read yet.");
     }
 
-    private async Task<IEnumerable<SystemRow>> RowsAsync(RedisNode server, string type, List<string> keys, List<Subscription>? subscriptions, Reading reading) =>
+    private async Task<IEnumerable<SystemRow>> RowsAsync(RedisNode server, string type, List<string> keys, List<Subscription>? subscriptions,
+        Reading reading) =>
         type switch
         {
             "string" => await locks.ReadAsync(server, keys.FindAll(locks.IsNamedAsLock), [], null, reading),

@@ -25,7 +25,8 @@ internal sealed class RedisNode(string address)
     public string Role =>
         Mode == "sentinel" ? "sentinel" : Primary is not null ? "replica" : Info.Count > 0 || SaidPrimary == address ? "primary" : "unknown";
 
-    public string? Primary => this["master_host"] is { } host ? RedisServers.AddressOf(host, this["master_port"]!) : Info.Count == 0 && SaidPrimary != address ? SaidPrimary : null;
+    public string? Primary => this["master_host"] is { } host ? RedisServers.AddressOf(host, this["master_port"]!) : Info.Count == 0 && SaidPrimary != address
+        ? SaidPrimary : null;
 
     public bool IsLinked => IsUp && this["master_link_status"] == "up";
 

@@ -125,9 +125,11 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
         else if (server.IsCluster)
         {
             // id ip:port@bus flags primary ping pong epoch link slot…
-            foreach (var node in $"{await redis.AskAsync(server.Address, "CLUSTER NODES")}".Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split(' ')))
+            foreach (var node in $"{await redis.AskAsync(server.Address, "CLUSTER NODES")}".Split('\n', StringSplitOptions.RemoveEmptyEntries)
+                .Select(line => line.Split(' ')))
             {
-                var known = node[2].Contains("myself") ? server : node[1].Split('@')[0] is [not ':', ..] host ? Meet(RedisServers.AddressOf(host[..host.LastIndexOf(':')], host.Split(':')[^1]), reading) : null;
+                var known = node[2].Contains("myself") ? server : node[1].Split('@')[0] is [not ':', ..] host
+                    ? Meet(RedisServers.AddressOf(host[..host.LastIndexOf(':')], host.Split(':')[^1]), reading) : null;
                 if (known == server || known is { IsUp: false })
                 {
                     known.SaidPrimary = node[2].Contains("master") ? known.Address : null;
@@ -138,16 +140,20 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
         }
         else
         {
-            var replicas = server.Info.Values.Where(value => value.StartsWith("ip=", StringComparison.Ordinal)).Select(value => RedisServers.Pairs(value, ",", '='));
-            replicas.Select(replica => RedisServers.AddressOf(replica["ip"], replica["port"])).Append(server.Primary).OfType<string>().ToList().ForEach(host => Meet(host, reading));
+            var replicas = server.Info.Values.Where(value => value.StartsWith("ip=", StringComparison.Ordinal))
+                .Select(value => RedisServers.Pairs(value, ",", '='));
+            replicas.Select(replica => RedisServers.AddressOf(replica["ip"], replica["port"])).Append(server.Primary).OfType<string>().ToList()
+                .ForEach(host => Meet(host, reading));
         }
     }
 
     private async Task AskSentinelAsync(RedisNode sentinel, Reading reading)
     {
-        foreach (var primary in RedisServers.Items(await redis.AskAsync(sentinel.Address, "SENTINEL MASTERS")).Select(RedisServers.Fields).Where(each => each["name"] == (address["master"] ?? each["name"])))
+        foreach (var primary in RedisServers.Items(await redis.AskAsync(sentinel.Address, "SENTINEL MASTERS")).Select(RedisServers.Fields)
+            .Where(each => each["name"] == (address["master"] ?? each["name"])))
         {
-            foreach (var copy in RedisServers.Items(await redis.AskAsync(sentinel.Address, "SENTINEL REPLICAS", primary["name"])).Select(RedisServers.Fields).Prepend(primary))
+            foreach (var copy in RedisServers.Items(await redis.AskAsync(sentinel.Address, "SENTINEL REPLICAS", primary["name"])).Select(RedisServers.Fields)
+                .Prepend(primary))
             {
                 var server = Meet(RedisServers.AddressOf(copy["ip"], copy["port"]), reading);
                 server.SaidPrimary = RedisServers.AddressOf(primary["ip"], primary["port"]);

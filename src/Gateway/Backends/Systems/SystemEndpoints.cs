@@ -23,7 +23,8 @@ internal static class SystemEndpoints
     }
 
     /// <summary>Tests a connection to an external system without saving it. Reports what the gateway could read and which requests were denied.</summary>
-    private static async Task<Ok<SystemView>> TestSystem(PutSystemRequest request, SystemSet systems) => TypedResults.Ok(await TestAsync("test", request, systems));
+    private static async Task<Ok<SystemView>> TestSystem(PutSystemRequest request, SystemSet systems) =>
+        TypedResults.Ok(await TestAsync("test", request, systems));
 
     /// <summary>
     /// Adds or updates an external system to monitor. Tests the connection, then stores the connection string, encrypted, for all gateways of the cluster.

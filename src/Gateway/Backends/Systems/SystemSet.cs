@@ -45,7 +45,8 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable
         {
             try
             {
-                _fixed.Add(IsName(setting.Key) ? Create(setting.Key, setting.Value ?? "", isKept: false) : throw new FormatException($"needs a name of {NameRule}"));
+                _fixed.Add(IsName(setting.Key) ? Create(setting.Key, setting.Value ?? "", isKept: false)
+                    : throw new FormatException($"needs a name of {NameRule}"));
             }
             catch (FormatException error)
             {

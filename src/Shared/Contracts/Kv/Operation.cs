@@ -62,7 +62,8 @@ public abstract record Operation
     /// <param name="TtlMs">Milliseconds until the key expires, 1 to 31,536,000,000; null: never.</param>
     /// <param name="IfRevision">The revision that the key must have; 0: it must not exist. Batches only; transactions use <c>compare</c>.</param>
     /// <param name="SessionId">Binds the key to a session, so that it is deleted when the session ends. Null: no session.</param>
-    public sealed record Put([property: Name] string Key, JsonElement Value, long? TtlMs = null, long? IfRevision = null, string? SessionId = null) : Operation(OperationNames.Put)
+    public sealed record Put([property: Name] string Key, JsonElement Value, long? TtlMs = null, long? IfRevision = null, string? SessionId = null)
+        : Operation(OperationNames.Put)
     {
         /// <summary>When the key expires, as a read returned it. At most 365 days from now. <c>ttlMs</c> overrides it.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

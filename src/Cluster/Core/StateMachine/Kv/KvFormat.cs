@@ -11,7 +11,8 @@ internal static class KvFormat
             .Add(10, ReadPut, Write)
             .Add(11, (ref reader) => new KvDelete(reader.String(), reader.OptionalInt64()), (writer, delete) => writer.String(delete.Key).OptionalInt64(delete.Expected))
             .Add(12, (ref reader) => new KvRead(reader.String()), (writer, read) => writer.String(read.Key))
-            .Add(233, (ref reader) => new KvPutInSession(ReadPut(ref reader), reader.VarInt()), (writer, put) => writer.Item(put.Put, Write).VarInt(put.Session), since: 2)
+            .Add(233, (ref reader) => new KvPutInSession(ReadPut(ref reader), reader.VarInt()), (writer, put) => writer.Item(put.Put, Write)
+                .VarInt(put.Session), since: 2)
             .Add(13, ReadPutUntil, WriteUntil, when: put => put.ExpiresAtMs is not null, since: FormatTable.KeepsExpiry)
             .Add(
                 14,

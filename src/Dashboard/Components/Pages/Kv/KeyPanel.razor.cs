@@ -172,7 +172,8 @@ public partial class KeyPanel(TimeProvider time, KeyDeletion deletion)
         (_working, _failure) = (true, null);
         try
         {
-            var answer = await Client.PutKeyAsync(editor.Key, saved.Value, editor.ExpectedRevision, await RemainingTtlMsAsync(editor), sessionId: editor.Lifetime?.SessionId);
+            var answer = await Client.PutKeyAsync(editor.Key, saved.Value, editor.ExpectedRevision, await RemainingTtlMsAsync(editor),
+                sessionId: editor.Lifetime?.SessionId);
             editor.Saved(saved, answer.Revision, time.GetUtcNow());
             _saved = true;
             if (KeyName is null)
