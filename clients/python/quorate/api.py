@@ -3,6 +3,18 @@
 from typing import Any, Literal, NotRequired, TypedDict
 
 
+class AckRecordsRequest(TypedDict):
+    #: The receipt of a consumed batch. It identifies the group.
+    receipt: str
+
+
+class AckRecordsResponse(TypedDict):
+    #: The consumer group.
+    group: str
+    #: The positions after the batch, as `partition:offset` with commas between partitions.
+    position: str
+
+
 class AckRequest(TypedDict):
     #: 1 to 1,000 receipts returned by dequeue.
     receipts: list[str]
@@ -60,6 +72,64 @@ class CampaignResponse(TypedDict):
     #: The current leader.
     leader: str
     expiresAt: str | None
+
+
+class ConsumeRecordsRequest(TypedDict):
+    #: The consumer group. A partition without a committed offset starts at its oldest record.
+    group: str
+    #: The maximum number of records: 1 to 1,000. Default 100. A batch ends with the record that reaches 1 MiB.
+    max: NotRequired[int | None]
+    #: Milliseconds to wait for the first record: 0 (default) to 600,000.
+    waitMs: NotRequired[int | None]
+    #: Milliseconds after which an unacknowledged batch is delivered again: 1 to 3,600,000. Default 30,000.
+    visibilityMs: NotRequired[int | None]
+    encoding: NotRequired[Literal["text", "json", "base64"] | None]
+
+
+class RawRecordHeader(TypedDict):
+    #: The header's name.
+    name: str
+    #: The value's bytes in base64; null for a header without a value.
+    base64: NotRequired[str | None]
+
+
+class SystemRecord(TypedDict):
+    #: As `partition:offset`.
+    position: str
+    #: The partition that stores the record.
+    partition: int
+    #: The record's timestamp; null if it has none.
+    at: str | None
+    #: Null if the record has no key.
+    key: Any
+    keyEncoding: Literal["text", "json", "base64"] | None
+    #: Null for a tombstone.
+    value: Any
+    encoding: Literal["text", "json", "base64"] | None
+    #: The headers that occur once and contain text.
+    headers: dict[str, str]
+    #: All other headers. Absent if there are none.
+    rawHeaders: NotRequired[list[RawRecordHeader] | None]
+
+
+MissedRecords = TypedDict("MissedRecords", {
+    #: The position at which reading should have continued.
+    "from": str,
+    #: The position at which reading continues.
+    "to": str,
+    "cause": Literal["deleted", "truncated", "slow"],
+})
+
+
+class ConsumedRecords(TypedDict):
+    #: In order within each partition. Empty if none were available.
+    records: list[SystemRecord]
+    #: Acknowledges the whole batch on any gateway; null if there is nothing to acknowledge.
+    receipt: str | None
+    #: Ranges that the group can no longer read.
+    missed: list[MissedRecords]
+    #: Names the partitions that cannot be read now; null if all can.
+    warning: str | None
 
 
 class DeleteKeyResponse(TypedDict):
@@ -296,6 +366,42 @@ class Problem(TypedDict):
     traceId: str
 
 
+class NewRecord(TypedDict):
+    #: A string is stored as text, and any other value as JSON. Null is a tombstone.
+    value: Any
+    #: Stored like the value. Records with the same key go to the same partition.
+    key: NotRequired[Any]
+    encoding: NotRequired[Literal["text", "json", "base64"] | None]
+    keyEncoding: NotRequired[Literal["text", "json", "base64"] | None]
+    #: Headers with text values.
+    headers: NotRequired[dict[str, str] | None]
+    #: Further headers, whose names can repeat and whose values can be binary or null.
+    rawHeaders: NotRequired[list[RawRecordHeader] | None]
+    #: Default: chosen by the key.
+    partition: NotRequired[int | None]
+
+
+class ProduceRequest(TypedDict):
+    #: 1 to 1,000 records. Records for one partition are written in this order.
+    records: list[NewRecord]
+
+
+class ProduceResult(TypedDict):
+    #: Where the record is stored, as `partition:offset`; null after an error.
+    position: str | None
+    #: Why the broker did not acknowledge the record; null if it did.
+    error: str | None
+    #: True if the record may be stored despite the error. A retry with the same idempotency key does not send it again.
+    mayBeWritten: bool
+
+
+class ProduceResponse(TypedDict):
+    #: One result for each record, in the order of the request.
+    results: list[ProduceResult]
+    #: The number of results with an error.
+    failed: int
+
+
 class PutKeyRequest(TypedDict):
     #: Any JSON value.
     value: Any
@@ -367,3 +473,14 @@ class ResignRequest(TypedDict):
     candidate: str
     #: Resigns only from the term with this token. Null: resigns unconditionally, whether the candidate is the leader or waiting.
     fencingToken: NotRequired[int | None]
+
+
+class TailMessage(TypedDict):
+    #: The matching records, in order within each partition.
+    records: list[SystemRecord]
+    #: Resumes the tail after this message.
+    position: str
+    #: Ranges that were skipped before these records.
+    missed: list[MissedRecords]
+    #: Why the topic, or a part of it, cannot be read now; null if it can. The tail continues.
+    warning: str | None

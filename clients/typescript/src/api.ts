@@ -1,5 +1,17 @@
 // Generated from docs/openapi.json by clients/generate.py. Do not edit.
 
+export interface AckRecordsRequest {
+  /** The receipt of a consumed batch. It identifies the group. */
+  receipt: string;
+}
+
+export interface AckRecordsResponse {
+  /** The consumer group. */
+  group: string;
+  /** The positions after the batch, as `partition:offset` with commas between partitions. */
+  position: string;
+}
+
 export interface AckRequest {
   /** 1 to 1,000 receipts returned by dequeue. */
   receipts: Array<string>;
@@ -57,6 +69,63 @@ export interface CampaignResponse {
   /** The current leader. */
   leader: string;
   expiresAt: string | null;
+}
+
+export interface ConsumeRecordsRequest {
+  /** The consumer group. A partition without a committed offset starts at its oldest record. */
+  group: string;
+  /** The maximum number of records: 1 to 1,000. Default 100. A batch ends with the record that reaches 1 MiB. */
+  max?: number | null;
+  /** Milliseconds to wait for the first record: 0 (default) to 600,000. */
+  waitMs?: number | null;
+  /** Milliseconds after which an unacknowledged batch is delivered again: 1 to 3,600,000. Default 30,000. */
+  visibilityMs?: number | null;
+  encoding?: "text" | "json" | "base64" | null;
+}
+
+export interface RawRecordHeader {
+  /** The header's name. */
+  name: string;
+  /** The value's bytes in base64; null for a header without a value. */
+  base64?: string | null;
+}
+
+export interface SystemRecord {
+  /** As `partition:offset`. */
+  position: string;
+  /** The partition that stores the record. */
+  partition: number;
+  /** The record's timestamp; null if it has none. */
+  at: string | null;
+  /** Null if the record has no key. */
+  key: unknown;
+  keyEncoding: "text" | "json" | "base64" | null;
+  /** Null for a tombstone. */
+  value: unknown;
+  encoding: "text" | "json" | "base64" | null;
+  /** The headers that occur once and contain text. */
+  headers: Record<string, string>;
+  /** All other headers. Absent if there are none. */
+  rawHeaders?: Array<RawRecordHeader> | null;
+}
+
+export interface MissedRecords {
+  /** The position at which reading should have continued. */
+  from: string;
+  /** The position at which reading continues. */
+  to: string;
+  cause: "deleted" | "truncated" | "slow";
+}
+
+export interface ConsumedRecords {
+  /** In order within each partition. Empty if none were available. */
+  records: Array<SystemRecord>;
+  /** Acknowledges the whole batch on any gateway; null if there is nothing to acknowledge. */
+  receipt: string | null;
+  /** Ranges that the group can no longer read. */
+  missed: Array<MissedRecords>;
+  /** Names the partitions that cannot be read now; null if all can. */
+  warning: string | null;
 }
 
 export interface DeleteKeyResponse {
@@ -291,6 +360,42 @@ export interface Problem {
   traceId: string;
 }
 
+export interface NewRecord {
+  /** A string is stored as text, and any other value as JSON. Null is a tombstone. */
+  value: unknown;
+  /** Stored like the value. Records with the same key go to the same partition. */
+  key?: unknown;
+  encoding?: "text" | "json" | "base64" | null;
+  keyEncoding?: "text" | "json" | "base64" | null;
+  /** Headers with text values. */
+  headers?: Record<string, string> | null;
+  /** Further headers, whose names can repeat and whose values can be binary or null. */
+  rawHeaders?: Array<RawRecordHeader> | null;
+  /** Default: chosen by the key. */
+  partition?: number | null;
+}
+
+export interface ProduceRequest {
+  /** 1 to 1,000 records. Records for one partition are written in this order. */
+  records: Array<NewRecord>;
+}
+
+export interface ProduceResult {
+  /** Where the record is stored, as `partition:offset`; null after an error. */
+  position: string | null;
+  /** Why the broker did not acknowledge the record; null if it did. */
+  error: string | null;
+  /** True if the record may be stored despite the error. A retry with the same idempotency key does not send it again. */
+  mayBeWritten: boolean;
+}
+
+export interface ProduceResponse {
+  /** One result for each record, in the order of the request. */
+  results: Array<ProduceResult>;
+  /** The number of results with an error. */
+  failed: number;
+}
+
 export interface PutKeyRequest {
   /** Any JSON value. */
   value: unknown;
@@ -362,4 +467,15 @@ export interface ResignRequest {
   candidate: string;
   /** Resigns only from the term with this token. Null: resigns unconditionally, whether the candidate is the leader or waiting. */
   fencingToken?: number | null;
+}
+
+export interface TailMessage {
+  /** The matching records, in order within each partition. */
+  records: Array<SystemRecord>;
+  /** Resumes the tail after this message. */
+  position: string;
+  /** Ranges that were skipped before these records. */
+  missed: Array<MissedRecords>;
+  /** Why the topic, or a part of it, cannot be read now; null if it can. The tail continues. */
+  warning: string | null;
 }
