@@ -5,6 +5,8 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Quorate.Core.StateMachine;
+using Quorate.Engines.Connections;
+using Quorate.Engines.Links;
 using Quorate.Gateway.Api.Problems;
 using Quorate.Gateway.Cluster;
 using Quorate.Gateway.Locks;
@@ -93,15 +95,29 @@ public sealed class ApiProblemsTests
         Assert.True(problem.RetryAfterMs > 0);
     }
 
+    [Fact]
+    public async Task NoQuorum_OnALogBackend_HasTheBackendsError_AndNoAdviceAboutMembers()
+    {
+        using var kafka = new Systems.StubKafka();
+        var link = LogLink.Open(ConnectionString.Parse($"kafka://{kafka.Address}"), new("gateway"));
+        await using var client = link.Cluster;
+        await Eventually.HoldsAsync(() => link.Failure?.Contains("authoriz", StringComparison.OrdinalIgnoreCase) == true);
+
+        var (_, problem) = await RunAsync("/api/v1/kv/a", _ => throw new NoQuorumException(false), services: new ServiceCollection().AddSingleton(client));
+
+        Assert.Equal(ErrorCodes.NoQuorum, problem.Code);
+        Assert.Matches("^The log backend is unavailable: .*uthoriz.* Nothing was changed.$", problem.Detail);
+    }
+
     private static IEnumerable<ProblemKind> Kinds => GatewayAssemblies.Types
         .SelectMany(type => type.GetFields(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static))
         .Where(each => each.FieldType == typeof(ProblemKind))
         .Select(each => (ProblemKind)each.GetValue(null)!);
 
     private static async Task<(HttpContext Context, Problem Problem)> RunAsync(
-        string path, RequestDelegate next, ILogger<ProblemMiddleware>? logger = null)
+        string path, RequestDelegate next, ILogger<ProblemMiddleware>? logger = null, IServiceCollection? services = null)
     {
-        var context = new DefaultHttpContext { RequestServices = new ServiceCollection().BuildServiceProvider() };
+        var context = new DefaultHttpContext { RequestServices = (services ?? new ServiceCollection()).BuildServiceProvider() };
         var body = new MemoryStream();
         context.Request.Path = path;
         context.Response.Body = body;

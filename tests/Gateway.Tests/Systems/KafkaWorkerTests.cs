@@ -34,8 +34,8 @@ public sealed class KafkaWorkerTests : IDisposable
         Assert.EndsWith($"Quorate.Gateway.dll\0{KafkaWorker.Verb}\0", Read(Worker().Id, "cmdline"));
         Assert.Contains("librdkafka", Read(Worker().Id, "maps"));
 
-        Worker().Kill();
-        await UntilAsync(SystemStates.Unknown, "exited with code 137");
+        // Each new worker is killed too, because a slow machine could miss the first backoff.
+        await UntilAsync(SystemStates.Unknown, "exited with code 137", () => Children().ToList().ForEach(Signals.KillIfRunning));
         await UntilAsync(SystemStates.Ok);
         Worker().Stop();
         await UntilAsync(SystemStates.Unknown, "not respond");
@@ -52,8 +52,9 @@ public sealed class KafkaWorkerTests : IDisposable
 
         IEnumerable<int> Children() => Process.GetProcesses().Select(each => each.Id).Where(id => Read(id, "status").Contains($"PPid:\t{gateway.Id}\n"));
 
-        Task UntilAsync(string state, string reason = "") => Eventually.HoldsAsync(async () =>
+        Task UntilAsync(string state, string reason = "", Action? meanwhile = null) => Eventually.HoldsAsync(async () =>
         {
+            meanwhile?.Invoke();
             await client.AcquireLockAsync($"lock-{locks++}", new AcquireLockRequest("test", TtlMs: 600_000));
             return (await client.ListSystemRowsAsync<SystemQueue>("k")).Items.SingleOrDefault()?.State == state
                 && (await gateway.Http.GetStringAsync(Routes.Systems)).Contains(reason);
@@ -79,6 +80,26 @@ public sealed class KafkaWorkerTests : IDisposable
         await Eventually.HoldsAsync(() => supervisor.ConnectAsync().IsFaulted && supervisor.ProcessId is null);
     }
 
+    [Fact]
+    public async Task Worker_ThatRespondsButNeverEndsAnAbandonedCall_IsKilled()
+    {
+        var (host, ticks) = (new FakeHost(), new ManualTicks());
+        var worker = new WorkerConnection(host, ticks);
+        var running = Task.Run(() => worker.Run(() => { }));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => worker.CallAsync(new(FrameKind.Call, Type: "Stuck"), new(canceled: true)));
+        host.Output.Write(Frame.Greeting);
+
+        for (var second = 0; second <= WorkerConnection.MaxOverdueSeconds; second++)
+        {
+            var other = worker.CallAsync(new(FrameKind.Call), default);
+            new Frame(FrameKind.Result, Id: second + 2).Write(host.Output);
+            await other.WaitAsync(Eventually.Deadline);
+            ticks.Tick!(null);
+        }
+
+        Assert.Contains("hung in Stuck", await running.WaitAsync(Eventually.Deadline));
+    }
+
     /// <returns>Empty if the process has ended.</returns>
     private static string Read(int process, string file)
     {
@@ -90,6 +111,29 @@ public sealed class KafkaWorkerTests : IDisposable
         {
             return "";
         }
+    }
+
+    private sealed class FakeHost : IWorkerHost
+    {
+        private readonly System.IO.Pipelines.Pipe _pipe = new(new(useSynchronizationContext: false));
+
+        public BinaryWriter Output => new(_pipe.Writer.AsStream());
+
+        public Stream Calls => Stream.Null;
+
+        public Stream Results => _pipe.Reader.AsStream();
+
+        public void Kill() => _pipe.Writer.Complete();
+
+        public string Reap() => "ended.";
+    }
+
+    private sealed class ManualTicks : TimeProvider
+    {
+        public TimerCallback? Tick { get; private set; }
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            base.CreateTimer(Tick = callback, state, Timeout.InfiniteTimeSpan, period);
     }
 
     /// <summary>Shortens the backoff and the wait of an unused worker, but not the periodic check for a hang.</summary>

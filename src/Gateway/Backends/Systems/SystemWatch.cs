@@ -35,7 +35,8 @@ internal sealed class SystemWatch : IAsyncDisposable
     private static readonly TimeSpan MaxDisposal = TimeSpan.FromSeconds(1);
 
     private readonly Lock _opening = new();
-    private readonly CancellationTokenSource _stop;
+    private readonly CancellationTokenSource _stop = new();
+    private readonly CancellationTokenRegistration _shutdown;
     private readonly ConcurrencyLimiter _users = new(new() { PermitLimit = 1, QueueLimit = 8 });
     private readonly LagJudge _lag = new();
     private readonly Pulse _wake = new();
@@ -53,7 +54,7 @@ internal sealed class SystemWatch : IAsyncDisposable
         string name, string kind, string address, IReadOnlyList<string> actions, bool isKept, Func<Budget, AttachedSystem> open,
         CancellationToken stopping = default)
     {
-        _stop = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        _shutdown = stopping.Register(_stop.Cancel);
         _budget = new Budget(_stop.Token);
         _open = open;
         var none = new Dictionary<string, int>();
@@ -179,6 +180,7 @@ internal sealed class SystemWatch : IAsyncDisposable
     {
         var closing = Task.Run(async () =>
         {
+            _shutdown.Unregister();
             await _stop.CancelAsync();
             await _polling.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             while (!(await _users.AcquireAsync()).IsAcquired)
