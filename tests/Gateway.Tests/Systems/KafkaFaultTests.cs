@@ -69,6 +69,18 @@ public sealed class KafkaFaultTests(GuardedFixture gateways) : IDisposable
     }
 
     [Fact]
+    public async Task Partition_WhoseLeaderReturnsNoOffsets_IsUnknownInsteadOfEmpty()
+    {
+        var orders = _kafka.Create("orders", partitions: 2);
+        await _kafka.ProduceAsync("orders", ("k", "1"));
+        await using var system = await AddAsync(Monitor, View);
+
+        orders.Partitions[0].HasNoOffsets = true;
+
+        await system.RowAsync<SystemQueue>("orders", row => row is { State: SystemStates.Unknown, Depth: 1 });
+    }
+
+    [Fact]
     public async Task UnderReplicatedPartition_IsCriticalOnlyBelowItsMinimum_WhichNeedsAPermission()
     {
         foreach (var minimum in (string[])["1", "2"])

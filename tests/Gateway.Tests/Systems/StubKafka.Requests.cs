@@ -102,7 +102,8 @@ internal sealed partial class StubKafka
         wire.EachPartition((topic, partition) =>
         {
             var log = _topics[topic].Partitions[partition];
-            wire.Put(principal.OnTopic(AclOperation.Describe), -1L, wire.Int64() == -2 ? log.Start : isCommitted ? log.OpenAt ?? log.End : log.End);
+            var offset = wire.Int64() == -2 ? log.Start : isCommitted ? log.OpenAt ?? log.End : log.End;
+            wire.Put(principal.OnTopic(AclOperation.Describe), -1L, log.HasNoOffsets ? -1L : offset);
         });
     }
 

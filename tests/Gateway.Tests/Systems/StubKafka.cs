@@ -182,6 +182,9 @@ internal sealed partial class StubKafka : IDisposable
         /// <summary>The first one leads. Kafka 4.3.1 reports an empty list for an offline partition.</summary>
         public int[] InSync { get; set; } = [1, 1, 1];
 
+        /// <summary>Imitates what the client library returns for a leader that does not respond: a negative offset without an error.</summary>
+        public bool HasNoOffsets { get; set; }
+
         public long Start { get; set; }
 
         public long End { get; set; }

@@ -32,7 +32,8 @@ internal sealed record ListOffsets(IReadOnlyList<TopicPartition> Partitions, lon
             found = partly.Result.ResultInfos;
         }
 
-        return found.Select(each => each.TopicPartitionOffsetError).Where(each => !each.Error.IsError)
+        // A partition whose leader does not respond has no error, but a negative offset. For a time, -1 means that no record is that recent.
+        return found.Select(each => each.TopicPartitionOffsetError).Where(each => !each.Error.IsError && each.Offset.Value >= (At < 0 ? 0 : -1))
             .ToDictionary(each => each.TopicPartition, each => each.Offset.Value);
     }
 }
