@@ -73,7 +73,6 @@ public sealed class UnknownInputTests(ClusterFixture cluster)
     [InlineData("POST batch", """{"operations":[{"op":"add","counter":"c","delta":1,"ttlMs":5}]}""", "operations[0].ttlMs", Unsupported)]
     [InlineData("POST batch", """{"atomic":true,"operations":[]}""", "atomic", Unsupported)]
     [InlineData("POST procedures/p/call", """{"args":1,"version":1}""", "version", Unsupported)]
-    [InlineData("POST sessions/1/keepalive", """{"ttlMs":5000}""", "ttlMs", Unsupported)]
     [InlineData("DELETE collections/c/docs/d", """{"rev":"1-a"}""", "rev", "Did you mean")]
     [InlineData("PUT counters/c?ttlMs=5", """{"value":1}""", "ttlMs", Unsupported)]
     [InlineData("PUT kv/k", """{"value":1,"vaule":2}""", "vaule", "mean 'value'")]

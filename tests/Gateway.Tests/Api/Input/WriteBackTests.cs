@@ -118,7 +118,7 @@ public sealed class WriteBackTests(ClusterFixture cluster)
     [InlineData("""{"expiresAt":null,"expiresInMs":null}""", 0L)]
     [InlineData("""{"expiresInMs":7200000}""", null)]
     [InlineData("""{"expiresInMs":1000}""", null)]
-    [InlineData("""{"expiresAt":null}""", null)]
+    [InlineData("""{"expiresAt":null}""", 0L)]
     public async Task EditedExpiry_IsHonoredOrRejected(string edit, long? leftMs)
     {
         await OkAsync("PUT kv/*", Expiring);
@@ -198,6 +198,15 @@ public sealed class WriteBackTests(ClusterFixture cluster)
         await PrepareAsync(path);
 
         Assert.True((await ApplyAsync("batch", With(await OkAsync($"POST {path}", body), operation))).GetProperty("ok").GetBoolean());
+    }
+
+    [Fact]
+    public async Task KeepAlive_AcceptsTheBodyThatOpenedTheSession()
+    {
+        const string Body = """{"ttlMs":60000}""";
+        var session = await SendAsync("POST sessions", Body);
+
+        await OkAsync($"POST sessions/{session["sessionId"]}/keepalive", Body);
     }
 
     [Fact]

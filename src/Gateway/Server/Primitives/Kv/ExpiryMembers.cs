@@ -59,7 +59,7 @@ internal record struct ExpiryMembers(string Path)
         long? leftMs = Durations.Require(Path + InField, ExpiresInMs, 0, PutKeyBody.MaxTtlMs + SlackMs) is { } ms ? Math.Max(1, ms) : null;
         if (ExpiresAt is null)
         {
-            return NamesExpiresAt && WasRead ? throw Contradiction() : (leftMs, null);
+            return (NamesExpiresAt && WasRead ? null : leftMs, null);
         }
 
         var atMs = UnixMsOf(ExpiresAt) ?? throw Invalid(AtField, "must be a time with an offset, such as 2030-01-31T12:00:00Z.");
@@ -88,7 +88,7 @@ internal record struct ExpiryMembers(string Path)
             : null;
 
     private readonly InvalidArgumentException Contradiction() =>
-        Invalid(InField, $"contradicts '{AtField}'. To change the expiry, add 'ttlMs'. To remove it, set both members to null.");
+        Invalid(InField, $"contradicts '{AtField}'. To change the expiry, add 'ttlMs'. To remove it, set '{AtField}' to null.");
 
     private readonly InvalidArgumentException Invalid(string member, string what) => new(Path + member, $"'{Path}{member}' {what}");
 }

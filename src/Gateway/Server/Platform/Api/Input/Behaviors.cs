@@ -33,7 +33,7 @@ internal static class Behaviors
     {
         var stem = NameSimilarity.Stem(name);
         return Anywhere.Contains(stem)
-            || ((Lifetimes.Contains(stem) || (Sessions.Contains(stem) && known.Length > 0)) && !StartsNoLifetime(known))
+            || ((Lifetimes.Contains(stem) || Sessions.Contains(stem)) && !StartsNoLifetime(known))
             || (known.Length == 0 && WithoutBody.Contains(stem))
             || Array.Exists(Specific, row => known.Contains(row.Known) && row.Stems.Contains(stem));
     }
@@ -43,6 +43,6 @@ internal static class Behaviors
     /// and the earlier request has honored them.
     /// </summary>
     private static bool StartsNoLifetime(string[] known) =>
-        known.Any(name => name is "fencingToken" or "locks" or "party") || (known.Contains(ObjectVariant.OpMember)
+        known.Length == 0 || known.Any(name => name is "fencingToken" or "locks" or "party") || (known.Contains(ObjectVariant.OpMember)
             && known.Any(name => name is "key" or "cache") && !known.Contains("value"));
 }
