@@ -30,5 +30,5 @@ internal sealed record ProjectFile(
         document.Descendants(item).Select(element => element.Attribute("Include")!.Value);
 
     /// <summary>Whether a package is part of the program, not only of its build.</summary>
-    private static bool Reaches(XElement package) => package.Attribute("PrivateAssets")?.Value != "all";
+    private static bool Reaches(XElement package) => package.Attribute("Include") is not null && package.Attribute("PrivateAssets")?.Value != "all";
 }

@@ -83,7 +83,8 @@ public sealed class ProduceTests(RecordGateways gateways) : RecordTestBase(gatew
     public async Task EachOperation_NeedsAllow_AndAGrantForTheTopic()
     {
         await First.PutRoleAsync("one-topic", [new(AccessAreas.Systems, AccessLevels.Write, $"{Events}/{Topic[..^4]}")]);
-        await First.PutAccountAsync("limited", ["one-topic"]);
+        await First.PutRoleAsync("same-prefix", [new(AccessAreas.Data, AccessLevels.Write, $"{Events}/")]);
+        await First.PutAccountAsync("limited", ["one-topic", "same-prefix"]);
         var limited = Gateways.At(Gateways.First, (await First.IssueTokenAsync("limited")).Token);
 
         Assert.Equal(0, (await limited.ProduceRecordsAsync(Events, Topic, Texts(0, "v"))).Failed);

@@ -23,14 +23,17 @@ internal sealed class TailViewer(SystemTopics topics, string topic, TailOptions 
         try
         {
             yield return sent;
-            var (silence, (number, behind)) = (Stopwatch.StartNew(), reader.Locate(_position));
+            var (silence, isStalled, (number, behind)) = (Stopwatch.StartNew(), false, reader.Locate(_position));
             while (!topics.Detached.IsCancellationRequested)
             {
                 TailMessage message;
                 if (behind.Length > 0)
                 {
                     using var turn = await SystemTopics.AdmitAsync(topics.CatchUps, "viewers", cancel);
-                    message = Advance(await reader.FetchAsync(_position.Only(behind), addsPartitions: false));
+                    message = Advance(await reader.FetchAsync(isStalled ? new(_position) : _position.Only(behind), addsPartitions: isStalled));
+
+                    // A partition that cannot be read must not stop those that have caught up.
+                    isStalled |= message.Warning is not null;
                     (number, behind) = reader.Locate(_position);
                 }
                 else

@@ -15,7 +15,15 @@ internal sealed class TopicAccess(SystemSet systems, IServiceProvider services) 
     public SystemTopics Require(string system, string topic, string capability, Rights rights)
     {
         var isRead = capability == SystemCapabilities.Tail;
-        rights.Require(AccessAreas.Systems, isRead ? AccessLevels.Read : AccessLevels.Write, $"{system}/{topic}");
+        var (level, name) = (isRead ? AccessLevels.Read : AccessLevels.Write, $"{system}/{topic}");
+
+        // A broader grant such as data with the prefix 'orders/' is meant for keys and queues, not for the topics of a system named 'orders'.
+        if (!rights.Allows(AccessAreas.Systems, level, system)
+            && !rights.View.Grants.Any(grant => grant.Area == AccessAreas.Systems && grant.Allows(AccessAreas.Systems, level, name)))
+        {
+            throw new RefusedRequestException(AccessProblems.Forbidden(AccessAreas.Systems, level, name));
+        }
+
         var watch = systems.Require(system);
         if (watch.View.Capabilities?.Contains(capability) != true)
         {

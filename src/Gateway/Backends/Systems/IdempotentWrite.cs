@@ -29,6 +29,22 @@ internal sealed class IdempotentWrite(HttpContext context, string key, byte[] di
         ? await new IdempotentWrite(context, given, SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(request))).RunAsync(attempt, isFinal)
         : await attempt(null);
 
+    /// <summary>Whether the cluster can remember a key now. If it cannot, a request with a key gets a warning.</summary>
+    public static bool IsPossibleOrWarn(HttpContext context)
+    {
+        var cluster = context.RequestServices.GetRequiredService<ClusterClient>();
+        var isPossible = cluster.Leader is not null && cluster.Peek(state => state.Formats.Version) >= GatewayMemo.FirstFormat;
+        if (!isPossible && context.Request.Headers.ContainsKey(Headers.IdempotencyKey))
+        {
+            WarnUnprotected(context);
+        }
+
+        return isPossible;
+    }
+
+    private static void WarnUnprotected(HttpContext context) =>
+        context.Response.Headers.Append("Warning", $"299 - \"The cluster could not store the {Headers.IdempotencyKey}. A retry writes again.\"");
+
     private async Task<T> RunAsync<T>(Func<T?, Task<T>> attempt, Predicate<T> isFinal)
         where T : class
     {
@@ -45,8 +61,7 @@ internal sealed class IdempotentWrite(HttpContext context, string key, byte[] di
                 }
                 finally
                 {
-                    // The caller needs the outcome even if the cluster cannot store it.
-                    await ((Task)RememberAsync(KeyOf("outcome", number), outcome)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                    await StoreAsync(number, claim, outcome);
                 }
             }
 
@@ -58,6 +73,25 @@ internal sealed class IdempotentWrite(HttpContext context, string key, byte[] di
         }
 
         throw new InvalidArgumentException(Headers.IdempotencyKey, $"The request has failed {MaxAttempts} times with this {Headers.IdempotencyKey}.");
+    }
+
+    /// <summary>Tries until the claim expires. The caller gets the outcome even if the cluster cannot store it.</summary>
+    private async Task StoreAsync<T>(int number, Claim claim, T outcome)
+    {
+        do
+        {
+            try
+            {
+                await RememberAsync(KeyOf("outcome", number), outcome);
+                return;
+            }
+            catch (Exception error) when (error is NoQuorumException or OverloadedException or DiskFullException or RefusedRequestException)
+            {
+                await Task.Delay(Poll);
+            }
+        }
+        while (_time.GetUtcNow() < claim.ExpiresAt);
+        WarnUnprotected(context);
     }
 
     private async Task<T?> OutcomeAsync<T>(int number, Claim claim)

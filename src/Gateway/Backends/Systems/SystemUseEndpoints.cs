@@ -75,9 +75,9 @@ internal static class SystemUseEndpoints
         RequireAllowed(watch, action.Value);
         Require(reason.Value is not null, Headers.Reason, "is required for this action");
         Require(request.Preview is not null, "preview", "is required: request a preview first, and send its id");
-        if (action.Value != SystemActions.Publish)
+        if (action.Value != SystemActions.Publish || !IdempotentWrite.IsPossibleOrWarn(context))
         {
-            // The other actions change the previewed state, so a retry cannot apply them twice.
+            // The other actions change the previewed state, so a retry cannot apply them twice. Actions must also work without a quorum.
             return await PlanAsync(systems, watch, action.Value, target.Value, request, context);
         }
 

@@ -38,7 +38,7 @@ public sealed class GatewayRecordTable : StateTable
             178,
             (ref reader) => new GatewayMemo(reader.OwnedBytes(), reader.Bytes().ToArray()),
             (writer, memo) => writer.Bytes(memo.Request.Span).Bytes(writer.IsCanonical ? [] : memo.Value.Span),
-            since: 8);
+            since: GatewayMemo.FirstFormat);
         results.Add(178, (ref reader) => new GatewayMemoized(reader.Bytes().ToArray()), (writer, memo) => writer.Bytes(memo.Value.Span));
         results.Add(250, (ref reader) => new GatewayRecordRefused(reader.Bool()), (writer, refused) => writer.Bool(refused.IsFull));
     };
