@@ -206,7 +206,7 @@ public sealed class WriteBackTests(ClusterFixture cluster)
         const string Body = """{"ttlMs":60000}""";
         var session = await SendAsync("POST sessions", Body);
 
-        await OkAsync($"POST sessions/{session["sessionId"]}/keepalive", Body);
+        await OkAsync($"POST sessions/{session["id"]}/keepalive", Body);
     }
 
     [Fact]

@@ -81,7 +81,7 @@ public sealed class ConsortiumTable : StateTable
     internal OwnerIndex Owners => field ??= new(_state);
 
     /// <summary>Exists once the cluster is founded.</summary>
-    internal RetainedTransfers Transfers => _state.Ledger.Retained!;
+    internal RetainedTransfers Transfers => (RetainedTransfers)_state.Ledger.Retained!;
 
     internal IList<MemberState> Members => _members.Values;
 
@@ -161,7 +161,7 @@ public sealed class ConsortiumTable : StateTable
             return ConsortiumResult.Reject(RejectionKind.Invalid, field);
         }
 
-        (IsFounded, Roster, _state.Ledger.Retained) = (true, new Roster(found.Members), new(_state));
+        (IsFounded, Roster, _state.Ledger.Retained) = (true, new Roster(found.Members), new RetainedTransfers(_state));
         foreach (var member in Roster.Members)
         {
             _members.Add(member.Name, new MemberState(member.Name, ++_admissions));
@@ -279,7 +279,7 @@ public sealed class ConsortiumTable : StateTable
         {
             case Part.Head:
                 (IsFounded, _admissions, Roster) = (true, reader.VarInt(), new Roster(reader.List(ConsortiumFormat.ReadMember)));
-                _state.Ledger.Retained = new(_state);
+                _state.Ledger.Retained = new RetainedTransfers(_state);
                 Policies = reader.List(ConsortiumFormat.ReadPolicy);
                 Array.ForEach(reader.List(ConsortiumFormat.ReadMemberState), member => _members[member.Name] = member);
                 Marks.Read(ref reader);

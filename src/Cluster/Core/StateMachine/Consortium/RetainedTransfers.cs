@@ -10,7 +10,7 @@ internal sealed record RetainedTransfer(long Sequence, string Payer, Transfer Tr
 /// Finished transfers by payer. Any member can flush the shared journal, and a retry would then pay twice. Here, only the payer that uses the most space
 /// loses transfers, so each payer keeps at least an equal part.
 /// </summary>
-internal sealed class RetainedTransfers(ClusterState state)
+internal sealed class RetainedTransfers(ClusterState state) : IRetainedTransfers
 {
     /// <summary>Bounds the work of one log entry after an idle period.</summary>
     private const int MaxExpiredPerPayer = 250;

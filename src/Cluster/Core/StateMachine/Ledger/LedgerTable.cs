@@ -13,7 +13,7 @@ public sealed partial class LedgerTable : StateTable
     public LedgerJournal Journal { get; } = new();
 
     /// <summary>Null outside of a Byzantine cluster.</summary>
-    internal Consortium.RetainedTransfers? Retained { get; set; }
+    internal IRetainedTransfers? Retained { get; set; }
 
     public int Count => _accounts.Count;
 
