@@ -43,6 +43,8 @@ public sealed class VoteBindingTests
         ["document"] = (Document, [Document with { Value = Json("2") }]),
         ["collection"] = (new CollectionDrop("x"), [Document]),
         ["queue"] = (new QueueConfigure("x", QueueSettings.Default), [new QueueConfigure("x", QueueSettings.Default with { MaxDeliveries = 77 })]),
+        ["message"] = (Enqueue, [new QueueEnqueue("x", [new NewMessage(Json("2"), 0, 0, null, [])])]),
+        ["event"] = (new EventPublish("x", Json("1")), [new EventPublish("x", Json("2"))]),
         ["purge"] = (new QueuePurge("x", MessageState.Ready, null), [Enqueue]),
         ["rate limit"] = (new LimitPut("x", 1, 1000), [new LimitPut("x", 2, 1000)]),
         ["workflow"] = (Define("one"), [Define("two")]),
@@ -109,7 +111,7 @@ public sealed class VoteBindingTests
         _log.Pass(100);
         _log.Apply(D, new LockRenew("l", "o", hold.Token, null));
         _log.Apply(D, new ElectionCampaign("e", "c", Json("2"), Hour, null));
-        _log.Decide(new Transaction([], [Issue with { Id = "other" }, Enqueue, Document with { Key = "other" }], []));
+        _log.Decide(new Transaction([], [Issue with { Id = "other" }, Document with { Key = "other" }], []));
 
         Assert.All(ids, id => Assert.Equal(MotionStatus.Passed, Vote(C, id)));
     }

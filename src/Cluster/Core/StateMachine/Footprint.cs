@@ -194,6 +194,9 @@ internal sealed class Footprint(ClusterState state, ApplyContext context)
         return DependsOn(ItemKind.Contents);
     }
 
+    /// <summary>Adds a message, which may supersede earlier ones. A motion depends on the contents as for <see cref="Empties"/>.</summary>
+    public Footprint Appends() => Empties();
+
     /// <summary>Ends the leases of all holders.</summary>
     public Footprint Clears()
     {

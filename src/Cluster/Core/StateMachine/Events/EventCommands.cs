@@ -13,7 +13,7 @@ public sealed record EventPublish(string Topic, ReadOnlyMemory<byte> Payload) : 
         // A rule must not carry an event into a topic that its publisher may not write.
         var (events, targets) = (footprint.State.Events, footprint.State.Events.Routing.TargetsOf(Topic));
         footprint.Writes(events, Topic).Require(MayPublish(Topic), "topic").Json(Payload, "payload")
-            .Each(targets, 0, int.MaxValue, "topic", target => footprint.Writes(events, target));
+            .Each(targets, 0, int.MaxValue, "topic", target => footprint.Writes(events, target).Appends());
         footprint.Work += (long)Payload.Length * targets.Count;
 
         // No member is charged for events, and the newest one is never evicted.

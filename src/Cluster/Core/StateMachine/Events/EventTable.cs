@@ -158,8 +158,10 @@ public sealed partial class EventTable(GatewayRecordTable records) : StateTable
 
     internal override string Area => "events";
 
-    /// <summary>The item without a name is the routing. A topic has no state that an event overwrites.</summary>
-    internal override ByteWriter? WriteVersion(StateItem item, ByteWriter writer) => item.Name.Length == 0 ? writer.VarInt(Routing.Version) : null;
+    /// <summary>The item without a name is the routing. The version of a topic's contents is its newest event.</summary>
+    internal override ByteWriter? WriteVersion(StateItem item, ByteWriter writer) => item.Name.Length == 0 ? writer.VarInt(Routing.Version)
+        : item.Kind == ItemKind.Contents ? writer.VarInt(_topics.TryGet(item.Name, out var topic) ? topic!.LastSequence : 0)
+        : null;
 
     private void Add(BusEvent item)
     {

@@ -65,8 +65,8 @@ public sealed record QueueEnqueue(string Name, IReadOnlyList<NewMessage> Message
 
     private protected override QueueResult? Refusal(MessageQueue queue, in ApplyContext context) => queue.Refuse(Messages, context);
 
-    internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Queues, Name).Each(Messages, 1, MaxItems, "messages", message =>
-        (message.DedupId is { } id ? footprint.Stores(ItemKind.Part, id) : footprint)
+    internal override void Declare(Footprint footprint) => footprint.Writes(footprint.State.Queues, Name).Appends()
+        .Each(Messages, 1, MaxItems, "messages", message => (message.DedupId is { } id ? footprint.Stores(ItemKind.Part, id) : footprint)
             .Text(message.DedupId, Footprint.MaxNameBytes, "dedupId").Json(message.Body, "body").Range(message.DelayMs, 0, MaxDelayMs, "delayMs")
             .Each(message.Headers, 0, MaxHeaders, "headers", header => footprint.Text(header.Key + header.Value, 2 * MaxHeaderLength, "headers"))
             .Require(message.Headers.DistinctBy(header => header.Key).Count() == message.Headers.Count, "headers"));
