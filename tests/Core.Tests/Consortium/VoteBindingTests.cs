@@ -111,6 +111,7 @@ public sealed class VoteBindingTests
         _log.Pass(100);
         _log.Apply(D, new LockRenew("l", "o", hold.Token, null));
         _log.Apply(D, new ElectionCampaign("e", "c", Json("2"), Hour, null));
+        _log.Apply<CommandResult.ElectionStanding>(D, new ElectionProclaim("e", "c", _log.State.Elections.Get("e")!.Leader!.Token, Json("3")));
         _log.Decide(new Transaction([], [Issue with { Id = "other" }, Document with { Key = "other" }], []));
 
         Assert.All(ids, id => Assert.Equal(MotionStatus.Passed, Vote(C, id)));
