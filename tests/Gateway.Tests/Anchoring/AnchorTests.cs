@@ -84,5 +84,19 @@ public sealed class AnchorTests
 
     private static Hash HeaderOf(int height) => Hash.Of(BitConverter.GetBytes(height));
 
+    [Fact]
+    public void LogQueryRange_AfterARejection_GrowsAgain()
+    {
+        var range = new LogQueryRange();
+        range.NoteRejected(10);
+        for (var i = 0; i < LogQueryRange.QueriesBeforeGrowth; i++)
+        {
+            Assert.Equal(5, range.Blocks);
+            range.NoteAccepted();
+        }
+
+        Assert.Equal(10, range.Blocks);
+    }
+
     private static Hash[] HeadersOf(int first, int count) => [.. Enumerable.Range(first, count).Select(HeaderOf)];
 }

@@ -23,15 +23,12 @@ internal sealed class AnchorSearch(EvmChain chain, (long Block, long Nonce) head
     /// <summary>Even a node that prunes keeps the state of this many blocks.</summary>
     private const int RecentBlocks = 64;
 
-    /// <summary>Providers word their limits differently, so any rejected query is repeated with the next of these ranges.</summary>
-    private static readonly long[] Ranges = [100_000, 10_000, 5000, 2000, 1000, 500, 100, 50, 10, 5, 1];
-
     private static readonly TimeSpan StateLifetime = TimeSpan.FromSeconds(5);
 
     private readonly SortedDictionary<long, AccountLog> _logs = [];
     private readonly Stopwatch _stateAge = Stopwatch.StartNew();
+    private readonly LogQueryRange _range = new();
     private long _stateBlock = head.Block;
-    private long _range = long.MaxValue;
     private int _queries;
 
     /// <param name="newestOnly">Omits older anchors if that saves requests.</param>
@@ -75,18 +72,21 @@ internal sealed class AnchorSearch(EvmChain chain, (long Block, long Nonce) head
     {
         while (++_queries <= MaxQueries)
         {
-            var from = Math.Max(to - _range + 1, 0);
+            var from = Math.Max(to - _range.Blocks + 1, 0);
             try
             {
-                return (from, await chain.LogsAsync((Math.Max(nonce - NoncesPerQuery + 1, 0), nonce), (from, to), cancel));
+                var logs = await chain.LogsAsync((Math.Max(nonce - NoncesPerQuery + 1, 0), nonce), (from, to), cancel);
+                _range.NoteAccepted();
+                return (from, logs);
             }
             catch (EvmChainException error) when (error.IsRejection && from < to)
             {
-                _range = Ranges.First(range => range <= to - from);
+                _range.NoteRejected(to - from + 1);
             }
         }
 
-        throw new EvmChainException($"The anchors were not found with {MaxQueries} queries of {_range} blocks. Use an endpoint that allows longer ranges.");
+        throw new EvmChainException(
+            $"The anchors were not found with {MaxQueries} queries of {_range.Blocks} blocks. Use an endpoint that allows longer ranges.");
     }
 
     /// <summary>Keeps the search for a recent log that is not indexed yet from reading the whole chain.</summary>
