@@ -81,6 +81,10 @@ internal static class LedgerCommands
         PrintAccount(call, existing is { Issuer: true } && isIssuer && lowBalance is null
             ? existing
             : await call.Client.PutLedgerAccountAsync(call.Get(Account), isIssuer, lowBalance, call.Reason, call.Stop));
+        if (isIssuer && !call.Has(Issuer))
+        {
+            Call.Complain("The account remains an issuer. Use --no-issuer to change that.");
+        }
     }
 
     private static async Task ListAsync(Call call)

@@ -49,6 +49,8 @@ public sealed class ChangeTests(ClusterFixture cluster) : IDisposable
             """ "issuer":true """, """ "issuer":false """, """ "lowBalance":7 """, """ "lowBalance":null """,
         ];
         Assert.All(expected, (part, line) => Assert.Contains(part.Trim(), outcome.Succeeded().Split('\n')[line]));
+        Assert.Contains("remains an issuer", outcome.Errors);
+        Assert.Contains("keeps its grants", outcome.Errors);
         var versions = (await cluster.Api.GetAsync(Routes.Procedure("kept") + "/versions"))["items"];
         Assert.Equal([0, 1, 1], versions.EnumerateArray().Select(version => version.GetProperty("grants").GetArrayLength()));
     }
