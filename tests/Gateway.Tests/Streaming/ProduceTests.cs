@@ -88,6 +88,8 @@ public sealed class ProduceTests(RecordGateways gateways) : RecordTestBase(gatew
         var limited = Gateways.At(Gateways.First, (await First.IssueTokenAsync("limited")).Token);
 
         Assert.Equal(0, (await limited.ProduceRecordsAsync(Events, Topic, Texts(0, "v"))).Failed);
+        await Eventually.HoldsAsync(async () =>
+            (await First.ListAuditAsync()).Items.Any(entry => entry is { OperationId: "produceRecords", Account: "limited", Result: "done" }));
         var denied = new[] { (First, "closed", Topic, ErrorCodes.ActionNotAllowed), (limited, Events, "other", ErrorCodes.Forbidden) };
         foreach (var (client, system, topic, code) in denied)
         {

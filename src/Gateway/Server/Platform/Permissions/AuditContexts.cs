@@ -13,7 +13,7 @@ internal static class AuditContexts
     private const string Root = "/api/v1/";
 
     /// <summary>Whether what the endpoint does stands in the log, with who asked for it.</summary>
-    public static bool IsCommand(this Endpoint endpoint) => endpoint.Metadata.OfType<ParameterDoc>().Any(parameter => parameter.Name == Headers.IdempotencyKey);
+    public static bool IsCommand(this Endpoint endpoint) => endpoint.Metadata.OfType<ParameterDoc>().Any(parameter => parameter.Name == Headers.Sequence);
 
     public static AuditContext Of(HttpContext context, Endpoint endpoint, Need need) => Of(context, new Guarded(endpoint), context.Caller(), need.LevelOf(context.Request));
 
