@@ -7,7 +7,6 @@ internal static class ConsortiumProblems
 {
     public static readonly ProblemKind MotionNotFound = new(ErrorCodes.MotionNotFound, Status404NotFound, "The motion does not exist");
     public static readonly ProblemKind ReceiptNotFound = new(ErrorCodes.ReceiptNotFound, Status404NotFound, "The receipt does not exist");
-    public static readonly ProblemKind MotionConflict = ConsortiumRoutes.MotionConflict;
 
     public static ProblemResult NoMotion => new(MotionNotFound, "The motion does not exist, or it has ended and is no longer retained.") { Field = "id" };
 
@@ -19,7 +18,8 @@ internal static class ConsortiumProblems
     {
         ConsortiumResult.Rejected rejected => Of(rejected),
         ConsortiumResult.Lapsed lapsed => new(
-            MotionConflict, $"The motion for this write lapsed, because '{lapsed.Subject}' changed while it was pending. The write was not applied."),
+            ConsortiumRoutes.MotionConflict,
+            $"The motion for this write lapsed, because '{lapsed.Subject}' changed while it was pending. The write was not applied."),
         _ => null,
     };
 

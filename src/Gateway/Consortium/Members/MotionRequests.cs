@@ -127,5 +127,5 @@ internal static class MotionRequests
     private static InvalidArgumentException Invalid(string field, string rule) => new(field, $"'{field}' {rule}.");
 
     public static RefusedRequestException Conflict(string field, string detail) =>
-        new(new ProblemResult(ConsortiumProblems.MotionConflict, detail) { Field = field });
+        new(new ProblemResult(ConsortiumRoutes.MotionConflict, detail) { Field = field });
 }

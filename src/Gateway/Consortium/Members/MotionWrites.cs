@@ -74,7 +74,7 @@ internal static class MotionWrites
         var id = voted.Id;
         if (voted.Status != MotionStatus.Pending)
         {
-            return voted.Outcome ?? throw new RefusedRequestException(new ProblemResult(ConsortiumProblems.MotionConflict, voted.Status == MotionStatus.Passed
+            return voted.Outcome ?? throw new RefusedRequestException(new ProblemResult(ConsortiumRoutes.MotionConflict, voted.Status == MotionStatus.Passed
                 ? $"Motion {id} has applied this write, but its result was too long to keep."
                 : $"Motion {id} for this write has ended as '{MotionViews.WordOf(voted.Status)}'. Nothing was changed."));
         }
