@@ -48,7 +48,7 @@ public sealed class DependencyTests
         [Backends] = [Core, Contracts, Client, Node, Logs, Server, Engines],
         [Consortium] = [Core, Contracts, Client, Node, Logs, Server, Tendermint, Byzantine],
         [Operations] = [Core, Contracts, Client, Node, Logs, Server, Backends],
-        [Gateway] = [Core, Contracts, Node, Server, Backends, Consortium, Operations, Dashboard],
+        [Gateway] = [Core, Contracts, Node, Logs, Server, Backends, Consortium, Operations, Dashboard],
         [Dashboard] = [Client, Contracts],
     };
 
