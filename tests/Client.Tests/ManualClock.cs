@@ -36,11 +36,14 @@ internal sealed class ManualClock : TimeProvider
     }
 
     /// <summary>Whether a timer is due after exactly this time.</summary>
-    public bool IsAwaited(TimeSpan after)
+    public bool IsAwaited(TimeSpan after) => IsAwaited(left => left == after);
+
+    /// <summary>Whether the remaining time of a timer matches.</summary>
+    public bool IsAwaited(Predicate<TimeSpan> matches)
     {
         lock (_gate)
         {
-            return _timers.Exists(timer => timer.Due == _now + after.Ticks);
+            return _timers.Exists(timer => matches(new(timer.Due - _now)));
         }
     }
 

@@ -29,7 +29,7 @@ public sealed class LeaderElectorTests(BackendServers servers)
         // It is renewed again and again, and the other does not get it.
         for (var renewal = 0; renewal < 4; renewal++)
         {
-            _clock.Advance(Options.Ttl / 3);
+            await AdvanceToRenewalAsync();
             await TickUntilAsync(() => leadership.Remaining > Options.Ttl * 0.7);
         }
 
@@ -55,7 +55,7 @@ public sealed class LeaderElectorTests(BackendServers servers)
 
         Assert.True(await backend.ReleaseLockAsync(new SyncLock(_lock, first.Owner, first.Fence.Token)));
 
-        _clock.Advance(Options.Ttl / 3);
+        await AdvanceToRenewalAsync();
         await TickUntilAsync(() => first.LostToken.IsCancellationRequested);
         Assert.False(first.IsHeld);
         var again = await LeadsAsync(elector);
@@ -66,6 +66,13 @@ public sealed class LeaderElectorTests(BackendServers servers)
     {
         await TickUntilAsync(() => elector.IsLeader);
         return elector.Current!;
+    }
+
+    /// <summary>Waits for the renewal's timer. A jump between computing the pause and starting that timer would postpone the renewal by the jump.</summary>
+    private async Task AdvanceToRenewalAsync()
+    {
+        await Eventually.HoldsAsync(() => _clock.IsAwaited(left => left > Options.Ttl / 6 && left <= Options.Ttl / 3));
+        _clock.Advance(Options.Ttl / 3);
     }
 
     /// <summary>Moves the clock in steps that cannot add up to a lease before the deadline.</summary>
