@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Http.HttpResults;
+using Quorate.Gateway.Cluster;
 using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Systems;
@@ -8,6 +9,9 @@ namespace Quorate.Gateway.Systems;
 internal static class SystemEndpoints
 {
     private const int MaxSystems = 64;
+
+    /// <summary>A gateway of release 0.2.0 stops if a stored connection string allows one of <see cref="SystemCapabilities"/>.</summary>
+    private const int CapabilitiesFormat = 8;
 
     public static void Map(IEndpointRouteBuilder routes)
     {
@@ -29,7 +33,8 @@ internal static class SystemEndpoints
     /// <summary>
     /// Adds or updates an external system to monitor. Tests the connection, then stores the connection string, encrypted, for all gateways of the cluster.
     /// </summary>
-    private static async Task<Execute<SystemView>> PutSystem(SegmentName name, PutSystemRequest request, SystemSet systems)
+    private static async Task<Execute<SystemView>> PutSystem(
+        SegmentName name, PutSystemRequest request, SystemSet systems, ClusterClient cluster, HttpContext context)
     {
         RequireKept(name.Value, systems);
         if (systems.Find(name.Value) is null && systems.All.Count > MaxSystems)
@@ -38,6 +43,12 @@ internal static class SystemEndpoints
         }
 
         var tested = await TestAsync(name.Value, request, systems);
+        if (tested.Capabilities is not null
+            && await cluster.ReadAsync(state => state.Formats.Version, context.RequestAborted) is < CapabilitiesFormat and var format)
+        {
+            throw new RefusedRequestException(ClusterProblems.Of(new CommandResult.FormatTooNew(CapabilitiesFormat, format), cluster.Calendar)!);
+        }
+
         return tested.ReadAt is null ? throw SystemProblems.Of(tested.Gaps[0]) : Keep(name.Value, systems.Protector.Protect(request.ConnectionString), systems, tested);
     }
 

@@ -130,13 +130,15 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable
     private SystemWatch Open(string name, string encrypted) => CanOpen(encrypted)
         ? Create(name, Protector.Unprotect(encrypted), isKept: true)
         : new(name, Unknown, "", [], isKept: true, _ => throw new SystemFailure(new("Connecting",
-            "This gateway has a different Cluster:Secret than the gateway that added the system, or lacks a file that the connection string names.")));
+            "This gateway has a different Cluster:Secret or an earlier version than the gateway that added the system, "
+            + "or lacks a file that the connection string names.")));
 
     private bool CanOpen(string encrypted)
     {
         try
         {
-            return ConnectionString.Parse(Protector.Unprotect(encrypted)) is not null;
+            SystemWatch.Parse(Protector.Unprotect(encrypted), _backends);
+            return true;
         }
         catch (Exception error) when (error is CryptographicException or FormatException)
         {

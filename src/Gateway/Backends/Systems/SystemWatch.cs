@@ -99,11 +99,18 @@ internal sealed class SystemWatch : IAsyncDisposable
     /// <exception cref="FormatException">As <see cref="ConnectionString.Parse"/>.</exception>
     public static SystemWatch Of(string name, string connectionString, bool isKept, IEnumerable<IBackend> backends, CancellationToken stopping)
     {
+        var (address, backend) = Parse(connectionString, backends);
+        return new(name, address.Kind, address.ToString(), address.List("allow"), isKept, budget => backend.Open(address, budget), stopping);
+    }
+
+    /// <exception cref="FormatException">The connection string is not valid, or allows an operation that its backend lacks.</exception>
+    public static (ConnectionString Address, IBackend Backend) Parse(string connectionString, IEnumerable<IBackend> backends)
+    {
         var address = ConnectionString.Parse(connectionString);
         var backend = backends.Single(each => each.Kind == address.Kind);
         return address.List("allow").Except(backend.Allowable).FirstOrDefault() is { } unknown
             ? throw new FormatException($"allows '{unknown}', but {address.Kind} supports only {string.Join(", ", backend.Allowable)}")
-            : new(name, address.Kind, address.ToString(), address.List("allow"), isKept, budget => backend.Open(address, budget), stopping);
+            : (address, backend);
     }
 
     /// <summary>The time between two readings. The system is kept busy for a fifth of the time at most.</summary>

@@ -1,0 +1,49 @@
+using System.Net;
+using Microsoft.AspNetCore.DataProtection;
+using Quorate.Gateway.Systems;
+using Quorate.Gateway.Tests.Systems;
+using Quorate.Node.Access;
+
+namespace Quorate.Gateway.Tests.Compatibility;
+
+/// <summary>During an upgrade, gateways of two versions read the same stored connection strings.</summary>
+[Collection(GuardedFixture.Name)]
+[Trait("Category", "Slow")]
+public sealed class StoredSystemTests(GuardedFixture gateways)
+{
+    [Fact]
+    public async Task DataOperations_AreStoredOnlyAfterTheUpgradeIsFinalized()
+    {
+        using var kafka = new StubKafka();
+        await using var gateway = await FirstReleaseGateway.StartAsync();
+        await RaiseAsync(7);
+        (await gateway.Api.PutAsync(Routes.Systems + "/k", Allowing("tail"))).Problem(HttpStatusCode.ServiceUnavailable, ErrorCodes.ClusterUpgrading);
+        Assert.Empty(SystemSet.Kept.Read(gateway.Cluster));
+        (await gateway.Api.PutAsync(Routes.Systems + "/k", Allowing("publish"))).Ok();
+
+        await RaiseAsync(8);
+        (await gateway.Api.PutAsync(Routes.Systems + "/k", Allowing("tail"))).Ok();
+
+        string Allowing(string what) => $$"""{"connectionString":"kafka://{{kafka.Address}}?allow={{what}}"}""";
+
+        async Task RaiseAsync(int format)
+        {
+            await gateway.RestartAsync($"--Cluster:Format={format}");
+            await Eventually.HoldsAsync(() => gateway.Cluster.Peek(state => state.Formats.Version == format));
+        }
+    }
+
+    [Fact]
+    public async Task OperationOfALaterVersion_ShowsTheSystemAsDown()
+    {
+        using var kafka = new StubKafka();
+        await using var system = new Fronted(gateways);
+        var systems = gateways.Plain.Service<SystemSet>();
+        var put = SystemSet.Kept.Put(system.Name, systems.Protector.Protect($"kafka://{kafka.Address}?allow=later"));
+
+        await gateways.Plain.Service<ClusterClient>().ExecuteAsync(put, WriteOptions.None, default);
+        await systems.FollowAsync();
+
+        await system.UntilAsync(view => view is { Freshness: SystemFreshness.Down, Gaps: [var gap] } && gap.Why.Contains("earlier version"));
+    }
+}
