@@ -36,6 +36,19 @@ public sealed class KafkaSystemTests(GuardedFixture gateways)
         await system.UntilAsync(view => view.Freshness == SystemFreshness.Down);
     }
 
+    [ServerFact("java", "npm")]
+    public async Task MistypedTopic_OnAnOldBroker_IsNotCreated()
+    {
+        await using var kafka = await OldKafka.StartAsync();
+        await kafka.FillAsync("orders", 2);
+        await using var system = await Fronted.AddAsync(gateways, $"{kafka.ConnectionString}&allow=consume");
+
+        await RefusedAsync(ErrorCodes.NotFound, gateways.Admin.ConsumeRecordsAsync(system.Name, "mistyped", new("billing")));
+        await kafka.FillAsync("refunds", 2);
+        var topics = await system.RowsAsync<SystemQueue>(rows => rows.Any(row => row.Name == "refunds"));
+        Assert.Equal(["orders", "refunds"], topics.Select(row => row.Name));
+    }
+
     [Fact]
     public async Task Topic_ShowsAgesOfRecords_IsSearchedWithinABound_AndOnePartitionWithoutALeaderHidesNothing()
     {

@@ -13,14 +13,15 @@ internal sealed class KafkaRecordLog(KafkaClient kafka) : IRecordLog, IGroupOffs
     /// <summary>Longer than the producer's <c>message.timeout.ms</c>, so that the producer has stopped retrying when a call fails.</summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(15);
 
+    /// <remarks>An old broker creates a topic that is requested by name.</remarks>
     public async Task<TopicLayout?> DescribeAsync(string topic) =>
         // The native library would cut a name at a zero byte, and so address another topic.
         topic.Length > 249 || !topic.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '_' or '-') ? null
-        : (await CallAsync("Metadata", new GetMetadata(topic))).Topics switch
+        : (await CallAsync("Metadata", new GetMetadata(kafka.IsOld ? null : topic))).Topics.Find(each => each.Topic == topic) switch
         {
-            [{ Partitions: [_, ..] all }] =>
+            { Partitions: [_, ..] all } =>
                 new([.. all.Select(each => each.PartitionId).Order()], [.. all.Where(each => each.Leader < 0).Select(each => each.PartitionId).Order()]),
-            [{ Error: { Code: not (ErrorCode.UnknownTopicOrPart or ErrorCode.TopicException) } error }] => throw Failure("Metadata", error.Reason),
+            { Error: { Code: not (ErrorCode.UnknownTopicOrPart or ErrorCode.TopicException) } error } => throw Failure("Metadata", error.Reason),
             _ => null,
         };
 
