@@ -43,10 +43,6 @@ internal static class ProcedureCommands
         call.Print(stored, stored.Changed ? $"Version {stored.Version}." : $"Version {stored.Version} is unchanged.");
         if (kept is not null)
         {
-            Call.Complain("The procedure keeps its grants. Use --no-grants to remove them.");
-        }
-        if (kept is not null)
-        {
             Call.Complain($"The procedure keeps its grants: {TextOf(kept.Grants)}. --no-grants removes them.");
         }
     }

@@ -51,6 +51,7 @@ public sealed class ChangeTests(ClusterFixture cluster) : IDisposable
         Assert.All(expected, (part, line) => Assert.Contains(part.Trim(), outcome.Succeeded().Split('\n')[line]));
         Assert.Contains("remains an issuer", outcome.Errors);
         Assert.Contains("keeps its grants", outcome.Errors);
+        Assert.Single(outcome.Errors.Split('\n'), line => line.Contains("keeps its grants"));
         var versions = (await cluster.Api.GetAsync(Routes.Procedure("kept") + "/versions"))["items"];
         Assert.Equal([0, 1, 1], versions.EnumerateArray().Select(version => version.GetProperty("grants").GetArrayLength()));
     }
