@@ -39,7 +39,7 @@ internal sealed class KafkaDestination(string topic, Dictionary<string, string> 
     {
         // The attributes, the timestamp delta and the offset delta take one byte each.
         var record = 3 + Field(message.Key?.Length) + Field(message.Value?.Length) + VarInt(message.Headers.Length)
-            + message.Headers.Sum(header => Field(Encoding.UTF8.GetByteCount(header.Name)) + Field(header.Value?.Length));
+            + message.Headers.Sum(header => Field(Encoding.UTF8.GetByteCount(header.Key)) + Field(header.Value?.Length));
         return BatchHeaderBytes + Field(record);
 
         static long Field(long? length) => VarInt(length ?? 0) + (length ?? 0);

@@ -44,7 +44,7 @@ internal sealed class KafkaInspector(KafkaTopics topics) : ISystemInspector
     private static void Add(Inspection inspection, KafkaRecord record)
     {
         var (key, value, headers) = record.Message;
-        var texts = headers.DistinctBy(header => header.Name).ToDictionary(header => header.Name, header => TextOf(header.Value) ?? "");
+        var texts = headers.DistinctBy(header => header.Key).ToDictionary(header => header.Key, header => TextOf(header.Value) ?? "");
         inspection.Add(record.Position(), value, record.Time(), TextOf(key), texts, isTombstone: value is null);
     }
 

@@ -58,7 +58,7 @@ internal sealed record ProduceBatch(string Topic, RawRecord[] Records) : KafkaCa
 
             try
             {
-                var message = new KafkaMessage(record.Key, record.Value, Array.ConvertAll(record.Headers, each => new KafkaHeader(each.Key, each.Value)));
+                var message = new KafkaMessage(record.Key, record.Value, record.Headers);
                 _producer.Produce(new TopicPartition(topic, record.Partition), message.ToLibrary(), sent => report(sent.Error.IsError
                     ? new(null, sent.Error.Reason, MayBeWritten: sent.Status != PersistenceStatus.NotPersisted)
                     : new($"{sent.Partition.Value}:{sent.Offset.Value}")));

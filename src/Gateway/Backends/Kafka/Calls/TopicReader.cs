@@ -64,9 +64,7 @@ internal sealed class TopicReader(KafkaConnection kafka, string topic) : IDispos
     private static RawRecord RecordOf(ConsumeResult<byte[]?, byte[]?> read)
     {
         var message = KafkaMessage.Of(read.Message);
-        var time = new KafkaRecord(read.TopicPartition, read.Offset, read.Message.Timestamp.UnixTimestampMs, message).Time();
-        var headers = Array.ConvertAll(message.Headers, header => KeyValuePair.Create(header.Name, header.Value));
-        return new(read.Partition, message.Key, message.Value, headers, read.Offset, time);
+        return new(read.Partition, message.Key, message.Value, message.Headers, read.Offset, KafkaRecord.TimeOf(read.Message.Timestamp.UnixTimestampMs));
     }
 
     private void Assign()
