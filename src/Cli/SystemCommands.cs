@@ -7,7 +7,6 @@ namespace Quorate.Cli;
 internal static class SystemCommands
 {
     private const int BatchRecords = 100;
-    private const int PollMs = 20_000;
 
     private static readonly Argument<string> Name = Word("system", "The name of the attached system.");
     private static readonly Argument<string> Topic = Word("topic", "The topic.");
@@ -80,7 +79,7 @@ internal static class SystemCommands
     {
         for (var left = call.Get(Count) ?? long.MaxValue; left > 0;)
         {
-            var request = new ConsumeRecordsRequest(call.Get(Group)!, (int)Math.Min(left, BatchRecords), PollMs);
+            var request = new ConsumeRecordsRequest(call.Get(Group)!, (int)Math.Min(left, BatchRecords), Outages.LongPollMs);
             var batch = await call.Client.ConsumeRecordsAsync(call.Get(Name), call.Get(Topic), request, call.Stop);
             left -= Print(call, batch.Records, batch.Missed, batch.Warning, left);
             if (batch.Receipt is { } receipt)

@@ -31,7 +31,7 @@ public sealed class KafkaConnection : IDisposable
 
         // By default, keys map to partitions as in the Java client. The library's own default is CRC32.
         settings.Set("partitioner", address["partitioner"] switch { "crc32" => "consistent_random", "fnv1a" => "fnv1a_random", _ => "murmur2_random" });
-        Producer = new ProducerBuilder<byte[]?, byte[]?>(settings).SetLogHandler((_, _) => { }).SetErrorHandler((_, error) => Note(error)).Build();
+        Producer = CreateProducer(settings);
         _admin = new(() => new DependentAdminClientBuilder(Producer.Handle).Build());
     }
 
@@ -131,13 +131,13 @@ public sealed class KafkaConnection : IDisposable
     }).SetLogHandler((_, _) => { }).SetErrorHandler((_, error) => Note(error)).Build();
 
     /// <summary>Creates a producer whose own retries neither duplicate nor reorder records. An old broker cannot ensure that, so it gets no retries.</summary>
-    public IProducer<byte[]?, byte[]?> CreateOrderedProducer() => new ProducerBuilder<byte[]?, byte[]?>(new ProducerConfig(_producing.ToDictionary())
+    public IProducer<byte[]?, byte[]?> CreateOrderedProducer() => CreateProducer(new ProducerConfig(_producing.ToDictionary())
     {
         EnableIdempotence = !IsOld,
         MessageSendMaxRetries = IsOld ? 0 : null,
         LingerMs = 1,
         DeliveryReportFields = "status",
-    }).SetLogHandler((_, _) => { }).SetErrorHandler((_, error) => Note(error)).Build();
+    });
 
     public void Dispose()
     {
@@ -167,4 +167,7 @@ public sealed class KafkaConnection : IDisposable
         ["api.version.request"] = IsOld ? "false" : null,
         ["broker.version.fallback"] = IsOld ? _address["version"] : null,
     }.Where(setting => setting.Value is not null).ToDictionary(setting => setting.Key, setting => setting.Value!);
+
+    private IProducer<byte[]?, byte[]?> CreateProducer(ProducerConfig settings) =>
+        new ProducerBuilder<byte[]?, byte[]?>(settings).SetLogHandler((_, _) => { }).SetErrorHandler((_, error) => Note(error)).Build();
 }

@@ -42,7 +42,7 @@ internal static class RecordEndpoints
     {
         var topic = routes.MapGroup(Routes.Systems + "/{name}/records/{topic}").WithTags("Systems").NeedsPartOf(AccessAreas.Systems);
         topic.MapOperation(HttpMethods.Post, "", ProduceRecords, [.. Problems, .. IdempotentWrite.Problems])
-            .WithMetadata(WriteHeaders.Docs[0], ReasonHeader.Doc, new ChangesBesideTheLog());
+            .WithMetadata(WriteHeaders.IdempotencyKeyDoc, ReasonHeader.Doc, new ChangesBesideTheLog());
         topic.MapOperation(HttpMethods.Post, "/consume", ConsumeRecords, GroupProblems);
         topic.MapOperation(HttpMethods.Post, "/ack", AckRecords, [.. GroupProblems, QueueProblems.StaleReceipt]).WithMetadata(new ChangesBesideTheLog());
         topic.MapOperation(HttpMethods.Get, "/tail", TailRecords, Problems).WithMetadata(TailDocs);

@@ -39,7 +39,7 @@ internal static class SystemUseEndpoints
         system.MapOperation(HttpMethods.Post, "/previews/{action}/{target}", PreviewSystemAction, [.. Problems, SystemProblems.NotAllowed, Plan.Refused]);
         system.MapOperation(HttpMethods.Post, "/actions/{action}/{target}", ActOnSystem,
             [.. Problems, .. IdempotentWrite.Problems, SystemProblems.NotAllowed, Plan.Refused])
-            .WithMetadata(WriteHeaders.Docs[0]).Needs(AccessAreas.Systems, AccessLevels.Manage);
+            .WithMetadata(WriteHeaders.IdempotencyKeyDoc).Needs(AccessAreas.Systems, AccessLevels.Manage);
     }
 
     /// <summary>

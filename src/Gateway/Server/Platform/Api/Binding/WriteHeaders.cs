@@ -13,16 +13,18 @@ internal sealed record WriteHeaders(WriteOptions Options) : IBindable<WriteHeade
     private static readonly WriteHeaders None = new(WriteOptions.None);
     private static readonly AuditContext Anonymous = new("", "", "", "", "", "", "");
 
+    public static readonly ParameterDoc IdempotencyKeyDoc = new(
+        Headers.IdempotencyKey,
+        ParameterLocation.Header,
+        $"For 24 hours, a retry with the same key and request returns the first response. 1 to {CommandEnvelope.MaxIdempotencyKey} characters.")
+    {
+        MaxLength = CommandEnvelope.MaxIdempotencyKey,
+    };
+
     /// <summary>What the headers are, for the description of the API.</summary>
     public static readonly ParameterDoc[] Docs =
     [
-        new(
-            Headers.IdempotencyKey,
-            ParameterLocation.Header,
-            $"For 24 hours, a retry with the same key and request returns the first response. 1 to {CommandEnvelope.MaxIdempotencyKey} characters.")
-        {
-            MaxLength = CommandEnvelope.MaxIdempotencyKey,
-        },
+        IdempotencyKeyDoc,
         ReasonHeader.Doc,
         FencingHeader.Doc,
         ReceiptHeader.Doc,
