@@ -43,7 +43,8 @@ internal static class ObservingPart
         return new Section(
             Title,
             [],
-            ["A page of the deepest queues is read each second. CPU is all that a process uses, in percent of one core, its idling included. While nobody looks, a system is read a sixth as often.",
+            ["A page of the deepest queues is read each second. CPU is all that a process uses, in percent of one core, its idling included. "
+                + "While nobody looks, a system is read a sixth as often.",
                 "The gateway's CPU does not include its Kafka client process."],
             new Table(["System", "Last reading", "Commands/s", "Its CPU", "The gateway's CPU", "A page, median ms"], rows));
 

@@ -12,7 +12,8 @@ public sealed class PackageTests
         var blocks = Terminal.Blocks("docs/guides/dotnet.md", "csharp").Where(block => !block.Contains("Projects.")).ToArray();
         var said = await Terminal.RunAsync(gateway: null, script: $$"""
             CLONE={{clone.Path}}
-            echo '{"solution": {"path": "{{Paths.Repository}}Admin.sln", "projects": ['$(cd '{{Paths.Repository}}'; find src -name '*.csproj' ! -path 'src/Cli/*' -printf '"%p"\n' | paste -sd,)']} }' > $CLONE/libraries.slnf
+            projects=$(cd '{{Paths.Repository}}'; find src -name '*.csproj' ! -path 'src/Cli/*' -printf '"%p"\n' | paste -sd,)
+            echo '{"solution": {"path": "{{Paths.Repository}}Admin.sln", "projects": ['$projects']} }' > $CLONE/libraries.slnf
             dotnet pack $CLONE/libraries.slnf --no-build -c {{Paths.Configuration}} -o $CLONE/artifacts/packages --disable-build-servers >&2
 
             # The user's sources and packages are read, and stay as they are.

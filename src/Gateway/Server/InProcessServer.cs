@@ -48,8 +48,10 @@ internal sealed class InProcessServer
             otherwise: null);
         (string Path, Action<IEndpointRouteBuilder> Map)[] features =
         [
-            (Routes.Locks, LockEndpoints.Map), (Routes.Kv, KvEndpoints.Map), (Routes.Queues, QueueEndpoints.Map), (Routes.Sessions, SessionEndpoints.Map), (Routes.Events, EventEndpoints.Map),
-            (Routes.WatchEvents, WatchEndpoints.Map), (Routes.Workflows, WorkflowEndpoints.Map), (Routes.TaskQueues, TaskEndpoints.Map), (Routes.Proposals, ProposalEndpoints.Map),
+            (Routes.Locks, LockEndpoints.Map), (Routes.Kv, KvEndpoints.Map), (Routes.Queues, QueueEndpoints.Map),
+            (Routes.Sessions, SessionEndpoints.Map), (Routes.Events, EventEndpoints.Map),
+            (Routes.WatchEvents, WatchEndpoints.Map), (Routes.Workflows, WorkflowEndpoints.Map),
+            (Routes.TaskQueues, TaskEndpoints.Map), (Routes.Proposals, ProposalEndpoints.Map),
             (Routes.Cluster, routes =>
             {
                 _ = _background.Value;
@@ -69,7 +71,11 @@ internal sealed class InProcessServer
     public static HttpClient CreateInMemory(string? cluster, ILoggerFactory loggers, GatewayModule[] modules)
     {
         // Configured as for any other log, so that no nodes start. Nobody connects to the address.
-        using var settings = new ConfigurationManager { [Secrets.Log] = "etcd://memory:2379", ["Cluster:DataDirectory"] = Path.Combine(Path.GetTempPath(), $"quorate-memory-{Guid.NewGuid():N}") };
+        using var settings = new ConfigurationManager
+        {
+            [Secrets.Log] = "etcd://memory:2379",
+            ["Cluster:DataDirectory"] = Path.Combine(Path.GetTempPath(), $"quorate-memory-{Guid.NewGuid():N}"),
+        };
         return Create(settings, loggers, modules, cluster is null ? new() : Memories.GetOrAdd(cluster, _ => new()));
     }
 
@@ -133,9 +139,14 @@ internal sealed class InProcessServer
         }
 
         var problems = new ProblemMiddleware(
-            context => (Array.Find(_features, feature => context.Request.Path.StartsWithSegments(feature.Path)).Routes ?? _everything).Value(context), services.GetRequiredService<ILogger<ProblemMiddleware>>());
+            context => (Array.Find(_features, feature => context.Request.Path.StartsWithSegments(feature.Path)).Routes ?? _everything).Value(context),
+            services.GetRequiredService<ILogger<ProblemMiddleware>>());
         var here = new Uri("http://localhost");
-        return new HttpClient(new Client.FailoverHandler([here]) { InnerHandler = new InProcessHandler(problems.InvokeAsync, services, Stop) }) { BaseAddress = here, Timeout = Timeout.InfiniteTimeSpan };
+        return new HttpClient(new Client.FailoverHandler([here]) { InnerHandler = new InProcessHandler(problems.InvokeAsync, services, Stop) })
+        {
+            BaseAddress = here,
+            Timeout = Timeout.InfiniteTimeSpan,
+        };
     }
 
     private void Stop() => Task.Run(async () =>
@@ -145,7 +156,10 @@ internal sealed class InProcessServer
         await _app.DisposeAsync();
     }).GetAwaiter().GetResult();
 
-    /// <summary>Not by the host, which would take the process's signals for itself. In memory only the topology is kept up: the others keep records in files.</summary>
+    /// <summary>
+    /// Starts the background services without the host, which would handle the process's signals.
+    /// In memory, only the topology service runs, because the others write files.
+    /// </summary>
     private IHostedService[] StartBackground(bool isInMemory)
     {
         IHostedService[] own = isInMemory

@@ -48,7 +48,8 @@ internal sealed partial class RedisQueueActions(RedisServers redis, RedisTopolog
             ? [.. RedisServers.Items(await redis.AskAsync(server.Address, "XRANGE", key, "-", "+", "COUNT", count)).Select(entry => $"{entry[0]}")]
             : [.. RedisServers.Items(await redis.AskAsync(server.Address, "LRANGE", key, 0, count - 1))
                 .Select(element => Convert.ToHexStringLower(SHA1.HashData((byte[])element!)))];
-        var which = seen is [] ? throw Plan.Refuse($"'{key}' is empty.") : type == "stream" ? $"{seen[0]}–{seen[^1]} ({seen.Length})" : $"0–{seen.Length - 1}";
+        var which = seen is [] ? throw Plan.Refuse($"'{key}' is empty.")
+            : type == "stream" ? $"{seen[0]}–{seen[^1]} ({seen.Length})" : $"0–{seen.Length - 1}";
         return new Plan([new(which, key, to)], () => scripts.RunAsync(server, type == "stream" ? MoveEntries : MoveElements, [key, to], seen)) { Seen = seen };
     }
 

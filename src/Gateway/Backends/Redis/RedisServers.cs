@@ -25,7 +25,8 @@ internal sealed class RedisServers(ConnectionString address, Budget budget) : ID
     public static string AddressOf(string host, string port) => host.Contains(':') ? $"[{host}]:{port}" : $"{host}:{port}";
 
     public static Dictionary<string, string> Pairs(string text, string between, char within) =>
-        text.Split(between).Select(pair => pair.Split(within, 2)).Where(pair => pair.Length == 2).DistinctBy(pair => pair[0]).ToDictionary(pair => pair[0], pair => pair[1]);
+        text.Split(between).Select(pair => pair.Split(within, 2)).Where(pair => pair.Length == 2)
+            .DistinctBy(pair => pair[0]).ToDictionary(pair => pair[0], pair => pair[1]);
 
     public static DateTimeOffset? EndOf(RedisResult ttlMs) => (long?)ttlMs is >= 0 and var ms ? DateTimeOffset.UtcNow.AddMilliseconds(Math.Min(ms, 1L << 46))
         : null;

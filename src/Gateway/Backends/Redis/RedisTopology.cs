@@ -4,19 +4,19 @@ using Quorate.Gateway.Adapters;
 namespace Quorate.Gateway.Redis;
 
 /// <summary>
-/// A Redis: one server, a primary with replicas, sentinels, a cluster, or the independent servers of a RedLock. The hosts of the connection string are asked whom they
-/// know, and each server is asked itself what it is: only so are two primaries found.
+/// A Redis: one server, a primary with replicas, sentinels, a cluster, or the independent servers of a RedLock.
+/// Discovery starts at the hosts of the connection string. Each server reports its own role, so that two primaries can be detected.
 /// </summary>
 internal sealed class RedisTopology(ConnectionString address, RedisServers redis)
 {
     private const int MaxServers = 128;
 
-    /// <summary>How long a server is shown that does not answer and that nobody names any more.</summary>
+    /// <summary>How long an unreachable server stays listed after the other servers stop reporting it.</summary>
     private static readonly TimeSpan Remembered = TimeSpan.FromMinutes(10);
 
     private readonly OrderedDictionary<string, RedisNode> _servers = [];
 
-    // As of the last reading, for whoever looks or acts meanwhile.
+    // Each poll replaces the array. Inspections and actions read it concurrently.
     private volatile RedisNode[] _up = [];
 
     /// <summary>The servers that responded to the last poll.</summary>
@@ -46,7 +46,7 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
             redis.Forget(gone.Address);
         }
 
-        // One server may be known by a name and by its number; others call it by the later.
+        // A server can be known by a host name and an IP address. Other servers use the one that was discovered later.
         var servers = _servers.Values.Reverse().DistinctBy(server => server["run_id"] ?? server.Address).Reverse().ToList();
         _up = servers.Exists(server => server.IsUp) ? [.. servers.Where(server => server.IsUp)] : throw new SystemFailure(reading.Gaps.First());
         await (Primaries.FirstOrDefault() is { } first ? redis.RequireDatabaseAsync(first.Address) : Task.CompletedTask);
@@ -84,7 +84,8 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
         foreach (var replica in group.Where(server => server.Role == "replica"))
         {
             var position = replica.Number("slave_repl_offset") ?? 0;
-            yield return new SystemLag(replica.Address, "replica", SystemStates.Ok, group.Key!, "bytes", replica.IsLinked ? 1 : 0, [new(0, position, primary?.Number("master_repl_offset") ?? position)]);
+            yield return new SystemLag(replica.Address, "replica", SystemStates.Ok, group.Key!, "bytes", replica.IsLinked ? 1 : 0,
+                [new(0, position, primary?.Number("master_repl_offset") ?? position)]);
         }
     }
 
@@ -97,7 +98,8 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
             head = next;
         }
 
-        return server.Role == "sentinel" ? null : head.Watched ?? (head.Slots is [] ? head.Address : string.Join(' ', head.Slots.Take(3).Select(range => $"{range.First}-{range.Last}")));
+        return server.Role == "sentinel" ? null
+            : head.Watched ?? (head.Slots is [] ? head.Address : string.Join(' ', head.Slots.Take(3).Select(range => $"{range.First}-{range.Last}")));
     }
 
     private RedisNode Meet(string host, Reading reading)
@@ -134,7 +136,8 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
                 {
                     known.SaidPrimary = node[2].Contains("master") ? known.Address : null;
                     known.Epoch = long.Parse(node[6], CultureInfo.InvariantCulture);
-                    known.Slots = [.. node[8..].Where(range => range[0] != '[').Select(range => Array.ConvertAll(range.Split('-'), int.Parse)).Select(ends => (ends[0], ends[^1]))];
+                    known.Slots = [.. node[8..].Where(range => range[0] != '[')
+                        .Select(range => Array.ConvertAll(range.Split('-'), int.Parse)).Select(ends => (ends[0], ends[^1]))];
                 }
             }
         }
