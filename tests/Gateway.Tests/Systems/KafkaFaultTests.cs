@@ -116,10 +116,10 @@ public sealed class KafkaFaultTests(GuardedFixture gateways) : IDisposable
 
         await system.RowsAsync<SystemLag>(rows => system.Watch.View.Freshness == SystemFreshness.Live && rows is
             [{ State: SystemStates.Unknown, Caveats: [SystemCaveats.MayBeMarker, SystemCaveats.ReadDenied] }, { State: SystemStates.Ok, Behind: 0 }]);
-        var fetches = _kafka["denied"].Fetches;
+        var readers = _kafka["denied"].Readers.Count;
         await _kafka.ProduceAsync("denied", ("k", "2"), ("k", "3"));
         await system.RowsAsync<SystemLag>(rows => rows[0] is { State: SystemStates.Stopped, Behind: 3 });
-        Assert.Equal(fetches, _kafka["denied"].Fetches);
+        Assert.Equal(readers, _kafka["denied"].Readers.Count);
     }
 
     [Fact]

@@ -82,7 +82,7 @@ internal sealed partial class StubKafka
         wire.EachPartition((topic, partition) =>
         {
             var (log, from, _, error) = (_topics[topic].Partitions[partition], wire.Int64(), wire.Int32(), principal.OnTopic(AclOperation.Read));
-            _topics[topic].Fetches++;
+            _topics[topic].Readers.Add(principal.Connection);
             if (error != None || _topics[topic].DeniesRead)
             {
                 wire.Put(ErrorCode.TopicAuthorizationFailed, -1L, -1L, 0, 0);

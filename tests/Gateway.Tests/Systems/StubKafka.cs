@@ -139,7 +139,7 @@ internal sealed partial class StubKafka : IDisposable
             lock (_gate)
             {
                 wire.Put(correlation);
-                Respond(api, wire, new Principal(clientId == "quorate" ? _acls : null));
+                Respond(api, wire, new Principal(clientId == "quorate" ? _acls : null, client));
             }
 
             await stream.WriteAsync((byte[])[.. KafkaWire.BytesOf(wire.Response.Length), .. wire.Response], _stop.Token);
@@ -170,7 +170,8 @@ internal sealed partial class StubKafka : IDisposable
 
         public bool DeniesRead { get; set; }
 
-        public int Fetches { get; set; }
+        /// <summary>The connections that have fetched from the topic. Requests are not counted, because a retry can arrive after its reader has closed.</summary>
+        public HashSet<TcpClient> Readers { get; } = [];
     }
 
     public sealed class Log
@@ -194,7 +195,7 @@ internal sealed partial class StubKafka : IDisposable
     }
 
     /// <param name="Acls">Null: a superuser.</param>
-    private sealed record Principal(HashSet<(string Resource, AclOperation Operation)>? Acls)
+    private sealed record Principal(HashSet<(string Resource, AclOperation Operation)>? Acls, TcpClient Connection)
     {
         /// <summary>Read, Write and Delete imply Describe.</summary>
         public bool May(string resource, AclOperation operation) => Acls is null || Acls.Contains((resource, operation))
