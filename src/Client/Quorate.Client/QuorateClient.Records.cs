@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Quorate.Client;
 
 public sealed partial class QuorateClient
@@ -29,12 +31,45 @@ public sealed partial class QuorateClient
         PostAsync<AckRecordsResponse>(Routes.OfSystem(system, "records", topic, "ack"), new AckRecordsRequest(receipt), cancellation);
 
     /// <summary>Streams the records of a topic without committing offsets. After an outage, it resumes at the last position.</summary>
-    public IAsyncEnumerable<TailMessage> TailRecordsAsync(string system, string topic, TailOptions? options = null, CancellationToken cancellation = default) =>
-        ReadEventsAsync<TailMessage, TailOptions>(
+    /// <remarks>With <see cref="TailOptions.Until"/> or <see cref="TailOptions.To"/>, it ends after <see cref="TailProgress.IsComplete"/>.</remarks>
+    public async IAsyncEnumerable<TailMessage> TailRecordsAsync(
+        string system, string topic, TailOptions? options = null, [EnumeratorCancellation] CancellationToken cancellation = default)
+    {
+        var (earlier, total) = (default(TailProgress), default(TailProgress));
+        var messages = ReadEventsAsync<TailMessage, TailOptions>(
             options ?? new(),
-            (start, message) => start with { Position = message.Position, From = null },
+            (start, message) => start with { Position = message.Position, From = null, Newest = null, Until = message.Progress.Until, To = null },
             start => WithQuery(
                 Routes.OfSystem(system, "records", topic, "tail"), ("position", start.Position), ("from", start.From?.ToString("O")), ("key", start.Key),
-                ("header", start.Header), ("field", start.Field), ("text", start.Text), ("partition", Text(start.Partition))),
+                ("header", start.Header), ("field", start.Field), ("text", start.Text), ("partition", Text(start.Partition)),
+                ("newest", Text(start.Newest)), ("until", start.Until), ("to", start.To?.ToString("O")), ("encoding", start.Encoding)),
+            cancellation);
+        await foreach (var message in messages)
+        {
+            // The gateway counts from zero after each reconnection.
+            earlier = message.Progress.Scanned == 0 ? total : earlier;
+            total = earlier is null ? message.Progress : message.Progress with
+            {
+                Scanned = earlier.Scanned + message.Progress.Scanned,
+                Undecoded = earlier.Undecoded + message.Progress.Undecoded,
+                UndecodedReason = message.Progress.UndecodedReason ?? earlier.UndecodedReason,
+            };
+            yield return message with { Progress = total };
+            if (total.IsComplete)
+            {
+                yield break;
+            }
+        }
+    }
+
+    /// <summary>Reads one page of a topic, stream or list, with the filters of a tail. It does not need <c>allow=tail</c>.</summary>
+    /// <param name="position"><see cref="SystemEntries.Next"/> of the previous page. Default: the newest messages, or with a filter the oldest.</param>
+    /// <param name="encoding">With <c>text</c> or <c>base64</c>, values of up to 16 KiB keep their exact bytes.</param>
+    public Task<SystemEntries> SearchSystemMessagesAsync(
+        string system, string topic, string? position = null, DateTimeOffset? from = null, string? key = null, string? header = null, string? field = null,
+        string? text = null, string? encoding = null, int? limit = null, CancellationToken cancellation = default) => GetAsync<SystemEntries>(
+            WithQuery(
+                Routes.OfSystem(system, "messages", topic), ("position", position), ("from", from?.ToString("O")), ("key", key), ("header", header),
+                ("field", field), ("text", text), ("encoding", encoding), ("limit", Text(limit))),
             cancellation);
 }

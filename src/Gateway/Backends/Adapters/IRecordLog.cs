@@ -16,6 +16,10 @@ internal interface IRecordLog
     Task<Dictionary<int, long>> OffsetsAsync(string topic, int[] partitions, DateTimeOffset? time);
 
     Task<RecordBatch> FetchAsync(FetchRequest request);
+
+    /// <summary>Finds the offsets at which the newest records begin. A partition that is left out has none of them.</summary>
+    Task<(Dictionary<int, long> Offsets, string? Warning)> NewestAsync(string topic, int[] partitions, int count) =>
+        throw new InvalidArgumentException("newest", "'newest' is not supported by this kind of system.");
 }
 
 /// <summary>The committed offsets of consumer groups.</summary>

@@ -8,14 +8,51 @@ internal sealed class RecordFilter(TailOptions options)
 {
     private readonly (string Name, string? Value)? _header = Split("header", options.Header);
     private readonly (string Path, string? Value)? _field = Split("field", options.Field);
+    private readonly JsonElement? _key = AsJson(options.Key);
 
-    public bool Matches(SystemRecord record) =>
-        (options.Partition is null || options.Partition == record.Partition)
-        && (options.Key is null || (record.Key is { } key && TextOf(key) == options.Key))
-        && (_header is not var (name, wanted) || HeadersOf(record).Any(header => header.Key == name && (wanted is null || header.Value == wanted)))
-        && (_field is not var (path, expected) || (Find(record.Value, path) is { } found && (expected is null || IsEqual(found, expected))))
-        && (options.Text is null || Contains(record.Key, record.KeyEncoding) || Contains(record.Value, record.Encoding)
-            || HeadersOf(record).Any(header => Contains(header.Value)));
+    /// <summary>The records that did not match, but might if they could be decoded.</summary>
+    public long Undecoded { get; private set; }
+
+    /// <summary>The position and the error of the last of them.</summary>
+    public string? UndecodedReason { get; private set; }
+
+    public bool Matches(SystemRecord record)
+    {
+        if ((options.Partition is { } partition && partition != record.Partition)
+            || (_header is var (name, wanted) && !HeadersOf(record).Any(header => header.Key == name && (wanted is null || header.Value == wanted))))
+        {
+            return false;
+        }
+
+        var (keyError, valueError) = (record.DecodedKey?.Error, record.DecodedValue?.Error);
+        return Passes(HasKey(record), keyError, out var keyDoubt) && Passes(HasField(record), valueError, out var fieldDoubt)
+            && Passes(HasText(record), valueError ?? keyError, out var textDoubt) && IsCertain(record, keyDoubt ?? fieldDoubt ?? textDoubt);
+    }
+
+    /// <summary>A filter that fails on data with a decoding error does not rule the record out.</summary>
+    private static bool Passes(bool matches, string? error, out string? doubt) => (doubt = matches ? null : error) is not null || matches;
+
+    private static JsonElement? AsJson(string? key) => key is null ? null : RecordFormat.AsJson(Encoding.UTF8.GetBytes(key));
+
+    private bool IsCertain(SystemRecord record, string? doubt)
+    {
+        if (doubt is not null)
+        {
+            (Undecoded, UndecodedReason) = (Undecoded + 1, $"{record.Position}: {doubt}");
+        }
+
+        return doubt is null;
+    }
+
+    private bool HasKey(SystemRecord record) => options.Key is null || (record.Key is { } key && TextOf(key) == options.Key)
+        || (record.DecodedKey?.Json is { } decoded && (_key is { } wanted ? JsonElement.DeepEquals(decoded, wanted) : IsEqual(decoded, options.Key)));
+
+    private bool HasField(SystemRecord record) => _field is not var (path, expected)
+        || (Find(record.DecodedValue?.Json ?? record.Value, path) is { } found && (expected is null || IsEqual(found, expected)));
+
+    private bool HasText(SystemRecord record) => options.Text is null
+        || Contains(record.DecodedKey?.Json) || Contains(record.DecodedValue?.Json)
+        || Contains(record.Key, record.KeyEncoding) || Contains(record.Value, record.Encoding) || HeadersOf(record).Any(header => Contains(header.Value));
 
     private static (string, string?)? Split(string field, string? filter) => filter?.Split('=', 2) switch
     {

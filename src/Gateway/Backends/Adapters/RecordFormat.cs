@@ -62,10 +62,10 @@ internal static class RecordFormat
         : wanted == RecordEncodings.Json && AsJson(bytes) is { } json ? (json, RecordEncodings.Json)
         : (JsonSerializer.SerializeToElement(Encoding.UTF8.GetString(bytes)), RecordEncodings.Text);
 
-    private static bool IsText(ReadOnlySpan<byte> bytes) => Utf8.IsValid(bytes) && !bytes.ContainsAnyInRange((byte)0, (byte)8);
+    public static bool IsText(ReadOnlySpan<byte> bytes) => Utf8.IsValid(bytes) && !bytes.ContainsAnyInRange((byte)0, (byte)8);
 
     /// <summary>Only objects and arrays count as JSON, so the texts <c>7</c> and <c>null</c> stay strings.</summary>
-    private static JsonElement? AsJson(ReadOnlySpan<byte> bytes)
+    public static JsonElement? AsJson(ReadOnlySpan<byte> bytes)
     {
         try
         {

@@ -21,7 +21,7 @@ internal sealed class KafkaBackend(KafkaSupervisor supervisor) : IBackend
             new KafkaMonitor(topics, new(kafka), new(kafka, groups, address.List("groups")), new(kafka, topics)),
             new KafkaInspector(topics),
             new KafkaActions(kafka, topics, groups, checks, new(kafka, budget, topics, groups, checks)),
-            new KafkaRecordLog(kafka),
+            new KafkaRecordLog(kafka, topics),
             kafka);
     }
 }

@@ -6,7 +6,7 @@ using Quorate.Gateway.Kafka.Worker;
 namespace Quorate.Gateway.Kafka;
 
 /// <summary>The data path of an attached Kafka. Its callers are bounded, so it does not use the request budget of monitoring.</summary>
-internal sealed class KafkaRecordLog(KafkaClient kafka) : IRecordLog, IGroupOffsets
+internal sealed class KafkaRecordLog(KafkaClient kafka, KafkaTopics topics) : IRecordLog, IGroupOffsets
 {
     public static readonly string[] Supported = [SystemCapabilities.Produce, SystemCapabilities.Consume, SystemCapabilities.Tail];
 
@@ -49,6 +49,15 @@ internal sealed class KafkaRecordLog(KafkaClient kafka) : IRecordLog, IGroupOffs
     }
 
     public Task<RecordBatch> FetchAsync(FetchRequest request) => CallAsync("Fetch", new PollRecords(request));
+
+    public async Task<(Dictionary<int, long> Offsets, string? Warning)> NewestAsync(string topic, int[] partitions, int count)
+    {
+        var ranges = ((await topics.RangesOfAsync(topic))?.Ranges ?? []).Where(each => partitions.Contains(each.Key.Partition.Value)).ToDictionary();
+        var skipped = new List<SystemGap>();
+        var starts = ranges.Count == partitions.Length ? await NewestRecords.SearchAsync(topics, ranges, count, skipped)
+            : throw Failure("ListOffsets", "Some partitions did not respond.");
+        return (ByNumber(starts), skipped is [] ? null : string.Join(' ', skipped.Select(gap => $"{gap.Request}: {gap.Why}")));
+    }
 
     public async Task<bool> HasMembersAsync(string group)
     {

@@ -41,9 +41,10 @@ internal sealed class GroupConsumer(SystemTopics topics, string system, string t
             int[] read = [.. fetched.Records.Select(record => record.Partition).Union(fetched.Jumps.Select(jump => jump.Partition))];
             if (read.Length > 0)
             {
+                var decode = await topics.DecoderAsync(fetched.Records);
                 if (await TryLeaseAsync(leases, new(group, committed.Only(read), fetched.Next.Only(read)), visibility) is { } receipt)
                 {
-                    var records = fetched.Records.ConvertAll(record => RecordFormat.ViewOf(record, encoding));
+                    var records = fetched.Records.ConvertAll(record => decode(record).AddTo(RecordFormat.ViewOf(record, encoding)));
                     return new(records, receipt, fetched.Jumps.ConvertAll(jump => jump.ToView()), layout.Warning);
                 }
 

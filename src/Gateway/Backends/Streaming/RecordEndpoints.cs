@@ -29,7 +29,11 @@ internal static class RecordEndpoints
         Query("field", "Only records whose JSON value has this field: `customer.id` or `customer.id=7`."),
         Query("text", "Only records that contain this string, ignoring case."),
         Query("partition", "Only records of this partition.") with { Type = JsonSchemaType.Integer, Minimum = 0 },
-        new ParameterDoc(LastEventId, ParameterLocation.Header, "The id of the last event received. It replaces `position` and `from`."),
+        Query("newest", "Starts at the newest 1 to 1,000 records, instead of a position.") with { Type = JsonSchemaType.Integer, Minimum = 1 },
+        Query("until", "Ends the tail at this position. `end` is the end of the topic when the tail starts."),
+        Query("to", "Ends the tail before the first record at or after this time, or at the current end of the topic."),
+        Query("encoding", "`json` (default), or `text` or `base64` for the exact bytes of values."),
+        new ParameterDoc(LastEventId, ParameterLocation.Header, "The id of the last event received. It replaces `position`, `from` and `newest`."),
         new ActsOnRead(),
     ];
 
@@ -93,7 +97,11 @@ internal static class RecordEndpoints
             QueryFilters.Text(context, "header"),
             QueryFilters.Text(context, "field"),
             QueryFilters.Text(context, "text"),
-            QueryFilters.Number(context, "partition") is { } partition ? int.CreateSaturating(partition) : null);
+            QueryFilters.Number(context, "partition") is { } partition ? int.CreateSaturating(partition) : null,
+            resumed.Length == 0 && QueryFilters.Number(context, "newest") is { } newest ? int.CreateSaturating(newest) : null,
+            context.Request.Query["until"].ToString() is [_, ..] until ? until : null,
+            QueryFilters.Time(context, "to"),
+            QueryFilters.Text(context, "encoding"));
         var messages = access.Tail(name.Value, topic.Value, options, context.Rights(), CancellationToken.None);
         return new(messages.Select(message => new StreamEvent<TailMessage>(message.Position, message))) { AwaitsFirstEvent = true };
     }

@@ -78,9 +78,11 @@ internal sealed class SharedReader(SystemTopics topics, string topic, Dictionary
             var layout = await topics.LayoutAsync(topic);
             from = addsPartitions ? from.Only(layout.Partitions) : from;
             var fetched = await topics.Log.FetchAsync(new(topic, from, MaxBatchRecords, MaxBatchBytes, addsPartitions ? WaitMs : 0));
+            var decoded = fetched.Records.Select(await topics.DecoderAsync(fetched.Records)).ToList();
             return new(
-                from, fetched.Next, [.. fetched.Records.Select(record => (record.Offset, RecordFormat.ViewOf(record)))], fetched.Jumps,
-                layout.Warning ?? fetched.Warning, fetched.Records.Sum(record => record.Size() + Overhead) + (from.Count * Overhead));
+                from, fetched.Next, [.. fetched.Records.Select((record, i) => (record, decoded[i].AddTo(RecordFormat.ViewOf(record))))], fetched.Jumps,
+                layout.Warning ?? fetched.Warning,
+                fetched.Records.Sum(record => record.Size() + Overhead) + decoded.Sum(each => each.Bytes) + (from.Count * Overhead));
         }
         catch (Exception error) when (error is SystemFailure or RefusedRequestException)
         {
@@ -106,4 +108,4 @@ internal sealed class SharedReader(SystemTopics topics, string topic, Dictionary
 
 /// <summary>All records from one position to the next. Viewers share it and must not change it.</summary>
 internal sealed record TailBatch(
-    Dictionary<int, long> From, Dictionary<int, long> Next, (long Offset, SystemRecord View)[] Records, List<OffsetJump> Jumps, string? Warning, int Bytes);
+    Dictionary<int, long> From, Dictionary<int, long> Next, (RawRecord Raw, SystemRecord View)[] Records, List<OffsetJump> Jumps, string? Warning, int Bytes);

@@ -11,7 +11,7 @@ internal sealed class TailViewer(SystemTopics topics, string topic, TailOptions 
     /// <summary>How often the position is sent while the filter rejects every record.</summary>
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(1);
 
-    private readonly RecordFilter _filter = new(options);
+    private readonly TailSearch _search = new(options);
     private Dictionary<int, long> _position = [];
 
     /// <summary>Only the first step can reject the request. The tail ends when the system is detached.</summary>
@@ -24,10 +24,16 @@ internal sealed class TailViewer(SystemTopics topics, string topic, TailOptions 
         {
             yield return sent;
             var (silence, isStalled, (number, behind)) = (Stopwatch.StartNew(), false, reader.Locate(_position));
-            while (!topics.Detached.IsCancellationRequested)
+            while (!topics.Detached.IsCancellationRequested && !sent.Progress.IsComplete)
             {
                 TailMessage message;
-                if (behind.Length > 0)
+                if (_search.IsBounded)
+                {
+                    // The shared reader could skip records for a faster viewer, so a tail with an end never follows it.
+                    using var turn = await SystemTopics.AdmitAsync(topics.CatchUps, "viewers", cancel);
+                    message = Advance(await reader.FetchAsync(_position.Only(_search.Unfinished(_position)), addsPartitions: false));
+                }
+                else if (behind.Length > 0)
                 {
                     using var turn = await SystemTopics.AdmitAsync(topics.CatchUps, "viewers", cancel);
                     message = Advance(await reader.FetchAsync(isStalled ? new(_position) : _position.Only(behind), addsPartitions: isStalled));
@@ -42,7 +48,7 @@ internal sealed class TailViewer(SystemTopics topics, string topic, TailOptions 
                     (number, message) = (read.Number + 1, Advance(read.Batch));
                 }
 
-                if (message.Records.Count + message.Missed.Count > 0 || message.Warning != sent.Warning
+                if (message.Records.Count + message.Missed.Count > 0 || message.Warning != sent.Warning || message.Progress.IsComplete
                     || (message.Position != sent.Position && silence.Elapsed >= ProgressInterval))
                 {
                     yield return sent = message;
@@ -60,11 +66,15 @@ internal sealed class TailViewer(SystemTopics topics, string topic, TailOptions 
     {
         using var admitted = await SystemTopics.AdmitAsync(topics.Requests, "requests", cancel);
         var layout = await topics.LayoutAsync(topic);
-        var ends = await topics.EndsAsync(topic, layout.Partitions);
+        RecordProducer.RequirePartitions(layout, "partition", options.Partition is { } only ? [only] : []);
+        var ends = await (_search.IsBounded ? topics.Log.OffsetsAsync(topic, layout.Partitions, time: null) : topics.EndsAsync(topic, layout.Partitions));
+        var (newest, warning) = options.Newest is null ? default : await _search.NewestAsync(topics.Log, topic, ends);
         _position = options switch
         {
+            { Newest: not null } => newest,
             { From: not null, Position: not null } => throw new InvalidArgumentException("from", "'from' and 'position' cannot be combined."),
             { From: { } time } => await topics.Log.OffsetsAsync(topic, layout.Partitions, time),
+            { Position: null } when _search.IsBounded => [],
             { Position: null or Positions.Latest } => new(ends),
             _ when long.TryParse(options.Position, NumberStyles.None, null, out var offset) =>
                 ends.ToDictionary(end => end.Key, end => Math.Min(offset, end.Value)),
@@ -72,13 +82,13 @@ internal sealed class TailViewer(SystemTopics topics, string topic, TailOptions 
                 "position", $"'position' must be earliest, latest, an offset, or a position such as 0:17,1:4, but is '{options.Position}'."),
         };
         RecordProducer.RequirePartitions(layout, "position", _position.Keys);
-        RecordProducer.RequirePartitions(layout, "partition", options.Partition is { } only ? [only] : []);
 
         // The shared ends can be a second old. A position beyond the current end belongs to a topic that was truncated or created again.
         ends = Beyond().Count > 0 ? await topics.Log.OffsetsAsync(topic, layout.Partitions, time: null) : ends;
         var lost = Beyond();
         lost.ForEach(jump => _position[jump.Partition] = jump.To);
-        return (ends, new([], Positions.Format(_position), lost.ConvertAll(jump => jump.ToView()), layout.Warning));
+        await _search.StartAsync(topics.Log, topic, layout, ends);
+        return (ends, MessageOf([], lost.ConvertAll(jump => jump.ToView()), layout.Warning ?? warning));
 
         List<OffsetJump> Beyond() => [.. from each in _position where each.Value > ends.At(each.Key) select new OffsetJump(each.Key, each.Value, 0)];
     }
@@ -96,15 +106,25 @@ internal sealed class TailViewer(SystemTopics topics, string topic, TailOptions 
         {
             missed.Add(jump.ToView());
             _position[jump.Partition] = jump.To;
+            if (jump.To < jump.From)
+            {
+                _search.Abandon(jump.Partition);
+            }
         }
 
         List<SystemRecord> records =
-            [.. from each in batch.Records where each.Offset >= _position.At(each.View.Partition) && _filter.Matches(each.View) select each.View];
+        [
+            .. batch.Records.Where(each => each.Raw.Offset >= _position.At(each.Raw.Partition))
+                .Select(each => _search.Select(each.Raw, each.View)).OfType<SystemRecord>(),
+        ];
         foreach (var (partition, next) in batch.Next)
         {
-            _position[partition] = Math.Max(_position.At(partition), next);
+            _position[partition] = Math.Max(_position.At(partition), Math.Min(next, _search.LimitOf(partition)));
         }
 
-        return new(records, Positions.Format(_position), missed, batch.Warning);
+        return MessageOf(records, missed, batch.Warning);
     }
+
+    private TailMessage MessageOf(List<SystemRecord> records, List<MissedRecords> missed, string? warning) =>
+        new(records, Positions.Format(_position), missed, warning) { Progress = _search.ProgressAt(_position) };
 }

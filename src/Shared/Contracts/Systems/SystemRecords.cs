@@ -79,6 +79,14 @@ public sealed record SystemRecord(
     /// <summary>All other headers. Absent if there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<RawRecordHeader>? RawHeaders { get; init; }
+
+    /// <summary>The key according to its schema. Absent if the key refers to no schema, or the system has no Schema Registry.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DecodedData? DecodedKey { get; init; }
+
+    /// <summary>The value according to its schema. Absent if the value refers to no schema, or the system has no Schema Registry.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DecodedData? DecodedValue { get; init; }
 }
 
 /// <summary>A range of a partition that was not delivered.</summary>
@@ -113,13 +121,19 @@ public sealed record AckRecordsRequest(string Receipt);
 public sealed record AckRecordsResponse(string Group, string Position);
 
 /// <summary>Where a tail starts, and which records it delivers. A record must match every filter.</summary>
-/// <param name="Position"><c>latest</c> (default), <c>earliest</c>, an offset for all partitions, or the position of an earlier message.</param>
+/// <param name="Position">
+/// <c>latest</c>, <c>earliest</c>, an offset for all partitions, or the position of an earlier message. Default: latest, or earliest if the tail has an end.
+/// </param>
 /// <param name="From">Starts at the first record at or after this time, instead of a position.</param>
 /// <param name="Key">Only records with exactly this key.</param>
 /// <param name="Header">Only records with this header: <c>name</c> or <c>name=value</c>.</param>
 /// <param name="Field">Only records whose JSON value has this field: <c>customer.id</c> or <c>customer.id=7</c>.</param>
 /// <param name="Text">Only records that contain this string, ignoring case.</param>
 /// <param name="Partition">Only records of this partition.</param>
+/// <param name="Newest">Starts at the newest 1 to 1,000 records, shared equally among the partitions, instead of a position. The filters then apply.</param>
+/// <param name="Until">Ends the tail at this position. <c>end</c> is the end of the topic when the tail starts. Default: the tail does not end.</param>
+/// <param name="To">Ends the tail before the first record at or after this time, or at the current end of the topic.</param>
+/// <param name="Encoding">One of <see cref="RecordEncodings"/>. Default <c>json</c>. With <c>text</c> or <c>base64</c>, values keep their exact bytes.</param>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed record TailOptions(
     string? Position = null,
@@ -128,11 +142,31 @@ public sealed record TailOptions(
     string? Header = null,
     string? Field = null,
     string? Text = null,
-    int? Partition = null);
+    int? Partition = null,
+    int? Newest = null,
+    string? Until = null,
+    DateTimeOffset? To = null,
+    string? Encoding = null)
+{
+    /// <summary>The value of <see cref="Until"/> for the end of the topic when the tail starts.</summary>
+    public const string End = "end";
+}
 
 /// <summary>One message of a tail. The first has no records, and confirms the start position.</summary>
 /// <param name="Records">The matching records, in order within each partition.</param>
 /// <param name="Position">Resumes the tail after this message.</param>
 /// <param name="Missed">Ranges that were skipped before these records.</param>
 /// <param name="Warning">Why the topic, or a part of it, cannot be read now; null if it can. The tail continues.</param>
-public sealed record TailMessage(IReadOnlyList<SystemRecord> Records, string Position, IReadOnlyList<MissedRecords> Missed, string? Warning);
+public sealed record TailMessage(IReadOnlyList<SystemRecord> Records, string Position, IReadOnlyList<MissedRecords> Missed, string? Warning)
+{
+    /// <summary>How far the tail has read. While it reads records that do not match, it sends this about once a second.</summary>
+    public TailProgress Progress { get; init; } = new(0, 0, null, false, 0, null);
+}
+
+/// <param name="Scanned">The records that were compared with the filters since the tail started.</param>
+/// <param name="Remaining">The offsets up to <c>until</c>, or else up to the end of the topic when the tail started. An upper bound on the records.</param>
+/// <param name="Until">The position at which the tail ends; null if it does not end. Send it as <c>until</c> to resume.</param>
+/// <param name="IsComplete">True in the last message of a tail that has reached <c>until</c>.</param>
+/// <param name="Undecoded">The scanned records that were left out, but might match, because their key or value could not be decoded.</param>
+/// <param name="UndecodedReason">The position and the error of the last such record; null if there is none.</param>
+public sealed record TailProgress(long Scanned, long Remaining, string? Until, bool IsComplete, long Undecoded, string? UndecodedReason);

@@ -106,6 +106,22 @@ public sealed record SystemEntry(
     /// <summary>Whether the Kafka record has no value, which deletes its key in a compacted topic. <c>value</c> is then null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsTombstone { get; init; }
+
+    /// <summary>The bytes of a Kafka record's key in base64, up to 16 KiB. Absent if <c>key</c> is the complete key as text.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? KeyBase64 { get; init; }
+
+    /// <summary>The headers of a Kafka record that repeat, are binary or have no value. They replace those of the same name in <c>headers</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<RawRecordHeader>? RawHeaders { get; init; }
+
+    /// <summary>The key according to its schema. Absent if the key refers to no schema, or the system has no Schema Registry.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DecodedData? DecodedKey { get; init; }
+
+    /// <summary>The value according to its schema. Absent if the value refers to no schema, or the system has no Schema Registry.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DecodedData? DecodedValue { get; init; }
 }
 
 /// <summary>What can be done to a system. Each is off until the option <c>allow</c> of its connection string names it.</summary>

@@ -1,0 +1,19 @@
+using System.Text.Json;
+
+namespace Quorate.Contracts;
+
+/// <summary>The schema languages of a Schema Registry.</summary>
+public static class SchemaTypes
+{
+    public const string Avro = "avro";
+    public const string Protobuf = "protobuf";
+    public const string Json = "json";
+}
+
+/// <summary>A key or value that refers to a schema in the system's Schema Registry.</summary>
+/// <param name="Json">The data as JSON; null if there is an error. An integer that a double cannot hold exactly is a string.</param>
+/// <param name="Error">Why the bytes could not be decoded; null if they were.</param>
+/// <param name="SchemaType">One of <see cref="SchemaTypes"/>; null if the schema is not available.</param>
+/// <param name="SchemaId">The schema's number or GUID in the registry; null if the record has no valid id.</param>
+/// <param name="MessageName">The full name of the Avro record or Protobuf message, or the title of the JSON Schema; null if there is none.</param>
+public sealed record DecodedData(JsonElement? Json, string? Error, string? SchemaType, string? SchemaId, string? MessageName);
