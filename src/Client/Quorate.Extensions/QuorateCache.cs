@@ -45,12 +45,15 @@ internal sealed class QuorateCache(QuorateClient client, string prefix) : IDistr
     public Task<byte[]?> GetAsync(string key, CancellationToken token = default)
     {
         var read = CallAsync(cancel => ReadAsync(Calls.Name(key, prefix), cancel), token);
-        if (key == WildcardTagKey)
+        if (key != WildcardTagKey)
         {
-            WildcardTagRead = Task.WhenAny(read);
+            return read;
         }
 
-        return read;
+        // A pool thread runs the caller's continuations inline, so HybridCache has stored the result before WildcardTagRead completes.
+        var delivered = new TaskCompletionSource<Task<byte[]?>>();
+        WildcardTagRead = read.ContinueWith(delivered.SetResult, TaskScheduler.Default);
+        return delivered.Task.Unwrap();
     }
 
     public Task SetAsync(string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token = default)

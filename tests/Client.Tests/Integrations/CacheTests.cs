@@ -67,6 +67,20 @@ public sealed class CacheTests : Replicas
     }
 
     [Fact]
+    public async Task WildcardTag_ReachesItsReader_BeforeTheReadCountsAsComplete()
+    {
+        var response = new TaskCompletionSource<HttpResponseMessage>();
+        var cache = new QuorateCache(new(new HttpClient(new StubResponse(response.Task)) { BaseAddress = new("http://127.0.0.1:1") }), "");
+        var wasComplete = cache.GetAsync("__MSFT_HCT__*").ContinueWith(
+            _ => cache.WildcardTagRead.IsCompleted, default, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+
+        response.SetResult(new(System.Net.HttpStatusCode.Forbidden));
+
+        Assert.False(await wasComplete);
+        await cache.WildcardTagRead;
+    }
+
+    [Fact]
     public async Task Value_TooLargeToShare_StillEndsTheOldOne()
     {
         var (a, b) = (Hybrid(Client), Hybrid(Client));
@@ -120,4 +134,9 @@ public sealed class CacheTests : Replicas
     private static ValueTask<string> ReadAsync(HybridCache cache, string otherwise) => cache.GetOrCreateAsync("key", _ => ValueTask.FromResult(otherwise), tags: ["prices"]);
 
     private HybridCache Hybrid(QuorateClient client) => Start<HybridCache>(services => services.AddSingleton(client).AddQuorateHybridCache());
+
+    private sealed class StubResponse(Task<HttpResponseMessage> response) : HttpMessageHandler
+    {
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) => response;
+    }
 }
