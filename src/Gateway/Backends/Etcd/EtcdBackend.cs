@@ -8,7 +8,7 @@ internal sealed class EtcdBackend : IBackend
 {
     public string Kind => ConnectionString.Etcd;
 
-    public IReadOnlyList<string> Allowable => [];
+    public IReadOnlyList<string> Allowable => [SystemCapabilities.Keys];
 
     public AttachedSystem Open(ConnectionString address, Budget budget)
     {

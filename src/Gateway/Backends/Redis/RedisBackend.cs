@@ -8,7 +8,12 @@ internal sealed class RedisBackend : IBackend
 {
     public string Kind => ConnectionString.Redis;
 
-    public IReadOnlyList<string> Allowable => RedisActions.Supported;
+    public IReadOnlyList<string> Allowable =>
+    [
+        .. RedisActions.Supported,
+        SystemCapabilities.Keys, SystemCapabilities.Get, SystemCapabilities.Set, SystemCapabilities.Delete, SystemCapabilities.CompareAndSwap,
+        SystemCapabilities.PubSub, SystemCapabilities.Lock,
+    ];
 
     public AttachedSystem Open(ConnectionString address, Budget budget)
     {

@@ -5,7 +5,7 @@ using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway.Streaming;
 
-/// <summary>Checks the caller's grants and the system's option <c>allow</c> before any data request, over HTTP or SignalR.</summary>
+/// <summary>Admits the requests for a topic, over HTTP or SignalR.</summary>
 internal sealed class TopicAccess(SystemSet systems, IServiceProvider services) : IRecordTails
 {
     private readonly ConditionalWeakTable<SystemWatch, SystemTopics> _topics = [];
@@ -15,22 +15,7 @@ internal sealed class TopicAccess(SystemSet systems, IServiceProvider services) 
     public SystemTopics Require(string system, string topic, string capability, Rights rights)
     {
         var isRead = capability == SystemCapabilities.Tail;
-        var (level, name) = (isRead ? AccessLevels.Read : AccessLevels.Write, $"{system}/{topic}");
-
-        // A broader grant such as data with the prefix 'orders/' is meant for keys and queues, not for the topics of a system named 'orders'.
-        if (!rights.Allows(AccessAreas.Systems, level, system)
-            && !rights.View.Grants.Any(grant => grant.Area == AccessAreas.Systems && grant.Allows(AccessAreas.Systems, level, name)))
-        {
-            throw new RefusedRequestException(AccessProblems.Forbidden(AccessAreas.Systems, level, name));
-        }
-
-        var watch = systems.Require(system);
-        if (watch.View.Capabilities?.Contains(capability) != true)
-        {
-            throw new RefusedRequestException(
-                new ProblemResult(SystemProblems.NotAllowed, $"The connection string of '{system}' does not include allow={capability}."));
-        }
-
+        var watch = systems.Require(system, topic, capability, isRead ? AccessLevels.Read : AccessLevels.Write, rights);
         SystemUseEndpoints.RequireForOwnTopics(watch, isRead ? AccessLevels.Read : AccessLevels.Manage, services, rights, topic);
         return _topics.GetValue(watch, _ => new(watch.Attached, watch.Stopping));
     }

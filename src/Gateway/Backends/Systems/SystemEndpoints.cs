@@ -10,8 +10,11 @@ internal static class SystemEndpoints
 {
     private const int MaxSystems = 64;
 
-    /// <summary>A gateway of release 0.2.0 stops if a stored connection string allows one of <see cref="SystemCapabilities"/>.</summary>
+    /// <summary>A gateway of release 0.2.0 stops if a stored connection string allows anything but <see cref="FirstActions"/>.</summary>
     private const int CapabilitiesFormat = 8;
+
+    private static readonly string[] FirstActions =
+        [SystemActions.ResetOffsets, SystemActions.ReleaseLock, SystemActions.Replay, SystemActions.Publish, SystemActions.Failover];
 
     public static void Map(IEndpointRouteBuilder routes)
     {
@@ -43,7 +46,7 @@ internal static class SystemEndpoints
         }
 
         var tested = await TestAsync(name.Value, request, systems);
-        if (tested.Capabilities is not null
+        if ((tested.Capabilities is not null || tested.Actions.Except(FirstActions).Any())
             && await cluster.ReadAsync(state => state.Formats.Version, context.RequestAborted) is < CapabilitiesFormat and var format)
         {
             throw new RefusedRequestException(ClusterProblems.Of(new CommandResult.FormatTooNew(CapabilitiesFormat, format), cluster.Calendar)!);

@@ -9,6 +9,17 @@ public static class SystemCapabilities
     public const string Produce = "produce";
     public const string Consume = "consume";
     public const string Tail = "tail";
+
+    /// <summary>Lists the keys of a Redis or an etcd.</summary>
+    public const string Keys = "keys";
+    public const string Get = "get";
+    public const string Set = "set";
+    public const string Delete = "delete";
+    public const string CompareAndSwap = "cas";
+
+    /// <summary>Publishes to channels, and subscribes to them.</summary>
+    public const string PubSub = "pubsub";
+    public const string Lock = "lock";
 }
 
 /// <summary>How the bytes of a record's key or value are written in JSON.</summary>
