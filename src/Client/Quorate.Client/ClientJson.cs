@@ -81,6 +81,7 @@ namespace Quorate.Client;
 [JsonSerializable(typeof(Page<SystemMember>)), JsonSerializable(typeof(Page<SystemLeader>)), JsonSerializable(typeof(Page<SystemLock>)), JsonSerializable(typeof(Page<SystemQueue>))]
 [JsonSerializable(typeof(FacetSummary)), JsonSerializable(typeof(Page<SystemLag>)), JsonSerializable(typeof(Page<SystemConflict>))]
 [JsonSerializable(typeof(AnchorProofView))]
+[JsonSerializable(typeof(SystemTopic)), JsonSerializable(typeof(SystemGroup))]
 [JsonSerializable(typeof(ConsortiumView)), JsonSerializable(typeof(Page<PolicySpec>)), JsonSerializable(typeof(Page<MotionView>))]
 [JsonSerializable(typeof(BondRequest)), JsonSerializable(typeof(BondResponse))]
 [JsonSerializable(typeof(EvidenceRequest)), JsonSerializable(typeof(EvidenceResponse))]

@@ -60,7 +60,8 @@ public sealed class EngineTests
     public async Task OwnLog_AsATopicOfASystem_IsForWhoMayDoEverything()
     {
         using var kafka = new MockKafka("other");
-        await using var cluster = await ClusterFixture.StartAsync($"--Cluster:Log={kafka.Log}", $"--Systems:k=kafka://{kafka.Hosts}?allow=replay", "--Auth:Mode=Tokens");
+        await using var cluster = await ClusterFixture.StartAsync(
+            $"--Cluster:Log={kafka.Log}", $"--Systems:k=kafka://{kafka.Hosts}?allow=replay,set-retention,add-partitions", "--Auth:Mode=Tokens");
         await cluster.Api.PutAsync(Routes.Account("olga"), """{"roles":["operator"]}""");
         using var olga = new ApiClient(cluster.Address, token: (await cluster.Api.PostAsync($"{Routes.Account("olga")}/tokens", "{}"))["token"].GetString());
 
@@ -72,6 +73,12 @@ public sealed class EngineTests
             answer => answer.Problem(HttpStatusCode.Forbidden, ErrorCodes.Forbidden));
         (await olga.GetAsync(Routes.OfSystem("k", "messages", "other"))).Ok();
         (await cluster.Api.GetAsync(Routes.OfSystem("k", "messages", "quorate"))).Ok();
+        Assert.All(
+            [
+                await cluster.Api.PostAsync(Routes.OfSystem("k", "previews", "set-retention", "quorate"), """{"retentionMs":1000}"""),
+                await cluster.Api.PostAsync(Routes.OfSystem("k", "previews", "add-partitions", "quorate-snapshots"), """{"partitions":9}"""),
+            ],
+            answer => Assert.Contains("Quorate keeps its log", answer.Text));
     }
 
     private static async Task ServeEverythingAsync(string log, string[] copies, Action fail)

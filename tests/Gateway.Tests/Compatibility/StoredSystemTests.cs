@@ -18,6 +18,7 @@ public sealed class StoredSystemTests(GuardedFixture gateways)
         await using var gateway = await FirstReleaseGateway.StartAsync();
         await RaiseAsync(7);
         (await gateway.Api.PutAsync(Routes.Systems + "/k", Allowing("tail"))).Problem(HttpStatusCode.ServiceUnavailable, ErrorCodes.ClusterUpgrading);
+        (await gateway.Api.PutAsync(Routes.Systems + "/k", Allowing("create-topic"))).Problem(HttpStatusCode.ServiceUnavailable, ErrorCodes.ClusterUpgrading);
         Assert.Empty(SystemSet.Kept.Read(gateway.Cluster));
         (await gateway.Api.PutAsync(Routes.Systems + "/k", Allowing("publish"))).Ok();
 

@@ -79,7 +79,7 @@ internal sealed class Fronted(GuardedFixture gateways) : IAsyncDisposable
 
     public async ValueTask DisposeAsync() => await Client.DeleteSystemAsync(Name);
 
-    private async Task UntilAsync(Func<Task<bool>> holds)
+    public async Task UntilAsync(Func<Task<bool>> holds)
     {
         for (var end = DateTime.UtcNow + Eventually.Deadline; !await holds(); await Task.Delay(100))
         {

@@ -11,6 +11,9 @@ internal sealed class KafkaWire(byte[] request)
 
     public short Version => BinaryPrimitives.ReadInt16BigEndian(request.AsSpan(2));
 
+    /// <summary>The flag that ends a request to create or alter topics.</summary>
+    public bool ValidateOnly => request[^1] == 1;
+
     public byte[] Response => [.. _response];
 
     public byte[] Take(int count) => request[_at..(_at += count)];

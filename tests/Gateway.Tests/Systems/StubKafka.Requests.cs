@@ -17,8 +17,8 @@ internal sealed partial class StubKafka
     private (short Key, short Version, Action<KafkaWire, Principal> Respond)[] Apis =>
     [
         (0, 3, Produce), (Fetch, 4, FetchRecords), (2, 2, ListOffsets), (3, 8, Metadata), (8, 2, OffsetCommit), (9, 2, OffsetFetch), (10, 0, FindCoordinator),
-        (15, 3, DescribeGroups), (16, 0, ListGroups), (18, 3, ApiVersions), (19, 0, CreateTopics), (21, 0, DeleteRecords), (32, 0, DescribeConfigs),
-        (ConsumerGroupDescribe, 0, DescribeNewGroups),
+        (15, 3, DescribeGroups), (16, 0, ListGroups), (18, 3, ApiVersions), (19, 4, CreateTopics), (21, 0, DeleteRecords), (32, 1, DescribeConfigs),
+        (37, 0, CreatePartitions), (42, 1, DeleteGroups), (44, 0, IncrementalAlterConfigs), (ConsumerGroupDescribe, 0, DescribeNewGroups),
     ];
 
     private int Port => ((System.Net.IPEndPoint)_listener.LocalEndpoint).Port;
@@ -102,7 +102,7 @@ internal sealed partial class StubKafka
         wire.EachPartition((topic, partition) =>
         {
             var log = _topics[topic].Partitions[partition];
-            var offset = wire.Int64() == -2 ? log.Start : isCommitted ? log.OpenAt ?? log.End : log.End;
+            var offset = wire.Int64() switch { -2 => log.Start, -1 => isCommitted ? log.OpenAt ?? log.End : log.End, var time => log.OffsetAt(time) };
             wire.Put(principal.OnTopic(AclOperation.Describe), -1L, log.HasNoOffsets ? -1L : offset);
         });
     }
@@ -175,13 +175,14 @@ internal sealed partial class StubKafka
         {
             var name = wire.CompactText();
             var group = Groups.GetValueOrDefault(name) is { IsNewProtocol: true } found ? found : null;
-            var (members, none) = (group?.Members ?? 0, KafkaWire.Compact(""));
+            var (members, client, host) = (group?.Members ?? 0, KafkaWire.Compact("client"), KafkaWire.Compact("/127.0.0.1"));
             wire.Put(group is null ? ErrorCode.GroupIdNotFound : None, (byte)0, KafkaWire.Compact(name), KafkaWire.Compact(members > 0 ? "Stable" : "Empty"));
             wire.Put(1, 1, KafkaWire.Compact("uniform"), (byte)(members + 1));
             for (var member = 0; member < members; member++)
             {
                 // The id, instance, rack, epoch, client, host, subscription, regex, assignment and target assignment.
-                wire.Put(KafkaWire.Compact($"m{member}"), (byte)0, (byte)0, 1, none, none, EmptyArray, (byte)0, EmptyArray, NoTags, EmptyArray, NoTags, NoTags);
+                wire.Put(KafkaWire.Compact($"m{member}"), (byte)0, (byte)0, 1, client, host);
+                wire.Put(EmptyArray, (byte)0, EmptyArray, NoTags, EmptyArray, NoTags, NoTags);
             }
 
             wire.Put(principal.Operations(Principal.ResourceOf(name)), NoTags);
@@ -190,18 +191,6 @@ internal sealed partial class StubKafka
         wire.Put(NoTags);
     }
 
-    private void CreateTopics(KafkaWire wire, Principal principal) => wire.Each(() =>
-    {
-        var (name, partitions, _, _) = (wire.Text(), wire.Int32(), wire.Int16(), wire.Int32());
-        var settings = wire.Items(() => (wire.Text(), wire.Text()))!.ToDictionary();
-        var error = settings.Keys.Intersect(Forbidden).Any() ? ErrorCode.PolicyViolation : principal.OnTopic(AclOperation.Create);
-        wire.Put(name, error);
-        if (error == None)
-        {
-            Create(name, partitions).Settings = settings;
-        }
-    });
-
     private void DeleteRecords(KafkaWire wire, Principal principal)
     {
         wire.Put(NoThrottle);
@@ -209,17 +198,6 @@ internal sealed partial class StubKafka
         {
             var (log, before, error) = (_topics[topic].Partitions[partition], wire.Int64(), principal.OnTopic(AclOperation.Delete));
             wire.Put(log.Start = error == None ? before : log.Start, error);
-        });
-    }
-
-    private void DescribeConfigs(KafkaWire wire, Principal principal)
-    {
-        wire.Put(NoThrottle);
-        wire.Each(() =>
-        {
-            var (type, name, _) = (wire.Take(1), wire.Text(), wire.Items(wire.Text));
-            wire.Put(principal.OnTopic(AclOperation.DescribeConfigs), NullText, type, name);
-            wire.PutEach([.. _topics[name].Settings.UnionBy(Defaults, setting => setting.Key)], setting => wire.Put(setting.Key, setting.Value, new byte[3]));
         });
     }
 }

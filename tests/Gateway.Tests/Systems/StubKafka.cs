@@ -161,7 +161,7 @@ internal sealed partial class StubKafka : IDisposable
 
     public sealed class Topic(int partitions)
     {
-        public Log[] Partitions { get; } = [.. Enumerable.Range(0, partitions).Select(_ => new Log())];
+        public Log[] Partitions { get; set; } = [.. Enumerable.Range(0, partitions).Select(_ => new Log())];
 
         public Dictionary<string, string> Settings { get; set; } = [];
 
@@ -192,6 +192,10 @@ internal sealed partial class StubKafka : IDisposable
 
         /// <summary>The first offset of an open transaction.</summary>
         public long? OpenAt { get; set; }
+
+        /// <summary>The start of the first batch with a record at or after a time, or -1.</summary>
+        public long OffsetAt(long unixMs) => Batches.Where(batch => batch.End > Start && BinaryPrimitives.ReadInt64BigEndian(batch.Bytes.AsSpan(35)) >= unixMs)
+            .Select(batch => Math.Max(BinaryPrimitives.ReadInt64BigEndian(batch.Bytes), Start)).FirstOrDefault(-1);
     }
 
     /// <param name="Acls">Null: a superuser.</param>

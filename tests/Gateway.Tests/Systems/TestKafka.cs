@@ -15,11 +15,14 @@ internal abstract class TestKafka : IAsyncDisposable
     /// <summary>Creates a topic with one replica, and returns its name.</summary>
     public abstract Task<string> CreateAsync(int partitions = 1, Dictionary<string, string>? settings = null);
 
+    /// <summary>Returns the name for a topic that the test must create by itself.</summary>
+    public virtual string Reserve() => NewName();
+
     /// <param name="value">Null for tombstones.</param>
-    public async Task ProduceAsync(string topic, int count, int partition = 0, string? value = "1")
+    public async Task ProduceAsync(string topic, int count, int partition = 0, string? value = "1", TimeSpan age = default)
     {
         using var producer = new ProducerBuilder<string, string?>(new ProducerConfig { BootstrapServers = Hosts }).Build();
-        await SendAsync(producer, new(topic, partition), count, value);
+        await SendAsync(producer, new(topic, partition), count, value, age);
     }
 
     /// <summary>Appends records to partition 0, followed by a transaction marker.</summary>
@@ -40,15 +43,22 @@ internal abstract class TestKafka : IAsyncDisposable
 
     private static string NewName() => $"test-{Guid.NewGuid():N}";
 
-    private static Task SendAsync(IProducer<string, string?> producer, TopicPartition to, int count, string? value = "1") =>
-        Task.WhenAll(Enumerable.Range(0, count).Select(i => producer.ProduceAsync(to, new() { Key = $"k{i}", Value = value })));
+    private static Task SendAsync(IProducer<string, string?> producer, TopicPartition to, int count, string? value = "1", TimeSpan age = default) =>
+        Task.WhenAll(Enumerable.Range(0, count)
+            .Select(i => producer.ProduceAsync(to, new() { Key = $"k{i}", Value = value, Timestamp = new(DateTime.UtcNow - age) })));
 
     private sealed class Stubbed : TestKafka
     {
         private readonly StubKafka _stub = new();
 
-        public Stubbed() => _stub.Grant(
-            DocumentedPermissions.Systems, "Monitor depth and lag", "View messages and their timestamps", SystemActions.Replay, SystemActions.ResetOffsets);
+        public Stubbed()
+        {
+            _stub.Defaults["retention.ms"] = "604800000";
+            _stub.Defaults["retention.bytes"] = "-1";
+            _stub.Grant(
+                DocumentedPermissions.Systems, "Monitor depth and lag", "View messages and their timestamps", SystemActions.Replay, SystemActions.ResetOffsets,
+                SystemActions.CreateTopic, SystemActions.AddPartitions, SystemActions.SetRetention, SystemActions.DeleteGroup);
+        }
 
         public override string Hosts => _stub.Address;
 
@@ -99,6 +109,12 @@ internal abstract class TestKafka : IAsyncDisposable
 
         public override string Hosts => hosts;
 
+        public override string Reserve()
+        {
+            _topics.Add(NewName());
+            return _topics[^1];
+        }
+
         public override async Task<string> CreateAsync(int partitions = 1, Dictionary<string, string>? settings = null)
         {
             var name = NewName();
@@ -142,7 +158,7 @@ internal abstract class TestKafka : IAsyncDisposable
             _member?.Close();
             _member?.Dispose();
             _transactional?.Dispose();
-            await _admin.DeleteTopicsAsync(_topics);
+            await (_topics is [] ? Task.CompletedTask : _admin.DeleteTopicsAsync(_topics));
             _admin.Dispose();
         }
 

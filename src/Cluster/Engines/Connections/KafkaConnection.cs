@@ -80,6 +80,9 @@ public sealed class KafkaConnection : IDisposable
         var errors = failure switch
         {
             CreateTopicsException each => each.Results.Select(result => result.Error),
+            CreatePartitionsException each => each.Results.Select(result => result.Error),
+            IncrementalAlterConfigsException each => each.Results.Select(result => result.Error),
+            DeleteGroupsException each => each.Results.Select(result => result.Error),
             DeleteRecordsException each => each.Results.Select(result => result.Error),
             DescribeConfigsException each => each.Results.Select(result => result.Error),
             DescribeConsumerGroupsException each => each.Results.ConsumerGroupDescriptions.Select(group => group.Error),

@@ -12,6 +12,9 @@ internal sealed record Plan(IReadOnlyList<SystemChange> Changes, Func<Task> Appl
     /// <summary>What must be as it was in the preview; by default all changes.</summary>
     public object Seen { get; init; } = Changes;
 
+    /// <summary>Sentences about effects that the changes do not show. They may differ between the preview and the action.</summary>
+    public IReadOnlyList<string> Consequences { get; init; } = [];
+
     /// <summary>The parts of the target that the action leaves out.</summary>
     public IReadOnlyList<SystemGap> Skipped { get; init; } = [];
 

@@ -7,7 +7,8 @@ using Quorate.Gateway.Kafka.Worker;
 namespace Quorate.Gateway.Kafka;
 
 /// <summary>Plans the actions on a Kafka.</summary>
-internal sealed class KafkaActions(KafkaClient kafka, KafkaTopics topics, KafkaGroups groups, KafkaChecks checks, KafkaReplay replay) : ISystemActions
+internal sealed class KafkaActions(
+    KafkaClient kafka, KafkaTopics topics, KafkaGroups groups, KafkaChecks checks, KafkaReplay replay, KafkaAdministration administration) : ISystemActions
 {
     public static readonly string[] Supported = [SystemActions.ResetOffsets, SystemActions.Replay, SystemActions.Publish];
 
@@ -15,19 +16,15 @@ internal sealed class KafkaActions(KafkaClient kafka, KafkaTopics topics, KafkaG
     {
         SystemActions.ResetOffsets => PlanResetAsync(target, Names.Require("topic", request.Topic), Names.Require("to", request.To), request.Partition),
         SystemActions.Replay => replay.PlanAsync(target, request.To!, request.Count ?? Plan.DefaultCount, checkpoints),
-        _ => PlanPublishAsync(target, request),
+        SystemActions.Publish => PlanPublishAsync(target, request),
+        _ => administration.PlanAsync(action, target, request),
     };
 
     private async Task<Plan> PlanResetAsync(string group, string topic, string to, int? partition)
     {
         var source = await checks.RequireSourceAsync(topic, partition);
         var (ranges, wanted) = (source.Ranges, await OffsetsOfAsync(source, to));
-        if (await groups.MembersAsync(group) is not 0 and var members)
-        {
-            throw Plan.Refuse(members is null
-                ? $"The broker does not report the members of the group '{group}', so the gateway cannot verify that it is empty."
-                : $"The group '{group}' has active members ({members}). Stop its consumers first.");
-        }
+        await groups.RequireEmptyAsync(group);
 
         // A commit would create a mistyped group. The named partition itself may have no commit yet.
         var all = partition is not null && await topics.FindAsync(topic) is { } found ? KafkaTopics.PartitionsOf(found) : ranges.Keys.Union(source.Offline);

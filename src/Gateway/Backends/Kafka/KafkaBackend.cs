@@ -9,7 +9,7 @@ internal sealed class KafkaBackend(KafkaSupervisor supervisor) : IBackend
 {
     public string Kind => ConnectionString.Kafka;
 
-    public IReadOnlyList<string> Allowable => [.. KafkaActions.Supported, .. KafkaRecordLog.Supported];
+    public IReadOnlyList<string> Allowable => [.. KafkaActions.Supported, .. KafkaAdministration.Supported, .. KafkaRecordLog.Supported];
 
     public AttachedSystem Open(ConnectionString address, Budget budget)
     {
@@ -17,10 +17,13 @@ internal sealed class KafkaBackend(KafkaSupervisor supervisor) : IBackend
         var topics = new KafkaTopics(kafka);
         var groups = new KafkaGroups(kafka);
         var checks = new KafkaChecks(kafka, topics);
+        var monitor = new KafkaMonitor(topics, new(kafka), new(kafka, groups, address.List("groups")), new(kafka, topics));
         return new(
-            new KafkaMonitor(topics, new(kafka), new(kafka, groups, address.List("groups")), new(kafka, topics)),
+            monitor,
+            new KafkaCatalog(kafka, topics),
             new KafkaInspector(topics),
-            new KafkaActions(kafka, topics, groups, checks, new(kafka, budget, topics, groups, checks)),
+            new KafkaActions(
+                kafka, topics, groups, checks, new(kafka, budget, topics, groups, checks), new(kafka, topics, groups, checks, new(topics, monitor))),
             new KafkaRecordLog(kafka, topics),
             kafka);
     }

@@ -37,9 +37,15 @@ internal sealed class KafkaChecks(KafkaClient kafka, KafkaTopics topics)
     {
         if (await RequireOnTopicAsync(topic, AclOperation.Read))
         {
-            var described = await AskOptionalAsync("DescribeGroups", new DescribeGroups([group]));
-            RequireOperation(described?.GetValueOrDefault(group)?.Permissions, AclOperation.Read, $"the group '{group}'");
+            await RequireOnGroupAsync(group, AclOperation.Read);
         }
+    }
+
+    /// <summary>Call it only for a broker that can describe groups.</summary>
+    public async Task RequireOnGroupAsync(string group, AclOperation needed)
+    {
+        var described = await AskOptionalAsync("DescribeGroups", new DescribeGroups([group]));
+        RequireOperation(described?.GetValueOrDefault(group)?.Permissions, needed, $"the group '{group}'");
     }
 
     /// <inheritdoc cref="RequireOperation" path="/returns"/>

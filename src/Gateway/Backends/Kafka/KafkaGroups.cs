@@ -1,4 +1,5 @@
 using Confluent.Kafka;
+using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Kafka.Calls;
 using Quorate.Gateway.Kafka.Worker;
 
@@ -29,6 +30,17 @@ internal sealed class KafkaGroups(KafkaClient kafka)
     {
         var listed = await ListAsync();
         return listed.GetValueOrDefault(group)?.Members ?? (await DescribeMissingAsync(listed, [group])).GetValueOrDefault(group)?.Members;
+    }
+
+    /// <exception cref="RefusedRequestException">The group has members, or may have some.</exception>
+    public async Task RequireEmptyAsync(string group)
+    {
+        if (await MembersAsync(group) is not 0 and var members)
+        {
+            throw Plan.Refuse(members is null
+                ? $"The broker does not report the members of the group '{group}', so the gateway cannot verify that it is empty."
+                : $"The group '{group}' has active members ({members}). Stop its consumers first.");
+        }
     }
 
     /// <param name="partitions">Null for all.</param>

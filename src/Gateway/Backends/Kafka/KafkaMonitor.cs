@@ -9,7 +9,12 @@ internal sealed class KafkaMonitor(KafkaTopics topics, ReplicaPoller replicas, G
     private const int TopicsPerReading = 2500;
     private const int NamedGroups = 3;
 
+    private readonly OffsetRates _writes = new();
+    private readonly OffsetRates _reads = new();
     private string _lastTopic = "";
+
+    /// <summary>The lag rows of the last poll, by topic.</summary>
+    public ILookup<string, SystemLag> Readers { get; private set; } = Array.Empty<SystemLag>().ToLookup(row => row.Reads);
 
     public async Task ReadAsync(Reading reading)
     {
@@ -20,11 +25,15 @@ internal sealed class KafkaMonitor(KafkaTopics topics, ReplicaPoller replicas, G
 
         var polled = groups.All.Where(group => group.Rows is null).ToList();
         var shown = all.Keys.Where(topic => !topic.StartsWith("__", StringComparison.Ordinal)).Order(StringComparer.Ordinal).ToList();
-        await logs.ReadRangesAsync(reading, all, Budget.InTurn(shown, TopicsPerReading, ref _lastTopic).Union(polled.SelectMany(group => group.Topics)));
+        var due = Budget.InTurn(shown, TopicsPerReading, ref _lastTopic).Union(polled.SelectMany(group => group.Topics)).Where(all.ContainsKey).ToList();
+        await logs.ReadRangesAsync(reading, all, due);
+        due.ForEach(topic => _writes.Add(topic, EndsOf(all[topic]), reading.At));
+        _writes.KeepOnly(shown);
         await reading.OrGapAsync(logs.ProbeAsync(reading, groups.All));
-        polled.ForEach(group => group.Rows = KafkaLag.RowsOf(group, all, logs));
+        polled.ForEach(group => group.Rows = Array.ConvertAll(KafkaLag.RowsOf(group, all, logs), row => WithRate(row, group, reading.At)));
+        _reads.KeepOnly(groups.All.SelectMany(group => group.Rows!).Select(row => row.Id));
 
-        var readers = groups.All.SelectMany(group => group.Rows!).ToLookup(row => row.Reads);
+        var readers = Readers = groups.All.SelectMany(group => group.Rows!).ToLookup(row => row.Reads);
         var queues = shown.ConvertAll(topic => QueueOf(all[topic], leaders[topic], readers[topic]));
         reading.Rows.AddRange([.. queues, .. readers.SelectMany(rows => rows)]);
 
@@ -36,6 +45,16 @@ internal sealed class KafkaMonitor(KafkaTopics topics, ReplicaPoller replicas, G
         reading.GapIf(
             reading.Gaps.Any(gap => gap.Request == SystemFacets.Lag) && queues.Exists(queue => queue.Depth > queue.Backlog),
             SystemFacets.Queues, "Backlogs may be larger, because the lag of some groups is unknown.");
+    }
+
+    /// <summary>Empty unless all partitions were read.</summary>
+    private List<long> EndsOf(TopicMetadata topic) =>
+        KafkaTopics.PartitionsOf(topic).All(logs.IsCurrent) ? [.. KafkaTopics.PartitionsOf(topic).Select(each => logs.Ranges[each].High)] : [];
+
+    private SystemLag WithRate(SystemLag row, PolledGroup group, DateTimeOffset at)
+    {
+        _reads.Add(row.Id, [.. group.Commits.Where(each => each.Key.Topic == row.Reads).Select(each => each.Value)], at);
+        return row with { ReadsPerSecond = _reads.Of(row.Id) };
     }
 
     private SystemQueue QueueOf(TopicMetadata topic, IEnumerable<SystemLeader> leaders, IEnumerable<SystemLag> readers)
@@ -53,6 +72,7 @@ internal sealed class KafkaMonitor(KafkaTopics topics, ReplicaPoller replicas, G
         {
             IsAtMost = depth > 0,
             Backlog = known is [] ? null : known.Sum(each => Math.Min(behind[each.Id].Append(0).Max(), each.Depth)),
+            WritesPerSecond = _writes.Of(topic.Topic),
             RejectsWrites = rejecting?.RejectsWrites,
             Caveats = caveats.OfType<string>().ToList() is [_, ..] some ? some : null,
         };

@@ -15,8 +15,7 @@ internal sealed class KafkaRecordLog(KafkaClient kafka, KafkaTopics topics) : IR
 
     /// <remarks>An old broker creates a topic that is requested by name.</remarks>
     public async Task<TopicLayout?> DescribeAsync(string topic) =>
-        // The native library would cut a name at a zero byte, and so address another topic.
-        topic.Length > 249 || !topic.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '_' or '-') ? null
+        !KafkaTopics.IsName(topic) ? null
         : (await CallAsync("Metadata", new GetMetadata(kafka.IsOld ? null : topic))).Topics.Find(each => each.Topic == topic) switch
         {
             { Partitions: [_, ..] all } =>

@@ -24,6 +24,9 @@ internal sealed class KafkaTopics(KafkaClient kafka)
 {
     public const int PartitionsPerRequest = 2000;
 
+    /// <summary>Check a name before it is sent: the native library would cut it at a zero byte, and so address another topic.</summary>
+    public static bool IsName(string topic) => topic.Length <= 249 && topic.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '_' or '-');
+
     public static IEnumerable<TopicPartition> PartitionsOf(TopicMetadata topic) =>
         topic.Partitions.Select(each => each.PartitionId).Order().Select(id => new TopicPartition(topic.Topic, id));
 

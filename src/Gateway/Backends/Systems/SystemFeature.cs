@@ -12,6 +12,7 @@ internal static class SystemFeature
         .AddSingleton<SystemSet>()
         .AddHostedService(provider => provider.GetRequiredService<SystemSet>())
         .AddRoutes(SystemEndpoints.Map)
+        .AddRoutes(TopicEndpoints.Map)
         .AddRoutes(SystemUseEndpoints.Map)
         .AddTopic(_ => new ValueTopic<Page<SystemView>>(Topics.Systems, new([], null)))
         .AddInstruments<SystemMeter>();

@@ -13,6 +13,8 @@ internal sealed class SystemMeter(SystemSet systems, PinnedObjects pinned) : IOb
     [
         Metric<SystemQueue>("quorate_system_depth", row => row.Depth, "Messages in a topic, stream or list."),
         Metric<SystemQueue>("quorate_system_backlog", row => row.Backlog, "Messages in a topic that a consumer group has not consumed."),
+        Metric<SystemQueue>("quorate_system_write_rate", row => row.WritesPerSecond, "Offsets appended to a Kafka topic per second."),
+        Metric<SystemLag>("quorate_system_read_rate", row => row.ReadsPerSecond, "Offsets that a Kafka group commits per second."),
         Metric<SystemLock>("quorate_system_lock_waiters", row => row.Waiters, "Clients waiting for a lock in a system.") with { IsExported = false },
         Metric<SystemLag>("quorate_system_lag", row => row.Behind, "Lag of a consumer group in records, or of a replica in bytes."),
         Metric<SystemLag>("quorate_system_lag_seconds", row => row.BehindSeconds, "Age of the oldest record that a group or replica has not read."),

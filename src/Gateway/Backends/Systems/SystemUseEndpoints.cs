@@ -60,6 +60,7 @@ internal static class SystemUseEndpoints
     /// <summary>
     /// Previews the changes that an action would make in an external system. Actions: <c>reset-offsets</c> (consumer group), <c>release-lock</c>, <c>replay</c>
     /// or <c>publish</c> (topic, stream or list), and <c>failover</c> (Sentinel master name). The system's connection string must allow the action.
+    /// Kafka also has <c>create-topic</c>, <c>add-partitions</c> and <c>set-retention</c> (topic), and <c>delete-group</c> (consumer group).
     /// </summary>
     private static Task<Ok<SystemPreview>> PreviewSystemAction(SegmentName name, SegmentName action, SegmentName target, SystemActionRequest request, SystemSet systems, HttpContext context) =>
         PlanAsync(systems, systems.Require(name.Value), action.Value, target.Value, request with { Preview = null }, context);
@@ -116,6 +117,12 @@ internal static class SystemUseEndpoints
     {
         RequireAllowed(watch, action);
         RequireForOwnTopics(watch, AccessLevels.Manage, context.RequestServices, context.Rights(), target, request.To);
+        TopicRequests.Validate(action, request);
+        if (TopicRequests.ChangesTopic(action) && OwnTopics(watch, context.RequestServices).Contains(target))
+        {
+            throw Plan.Refuse($"Quorate keeps its log or the changes of its regions in '{target}'. Another layout or retention could lose data.");
+        }
+
         Require(request.Count is null or (>= 1 and <= Plan.MaxCount), "count", $"must be 1 to {Plan.MaxCount}");
         Require(action != SystemActions.Publish || request.Value is not null, "value", "is required");
         Require(action != SystemActions.Replay || Names.Require("to", request.To) != target, "to", "must differ from the source of the messages");
@@ -133,7 +140,11 @@ internal static class SystemUseEndpoints
                     watch.Refresh();
                 }
 
-                return TypedResults.Ok(new SystemPreview(id, plan.Changes) { Skipped = plan.Skipped is [] ? null : plan.Skipped });
+                return TypedResults.Ok(new SystemPreview(id, plan.Changes)
+                {
+                    Consequences = plan.Consequences is [] ? null : plan.Consequences,
+                    Skipped = plan.Skipped is [] ? null : plan.Skipped,
+                });
             },
             context.RequestAborted);
     }
@@ -142,12 +153,17 @@ internal static class SystemUseEndpoints
     /// <exception cref="RefusedRequestException">One of the names is such a topic, and the caller may not do so with everything.</exception>
     public static void RequireForOwnTopics(SystemWatch watch, string level, IServiceProvider services, Rights rights, params string?[] names)
     {
-        var regions = services.GetRequiredService<RegionSet>();
-        var own = regions.First.Options.Log is { Kind: ConnectionString.Kafka } log ? KafkaEngine.TopicsOf(log) : [];
-        if (watch.View.Kind == ConnectionString.Kafka && own.Append(regions.Options.Topic?.Path).OfType<string>().Any(names.Contains))
+        if (OwnTopics(watch, services).Any(names.Contains))
         {
             rights.Require(AccessAreas.Everything, level, null);
         }
+    }
+
+    private static IEnumerable<string> OwnTopics(SystemWatch watch, IServiceProvider services)
+    {
+        var regions = services.GetRequiredService<RegionSet>();
+        var own = regions.First.Options.Log is { Kind: ConnectionString.Kafka } log ? KafkaEngine.TopicsOf(log) : [];
+        return watch.View.Kind == ConnectionString.Kafka ? own.Append(regions.Options.Topic?.Path).OfType<string>() : [];
     }
 
     private static void RequireAllowed(SystemWatch watch, string action)

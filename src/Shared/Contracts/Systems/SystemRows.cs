@@ -151,6 +151,10 @@ public sealed record SystemQueue(string Name, string Type, string State, long? D
     /// <summary>The messages that at least one consumer group has not consumed. Absent if it is unknown, or if consuming removes messages.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Backlog { get; init; }
+
+    /// <summary>The offsets appended to a Kafka topic per second in the last minute; absent if it is unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? WritesPerSecond { get; init; }
 }
 
 /// <summary>The lag of a consumer group or replica.</summary>
@@ -178,6 +182,10 @@ public sealed record SystemLag(string Name, string Type, string State, string Re
 
     /// <summary>Estimated seconds to catch up at the rate of the last few minutes; null if the reader is not catching up.</summary>
     public double? CaughtUpInSeconds { get; init; }
+
+    /// <summary>The offsets that a Kafka group committed per second in the last minute; absent if it is unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? ReadsPerSecond { get; init; }
 
     /// <summary>When the group or replica last read from its source; absent if it is unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

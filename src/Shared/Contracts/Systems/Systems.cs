@@ -141,7 +141,23 @@ public static class SystemActions
     /// <summary>A primary that Sentinel watches.</summary>
     public const string Failover = "failover";
 
-    public static readonly IReadOnlyList<string> All = [ResetOffsets, ReleaseLock, Replay, Publish, Failover];
+    /// <summary>Creates a Kafka topic.</summary>
+    public const string CreateTopic = "create-topic";
+
+    /// <summary>Raises the number of partitions of a Kafka topic.</summary>
+    public const string AddPartitions = "add-partitions";
+
+    /// <summary>Changes how long, or up to what size, a Kafka topic keeps records.</summary>
+    public const string SetRetention = "set-retention";
+
+    /// <summary>Deletes a Kafka consumer group that has no members, with its offsets.</summary>
+    public const string DeleteGroup = "delete-group";
+
+    public static readonly IReadOnlyList<string> All =
+    [
+        ResetOffsets, ReleaseLock, Replay, Publish, Failover,
+        CreateTopic, AddPartitions, SetRetention, DeleteGroup,
+    ];
 }
 
 /// <param name="Topic">For <c>reset-offsets</c>: the topic whose offsets are reset.</param>
@@ -152,12 +168,37 @@ public static class SystemActions
 /// <param name="Value">For <c>publish</c>: the message.</param>
 /// <param name="Preview">The id returned by the preview. Required to execute the action.</param>
 /// <example>{ "topic": "orders", "to": "earliest" }</example>
-public sealed record SystemActionRequest(string? Topic = null, string? To = null, int? Partition = null, int? Count = null, string? Key = null, string? Value = null, string? Preview = null);
+public sealed record SystemActionRequest(string? Topic = null, string? To = null, int? Partition = null, int? Count = null, string? Key = null, string? Value = null, string? Preview = null)
+{
+    /// <summary>For <c>create-topic</c> and <c>add-partitions</c>: the total number of partitions, 1 to 10,000.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Partitions { get; init; }
+
+    /// <summary>For <c>create-topic</c>: the number of replicas of each partition. Default: the broker's.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? ReplicationFactor { get; init; }
+
+    /// <summary>For <c>create-topic</c> and <c>set-retention</c>: how long records are kept, in milliseconds; -1 for no limit.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? RetentionMs { get; init; }
+
+    /// <summary>For <c>create-topic</c> and <c>set-retention</c>: the size limit of each partition, in bytes; -1 for no limit.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? RetentionBytes { get; init; }
+
+    /// <summary>For <c>create-topic</c>: further topic settings, such as <c>cleanup.policy</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, string>? Settings { get; init; }
+}
 
 /// <summary>The changes that an action makes.</summary>
 /// <param name="Id">Identifies the request and the state that the preview observed.</param>
 public sealed record SystemPreview(string Id, IReadOnlyList<SystemChange> Changes)
 {
+    /// <summary>Effects that the changes alone do not show, such as records that will be deleted; absent if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Consequences { get; init; }
+
     /// <summary>What the action leaves out, such as an offline partition; absent if nothing is skipped.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<SystemGap>? Skipped { get; init; }

@@ -23,26 +23,30 @@ internal sealed record ListGroups : KafkaCall<Dictionary<string, KafkaGroup>>
                 : group.ProtocolType != "consumer" ? new(group.Members.Count, [], IsConsumer: false)
                 : new(group.Members.Count, [.. group.Members.SelectMany(member => AssignedTopics(member.MemberAssignment)).Distinct()])));
 
+    public static List<string> AssignedTopics(ReadOnlySpan<byte> assignment) => [.. Assigned(assignment).Select(each => each.Topic).Distinct()];
+
     /// <summary>Parses a ConsumerProtocolAssignment: a version, then an array of topics, each with an array of partitions.</summary>
-    public static List<string> AssignedTopics(ReadOnlySpan<byte> assignment)
+    public static List<TopicPartition> Assigned(ReadOnlySpan<byte> assignment)
     {
-        var topics = new List<string>();
+        var partitions = new List<TopicPartition>();
         try
         {
             for (var (left, at) = (assignment.IsEmpty ? 0 : BinaryPrimitives.ReadInt32BigEndian(assignment[2..]), 6); left > 0; left--)
             {
                 var name = assignment.Slice(at + 2, BinaryPrimitives.ReadInt16BigEndian(assignment[at..]));
-                at += 2 + name.Length;
-                at = checked(at + 4 + (4 * (int)BinaryPrimitives.ReadUInt32BigEndian(assignment[at..])));
-                topics.Add(Encoding.UTF8.GetString(name));
+                var (topic, count) = (Encoding.UTF8.GetString(name), BinaryPrimitives.ReadInt32BigEndian(assignment[(at + 2 + name.Length)..]));
+                for (at += 6 + name.Length; count > 0; count--, at += 4)
+                {
+                    partitions.Add(new(topic, BinaryPrimitives.ReadInt32BigEndian(assignment[at..])));
+                }
             }
         }
-        catch (Exception error) when (error is ArgumentOutOfRangeException or OverflowException)
+        catch (ArgumentOutOfRangeException)
         {
             // Clients write these bytes, and the broker does not validate them.
         }
 
-        return topics;
+        return partitions;
     }
 }
 

@@ -1,0 +1,12 @@
+namespace Quorate.Gateway.Adapters;
+
+/// <summary>Describes topics and consumer groups. The endpoint adds their lag and rates from the last poll.</summary>
+internal interface ITopicCatalog
+{
+    /// <returns>Null if the topic does not exist.</returns>
+    Task<SystemTopic?> DescribeTopicAsync(string topic);
+
+    /// <param name="hasLag">Whether the last poll found the group, which some brokers do not list.</param>
+    /// <returns>Null if the group does not exist.</returns>
+    Task<SystemGroup?> DescribeGroupAsync(string group, bool hasLag);
+}

@@ -1,0 +1,62 @@
+namespace Quorate.Gateway.Adapters;
+
+/// <summary>Validates the bodies of the actions that administer topics and groups.</summary>
+internal static class TopicRequests
+{
+    public const string RetentionMs = "retention.ms";
+    public const string RetentionBytes = "retention.bytes";
+
+    private const int MaxPartitions = 10_000;
+    private const int MaxSettings = 100;
+    private const int MaxSettingLength = 4096;
+
+    private static readonly Dictionary<string, string[]> Members = new()
+    {
+        [SystemActions.CreateTopic] = ["partitions", "replicationFactor", "retentionMs", "retentionBytes", "settings"],
+        [SystemActions.AddPartitions] = ["partitions"],
+        [SystemActions.SetRetention] = ["retentionMs", "retentionBytes"],
+        [SystemActions.DeleteGroup] = [],
+    };
+
+    public static bool ChangesTopic(string action) => action is SystemActions.CreateTopic or SystemActions.AddPartitions or SystemActions.SetRetention;
+
+    /// <summary>Also rejects these members for all other actions: <c>partitions</c> in place of <c>partition</c> would reset a whole topic.</summary>
+    /// <exception cref="InvalidArgumentException">A member is missing, is not valid, or does not apply to the action.</exception>
+    public static void Validate(string action, SystemActionRequest request)
+    {
+        var given = JsonSerializer.SerializeToElement(request with { Preview = null }, ContractJson.Options).EnumerateObject()
+            .Where(member => member.Value.ValueKind is not (JsonValueKind.Null or JsonValueKind.False)).Select(member => member.Name);
+        var unused = (Members.TryGetValue(action, out var used) ? given.Except(used) : given.Intersect(Members[SystemActions.CreateTopic])).FirstOrDefault();
+        Require(unused is null, unused!, $"does not apply to the action {action}");
+        Require(action != SystemActions.AddPartitions || request.Partitions is not null, "partitions", "is required: the new total number of partitions");
+        Require(
+            action != SystemActions.SetRetention || (request.RetentionMs ?? request.RetentionBytes) is not null,
+            "retentionMs", "or 'retentionBytes' is required");
+        Require(request.Partitions is null or (>= 1 and <= MaxPartitions), "partitions", $"must be 1 to {MaxPartitions}");
+        Require(request.ReplicationFactor is null or (>= 1 and <= short.MaxValue), "replicationFactor", $"must be 1 to {short.MaxValue}");
+        Require(request.RetentionMs is null or >= -1, "retentionMs", "must not be negative, except -1 for no limit");
+        Require(request.RetentionBytes is null or >= -1, "retentionBytes", "must not be negative, except -1 for no limit");
+        Require(request.Settings is not { Count: > MaxSettings }, "settings", $"must have at most {MaxSettings} entries");
+        Require(
+            request.Settings?.All(each => each.Key != "" && IsText(each.Key) && IsText(each.Value)) != false,
+            "settings", $"must have names and string values of at most {MaxSettingLength} characters, without control characters");
+        Require(request.RetentionMs is null || request.Settings?.ContainsKey(RetentionMs) != true, "retentionMs", "is also given in 'settings'");
+        Require(request.RetentionBytes is null || request.Settings?.ContainsKey(RetentionBytes) != true, "retentionBytes", "is also given in 'settings'");
+    }
+
+    /// <summary>All topic settings of a request, by their names in Kafka.</summary>
+    public static Dictionary<string, string> SettingsOf(SystemActionRequest request) =>
+        new[] { (Name: RetentionMs, Value: request.RetentionMs), (Name: RetentionBytes, Value: request.RetentionBytes) }.Where(each => each.Value is not null)
+            .Select(each => KeyValuePair.Create(each.Name, each.Value.GetValueOrDefault().ToString(CultureInfo.InvariantCulture)))
+            .Concat(request.Settings?.AsEnumerable() ?? []).ToDictionary();
+
+    private static bool IsText(string? text) => text is { Length: <= MaxSettingLength } && !text.Any(char.IsControl);
+
+    private static void Require(bool holds, string field, string otherwise)
+    {
+        if (!holds)
+        {
+            throw new InvalidArgumentException(field, $"'{field}' {otherwise}.");
+        }
+    }
+}

@@ -1,0 +1,80 @@
+using Confluent.Kafka;
+using Confluent.Kafka.Admin;
+using Quorate.Engines.Connections;
+using Quorate.Gateway.Kafka.Worker;
+
+namespace Quorate.Gateway.Kafka.Calls;
+
+/// <summary>Changes a topic or a group. The result is the broker's reason if it rejects the change as invalid, and otherwise null.</summary>
+internal abstract record AdminCall : KafkaCall<string?>
+{
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(13);
+
+    protected static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>How long the controller waits for the change to complete.</summary>
+    protected static readonly TimeSpan OperationTimeout = TimeSpan.FromSeconds(8);
+
+    public sealed override async Task<string?> RunAsync(KafkaSession session, CancellationToken cancel)
+    {
+        try
+        {
+            await SendAsync(session);
+            return null;
+        }
+        catch (KafkaException error) when (KafkaConnection.CauseOf(error) is var cause && IsRejection(cause.Code))
+        {
+            return cause.Reason;
+        }
+    }
+
+    protected abstract Task SendAsync(KafkaSession session);
+
+    private static bool IsRejection(ErrorCode code) => code is ErrorCode.TopicAlreadyExists or ErrorCode.TopicException or ErrorCode.UnknownTopicOrPart
+        or ErrorCode.InvalidPartitions or ErrorCode.InvalidReplicationFactor or ErrorCode.InvalidReplicaAssignment or ErrorCode.InvalidConfig
+        or ErrorCode.InvalidRequest or ErrorCode.PolicyViolation or ErrorCode.ReassignmentInProgress or ErrorCode.NonEmptyGroup or ErrorCode.GroupIdNotFound;
+}
+
+/// <summary>A change that the broker can validate without applying it, including its permissions and policies.</summary>
+internal abstract record TopicCall : AdminCall
+{
+    public bool ValidateOnly { get; init; }
+}
+
+/// <param name="Partitions">-1 for the broker's default.</param>
+/// <param name="Replicas">-1 for the broker's default.</param>
+internal sealed record CreateTopic(string Topic, int Partitions, short Replicas, Dictionary<string, string> Settings) : TopicCall
+{
+    protected override Task SendAsync(KafkaSession session) => session.Kafka.Admin.CreateTopicsAsync(
+        [new() { Name = Topic, NumPartitions = Partitions, ReplicationFactor = Replicas, Configs = Settings }],
+        new() { ValidateOnly = ValidateOnly, RequestTimeout = RequestTimeout, OperationTimeout = OperationTimeout });
+}
+
+internal sealed record AddPartitions(string Topic, int Total) : TopicCall
+{
+    protected override Task SendAsync(KafkaSession session) => session.Kafka.Admin.CreatePartitionsAsync(
+        [new() { Topic = Topic, IncreaseTo = Total }],
+        new() { ValidateOnly = ValidateOnly, RequestTimeout = RequestTimeout, OperationTimeout = OperationTimeout });
+}
+
+/// <summary>Uses IncrementalAlterConfigs, because AlterConfigs resets every setting that the request omits.</summary>
+internal sealed record SetTopicSettings(string Topic, Dictionary<string, string> Settings) : TopicCall
+{
+    protected override Task SendAsync(KafkaSession session) => session.Kafka.Admin.IncrementalAlterConfigsAsync(
+        new()
+        {
+            [new ConfigResource { Type = ResourceType.Topic, Name = Topic }] =
+                [.. Settings.Select(each => new ConfigEntry { Name = each.Key, Value = each.Value, IncrementalOperation = AlterConfigOpType.Set })],
+        },
+        new() { ValidateOnly = ValidateOnly, RequestTimeout = RequestTimeout });
+}
+
+/// <summary>The broker rejects the request while the group has members.</summary>
+internal sealed record DeleteGroup(string Group) : AdminCall
+{
+    protected override Task SendAsync(KafkaSession session) => session.AtCoordinatorAsync(async (admin, timeout) =>
+    {
+        await admin.DeleteGroupsAsync([Group], new() { RequestTimeout = timeout });
+        return true;
+    });
+}

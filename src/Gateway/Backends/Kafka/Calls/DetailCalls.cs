@@ -1,0 +1,75 @@
+using Confluent.Kafka;
+using Confluent.Kafka.Admin;
+using Quorate.Engines.Connections;
+using Quorate.Gateway.Kafka.Worker;
+
+namespace Quorate.Gateway.Kafka.Calls;
+
+/// <summary>Returns the settings of a topic with their origins. Sensitive values do not leave the worker.</summary>
+internal sealed record ListTopicSettings(string Topic) : KafkaCall<List<SystemTopicSetting>>
+{
+    public override async Task<List<SystemTopicSetting>> RunAsync(KafkaSession session, CancellationToken cancel)
+    {
+        var found = await session.Kafka.Admin.DescribeConfigsAsync(
+            [new() { Type = ResourceType.Topic, Name = Topic }], new() { RequestTimeout = KafkaClient.BrokerTimeout });
+
+        // The library calls only built-in values defaults, and not those of the broker's configuration.
+        return [.. found[0].Entries.Values.OrderBy(each => each.Name, StringComparer.Ordinal).Select(each => new SystemTopicSetting(
+            each.Name, each.IsSensitive ? null : each.Value,
+            each.IsDefault || each.Source is not (ConfigSource.DynamicTopicConfig or ConfigSource.UnknownConfig), each.IsSensitive))];
+    }
+}
+
+/// <summary>Returns the state and the members of a group, or null if it does not exist.</summary>
+/// <remarks>The group is listed first: librdkafka aborts if a coordinator lacks a request, and a broker that can list groups can also describe them.</remarks>
+internal sealed record DescribeMembers(string Group) : KafkaCall<SystemGroup?>
+{
+    public const string Unknown = "unknown";
+    public const string Empty = "empty";
+
+    public override async Task<SystemGroup?> RunAsync(KafkaSession session, CancellationToken cancel)
+    {
+        var listed = await KafkaConnection.Blocking(() => session.Kafka.Admin.ListGroup(Group, KafkaClient.BrokerTimeout));
+        if (listed is { Error.IsError: false } && (listed.State != "Dead" || session.Kafka.IsOld))
+        {
+            return ViewOf(listed.State, listed.Protocol, listed.Broker.BrokerId, listed.Members.Select(member => MemberOf(
+                member.MemberId, member.ClientId, member.ClientHost, listed.ProtocolType == "consumer" ? ListGroups.Assigned(member.MemberAssignment) : [])));
+        }
+
+        // The list reports a KIP-848 group as dead, and can omit a group whose coordinator failed.
+        return (session.Kafka.IsOld ? null : await DescribeAsync(session)) is { } group
+            ? ViewOf($"{group.State}", group.PartitionAssignor, group.Coordinator?.Id, group.Members.Select(member =>
+                MemberOf(member.ConsumerId, member.ClientId, member.Host, member.Assignment?.TopicPartitions ?? [])))
+            : listed is null ? null
+            : ViewOf(Unknown, null, listed.Broker.BrokerId, null);
+    }
+
+    private static SystemGroupMember MemberOf(string id, string? client, string? host, List<TopicPartition> assigned) => new(
+        id, client ?? "", host?.TrimStart('/') ?? "",
+        [.. assigned.GroupBy(each => each.Topic, each => each.Partition.Value, (topic, ids) => new SystemAssignment(topic, [.. ids.Order()]))]);
+
+    private async Task<ConsumerGroupDescription?> DescribeAsync(KafkaSession session)
+    {
+        try
+        {
+            var found = await session.AtCoordinatorAsync((admin, timeout) => admin.DescribeConsumerGroupsAsync([Group], new() { RequestTimeout = timeout }));
+            return found.ConsumerGroupDescriptions.Find(group => group.State != ConsumerGroupState.Dead);
+        }
+        catch (KafkaException error) when (KafkaConnection.CauseOf(error).Code == ErrorCode.GroupIdNotFound)
+        {
+            return null;
+        }
+    }
+
+    private SystemGroup ViewOf(string state, string? assignor, int? coordinator, IEnumerable<SystemGroupMember>? members) => new(
+        Group,
+        state switch
+        {
+            "Stable" => "stable",
+            "Empty" or "Dead" => Empty,
+            "PreparingRebalance" or "CompletingRebalance" or "AwaitingSync" => "rebalancing",
+            _ => Unknown,
+        },
+        string.IsNullOrEmpty(assignor) ? null : assignor, coordinator, members?.OrderBy(member => member.Id, StringComparer.Ordinal).ToList(), [], [],
+        DateTimeOffset.UtcNow);
+}

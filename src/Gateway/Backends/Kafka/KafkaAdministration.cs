@@ -1,0 +1,104 @@
+using Confluent.Kafka.Admin;
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Kafka.Calls;
+using Quorate.Gateway.Kafka.Worker;
+
+namespace Quorate.Gateway.Kafka;
+
+/// <summary>Plans the actions that create and change topics, and that delete groups. <see cref="TopicRequests"/> has validated the request.</summary>
+internal sealed class KafkaAdministration(KafkaClient kafka, KafkaTopics topics, KafkaGroups groups, KafkaChecks checks, KafkaRetention retention)
+{
+    public static readonly string[] Supported = [SystemActions.CreateTopic, SystemActions.AddPartitions, SystemActions.SetRetention, SystemActions.DeleteGroup];
+
+    private const string BrokerDefault = "broker default";
+
+    public Task<Plan> PlanAsync(string action, string target, SystemActionRequest request) => action switch
+    {
+        _ when kafka.IsOld => throw Plan.Refuse($"This broker is too old for the action {action}."),
+        SystemActions.DeleteGroup => PlanDeleteGroupAsync(target),
+        _ when target.StartsWith("__", StringComparison.Ordinal) => throw Plan.Refuse("Names that begin with '__' belong to Kafka's internal topics."),
+        SystemActions.CreateTopic => PlanCreateAsync(target, request),
+        SystemActions.AddPartitions => PlanAddPartitionsAsync(target, request.Partitions!.Value),
+        _ => PlanRetentionAsync(target, request),
+    };
+
+    private async Task<Plan> PlanCreateAsync(string topic, SystemActionRequest request)
+    {
+        if (!KafkaTopics.IsName(topic))
+        {
+            throw new InvalidArgumentException("target", "'target' must be a topic name of 1 to 249 ASCII letters, digits, '.', '_' or '-'.");
+        }
+
+        var settings = TopicRequests.SettingsOf(request);
+        var call = new CreateTopic(topic, request.Partitions ?? -1, (short)(request.ReplicationFactor ?? -1), settings);
+        List<SystemChange> changes =
+        [
+            new("topic", null, topic),
+            new("partitions", null, request.Partitions?.ToString(CultureInfo.InvariantCulture) ?? BrokerDefault),
+            new("replication.factor", null, request.ReplicationFactor?.ToString(CultureInfo.InvariantCulture) ?? BrokerDefault),
+            .. settings.Select(each => new SystemChange(each.Key, null, each.Value)),
+        ];
+        return await ValidatedAsync("CreateTopics", call, changes, request.ReplicationFactor == 1
+            ? ["With one replica, the topic is unavailable while its broker is down, and its records are lost with that broker's disk."]
+            : []);
+    }
+
+    private async Task<Plan> PlanAddPartitionsAsync(string topic, int total)
+    {
+        var count = await RequirePartitionsAsync(topic);
+        return total <= count
+            ? throw Plan.Refuse($"The topic '{topic}' already has {count} partitions. 'partitions' is the new total, and Kafka cannot remove partitions.")
+            : await ValidatedAsync("CreatePartitions", new AddPartitions(topic, total), [new("partitions", $"{count}", $"{total}")],
+            [
+                "Keys move to other partitions. Existing records stay where they are, so new records of a key can be consumed before its older ones.",
+                "A group that starts new partitions at the latest offset can miss their first records.",
+                "Partitions cannot be removed.",
+            ]);
+    }
+
+    private async Task<Plan> PlanRetentionAsync(string topic, SystemActionRequest request)
+    {
+        await RequirePartitionsAsync(topic);
+        var before = (await kafka.AskAsync("DescribeConfigs", new ListTopicSettings(topic))).ToDictionary(each => each.Name, each => each.Value);
+        var after = TopicRequests.SettingsOf(request);
+        var changes = after.Select(each => new SystemChange(each.Key, before.GetValueOrDefault(each.Key), each.Value)).ToList();
+        var (consequences, skipped) = await retention.ForecastAsync(topic, before, request);
+        var plan = await ValidatedAsync("IncrementalAlterConfigs", new SetTopicSettings(topic, after), changes, consequences);
+        return plan with { Seen = new object?[] { changes, before.GetValueOrDefault(KafkaRetention.Policy) }, Skipped = skipped };
+    }
+
+    private async Task<Plan> PlanDeleteGroupAsync(string group)
+    {
+        if (!(await groups.ListAsync()).ContainsKey(group))
+        {
+            throw Plan.Refuse($"The group '{group}' does not exist, or its coordinator did not list it.");
+        }
+
+        await groups.RequireEmptyAsync(group);
+        await checks.RequireOnGroupAsync(group, AclOperation.Delete);
+        var commits = (await groups.CommitsAsync(group, null)).OrderBy(each => each.Key.Topic, StringComparer.Ordinal).ThenBy(each => each.Key.Partition.Value)
+            .Select(each => new SystemChange($"{each.Key.Topic}:{each.Key.Partition.Value}", $"{each.Value}", null)).ToList();
+        return new([new("group", group, null), .. commits], () => SendAsync("DeleteGroups", new DeleteGroup(group)))
+        {
+            Consequences = commits is [] ? [] :
+                ["The committed offsets are deleted. A consumer that uses the group again starts at the oldest or the latest record, as it is configured."],
+        };
+    }
+
+    private async Task<int> RequirePartitionsAsync(string topic) =>
+        await topics.FindAsync(topic) is { Partitions.Count: > 0 and var count } ? count : throw Plan.Refuse($"The topic '{topic}' does not exist.");
+
+    private async Task<Plan> ValidatedAsync(string what, TopicCall call, List<SystemChange> changes, List<string> consequences)
+    {
+        await SendAsync(what, call with { ValidateOnly = true });
+        return new(changes, () => SendAsync(what, call)) { Consequences = consequences };
+    }
+
+    private async Task SendAsync(string what, AdminCall call)
+    {
+        if (await kafka.AskAsync(what, call, AdminCall.Timeout) is { } rejection)
+        {
+            throw Plan.Refuse($"The broker rejected the change: {rejection}");
+        }
+    }
+}

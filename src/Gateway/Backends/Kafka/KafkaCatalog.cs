@@ -1,0 +1,78 @@
+using Confluent.Kafka;
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Kafka.Calls;
+using Quorate.Gateway.Kafka.Worker;
+
+namespace Quorate.Gateway.Kafka;
+
+/// <summary>Describes one topic or group on request. A part that cannot be read is a gap. Calls do not overlap.</summary>
+internal sealed class KafkaCatalog(KafkaClient kafka, KafkaTopics topics) : ITopicCatalog
+{
+    private const int TimeoutPauseMs = 15_000;
+
+    private readonly Dictionary<string, (SystemGap Gap, long RetryAt)> _timeouts = [];
+
+    public async Task<SystemTopic?> DescribeTopicAsync(string topic)
+    {
+        if (await topics.FindAsync(topic) is not { Partitions: [_, ..] } found)
+        {
+            return null;
+        }
+
+        var reading = new Reading(DateTimeOffset.UtcNow);
+        var ranges = await reading.OrGapAsync(topics.RangesAsync([.. KafkaTopics.Led(found)])) ?? [];
+        reading.Gaps.UnionWith(new TopicRanges(ranges, [.. KafkaTopics.PartitionsOf(found).Except(ranges.Keys)]).OfflineGaps);
+        reading.GapIf(kafka.IsOld, "DescribeConfigs", "This broker is too old to report the settings of a topic.");
+        var settings = kafka.IsOld ? null : await reading.OrGapAsync(AskAsync("DescribeConfigs", new ListTopicSettings(topic)));
+        var partitions = found.Partitions.OrderBy(each => each.PartitionId)
+            .Select(each => ViewOf(each, ranges.TryGetValue(new(topic, each.PartitionId), out var range) ? range : null));
+        return new(topic, [.. partitions], settings, null, [], [.. reading.Gaps], reading.At);
+    }
+
+    public async Task<SystemGroup?> DescribeGroupAsync(string group, bool hasLag)
+    {
+        const string Request = "DescribeGroups";
+        var unlisted = new SystemGroup(group, DescribeMembers.Empty, null, null, [], [], [], DateTimeOffset.UtcNow);
+        try
+        {
+            // The native library would cut a name at a zero byte, and so address another group.
+            return (group.Contains('\0') ? null : await AskAsync(Request, new DescribeMembers(group))) switch
+            {
+                null => hasLag ? unlisted : null,
+                { Members: null } other => other with { Gaps = [new(Request, "The members of this type of group, such as a share group, cannot be read.")] },
+                var described => described,
+            };
+        }
+        catch (SystemFailure failure) when (hasLag)
+        {
+            return unlisted with { State = DescribeMembers.Unknown, Members = null, Gaps = [failure.Gap] };
+        }
+    }
+
+    private static SystemPartition ViewOf(PartitionMetadata partition, OffsetRange? range) => new(
+        partition.PartitionId,
+        partition.Leader < 0 ? SystemStates.Leaderless
+            : partition.InSyncReplicas.Length < partition.Replicas.Length ? SystemStates.UnderReplicated
+            : range is null ? SystemStates.Unknown
+            : SystemStates.Ok,
+        partition.Leader < 0 ? null : partition.Leader, partition.Replicas, partition.InSyncReplicas, range?.Low, range?.High);
+
+    /// <summary>A broker that lacks a request lets it time out. Repeating it for each refresh of a page would delay all other readers.</summary>
+    private async Task<T> AskAsync<T>(string what, KafkaCall<T> call)
+    {
+        if (_timeouts.TryGetValue(what, out var last) && Environment.TickCount64 < last.RetryAt)
+        {
+            throw new SystemFailure(last.Gap);
+        }
+
+        try
+        {
+            return await kafka.AskAsync(what, call);
+        }
+        catch (SystemFailure failure) when (failure.Gap.Why.Contains("timed out", StringComparison.OrdinalIgnoreCase))
+        {
+            _timeouts[what] = (failure.Gap, Environment.TickCount64 + TimeoutPauseMs);
+            throw;
+        }
+    }
+}

@@ -1,0 +1,96 @@
+using Confluent.Kafka;
+using Confluent.Kafka.Admin;
+
+namespace Quorate.Gateway.Tests.Systems;
+
+/// <summary>The requests that administer topics and groups. AlterConfigs is left out, because it would reset the settings that it omits.</summary>
+internal sealed partial class StubKafka
+{
+    /// <summary>A setting that the stub marks as sensitive. Unlike Kafka, it still sends the value.</summary>
+    public const string SensitiveSetting = "tiered.password";
+
+    private const int Brokers = 3;
+
+    private void CreateTopics(KafkaWire wire, Principal principal)
+    {
+        wire.Put(NoThrottle);
+        wire.Each(() =>
+        {
+            var (name, partitions, replicas, _) = (wire.Text(), wire.Int32(), wire.Int16(), wire.Int32());
+            var settings = wire.Items(() => (wire.Text(), wire.Text()))!.ToDictionary();
+            var error = principal.OnTopic(AclOperation.Create) is not None and var denied ? denied
+                : _topics.ContainsKey(name) ? ErrorCode.TopicAlreadyExists
+                : replicas > Brokers ? ErrorCode.InvalidReplicationFactor
+                : settings.Keys.Intersect(Forbidden).Any() ? ErrorCode.PolicyViolation
+                : None;
+            wire.Put(name, error, NullText);
+            if (error == None && !wire.ValidateOnly)
+            {
+                Create(name, Math.Max(partitions, 1)).Settings = settings;
+            }
+        });
+    }
+
+    private void CreatePartitions(KafkaWire wire, Principal principal)
+    {
+        wire.Put(NoThrottle);
+        wire.Each(() =>
+        {
+            var (name, total, _, error) = (wire.Text(), wire.Int32(), wire.Int32(), principal.OnTopic(AclOperation.Alter));
+            wire.Put(name, error, NullText);
+            if (error == None && !wire.ValidateOnly)
+            {
+                _topics[name].Partitions = [.. _topics[name].Partitions, .. new Topic(total - _topics[name].Partitions.Length).Partitions];
+            }
+        });
+    }
+
+    private void DescribeConfigs(KafkaWire wire, Principal principal)
+    {
+        wire.Put(NoThrottle);
+        wire.Each(() =>
+        {
+            var (type, name, _) = (wire.Take(1), wire.Text(), wire.Items(wire.Text));
+            wire.Put(principal.OnTopic(AclOperation.DescribeConfigs), NullText, type, name);
+            wire.PutEach([.. _topics[name].Settings.UnionBy(Defaults, setting => setting.Key)], setting =>
+            {
+                // The name, value, read-only flag, source, sensitive flag and synonyms.
+                var source = _topics[name].Settings.ContainsKey(setting.Key) ? ConfigSource.DynamicTopicConfig : ConfigSource.StaticBrokerConfig;
+                wire.Put(setting.Key, setting.Value, (byte)0, (byte)source, (byte)(setting.Key == SensitiveSetting ? 1 : 0), 0);
+            });
+        });
+    }
+
+    private void IncrementalAlterConfigs(KafkaWire wire, Principal principal)
+    {
+        wire.Put(NoThrottle);
+        wire.Each(() =>
+        {
+            var (type, name, changes) = (wire.Take(1), wire.Text(), wire.Items(() => (Name: wire.Text(), Operation: wire.Take(1)[0], Value: wire.Text()))!);
+            var error = changes.Exists(each => each.Operation != (byte)AlterConfigOpType.Set) ? ErrorCode.InvalidRequest
+                : principal.OnTopic(AclOperation.AlterConfigs);
+            wire.Put(error, NullText, type, name);
+            if (error == None && !wire.ValidateOnly)
+            {
+                changes.ForEach(each => _topics[name].Settings[each.Name] = each.Value);
+            }
+        });
+    }
+
+    private void DeleteGroups(KafkaWire wire, Principal principal)
+    {
+        wire.Put(NoThrottle);
+        wire.Each(() =>
+        {
+            var name = wire.Text();
+            var error = principal.OnGroup(name, AclOperation.Delete) is not None and var denied ? denied
+                : Groups.GetValueOrDefault(name) switch { null => ErrorCode.GroupIdNotFound, { Members: > 0 } => ErrorCode.NonEmptyGroup, _ => None };
+            wire.Put(name, error);
+            if (error == None)
+            {
+                Groups.TryRemove(name, out _);
+                Commits.Keys.Where(key => key.Group == name).ToList().ForEach(key => Commits.TryRemove(key, out _));
+            }
+        });
+    }
+}
