@@ -82,6 +82,8 @@ namespace Quorate.Client;
 [JsonSerializable(typeof(FacetSummary)), JsonSerializable(typeof(Page<SystemLag>)), JsonSerializable(typeof(Page<SystemConflict>))]
 [JsonSerializable(typeof(AnchorProofView))]
 [JsonSerializable(typeof(SystemTopic)), JsonSerializable(typeof(SystemGroup))]
+[JsonSerializable(typeof(JobPage)), JsonSerializable(typeof(JobView)), JsonSerializable(typeof(JobFailures))]
+[JsonSerializable(typeof(JobOperation)), JsonSerializable(typeof(Page<JobOperation>))]
 [JsonSerializable(typeof(ConsortiumView)), JsonSerializable(typeof(Page<PolicySpec>)), JsonSerializable(typeof(Page<MotionView>))]
 [JsonSerializable(typeof(BondRequest)), JsonSerializable(typeof(BondResponse))]
 [JsonSerializable(typeof(EvidenceRequest)), JsonSerializable(typeof(EvidenceResponse))]

@@ -21,10 +21,13 @@ internal sealed class RedisBackend : IBackend
         var topology = new RedisTopology(address, redis);
         var locks = new RedisLocks(address, redis, topology);
         var scripts = new RedisScripts(redis);
+        var jobs = new JobQueues();
+        var guard = new JobKeyGuard(jobs);
         return new(
             new RedisMonitor(topology, new RedisKeyTracker(address, redis, topology, locks, new RedisStreams(redis))),
             new RedisInspector(redis, topology),
             new RedisActions(new(redis, topology, locks, scripts), new(redis, topology, scripts), new(redis, topology)),
+            guard,
             redis);
     }
 }

@@ -15,6 +15,12 @@ public static class SystemCaveats
     /// <summary>The gateway cannot read the lag of this type of group, such as a share group.</summary>
     public const string UnsupportedGroup = "unsupported_group";
 
+    /// <summary>The gateway is still counting the queue's jobs in a large set that all queues share. Those counts are null or from the last pass.</summary>
+    public const string Counting = "counting";
+
+    /// <summary>The gateway may not run CLIENT LIST, which shows the workers of BullMQ and Bull.</summary>
+    public const string WorkersUnknown = "workers_unknown";
+
     /// <summary>The gateway may not read this topic. Timestamps are unknown, and transaction markers and aborted records count as lag.</summary>
     public const string ReadDenied = "read_denied";
 

@@ -144,6 +144,10 @@ public sealed record SystemQueue(string Name, string Type, string State, long? D
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public QueueView? Queue { get; init; }
 
+    /// <summary>The details of a job library's queue; otherwise absent. <c>depth</c> and <c>oldestAt</c> then refer to the ready jobs.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public JobQueueView? Jobs { get; init; }
+
     /// <summary>Whether <c>depth</c> and <c>backlog</c> are upper bounds, because they count offsets and not every offset has a message.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsAtMost { get; init; }

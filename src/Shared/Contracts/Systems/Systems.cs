@@ -153,10 +153,21 @@ public static class SystemActions
     /// <summary>Deletes a Kafka consumer group that has no members, with its offsets.</summary>
     public const string DeleteGroup = "delete-group";
 
+    /// <summary>Makes failed jobs of a library's queue ready again.</summary>
+    public const string RetryJobs = "retry-jobs";
+
+    /// <summary>Makes delayed jobs ready now.</summary>
+    public const string RunJobs = "run-jobs";
+
+    public const string DeleteJobs = "delete-jobs";
+    public const string PauseQueue = "pause-queue";
+    public const string ResumeQueue = "resume-queue";
+
     public static readonly IReadOnlyList<string> All =
     [
         ResetOffsets, ReleaseLock, Replay, Publish, Failover,
         CreateTopic, AddPartitions, SetRetention, DeleteGroup,
+        RetryJobs, RunJobs, DeleteJobs, PauseQueue, ResumeQueue,
     ];
 }
 
@@ -189,6 +200,26 @@ public sealed record SystemActionRequest(string? Topic = null, string? To = null
     /// <summary>For <c>create-topic</c>: further topic settings, such as <c>cleanup.policy</c>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, string>? Settings { get; init; }
+
+    /// <summary>For actions on jobs: the ids of 1 to 100 jobs. Give exactly one of <c>jobs</c>, <c>errorGroup</c> and <c>all</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Jobs { get; init; }
+
+    /// <summary>For actions on jobs: selects all jobs in this error group.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ErrorGroup { get; init; }
+
+    /// <summary>For actions on jobs: selects all jobs in <c>state</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? All { get; init; }
+
+    /// <summary>For actions on jobs: the state of the jobs. It is required with <c>all</c>. The default for an error group is <c>failed</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? State { get; init; }
+
+    /// <summary>For actions on jobs: restricts <c>all</c> or <c>errorGroup</c> to the jobs that a search for this string finds.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Text { get; init; }
 }
 
 /// <summary>The changes that an action makes.</summary>
@@ -198,6 +229,10 @@ public sealed record SystemPreview(string Id, IReadOnlyList<SystemChange> Change
     /// <summary>Effects that the changes alone do not show, such as records that will be deleted; absent if there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Consequences { get; init; }
+
+    /// <summary>The progress of an executed action on jobs; otherwise absent. An action on many jobs continues after the response.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public JobOperation? Operation { get; init; }
 
     /// <summary>What the action leaves out, such as an offline partition; absent if nothing is skipped.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

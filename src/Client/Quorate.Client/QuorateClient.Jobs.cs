@@ -1,0 +1,38 @@
+namespace Quorate.Client;
+
+public sealed partial class QuorateClient
+{
+    /// <summary>Lists the jobs of a library's queue in an attached Redis.</summary>
+    /// <param name="system">The name of the system.</param>
+    /// <param name="queue">The name of the queue's row, such as <c>bull:mail</c>.</param>
+    /// <param name="state">One of <see cref="JobStates"/>.</param>
+    /// <param name="text">Only jobs whose id, name, arguments or error contain this string.</param>
+    /// <param name="errorGroup">Only jobs in this error group.</param>
+    /// <param name="limit">The maximum number of jobs.</param>
+    /// <param name="cursor">The <see cref="JobPage.NextCursor"/> of the previous page.</param>
+    /// <param name="cancellation">Cancels the request.</param>
+    public Task<JobPage> ListJobsAsync(
+        string system, string queue, string state, string? text = null, string? errorGroup = null, int? limit = null, string? cursor = null,
+        CancellationToken cancellation = default) => GetAsync<JobPage>(
+            WithQuery(
+                Routes.OfSystem(system, "jobs", queue), ("state", state), ("text", text), ("errorGroup", errorGroup), ("limit", Text(limit)),
+                ("cursor", cursor)),
+            cancellation);
+
+    /// <summary>Returns one job with its stack trace. A state shortens the search in Sidekiq and Celery, which have no index of ids.</summary>
+    /// <exception cref="QuorateException"><c>not_found</c> if the queue does not have the job.</exception>
+    public Task<JobView> GetJobAsync(string system, string queue, string id, string? state = null, CancellationToken cancellation = default) =>
+        GetAsync<JobView>(WithQuery(Routes.OfSystem(system, "jobs", queue, id), ("state", state)), cancellation);
+
+    /// <summary>Groups the failed or retrying jobs by error. Repeat the call until the result <see cref="JobFailures.IsComplete"/>.</summary>
+    public Task<JobFailures> GetJobFailuresAsync(string system, string queue, string? state = null, CancellationToken cancellation = default) =>
+        GetAsync<JobFailures>(WithQuery(Routes.OfSystem(system, "job-failures", queue), ("state", state)), cancellation);
+
+    /// <summary>Lists the running and recent actions on jobs that this gateway has started, newest first.</summary>
+    public Task<Page<JobOperation>> ListJobOperationsAsync(string system, CancellationToken cancellation = default) =>
+        GetAsync<Page<JobOperation>>(Routes.OfSystem(system, "job-operations"), cancellation);
+
+    /// <summary>Returns the progress of the <see cref="SystemPreview.Operation"/> that an action has started.</summary>
+    public Task<JobOperation> GetJobOperationAsync(string system, string id, CancellationToken cancellation = default) =>
+        GetAsync<JobOperation>(Routes.OfSystem(system, "job-operations", id), cancellation);
+}
