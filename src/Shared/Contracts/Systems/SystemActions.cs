@@ -1,0 +1,124 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Quorate.Contracts;
+
+/// <summary>What can be done to a system. Each is off until the option <c>allow</c> of its connection string names it.</summary>
+public static class SystemActions
+{
+    /// <summary>Of a consumer group of Kafka that has no members.</summary>
+    public const string ResetOffsets = "reset-offsets";
+
+    /// <summary>Of Redis, while its owner is the one of the preview.</summary>
+    public const string ReleaseLock = "release-lock";
+
+    /// <summary>Dead letters from one topic, stream or list into another.</summary>
+    public const string Replay = "replay";
+
+    public const string Publish = "publish";
+
+    /// <summary>A primary that Sentinel watches.</summary>
+    public const string Failover = "failover";
+
+    /// <summary>Creates a Kafka topic.</summary>
+    public const string CreateTopic = "create-topic";
+
+    /// <summary>Raises the number of partitions of a Kafka topic.</summary>
+    public const string AddPartitions = "add-partitions";
+
+    /// <summary>Changes how long, or up to what size, a Kafka topic keeps records.</summary>
+    public const string SetRetention = "set-retention";
+
+    /// <summary>Deletes a Kafka consumer group that has no members, with its offsets.</summary>
+    public const string DeleteGroup = "delete-group";
+
+    /// <summary>Makes failed jobs of a library's queue ready again.</summary>
+    public const string RetryJobs = "retry-jobs";
+
+    /// <summary>Makes delayed jobs ready now.</summary>
+    public const string RunJobs = "run-jobs";
+
+    public const string DeleteJobs = "delete-jobs";
+    public const string PauseQueue = "pause-queue";
+    public const string ResumeQueue = "resume-queue";
+
+    public static readonly IReadOnlyList<string> All =
+    [
+        ResetOffsets, ReleaseLock, Replay, Publish, Failover,
+        CreateTopic, AddPartitions, SetRetention, DeleteGroup,
+        RetryJobs, RunJobs, DeleteJobs, PauseQueue, ResumeQueue,
+    ];
+}
+
+/// <param name="Topic">For <c>reset-offsets</c>: the topic whose offsets are reset.</param>
+/// <param name="To">For <c>reset-offsets</c>: <c>earliest</c>, <c>latest</c>, an offset or a time. For <c>replay</c>: the destination of the messages.</param>
+/// <param name="Partition">For <c>reset-offsets</c> and <c>publish</c>: restricts the action to this partition.</param>
+/// <param name="Count">For <c>replay</c>: the maximum number of messages, 1 to 1,000. Default 100.</param>
+/// <param name="Key">For <c>publish</c>: the message key in a topic, or the field name in a stream.</param>
+/// <param name="Value">For <c>publish</c>: the message.</param>
+/// <param name="Preview">The id returned by the preview. Required to execute the action.</param>
+/// <example>{ "topic": "orders", "to": "earliest" }</example>
+public sealed record SystemActionRequest(string? Topic = null, string? To = null, int? Partition = null, int? Count = null, string? Key = null, string? Value = null, string? Preview = null)
+{
+    /// <summary>For <c>create-topic</c> and <c>add-partitions</c>: the total number of partitions, 1 to 10,000.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Partitions { get; init; }
+
+    /// <summary>For <c>create-topic</c>: the number of replicas of each partition. Default: the broker's.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? ReplicationFactor { get; init; }
+
+    /// <summary>For <c>create-topic</c> and <c>set-retention</c>: how long records are kept, in milliseconds; -1 for no limit.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? RetentionMs { get; init; }
+
+    /// <summary>For <c>create-topic</c> and <c>set-retention</c>: the size limit of each partition, in bytes; -1 for no limit.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? RetentionBytes { get; init; }
+
+    /// <summary>For <c>create-topic</c>: further topic settings, such as <c>cleanup.policy</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, string>? Settings { get; init; }
+
+    /// <summary>For actions on jobs: the ids of 1 to 100 jobs. Give exactly one of <c>jobs</c>, <c>errorGroup</c> and <c>all</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Jobs { get; init; }
+
+    /// <summary>For actions on jobs: selects all jobs in this error group.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ErrorGroup { get; init; }
+
+    /// <summary>For actions on jobs: selects all jobs in <c>state</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? All { get; init; }
+
+    /// <summary>For actions on jobs: the state of the jobs. It is required with <c>all</c>. The default for an error group is <c>failed</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? State { get; init; }
+
+    /// <summary>For actions on jobs: restricts <c>all</c> or <c>errorGroup</c> to the jobs that a search for this string finds.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Text { get; init; }
+}
+
+/// <summary>The changes that an action makes.</summary>
+/// <param name="Id">Identifies the request and the state that the preview observed.</param>
+public sealed record SystemPreview(string Id, IReadOnlyList<SystemChange> Changes)
+{
+    /// <summary>Effects that the changes alone do not show, such as records that will be deleted; absent if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Consequences { get; init; }
+
+    /// <summary>The progress of an executed action on jobs; otherwise absent. An action on many jobs continues after the response.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public JobOperation? Operation { get; init; }
+
+    /// <summary>What the action leaves out, such as an offline partition; absent if nothing is skipped.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<SystemGap>? Skipped { get; init; }
+}
+
+/// <param name="Subject">A partition, a member or a message.</param>
+/// <param name="Before">The value before the action; null if there is none.</param>
+/// <param name="After">The value after the action; null if there is none.</param>
+public sealed record SystemChange(string Subject, string? Before, string? After);
