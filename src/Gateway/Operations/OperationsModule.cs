@@ -29,7 +29,7 @@ internal sealed class OperationsModule : GatewayModule
         builder.Services.AddEvaluation().AddOverview();
         if (GatewaySettings.DemoEnabled.Read(builder.Configuration))
         {
-            builder.Services.AddHostedService<DemoWorkload>();
+            builder.Services.AddHostedService<DemoWorkload>().AddHostedService<DemoJobs>();
         }
     }
 }

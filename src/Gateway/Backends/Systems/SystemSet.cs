@@ -28,6 +28,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable
     private readonly Dictionary<string, (long Revision, SystemWatch Watch)> _kept = [];
     private readonly ConcurrentDictionary<string, ReplayCheckpoints> _checkpoints = new();
     private readonly List<SystemWatch> _fixed;
+    private readonly List<SystemWatch> _attached = [];
     private readonly ClusterClient _cluster;
     private readonly ChangeFeed _feed;
     private readonly IEnumerable<IBackend> _backends;
@@ -83,20 +84,42 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable
 
     public ReplayCheckpoints CheckpointsOf(string name) => _checkpoints.GetOrAdd(name, system => new(_cluster, system));
 
+    /// <summary>Adds a system for the lifetime of this process, unless its name is taken.</summary>
+    /// <exception cref="FormatException">The connection string is not valid.</exception>
+    public async Task AttachAsync(string name, string connectionString, CancellationToken cancel)
+    {
+        await _following.WaitAsync(cancel);
+        try
+        {
+            if (Find(name) is null)
+            {
+                var watch = Create(name, connectionString, isKept: false);
+                _attached.Add(watch);
+                All = [.. All, watch];
+                watch.Start(Publish);
+                Publish();
+            }
+        }
+        finally
+        {
+            _following.Release();
+        }
+    }
+
     /// <summary>Takes in what was added, changed or removed at any gateway.</summary>
     public async Task FollowAsync()
     {
         await _following.WaitAsync();
         try
         {
-            var wanted = Kept.Read(_cluster).Where(each => !_fixed.Exists(watch => watch.View.Name == each.Key)).ToDictionary();
+            var wanted = Kept.Read(_cluster).Where(each => !_fixed.Concat(_attached).Any(watch => watch.View.Name == each.Key)).ToDictionary();
             var gone = _kept.Where(each => wanted.GetValueOrDefault(each.Key) is not { } record || record.Revision != each.Value.Revision
                 || (each.Value.Watch.View.Kind == Unknown && CanOpen(record.Value))).ToList();
             gone.ForEach(each => _kept.Remove(each.Key));
             var added = wanted.ExceptBy(_kept.Keys, each => each.Key).ToList().ConvertAll(each => _kept[each.Key] = (each.Value.Revision, Open(each.Key, each.Value.Value)));
             if (gone.Count + added.Count > 0)
             {
-                All = [.. _fixed, .. _kept.Values.Select(each => each.Watch)];
+                All = [.. _fixed, .. _attached, .. _kept.Values.Select(each => each.Watch)];
                 added.ForEach(each => each.Watch.Start(Publish));
                 Publish();
                 await Task.WhenAll(gone.Select(each => each.Value.Watch.DisposeAsync().AsTask()));
