@@ -15,5 +15,6 @@ internal static class SystemFeature
         .AddRoutes(TopicEndpoints.Map)
         .AddRoutes(SystemUseEndpoints.Map)
         .AddTopic(_ => new ValueTopic<Page<SystemView>>(Topics.Systems, new([], null)))
+        .AddInstruments<JobMeter>()
         .AddInstruments<SystemMeter>();
 }

@@ -33,7 +33,7 @@ internal sealed class SystemMeter(SystemSet systems, PinnedObjects pinned) : IOb
         }
     }
 
-    private static bool Responds(SystemView view) => view.Freshness is SystemFreshness.Live or SystemFreshness.Partial;
+    public static bool Responds(SystemView view) => view.Freshness is SystemFreshness.Live or SystemFreshness.Partial;
 
     private static KeyValuePair<string, object?>[] LabelsOf(SystemRow row) => row is SystemLag lag
         ? [new("system", row.System), new("reader", row.Name), new("source", lag.Reads)]

@@ -54,6 +54,8 @@ internal sealed record HealthFacts(
     public IReadOnlyList<Emergency> Emergencies { get; init; } = [];
 
     public IReadOnlyList<SystemPicture> Systems { get; init; } = [];
+
+    public IReadOnlyList<JobQueueFacts> JobQueues { get; init; } = [];
 }
 
 /// <param name="Request">Method and path.</param>

@@ -46,6 +46,7 @@ internal sealed class HealthMonitor(
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private readonly HealthJudge _judge = new();
+    private readonly JobTrends _jobs = new();
     private List<QueueFacts> _queues = [];
     private List<LockFacts> _locks = [];
     private (Dictionary<string, long>? Earlier, Dictionary<string, long>? Later, DateTimeOffset At) _depths;
@@ -118,6 +119,7 @@ internal sealed class HealthMonitor(
             Rules = RuleBook.Read(cluster),
             Known = Known,
             Systems = [.. systems.Others],
+            JobQueues = _jobs.Observe(systems.Others),
             Samples = sampler.Latest,
 
             // In Byzantine mode, another member may take the backups, so the alert begins with this member's first one.

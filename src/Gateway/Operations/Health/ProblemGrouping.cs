@@ -94,10 +94,7 @@ internal static class ProblemGrouping
     public static int Order(string severity) => severity switch { ProblemSeverities.Critical => 0, ProblemSeverities.Warning => 1, _ => 2 };
 
     /// <summary>The name of the external system that a problem is about; null for a problem of a Quorate cluster.</summary>
-    public static string? SystemOf(HealthProblem problem) => problem.Kind
-        is ProblemKinds.SystemAway or ProblemKinds.SystemDegraded or ProblemKinds.SystemConflict or ProblemKinds.ReaderStuck or ProblemKinds.ReaderBehind
-        ? problem.Subject?.Split('/')[0]
-        : null;
+    public static string? SystemOf(HealthProblem problem) => ProblemKinds.IsExternal(problem.Kind) ? problem.Subject?.Split('/')[0] : null;
 
     /// <summary>The key of the problem's group, unless another problem explains it.</summary>
     public static string KeyOf(HealthProblem problem) => problem.Kind switch

@@ -31,6 +31,7 @@ internal static class ProblemTargets
         ProblemKinds.SystemDegraded => new(SystemFacets.Leaders, subject!.Split('/')[0]),
         ProblemKinds.SystemConflict => new(SystemFacets.Conflicts, subject!.Split('/')[0], subject),
         ProblemKinds.ReaderStuck or ProblemKinds.ReaderBehind => new(SystemFacets.Lag, subject!.Split('/')[0], subject),
+        _ when ProblemKinds.IsOfJobs(kind) => new(SystemFacets.Queues, subject!.Split('/')[0], subject),
         ProblemKinds.Custom when subject?.Split(' ', 2) is [_, var text] && SeriesSelector.Parse(text) is { } series => Of(series),
         _ => null,
     };

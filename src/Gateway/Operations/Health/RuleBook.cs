@@ -47,6 +47,9 @@ internal static class RuleBook
             ProblemKinds.SystemAway => With("quorate_system_up", "system"),
             ProblemKinds.ReaderStuck or ProblemKinds.ReaderBehind when problem.Subject?.Split('/') is [var system, .. var reader, var source] =>
                 new SeriesSelector("quorate_system_lag", [new("system", system), new("reader", string.Join('/', reader)), new("source", Uri.UnescapeDataString(source))]).Text,
+            var kind when ProblemKinds.IsOfJobs(kind) && problem.Subject?.Split('/', 2) is [var system, var source] => new SeriesSelector(
+                MetricCatalog.Jobs,
+                [new("system", system), new("source", source), new("state", kind == ProblemKinds.JobsFailed ? JobStates.Failed : JobStates.Ready)]).Text,
             ProblemKinds.LinkFrozen => With("quorate_link_frozen", "link"),
             ProblemKinds.LinkExpired => With("quorate_link_trust_remaining_seconds", "link"),
             ProblemKinds.LinkStalled => With("quorate_link_lag_seconds", "link"),

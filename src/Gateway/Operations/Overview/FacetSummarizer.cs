@@ -28,7 +28,8 @@ internal static class FacetSummarizer
             },
             [.. worst.Select(RowOf)])
         {
-            DeadLetters = known.OfType<SystemQueue>().Sum(row => row.Queue?.Dead ?? 0),
+            DeadLetters = known.OfType<SystemQueue>().Sum(row => row.Queue?.Dead ?? row.Jobs?.Failed ?? 0),
+            DeadLettersUnavailable = known.Count(row => row is SystemQueue { Jobs.Failed: null }),
             Leadership = known.OfType<SystemLeader>().Aggregate(0, (hash, row) => Hash(hash, row.Leader ?? "")),
         };
     }

@@ -28,6 +28,7 @@ internal static class OverviewComposer
         var (nodes, leaders, locks) = (Facet(SystemFacets.Members), Facet(SystemFacets.Leaders), Facet(SystemFacets.Locks));
         var (queues, conflicts, lag) = (Facet(SystemFacets.Queues), Facet(SystemFacets.Conflicts), Facet(SystemFacets.Lag));
         var (down, leaderless) = ((int)(nodes.Sum(each => each.Amount) ?? 0), (int)(leaders.Sum(each => each.Amount) ?? 0));
+        var (dead, uncounted) = (queues.Sum(each => each.DeadLetters), (int)(queues.Sum(each => each.DeadLettersUnavailable) ?? 0));
         var severities = problems.Select(group => group.Severity).Concat(sources.SelectMany(source => source.Facets.Values, (_, totals) => totals.Severity));
         return new OverviewView(
             snapshot.At,
@@ -43,8 +44,11 @@ internal static class OverviewComposer
                 new OverviewQueues(
                     queues.Sum(each => each.Known),
                     queues.Sum(each => each.Amount),
-                    queues.Sum(each => each.DeadLetters),
-                    queues.IsRestricted ? null : trends.GrowthPerSecond()),
+                    dead == 0 && uncounted > 0 ? null : dead,
+                    queues.IsRestricted ? null : trends.GrowthPerSecond())
+                {
+                    DeadLettersUnavailable = uncounted,
+                },
                 trends.Line(each => each.Depth, Enumerable.Sum)),
             conflicts.Fill(
                 new OverviewConflicts(conflicts.Sum(each => each.Amount), conflicts.IsRestricted ? null : trends.AutomaticConflicts()),

@@ -80,6 +80,9 @@ internal sealed record FacetTotals(
 
     public long DeadLetters { get; init; }
 
+    /// <summary>The job queues whose number of failed jobs is not available.</summary>
+    public int DeadLettersUnavailable { get; init; }
+
     /// <summary>A hash that changes when any partition gets another leader.</summary>
     public int Leadership { get; init; }
 

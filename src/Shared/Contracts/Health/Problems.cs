@@ -172,6 +172,18 @@ public static class ProblemKinds
     /// <summary>One that reads is far behind. Subject: the id of its row; value: seconds.</summary>
     public const string ReaderBehind = "reader_behind";
 
+    /// <summary>A job queue has ready jobs and no worker. Subject: the id of its row. Value: the ready jobs.</summary>
+    public const string JobsUnattended = "jobs_unattended";
+
+    /// <summary>The ready jobs of a job queue keep increasing. Subject: the id of its row. Value: the ready jobs.</summary>
+    public const string JobsGrowing = "jobs_growing";
+
+    /// <summary>The ready jobs of a job queue wait too long. Subject: the id of its row. Value: the ready jobs.</summary>
+    public const string JobsBehind = "jobs_behind";
+
+    /// <summary>A job queue has failed jobs. Subject: the id of its row. Value: the failed jobs.</summary>
+    public const string JobsFailed = "jobs_failed";
+
     /// <summary>The log in an etcd or a Kafka grows, because it cannot be trimmed. Detail: why.</summary>
     public const string LogUntrimmed = "log_untrimmed";
 
@@ -207,4 +219,10 @@ public static class ProblemKinds
 
     /// <summary>Found by a rule that somebody wrote; the subject is its name and the series.</summary>
     public const string Custom = "custom";
+
+    /// <summary>Whether problems of a kind concern an external system. Their subject begins with the system's name.</summary>
+    public static bool IsExternal(string kind) => kind is SystemAway or SystemDegraded or SystemConflict or ReaderStuck or ReaderBehind || IsOfJobs(kind);
+
+    /// <summary>Whether problems of a kind concern a job queue.</summary>
+    public static bool IsOfJobs(string kind) => kind is JobsUnattended or JobsGrowing or JobsBehind or JobsFailed;
 }

@@ -38,7 +38,12 @@ public sealed record OverviewLocks(long? Held, long? Waiting) : OverviewPanel;
 
 /// <param name="Depth">The number of messages in all queues, topics, streams and lists.</param>
 /// <param name="GrowthPerSecond">The change in depth per second over about 30 seconds; null if it was not recorded.</param>
-public sealed record OverviewQueues(long? Queues, long? Depth, long? DeadLetters, double? GrowthPerSecond) : OverviewPanel;
+/// <param name="DeadLetters">The number of dead letters and failed jobs; null if none is known and some are not available.</param>
+public sealed record OverviewQueues(long? Queues, long? Depth, long? DeadLetters, double? GrowthPerSecond) : OverviewPanel
+{
+    /// <summary>The job queues whose number of failed jobs is not available. If there are any, <c>deadLetters</c> is a lower bound.</summary>
+    public int DeadLettersUnavailable { get; init; }
+}
 
 /// <param name="Open">The number of conflicts that need a decision.</param>
 /// <param name="Automatic">The number of conflicts that a strategy has resolved since <c>from</c>; null if it was not recorded.</param>

@@ -76,6 +76,20 @@ public sealed record JobQueueView(string Library, string Queue, long? Ready, lon
     /// <summary>Why the gateway does not change this queue, such as an unknown version; otherwise absent.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? ReadOnlyReason { get; init; }
+
+    /// <summary>Returns the number of jobs in one of <see cref="JobStates"/>; null if it is not available.</summary>
+    public long? CountOf(string state) => state switch
+    {
+        JobStates.Ready => Ready,
+        JobStates.Delayed => Delayed,
+        JobStates.Retrying => Retrying,
+        JobStates.Blocked => Blocked,
+        JobStates.Reserved => Reserved,
+        JobStates.Active => Active,
+        JobStates.Failed => Failed,
+        JobStates.Completed => Completed,
+        _ => null,
+    };
 }
 
 /// <summary>A job in a library's queue.</summary>

@@ -8,6 +8,11 @@ internal sealed record MetricInfo(string Name, string Description, IReadOnlyList
 internal sealed class MetricCatalog
 {
     public const string GatewayLabel = "gateway";
+    public const string Jobs = "quorate_system_jobs";
+
+    /// <summary>The values of the label <c>state</c> of <see cref="Jobs"/>. Completed jobs are history, and have no series.</summary>
+    public static readonly string[] StatesOfJobs =
+        [JobStates.Ready, JobStates.Delayed, JobStates.Retrying, JobStates.Blocked, JobStates.Reserved, JobStates.Active, JobStates.Failed];
 
     /// <summary>The metrics that each gateway measures for itself. All gateways see the others alike.</summary>
     private static readonly string[] PerGateway =
@@ -70,6 +75,7 @@ internal sealed class MetricCatalog
     /// <summary>All values that a label can have; null if users choose them, or if they are not known yet.</summary>
     public static IReadOnlyList<string>? ValuesOf(string metric, string label, IEnumerable<SeriesSample> samples) => label switch
     {
+        "state" when metric == Jobs => StatesOfJobs,
         _ when FixedValues.TryGetValue(label, out var values) => values,
         "kind" => [.. typeof(ProblemKinds).GetFields().Select(field => (string)field.GetRawConstantValue()!)],
         _ when AlwaysComplete.Contains(label) && SeenValues(metric, label, samples).ToList() is [_, ..] seen => seen,

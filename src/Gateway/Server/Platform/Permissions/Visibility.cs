@@ -100,7 +100,7 @@ internal static class Visibility
     {
         ProblemKinds.QueueFull or ProblemKinds.QueueAbandoned or ProblemKinds.QueueUnattended or ProblemKinds.QueueBehind or ProblemKinds.DeadLetters
             or ProblemKinds.QueueGrowing or ProblemKinds.Custom => AccessAreas.Queues,
-        ProblemKinds.SystemAway or ProblemKinds.SystemDegraded or ProblemKinds.SystemConflict or ProblemKinds.ReaderStuck or ProblemKinds.ReaderBehind => AccessAreas.Systems,
+        _ when ProblemKinds.IsExternal(kind) => AccessAreas.Systems,
         ProblemKinds.TasksUnattended => AccessAreas.Workflows,
         ProblemKinds.LedgerAccountLow => AccessAreas.Ledger,
         ProblemKinds.LinkFrozen or ProblemKinds.LinkExpired or ProblemKinds.LinkStalled => AccessAreas.Links,

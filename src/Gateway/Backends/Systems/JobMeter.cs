@@ -1,0 +1,62 @@
+using System.Diagnostics.Metrics;
+using Quorate.Gateway.Metrics;
+
+namespace Quorate.Gateway.Systems;
+
+/// <summary>The metrics of job queues. A value that is not available has no series. Outages are treated as in <see cref="SystemMeter"/>.</summary>
+internal sealed class JobMeter(SystemSet systems, PinnedObjects pinned) : IObjectInstruments
+{
+    private static readonly string[] Labels = ["system", "source"];
+
+    public IEnumerable<ObjectMetric> Metrics =>
+    [
+        Metric(MetricCatalog.Jobs, "Jobs in a job library's queue, by state.", [.. Labels, "state"], queue =>
+            MetricCatalog.StatesOfJobs.SelectMany(state => queue.Measure(queue.Jobs.CountOf(state), new KeyValuePair<string, object?>("state", state)))),
+        Metric("quorate_system_job_oldest_age_seconds", "Age of the oldest ready job at the last poll.", Labels, queue => queue.Measure(queue.OldestAge)),
+        Metric("quorate_system_job_workers", "Workers that serve a job queue.", Labels, queue => queue.Measure(queue.Jobs.Workers)),
+        Metric("quorate_system_job_paused", "1 while a job queue is paused.", Labels, queue =>
+            queue.Measure(queue.Jobs.IsPaused is { } isPaused ? Convert.ToInt32(isPaused) : null)),
+    ];
+
+    public void Register(Meter meter)
+    {
+        foreach (var metric in Metrics)
+        {
+            metric.Register(meter);
+        }
+    }
+
+    private static IEnumerable<PolledQueue> QueuesOf(SystemPicture system) =>
+        from SystemQueue row in system.Rows[SystemFacets.Queues]
+        where row.Jobs is not null
+        select new PolledQueue(row, row.Jobs!, system.View.ReadAt);
+
+    private ObjectMetric Metric(string name, string description, string[] labels, Func<PolledQueue, IEnumerable<Measurement<double>>> measure) => new(
+        name,
+        description,
+        labels,
+        () => systems.Others.Where(system => SystemMeter.Responds(system.View)).SelectMany(Tracked).SelectMany(measure),
+        _ => systems.Others.SelectMany(QueuesOf).SelectMany(measure));
+
+    /// <summary>Job queues have their own limit, so that large streams and lists do not displace their history.</summary>
+    private IEnumerable<PolledQueue> Tracked(SystemPicture system)
+    {
+        var queues = QueuesOf(system).Where(queue => queue.Row.State != SystemStates.Unknown).ToList();
+        return queues.OrderByDescending(queue => (queue.Jobs.Ready ?? 0) + (queue.Jobs.Failed ?? 0)).Take(SystemPicture.Followed)
+            .UnionBy(queues.Where(queue => pinned["source"].Contains(queue.Row.Name)), queue => queue.Row.Name);
+    }
+
+    private sealed record PolledQueue(SystemQueue Row, JobQueueView Jobs, DateTimeOffset? ReadAt)
+    {
+        /// <summary>An empty queue has the age 0, unless its library never records when a job was enqueued.</summary>
+        public double? OldestAge => ReadAt - Row.OldestAt is { } age ? Math.Max(0, age.TotalSeconds)
+            : Jobs is { Ready: 0, Library: not JobLibraries.Celery } ? 0
+            : null;
+
+        public IEnumerable<Measurement<double>> Measure(double? value, params KeyValuePair<string, object?>[] labels)
+        {
+            KeyValuePair<string, object?>[] tags = [new("system", Row.System), new("source", Row.Name), .. labels];
+            return value is { } known ? [new Measurement<double>(known, tags)] : [];
+        }
+    }
+}

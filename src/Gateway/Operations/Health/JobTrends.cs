@@ -1,0 +1,53 @@
+using Quorate.Gateway.Systems;
+
+namespace Quorate.Gateway.Health;
+
+/// <summary>A job queue at its last poll, and how its ready jobs have changed.</summary>
+/// <param name="FellAt">When the number of ready jobs last decreased or was 0, or when the queue was first seen.</param>
+internal sealed record JobQueueFacts(SystemQueue Row, JobQueueView Jobs, DateTimeOffset ReadAt, DateTimeOffset FellAt)
+{
+    /// <summary>The ready jobs up to a minute ago.</summary>
+    public (long? Ready, DateTimeOffset At) Recent { get; init; }
+
+    /// <summary>The ready jobs one to two minutes ago; null if unknown.</summary>
+    public long? Earlier { get; init; }
+
+    /// <summary>Null if it is not known yet.</summary>
+    public bool? Grows => Earlier is null ? null : Jobs.Ready > Earlier;
+}
+
+/// <summary>Follows every job queue from poll to poll. Only polls advance its time, so an outage neither raises nor resolves an alert.</summary>
+internal sealed class JobTrends
+{
+    private static readonly TimeSpan Step = TimeSpan.FromMinutes(1);
+
+    private Dictionary<string, JobQueueFacts> _queues = [];
+
+    public IReadOnlyList<JobQueueFacts> Observe(IEnumerable<SystemPicture> systems)
+    {
+        var queues =
+            from system in systems
+            from row in system.Rows[SystemFacets.Queues].Cast<SystemQueue>()
+            where row.Jobs is not null
+            select Advance(_queues.GetValueOrDefault(row.Id), row, row.Jobs!, system.View.ReadAt.GetValueOrDefault());
+        _queues = queues.DistinctBy(queue => queue.Row.Id).ToDictionary(queue => queue.Row.Id);
+        return [.. _queues.Values];
+    }
+
+    private static JobQueueFacts Advance(JobQueueFacts? last, SystemQueue row, JobQueueView jobs, DateTimeOffset at)
+    {
+        if (last is null)
+        {
+            return new(row, jobs, at, at) { Recent = (jobs.Ready, at) };
+        }
+
+        if (at == last.ReadAt || row.State == SystemStates.Unknown)
+        {
+            return last;
+        }
+
+        var keepsWaiting = last.Jobs is { Ready: > 0, IsPaused: not true } && jobs.Ready >= last.Jobs.Ready;
+        var next = last with { Row = row, Jobs = jobs, ReadAt = at, FellAt = keepsWaiting ? last.FellAt : at };
+        return (at - last.Recent.At).Duration() < Step ? next : next with { Earlier = last.Recent.Ready, Recent = (jobs.Ready, at) };
+    }
+}
