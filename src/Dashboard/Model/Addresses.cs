@@ -13,6 +13,7 @@ public static class Addresses
     internal const string Stake = "/stake";
     public const string Locks = "/locks";
     public const string Queues = "/queues";
+    internal const string JobQueues = Queues + "/jobs";
     public const string KeyValue = "/kv";
     public const string Cache = "/cache";
     public const string Documents = "/documents";
@@ -49,6 +50,11 @@ public static class Addresses
 
     public static string Queue(string name, string? view = null, long? message = null) =>
         With(Queues + "/detail", ("queue", name), ("view", view), ("message", message is { } id ? Format.Id(id) : null));
+
+    /// <param name="id">The id of the queue's row: the system, a slash and the queue.</param>
+    /// <param name="state">One of <see cref="JobStates"/>.</param>
+    internal static string JobQueue(string id, string? state = null) =>
+        With(JobQueues, (SystemPlaces.SystemField, id.Split('/')[0]), ("queue", id.Split('/', 2)[^1]), ("view", state));
 
     public static string Key(string key, string? prefix = null) => With(KeyValue, ("prefix", prefix), ("key", key));
 

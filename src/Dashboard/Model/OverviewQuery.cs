@@ -38,6 +38,7 @@ public sealed record OverviewQuery(string? Region, string? System, bool IsWallbo
         (SystemFacets.Members, SystemView.Own) => Filtered(Addresses.Node(row.Name), row.Region),
         (SystemFacets.Locks, SystemView.Own) => Filtered(Addresses.Lock(row.Name), row.Region),
         (SystemFacets.Queues, SystemView.Own) => Filtered(Addresses.Queue(row.Name), row.Region),
+        (SystemFacets.Queues, _) when JobWords.IsLibrary(row.Type) => Filtered(Addresses.JobQueue(row.Id), Region),
         (SystemFacets.Conflicts, SystemView.Own) => Filtered(Addresses.Conflict(row.Id), Region),
         (SystemFacets.Leaders, SystemView.Own) => Source(facet, row.System, row.Region),
         _ => Filtered(SystemPlaces.Of(facet, row.System, row.Id), row.System == SystemView.Own ? row.Region : Region),

@@ -23,6 +23,9 @@ public sealed record PastQuery(string Path, string? Range, TimeWindow Window, Da
     /// <summary>The pages that can be shown as they were.</summary>
     public static readonly IReadOnlyList<string> Pictured = [Addresses.Overview, Addresses.Topology, Addresses.Locks, Addresses.Queues, Addresses.Conflicts];
 
+    /// <summary>The external system that the page is about.</summary>
+    internal string? SystemName { get; init; }
+
     /// <summary>The series that the page has charts of.</summary>
     public IReadOnlyList<string> Charts => Path switch
     {
@@ -34,6 +37,7 @@ public sealed record PastQuery(string Path, string? Range, TimeWindow Window, Da
         Addresses.Locks => ["quorate_locks", "quorate_lock_waiters"],
         Addresses.Queues => ["quorate_messages", "quorate_queue_oldest_age_seconds"],
         Addresses.Queues + "/detail" => [OfQueue("quorate_queue_messages"), OfQueue("quorate_queue_enqueued_total"), OfQueue("quorate_queue_acked_total"), OfQueue("quorate_queue_oldest_age_seconds")],
+        Addresses.JobQueues => [.. JobCharts.Metrics.Select(name => Selector(name, ("source", Queue ?? ""), ("system", SystemName ?? "")))],
         Addresses.Replication => ["quorate_follower_lag_seconds", "sync_link_lag_seconds", "sync_queue_size"],
         Addresses.Conflicts => ["sync_conflicts_open"],
         Addresses.Cache => ["quorate_cache_reads_total", "quorate_cache_bytes"],
@@ -54,7 +58,10 @@ public sealed record PastQuery(string Path, string? Range, TimeWindow Window, Da
             At: Pictured.Contains(parts[0]) && DateTimeOffset.TryParse(query.GetValueOrDefault(AtField), CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at) && IsSane(at) ? at : null,
             Compares: query.ContainsKey(CompareField),
             Queue: query.GetValueOrDefault("queue"),
-            Filter: query.GetValueOrDefault("filter").ToString());
+            Filter: query.GetValueOrDefault("filter").ToString())
+        {
+            SystemName = parts[0] == Addresses.JobQueues ? SystemPlaces.Chosen(address) : null,
+        };
     }
 
     /// <summary>The series of a metric that have these labels.</summary>

@@ -14,6 +14,7 @@ public static class ProblemPlaces
         ProblemKinds.LeadersLost => Addresses.Leaders,
         ProblemKinds.QueueFull or ProblemKinds.QueueAbandoned or ProblemKinds.QueueUnattended or ProblemKinds.QueueBehind or ProblemKinds.DeadLetters
             or ProblemKinds.QueueGrowing => Addresses.Queues,
+        _ when ProblemKinds.IsOfJobs(kind) => Addresses.Queues,
         ProblemKinds.LockAwaited => Addresses.Locks,
         ProblemKinds.RegionAway or ProblemKinds.RegionBehind or ProblemKinds.DeletionsHeld or ProblemKinds.FollowerAway or ProblemKinds.FollowerBehind => Addresses.Replication,
         ProblemKinds.ConflictsOpen => Addresses.Conflicts,
@@ -40,6 +41,8 @@ public static class ProblemPlaces
     {
         (var page, { } id) when problem.Kind is ProblemKinds.SystemConflict or ProblemKinds.ReaderStuck or ProblemKinds.ReaderBehind => SystemPlaces.Of(SystemPlaces.FacetOf(page)!, open: id),
         (_, { } system) when problem.Kind == ProblemKinds.SystemDegraded => SystemPlaces.Of(SystemFacets.Leaders, system.Split('/')[0]),
+        (_, { } id) when ProblemKinds.IsOfJobs(problem.Kind) =>
+            Addresses.JobQueue(id, problem.Kind == ProblemKinds.JobsFailed ? JobStates.Failed : JobStates.Ready),
         (Addresses.Systems, var system) => Addresses.With(Addresses.Systems, (SystemPlaces.OpenField, system)),
         (Addresses.Queues, { } queue) when problem.Kind == ProblemKinds.DeadLetters => Addresses.Queue(queue, MessageStates.Dead),
         (Addresses.Alerts, _) when problem.Kind == ProblemKinds.ChannelFailing => Addresses.With(Addresses.Alerts, ("view", "channels")),

@@ -36,6 +36,7 @@ internal static class RowWords
         SystemLag { Follower: { } replica } => text[$"Follower.{replica.State}"],
         SystemLag { System: SystemView.Own, State: SystemStates.Stopped } => text["Follower.disconnected"],
         SystemLock { State: SystemStates.Ok } held => held.Holders.Count > 0 ? text["Lock.State.held"] : text["Lock.State.free"],
+        SystemQueue { State: SystemStates.Ok, Jobs.IsPaused: true } => text["Jobs.State.Paused"],
         SystemQueue { Queue: { } queue } =>
             text[$"Queue.Mood.{QueueStory.MoodOf(queue, queue.Rates, queue.Rates.Enqueued - queue.Rates.Delivered, now)}"],
         _ => text.Word("SystemState", row.State),

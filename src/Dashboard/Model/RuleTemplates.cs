@@ -20,6 +20,10 @@ internal static class RuleTemplates
             $"lag-{row.Name}",
             new("quorate_system_lag", [("reader", row.Name), ("source", lag.Reads), ("system", row.System)], ">", "1000"),
             text["Rule.Advice.Queue"]),
+        (SystemQueue { Jobs: not null }, false) => Rule(
+            $"jobs-{row.Name}",
+            new(JobCharts.Jobs, [("source", row.Name), ("state", JobStates.Ready), ("system", row.System)], ">", "1000"),
+            text["Jobs.RuleAdvice"]),
         (SystemQueue queue, false) => Rule(
             $"depth-{row.Name}",
             new(queue.Backlog is null ? "quorate_system_depth" : "quorate_system_backlog", [("source", row.Name), ("system", row.System)], ">", "1000"),

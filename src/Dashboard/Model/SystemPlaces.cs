@@ -35,9 +35,10 @@ public static class SystemPlaces
         return row.Region is null ? address : QueryHelpers.AddQueryString(address, "region", row.Region);
     }
 
-    /// <summary>The detail view of one of the cluster's own objects; null for a row that opens in the common panel.</summary>
+    /// <summary>The detail view of an object that has its own; null for a row that opens in the common panel.</summary>
     public static string? OfOwn(SystemRow row) => row switch
     {
+        SystemQueue { Jobs: not null } => Addresses.JobQueue(row.Id),
         { System: not SystemView.Own } or SystemLag => null,
         SystemMember => Addresses.Node(row.Name),
         SystemLock => Addresses.Lock(row.Name),

@@ -13,7 +13,7 @@ internal static class SystemProblemFilter
         }
 
         var belongs = view.Items.ToLookup(problem => Concerns(problem, system));
-        var counts = view.Counts.Where(count => count.Kind == ProblemKinds.Custom || IsExternal(count.Kind) == (system != SystemView.Own))
+        var counts = view.Counts.Where(count => count.Kind == ProblemKinds.Custom || ProblemKinds.IsExternal(count.Kind) == (system != SystemView.Own))
             .Select(count => count with { Count = count.Count - belongs[false].Count(other => other.Kind == count.Kind && other.Severity == count.Severity) });
         return new(view.At, [.. belongs[true]], [.. counts.Where(count => count.Count > 0)])
         {
@@ -22,15 +22,12 @@ internal static class SystemProblemFilter
         };
     }
 
-    private static bool IsExternal(string kind) =>
-        kind is ProblemKinds.SystemAway or ProblemKinds.SystemDegraded or ProblemKinds.SystemConflict or ProblemKinds.ReaderStuck or ProblemKinds.ReaderBehind;
-
     /// <summary>The subject is a row id, which begins with the system, or a series, which has the label <c>system</c>.</summary>
     private static bool Concerns(HealthProblem problem, string system) => problem switch
     {
         { Kind: ProblemKinds.Custom, Subject: { } series } when series.Contains(" quorate_system_", StringComparison.Ordinal) =>
             series.Contains($"system=\"{system}\"", StringComparison.Ordinal),
-        _ when IsExternal(problem.Kind) => problem.Subject?.Split('/')[0] == system,
+        _ when ProblemKinds.IsExternal(problem.Kind) => problem.Subject?.Split('/')[0] == system,
         _ => system == SystemView.Own,
     };
 }

@@ -56,7 +56,9 @@ public partial class BoardPanel
                 null,
                 Text.Count("Board.InQueues", queues.Queues ?? 0),
                 queues.GrowthPerSecond is { } growth and not 0 ? (growth > 0 ? "+" : "") + Format.PerSecond(growth) : null,
-                queues.DeadLetters is > 0 and long dead ? Text.Count("Board.Dead", dead) : null),
+                queues.DeadLetters is > 0 and long dead
+                    ? queues.DeadLettersUnavailable > 0 ? Text.Count("Jobs.DeadAtLeast", dead) : Text.Count("Board.Dead", dead)
+                    : queues.DeadLettersUnavailable > 0 ? Text["Jobs.DeadUnavailable"] : null),
             OverviewConflicts { Open: { } open } conflicts => Summary(
                 Text["Board.Open", Format.Number(open)],
                 null,

@@ -10,6 +10,10 @@ public partial class QueuesPage(Ticker ticker)
 
     private bool ShowsOwn => SystemName is null or "" or SystemPlaces.All or SystemView.Own;
 
+    /// <summary>Whether the table can have job queues. The table is created again when this changes, so that its columns keep their order.</summary>
+    private bool HasRedis => (Summary?.Systems ?? Store.Systems)
+        .Any(system => system.Kind == "redis" && (SystemName is null or "" or SystemPlaces.All || SystemName == system.Name));
+
     protected override IReadOnlyCollection<string> Follows { get; } = [];
 
     private string Example => Curl.Write("PUT", Routes.Queue("orders/new"), """{"maxDeliveries":5}""");
@@ -19,7 +23,13 @@ public partial class QueuesPage(Ticker ticker)
 
     private static long? Ready(SystemQueue row) => row.Queue?.Ready ?? row.Backlog ?? row.Depth;
 
-    private int? Consumers(SystemQueue row) => Current(row) is { } queue ? QueueStory.ActiveConsumers(queue, ticker.Now) : null;
+    private static long? InFlight(SystemQueue row) => row.Queue?.InFlight ?? row.Jobs?.Active;
+
+    private static long? Delayed(SystemQueue row) => row.Queue?.Delayed ?? row.Jobs?.Delayed;
+
+    private static long? Dead(SystemQueue row) => row.Queue?.Dead ?? row.Jobs?.Failed;
+
+    private int? Consumers(SystemQueue row) => Current(row) is { } queue ? QueueStory.ActiveConsumers(queue, ticker.Now) : row.Jobs?.Workers;
 
     private Series Line(QueueView queue) => new(Text["Queue.Ready"], "ready", "", value => Format.Number(value), new QueueTrail(queue, ticker.Now).Depths);
 

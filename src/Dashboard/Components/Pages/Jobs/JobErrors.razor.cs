@@ -1,0 +1,62 @@
+namespace Quorate.Dashboard.Components.Pages;
+
+public partial class JobErrors
+{
+    private const int FirstGroups = 5;
+
+    /// <summary>Counting reads every failed job. Above this number, only an action or the user starts a new count.</summary>
+    private const int MaxFollowed = 5000;
+
+    private static readonly TimeSpan CountInterval = TimeSpan.FromMilliseconds(250);
+
+    private Throttle? _counting;
+    private JobFailures? _failures;
+    private (long? Jobs, DateTimeOffset? ActedAt) _counted;
+    private string? _failure;
+    private bool _showsAll;
+
+    [Parameter, EditorRequired]
+    public required JobQueueState Queue { get; set; }
+
+    [Parameter, EditorRequired]
+    public required string State { get; set; }
+
+    /// <summary>The id of the group whose jobs are listed; null for all.</summary>
+    [Parameter]
+    public string? Chosen { get; set; }
+
+    /// <summary>The actions that apply to a whole group; null if they are not known yet.</summary>
+    [Parameter]
+    public IReadOnlyList<string>? Supported { get; set; }
+
+    public void Dispose()
+    {
+        _counting?.Dispose();
+        GC.SuppressFinalize(this);
+    }
+
+    protected override void OnParametersSet()
+    {
+        var jobs = Queue.Jobs.CountOf(State);
+        if (_counting is null || Queue.ActedAt != _counted.ActedAt || (jobs != _counted.Jobs && !(_failures?.Total > MaxFollowed)))
+        {
+            _counted = (jobs, Queue.ActedAt);
+            Count();
+        }
+    }
+
+    private void Count() => _ = (_counting ??= new Throttle(Time, CountInterval, CountAsync)).AskAsync();
+
+    /// <summary>Each request continues the gateway's count.</summary>
+    private async Task CountAsync(CancellationToken stop)
+    {
+        _failure = await Failures.OfAsync(async () => _failures = await Client.GetJobFailuresAsync(Queue.Row.System, Queue.Row.Name, State, stop), Text);
+        StateHasChanged();
+        if (_failure is null && _failures is { IsComplete: false })
+        {
+            Count();
+        }
+    }
+
+    private string AddressOf(string? errorGroup) => Navigation.With((JobQueuePage.ErrorParameter, errorGroup), (JobQueuePage.JobParameter, null));
+}

@@ -1,0 +1,87 @@
+using Quorate.Dashboard.Components.Controls;
+
+namespace Quorate.Dashboard.Components.Pages;
+
+/// <summary>One job queue, named by the id of its row: its figures, its recent history and its jobs.</summary>
+public partial class JobQueueDetail
+{
+    private static readonly string[] MainStates = [JobStates.Ready, JobStates.Delayed, JobStates.Active, JobStates.Failed];
+
+    private readonly JobCharts _charts = new();
+    private IReadOnlyList<(string Metric, IReadOnlyList<Series> Lines)> _drawn = [];
+    private IReadOnlyList<string>? _bulkActions;
+    private SystemView? _system;
+    private bool _isSeeded;
+
+    /// <summary>The state whose jobs are listed.</summary>
+    [Parameter]
+    public string? State { get; set; }
+
+    [Parameter]
+    public string? ErrorGroup { get; set; }
+
+    [Parameter]
+    public string? Search { get; set; }
+
+    /// <summary>The id of the job whose panel is open.</summary>
+    [Parameter]
+    public string? Job { get; set; }
+
+    protected override IReadOnlyCollection<string> Follows { get; } = [];
+
+    private string SystemName => Name.Split('/')[0];
+
+    private string QueueName => Name.Split('/', 2)[1];
+
+    private bool IsUnknown => View?.Row.State == SystemStates.Unknown;
+
+    /// <summary>Null if the queue has no state whose jobs can be listed.</summary>
+    private string? Current => View?.Jobs.States is [var first, ..] states ? states.FirstOrDefault(state => state == State, first) : null;
+
+    protected override async Task<JobQueueState> ReadAsync()
+    {
+        var found = SystemName == "" ? null : await Client.In(Shown.Listed).ListSystemRowsAsync<SystemQueue>(SystemName, id: Name);
+        var row = found?.Items.FirstOrDefault();
+        _system = Store.Systems.FirstOrDefault(system => system.Name == SystemName && (row is null || system.Region is null || system.Region == row.Region));
+        if (row is not { Jobs: { } jobs })
+        {
+            return null!;
+        }
+
+        // The feed has only the systems that its own region monitors.
+        var client = ScopeOf(row).Client;
+        var monitored = _system ??= (await client.ListSystemsAsync()).Items.First(system => system.Name == SystemName);
+        var operations = monitored.Actions.Count == 0 ? [] : (await client.ListJobOperationsAsync(SystemName)).Items;
+        if (!_isSeeded)
+        {
+            _isSeeded = true;
+            _ = SeedAsync(client);
+        }
+
+        _charts.Add(row, monitored.ReadAt, Clock.Now);
+        _drawn = _charts.Draw(Text);
+        return new JobQueueState(row, jobs, monitored, [.. operations.Where(operation => operation.Queue == row.Name)]);
+    }
+
+    private static string PauseAction(JobQueueView jobs) => jobs.IsPaused == true ? SystemActions.ResumeQueue : SystemActions.PauseQueue;
+
+    /// <summary>Without an archive, the charts begin now.</summary>
+    private Task SeedAsync(QuorateClient client) => Failures.OfAsync(
+        async () =>
+        {
+            foreach (var metric in JobCharts.Metrics)
+            {
+                var selector = PastQuery.Selector(metric, ("source", QueueName), ("system", SystemName));
+                _charts.Seed(metric, await client.GetSeriesAsync(selector, Clock.Now - JobCharts.Span, Clock.Now, JobCharts.Steps));
+            }
+        },
+        Text);
+
+    /// <summary>Requests go to the region that monitors the system.</summary>
+    private RegionScope ScopeOf(SystemRow row) => row.Region is { } region ? Scope with { Client = Client.In(region), Curl = Curl.In(region) } : Scope;
+
+    private IEnumerable<Choice> Tabs(JobQueueView jobs) =>
+        from state in jobs.States
+        let count = jobs.CountOf(state) is { } known ? $" {Format.Number(known)}" : ""
+        select new Choice(state, Text.Word("JobState", state) + count, Here(Addresses.JobQueue(Name, state)));
+}

@@ -1,0 +1,12 @@
+namespace Quorate.Dashboard.Model;
+
+/// <summary>What the page of a job queue last read.</summary>
+/// <param name="Operations">The running and recent actions on the queue's jobs, newest first.</param>
+public sealed record JobQueueState(SystemQueue Row, JobQueueView Jobs, SystemView System, IReadOnlyList<JobOperation> Operations)
+{
+    /// <summary>Changes when an action has ended.</summary>
+    internal DateTimeOffset? ActedAt => Operations.Max(operation => operation.EndedAt);
+
+    /// <summary>Changes when the jobs in a state may have changed. Short-lived states can keep their count while their jobs change.</summary>
+    internal object VersionOf(string state) => (Jobs.CountOf(state), ActedAt, JobWords.HasErrors(state) ? null : System.ReadAt);
+}
