@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Security.Authentication;
 
 namespace Quorate.Gateway.Notifications;
@@ -8,11 +9,12 @@ internal sealed class AlertChannel(AlertChannelView view, Func<ChannelAddress> a
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
+    private readonly MailToken _token = new();
     private int _failures;
 
     public AlertChannelView View { get; private set; } = view;
 
-    /// <summary>The end of the backoff after a failure: one second, doubling up to a minute.</summary>
+    /// <summary>The end of the backoff after a failure: one second, doubling up to a minute, or longer if the receiver asks for it.</summary>
     public DateTimeOffset RetryAt { get; private set; }
 
     /// <summary>Whether the last delivery reached no recipient.</summary>
@@ -26,13 +28,14 @@ internal sealed class AlertChannel(AlertChannelView view, Func<ChannelAddress> a
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(Timeout);
+        var began = Stopwatch.GetTimestamp();
         try
         {
             var rejections = await DeliverAsync(address(), notification, now, deadline.Token);
             (View, _failures) = (View with { SentAt = now, Failure = rejections }, 0);
 
             // A recent failure raises channel_failing. The notifications of that alert must not raise it again without end.
-            RetryAt = rejections is not null && notification.Alerts[0].Rule != ProblemKinds.ChannelFailing ? now : RetryAt;
+            RetryAt = RetryAt > now || (rejections is not null && notification.Alerts[0].Rule != ProblemKinds.ChannelFailing) ? now : RetryAt;
             return true;
         }
         catch (Exception error) when (!cancel.IsCancellationRequested)
@@ -40,6 +43,11 @@ internal sealed class AlertChannel(AlertChannelView view, Func<ChannelAddress> a
             View = View with { Failure = deadline.IsCancellationRequested ? $"No response within {Timeout.TotalSeconds:0} s." : Describe(error) };
             RetryAt = now + (deadline.IsCancellationRequested ? Timeout : TimeSpan.Zero)
                 + Backoff.After(_failures++, TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
+            if (error is RetryAfterException asked && now + Stopwatch.GetElapsedTime(began) + asked.Delay is var allowedAt && allowedAt > RetryAt)
+            {
+                RetryAt = allowedAt;
+            }
+
             return false;
         }
     }
@@ -56,8 +64,8 @@ internal sealed class AlertChannel(AlertChannelView view, Func<ChannelAddress> a
     {
         if (target.IsMail)
         {
-            using var mail = new MailDelivery(target);
-            return await mail.DeliverAsync(notification, cancel);
+            using var mail = new MailDelivery(target, _token);
+            return await mail.DeliverAsync(notification, now, cancel);
         }
 
         await HttpDelivery.SendAsync(View.Kind, target, notification, now, cancel);

@@ -15,6 +15,8 @@ internal sealed partial class ChannelAddress
     private static readonly string[] HttpKinds =
         [AlertChannelKinds.Chat, AlertChannelKinds.Teams, AlertChannelKinds.Webhook, AlertChannelKinds.GroupedWebhook, AlertChannelKinds.Alertmanager];
 
+    private static readonly string[] OAuthOptions = ["tokenEndpoint", "clientId", "clientSecret", "scope", "tokenCa"];
+
     private readonly ILookup<string, string> _options;
 
     private ChannelAddress(Uri url, bool isMail)
@@ -30,6 +32,10 @@ internal sealed partial class ChannelAddress
     public bool IsMail { get; }
 
     public string? Tls => Option("tls");
+
+    public bool UsesOAuth => Array.Exists(OAuthOptions[..3], _options.Contains);
+
+    public bool HasCredentials => Url.UserInfo.Length > 0 || UsesOAuth;
 
     public InternetAddressList From => Mailboxes("from");
 
@@ -65,7 +71,7 @@ internal sealed partial class ChannelAddress
     /// <exception cref="FormatException">As for <see cref="Parse"/>.</exception>
     public void RejectUnknownOptions()
     {
-        string[] known = IsMail ? ["from", "to", "ca", "tls"] : ["ca"];
+        string[] known = IsMail ? ["from", "to", "ca", "tls", .. UsesOAuth ? OAuthOptions : OAuthOptions[..3]] : ["ca"];
         if (_options.Any(option => !known.Contains(option.Key, StringComparer.OrdinalIgnoreCase)) || (IsMail && Url.Fragment.Length > 0))
         {
             throw new FormatException($"has an unknown option. The options after '{(IsMail ? '?' : '#')}' are: {string.Join(", ", known)}");
@@ -74,9 +80,9 @@ internal sealed partial class ChannelAddress
 
     /// <summary>Trusts only the CA in the file of the option <c>ca</c>; null without it. The file is read each time, so that the CA can be rotated.</summary>
     /// <exception cref="FormatException">As for <see cref="Parse"/>.</exception>
-    public X509ChainPolicy? Trust()
+    public X509ChainPolicy? Trust(string option = "ca")
     {
-        if (Option("ca") is not { } file)
+        if (Option(option) is not { } file)
         {
             return null;
         }
@@ -95,18 +101,26 @@ internal sealed partial class ChannelAddress
             // Reported below.
         }
 
-        return policy.CustomTrustStore.Count > 0 ? policy : throw new FormatException("has a 'ca' that is not a readable PEM file with a certificate");
+        return policy.CustomTrustStore.Count > 0 ? policy : throw new FormatException($"has a '{option}' that is not a readable PEM file with a certificate");
     }
+
+    public string? Option(string name) => _options[name].LastOrDefault() is { } value ? Uri.UnescapeDataString(value) : null;
 
     private void CheckMail()
     {
-        _ = (From.Count, To.Count);
+        _ = (From.Count, To.Count, Trust("tokenCa"));
         var mistake = Tls switch
         {
             not (null or TlsRequired or TlsUnverified or TlsNone) => $"has a 'tls' other than {TlsRequired}, {TlsUnverified} or {TlsNone}",
-            TlsUnverified or TlsNone when Url.UserInfo.Length > 0 => "has a password, which is sent only over verified TLS. Use 'ca' for a private CA",
+            TlsUnverified or TlsNone when HasCredentials => "has a password or a token, which is sent only over verified TLS. Use 'ca' for a private CA",
             TlsUnverified or TlsNone when Option("ca") is not null => $"has both 'ca' and 'tls={Tls}'",
             TlsNone when Url.Scheme == "smtps" => "has both smtps:// and 'tls=none'",
+            _ when !UsesOAuth => null,
+            _ when Array.Find(OAuthOptions[..3], name => string.IsNullOrEmpty(Option(name))) is { } missing => $"needs '{missing}' for OAuth",
+            _ when Url.UserInfo.Contains(':') => "has both a password and OAuth options",
+            _ when !Uri.TryCreate(Option("tokenEndpoint"), UriKind.Absolute, out var endpoint)
+                || endpoint is not ({ Scheme: "https", UserInfo: "" } or { Scheme: "http", UserInfo: "", IsLoopback: true }) =>
+                "has a 'tokenEndpoint' that is not an https:// URL without credentials",
             _ => null,
         };
         if (mistake is not null)
@@ -114,8 +128,6 @@ internal sealed partial class ChannelAddress
             throw new FormatException(mistake);
         }
     }
-
-    private string? Option(string name) => _options[name].LastOrDefault() is { } value ? Uri.UnescapeDataString(value) : null;
 
     private InternetAddressList Mailboxes(string name) =>
         InternetAddressList.TryParse(Uri.UnescapeDataString(EncodedSpace().Replace(string.Join(',', _options[name]), " ")), out var list)

@@ -29,10 +29,17 @@ internal static partial class HttpDelivery
         request.Headers.Authorization = credentials.Length == 0 ? null : new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(credentials)));
         using var own = address.Trust() is { } trust ? CreateClient(trust) : null;
         using var response = await (own ?? Shared).SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancel);
-        response.EnsureSuccessStatusCode();
+        try
+        {
+            response.EnsureSuccessStatusCode();
+        }
+        catch (HttpRequestException failure) when (response.Headers.RetryAfter is not null)
+        {
+            throw RetryAfterException.Wrap(failure, response, now);
+        }
     }
 
-    private static HttpClient CreateClient(X509ChainPolicy? trust) => new(new SocketsHttpHandler
+    public static HttpClient CreateClient(X509ChainPolicy? trust) => new(new SocketsHttpHandler
     {
         PooledConnectionLifetime = TimeSpan.FromMinutes(5),
         AllowAutoRedirect = false,

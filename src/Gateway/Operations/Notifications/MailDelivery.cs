@@ -6,7 +6,7 @@ using MimeKit;
 namespace Quorate.Gateway.Notifications;
 
 /// <summary>Sends one notification as mail. A rejected recipient does not prevent delivery to the others.</summary>
-internal sealed class MailDelivery(ChannelAddress address) : SmtpClient
+internal sealed class MailDelivery(ChannelAddress address, MailToken token) : SmtpClient
 {
     private readonly List<string> _rejected = [];
 
@@ -14,12 +14,12 @@ internal sealed class MailDelivery(ChannelAddress address) : SmtpClient
     {
         { Url.Scheme: "smtps" } => SecureSocketOptions.SslOnConnect,
         { Tls: ChannelAddress.TlsNone } => SecureSocketOptions.None,
-        _ when address.Url.UserInfo.Length > 0 || address.Tls == ChannelAddress.TlsRequired || address.Trust() is not null => SecureSocketOptions.StartTls,
+        _ when address.HasCredentials || address.Tls == ChannelAddress.TlsRequired || address.Trust() is not null => SecureSocketOptions.StartTls,
         _ => SecureSocketOptions.StartTlsWhenAvailable,
     };
 
     /// <returns>Names the recipients that the server rejected; null if it accepted all.</returns>
-    public async Task<string?> DeliverAsync(Notification notification, CancellationToken cancel)
+    public async Task<string?> DeliverAsync(Notification notification, DateTimeOffset now, CancellationToken cancel)
     {
         using var message = new MimeMessage(address.From, address.To, notification.Title, new TextPart { Text = notification.Text + notification.RunbookLine });
         message.MessageId = $"{notification.Id}@quorate";
@@ -41,7 +41,11 @@ internal sealed class MailDelivery(ChannelAddress address) : SmtpClient
                 error);
         }
 
-        if (address.Url.UserInfo.Split(':', 2) is [var user, var password])
+        if (address.UsesOAuth)
+        {
+            await AuthenticateWithTokenAsync(now, cancel);
+        }
+        else if (address.Url.UserInfo.Split(':', 2) is [var user, var password])
         {
             await AuthenticateAsync(Uri.UnescapeDataString(user), Uri.UnescapeDataString(password), cancel);
         }
@@ -64,4 +68,23 @@ internal sealed class MailDelivery(ChannelAddress address) : SmtpClient
 
     protected override void OnNoRecipientsAccepted(MimeMessage message) => throw new SmtpCommandException(
         SmtpErrorCode.RecipientNotAccepted, SmtpStatusCode.MailboxUnavailable, $"The mail server rejected every recipient: {string.Join(", ", _rejected)}.");
+
+    private async Task AuthenticateWithTokenAsync(DateTimeOffset now, CancellationToken cancel)
+    {
+        var mailbox = address.Url.UserInfo.Length > 0 ? Uri.UnescapeDataString(address.Url.UserInfo) : address.From.Mailboxes.First().Address;
+        if (!AuthenticationMechanisms.Contains("XOAUTH2"))
+        {
+            throw new IOException("The mail server does not offer XOAUTH2 authentication.");
+        }
+
+        try
+        {
+            await AuthenticateAsync(new SaslMechanismOAuth2(mailbox, await token.GetAsync(address, now, cancel)), cancel);
+        }
+        catch (AuthenticationException error)
+        {
+            token.Discard();
+            throw new IOException($"The mail server rejected the access token for {mailbox}: {error.Message}", error);
+        }
+    }
 }
