@@ -9,6 +9,9 @@ public sealed class KafkaConnection : IDisposable
     /// <summary>The largest request that a broker accepts by default. Below it, the topic's <c>max.message.bytes</c> decides.</summary>
     private const int MaxMessageBytes = 100 << 20;
 
+    private const string NoToken = "Failed to acquire SASL OAUTHBEARER token";
+    private const string TokenAdvice = "OAuth authentication failed. Check the client's id and secret, 'tokenEndpoint', 'tokenCa' and 'scope'. Cause";
+
     private readonly ConnectionString _address;
     private readonly ProducerConfig _producing;
     private readonly Lazy<IAdminClient> _admin;
@@ -42,6 +45,8 @@ public sealed class KafkaConnection : IDisposable
 
     /// <summary>Never call <c>ListConsumerGroupsAsync</c>: it ends the process when a broker does not answer.</summary>
     public IAdminClient Admin => _admin.Value;
+
+    private bool UsesOAuth => _address["sasl"] == "oauthbearer";
 
     /// <inheritdoc cref="IsOld"/>
     public static bool IsOldBroker(ConnectionString address) => address["version"] is { } version && Version.Parse(version) < new Version(0, 10);
@@ -152,7 +157,9 @@ public sealed class KafkaConnection : IDisposable
         Producer.Dispose();
     }
 
-    private void Note(Error error) => _lastError = error.Code == ErrorCode.Local_AllBrokersDown ? _lastError : error;
+    private void Note(Error error) => _lastError = error.Code == ErrorCode.Local_AllBrokersDown ? _lastError
+        : error.Reason.StartsWith(NoToken, StringComparison.Ordinal) ? new(error.Code, TokenAdvice + error.Reason[NoToken.Length..])
+        : error;
 
     private Dictionary<string, string> Settings() => new Dictionary<string, string?>
     {
@@ -162,8 +169,15 @@ public sealed class KafkaConnection : IDisposable
         ["enable.metrics.push"] = "false",
         ["security.protocol"] = (_address.User is null ? "" : "sasl_") + (_address.UsesTls ? "ssl" : "plaintext"),
         ["sasl.mechanism"] = _address.User is null ? null : (_address["sasl"] ?? "plain").ToUpperInvariant(),
-        ["sasl.username"] = _address.User,
-        ["sasl.password"] = _address.Password,
+        [UsesOAuth ? "sasl.oauthbearer.client.id" : "sasl.username"] = _address.User,
+        [UsesOAuth ? "sasl.oauthbearer.client.secret" : "sasl.password"] = _address.Password,
+        ["sasl.oauthbearer.method"] = UsesOAuth ? "oidc" : null,
+        ["sasl.oauthbearer.token.endpoint.url"] = _address["tokenEndpoint"],
+
+        // The library puts the scope into the form as it is.
+        ["sasl.oauthbearer.scope"] = _address.List("scope") is [_, ..] scopes ? Uri.EscapeDataString(string.Join(' ', scopes)) : null,
+        ["sasl.oauthbearer.extensions"] = _address.List("extensions") is [_, ..] extensions ? string.Join(',', extensions) : null,
+        ["https.ca.location"] = _address["tokenCa"],
         ["ssl.ca.location"] = _address["ca"],
         ["ssl.certificate.location"] = _address["cert"],
         ["ssl.key.location"] = _address["key"] ?? _address["cert"],

@@ -23,7 +23,7 @@ public sealed partial class ConnectionString
     private static readonly Dictionary<string, (int Port, string[] Options)> Kinds = new()
     {
         [Redis] = (6379, ["tls", .. Files, "allow", "locks", "queues", "master", "sentinelPassword"]),
-        [Kafka] = (9092, ["tls", .. Files, "allow", "sasl", "version", "groups", "partitioner", "unsafe"]),
+        [Kafka] = (9092, ["tls", .. Files, "allow", "sasl", "version", "groups", "partitioner", "unsafe", .. KafkaServiceOptions()]),
         [Etcd] = (2379, ["tls", .. Files, "locks", "unsafe", "compact"]),
     };
 
@@ -70,7 +70,8 @@ public sealed partial class ConnectionString
     }
 
     /// <summary>Whether others must not see a text, be it valid or not.</summary>
-    public static bool HasSecret(string? text) => text is not null && (text.Contains('@') || text.Contains("password", StringComparison.OrdinalIgnoreCase));
+    public static bool HasSecret(string? text) => text is not null
+        && (text.Contains('@') || text.Contains("password", StringComparison.OrdinalIgnoreCase) || EncodedUserInfo().IsMatch(text));
 
     public bool Has(string flag) => this[flag] == "true";
 
@@ -79,10 +80,16 @@ public sealed partial class ConnectionString
         _options.Contains(option) ? [.. _options[option].SelectMany(values => values.Split(',', StringSplitOptions.RemoveEmptyEntries)).Select(Uri.UnescapeDataString)] : otherwise;
 
     /// <summary>Trusts the authorities of <c>ca</c>, or else those of the machine, and shows the certificate of <c>cert</c>. The files are read each time.</summary>
-    public SslClientAuthenticationOptions Tls(string? host = null)
+    public SslClientAuthenticationOptions Tls(string? host = null) => TlsOf(host, this["ca"], this["cert"], this["key"]);
+
+    private static SslClientAuthenticationOptions TlsOf(string? host, string? authorities, string? own, string? key)
     {
-        var tls = new SslClientAuthenticationOptions { TargetHost = host, ClientCertificates = this["cert"] is { } own ? [X509Certificate2.CreateFromPemFile(own, this["key"])] : null };
-        if (this["ca"] is { } authorities)
+        var tls = new SslClientAuthenticationOptions
+        {
+            TargetHost = host,
+            ClientCertificates = own is null ? null : [X509Certificate2.CreateFromPemFile(own, key)],
+        };
+        if (authorities is not null)
         {
             tls.CertificateChainPolicy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
             tls.CertificateChainPolicy.CustomTrustStore.ImportFromPemFile(authorities);
@@ -101,27 +108,30 @@ public sealed partial class ConnectionString
         .. Flags.Where(flag => this[flag] is not (null or "true" or "false")).Select(flag => $"must set '{flag}' to true or false"),
         .. new[]
         {
-            this["sasl"] is null or "plain" or "scram-sha-256" or "scram-sha-512" ? null : "must set 'sasl' to plain, scram-sha-256 or scram-sha-512",
+            this["sasl"] is null or "plain" or "scram-sha-256" or "scram-sha-512" or OAuthBearer ? null
+                : "must set 'sasl' to plain, scram-sha-256, scram-sha-512 or oauthbearer",
             this["partitioner"] is null or "murmur2" or "crc32" or "fnv1a" ? null : "must set 'partitioner' to murmur2, crc32 or fnv1a",
             this["version"] is null || Version.TryParse(this["version"], out _) ? null : "must set 'version' to a Kafka version such as 0.9.0.1",
             Kind == Redis || User is null == Password is null ? null : "must have both a user and a password, or neither",
             Kind != Redis || Path is null || ushort.TryParse(Path, NumberStyles.None, null, out _) ? null : "must have a database number as its path",
-            TlsProblem(),
+            TlsProblem(() => Tls(), "'ca'", "'ca', 'cert' or 'key'"),
+            RegistryProblem(),
+            OAuthProblem(),
         }.OfType<string>(),
     ];
 
-    private string? TlsProblem()
+    private static string? TlsProblem(Func<SslClientAuthenticationOptions> read, string ca, string files)
     {
         try
         {
-            return Tls().CertificateChainPolicy is { CustomTrustStore: [] } ? "has a 'ca' file that contains no certificate" : null;
+            return read().CertificateChainPolicy is { CustomTrustStore: [] } ? $"has a {ca} file that contains no certificate" : null;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
         {
-            return $"has a 'ca', 'cert' or 'key' file that cannot be used: {error.Message.TrimEnd('.')}";
+            return $"has a {files} file that cannot be used: {error.Message.TrimEnd('.')}";
         }
     }
 
-    [GeneratedRegex(@"^(?<kind>redis|kafka|etcd)(?<secure>s)?://((?<user>[^:@/?]*)(:(?<password>[^@/?]*))?@)?((?<host>(?>[\w.-]+|\[[0-9a-fA-F:]+\])(?>:[0-9]+)?)(,|(?=[/?]|$)))+(/(?<path>[^?@]*))?(\?(?<query>[^@]*))?$")]
+    [GeneratedRegex(@"^(?<kind>redis|kafka|etcd)(?<secure>s)?://((?<user>[^:@/?]*)(:(?<password>[^@/?]*))?@)?((?<host>(?>[\w.-]+|\[[0-9a-fA-F:]+\])(?>:[0-9]+)?)(,|(?=[/?]|$)))+(/(?<path>[^?@]*))?(\?(?<query>(?>(?<=[?&])registry=https?://[^@&/]*@|[^@])*))?$")]
     private static partial Regex Form();
 }
