@@ -21,6 +21,9 @@ internal static class SystemCommands
     private static readonly Option<uint?> Count = Flag<uint?>("--count", "Stop after this many records. Default: run until interrupted.");
     private static readonly Option<string> Position = Flag<string>("--position", "latest (default), earliest, an offset, or a position such as 0:17,1:4.");
     private static readonly Option<DateTimeOffset?> From = Flag<DateTimeOffset?>("--from", "Start at this time, such as 2026-05-01T12:30:00Z.");
+    private static readonly Option<int?> Newest = Flag<int?>("--newest", "Start at this many of the newest records.");
+    private static readonly Option<string> Until = Flag<string>("--until", "Stop at a position, or at the current end of the topic with 'end'.");
+    private static readonly Option<DateTimeOffset?> To = Flag<DateTimeOffset?>("--to", "Stop before the first record at or after this time.");
     private static readonly Option<string> Header = Flag<string>("--header", "Only records with this header: name or name=value.");
     private static readonly Option<string> Field = Flag<string>("--field", "Only records with this JSON field: customer.id or customer.id=7.");
     private static readonly Option<string> Text = Flag<string>("--text", "Only records that contain this string, ignoring case.");
@@ -31,8 +34,10 @@ internal static class SystemCommands
         new Command("produce", "Writes records, and prints their positions.") { Name, Topic, Value, Key, NewHeaders, Partition, Base64, Tombstone }
             .Runs(ProduceAsync),
         new Command("consume", "Prints the records of a consumer group, and acknowledges each printed batch.") { Name, Topic, Group, Count }.Runs(ConsumeAsync),
-        new Command("tail", "Prints records as they arrive. Commits nothing.") { Name, Topic, Position, From, Key, Header, Field, Text, Partition, Count }
-            .Runs(TailAsync),
+        new Command("tail", "Prints records as they arrive. Commits nothing.")
+        {
+            Name, Topic, Position, From, Newest, Until, To, Key, Header, Field, Text, Partition, Count,
+        }.Runs(TailAsync),
     };
 
     private static async Task ListAsync(Call call)
@@ -95,8 +100,15 @@ internal static class SystemCommands
     {
         var left = call.Get(Count) ?? long.MaxValue;
         var start = new TailOptions(call.Get(Position), call.Get(From), call.Get(Key), call.Get(Header), call.Get(Field), call.Get(Text), call.Get(Partition));
+        (start, var undecoded) = (start with { Newest = call.Get(Newest), Until = call.Get(Until), To = call.Get(To) }, 0L);
         await foreach (var message in call.Client.TailRecordsAsync(call.Get(Name), call.Get(Topic), start, call.Stop))
         {
+            if (message.Progress.Undecoded > undecoded)
+            {
+                undecoded = message.Progress.Undecoded;
+                Call.Complain($"Records that could not be decoded and searched: {undecoded}. The last was {message.Progress.UndecodedReason}");
+            }
+
             if ((left -= Print(call, message.Records, message.Missed, message.Warning, left)) == 0)
             {
                 return;
@@ -115,14 +127,20 @@ internal static class SystemCommands
         var count = (int)Math.Min(records.Count, max);
         foreach (var record in records.Take(count))
         {
-            call.PrintRow(record, record.Position, TextOf(record.Key, record.KeyEncoding), TextOf(record.Value, record.Encoding) ?? "(tombstone)");
+            if ((record.DecodedValue?.Error ?? record.DecodedKey?.Error) is { } error)
+            {
+                Call.Complain($"{record.Position}: {error}");
+            }
+
+            var (key, value) = (TextOf(record.DecodedKey, record.Key, record.KeyEncoding), TextOf(record.DecodedValue, record.Value, record.Encoding));
+            call.PrintRow(record, record.Position, key, value ?? "(tombstone)");
         }
 
         return count;
     }
 
-    private static string? TextOf(JsonElement? value, string? encoding) =>
-        value is null ? null : (encoding == RecordEncodings.Base64 ? "base64:" : "") + Call.TextOf(value);
+    private static string? TextOf(DecodedData? decoded, JsonElement? value, string? encoding) => decoded is { Error: null } ? Call.TextOf(decoded.Json)
+        : value is null ? null : (encoding == RecordEncodings.Base64 ? "base64:" : "") + Call.TextOf(value);
 
     private static JsonElement JsonOf(string? text) => JsonElement.Parse(JsonValue.Create(text)?.ToJsonString() ?? "null");
 }

@@ -27,24 +27,51 @@ internal sealed record Inspection(string What, string Target, string? Position, 
 
     public long Bytes { get; private set; }
 
-    public bool WantsNewest => Position is null && From is null && Text is null;
+    /// <summary>The filters <c>key</c>, <c>header</c> and <c>field</c>, and the encoding.</summary>
+    public TailOptions Options { get; init; } = new();
+
+    public bool IsSearch => Text is not null || HasRecordFilter;
+
+    public bool WantsNewest => Position is null && From is null && !IsSearch;
 
     public bool IsFull => _found.Count >= Limit || _scanned >= MaxScanned || Bytes >= MaxBytes;
 
     public bool IsDone => IsFull || Stopwatch.GetElapsedTime(_began) > Budget.Patience * 2;
 
-    /// <summary>Counts an entry, and keeps it if it has the text.</summary>
+    /// <summary>Tells that the filters could not look inside some records.</summary>
+    public IEnumerable<SystemGap> Undecoded => Filter.Undecoded == 0 ? []
+        : [new("Schema Registry", $"Records that could not be decoded and searched: {Filter.Undecoded}. The last was {Filter.UndecodedReason}")];
+
+    private bool HasRecordFilter => Options is not { Key: null, Header: null, Field: null };
+
+    private RecordFilter Filter => field ??= new(Options with { Text = Text });
+
+    /// <summary>Counts an entry, and keeps it if it matches the filters.</summary>
     /// <param name="bytes">Of the whole value, where this is its beginning.</param>
+    /// <param name="record">The complete Kafka record.</param>
     public void Add(
         string position, ReadOnlySpan<byte> value, DateTimeOffset? at = null, string? key = null, IReadOnlyDictionary<string, string>? headers = null,
-        long? bytes = null, bool isTombstone = false)
+        long? bytes = null, bool isTombstone = false, RawRecord? record = null, DecodedRecord decoded = default)
     {
-        (_scanned, Bytes) = (_scanned + 1, Bytes + value.Length);
-        if (Text is null || $"{key}\n{Encoding.UTF8.GetString(value)}\n{string.Join('\n', headers?.Values ?? [])}".Contains(Text, StringComparison.OrdinalIgnoreCase))
+        (_scanned, Bytes) = (_scanned + 1, Bytes + value.Length + decoded.Bytes);
+        var hasText = Text is null
+            || $"{key}\n{Encoding.UTF8.GetString(value)}\n{string.Join('\n', headers?.Values ?? [])}".Contains(Text, StringComparison.OrdinalIgnoreCase);
+        if ((!hasText && decoded is { Key: null, Value: null }) || ((!hasText || HasRecordFilter) && !Filter.Matches(
+            decoded.AddTo(RecordFormat.ViewOf(record ?? new(0, key is null ? null : Encoding.UTF8.GetBytes(key), value.ToArray(), []))), hasText)))
         {
-            var (decoded, encoding) = Decode(isTombstone ? "null"u8 : value[..Math.Min(value.Length, ShownBytes)]);
-            _found.Add(new SystemEntry(position, at, key, decoded, encoding, bytes ?? value.Length, headers) { IsTombstone = isTombstone });
+            return;
         }
+
+        var (shown, encoding) = isTombstone ? Decode("null"u8) : Decode(value[..Math.Min(value.Length, ShownBytes)], Options.Encoding);
+        _found.Add(new SystemEntry(position, at, key, shown, encoding, bytes ?? value.Length, headers)
+        {
+            IsTombstone = isTombstone,
+            KeyBase64 = record?.Key is { } raw && (raw.Length > Names.MaxBytes || !RecordFormat.IsText(raw))
+                ? Convert.ToBase64String(raw, 0, Math.Min(raw.Length, ShownBytes)) : null,
+            RawHeaders = record is { Headers: [_, ..] } ? RecordFormat.ViewOf(record with { Key = null, Value = null }).RawHeaders : null,
+            DecodedKey = decoded.Key,
+            DecodedValue = decoded.Value,
+        });
     }
 
     public SystemEntries Result(string kind, string? next = null, long? length = null) => new(kind, _found, _scanned, next, length);
@@ -53,11 +80,12 @@ internal sealed record Inspection(string What, string Target, string? Position, 
 
     public InvalidArgumentException WrongPosition(string form) => new("position", $"'position' must be {form}, but is '{Position}'.");
 
-    public static (JsonElement Value, string Encoding) Decode(ReadOnlySpan<byte> value)
+    public static (JsonElement Value, string Encoding) Decode(ReadOnlySpan<byte> value, string? wanted = null)
     {
         // A text that was cut may end within a character.
         var text = new char[value.Length];
-        if (value.Contains((byte)0) || Utf8.ToUtf16(value, text, out _, out var length, replaceInvalidSequences: false, isFinalBlock: value.Length < ShownBytes) == OperationStatus.InvalidData)
+        if (wanted == RecordEncodings.Base64 || value.Contains((byte)0)
+            || Utf8.ToUtf16(value, text, out _, out var length, replaceInvalidSequences: false, isFinalBlock: value.Length < ShownBytes) == OperationStatus.InvalidData)
         {
             return (JsonSerializer.SerializeToElement(Convert.ToBase64String(value)), "base64");
         }
@@ -65,7 +93,8 @@ internal sealed record Inspection(string What, string Target, string? Position, 
         try
         {
             // Written once here: half of a surrogate pair is parsed, but cannot be written.
-            return (JsonSerializer.SerializeToElement(JsonElement.Parse(value, Shallow)), "json");
+            return wanted == RecordEncodings.Text ? (JsonSerializer.SerializeToElement(new string(text, 0, length)), "text")
+                : (JsonSerializer.SerializeToElement(JsonElement.Parse(value, Shallow)), "json");
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {

@@ -16,7 +16,15 @@ internal sealed class RecordFilter(TailOptions options)
     /// <summary>The position and the error of the last of them.</summary>
     public string? UndecodedReason { get; private set; }
 
-    public bool Matches(SystemRecord record)
+    /// <exception cref="InvalidArgumentException">A filter is not valid.</exception>
+    public static TailOptions Require(TailOptions options)
+    {
+        _ = new RecordFilter(options);
+        return options;
+    }
+
+    /// <param name="hasText">Whether the caller has already found the text.</param>
+    public bool Matches(SystemRecord record, bool hasText = false)
     {
         if ((options.Partition is { } partition && partition != record.Partition)
             || (_header is var (name, wanted) && !HeadersOf(record).Any(header => header.Key == name && (wanted is null || header.Value == wanted))))
@@ -26,13 +34,26 @@ internal sealed class RecordFilter(TailOptions options)
 
         var (keyError, valueError) = (record.DecodedKey?.Error, record.DecodedValue?.Error);
         return Passes(HasKey(record), keyError, out var keyDoubt) && Passes(HasField(record), valueError, out var fieldDoubt)
-            && Passes(HasText(record), valueError ?? keyError, out var textDoubt) && IsCertain(record, keyDoubt ?? fieldDoubt ?? textDoubt);
+            && Passes(hasText || HasText(record), valueError ?? keyError, out var textDoubt) && IsCertain(record, keyDoubt ?? fieldDoubt ?? textDoubt);
     }
 
     /// <summary>A filter that fails on data with a decoding error does not rule the record out.</summary>
     private static bool Passes(bool matches, string? error, out string? doubt) => (doubt = matches ? null : error) is not null || matches;
 
     private static JsonElement? AsJson(string? key) => key is null ? null : RecordFormat.AsJson(Encoding.UTF8.GetBytes(key));
+
+    private static bool AreEqual(JsonElement left, JsonElement right)
+    {
+        try
+        {
+            return JsonElement.DeepEquals(left, right);
+        }
+        catch (ArgumentOutOfRangeException)
+        {
+            // A number's exponent exceeds 32 bits.
+            return false;
+        }
+    }
 
     private bool IsCertain(SystemRecord record, string? doubt)
     {
@@ -45,7 +66,7 @@ internal sealed class RecordFilter(TailOptions options)
     }
 
     private bool HasKey(SystemRecord record) => options.Key is null || (record.Key is { } key && TextOf(key) == options.Key)
-        || (record.DecodedKey?.Json is { } decoded && (_key is { } wanted ? JsonElement.DeepEquals(decoded, wanted) : IsEqual(decoded, options.Key)));
+        || (record.DecodedKey?.Json is { } decoded && (_key is { } wanted ? AreEqual(decoded, wanted) : IsEqual(decoded, options.Key)));
 
     private bool HasField(SystemRecord record) => _field is not var (path, expected)
         || (Find(record.DecodedValue?.Json ?? record.Value, path) is { } found && (expected is null || IsEqual(found, expected)));

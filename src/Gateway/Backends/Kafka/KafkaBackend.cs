@@ -1,6 +1,7 @@
 using Quorate.Engines.Connections;
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Kafka.Worker;
+using Quorate.Gateway.SchemaRegistry;
 
 namespace Quorate.Gateway.Kafka;
 
@@ -18,10 +19,13 @@ internal sealed class KafkaBackend(KafkaSupervisor supervisor) : IBackend
         var groups = new KafkaGroups(kafka);
         var checks = new KafkaChecks(kafka, topics);
         var monitor = new KafkaMonitor(topics, new(kafka), new(kafka, groups, address.List("groups")), new(kafka, topics));
+        var decoder = address.Registry is null ? IRecordDecoder.None
+            : new RegistryDecoder(new(new RegistryClient(address).LoadAsync, TimeProvider.System, budget.Stopping));
         return new(
             monitor,
             new KafkaCatalog(kafka, topics),
-            new KafkaInspector(topics),
+            new KafkaInspector(topics, decoder),
+            decoder,
             new KafkaActions(
                 kafka, topics, groups, checks, new(kafka, budget, topics, groups, checks), new(kafka, topics, groups, checks, new(topics, monitor))),
             new KafkaRecordLog(kafka, topics),

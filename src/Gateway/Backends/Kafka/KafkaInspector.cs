@@ -6,7 +6,7 @@ using Quorate.Gateway.Kafka.Calls;
 namespace Quorate.Gateway.Kafka;
 
 /// <summary>Browses and searches a topic without joining a group. The result names every part of the topic that could not be read.</summary>
-internal sealed class KafkaInspector(KafkaTopics topics) : ISystemInspector
+internal sealed class KafkaInspector(KafkaTopics topics, IRecordDecoder decoder) : ISystemInspector
 {
     public async Task<SystemEntries> InspectAsync(Inspection inspection)
     {
@@ -23,10 +23,11 @@ internal sealed class KafkaInspector(KafkaTopics topics) : ISystemInspector
             found = await FetchAsync(starts, ranges, inspection);
         }
 
-        var taken = 0;
+        var records = found.Records.ConvertAll(RawOf);
+        var (taken, decode) = (0, await decoder.PrepareAsync(records));
         for (; taken < found.Records.Count && !inspection.IsFull; taken++)
         {
-            Add(inspection, found.Records[taken]);
+            Add(inspection, records[taken], decode(records[taken]));
         }
 
         var next = string.Join(',', found.Records.Skip(taken).Select(record => (record.Partition, record.Offset))
@@ -35,17 +36,21 @@ internal sealed class KafkaInspector(KafkaTopics topics) : ISystemInspector
         skipped.AddRange([.. topic.OfflineGaps, .. topic.OpenTransactions, .. found.Errors.Select(each => TopicRanges.Skip(each.Key, each.Value.Reason))]);
         skipped.AddRange(starts.Where(start => start.Value > 0 && start.Value < ranges.GetValueOrDefault(start.Key).Low)
             .Select(start => TopicRanges.Skip(start.Key, $"Offsets {start.Value} to {ranges[start.Key].Low - 1} have been deleted.")));
+        skipped.AddRange(inspection.Undecoded);
         return inspection.Result("topic", next.Length > 0 ? next : null, topic.Offline is [] ? ranges.Values.Sum(range => range.High - range.Low) : null) with
         {
             Skipped = skipped is [] ? null : skipped,
         };
     }
 
-    private static void Add(Inspection inspection, KafkaRecord record)
+    private static RawRecord RawOf(KafkaRecord record) =>
+        new(record.Partition.Partition, record.Message.Key, record.Message.Value, record.Message.Headers, record.Offset, record.Time());
+
+    private static void Add(Inspection inspection, RawRecord record, DecodedRecord decoded)
     {
-        var (key, value, headers) = record.Message;
-        var texts = headers.DistinctBy(header => header.Key).ToDictionary(header => header.Key, header => TextOf(header.Value) ?? "");
-        inspection.Add(record.Position(), value, record.Time(), TextOf(key), texts, isTombstone: value is null);
+        var texts = record.Headers.DistinctBy(header => header.Key).ToDictionary(header => header.Key, header => TextOf(header.Value) ?? "");
+        inspection.Add(
+            $"{record.Partition}:{record.Offset}", record.Value, record.At, TextOf(record.Key), texts, null, record.Value is null, record, decoded);
     }
 
     private static string? TextOf(byte[]? bytes) => bytes is null ? null : Encoding.UTF8.GetString(bytes.AsSpan(0, Math.Min(bytes.Length, Names.MaxBytes)));
@@ -67,7 +72,7 @@ internal sealed class KafkaInspector(KafkaTopics topics) : ISystemInspector
     {
         var slices = starts.Where(start => ranges.ContainsKey(start.Key))
             .Select(start => new Slice(start.Key, Math.Max(start.Value, ranges[start.Key].Low), ranges[start.Key].Stable));
-        var found = await topics.FetchAsync(new([.. slices], inspection.Text is null ? inspection.Limit : Inspection.MaxScanned));
+        var found = await topics.FetchAsync(new([.. slices], inspection.IsSearch ? Inspection.MaxScanned : inspection.Limit));
         return found.Records is [] && found.Errors.Values.FirstOrDefault() is { } error ? throw new SystemFailure(Budget.GapOf("Fetch", error.Reason)) : found;
     }
 }

@@ -28,11 +28,19 @@ internal static class SystemUseEndpoints
         new ActsOnRead(),
     ];
 
+    private static readonly object[] MessageDocs =
+    [
+        new ParameterDoc("key", ParameterLocation.Query, "Only messages with exactly this key."),
+        new ParameterDoc("header", ParameterLocation.Query, "Only messages with this header: `name` or `name=value`."),
+        new ParameterDoc("field", ParameterLocation.Query, "Only messages whose JSON value has this field: `customer.id` or `customer.id=7`."),
+        new ParameterDoc("encoding", ParameterLocation.Query, "`json` (default), or `text` or `base64` for the exact bytes of values."),
+    ];
+
     public static void Map(IEndpointRouteBuilder routes)
     {
         var system = routes.MapGroup(Routes.Systems + "/{name}").WithTags("Systems").Needs(AccessAreas.Systems, AccessLevels.Read);
         var looks = system.MapGroup("").WithMetadata(LookDocs);
-        looks.MapOperation(HttpMethods.Get, "/messages/{queue}", ListSystemMessages, [.. Problems, ApiProblems.NotFound]);
+        looks.MapOperation(HttpMethods.Get, "/messages/{queue}", ListSystemMessages, [.. Problems, ApiProblems.NotFound]).WithMetadata(MessageDocs);
         looks.MapOperation(HttpMethods.Get, "/keys/{key}", GetSystemKey, [.. Problems, ApiProblems.NotFound]);
         looks.MapOperation(HttpMethods.Get, "/slowlog/{member}", ListSlowCommands, [.. Problems, ApiProblems.NotFound]);
         looks.MapOperation(HttpMethods.Get, "/clients/{member}", ListSystemClients, [.. Problems, ApiProblems.NotFound]);
@@ -104,12 +112,19 @@ internal static class SystemUseEndpoints
         {
             RequireForOwnTopics(watch, AccessLevels.Read, context.RequestServices, context.Rights(), target.Value);
             var position = context.Request.Query["position"].ToString() is { Length: > 0 } given ? given : null;
-            var inspection = new Inspection(what, target.Value, position, QueryFilters.Time(context, "from"), QueryFilters.Text(context, "text"), PageQuery.Read(context).Limit);
+            var inspection = new Inspection(what, target.Value, position, QueryFilters.Time(context, "from"), QueryFilters.Text(context, "text"), PageQuery.Read(context).Limit)
+            {
+                Options = what == Inspection.Messages ? MessageOptions(context) : new(),
+            };
             var found = await (system.Find<ISystemInspector>() ?? throw inspection.NotHere()).InspectAsync(inspection);
             await Task.Delay(TimeSpan.FromSeconds(inspection.Bytes / BytesPerSecond));
             return TypedResults.Ok(found);
         },
         context.RequestAborted);
+
+    private static TailOptions MessageOptions(HttpContext context) => RecordFilter.Require(new(
+        Key: QueryFilters.Text(context, "key"), Header: QueryFilters.Text(context, "header"), Field: QueryFilters.Text(context, "field"),
+        Encoding: RecordFormat.RequireEncoding(QueryFilters.Text(context, "encoding"), "encoding")));
 
     /// <summary>With a preview in the request the plan is carried out.</summary>
     private static Task<Ok<SystemPreview>> PlanAsync(

@@ -11,7 +11,7 @@ public static class SchemaTypes
 }
 
 /// <summary>A key or value that refers to a schema in the system's Schema Registry.</summary>
-/// <param name="Json">The data as JSON; null if there is an error. An integer that a double cannot hold exactly is a string.</param>
+/// <param name="Json">The data as JSON; null if there is an error. An Avro or Protobuf integer beyond 53 bits is a string.</param>
 /// <param name="Error">Why the bytes could not be decoded; null if they were.</param>
 /// <param name="SchemaType">One of <see cref="SchemaTypes"/>; null if the schema is not available.</param>
 /// <param name="SchemaId">The schema's number or GUID in the registry; null if the record has no valid id.</param>

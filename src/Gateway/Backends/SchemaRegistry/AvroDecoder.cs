@@ -1,0 +1,123 @@
+using System.Buffers.Binary;
+
+namespace Quorate.Gateway.SchemaRegistry;
+
+/// <summary>Converts Avro's binary encoding to JSON. A union is written as its value, so that the path of a field does not depend on the branch.</summary>
+internal sealed class AvroDecoder(WireReader data, BoundedJson json)
+{
+    private const long SecondsPerDay = 86_400;
+
+    public void Run(AvroType type)
+    {
+        Write(type);
+        if (data.Left > 0)
+        {
+            throw new InvalidDataException($"{data.Left} bytes follow the end of the data.");
+        }
+    }
+
+    /// <returns>Null for an unknown logical type or a value outside its range. The underlying type then applies.</returns>
+    private static string? Logical(AvroType type, object? value) => (type.Logical, value) switch
+    {
+        ("decimal", ReadOnlyMemory<byte> bytes) => BoundedJson.DecimalOf(bytes.Span, type.Scale),
+        ("uuid", ReadOnlyMemory<byte> { Length: 16 } bytes) => new Guid(bytes.Span, bigEndian: true).ToString(),
+        ("duration", ReadOnlyMemory<byte> { Length: 12 } bytes) => DurationOf(bytes.Span),
+        ("date", long days and >= int.MinValue and <= int.MaxValue) => BoundedJson.TimeOf(days * SecondsPerDay, 0)?[..10],
+        ("time-millis", long time and >= 0 and < SecondsPerDay * 1000) => TimeOf(time, 1000)?[11..],
+        ("time-micros", long time and >= 0 and < SecondsPerDay * 1_000_000) => TimeOf(time, 1_000_000)?[11..],
+        ("timestamp-millis", long time) => TimeOf(time, 1000, "Z"),
+        ("timestamp-micros", long time) => TimeOf(time, 1_000_000, "Z"),
+        ("timestamp-nanos", long time) => TimeOf(time, 1_000_000_000, "Z"),
+        ("local-timestamp-millis", long time) => TimeOf(time, 1000),
+        ("local-timestamp-micros", long time) => TimeOf(time, 1_000_000),
+        ("local-timestamp-nanos", long time) => TimeOf(time, 1_000_000_000),
+        _ => null,
+    };
+
+    private static string? TimeOf(long time, long perSecond, string zone = "")
+    {
+        var (seconds, rest) = Math.DivRem(time, perSecond);
+        (seconds, rest) = rest < 0 ? (seconds - 1, rest + perSecond) : (seconds, rest);
+        return BoundedJson.TimeOf(seconds, rest * (1_000_000_000 / perSecond)) is { } text ? text + zone : null;
+    }
+
+    /// <summary>Months, days and milliseconds in ISO 8601.</summary>
+    private static string DurationOf(ReadOnlySpan<byte> bytes)
+    {
+        var (months, days) = (BinaryPrimitives.ReadUInt32LittleEndian(bytes), BinaryPrimitives.ReadUInt32LittleEndian(bytes[4..]));
+        var (seconds, millis) = Math.DivRem(BinaryPrimitives.ReadUInt32LittleEndian(bytes[8..]), 1000L);
+        return $"P{months}M{days}DT{seconds}{BoundedJson.FractionOf(millis * 1_000_000)}S";
+    }
+
+    private void Write(AvroType type)
+    {
+        json.Step();
+        type = type.Target ?? type;
+        switch (type.Kind)
+        {
+            case "union":
+                Write(Choose(type.Parts, "union branch"));
+                break;
+            case "record" or "error":
+                json.Writer.WriteStartObject();
+                foreach (var (name, field) in type.Names.Zip(type.Parts))
+                {
+                    json.Writer.WritePropertyName(name);
+                    Write(field);
+                }
+
+                json.Writer.WriteEndObject();
+                break;
+            case "array":
+                json.Writer.WriteStartArray();
+                WriteBlocks(type.Parts[0], hasKeys: false);
+                json.Writer.WriteEndArray();
+                break;
+            case "map":
+                json.Writer.WriteStartObject();
+                WriteBlocks(type.Parts[0], hasKeys: true);
+                json.Writer.WriteEndObject();
+                break;
+            default:
+                var value = ReadPrimitive(type);
+                json.Write(Logical(type, value) ?? value);
+                break;
+        }
+    }
+
+    private void WriteBlocks(AvroType item, bool hasKeys)
+    {
+        while (data.Zigzag() is not 0 and var count)
+        {
+            // A negative count is followed by the size of the block.
+            _ = count < 0 ? data.Zigzag() : 0;
+            for (; count != 0; count -= Math.Sign(count))
+            {
+                if (hasKeys)
+                {
+                    json.Writer.WritePropertyName(WireReader.TextOf(data.Take(data.Zigzag())));
+                }
+
+                Write(item);
+            }
+        }
+    }
+
+    private object? ReadPrimitive(AvroType type) => type.Kind switch
+    {
+        "boolean" => Choose([false, true], "boolean", data.Take(1).Span[0]),
+        "int" => data.Zigzag() is >= int.MinValue and <= int.MaxValue and var number ? number : throw new InvalidDataException("An int exceeds 32 bits."),
+        "long" => data.Zigzag(),
+        "float" => BinaryPrimitives.ReadSingleLittleEndian(data.Take(4).Span),
+        "double" => BinaryPrimitives.ReadDoubleLittleEndian(data.Take(8).Span),
+        "bytes" => data.Take(data.Zigzag()),
+        "fixed" => data.Take(type.Size),
+        "string" => WireReader.TextOf(data.Take(data.Zigzag())),
+        "enum" => Choose(type.Names, "enum symbol"),
+        _ => null,
+    };
+
+    private T Choose<T>(T[] choices, string what, long? index = null) => (index ??= data.Zigzag()) >= 0 && index < choices.Length
+        ? choices[index.Value]
+        : throw new InvalidDataException($"The schema has no {what} {index}.");
+}

@@ -1,0 +1,110 @@
+namespace Quorate.Gateway.SchemaRegistry;
+
+/// <param name="kind">The name of a primitive or complex type, or <c>union</c>.</param>
+internal sealed class AvroType(string kind)
+{
+    public string Kind => kind;
+
+    public string? Name { get; set; }
+
+    /// <summary>The definition of a type that is given by its name.</summary>
+    public AvroType? Target { get; set; }
+
+    public string? Logical { get; init; }
+
+    public int Scale { get; init; }
+
+    public int Size { get; init; }
+
+    /// <summary>The field names of a record, or the symbols of an enum.</summary>
+    public string[] Names { get; set; } = [];
+
+    /// <summary>The types of a record's fields, of a union's branches, or of the items of an array or map.</summary>
+    public AvroType[] Parts { get; set; } = [];
+}
+
+/// <summary>Parses an Avro schema. Names are resolved after all references are parsed, so their order and their cycles do not matter.</summary>
+internal sealed class AvroSchema : IRecordSchema
+{
+    private readonly Dictionary<string, AvroType> _named = [];
+    private readonly List<(AvroType Use, string Scope)> _uses = [];
+    private readonly SchemaSize _size;
+    private readonly AvroType _root;
+
+    /// <param name="sources">The schema, and then its references.</param>
+    public AvroSchema(List<string> sources, SchemaSize size)
+    {
+        _size = size;
+        var root = sources.ConvertAll(source => Parse(JsonRecordSchema.Parse(source), ""))[0];
+        foreach (var (use, scope) in _uses)
+        {
+            use.Target = _named.GetValueOrDefault(Qualify(scope, use.Name!)) ?? _named.GetValueOrDefault(use.Name!)
+                ?? throw new InvalidDataException($"The type '{use.Name}' is not defined.");
+        }
+
+        _root = root.Target ?? root;
+    }
+
+    /// <remarks>Confluent's serializers write a top-level <c>bytes</c> without its length.</remarks>
+    public (string? Name, Action<ReadOnlyMemory<byte>, BoundedJson> Write) Select(WireReader framing) =>
+        (_root.Name, _root is { Kind: "bytes", Logical: null } ? (data, json) => json.Write(data) : (data, json) => new AvroDecoder(new(data), json).Run(_root));
+
+    private static JsonElement Member(JsonElement owner, string name) =>
+        owner.TryGetProperty(name, out var member) ? member : throw new InvalidDataException($"'{name}' is missing.");
+
+    private static string? Text(JsonElement owner, string name) =>
+        owner.TryGetProperty(name, out var member) && member.ValueKind == JsonValueKind.String ? member.GetString() : null;
+
+    private static int Number(JsonElement owner, string name) =>
+        owner.TryGetProperty(name, out var member) && int.TryParse(member.ToString(), CultureInfo.InvariantCulture, out var number) ? number : 0;
+
+    private string Qualify(string scope, string name) => name.Contains('.') ? name.TrimStart('.') : _size.Qualify(scope, name);
+
+    private AvroType Parse(JsonElement schema, string scope)
+    {
+        if (schema.ValueKind == JsonValueKind.Array)
+        {
+            AvroType[] branches = [.. schema.EnumerateArray().Select(branch => Parse(branch, scope))];
+            return branches.Any(branch => branch.Kind == "union") ? throw new InvalidDataException("A union contains a union.") : new("union") { Parts = branches };
+        }
+
+        var isObject = schema.ValueKind == JsonValueKind.Object;
+        if ((isObject ? Text(schema, "type") : schema.ToString()) is not { } kind)
+        {
+            return Parse(Member(schema, "type"), scope);
+        }
+
+        var type = !isObject ? new AvroType(kind) : new(kind) { Logical = Text(schema, "logicalType"), Scale = Number(schema, "scale"), Size = Number(schema, "size") };
+        switch (kind)
+        {
+            case "null" or "boolean" or "int" or "long" or "float" or "double" or "bytes" or "string":
+                return type;
+            case "array" or "map" when isObject:
+                type.Parts = [Parse(Member(schema, kind == "map" ? "values" : "items"), scope)];
+                return type;
+            case "record" or "error" or "enum" or "fixed" when isObject:
+                return Define(type, schema, scope);
+            default:
+                _uses.Add((new("reference") { Name = kind }, scope));
+                return _uses[^1].Use;
+        }
+    }
+
+    private AvroType Define(AvroType type, JsonElement schema, string scope)
+    {
+        var name = type.Name = Qualify(Text(schema, "namespace") ?? scope, Member(schema, "name").ToString());
+        _named.TryAdd(name, type);
+        if (type.Kind == "enum")
+        {
+            type.Names = [.. Member(schema, "symbols").EnumerateArray().Select(symbol => symbol.ToString())];
+        }
+        else if (type.Kind != "fixed")
+        {
+            var (fields, inner) = (Member(schema, "fields").EnumerateArray().ToList(), name[..Math.Max(name.LastIndexOf('.'), 0)]);
+            type.Names = [.. fields.Select(field => Member(field, "name").ToString())];
+            type.Parts = [.. fields.Select(field => Parse(Member(field, "type"), inner))];
+        }
+
+        return type;
+    }
+}

@@ -1,0 +1,29 @@
+namespace Quorate.Gateway.SchemaRegistry;
+
+/// <summary>A parsed schema with its references. Threads can share it. Its methods throw <see cref="InvalidDataException"/> for data that does not fit.</summary>
+internal interface IRecordSchema
+{
+    /// <summary>Selects the type of a record.</summary>
+    /// <param name="framing">The bytes after the schema id.</param>
+    /// <returns>The name of the type, and a function that converts the data.</returns>
+    (string? Name, Action<ReadOnlyMemory<byte>, BoundedJson> Write) Select(WireReader framing);
+}
+
+/// <summary>Limits the size of a schema: its text, its references, and the qualified names that parsing builds from them.</summary>
+internal sealed class SchemaSize
+{
+    public const int Max = 2 << 20;
+
+    public int Total { get; private set; }
+
+    /// <exception cref="InvalidDataException">The limit is reached.</exception>
+    public void Add(int characters) => Total = characters <= Max - Total
+        ? Total + characters
+        : throw new InvalidDataException($"It exceeds {Max >> 20} MiB with its references.");
+
+    public string Qualify(string scope, string name)
+    {
+        Add(scope.Length);
+        return scope.Length == 0 ? name : $"{scope}.{name}";
+    }
+}

@@ -1,0 +1,173 @@
+using Fields = System.Collections.Generic.Dictionary<int, System.Collections.Generic.List<Quorate.Gateway.SchemaRegistry.ProtoValue>>;
+
+namespace Quorate.Gateway.SchemaRegistry;
+
+/// <summary>Converts Protobuf's binary encoding to JSON, with the schema's field names. A field that the schema lacks is written under its number.</summary>
+internal sealed class ProtoDecoder(Dictionary<string, ProtoType> types, BoundedJson json)
+{
+    private const string Google = "google.protobuf.";
+
+    private Utf8JsonWriter Writer => json.Writer;
+
+    public void WriteMessage(ProtoType type, ReadOnlyMemory<byte> data)
+    {
+        json.Step();
+        var fields = ProtoValue.ReadFields(type, data, json);
+        var name = type.Name.StartsWith(Google, StringComparison.Ordinal) && types[type.Name] == type ? type.Name[Google.Length..] : null;
+        if (TextOf(type, fields) is { } text)
+        {
+            json.Write(text);
+        }
+        else if (name == "Value")
+        {
+            var (number, field) = type.Fields.FirstOrDefault(each => fields.ContainsKey(each.Key), type.Fields.GetAt(0));
+            WriteField(field, fields.GetValueOrDefault(number));
+        }
+        else if (name is "Struct" or "ListValue" or "DoubleValue" or "FloatValue" or "Int64Value" or "UInt64Value" or "Int32Value" or "UInt32Value"
+            or "BoolValue" or "StringValue" or "BytesValue")
+        {
+            WriteField(type.Fields[1], fields.GetValueOrDefault(1));
+        }
+        else
+        {
+            Writer.WriteStartObject();
+            (name == "Any" ? WriteAny : (Action<ProtoType, Fields>)WriteMembers)(type, fields);
+            Writer.WriteEndObject();
+        }
+    }
+
+    private static ProtoValue Last(Fields fields, int number) => fields.GetValueOrDefault(number)?[^1] ?? ProtoValue.Absent;
+
+    /// <returns>The string form of a well-known type; null for other types, and for values outside their range.</returns>
+    private static string? TextOf(ProtoType type, Fields fields) => (type.Name, (long)Last(fields, 1).Bits, (int)Last(fields, 2).Bits) switch
+    {
+        (Google + "Timestamp", var seconds, var nanos) when BoundedJson.TimeOf(seconds, nanos) is { } time => time + "Z",
+        (Google + "Duration", > long.MinValue and var seconds, > -1_000_000_000 and < 1_000_000_000 and var nanos) when Math.Sign(seconds) * nanos >= 0 =>
+            $"{(seconds < 0 || nanos < 0 ? "-" : "")}{Math.Abs(seconds)}{BoundedJson.FractionOf(Math.Abs(nanos))}s",
+        (Google + "FieldMask", _, _) => string.Join(',', (fields.GetValueOrDefault(1) ?? []).Select(path => WireReader.TextOf(path.Bytes))),
+        ("confluent.type.Decimal", _, _) => BoundedJson.DecimalOf(Last(fields, 1).Bytes.Span, (int)Last(fields, 3).Bits),
+        _ => null,
+    };
+
+    private static WireType WireTypeOf(ProtoField field) => field.Type is { } type ? type.Symbols is null ? WireType.Delimited : WireType.Varint
+        : ProtoValue.WireTypeOf(field.TypeName) ?? throw new InvalidDataException($"The type '{field.TypeName}' is not defined.");
+
+    private static ProtoValue Checked(ProtoField field, ProtoValue value) => value.Wire == WireTypeOf(field) || value.Wire == WireType.Absent
+        ? value
+        : throw new InvalidDataException($"The field '{field.Name}' does not have the wire type of '{field.TypeName}'.");
+
+    /// <summary>A repeated number can have many values in one occurrence.</summary>
+    private static IEnumerable<ProtoValue> Unpack(ProtoField field, ProtoValue value)
+    {
+        if (value.Wire != WireType.Delimited || WireTypeOf(field) == WireType.Delimited)
+        {
+            yield return value;
+            yield break;
+        }
+
+        for (var packed = new WireReader(value.Bytes); packed.Left > 0;)
+        {
+            yield return ProtoValue.Read(WireTypeOf(field), packed);
+        }
+    }
+
+    private void WriteAny(ProtoType any, Fields fields)
+    {
+        var (url, data) = (WireReader.TextOf(Last(fields, 1).Bytes), Last(fields, 2).Bytes);
+        var type = types.GetValueOrDefault(url[(url.LastIndexOf('/') + 1)..]);
+        Writer.WriteString("@type", url);
+        if (type is { Symbols: null } && !type.Name.StartsWith(Google, StringComparison.Ordinal))
+        {
+            WriteMembers(type, ProtoValue.ReadFields(type, data, json));
+            return;
+        }
+
+        Writer.WritePropertyName("value");
+        WriteValue(any.Fields[2] with { Type = type is { Symbols: null } ? type : null }, new(WireType.Delimited, 0, data));
+    }
+
+    private void WriteMembers(ProtoType type, Fields fields)
+    {
+        foreach (var (number, field) in type.Fields)
+        {
+            json.Step();
+            if (fields.Remove(number, out var values) || field.IsRepeated
+                || (field.HasDefault && (field.Type?.Symbols is not null || ProtoValue.WireTypeOf(field.TypeName) is not null)))
+            {
+                Writer.WritePropertyName(field.Name);
+                WriteField(field, values);
+            }
+        }
+
+        foreach (var (number, values) in fields)
+        {
+            Writer.WriteStartArray($"{number}");
+            values.ForEach(value => json.Write(value.As(value.Wire == WireType.Delimited ? "bytes" : "uint64")));
+            Writer.WriteEndArray();
+        }
+    }
+
+    private void WriteField(ProtoField field, List<ProtoValue>? values)
+    {
+        if (field is { IsRepeated: true, Type: { IsMapEntry: true } entry } && entry.Fields.TryGetValue(1, out var key) && entry.Fields.ContainsKey(2))
+        {
+            var last = new OrderedDictionary<string, List<ProtoValue>?>();
+            foreach (var pair in (values ?? []).Select(value => ProtoValue.ReadFields(entry, Checked(field, value).Bytes, json)))
+            {
+                var name = Checked(key, Last(pair, 1)).As(key.TypeName);
+                last[name is bool flag ? flag ? "true" : "false" : Convert.ToString(name, CultureInfo.InvariantCulture)!] = pair.GetValueOrDefault(2);
+            }
+
+            Writer.WriteStartObject();
+            foreach (var (name, value) in last)
+            {
+                Writer.WritePropertyName(name);
+                WriteValue(entry.Fields[2], Merge(entry.Fields[2], value));
+            }
+
+            Writer.WriteEndObject();
+        }
+        else if (field.IsRepeated)
+        {
+            Writer.WriteStartArray();
+            foreach (var value in (values ?? []).SelectMany(value => Unpack(field, value)))
+            {
+                WriteValue(field, value);
+            }
+
+            Writer.WriteEndArray();
+        }
+        else
+        {
+            WriteValue(field, Merge(field, values));
+        }
+    }
+
+    /// <summary>The last occurrence of a scalar counts. The occurrences of a message are merged, which equals concatenating them.</summary>
+    private ProtoValue Merge(ProtoField field, List<ProtoValue>? values)
+    {
+        if (values is not { Count: > 1 } || field.Type is not { Symbols: null })
+        {
+            return values?[^1] ?? ProtoValue.Absent;
+        }
+
+        json.Step(values.Sum(value => value.Bytes.Length));
+        return new(WireType.Delimited, 0, values.SelectMany(value => Checked(field, value).Bytes.ToArray()).ToArray());
+    }
+
+    private void WriteValue(ProtoField field, ProtoValue value)
+    {
+        json.Step();
+        value = Checked(field, value);
+        if (field.Type is { Symbols: null } message)
+        {
+            WriteMessage(message, value.Bytes);
+        }
+        else
+        {
+            json.Write(field.Type is not { Symbols: { } symbols } ? value.As(field.TypeName)
+                : field.Type.Name == Google + "NullValue" ? null
+                : symbols.GetValueOrDefault((int)value.Bits) ?? value.As("int32"));
+        }
+    }
+}
