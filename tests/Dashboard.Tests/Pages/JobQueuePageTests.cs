@@ -1,0 +1,233 @@
+using System.Text.Json;
+using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Model;
+using Quorate.Dashboard.Tests.Fakes;
+
+namespace Quorate.Dashboard.Tests.Pages;
+
+public class JobQueuePageTests : ConsoleContext
+{
+    private const string Queue = "bull:mail";
+    private const string Failed = "/queues/jobs?system=shop&queue=bull%3Amail&view=failed";
+    private const string Markup = "<img src=x onerror=alert(1)> {0}";
+
+    private static readonly DateTimeOffset Now = SettableClock.Start;
+    private static readonly string[] OnJobs = [SystemActions.RetryJobs, SystemActions.DeleteJobs];
+    private static readonly string[] Supported = [.. OnJobs, SystemActions.RunJobs, SystemActions.PauseQueue, SystemActions.ResumeQueue];
+
+    private static readonly JobQueueView BullMq = new(JobLibraries.BullMq, "mail", Ready: 1200, Delayed: 7, Active: 0, Failed: 3, IsPaused: false, Workers: 2)
+    {
+        States = [JobStates.Ready, JobStates.Delayed, JobStates.Failed],
+        Actions = Supported,
+    };
+
+    private static readonly JobQueueView Celery = new(JobLibraries.Celery, "mail", Ready: 4, Delayed: 0, null, null, null, null) { States = [JobStates.Ready] };
+
+    private JobQueueView? _jobs = BullMq;
+
+    public JobQueuePageTests()
+    {
+        Gateway.Rows<SystemQueue>(() => _jobs is { } jobs ? [RowOf(jobs)] : []);
+        Gateway.Answer("GET", Routes.OfSystem("shop", "job-operations"), new Page<JobOperation>([], null));
+        AnswerJobs("state=ready", null);
+        AnswerJobs("state=failed", null, Job("1"), Job("2"), Job("3"));
+        AnswerErrors(isComplete: true);
+    }
+
+    [Fact]
+    public void QueuesTable_ShowsTheFiguresOfAJobQueue_AndLinksToItsPage()
+    {
+        Attach(Supported);
+        var page = Open<QueuesPage>("/queues");
+
+        Eventually(page, () => Assert.Equal(["0", "7", "3", "2", "no"], Cells(page)[^5..]));
+        Assert.Contains("1,200", Cells(page));
+        Assert.Equal("/queues/jobs?system=shop&queue=bull%3Amail", Line(Find(page, "system-queues-row")).QuerySelector("a")!.GetAttribute("href"));
+    }
+
+    [Fact]
+    public void QueuesTable_ValueThatIsNotRecorded_IsNotAvailable_AndNotZero()
+    {
+        _jobs = Celery;
+        Attach(Supported);
+        var page = Open<QueuesPage>("/queues");
+
+        Eventually(page, () => Assert.Equal(["n/a", "n/a", "0", "n/a", "n/a", "n/a"], Cells(page)[^6..]));
+    }
+
+    [Fact]
+    public void Page_ValueThatIsNotRecorded_IsNotAvailable_AndRaisesNoNotice()
+    {
+        _jobs = Celery;
+        var page = Show(Failed);
+
+        string[] figures = ["ready", "delayed", "active", "failed", "oldest", "workers", "paused"];
+        Assert.Equal(["4", "0", "n/a", "n/a", "n/a", "n/a", "n/a"], figures.Select(figure => Find(page, $"jobs-{figure}").TextContent.Trim()));
+        Assert.Empty(All(page, "jobs-no-worker"));
+        Assert.Equal("This action is not available for Celery queues.", Find(page, "act-pause-queue").GetAttribute("title"));
+    }
+
+    [Fact]
+    public void RetryAll_OfOneError_SendsThePreviewedGroup_AndShowsTheProgress()
+    {
+        var running = new JobOperation("op", SystemActions.RetryJobs, Queue, JobOperation.Running, Total: 3, Scanned: 1, Changed: 1, Skipped: 0, Now, null);
+        AnswerAction(SystemActions.RetryJobs);
+        var page = Show(Failed);
+        Eventually(page, () => Assert.False(Find(page, "error-retry-jobs").HasAttribute("disabled")));
+
+        var sent = Confirm(page, "error-retry-jobs", SystemActions.RetryJobs);
+
+        Assert.Equal(("smtp", JobStates.Failed, "preview-1", null, null), (sent.ErrorGroup, sent.State, sent.Preview, sent.All, sent.Jobs));
+        AnswerOperation(running);
+        Eventually(page, () => Assert.Contains("1 of 3 examined", Find(page, "jobs-operation").TextContent));
+        AnswerOperation(running with { State = JobOperation.Done, EndedAt = Now, Skipped = 1, SkipReasons = new Dictionary<string, long> { ["locked"] = 1 } });
+        Eventually(page, () => Assert.Contains("1 job was skipped: locked", Find(page, "jobs-operation").TextContent));
+    }
+
+    [Fact]
+    public void DeleteMatching_DuringASearch_IsRestrictedToTheSearchAndTheError()
+    {
+        AnswerJobs("state=failed&text=anvil&errorGroup=smtp", null, Job("2"));
+        AnswerAction(SystemActions.DeleteJobs);
+        var page = Show($"{Failed}&text=anvil&error=smtp");
+        Eventually(page, () => Assert.False(Find(page, "jobs-delete-jobs").HasAttribute("disabled")));
+
+        var sent = Confirm(page, "jobs-delete-jobs", SystemActions.DeleteJobs);
+
+        Assert.Equal(("anvil", "smtp", null), (sent.Text, sent.ErrorGroup, sent.All));
+    }
+
+    [Fact]
+    public void Search_FollowsPagesWithoutAMatch()
+    {
+        AnswerJobs("state=failed&text=anvil", "next");
+        Gateway.Answer(
+            "GET", $"{Routes.OfSystem("shop", "jobs", Queue)}?state=failed&text=anvil&limit=50&cursor=next", new JobPage([Job("9")], null, 1, OnJobs));
+
+        var page = Show($"{Failed}&text=anvil");
+
+        Assert.Equal("9", Find(page, "job-row").GetAttribute("data-key"));
+    }
+
+    [Fact]
+    public void Errors_WhileTheGatewayCounts_AreLowerBounds_UntilTheCountIsComplete()
+    {
+        AnswerErrors(isComplete: false);
+        var page = Show(Failed);
+        Assert.Equal("≥ 2", Find(page, "job-error-count").TextContent);
+
+        AnswerErrors(isComplete: true);
+
+        Eventually(page, () => Assert.Equal("2", Find(page, "job-error-count").TextContent));
+    }
+
+    [Fact]
+    public void Panel_ShowsArgumentsAttemptsErrorAndStackTrace_AsText()
+    {
+        var pickled = Job("1") with { Arguments = JsonSerializer.SerializeToElement("gASVAw=="), Encoding = "base64", StackTrace = $"at {Markup}" };
+        Gateway.Answer("GET", $"{Routes.OfSystem("shop", "jobs", Queue, "1")}?state=failed", pickled);
+
+        var page = Show($"{Failed}&job=1");
+
+        string[] parts = ["job-arguments", "job-attempts", "job-error-text", "job-stack-trace"];
+        Assert.Equal(["gASVAw==", "3", Markup, $"at {Markup}"], parts.Select(part => Find(page, part).TextContent.Trim()));
+        Assert.Empty(Query(page, "img"));
+    }
+
+    [Fact]
+    public void ReadOnlyQueue_StatesTheReason_AndDisablesEveryAction()
+    {
+        _jobs = BullMq with { Actions = [], ReadOnlyReason = "BullMQ 9 is not supported." };
+        var page = Show(Failed);
+
+        Assert.Contains("BullMQ 9 is not supported.", Find(page, "jobs-read-only").TextContent);
+        Assert.All(["act-pause-queue", "error-retry-jobs", "jobs-delete-jobs"], button => Assert.True(Find(page, button).HasAttribute("disabled")));
+    }
+
+    [Fact]
+    public void SystemThatAllowsNoAction_NamesTheOption()
+    {
+        Attach([]);
+        var page = Open<JobQueuePage>(Failed);
+
+        Assert.Contains("allow=retry-jobs,delete-jobs,", Find(page, "jobs-not-allowed").TextContent);
+        Assert.True(Find(page, "error-retry-jobs").HasAttribute("disabled"));
+    }
+
+    [Fact]
+    public void Page_FollowsTheQueue_WhenItIsPausedAndWhenItIsGone()
+    {
+        _jobs = BullMq with { Workers = 0 };
+        var page = Show(Failed);
+        Find(page, "jobs-no-worker");
+
+        _jobs = _jobs with { IsPaused = true };
+        Find(page, "act-resume-queue");
+        Assert.Empty(All(page, "jobs-no-worker"));
+
+        _jobs = null;
+        Eventually(page, () => Assert.Empty(All(page, "jobs-figures")));
+    }
+
+    [Theory]
+    [InlineData(ProblemKinds.JobsFailed, "failed")]
+    [InlineData(ProblemKinds.JobsUnattended, "ready")]
+    public void Problem_LinksToTheJobsThatItConcerns(string kind, string state) => Assert.Equal(
+        $"/queues/jobs?system=shop&queue=rq%3Aa%2Fb%26c&view={state}",
+        ProblemPlaces.AddressOf(new HealthProblem(kind, "warning", "shop/rq:a/b&c", Now, 1, null, "", "")));
+
+    private static SystemQueue RowOf(JobQueueView jobs) => new(Queue, jobs.Library, SystemStates.Ok, jobs.Ready, null) { System = "shop", Jobs = jobs };
+
+    private static JobView Job(string id) => new(id, JobStates.Failed, "send", JsonSerializer.SerializeToElement(new { to = Markup }), "json", 40)
+    {
+        Attempts = 3,
+        Error = Markup,
+        Actions = OnJobs,
+    };
+
+    private static string[] Cells(IRenderedComponent<QueuesPage> page) =>
+        [.. Line(Find(page, "system-queues-row")).QuerySelectorAll("td").Select(cell => cell.TextContent.Trim())];
+
+    private void Attach(string[] allowed)
+    {
+        var none = new Dictionary<string, int>();
+        var systems = new Page<SystemView>([new("shop", "redis", "redis://shop", SystemFreshness.Live, Now, [], allowed, true, none, none, 0)], null);
+        Gateway.Answer("GET", Routes.Systems, systems);
+        Feed.Snapshot(Topics.Systems, systems);
+    }
+
+    private IRenderedComponent<JobQueuePage> Show(string address)
+    {
+        Attach(Supported);
+        var page = Open<JobQueuePage>(address);
+        Find(page, "jobs-figures");
+        return page;
+    }
+
+    private void AnswerJobs(string query, string? cursor, params JobView[] jobs) =>
+        Gateway.Answer("GET", $"{Routes.OfSystem("shop", "jobs", Queue)}?{query}&limit=50", new JobPage(jobs, cursor, jobs.Length, OnJobs));
+
+    private void AnswerErrors(bool isComplete) => Gateway.Answer(
+        "GET",
+        $"{Routes.OfSystem("shop", "job-failures", Queue)}?state=failed",
+        new JobFailures([new("smtp", Markup, 2, Now, Now, "1"), new("other", "", 1, null, null, "3")], 0, 3, 3, isComplete));
+
+    private void AnswerOperation(JobOperation operation) =>
+        Gateway.Answer("GET", Routes.OfSystem("shop", "job-operations"), new Page<JobOperation>([operation], null));
+
+    private void AnswerAction(string action) => Array.ForEach(["previews", "actions"], step =>
+        Gateway.Answer("POST", Routes.OfSystem("shop", step, action, Queue), new SystemPreview("preview-1", [new("2 jobs", "failed", "ready")])));
+
+    /// <returns>The request that executed the action.</returns>
+    private SystemActionRequest Confirm(IRenderedComponent<JobQueuePage> page, string button, string action)
+    {
+        Press(page, button);
+        Find(page, "act-preview");
+        Type(page, "confirm-reason", "the mail server is back");
+        Eventually(page, () => Assert.False(Find(page, "confirm-submit").HasAttribute("disabled")));
+        Submit(page, "confirm-dialog");
+        Eventually(page, () => Assert.Empty(All(page, "confirm-dialog")));
+        var request = Gateway.Requests.Single(request => request.Asked == $"POST {Routes.OfSystem("shop", "actions", action, Queue)}");
+        return JsonSerializer.Deserialize<SystemActionRequest>(request.Body!, ContractJson.Options)!;
+    }
+}
