@@ -14,7 +14,7 @@ internal static class JobWords
     public static bool HasErrors(string state) => state is JobStates.Failed or JobStates.Retrying;
 
     /// <returns>Null if it is not available.</returns>
-    public static string? Paused(JobQueueView? jobs, Text text) => jobs?.IsPaused is { } isPaused ? text[isPaused ? "Jobs.Yes" : "Jobs.No"] : null;
+    public static string? Paused(bool? isPaused, Text text) => isPaused is { } known ? text[known ? "Jobs.Yes" : "Jobs.No"] : null;
 
     /// <summary>The arguments as text. Other encodings than JSON are shown as the gateway sent them, and are never decoded.</summary>
     public static string Arguments(JobView job, bool isIndented) => job is { Encoding: not "json", Arguments.ValueKind: JsonValueKind.String }

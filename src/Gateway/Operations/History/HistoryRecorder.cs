@@ -5,13 +5,15 @@ using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Records;
 using Quorate.Gateway.Settings;
+using Quorate.Gateway.Systems;
 using Quorate.Gateway.Timeline;
 
 namespace Quorate.Gateway.History;
 
 /// <summary>Hands to the archive, once a second, what a region measured and what happened there. What is heard again after a restart has the same natural keys.</summary>
 internal sealed class HistoryRecorder(
-    Region region, ArchiveIntake archive, SeriesSampler sampler, TimelineStore timeline, ITopologySource topology, IConfiguration configuration, GatewayId gateway, TimeProvider time) : BackgroundService
+    Region region, ArchiveIntake archive, SeriesSampler sampler, TimelineStore timeline, ITopologySource topology, SystemSet systems,
+    IConfiguration configuration, GatewayId gateway, TimeProvider time) : BackgroundService
 {
     /// <summary>Intervals of the archive from one picture to the next: a minute by default, and never more.</summary>
     private const int IntervalsPerPicture = 12;
@@ -55,7 +57,7 @@ internal sealed class HistoryRecorder(
             RecordState(now);
             if ((now - _pictureAt).Duration().TotalSeconds >= Math.Min(60, archive.Options.Interval.TotalSeconds * IntervalsPerPicture))
             {
-                archive.Add(_pictures.Take(region.Cluster, topology.Current, _pictureAt = now));
+                archive.Add(_pictures.Take(region.Cluster, systems.Others, topology.Current, _pictureAt = now));
                 RecordSettings(now);
             }
         }

@@ -3,6 +3,7 @@ using Quorate.Core.StateMachine.Regions;
 using Quorate.Gateway.Archive;
 using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Records;
+using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway.History;
 
@@ -51,7 +52,10 @@ internal sealed class Pictures(string region, string gateway)
                 Locks: [.. All<PastLock>("lock/").Where(each => rights.Reads(AccessAreas.Locks, each.Name))],
                 Queues: [.. All<PastQueue>("queue/").Where(each => rights.Reads(AccessAreas.Queues, each.Name))],
                 Conflicts: [.. All<PastConflict>("conflict/").Where(each => rights.AllowsDocument(AccessLevels.Read, each.Collection, each.Key))],
-                Truncated: last.Truncated);
+                Truncated: last.Truncated)
+            {
+                JobQueues = [.. All<PastJobQueue>("jobs/").Where(each => rights.Reads(AccessAreas.Systems, each.System))],
+            };
 
             IEnumerable<T> All<T>(string prefix) =>
                 things.Where(pair => pair.Value is not null && pair.Key.StartsWith(prefix, StringComparison.Ordinal)).Select(pair => pair.Value!.Value.Deserialize<T>(ContractJson.Options)!);
@@ -60,17 +64,19 @@ internal sealed class Pictures(string region, string gateway)
         return null;
     }
 
-    public RecordRow Take(ClusterClient cluster, Topology topology, DateTimeOffset now)
+    public RecordRow Take(ClusterClient cluster, IEnumerable<SystemPicture> systems, Topology topology, DateTimeOffset now)
     {
         var locks = cluster.Peek(state => state.Locks.Range("").Take(MaxItems).ToList());
         var conflicts = cluster.Peek(state => state.Regions.Conflicts.All().Where(conflict => conflict.Status == ConflictStatus.Open).Take(MaxItems).ToList());
         var queues = cluster.Peek(state => state.Queues.Range("").Take(MaxItems)
             .Select(queue => new PastQueue(queue.Name, queue.Ready, queue.CountOf(MessageState.InFlight), queue.CountOf(MessageState.Delayed), queue.Dead)).ToList());
+        var jobs = systems.SelectMany(JobQueuesOf).Take(MaxItems).ToList();
         IEnumerable<(string Name, object Thing)> all =
         [
             (Cluster, topology),
             .. locks.Select(each => ($"lock/{each.Name}", new PastLock(each.Name, [.. each.Holds.Select(hold => hold.Owner)], [.. each.Waits.Select(wait => wait.Owner)], each.NewestToken))),
             .. queues.Select(each => ($"queue/{each.Name}", each)),
+            .. jobs.Select(each => ($"jobs/{each.System}/{each.Name}", each)),
             .. conflicts.Select(each => ($"conflict/{each.Id}", new PastConflict(each.Id, each.Collection, each.Key, [.. each.Versions.Versions.Select(version => version.Region)]))),
         ];
         var things = all.ToDictionary(each => each.Name, each => JsonSerializer.Serialize(each.Thing, ContractJson.Options));
@@ -81,10 +87,17 @@ internal sealed class Pictures(string region, string gateway)
 
         var changed = things.Keys.Union(_before.Keys).Where(name => things.GetValueOrDefault(name) != _before.GetValueOrDefault(name))
             .ToDictionary(name => name, name => things.TryGetValue(name, out var json) ? JsonElement.Parse(json) : (JsonElement?)null);
-        var row = RecordRow.Of(RecordKinds.Picture, region, now, gateway, new Frame(_begunAt.ToUnixTimeMilliseconds(), _place, changed, new[] { locks.Count, queues.Count, conflicts.Count }.Contains(MaxItems)));
+        var isTruncated = new[] { locks.Count, queues.Count, jobs.Count, conflicts.Count }.Contains(MaxItems);
+        var row = RecordRow.Of(RecordKinds.Picture, region, now, gateway, new Frame(_begunAt.ToUnixTimeMilliseconds(), _place, changed, isTruncated));
         (_before, _chainBytes) = (things, _place++ == 0 ? 0 : _chainBytes + row.Body.Length);
         return row;
     }
+
+    /// <summary>The values of an earlier poll are not recorded as current.</summary>
+    private static IEnumerable<PastJobQueue> JobQueuesOf(SystemPicture system) =>
+        from row in system.Rows[SystemFacets.Queues].Cast<SystemQueue>().Where(row => row.Jobs is not null).DistinctBy(row => row.Name)
+        let jobs = SystemMeter.Responds(system.View) && row.State != SystemStates.Unknown ? row.Jobs : null
+        select new PastJobQueue(row.System, row.Name, jobs?.Ready, jobs?.Active, jobs?.Delayed, jobs?.Failed, jobs?.IsPaused, jobs?.Workers);
 
     /// <param name="BegunAt">When the whole picture was taken that this one follows.</param>
     /// <param name="Place">0 for that picture itself.</param>

@@ -74,12 +74,20 @@ public sealed record AnnotateRequest(string Text, DateTimeOffset? At = null);
 /// <summary>A point-in-time view of the cluster, limited to what the caller may read.</summary>
 /// <param name="At">When the history snapshot was taken: at most 2 minutes before the requested time.</param>
 /// <param name="Truncated">Whether there were more than 20,000 locks, queues or conflicts. If so, only the first by name are included.</param>
-public sealed record PastView(DateTimeOffset At, Topology Topology, IReadOnlyList<PastLock> Locks, IReadOnlyList<PastQueue> Queues, IReadOnlyList<PastConflict> Conflicts, bool Truncated);
+public sealed record PastView(DateTimeOffset At, Topology Topology, IReadOnlyList<PastLock> Locks, IReadOnlyList<PastQueue> Queues, IReadOnlyList<PastConflict> Conflicts, bool Truncated)
+{
+    /// <summary>The job queues of attached systems. At most 20,000 are included.</summary>
+    public IReadOnlyList<PastJobQueue> JobQueues { get; init; } = [];
+}
 
 /// <param name="Waiters">The waiters in queue order.</param>
 public sealed record PastLock(string Name, IReadOnlyList<string> Holders, IReadOnlyList<string> Waiters, long FencingToken);
 
 public sealed record PastQueue(string Name, long Ready, long InFlight, long Delayed, long Dead);
+
+/// <summary>A job queue in a point-in-time view. A null value is not available: the library does not record it, or the system could not be read.</summary>
+/// <param name="Name">The name of the queue's row.</param>
+public sealed record PastJobQueue(string System, string Name, long? Ready, long? Active, long? Delayed, long? Failed, bool? IsPaused, int? Workers);
 
 /// <summary>A conflict that was open.</summary>
 public sealed record PastConflict(string Id, string Collection, string Key, IReadOnlyList<string> Regions);

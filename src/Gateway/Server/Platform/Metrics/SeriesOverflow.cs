@@ -34,8 +34,13 @@ internal sealed class SeriesOverflow : IDisposable
         meter.CreateObservableCounter(Name, Collect, description: "Measurements that exceeded the limit on series per metric.");
     }
 
-    /// <summary>A queue has four series of messages, one for each state.</summary>
-    public static int LimitOf(Instrument instrument) => instrument.Name == "quorate_queue_messages" ? 4 * MaxSeries : MaxSeries;
+    /// <summary>A queue has one series for each state of its messages or jobs.</summary>
+    public static int LimitOf(Instrument instrument) => instrument.Name switch
+    {
+        "quorate_queue_messages" => 4 * MaxSeries,
+        MetricCatalog.Jobs => MetricCatalog.StatesOfJobs.Length * MaxSeries,
+        _ => MaxSeries,
+    };
 
     public void Dispose() => _listener.Dispose();
 
