@@ -218,6 +218,30 @@ groups:
           condition: "reader.lag_seconds > 300"
           description: "Start more consumers, or find out why they are slow."
           runbook: "docs/operations/runbook.md#reader_behind"
+      - alert: quorate_jobs_unattended
+        expr: max without (instance, pod) (quorate_problems{kind="jobs_unattended"} > 0)
+        annotations:
+          condition: "job_queue.ready_without_workers > 0"
+          description: "Start a worker for the queue."
+          runbook: "docs/operations/runbook.md#jobs_unattended"
+      - alert: quorate_jobs_growing
+        expr: max without (instance, pod) (quorate_problems{kind="jobs_growing"} > 0)
+        annotations:
+          condition: "job_queue.ready_while_growing > 0"
+          description: "Resume the queue if it is paused. Otherwise start more workers, or throttle the producers."
+          runbook: "docs/operations/runbook.md#jobs_growing"
+      - alert: quorate_jobs_behind
+        expr: max without (instance, pod) (quorate_problems{kind="jobs_behind"} > 0)
+        annotations:
+          condition: "job_queue.wait_seconds > 300"
+          description: "Check that workers are running. Start more of them, or find out why they are slow."
+          runbook: "docs/operations/runbook.md#jobs_behind"
+      - alert: quorate_jobs_failed
+        expr: max without (instance, pod) (quorate_problems{kind="jobs_failed"} > 0)
+        annotations:
+          condition: "job_queue.failed > 0"
+          description: "Inspect the errors, fix their cause, and retry or delete the jobs."
+          runbook: "docs/operations/runbook.md#jobs_failed"
       - alert: quorate_log_untrimmed
         expr: max without (instance, pod) (quorate_problems{kind="log_untrimmed"} > 0)
         annotations:

@@ -14,6 +14,7 @@ public sealed class ObservedGateway : IAsyncLifetime
     private readonly OpenIdProvider _provider = new(FreePort.Next());
     private readonly MockKafka _kafka = new("orders");
     private readonly TcpListener _silentRedis = new(IPAddress.Loopback, 0);
+    private RedisServer? _redis;
     private CompatibilityGateway _gateway = null!;
     private CompatibilityGateway _byzantine = null!;
 
@@ -36,6 +37,12 @@ public sealed class ObservedGateway : IAsyncLifetime
             reader.Commit([new("orders", 0, 0)]);
         }
 
+        if (RedisServer.IsInstalled)
+        {
+            _redis = await RedisServer.StartAsync();
+            await _redis.SayAsync("HSET bull:mail:meta version bullmq:5.0.0");
+        }
+
         _gateway = await CompatibilityGateway.StartAsync(
             DataDirectory,
             TimeProvider.System,
@@ -45,6 +52,7 @@ public sealed class ObservedGateway : IAsyncLifetime
             "--Archive:Enabled=false",
             $"--ConnectionStrings:Redis={_silentRedis.LocalEndpoint}",
             $"--Systems:kafka=kafka://{_kafka.Hosts}?groups=billing",
+            $"--Systems:redis=redis://{_redis?.Address ?? $"{_silentRedis.LocalEndpoint}"}",
             $"--Auth:Oidc:Authority={_provider.Address}",
             $"--Auth:Oidc:ClientId={OpenIdProvider.Client}",
             $"--Auth:Jwt:Authority={_provider.Address}",
@@ -80,6 +88,7 @@ public sealed class ObservedGateway : IAsyncLifetime
         await _byzantine.DisposeAsync();
         await _gateway.DisposeAsync();
         await _provider.DisposeAsync();
+        await (_redis?.DisposeAsync() ?? default);
         _kafka.Dispose();
         _silentRedis.Dispose();
         _directory.Delete(recursive: true);

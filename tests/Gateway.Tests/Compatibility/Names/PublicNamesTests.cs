@@ -30,10 +30,10 @@ public sealed class PublicNamesTests(ObservedGateway gateway) : IClassFixture<Ob
     [Fact]
     public void ExitCodes() => NameList.AssertMatches("exit", ProgramNames.ExitCodes());
 
-    [Fact]
+    [RedisFact]
     public async Task MetricsAndLabels() => NameList.AssertMatches("metric", await MetricNames.ReadAsync(gateway));
 
-    [Fact]
+    [RedisFact]
     public Task GeneratedMetricsReference_IsCurrent() => Reference.MetricsReference.AssertCurrentAsync(gateway);
 
     [Fact]

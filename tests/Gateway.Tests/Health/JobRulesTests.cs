@@ -1,0 +1,100 @@
+using Quorate.Gateway.Health;
+using Quorate.Gateway.Systems;
+
+namespace Quorate.Gateway.Tests.Health;
+
+/// <summary>The built-in alerts of job queues, over a series of polls that are 30 seconds apart.</summary>
+public sealed class JobRulesTests
+{
+    private static readonly DateTimeOffset Start = new(2026, 1, 2, 3, 4, 5, TimeSpan.Zero);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(30);
+    private static readonly JobQueueView Idle = new(JobLibraries.BullMq, "mail", Ready: 0, Delayed: 0, Active: 0, Failed: 0, IsPaused: false, Workers: 1);
+    private static readonly JobQueueView Celery = new(JobLibraries.Celery, "mail", Ready: 0, Delayed: 0, null, null, null, null);
+
+    private static readonly HealthFacts Facts = new(
+        Start,
+        new Topology(Start, new EnvironmentBadge("test", "gray"), "n1", 1, Start, true, 1, 1, 0, [], [], [], [], false),
+        [], [], [], [], [], [], [],
+        new RedisCacheStats(RedisStates.Off, null, Start, null, null, 0, 0, 0, 0))
+    {
+        Rules = [.. HealthRules.All.Where(rule => ProblemKinds.IsOfJobs(rule.Kind))],
+    };
+
+    private readonly JobTrends _trends = new();
+    private readonly HealthJudge _judge = new();
+    private DateTimeOffset _now = Start;
+
+    [Fact]
+    public void FailedJobs_FireImmediately_AndResolveWhenNoneIsLeft()
+    {
+        var problem = Assert.Single(Poll(1, _ => Idle with { Failed = 1200 }));
+
+        Assert.Equal((ProblemKinds.JobsFailed, "shop/bull:a/b", 1200, SystemFacets.Queues), (problem.Kind, problem.Subject, problem.Value, problem.Facet));
+        Assert.Equal("""quorate_system_jobs{source="bull:a/b",state="failed",system="shop"}""", RuleBook.SeriesOf(problem));
+        Assert.Empty(Poll(1, _ => Idle));
+    }
+
+    [Fact]
+    public void ReadyJobsWithoutAWorker_FireAfterAMinute_AsOneProblem()
+    {
+        Assert.Empty(Poll(2, _ => Idle with { Ready = 5, Workers = 0 }));
+
+        Assert.Equal("Job queue 'bull:a/b' in shop has 5 ready jobs but no worker.", Assert.Single(Poll(1, _ => Idle with { Ready = 5, Workers = 0 })).Message);
+        Assert.Equal(ProblemKinds.JobsUnattended, Assert.Single(Poll(60, poll => Idle with { Ready = 5 + poll, Workers = 0 })).Kind);
+    }
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(5, true)]
+    public void QueueWithoutAWorker_IsNoProblem_WhileItIsEmptyOrPaused(int ready, bool isPaused) =>
+        Assert.Empty(Poll(60, _ => Idle with { Ready = ready, IsPaused = isPaused, Workers = 0 }));
+
+    [Fact]
+    public void ValuesThatAreNotAvailable_RaiseNoProblem() => Assert.Empty(Poll(60, poll => Celery with { Ready = 1000 - poll }));
+
+    [Fact]
+    public void QueueWithoutRecordedWorkers_IsBehind_WhenItsJobsDoNotDecrease()
+    {
+        var problem = Assert.Single(Poll(20, _ => Celery with { Ready = 5 }));
+
+        Assert.Equal(ProblemKinds.JobsBehind, problem.Kind);
+        Assert.EndsWith("Their number has not decreased for 9 minutes. The number of workers is not available.", problem.Message);
+        Assert.Empty(Poll(1, _ => Celery with { Ready = 4 }));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Growth_FiresAfterTenMinutes_AndResolvesWhenTheQueueShrinks(bool isPaused)
+    {
+        var queue = Idle with { IsPaused = isPaused };
+
+        Assert.Empty(Poll(20, poll => queue with { Ready = 100 + poll }, oldest: TimeSpan.FromSeconds(5)));
+        Assert.Equal(ProblemKinds.JobsGrowing, Assert.Single(Poll(5, poll => queue with { Ready = 200 + poll }, oldest: TimeSpan.FromSeconds(5))).Kind);
+        Assert.Empty(Poll(1, _ => queue with { Ready = 50 }, oldest: TimeSpan.FromSeconds(5)));
+    }
+
+    [Fact]
+    public void Outage_KeepsTheKnownProblems_AndRaisesNoNewOnes()
+    {
+        Poll(1, _ => Celery with { Ready = 5, Failed = 1 });
+
+        Assert.Equal(ProblemKinds.JobsFailed, Assert.Single(Poll(60, _ => Celery with { Ready = 5 }, state: SystemStates.Unknown)).Kind);
+    }
+
+    /// <returns>The problems after the last poll.</returns>
+    private IReadOnlyList<HealthProblem> Poll(int times, Func<int, JobQueueView> read, TimeSpan? oldest = null, string state = SystemStates.Ok)
+    {
+        IReadOnlyList<HealthProblem> problems = [];
+        for (var poll = 0; poll < times; poll++, _now += PollInterval)
+        {
+            var (jobs, none) = (read(poll), new Dictionary<string, int>());
+            SystemRow[] rows = [new SystemQueue("bull:a/b", jobs.Library, state, jobs.Ready, _now - oldest) { System = "shop", Jobs = jobs }];
+            var view = new SystemView("shop", "redis", "redis://shop", SystemFreshness.Live, _now, [], [], true, none, none, 0);
+            var queues = _trends.Observe([new SystemPicture(view, rows.ToLookup(_ => SystemFacets.Queues))]);
+            problems = _judge.Judge(Facts with { Now = _now, JobQueues = queues }).Items;
+        }
+
+        return problems;
+    }
+}
