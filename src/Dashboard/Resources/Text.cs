@@ -60,13 +60,14 @@ public sealed class Text
         $"{string.Format(CultureInfo.InvariantCulture, _words.GetValueOrDefault($"Refusal.{code}") ?? "{0}", Format.Name(detail))} ({code})";
 
     /// <summary>The cause of a problem. In English the gateway says it, also of kinds that this console does not know.</summary>
-    public string Of(HealthProblem problem) => _words.GetValueOrDefault($"Problem.{problem.Kind}") is { } words
+    public string Of(HealthProblem problem) =>
+        (_words.GetValueOrDefault($"SystemCause.{problem.Cause}") ?? _words.GetValueOrDefault($"Problem.{problem.Kind}")) is { } words
         ? string.Format(CultureInfo.InvariantCulture, words, Format.Name(problem.Subject ?? ""), Format.Number((long?)problem.Value), problem.Detail)
         : Format.Name(problem.Message);
 
     /// <summary>What to do about a problem, as <see cref="Of"/> says the cause.</summary>
-    public string AdviceOn(HealthProblem problem) =>
-        string.Format(CultureInfo.InvariantCulture, _words.GetValueOrDefault($"Advice.{problem.Kind}") ?? "{0}", problem.Advice);
+    public string AdviceOn(HealthProblem problem) => _words.GetValueOrDefault($"SystemAdvice.{problem.Cause}")
+        ?? string.Format(CultureInfo.InvariantCulture, _words.GetValueOrDefault($"Advice.{problem.Kind}") ?? "{0}", problem.Advice);
 
     /// <summary>A translated summary of an event whose message has no translation; null in English.</summary>
     public string? What(EventView item) => Translate(item) is null && _words.GetValueOrDefault($"Event.{item.Topic}") is { } words

@@ -21,6 +21,16 @@ public partial class TextTests
         Chinese.Keys.Where(key => key.Split('.')[0] is "Problem" or "Advice").Order());
 
     [Fact]
+    public void Problems_OfEachCause_HaveChineseWords() => Assert.All(typeof(SystemCauses).GetFields(), field =>
+    {
+        var (text, cause) = (new Text { Language = Text.Chinese }, (string)field.GetRawConstantValue()!);
+        var problem = new HealthProblem(ProblemKinds.SystemDegraded, "", "cache", default, 1, "a", "English", "Advice") { Cause = cause };
+
+        Assert.NotEqual(text.Of(problem with { Cause = null }), text.Of(problem));
+        Assert.Equal((Chinese[$"SystemAdvice.{cause}"], "Advice"), (text.AdviceOn(problem), new Text().AdviceOn(problem)));
+    });
+
+    [Fact]
     public void Refusals_OfEachCode_HaveChineseWords() => Assert.Equal(
         typeof(ErrorCodes).GetFields().Select(code => $"Refusal.{code.GetRawConstantValue()}").Order(), Chinese.Keys.Where(key => key.Split('.')[0] is "Refusal").Order());
 
@@ -77,7 +87,7 @@ public partial class TextTests
 
     /// <summary>In English.</summary>
     private static bool IsSaidByTheGateway(string key) =>
-        key.Split('.')[0] is "Operation" or "Metric" or "KeyFile" or "Problem" or "Advice" or "Event" or "Message" or "Refusal";
+        key.Split('.')[0] is "Operation" or "Metric" or "KeyFile" or "Problem" or "Advice" or "Event" or "Message" or "Refusal" or "SystemCause" or "SystemAdvice";
 
     /// <summary>Read through <see cref="Text.Word"/>.</summary>
     private static bool IsContractValue(string key) => key.Split('.')[0] is "Role" or "Health" or "Link" or "Mode" or "Cause" or "Member";

@@ -8,6 +8,8 @@ internal sealed class AttachedSystem(params object[] parts) : IDisposable
     public T? Find<T>()
         where T : class => parts.OfType<T>().FirstOrDefault();
 
+    public List<T> FindAll<T>() => [.. parts.OfType<T>()];
+
     /// <summary>Returns a capability that the system is known to have.</summary>
     public T Get<T>() => parts.OfType<T>().First();
 

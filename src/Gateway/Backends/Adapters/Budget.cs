@@ -14,6 +14,9 @@ internal sealed partial class Budget(CancellationToken stop) : IDisposable
 {
     public const string TimedOut = "The request timed out.";
 
+    /// <summary>The beginning of the reason for a network failure.</summary>
+    public const string Unreachable = "The server cannot be reached.";
+
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
     /// <summary>How long a cancelled request may take to report its own result. It is then abandoned.</summary>
@@ -69,6 +72,11 @@ internal sealed partial class Budget(CancellationToken stop) : IDisposable
             var why = error switch
             {
                 TimeoutException or OperationCanceledException => TimedOut,
+
+                // The messages of the Redis client are advice about its own options.
+                RedisConnectionException { FailureType: ConnectionFailureType.AuthenticationFailure } => "Authentication failed.",
+                RedisConnectionException { FailureType: ConnectionFailureType.Loading } => "LOADING The server is loading its data set.",
+                RedisConnectionException => $"{Unreachable} The connection failed.",
                 KafkaException kafka => KafkaConnection.CauseOf(kafka).Reason,
                 RpcException { Status: var status } => status.DebugException?.GetBaseException().Message ?? status.Detail,
                 _ => error.Message,

@@ -1,4 +1,5 @@
 using Etcdserverpb;
+using Google.Protobuf;
 using Mvccpb;
 using Quorate.Engines.Connections;
 using Quorate.Gateway.Adapters;
@@ -12,6 +13,7 @@ internal sealed class EtcdMonitor(ConnectionString address, EtcdConnection conne
     private const int LeasesPerReading = 200;
 
     private readonly Dictionary<string, List<KeyValue>> _keys = [];
+    private readonly PatroniClusters _patroni = new(address, connection, budget);
     private Dictionary<string, DateTimeOffset?> _ends = [];
     private string _lastLease = "";
 
@@ -29,7 +31,11 @@ internal sealed class EtcdMonitor(ConnectionString address, EtcdConnection conne
             var own = alarms.FindAll(alarm => alarm.Contains($"memberID:{each.Member.ID} "));
             var role = each.Member.IsLearner ? NodeRoles.Learner : each == leader ? NodeRoles.Leader : each.IsStatusDenied ? "unknown" : NodeRoles.Follower;
             var state = !each.IsReachable ? SystemStates.Unreachable : own.Exists(alarm => alarm.Contains("NOSPACE")) ? SystemStates.Full : SystemStates.Ok;
-            reading.Rows.Add(new SystemMember(name, role, state, each.Host, null, status?.Version, status?.DbSize));
+            reading.Rows.Add(new SystemMember(name, role, state, each.Host, null, status?.Version, status?.DbSize)
+            {
+                RejectsWrites = state == SystemStates.Full ? $"{name} is out of space (NOSPACE)." : null,
+                Cause = state == SystemStates.Full ? SystemCauses.NoSpace : null,
+            });
             reading.Rows.AddRange(own.Where(alarm => alarm.Contains("CORRUPT"))
                 .Select(alarm => new SystemConflict(name, "corrupt_member", SystemStates.Conflict, [alarm])));
             if (status is not null && leader?.Status is { } ahead && each != leader)
@@ -43,7 +49,8 @@ internal sealed class EtcdMonitor(ConnectionString address, EtcdConnection conne
         string[] inSync = [.. voters.Where(each => each.Status?.Leader > 0).Select(each => NameOf(each.Member))];
         var log = SystemLeader.Of("log", "raft", leader?.Member.Name, inSync, voters.Length, (long?)leader?.Status?.RaftTerm);
         var isDenied = Array.Exists(members, each => each.IsStatusDenied);
-        reading.Rows.Add(isDenied ? log with { State = SystemStates.Unknown } : isFull && leader is not null ? log with { State = SystemStates.Full } : log);
+        var full = log with { State = SystemStates.Full, RejectsWrites = "A member is out of space (NOSPACE).", Cause = SystemCauses.NoSpace };
+        reading.Rows.Add(isDenied ? log with { State = SystemStates.Unknown } : isFull && leader is not null ? full : log);
         reading.Gaps.UnionWith(isDenied ? [new("Status", EtcdMember.StatusDenied, IsDenied: true)] : []);
         await ReadLocksAsync(reading);
     }
@@ -52,18 +59,24 @@ internal sealed class EtcdMonitor(ConnectionString address, EtcdConnection conne
 
     private async Task ReadLocksAsync(Reading reading)
     {
-        var unreadable = new List<string>();
-        foreach (var prefix in address.List("locks", "lock", "/lock"))
+        var (unreadable, names, entries) = (new List<string>(), new List<string>(), address.List("locks", "lock", "/lock"));
+        foreach (var prefix in entries.Select(KeyPatterns.PrefixOf).Distinct())
         {
-            var range = new RangeRequest(EtcdConnection.Prefix(prefix)) { Limit = MaxKeys, Serializable = true };
+            // A range that begins and ends with a zero byte covers all keys.
+            var bounds = prefix == "" ? new() { Key = ByteString.CopyFrom(0), RangeEnd = ByteString.CopyFrom(0) } : EtcdConnection.Prefix(prefix);
+            var range = new RangeRequest(bounds) { Limit = MaxKeys, Serializable = true };
             var found = await reading.OrGapAsync(budget.AskAsync($"Range {prefix}", cancel => connection.RangeAsync(range, cancel)));
             _keys[prefix] = found?.Kvs.Where(key => key.Lease != 0).ToList() ?? _keys.GetValueOrDefault(prefix, []);
+            names.AddRange(found?.Kvs.Select(key => key.Key.ToStringUtf8()) ?? []);
             unreadable.AddRange(found is null ? [prefix] : []);
             reading.Gaps.UnionWith(found is { More: true } ? [new($"Range {prefix}", $"Only the first {MaxKeys} keys are read.")] : []);
         }
 
-        var locks = _keys.Values.SelectMany(keys => keys).DistinctBy(key => key.Key).OrderBy(key => key.CreateRevision).ToLookup(key =>
-            key.Key.ToStringUtf8() is var name && name.EndsWith($"/{key.Lease:x}", StringComparison.Ordinal) ? name[..name.LastIndexOf('/')] : name);
+        await _patroni.ReadAsync(names, reading);
+        var patterns = new KeyPatterns(entries);
+        var locks = _keys.Values.SelectMany(keys => keys).DistinctBy(key => key.Key)
+            .Where(key => key.Key.ToStringUtf8() is var name && (patterns.Matches(name) || patterns.Matches(LockOf(key))) && !_patroni.Owns(name))
+            .OrderBy(key => key.CreateRevision).ToLookup(LockOf);
         _ends = locks.ToDictionary(each => each.Key, each => _ends.GetValueOrDefault(each.Key));
         foreach (var some in Budget.InTurn(_ends.Keys.Order(StringComparer.Ordinal), LeasesPerReading, ref _lastLease).Chunk(20))
         {
@@ -82,6 +95,9 @@ internal sealed class EtcdMonitor(ConnectionString address, EtcdConnection conne
         reading.GapIf(unread > 0, SystemFacets.Locks, $"The expiry of {unread} of {_ends.Count} locks has not been read.");
         reading.Rows.AddRange(locks.Select(each => SystemLock.Of(each.Key, "lease", [HolderOf(each.First())], each.Count() - 1, _ends[each.Key]))
             .Select(row => unreadable.Exists(prefix => $"{row.Name}/".StartsWith(prefix, StringComparison.Ordinal)) ? Reading.AsUnknown(row) : row));
+
+        static string LockOf(KeyValue key) =>
+            key.Key.ToStringUtf8() is var name && name.EndsWith($"/{key.Lease:x}", StringComparison.Ordinal) ? name[..name.LastIndexOf('/')] : name;
 
         static string HolderOf(KeyValue key) => key.Value.Length is > 0 and <= Names.MaxBytes ? key.Value.ToStringUtf8() : $"lease {key.Lease:x}";
     }

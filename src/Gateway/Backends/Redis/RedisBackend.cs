@@ -23,8 +23,12 @@ internal sealed class RedisBackend : IBackend
         var scripts = new RedisScripts(redis);
         var jobs = new JobQueues();
         var guard = new JobKeyGuard(jobs);
+        var queues = new RedisQueues(address, redis, new RedisStreams(redis));
+        var tracker = new RedisKeyTracker(redis, topology, locks, queues, jobs, new ScanPace(budget.Stopping));
+        topology.IsKnownList = queues.IsKnownList;
         return new(
-            new RedisMonitor(topology, new RedisKeyTracker(address, redis, topology, locks, new RedisStreams(redis))),
+            new RedisMonitor(topology, tracker),
+            tracker,
             new RedisInspector(redis, topology),
             new RedisActions(new(redis, topology, locks, scripts), new(redis, topology, scripts), new(redis, topology)),
             guard,

@@ -1,154 +1,214 @@
+using System.Collections.Concurrent;
 using System.Text;
-using System.Text.RegularExpressions;
 using System.Text.Unicode;
 using Quorate.Engines.Connections;
 using Quorate.Gateway.Adapters;
 
 namespace Quorate.Gateway.Redis;
 
-/// <summary>Locks and queues are found by scans that go on from reading to reading, on a replica where there is one, and then read from the primary in turns.</summary>
-internal sealed partial class RedisKeyTracker(ConnectionString address, RedisServers redis, RedisTopology topology, RedisLocks locks, RedisStreams streams)
+/// <summary>
+/// Follows locks and queues. A scan discovers them, on a replica where there is one. Each poll then reads from the primary: the existing keys in turns,
+/// and every name that is configured or remembered. The same scan finds the keys by which job libraries are recognised.
+/// </summary>
+internal sealed class RedisKeyTracker(RedisServers redis, RedisTopology topology, RedisLocks locks, RedisQueues queues, IJobKeys jobs, ScanPace pace)
+    : IKeyMemory, ISystemEvents
 {
-    private const int ScanStep = 1000;
-    private const int StepsPerReading = 4;
-    private const int KeysPerReading = 1000;
-    private const int MaxKeys = 10_000;
+    /// <summary>The scan waits for the next poll when it has found this many possible keys of job libraries.</summary>
+    private const int JobKeysPerPoll = 2000;
 
-    // By group of servers, so that they outlast a failover.
-    private Dictionary<string, Keyspace> _keys = [];
-    private HashSet<string> _disputed = [];
+    private readonly KeyPatterns _jobPatterns = new(jobs.Patterns);
+    private readonly RedisLockDisputes _disputes = new();
 
-    private IEnumerable<string[]> Searches =>
-    [
-        .. locks.Prefixes.Concat(address.List("queues")).Select(prefix => (string[])["MATCH", Wildcard().Replace(prefix, @"\$0") + "*"]),
-        .. address["queues"] is null ? [["TYPE", "stream"], ["TYPE", "list"]] : (string[][])[],
-    ];
+    // By replication group, so that they outlast a failover.
+    private Dictionary<string, Keyspace> _keyspaces = [];
+
+    /// <summary>Raised when a first scan ends between two polls.</summary>
+    public event Action? ConnectionChanged;
+
+    public List<RememberedKey> Export() => [.. queues.Known.All, .. locks.Known.Recurring];
+
+    public void Import(IEnumerable<RememberedKey> keys)
+    {
+        var areLocks = keys.ToLookup(key => key.Type == RememberedKey.Lock);
+        locks.Known.Import(areLocks[true].Where(key => locks.IsNamedAsLock(key.Name)));
+        queues.Known.Import(areLocks[false].Where(key => queues.Accepts(key.Name, key.Type)));
+    }
 
     public async Task ReadAsync(Reading reading)
     {
-        var live = topology.Stores.OrderByDescending(primary => primary.Number("connected_slaves")).DistinctBy(topology.GroupOf)
-            .ToDictionary(primary => topology.GroupOf(primary)!);
-        _keys = topology.Groups.ToDictionary(group => group, group => _keys.GetValueOrDefault(group) ?? new());
-        var queried = new Dictionary<RedisNode, Task<List<Subscription>>>();
-        foreach (var (group, keys) in _keys)
+        pace.NotePoll();
+        var live = topology.Stores.Where(primary => primary.Blocked is null).OrderByDescending(primary => primary.Number("connected_slaves"))
+            .DistinctBy(topology.GroupOf).ToDictionary(primary => topology.GroupOf(primary)!);
+        _keyspaces = topology.Groups.ToDictionary(group => group, group => _keyspaces.GetValueOrDefault(group) ?? CreateKeyspace());
+        var (lockNames, queueNames) = (DirectNames(locks.Known), DirectNames(queues.Known));
+        var (queried, empty) = (new Dictionary<RedisNode, Task<List<Subscription>>>(), new HashSet<string>());
+
+        // A library's keys can be on several shards, so all libraries are recognised before any key is read.
+        foreach (var (group, keys) in _keyspaces.Where(each => live.ContainsKey(each.Key)))
+        {
+            await reading.OrGapAsync(ScanAsync(live[group], keys, reading));
+            await reading.OrGapAsync(jobs.RecognizeAsync(live[group], keys.TakeJobKeys(), reading));
+        }
+
+        foreach (var (group, keys) in _keyspaces)
         {
             if (!live.TryGetValue(group, out var primary))
             {
-                keys.MarkUnknown(keys.Rows.Keys);
+                keys.Locks.MarkUnknown();
+                keys.Queues.MarkUnknown();
                 continue;
             }
 
             // Waiters reveal a Redisson lock whatever its name, and without a scan.
-            var subscriptions = await reading.OrGapAsync(locks.SubscriptionsAsync(primary, queried));
-            keys.Add(subscriptions?.SelectMany(RedisLocks.LockNamesOf) ?? []);
-            await reading.OrGapAsync(ScanAsync(primary, keys, reading));
-            await RefreshAsync(primary, keys, subscriptions, reading);
+            var asked = new Reading(reading.At);
+            var subscriptions = await asked.OrGapAsync(locks.SubscriptionsAsync(primary, queried));
+            subscriptions?.SelectMany(RedisLocks.LockNamesOf).Where(key => key.Length <= Names.MaxBytes).ToList().ForEach(key => keys.Locks.Offer(key, null));
+            await RefreshAsync(primary, keys.Locks, locks.Known, lockNames, reading, (type, alike) => locks.RowsAsync(primary, type, alike, subscriptions, reading));
+            empty.UnionWith(await RefreshAsync(primary, keys.Queues, queues.Known, queueNames, reading,
+                (type, alike) => queues.RowsAsync(primary, type, alike, reading)));
+
+            // PUBSUB matters only to Redisson's locks, and managed services often disable it.
+            var hasRedisson = keys.Locks.Rows.Any(row => row.Type == RedisLocks.Redisson);
+            reading.Gaps.UnionWith(asked.Gaps.Where(_ => hasRedisson)
+                .Select(gap => gap with { Request = SystemFacets.Locks, Why = $"The waiters of Redisson locks are unknown. {gap.Request}: {gap.Why}" }));
         }
 
-        var rows = _keys.OrderByDescending(keys => live.ContainsKey(keys.Key)).SelectMany(keys => keys.Value.Rows.Values.SelectMany(each => each), (keys, row) => (Group: keys.Key, Row: row)).ToList();
-        reading.Rows.AddRange(rows.Select(each => each.Row).Where(row => row is not SystemLock));
-        (var before, _disputed) = (_disputed, []);
-        foreach (var all in rows.Where(each => each.Row is SystemLock).GroupBy(each => each.Row.Name, each => (each.Group, Lock: (SystemLock)each.Row)))
+        var all = _keyspaces.OrderByDescending(each => live.ContainsKey(each.Key)).ToList();
+        locks.Known.Settle(key => all.Exists(each => each.Value.Locks.Contains(key)), IsWanted, reading.At);
+        queues.Known.Settle(key => all.Exists(each => each.Value.Queues.Contains(key)), IsWanted, reading.At);
+        reading.Rows.AddRange([.. all.SelectMany(each => each.Value.Queues.Rows), .. queues.EmptyRows(empty)]);
+        reading.Rows.AddRange(_disputes.Merge(all.SelectMany(each => each.Value.Locks.Rows, (each, row) => (each.Key, (SystemLock)row)), live.ContainsKey));
+
+        static List<string> DirectNames(KnownKeys known) => [.. known.Named.Union(known.Absent.Select(key => key.Name))];
+    }
+
+    /// <summary>Whether a key can be a lock or a queue of its own, rather than a part of a library's data.</summary>
+    private bool IsWanted(string key) => !RedisLocks.IsRedissonBookkeeping(key) && !jobs.Owns(key);
+
+    private Keyspace CreateKeyspace()
+    {
+        var (keys, globs) = (new Keyspace(), new KeyPatterns([.. locks.Entries, .. jobs.Patterns]).Merge());
+        KeySearch[] searches = [.. globs.Select(glob => new KeySearch(glob, null)), .. queues.Searches];
+        keys.Scan = new(redis, pace, searches, (search, name) => Offer(keys, search.Type, name), () => keys.JobKeys.Count >= JobKeysPerPoll, isUnseen =>
         {
-            // The servers are read one after the other, while the lock may change hands: it takes the same claims twice.
-            var (first, copies) = (all.First().Lock, all.Where(copy => live.ContainsKey(copy.Group)).ToList());
-            var claims = copies.ConvertAll(copy => $"{copy.Group}: {string.Join(", ", copy.Lock.Holders)}");
-            var dispute = string.Join('\n', claims.Prepend(all.Key));
-            reading.Rows.AddRange(copies.Exists(copy => !copy.Lock.Holders.SequenceEqual(first.Holders)) && _disputed.Add(dispute) && before.Contains(dispute)
-                ? [first with { State = SystemStates.Conflict, Holders = [.. copies.SelectMany(copy => copy.Lock.Holders).Distinct()] }, new SystemConflict(all.Key, "two_owners", SystemStates.Conflict, claims)]
-                : [first]);
+            keys.Locks.EndPass();
+            keys.Queues.EndPass();
+            if (isUnseen)
+            {
+                ConnectionChanged?.Invoke();
+            }
+        });
+        return keys;
+    }
+
+    /// <param name="type">Null if the key was found by its name.</param>
+    private void Offer(Keyspace keys, string? type, byte[] name)
+    {
+        var key = Encoding.UTF8.GetString(name);
+        var isListable = name.Length <= Names.MaxBytes && Utf8.IsValid(name);
+        if (type is null && isListable && _jobPatterns.Matches(key))
+        {
+            keys.JobKeys.Enqueue(key);
+        }
+
+        if (!(type is null ? locks.IsNamedAsLock(key) : queues.Accepts(key, type)) || !IsWanted(key))
+        {
+            return;
+        }
+
+        if (isListable)
+        {
+            (type is null ? keys.Locks : keys.Queues).Offer(key, type ?? RememberedKey.Lock);
+        }
+        else
+        {
+            keys.Unlisted ??= name;
         }
     }
 
     private async Task ScanAsync(RedisNode primary, Keyspace keys, Reading reading)
     {
         var scanned = Array.Find(topology.Up, server => server.IsLinked && server.Primary == primary.Address) ?? primary;
-        var open = Searches.Index().ToList();
-        for (var step = 0; step < StepsPerReading && open.Count > 0; step++)
-        {
-            var pages = await redis.AskEachAsync(scanned.Address, "SCAN",
-                open.Select(search => (object[])[keys.Cursors.GetValueOrDefault(search.Index, "0"), .. search.Item, "COUNT", ScanStep]));
-            foreach (var (search, page) in open.Zip(pages))
-            {
-                keys.Cursors[search.Index] = $"{page[0]}";
-                var found = RedisServers.Items(page[1]).Select(key => (byte[])key!).ToLookup(key => key.Length <= Names.MaxBytes && Utf8.IsValid(key));
-                keys.Add(found[true].Select(key => Encoding.UTF8.GetString(key)).Where(key => !RedisLocks.IsRedissonBookkeeping(key)));
-                keys.Unlisted ??= found[false].FirstOrDefault();
-            }
-
-            keys.Completed.UnionWith(open.Select(search => search.Index).Where(index => keys.Cursors[index] == "0"));
-            open.RemoveAll(search => keys.Cursors[search.Index] == "0");
-        }
-
+        await keys.Scan.ContinueAsync(scanned.Address);
         if (keys.Unlisted is { } unlisted && (string?)await redis.AskAsync(primary.Address, "TYPE", unlisted) is null or "none")
         {
             keys.Unlisted = null;
         }
 
         var request = $"SCAN at {scanned.Address}";
-        reading.GapIf(
-            keys.Completed.Count < Searches.Count(), request, "The first scan of the keyspace is still in progress. Locks and queues may be missing.");
-        reading.GapIf(keys.Rows.Count >= MaxKeys, request, $"Only {MaxKeys} keys are tracked. Narrow the options 'locks' and 'queues'.");
+        reading.GapIf(!keys.Scan.HasCompleted, request, "The first scan of the keyspace is still in progress. Locks and queues may be missing.");
+        reading.GapIf(keys.Locks.IsFull, SystemFacets.Locks, $"Only {TrackedKeys.MaxKeys} keys are tracked as locks. Narrow the option 'locks'.");
+        reading.GapIf(keys.Queues.IsFull, request, $"Only {TrackedKeys.MaxKeys} keys are tracked as queues. Narrow the option 'queues'.");
         reading.GapIf(keys.Unlisted is not null, request, $"Keys with binary names or names longer than {Names.MaxBytes} bytes are not listed.");
     }
 
-    /// <summary>Keys that cannot be read keep their rows, with the state <c>unknown</c>.</summary>
-    private async Task RefreshAsync(RedisNode primary, Keyspace keys, List<Subscription>? subscriptions, Reading reading)
+    /// <param name="direct">The names to read in addition to this poll's turn.</param>
+    /// <param name="read">Reads the rows of keys that have the same type.</param>
+    /// <returns>The keys that do not exist.</returns>
+    private async Task<List<string>> RefreshAsync(
+        RedisNode primary, TrackedKeys keys, KnownKeys known, List<string> direct, Reading reading,
+        Func<string, List<string>, Task<List<SystemRow>>> read)
     {
-        var turn = Budget.InTurn(keys.Rows.Keys, KeysPerReading, ref keys.Last);
-        keys.MarkUnknown(turn);
-        foreach (var alike in turn.Zip(await reading.OrGapAsync(redis.EachAsync(primary, "TYPE", turn)) ?? [])
-            .GroupBy(each => $"{each.Second}", each => each.First))
+        var turn = keys.TakeTurn(IsWanted, out var unread);
+        var (names, missing) = (turn.Keys.Union(direct.Where(key => primary.Owns(key) && IsWanted(key))).ToList(), new List<string>());
+        reading.GapIf(unread > 0 && !keys.IsFull, $"TYPE at {primary.Address}", $"{unread} keys were found but have not been read yet.");
+        keys.MarkUnknown(names);
+
+        // The type is empty for a key that another shard serves.
+        var types = await reading.OrGapAsync(redis.EachAsync(primary, "TYPE", names));
+        foreach (var alike in names.Zip(types ?? []).GroupBy(each => $"{each.Second}", each => each.First))
         {
-            if (await reading.OrGapAsync(RowsAsync(primary, alike.Key, [.. alike], subscriptions, reading)) is { } found)
+            if (await reading.OrGapAsync(read(alike.Key, [.. alike])) is not { } found)
             {
-                alike.ToList().ForEach(key => keys.Rows.Remove(key));
-                found.GroupBy(row => row is SystemLag lag ? lag.Reads : row.Name).ToList().ForEach(rows => keys.Rows[rows.Key] = [.. rows]);
+                continue;
+            }
+
+            var rows = found.ToLookup(row => row is SystemLag lag ? lag.Reads : row.Name);
+            missing.AddRange(alike.Key == "none" ? alike : []);
+            foreach (var key in alike)
+            {
+                keys.Set(key, [.. rows[key]]);
+                var type = rows[key].FirstOrDefault() is { } row ? (row is SystemLock ? RememberedKey.Lock : alike.Key)
+                    : alike.Key == "none" ? turn.GetValueOrDefault(key) : null;
+                if (type is not null)
+                {
+                    known.Remember(key, type, reading.At);
+                }
+                else if (known == queues.Known && alike.Key is not ("none" or ""))
+                {
+                    // The name now belongs to a key of another type.
+                    known.Forget(key);
+                }
             }
         }
 
-        var unread = keys.Rows.Where(each => each.Value is []).Select(each => each.Key).Except(turn).Count();
-        reading.GapIf(unread > 0, $"TYPE at {primary.Address}", $"{unread} keys were found but have not been read yet.");
+        return missing;
     }
 
-    private async Task<IEnumerable<SystemRow>> RowsAsync(RedisNode server, string type, List<string> keys, List<Subscription>? subscriptions,
-        Reading reading) =>
-        type switch
-        {
-            "string" => await locks.ReadAsync(server, keys.FindAll(locks.IsNamedAsLock), [], null, reading),
-            "hash" => await locks.ReadAsync(server, [], keys, subscriptions, reading),
-            "stream" => await streams.ReadAsync(server, keys, reading),
-            "list" => keys.Zip(await redis.EachAsync(server, "LLEN", keys), (key, length) => new SystemQueue(key, type, SystemStates.Ok, (long?)length, null)),
-            _ => Enumerable.Empty<SystemRow>(),
-        };
-
-    [GeneratedRegex(@"[*?\[\]\\]")]
-    private static partial Regex Wildcard();
-
-    /// <summary>The keys of one primary that are followed, and how far the scans and turns have come.</summary>
+    /// <summary>The keys of one replication group.</summary>
     private sealed class Keyspace
     {
-        public string Last = "";
+        public TrackedKeys Locks { get; } = new();
 
-        public Dictionary<int, string> Cursors { get; } = [];
+        public TrackedKeys Queues { get; } = new();
 
-        /// <summary>The searches that have covered the whole keyspace at least once.</summary>
-        public HashSet<int> Completed { get; } = [];
+        public RedisScan Scan { get; set; } = null!;
 
         /// <summary>A key that cannot be listed because its name is binary or too long.</summary>
         public byte[]? Unlisted { get; set; }
 
-        /// <summary>A key that was found but not read yet has no rows.</summary>
-        public SortedDictionary<string, SystemRow[]> Rows { get; } = new(StringComparer.Ordinal);
+        /// <summary>The matches of <see cref="IJobKeys.Patterns"/> since the last poll.</summary>
+        public ConcurrentQueue<string> JobKeys { get; } = [];
 
-        public void MarkUnknown(IEnumerable<string> keys) => keys.ToList().ForEach(key => Rows[key] = Array.ConvertAll(Rows[key], Reading.AsUnknown));
-
-        public void Add(IEnumerable<string> keys)
+        public HashSet<string> TakeJobKeys()
         {
-            foreach (var key in keys.Where(key => key.Length <= Names.MaxBytes).TakeWhile(_ => Rows.Count < MaxKeys))
+            var taken = new HashSet<string>();
+            for (var left = JobKeys.Count; left > 0 && JobKeys.TryDequeue(out var key); left--)
             {
-                Rows.TryAdd(key, []);
+                taken.Add(key);
             }
+
+            return taken;
         }
     }
 }

@@ -30,6 +30,7 @@ internal sealed class RedisLockRelease(RedisServers redis, RedisTopology topolog
             if (type == "string" && locks.IsNamedAsLock(key))
             {
                 var owner = (byte[]?)await redis.AskAsync(server.Address, "GETRANGE", key, 0, Inspection.ShownBytes) ?? [];
+                DistributedLocks.RequireHolder(key, owner);
                 await scripts.RequireScriptAsync(server, [key], ["DEL", key]);
                 releases.Add((
                     new(server.Address, Inspection.Decode(owner).Value.ToString(), null),
@@ -38,6 +39,10 @@ internal sealed class RedisLockRelease(RedisServers redis, RedisTopology topolog
             else if (type == "hash" && await PlanRedissonReleaseAsync(server, key) is { } release)
             {
                 releases.Add(release);
+            }
+            else if (type is "set" or "zset" && locks.IsNamedAsLock(key))
+            {
+                releases.Add(await locks.Shared.PlanReleaseAsync(server, key, type, scripts));
             }
         }
 

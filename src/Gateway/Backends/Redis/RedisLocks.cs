@@ -12,12 +12,21 @@ internal sealed partial class RedisLocks(ConnectionString address, RedisServers 
 {
     public const string LockChannel = "redisson_lock__channel:";
     public const string ReadWriteChannel = "redisson_rwlock:";
+    public const string Redisson = "redisson";
 
+    private const int MaxReleasedLocks = 1000;
     private const int MaxHolders = 200;
     private const int MaxChannels = 10_000;
     private const int ChannelsPerRequest = 1000;
 
-    public string[] Prefixes { get; } = address.List("locks", "lock:", "locks:", "redlock:");
+    private readonly KeyPatterns _patterns = new(EntriesOf(address));
+
+    /// <summary>The prefixes and globs of the keys of locks.</summary>
+    public string[] Entries { get; } = EntriesOf(address);
+
+    public KnownKeys Known { get; } = new(address.List("locks").SelectMany(KeysOf), MaxReleasedLocks);
+
+    public DistributedLocks Shared { get; } = new(redis);
 
     /// <summary>What Redisson appends to its prefixes, so that all keys and channels of a lock share a hash slot.</summary>
     public static string Tagged(string name) => name.Contains('{') ? name : $"{{{name}}}";
@@ -32,7 +41,21 @@ internal sealed partial class RedisLocks(ConnectionString address, RedisServers 
         from name in new[] { tagged, WaiterSuffix().Replace(tagged, "") }.Distinct()
         select name is ['{', .. var plain, '}'] ? plain : name;
 
-    public bool IsNamedAsLock(string key) => Array.Exists(Prefixes, prefix => key.StartsWith(prefix, StringComparison.Ordinal));
+    public bool IsNamedAsLock(string key) => _patterns.Matches(key);
+
+    /// <summary>Reads the locks among keys of one type.</summary>
+    /// <param name="subscriptions">Null if they could not be read.</param>
+    public async Task<List<SystemRow>> RowsAsync(RedisNode server, string type, List<string> keys, List<Subscription>? subscriptions, Reading reading) =>
+    [
+        .. type switch
+        {
+            "string" => await ReadAsync(server, keys.FindAll(IsNamedAsLock), [], null, reading),
+            "hash" => await ReadAsync(server, [], keys, subscriptions, reading),
+            "set" => await Shared.ReadReadersAsync(server, keys.FindAll(IsNamedAsLock), reading),
+            "zset" => await Shared.ReadSemaphoresAsync(server, keys.FindAll(IsNamedAsLock), reading),
+            _ => [],
+        },
+    ];
 
     /// <summary>The subscriptions to a primary's locks. A waiter can be connected to a replica or, in a cluster, to any server.</summary>
     /// <param name="known">The servers that were already queried.</param>
@@ -46,6 +69,12 @@ internal sealed partial class RedisLocks(ConnectionString address, RedisServers 
 
         return all;
     }
+
+    /// <summary>A glob for the name of a reader-writer lock also selects the two keys of that lock.</summary>
+    private static string[] EntriesOf(ConnectionString address) =>
+        [.. address.List("locks", "lock:", "locks:", "redlock:").SelectMany(entry => KeyPatterns.IsGlob(entry) && entry[^1] != '*' ? KeysOf(entry) : [entry])];
+
+    private static string[] KeysOf(string name) => [name, name + DistributedLocks.Readers, name + DistributedLocks.Writer];
 
     private async Task<List<Subscription>> SubscriptionsAtAsync(RedisNode server)
     {
@@ -78,13 +107,13 @@ internal sealed partial class RedisLocks(ConnectionString address, RedisServers 
                 SystemLock.Of(key, key.StartsWith("redlock:", StringComparison.Ordinal) ? "redlock" : "key", [$"{values[i]}"], null, null)),
             .. hashes.Select((key, i) => SystemLock.Of(
                 key,
-                "redisson",
+                Redisson,
                 fields[i].IsNull ? [] : [.. RedisServers.Fields(fields[i][1]).Keys.Where(field => field.Contains(':')).Order(StringComparer.Ordinal)],
                 WaitersOf(key, (long?)queued?[i]),
                 null)),
         ];
         return [.. from each in locks.Zip(await redis.EachAsync(server, "PTTL", [.. strings, .. hashes]))
-                   where each.First.Holders.Count > 0 && (long?)each.Second >= -1
+                   where each.First.Holders is [var holder, ..] && (long?)each.Second >= -1 && !DistributedLocks.IsWaitingWriter(each.First.Name, holder)
                    select each.First with { ExpiresAt = RedisServers.EndOf(each.Second) }];
 
         long? WaitersOf(string key, long? inQueue) =>

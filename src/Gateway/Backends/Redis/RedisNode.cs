@@ -28,7 +28,34 @@ internal sealed class RedisNode(string address)
     public string? Primary => this["master_host"] is { } host ? RedisServers.AddressOf(host, this["master_port"]!) : Info.Count == 0 && SaidPrimary != address
         ? SaidPrimary : null;
 
-    public bool IsLinked => IsUp && this["master_link_status"] == "up";
+    public bool IsLinked => IsUp && Blocked is null && this["master_link_status"] == "up";
+
+    /// <summary>The error reply to the last INFO, from a server that runs but cannot execute commands.</summary>
+    public string? Blocked { get; set; }
+
+    /// <summary>The offset that the primary reports for a healthy replica that the gateway cannot reach; otherwise null.</summary>
+    public long? ReportedOffset { get; set; }
+
+    /// <summary>The last network failure of a server that has never responded.</summary>
+    public (SystemGap Gap, DateTimeOffset At)? Unreached { get; set; }
+
+    /// <summary>Why this server's view of its cluster makes it reject writes; null if it does not.</summary>
+    public string? ClusterFault { get; set; }
+
+    public RedisWriteCheck Writes => field ??= new(this);
+
+    /// <summary>Why the server rejected writes at the last poll; null if it did not.</summary>
+    public WriteRejection? Rejection { get; set; }
+
+    /// <summary>The replicas that INFO lists. A healthy one is online and has acknowledged an offset within the last 10 s.</summary>
+    public IEnumerable<(string Address, long? HealthyOffset)> Replicas =>
+        from value in Info.Values
+        where value.StartsWith("ip=", StringComparison.Ordinal)
+        let replica = RedisServers.Pairs(value, ",", '=')
+        let isHealthy = replica.GetValueOrDefault("state") == "online" && !(long.TryParse(replica.GetValueOrDefault("lag"), out var lag) && lag > 10)
+        select (
+            RedisServers.AddressOf(replica["ip"], replica["port"]),
+            isHealthy && long.TryParse(replica.GetValueOrDefault("offset"), out var offset) ? offset : (long?)null);
 
     public bool IsCluster => Mode == "cluster";
 
@@ -37,11 +64,15 @@ internal sealed class RedisNode(string address)
 
     public bool HasShardedPubSub => int.TryParse(Version?.Split('.')[0], out var major) && major >= 7;
 
-    /// <summary>Whether the primary rejects writes because it has reached <c>maxmemory</c> and may not evict keys.</summary>
-    public bool IsFull => Role == "primary" && this["maxmemory_policy"] == "noeviction" && Number("maxmemory") is > 0 and var limit
-        && Number("used_memory") - (Number("mem_not_counted_for_evict") ?? 0) > limit;
+    public bool EvictsAnyKey => this["maxmemory_policy"]?.StartsWith("allkeys", StringComparison.Ordinal) == true;
 
-    public string State => !IsUp ? SystemStates.Unreachable : IsFull ? SystemStates.Full : SystemStates.Ok;
+    /// <summary>Whether the primary rejects writes because it has reached <c>maxmemory</c> and its policy finds no key to evict.</summary>
+    public bool IsFull => Role == "primary" && Number("maxmemory") is > 0 and var limit
+        && Number("used_memory") - (Number("mem_not_counted_for_evict") ?? 0) > limit
+        && (this["maxmemory_policy"] == "noeviction"
+            || !Info.Values.Any(db => db.StartsWith("keys=", StringComparison.Ordinal) && (EvictsAnyKey || !db.Contains(",expires=0,"))));
+
+    public string State => !IsUp && ReportedOffset is null ? SystemStates.Unreachable : IsFull ? SystemStates.Full : SystemStates.Ok;
 
     /// <summary>Valkey 8 renamed the field.</summary>
     private string? Mode => this["server_mode"] ?? this["redis_mode"];
@@ -49,6 +80,10 @@ internal sealed class RedisNode(string address)
     public string? this[string field] => Info.GetValueOrDefault(field);
 
     public long? Number(string field) => long.TryParse(this[field], out var number) ? number : null;
+
+    /// <summary>Whether a key would be on this primary. That is so for every key, unless the server's hash slots are known.</summary>
+    public bool Owns(string key) =>
+        Slots is [] || (RedisClusterNode.SlotOf(key) is var slot && Array.Exists(Slots, range => range.First <= slot && slot <= range.Last));
 
     /// <summary>Both lead the same slots, the same name at Sentinel, or what was once the same stream of replication.</summary>
     public bool Rivals(RedisNode other) => IsCluster

@@ -99,7 +99,8 @@ internal sealed partial class RedisQueueActions(RedisServers redis, RedisTopolog
         }
     }
 
-    private async Task<(RedisNode Server, string Type)> RequireQueueAsync(string key) => await topology.FindAsync(key) is [{ Type: "stream" or "list" } queue]
+    private async Task<(RedisNode Server, string Type)> RequireQueueAsync(string key) =>
+        await topology.FindQueueAsync(key) is [{ Type: "stream" or "list" } queue]
         ? queue
         : throw Plan.Refuse($"The stream or list '{key}' does not exist, or exists on several primaries.");
 

@@ -69,6 +69,10 @@ internal sealed class RedisServers(ConnectionString address, Budget budget) : ID
         return true;
     });
 
+    /// <inheritdoc cref="RedisProbe.PingAsync"/>
+    public Task<(string? Error, string? Second)> ProbeAsync(string server, string[] second) =>
+        budget.AskAsync($"PING at {server}", _ => RedisProbe.PingAsync(address, server, second));
+
     public void Forget(string server)
     {
         _connections.TryRemove(server, out var connection);
@@ -134,16 +138,19 @@ internal sealed class RedisServers(ConnectionString address, Budget budget) : ID
         return kept.GetServer(endpoint);
     }
 
-    private async Task<ConnectionMultiplexer> OpenAsync(string server, EndPoint endpoint)
+    /// <summary>Opens a connection that the caller owns.</summary>
+    /// <param name="subscribes">Whether the connection may subscribe to channels.</param>
+    public async Task<ConnectionMultiplexer> OpenAsync(string server, EndPoint endpoint, bool subscribes = false)
     {
-        // If the sentinels have their own password, the configured hosts are the sentinels.
-        var sentinel = address.Hosts.Contains(server) ? address["sentinelPassword"] : null;
+        var (refusal, _) = await RedisProbe.PingAsync(address, server);
+        string[] unused = subscribes ? ["CONFIG"] : ["CONFIG", "SUBSCRIBE"];
+        var (user, password) = RedisProbe.CredentialsOf(address, server);
         string? rejection = null;
         var options = new ConfigurationOptions
         {
             EndPoints = { endpoint },
-            User = sentinel is null ? address.User : null,
-            Password = sentinel ?? address.Password,
+            User = user,
+            Password = password,
             Ssl = address.UsesTls,
             SslClientAuthenticationOptions = RedisCertificates.Options(address, server, why => rejection = why),
             Protocol = RedisProtocol.Resp2,
@@ -156,16 +163,26 @@ internal sealed class RedisServers(ConnectionString address, Budget budget) : ID
             // What the library would do by itself, and a reader may not.
             TieBreaker = "",
             ConfigurationChannel = "",
-            CommandMap = CommandMap.Create(["CONFIG", "ECHO", "SUBSCRIBE"], available: false),
+            CommandMap = CommandMap.Create([.. unused, .. await UnusableAsync(server, refusal)], available: false),
         };
         try
         {
             return await ConnectionMultiplexer.ConnectAsync(options);
         }
-        catch (RedisConnectionException error) when (rejection is not null)
+        catch (RedisConnectionException error) when ((rejection ?? refusal) is not null)
         {
             // The library reports a rejected certificate as a wrong password.
-            throw new IOException(rejection, error);
+            throw new IOException(rejection ?? refusal, error);
         }
     }
+
+    /// <summary>
+    /// The commands that the library must not test its connection with. It tries ECHO, PING, TIME and EXISTS in this order. A server that cannot save
+    /// rejects PING, but still serves reads.
+    /// </summary>
+    /// <param name="refusal">The server's error reply to PING, if any.</param>
+    private async Task<string[]> UnusableAsync(string server, string? refusal) => refusal is null ? ["ECHO"]
+        : !refusal.StartsWith("MISCONF", StringComparison.Ordinal) ? throw new IOException(refusal)
+        : await RedisProbe.PingAsync(address, server, "ECHO", "quorate") is (_, ['$', ..]) ? ["PING", "TIME"]
+        : ["ECHO", "PING", "TIME"];
 }

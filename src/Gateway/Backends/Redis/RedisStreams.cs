@@ -35,17 +35,22 @@ internal sealed class RedisStreams(RedisServers redis)
         $"{info["name"]}", (long)info["pending"], Ago(info["idle"]),
         info.GetValueOrDefault("inactive", info["idle"]) is var ms && (long)ms >= 0 ? Ago(ms) : null);
 
-    private static SystemLag LagOf(StreamGroup group, Dictionary<string, RedisResult> stream, RedisResult unread, RedisResult pending, RedisResult? consumers)
+    private static SystemLag LagOf(RedisStreamGroup group, RedisResult unread, RedisResult pending, RedisResult? consumers)
     {
         var entries = RedisServers.Items(pending).Select(entry => new SystemPendingEntry($"{entry[0]}", $"{entry[1]}", Ago(entry[2]), (long)entry[3])).ToList();
         var infos = consumers is null ? null : RedisServers.Items(consumers).Select(consumer => consumer.ToDictionary()).ToList();
         var all = infos?.ConvertAll(ConsumerOf);
-        var end = (long)(stream.GetValueOrDefault("entries-added") ?? stream["length"]);
-        var behind = Math.Min(group.Lag ?? RedisServers.Items(unread).Length, (long)stream["length"]) + group.Pending;
+        var end = group.Added ?? group.Length;
+        var behind = (RedisServers.Items(unread) is [] ? 0 : group.Lag ?? unread.Length) + group.Pending;
         var nextId = entries.FirstOrDefault()?.Id ?? RedisServers.Items(unread).FirstOrDefault()?[0].ToString();
-        var position = new SystemPosition(0, end - behind, end, TimeOf(nextId), $"{group.LastId}, {group.Pending} pending");
+        var position = new SystemPosition(0, end - behind, end, TimeOf(nextId), $"{group.LastId}, {group.Pending} pending")
+        {
+            Lost = group.Lost is > 0 and var lost ? lost : null,
+            Caveat = group.Lost is null ? SystemCaveats.MayBeTrimmed : null,
+        };
         return new SystemLag(group.Name, "group", SystemStates.Ok, group.Key, "records", infos?.Count(info => (long)info["idle"] < ConsumerIdleMs), [position])
         {
+            Caveats = position.Caveat is { } caveat ? [caveat] : null,
             LastReadAt = all?.Max(consumer => consumer.LastReadAt),
             Pending = group.Pending,
             PendingEntries = entries,
@@ -54,12 +59,25 @@ internal sealed class RedisStreams(RedisServers redis)
         };
     }
 
+    /// <param name="groups">Null if some of them were not read.</param>
+    private static SystemQueue QueueOf(string key, Dictionary<string, RedisResult> stream, List<SystemLag>? groups)
+    {
+        var length = (long)stream["length"];
+        return new(key, "stream", SystemStates.Ok, length, TimeOf(RedisStreamGroup.FirstIdOf(stream)))
+        {
+            Backlog = groups is null ? null : Math.Min(groups.Select(group => group.Behind).Append(0).Max(), length),
+            Caveats = groups is [] && length > 0 ? [SystemCaveats.NoGroup] : null,
+        };
+    }
+
     public async Task<List<SystemRow>> ReadAsync(RedisNode server, List<string> keys, Reading reading)
     {
         var streams = keys.Zip(await redis.EachAsync(server, "XINFO STREAM", keys)).Where(each => !each.Second.IsNull)
             .ToDictionary(each => each.First, each => each.Second.ToDictionary());
         var all = streams.Keys.Zip(await redis.EachAsync(server, "XINFO GROUPS", streams.Keys))
-            .SelectMany(each => RedisServers.Items(each.Second), (each, group) => new StreamGroup(each.First, RedisServers.Fields(group))).ToList();
+            .SelectMany(
+                each => RedisServers.Items(each.Second), (each, group) => new RedisStreamGroup(each.First, streams[each.First], RedisServers.Fields(group)))
+            .ToList();
         var groups = all.Take(MaxGroups).ToList();
         var counted = MaxCounted / Math.Max(groups.Count(each => each.Lag is null), 1);
         var unread = await AskAsync("XRANGE", group => [group.Key, NextId(group.LastId), "+", "COUNT", group.Lag is null ? counted : 1]);
@@ -68,27 +86,11 @@ internal sealed class RedisStreams(RedisServers redis)
         reading.GapIf(all.Count > MaxGroups, SystemFacets.Lag, $"Only {MaxGroups} of the {all.Count} consumer groups at {server.Address} are listed.");
         reading.Gaps.UnionWith(groups.Where((each, i) => each.Lag is null && unread[i].Length >= counted)
             .Select(each => new SystemGap(SystemFacets.Lag, $"Redis does not report the lag of '{each.Name}' in '{each.Key}'. It is at least {counted}.")));
-        return
-        [
-            .. streams.Select(each => new SystemQueue(
-                each.Key, "stream", SystemStates.Ok, (long)each.Value["length"],
-                TimeOf(RedisServers.Items(each.Value["first-entry"]).FirstOrDefault()?.ToString()))),
-            .. groups.Select((group, i) => LagOf(group, streams[group.Key], unread[i], pending[i], consumers?[i])),
-        ];
+        var lags = groups.Select((group, i) => LagOf(group, unread[i], pending[i], consumers?[i])).ToList();
+        var (readers, unlisted) = (lags.ToLookup(lag => lag.Reads), all.Skip(MaxGroups).Select(group => group.Key).ToHashSet());
+        return [.. streams.Select(each => QueueOf(each.Key, each.Value, unlisted.Contains(each.Key) ? null : [.. readers[each.Key]])), .. lags];
 
-        Task<List<RedisResult>> AskAsync(string command, Func<StreamGroup, object[]> arguments) =>
+        Task<List<RedisResult>> AskAsync(string command, Func<RedisStreamGroup, object[]> arguments) =>
             redis.AskEachAsync(server.Address, command, groups.Select(arguments));
-    }
-
-    /// <param name="Info">The group's fields in XINFO GROUPS.</param>
-    private sealed record StreamGroup(string Key, Dictionary<string, string> Info)
-    {
-        public string Name => Info["name"];
-
-        public string LastId => Info["last-delivered-id"];
-
-        public long Pending => long.Parse(Info["pending"], CultureInfo.InvariantCulture);
-
-        public long? Lag => long.TryParse(Info.GetValueOrDefault("lag"), out var lag) ? lag : null;
     }
 }

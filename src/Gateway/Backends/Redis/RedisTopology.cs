@@ -14,6 +14,8 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
     /// <summary>How long an unreachable server stays listed after the other servers stop reporting it.</summary>
     private static readonly TimeSpan Remembered = TimeSpan.FromMinutes(10);
 
+    private static readonly TimeSpan RetryPrivate = TimeSpan.FromMinutes(1);
+
     private readonly OrderedDictionary<string, RedisNode> _servers = [];
 
     // Each poll replaces the array. Inspections and actions read it concurrently.
@@ -25,6 +27,8 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
     /// <summary>The names of all replication groups, including unreachable ones.</summary>
     public IEnumerable<string> Groups => _servers.Values.Select(GroupOf).OfType<string>().Distinct();
 
+    public Func<string, bool> IsKnownList { get; set; } = _ => false;
+
     public IEnumerable<RedisNode> Primaries => _up.Where(server => server.Role == "primary");
 
     /// <summary>The primaries whose keys belong together. What Sentinel watches under several names does not.</summary>
@@ -35,9 +39,24 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
     public async Task ReadAsync(Reading reading)
     {
         address.Hosts.ToList().ForEach(host => Meet(host, reading));
+        var failures = new List<(RedisNode Server, SystemGap Gap)>();
         for (var i = 0; i < _servers.Count; i++)
         {
-            await reading.OrGapAsync(AskAboutAsync(_servers.GetAt(i).Value, reading));
+            var server = _servers.GetAt(i).Value;
+            if (await TryAskAboutAsync(server, reading) is { } gap)
+            {
+                failures.Add((server, gap));
+            }
+        }
+
+        // A replica can announce an address that only its primary can reach.
+        _servers.Values.Where(server => server.IsUp).ToList().ForEach(server => server.ReportedOffset = null);
+        foreach (var (server, gap) in failures)
+        {
+            var report = server.IsUp ? default : ReportOn(server);
+            (server.ReportedOffset, server.SaidPrimary) = (report.Offset, report.Primary ?? server.SaidPrimary);
+            server.Info = report.Offset is not null && server.Role == "primary" ? [] : server.Info;
+            reading.Gaps.UnionWith(report.Offset is not null && IsNetworkFailure(gap) ? [] : [gap]);
         }
 
         foreach (var gone in _servers.Values.Where(server => reading.At - server.NamedAt > Remembered).ToList())
@@ -48,10 +67,11 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
 
         // A server can be known by a host name and an IP address. Other servers use the one that was discovered later.
         var servers = _servers.Values.Reverse().DistinctBy(server => server["run_id"] ?? server.Address).Reverse().ToList();
-        _up = servers.Exists(server => server.IsUp) ? [.. servers.Where(server => server.IsUp)] : throw new SystemFailure(reading.Gaps.First());
-        await (Primaries.FirstOrDefault() is { } first ? redis.RequireDatabaseAsync(first.Address) : Task.CompletedTask);
-        reading.Rows.AddRange(servers.Select(server =>
-            new SystemMember(server.Address, server.Role, server.State, server.Address, GroupOf(server), server.Version, server.Number("used_memory"))));
+        _up = servers.Exists(server => server.IsUp) ? [.. servers.Where(server => server.IsUp)] : throw new SystemFailure(failures[0].Gap);
+        await (Primaries.FirstOrDefault(server => server.Blocked is null) is { } first ? redis.RequireDatabaseAsync(first.Address) : Task.CompletedTask);
+        var led = Primaries.Select(GroupOf).ToHashSet();
+        servers.ForEach(server => server.Rejection = server.Writes.Evaluate(hasPrimary: led.Contains(GroupOf(server))));
+        reading.Rows.AddRange(servers.Select(MemberOf));
         reading.Rows.AddRange(servers.Where(server => server.Role is "primary" or "replica").GroupBy(GroupOf).SelectMany(RowsOf));
         reading.Rows.AddRange(
             from one in Primaries
@@ -75,16 +95,31 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
         return found;
     }
 
+    /// <summary>Like <see cref="FindAsync"/>, but also finds a known list that is empty and therefore has no key.</summary>
+    public async Task<List<(RedisNode Server, string Type)>> FindQueueAsync(string key) => await FindAsync(key) switch
+    {
+        [] when IsKnownList(key) => [.. Stores.Where(primary => primary.Owns(key)).Select(primary => (primary, "list"))],
+        var found => found,
+    };
+
+    private static bool IsInSync(RedisNode replica) => replica.IsLinked || replica.ReportedOffset is not null;
+
+    private static bool IsNetworkFailure(SystemGap gap) => gap.Why == Budget.TimedOut || gap.Why.StartsWith(Budget.Unreachable, StringComparison.Ordinal);
+
     private static IEnumerable<SystemRow> RowsOf(IGrouping<string?, RedisNode> group)
     {
         var primary = group.Where(server => server is { IsUp: true, Role: "primary" }).MaxBy(server => server.Number("connected_slaves"));
         var kind = group.Any(server => server.Watched is not null) ? "sentinel" : group.Any(server => server.IsCluster) ? "shard" : "replication";
-        string[] inSync = [.. group.Where(server => server == primary || server.IsLinked).Select(server => server.Address)];
-        yield return SystemLeader.Of(group.Key!, kind, primary?.Address, inSync, group.Count(), primary?.Epoch);
+        string[] inSync = [.. group.Where(server => server == primary || IsInSync(server)).Select(server => server.Address)];
+        yield return SystemLeader.Of(group.Key!, kind, primary?.Address, inSync, group.Count(), primary?.Epoch) with
+        {
+            RejectsWrites = primary?.Rejection?.Why,
+            Cause = primary?.Rejection?.Cause,
+        };
         foreach (var replica in group.Where(server => server.Role == "replica"))
         {
-            var position = replica.Number("slave_repl_offset") ?? 0;
-            yield return new SystemLag(replica.Address, "replica", SystemStates.Ok, group.Key!, "bytes", replica.IsLinked ? 1 : 0,
+            var position = replica.ReportedOffset ?? replica.Number("slave_repl_offset") ?? 0;
+            yield return new SystemLag(replica.Address, "replica", SystemStates.Ok, group.Key!, "bytes", IsInSync(replica) ? 1 : 0,
                 [new(0, position, primary?.Number("master_repl_offset") ?? position)]);
         }
     }
@@ -102,6 +137,47 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
             : head.Watched ?? (head.Slots is [] ? head.Address : string.Join(' ', head.Slots.Take(3).Select(range => $"{range.First}-{range.Last}")));
     }
 
+    private SystemMember MemberOf(RedisNode server) =>
+        new(server.Address, server.Role, server.State, server.Address, GroupOf(server), server.Version, server.Number("used_memory"))
+        {
+            RejectsWrites = server.Rejection?.Why,
+            Cause = server.Rejection?.Cause,
+            EvictedKeys = server is { IsUp: true, Writes.Evictions: > 0 and var evicted } ? evicted : null,
+            Caveats = server.ReportedOffset is null ? null : [SystemCaveats.ReportedByPrimary],
+        };
+
+    /// <returns>The server that lists a replica, and the replica's offset if it is healthy.</returns>
+    private (string? Primary, long? Offset) ReportOn(RedisNode replica) => (
+        from server in _servers.Values
+        where server is { IsUp: true, Blocked: null }
+        from listed in server.Replicas
+        where listed.Address == replica.Address
+        select ((string?)server.Address, listed.HealthyOffset)).FirstOrDefault();
+
+    /// <returns>Why the server could not be read completely; null if it was.</returns>
+    private async Task<SystemGap?> TryAskAboutAsync(RedisNode server, Reading reading)
+    {
+        // Each attempt to reach a private address takes a timeout, which would delay every poll.
+        if (server.Unreached is { } last && reading.At - last.At < RetryPrivate && ReportOn(server).Offset is not null)
+        {
+            return last.Gap;
+        }
+
+        try
+        {
+            (server.IsUp, server.Blocked, server.Unreached) = (false, null, null);
+            await AskAboutAsync(server, reading);
+            return null;
+        }
+        catch (SystemFailure failure)
+        {
+            server.Blocked = RedisWriteCheck.IsBlocking(failure.Gap.Why) ? failure.Gap.Why : null;
+            server.IsUp |= server.Blocked is not null;
+            server.Unreached = server.Info.Count == 0 && IsNetworkFailure(failure.Gap) ? (failure.Gap, reading.At) : null;
+            return failure.Gap;
+        }
+    }
+
     private RedisNode Meet(string host, Reading reading)
     {
         var server = _servers.GetValueOrDefault(host) ?? new RedisNode(host);
@@ -117,36 +193,38 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
 
     private async Task AskAboutAsync(RedisNode server, Reading reading)
     {
-        server.IsUp = false;
         server.Info = RedisServers.Pairs($"{await redis.AskAsync(server.Address, "INFO")}", "\r\n", ':');
         (server.IsUp, server.NamedAt) = (true, reading.At);
         if (server.Role == "sentinel")
         {
             await AskSentinelAsync(server, reading);
+            return;
         }
-        else if (server.IsCluster)
+
+        if (server.IsCluster)
         {
-            // id ip:port@bus flags primary ping pong epoch link slot…
-            foreach (var node in $"{await redis.AskAsync(server.Address, "CLUSTER NODES")}".Split('\n', StringSplitOptions.RemoveEmptyEntries)
-                .Select(line => line.Split(' ')))
-            {
-                var known = node[2].Contains("myself") ? server : node[1].Split('@')[0] is [not ':', ..] host
-                    ? Meet(RedisServers.AddressOf(host[..host.LastIndexOf(':')], host.Split(':')[^1]), reading) : null;
-                if (known == server || known is { IsUp: false })
-                {
-                    known.SaidPrimary = node[2].Contains("master") ? known.Address : null;
-                    known.Epoch = long.Parse(node[6], CultureInfo.InvariantCulture);
-                    known.Slots = [.. node[8..].Where(range => range[0] != '[')
-                        .Select(range => Array.ConvertAll(range.Split('-'), int.Parse)).Select(ends => (ends[0], ends[^1]))];
-                }
-            }
+            await reading.OrGapAsync(AskClusterAsync(server, reading));
         }
         else
         {
-            var replicas = server.Info.Values.Where(value => value.StartsWith("ip=", StringComparison.Ordinal))
-                .Select(value => RedisServers.Pairs(value, ",", '='));
-            replicas.Select(replica => RedisServers.AddressOf(replica["ip"], replica["port"])).Append(server.Primary).OfType<string>().ToList()
-                .ForEach(host => Meet(host, reading));
+            server.Replicas.Select(replica => replica.Address).Append(server.Primary).OfType<string>().ToList().ForEach(host => Meet(host, reading));
+        }
+
+        await server.Writes.ReadAsync(redis, reading.At);
+    }
+
+    private async Task AskClusterAsync(RedisNode server, Reading reading)
+    {
+        server.ClusterFault = null;
+        var view = RedisClusterNode.Parse($"{await redis.AskAsync(server.Address, "CLUSTER NODES")}");
+        server.ClusterFault = RedisClusterNode.FaultOf(view);
+        foreach (var node in view)
+        {
+            var known = node.Flags.Contains("myself") ? server : node.Address is { } host ? Meet(host, reading) : null;
+            if (known == server || known is { IsUp: false })
+            {
+                (known.SaidPrimary, known.Epoch, known.Slots) = (node.Flags.Contains("master") ? known.Address : null, node.Epoch, node.Slots);
+            }
         }
     }
 

@@ -50,6 +50,7 @@ internal sealed class LagJudge
                 var part = _parts[position.Partition] = _parts.GetValueOrDefault(position.Partition) ?? new(position, now);
                 _movedAt = part.HasMoved(position) && position.Position >= part.Last.Position ? now : _movedAt;
                 part.Note(position, now);
+                isInDoubt |= position.Caveat == SystemCaveats.MayBeTrimmed;
                 if (position.Caveat is SystemCaveats.CommitBeyondEnd or SystemCaveats.MayBeMarker)
                 {
                     // Such a position proves neither a stall nor health. A reader that keeps moving is given the benefit of the doubt.

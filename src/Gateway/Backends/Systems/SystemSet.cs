@@ -142,10 +142,12 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable
     {
         _fixed.ForEach(watch => watch.Start(Publish));
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1), TimeProvider.System.OnSharedTicks());
+        var names = new KeyMemoryStore(_cluster);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
             await FollowAsync();
             await Task.WhenAll(_checkpoints.Values.Select(each => each.FlushAsync())).WaitAsync(stoppingToken);
+            await names.SyncAsync(All.Skip(1)).WaitAsync(stoppingToken);
         }
     }
 

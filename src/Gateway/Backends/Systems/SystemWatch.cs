@@ -83,7 +83,7 @@ internal sealed class SystemWatch : IAsyncDisposable
                 if (_system is null)
                 {
                     _system = _open(_budget);
-                    _system.Find<ISystemEvents>()?.ConnectionChanged += Refresh;
+                    _system.FindAll<ISystemEvents>().ForEach(events => events.ConnectionChanged += Refresh);
                 }
 
                 return _system;

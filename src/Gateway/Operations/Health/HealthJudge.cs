@@ -20,8 +20,10 @@ internal sealed class HealthJudge
             from found in rule.Problems(facts)
             let severity = found.IsCritical && rule.Severity == ProblemSeverities.Warning ? ProblemSeverities.Critical : rule.Severity
             let began = found.Since ?? Remember((rule.Name, found.Subject))
-            let problem = new HealthProblem(rule.Kind, severity, found.Subject, began, found.Value, found.Detail, found.Message, rule.Advice)
+            let advice = CauseAdvice.For(rule, found.Cause)
+            let problem = new HealthProblem(rule.Kind, severity, found.Subject, began, found.Value, found.Detail, found.Message, advice)
             {
+                Cause = found.Cause,
                 Facet = ProblemTargets.Of(rule.Kind, found.Subject)?.Facet,
             }
             orderby problem.Value descending, problem.Since

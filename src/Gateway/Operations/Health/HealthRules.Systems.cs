@@ -1,3 +1,5 @@
+using Quorate.Gateway.Systems;
+
 namespace Quorate.Gateway.Health;
 
 /// <summary>The problems of other systems. One that does not answer keeps those of its last reading: nobody knows that they have ended.</summary>
@@ -8,27 +10,54 @@ internal static partial class HealthRules
         where system.View.Freshness is SystemFreshness.Down or SystemFreshness.Denied
         select new Finding(system.View.Name, $"{system.View.Name} cannot be read. {system.View.Gaps[0].Why}", Detail: system.View.Gaps[0].Why);
 
+    private static IEnumerable<Finding> SystemFaults(HealthFacts facts) =>
+        [.. SystemsRejectingWrites(facts), .. LeaderlessDatabases(facts), .. DegradedSystems(facts), .. Evictions(facts)];
+
+    /// <summary>A row with a known cause has a finding of its own. A full one counts here as well.</summary>
     private static IEnumerable<Finding> DegradedSystems(HealthFacts facts) =>
         from system in facts.Systems
-        let members = system.View.Troubled.GetValueOrDefault(SystemFacets.Members)
-        let leaders = system.View.Troubled.GetValueOrDefault(SystemFacets.Leaders)
-        let full = string.Join(", ", system.Rows[SystemFacets.Members].Where(row => row.State == SystemStates.Full).Select(row => row.Name))
+        let members = Unexplained(system, SystemFacets.Members)
+        let leaders = Unexplained(system, SystemFacets.Leaders)
+        let full = system.Rows[SystemFacets.Members].Where(row => row.State == SystemStates.Full).ToList()
         select new Finding(
             system.View.Name,
-            full != ""
-                ? $"{system.View.Name} rejects writes because it is out of space on {full}."
+            full.Count > 0
+                ? $"{system.View.Name} rejects writes because it is out of space on {string.Join(", ", full.Select(row => row.Name))}."
                 : $"{system.View.Name} has {Many(members, "unhealthy member")} and {Many(leaders, "leaderless or under-replicated partition")}.",
-            members + leaders);
+            members + leaders)
+        {
+            Cause = full.FirstOrDefault()?.Cause,
+        };
 
+    private static int Unexplained(SystemPicture system, string facet) => system.View.Troubled.GetValueOrDefault(facet)
+        - system.Rows[facet].Count(row => row is { Cause: not null, State: SystemStates.Ok or SystemStates.Leaderless });
+
+    /// <summary>A leader's row repeats the reason of its member, if members have reasons at all.</summary>
     private static IEnumerable<Finding> SystemsRejectingWrites(HealthFacts facts) =>
         from system in facts.Systems
-        let rows = system.Rows[SystemFacets.Members].Concat(system.Rows[SystemFacets.Leaders]).Where(row => row.RejectsWrites is not null).ToList()
+        let members = system.Rows[SystemFacets.Members].Where(row => row.RejectsWrites is not null).OrderBy(row => row.Type == "replica").ToList()
+        let rows = members.Count > 0 ? members : system.Rows[SystemFacets.Leaders].Where(row => row.RejectsWrites is not null).ToList()
         where rows.Count > 0
-        let others = rows.Count > 1 ? $" This also affects {Many(rows.Count - 1, rows[^1] is SystemMember ? "other member" : "other partition")}." : ""
+        let others = rows.Count > 1 ? $" This also affects {Many(rows.Count - 1, members.Count > 0 ? "other member" : "other partition")}." : ""
         select new Finding($"{system.View.Name}/writes", $"{system.View.Name} rejects writes. {rows[0].RejectsWrites}{others}", rows.Count, rows[0].Name)
         {
             IsCritical = true,
+            Cause = rows[0].Cause,
         };
+
+    private static IEnumerable<Finding> LeaderlessDatabases(HealthFacts facts) =>
+        from cluster in RowsOf<SystemLeader>(facts)
+        where cluster.Cause == SystemCauses.NoLeader
+        let message = $"The Patroni cluster '{cluster.Name}' in {cluster.System} has no leader, so its PostgreSQL servers may reject writes."
+        select new Finding(cluster.Id, message, 1, cluster.Name) { IsCritical = true, Cause = cluster.Cause };
+
+    private static IEnumerable<Finding> Evictions(HealthFacts facts) =>
+        from system in facts.Systems
+        let members = system.Rows[SystemFacets.Members].OfType<SystemMember>().Where(member => member.EvictedKeys > 0).ToList()
+        where members.Count > 0
+        let keys = members.Sum(member => member.EvictedKeys ?? 0)
+        let message = $"{system.View.Name} evicted {Many(keys, "key")} in the last {SystemMember.EvictionMinutes} minutes. Locks and queues may be lost."
+        select new Finding($"{system.View.Name}/evictions", message, keys, members[0].Name) { Cause = SystemCauses.Evictions };
 
     private static IEnumerable<Finding> SystemConflicts(HealthFacts facts) =>
         from conflict in RowsOf<SystemConflict>(facts)
@@ -45,7 +74,10 @@ internal static partial class HealthRules
             $"'{reader.Name}' in {reader.System} {(isStuck ? $"has {reader.State} and " : "")}is {Many(reader.Behind, unit)} behind '{reader.Reads}'."
                 + (reader.Lost is { } lost ? $" It lost up to {Many(lost, unit)}, deleted unread." : "")
                 + (reader.Caveats?.Contains(SystemCaveats.NoCommit) == true ? " Partitions without a commit count from their start." : ""),
-            reader.Behind + (reader.Lost ?? 0));
+            reader.Behind + (reader.Lost ?? 0))
+        {
+            Cause = reader.Lost > 0 ? SystemCauses.RecordsLost : null,
+        };
 
     private static IEnumerable<Finding> ReadersBehind(HealthFacts facts) =>
         from reader in RowsOf<SystemLag>(facts)

@@ -24,6 +24,9 @@ internal readonly record struct Finding(
 {
     /// <summary>Raises a warning to critical. Such a finding needs its own subject, so that it is a new alert and is notified.</summary>
     public bool IsCritical { get; init; }
+
+    /// <summary>One of <see cref="SystemCauses"/>. It selects the advice.</summary>
+    public string? Cause { get; init; }
 }
 
 /// <summary>Everything that this gateway calls a problem, the worst first. Console, API and metrics have their problems from here.</summary>
@@ -110,7 +113,7 @@ internal static partial class HealthRules
             "follower.lag_seconds > 30", "Replication catches up automatically. Check the network and the load if the lag persists."),
         new(ProblemKinds.SystemAway, ProblemSeverities.Warning, TenSeconds, SystemsAway,
             "system.freshness is down or denied", "Check the system, its network and the credentials."),
-        new(ProblemKinds.SystemDegraded, ProblemSeverities.Warning, HalfAMinute, facts => [.. SystemsRejectingWrites(facts), .. DegradedSystems(facts)],
+        new(ProblemKinds.SystemDegraded, ProblemSeverities.Warning, HalfAMinute, SystemFaults,
             "system.troubled_members_and_leaders > 0", "Restore the failed broker, server or member."),
         new(ProblemKinds.ReaderStuck, ProblemSeverities.Warning, HalfAMinute, StuckReaders,
             "reader.behind_while_stuck > 0", "Start the group's consumers, or inspect the message at its current position."),

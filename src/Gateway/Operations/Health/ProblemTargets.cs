@@ -28,6 +28,7 @@ internal static class ProblemTargets
         ProblemKinds.FollowerAway or ProblemKinds.FollowerBehind => Own(SystemFacets.Lag, $"{subject}/{OwnCluster.Documents}"),
         ProblemKinds.RegionAway or ProblemKinds.RegionBehind or ProblemKinds.DeletionsHeld => Own(SystemFacets.Lag),
         ProblemKinds.ConflictsOpen => Own(SystemFacets.Conflicts),
+        ProblemKinds.SystemDegraded when subject!.Split('/') is [var system, SystemCauses.Evictions] => new(SystemFacets.Members, system),
         ProblemKinds.SystemDegraded => new(SystemFacets.Leaders, subject!.Split('/')[0]),
         ProblemKinds.SystemConflict => new(SystemFacets.Conflicts, subject!.Split('/')[0], subject),
         ProblemKinds.ReaderStuck or ProblemKinds.ReaderBehind => new(SystemFacets.Lag, subject!.Split('/')[0], subject),

@@ -38,6 +38,10 @@ public sealed record HealthProblem(
     /// <summary>One of <see cref="SystemFacets"/>: the list of rows that the problem concerns; absent if there is none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Facet { get; init; }
+
+    /// <summary>The cause of an external system's problem; absent if it is not known. The current causes are <see cref="SystemCauses"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Cause { get; init; }
 }
 
 public static class ProblemSeverities

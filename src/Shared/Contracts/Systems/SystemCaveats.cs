@@ -12,6 +12,12 @@ public static class SystemCaveats
     /// <summary>The only unread offset of a partition may be a transaction marker instead of a record.</summary>
     public const string MayBeMarker = "may_be_marker";
 
+    /// <summary>Entries of a Redis stream may have been trimmed before the group read them. Redis has not counted the group's reads.</summary>
+    public const string MayBeTrimmed = "may_be_trimmed";
+
+    /// <summary>The gateway cannot reach this replica. Its state and lag are the primary's report.</summary>
+    public const string ReportedByPrimary = "reported_by_primary";
+
     /// <summary>The gateway cannot read the lag of this type of group, such as a share group.</summary>
     public const string UnsupportedGroup = "unsupported_group";
 

@@ -91,6 +91,10 @@ public abstract record SystemRow(string Name, string Type, string State)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? RejectsWrites { get; init; }
 
+    /// <summary>Why the object rejects writes or has no leader; absent if that is not known. The current causes are <see cref="SystemCauses"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Cause { get; init; }
+
     /// <summary>Why the row's values are uncertain or incomplete; otherwise absent. The current reasons are <see cref="SystemCaveats"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Caveats { get; init; }
@@ -104,6 +108,13 @@ public abstract record SystemRow(string Name, string Type, string State)
 public sealed record SystemMember(string Name, string Type, string State, string Address, string? Group = null, string? Version = null, long? Bytes = null)
     : SystemRow(Name, Type, State)
 {
+    /// <summary>The time that <see cref="EvictedKeys"/> covers.</summary>
+    public const int EvictionMinutes = 15;
+
+    /// <summary>The keys that a Redis evicted in the last 15 minutes; absent if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? EvictedKeys { get; init; }
+
     /// <summary>The details of a Quorate node; absent for external systems.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public NodeView? Node { get; init; }

@@ -1,0 +1,137 @@
+using System.Diagnostics;
+using Quorate.Gateway.Adapters;
+
+namespace Quorate.Gateway.Redis;
+
+/// <summary>One filter of a scan.</summary>
+/// <param name="Glob">Null for all names.</param>
+/// <param name="Type">Null for all types.</param>
+internal sealed record KeySearch(byte[]? Glob, string? Type);
+
+/// <summary>
+/// Passes over the keys of one replication group. A poll starts a pass and waits for its first steps, which cover a small database. The rest runs in the
+/// background. All searches advance in the same request: they then visit the same buckets, and only the first one waits for the server's memory.
+/// </summary>
+/// <param name="found">Receives each match, on any thread.</param>
+/// <param name="isBacklogged">Whether the pass must wait for the next poll, because too many matches are unread.</param>
+/// <param name="ended">Called after each pass. Its argument is true if no poll is waiting for the first results.</param>
+internal sealed class RedisScan(
+    RedisServers redis, ScanPace pace, IReadOnlyList<KeySearch> searches, Action<KeySearch, byte[]> found, Func<bool> isBacklogged, Action<bool> ended)
+{
+    private const int KeysPerStep = 2000;
+    private const int StepsPerPoll = 4;
+
+    private Dictionary<KeySearch, string> _cursors = [];
+    private Task _background = Task.CompletedTask;
+    private string? _server;
+    private int _steps;
+    private int _previousSteps;
+    private volatile bool _hasCompleted;
+
+    /// <summary>Whether a pass has covered all keys.</summary>
+    public bool HasCompleted => _hasCompleted;
+
+    /// <summary>Starts or resumes a pass, unless one is running.</summary>
+    public async Task ContinueAsync(string server)
+    {
+        if (!_background.IsCompleted)
+        {
+            return;
+        }
+
+        // A cursor is valid only on the server that returned it.
+        if (_cursors.Count == 0 || server != _server)
+        {
+            (_server, _steps, _cursors) = (server, 0, searches.ToDictionary(search => search, _ => "0"));
+        }
+
+        for (var step = 0; step < StepsPerPoll && _cursors.Count > 0; step++)
+        {
+            await StepAsync(server, isBackground: false);
+        }
+
+        _background = _cursors.Count == 0 ? Task.CompletedTask : Task.Run(() => FinishAsync(server));
+    }
+
+    private static object[] ArgumentsOf(KeySearch search, string cursor) =>
+    [
+        cursor, .. search.Glob is null ? [] : (object[])["MATCH", search.Glob], .. search.Type is null ? [] : (object[])["TYPE", search.Type],
+        "COUNT", KeysPerStep,
+    ];
+
+    private async Task FinishAsync(string server)
+    {
+        try
+        {
+            while (_cursors.Count > 0 && !isBacklogged())
+            {
+                // A pass that outgrows the previous one has many new keys to discover.
+                await pace.WaitAsync(isDiscovery: _steps >= _previousSteps);
+                await StepAsync(server, isBackground: true);
+            }
+        }
+        catch (Exception error) when (error is SystemFailure or OperationCanceledException or ObjectDisposedException)
+        {
+            // The next poll resumes the pass, and reports the failure if it persists.
+        }
+    }
+
+    private async Task StepAsync(string server, bool isBackground)
+    {
+        var open = _cursors.ToList();
+        var pages = await redis.AskEachAsync(server, "SCAN", open.Select(each => ArgumentsOf(each.Key, each.Value)));
+        foreach (var (search, page) in open.Select(each => each.Key).Zip(pages))
+        {
+            Array.ForEach(RedisServers.Items(page[1]), key => found(search, (byte[])key!));
+            if ((_cursors[search] = $"{page[0]}") == "0")
+            {
+                _cursors.Remove(search);
+            }
+        }
+
+        _steps++;
+        if (_cursors.Count == 0)
+        {
+            var isFirst = !_hasCompleted;
+            (_previousSteps, _hasCompleted) = (_steps, true);
+            ended(isFirst && isBackground);
+        }
+    }
+}
+
+/// <summary>
+/// Spaces the background steps of all scans of one system. They use at most half of its <see cref="Budget"/>. A repeated pass is slower, unless the
+/// system is polled often because a user is viewing it.
+/// </summary>
+internal sealed class ScanPace(CancellationToken stop)
+{
+    private static readonly TimeSpan Discovery = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan Rescan = TimeSpan.FromMilliseconds(400);
+    private static readonly TimeSpan FrequentPolls = TimeSpan.FromSeconds(15);
+
+    private readonly Lock _gate = new();
+    private readonly Stopwatch _clock = Stopwatch.StartNew();
+    private TimeSpan _nextAt;
+    private TimeSpan _polledAt;
+    private TimeSpan _watchedUntil;
+
+    public void NotePoll()
+    {
+        lock (_gate)
+        {
+            var now = _clock.Elapsed;
+            (_watchedUntil, _polledAt) = (now - _polledAt < FrequentPolls ? now + FrequentPolls : now, now);
+        }
+    }
+
+    public Task WaitAsync(bool isDiscovery)
+    {
+        lock (_gate)
+        {
+            var now = _clock.Elapsed;
+            var at = _nextAt > now ? _nextAt : now;
+            _nextAt = at + (isDiscovery || now < _watchedUntil ? Discovery : Rescan);
+            return Task.Delay(at - now, stop);
+        }
+    }
+}

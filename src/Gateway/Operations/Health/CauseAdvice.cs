@@ -1,0 +1,28 @@
+namespace Quorate.Gateway.Health;
+
+/// <summary>The advice for each of <see cref="SystemCauses"/>.</summary>
+internal static class CauseAdvice
+{
+    private static readonly Dictionary<string, string> Advice = new()
+    {
+        [SystemCauses.OutOfMemory] = "Raise maxmemory, or free memory by draining queues and deleting keys.",
+        [SystemCauses.SaveFailed] = "Read the Redis log, and fix the disk space or the permissions of its data directory. Writes resume after the next save.",
+        [SystemCauses.TooFewReplicas] = "Restore the replicas, or lower min-replicas-to-write.",
+        [SystemCauses.ReadOnly] = "Point the clients at the primary. If there is none, restore it or promote a replica.",
+        [SystemCauses.ClusterDown] = "Restore the failed primaries, promote their replicas, or assign the uncovered hash slots with redis-cli --cluster fix.",
+        [SystemCauses.Loading] = "Wait until Redis has loaded its data set. If this repeats, find out why it restarts.",
+        [SystemCauses.Busy] = "End the script with SCRIPT KILL or FUNCTION KILL. If it has written, only SHUTDOWN NOSAVE ends it.",
+        [SystemCauses.Paused] = "Wait for the failover to end, or run FAILOVER ABORT. If there is no failover, run CLIENT UNPAUSE.",
+        [SystemCauses.TooManyClients] = "Raise maxclients, or find the application that leaks connections.",
+        [SystemCauses.NoSpace] = "Compact and defragment etcd, then run etcdctl alarm disarm.",
+        [SystemCauses.Evictions] = "Raise maxmemory. Keep locks and queues on a server with the policy noeviction. For a pure cache, silence this alert.",
+        [SystemCauses.NoLeader] = "Run patronictl list, and read the members' logs. Start a healthy member, or run patronictl failover.",
+        [SystemCauses.RecordsLost] = "Start or add consumers, raise the retention or MAXLEN, and restore the lost records from their source.",
+    };
+
+    /// <summary>Advice that an operator wrote for the rule takes precedence.</summary>
+    public static string For(HealthRule rule, string? cause) =>
+        cause is not null && HealthRules.All.Any(builtIn => builtIn.Kind == rule.Kind && builtIn.Advice == rule.Advice)
+            ? Advice.GetValueOrDefault(cause, rule.Advice)
+            : rule.Advice;
+}
