@@ -39,6 +39,7 @@ public static class SystemPlaces
     public static string? OfOwn(SystemRow row) => row switch
     {
         SystemQueue { Jobs: not null } => Addresses.JobQueue(row.Id),
+        SystemQueue { Type: "topic", System: not SystemView.Own } => TopicPlaces.Topic(row.System, row.Name),
         { System: not SystemView.Own } or SystemLag => null,
         SystemMember => Addresses.Node(row.Name),
         SystemLock => Addresses.Lock(row.Name),

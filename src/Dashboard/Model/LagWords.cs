@@ -1,0 +1,33 @@
+namespace Quorate.Dashboard.Model;
+
+/// <summary>Describes the lag of Kafka consumer groups. A lag that is unknown is never described as none.</summary>
+internal static class LagWords
+{
+    /// <summary>The row that needs attention most; null if there is no row.</summary>
+    public static SystemLag? Worst(IEnumerable<SystemLag> rows) => rows.MaxBy(row => (SystemStates.Rank(row.State), row.Lost > 0, row.Behind));
+
+    /// <summary>The partition whose next record has waited longest; null if the group has read everything.</summary>
+    public static SystemPosition? Blocking(SystemLag row) =>
+        row.Parts.Where(part => part.End > part.Position).MinBy(part => (part.NextAt ?? DateTimeOffset.MaxValue, part.Position - part.End));
+
+    public static string TimeLag(SystemLag row, Text text) =>
+        row.State == SystemStates.Unknown ? Format.Unknown : (row.IsAtLeast ? "> " : "") + text.Seconds(row.BehindSeconds);
+
+    /// <summary>The time until all the rows have no lag.</summary>
+    public static string Drain(IReadOnlyList<SystemLag> rows, Text text) =>
+        rows.Any(row => row is { Behind: > 0, State: SystemStates.Stopped or SystemStates.Stalled or SystemStates.Slow }) ? text["Topic.NotDraining"]
+        : rows.Count == 0 || rows.Any(row => row.State == SystemStates.Unknown || row is { Behind: > 0, CaughtUpInSeconds: null }) ? Format.Unknown
+        : text.Seconds(rows.Max(row => row.CaughtUpInSeconds ?? 0));
+
+    /// <summary>One sentence about the worst row; null if every row is known to have no lag.</summary>
+    public static string? Diagnosis(IEnumerable<SystemLag> rows, Text text) => Worst(rows) switch
+    {
+        { State: SystemStates.Unknown } row => text["Topic.Diagnosis.Unknown", row.Name],
+        { Lost: { } lost } row => text["Topic.Diagnosis.Lost", row.Name, row.Reads, Format.Number(lost)],
+        null or { Behind: 0 } => null,
+        { State: SystemStates.Stopped or SystemStates.Stalled or SystemStates.Slow } row =>
+            text[$"Topic.Diagnosis.{row.State}", row.Name, row.Reads, RowWords.Behind(row, text)],
+        { CaughtUpInSeconds: { } seconds } row => text["Topic.Diagnosis.Draining", row.Name, row.Reads, RowWords.Behind(row, text), text.Seconds(seconds)],
+        var row => text["Topic.Diagnosis.Behind", row.Name, row.Reads, RowWords.Behind(row, text)],
+    };
+}
