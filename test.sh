@@ -12,8 +12,8 @@ It needs Linux, the .NET 10 SDK, curl and openssl. A test that lacks an optional
 and the report says how to install that program.
 
 On Debian and Ubuntu it installs missing servers and tools when it runs as root, or through sudo with
-CI=true. It starts no system service. It installs anvil into its cache with npm. If micromamba is
-present, it also installs helm, rclone, Valkey and the oldest supported .NET SDK there.
+CI=true. It starts no system service. It installs anvil, Bull and BullMQ into its cache with npm. If
+micromamba is present, it also installs helm, rclone, Valkey and the oldest supported .NET SDK there.
 
   --quick  Leave out e2e/, external servers and tests marked [Trait("Category", "Slow")].
            Installs no system packages.
@@ -166,7 +166,10 @@ find_missing() {
   need prometheus-alertmanager prometheus-alertmanager
   need python3 python3
   need python3-aiosmtpd aiosmtpd
+  [ -d /usr/lib/python3/dist-packages/celery ] || missing+=(python3-celery)
+  [ -d /usr/lib/python3/dist-packages/rq ] || missing+=(python3-rq)
   need redis-server redis-server
+  need ruby-sidekiq sidekiq
   need systemd systemd-analyze
 }
 
@@ -221,6 +224,14 @@ install_anvil() {
   } || note "anvil is missing. Install npm, and ./test.sh installs @foundry-rs/anvil with it."
 }
 
+install_job_libraries() {
+  local folder=$cache/job-libraries
+  cmp -s tests/JobDrivers/package.json "$folder/installed.json" || {
+    command -v npm >/dev/null && mkdir -p "$folder" && cp tests/JobDrivers/package.json "$folder" &&
+      npm install --prefix "$folder" --silent --ignore-scripts --no-audit --no-fund && cp tests/JobDrivers/package.json "$folder/installed.json"
+  } || note "Bull and BullMQ are missing. Install npm, and ./test.sh installs tests/JobDrivers/package.json with it."
+}
+
 install_programs() {
   local sdk
   sdk=$(sed -n 's/.*"version": "\(.*\)".*/\1/p' global.json)
@@ -230,6 +241,7 @@ install_programs() {
   install_from_conda_forge rclone rclone
   install_from_conda_forge valkey-server valkey-server
   install_anvil
+  install_job_libraries
   find_missing
   if [ ${#missing[@]} -gt 0 ]; then
     note "Tests that need a missing package were skipped or left out. On Debian, run: sudo apt-get install ${missing[*]}"

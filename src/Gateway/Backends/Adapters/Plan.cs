@@ -18,5 +18,11 @@ internal sealed record Plan(IReadOnlyList<SystemChange> Changes, Func<Task> Appl
     /// <summary>The parts of the target that the action leaves out.</summary>
     public IReadOnlyList<SystemGap> Skipped { get; init; } = [];
 
+    /// <summary>Appended to the preview's id. It carries a bound of the preview to the gateway that executes the action.</summary>
+    public string IdSuffix { get; init; } = "";
+
+    /// <summary>Returns the progress of an applied action on jobs. Its argument is called when an action that is still running ends.</summary>
+    public Func<Action, JobOperation>? Follow { get; init; }
+
     public static RefusedRequestException Refuse(string why) => new(new ProblemResult(Refused, why));
 }

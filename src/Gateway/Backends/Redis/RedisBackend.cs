@@ -21,16 +21,18 @@ internal sealed class RedisBackend : IBackend
         var topology = new RedisTopology(address, redis);
         var locks = new RedisLocks(address, redis, topology);
         var scripts = new RedisScripts(redis);
-        var jobs = new JobQueues();
+        var jobs = new JobQueues(address, redis, topology);
         var guard = new JobKeyGuard(jobs);
+        var catalog = new JobCatalog(jobs, budget.Stopping);
         var queues = new RedisQueues(address, redis, new RedisStreams(redis));
         var tracker = new RedisKeyTracker(redis, topology, locks, queues, jobs, new ScanPace(budget.Stopping));
         topology.IsKnownList = queues.IsKnownList;
         return new(
-            new RedisMonitor(topology, tracker),
+            new RedisMonitor(topology, tracker, jobs),
             tracker,
             new RedisInspector(redis, topology),
-            new RedisActions(new(redis, topology, locks, scripts), new(redis, topology, scripts), new(redis, topology)),
+            new RedisActions(new(redis, topology, locks, scripts), new(redis, topology, scripts), new(redis, topology), new(catalog), guard),
+            catalog,
             guard,
             redis);
     }

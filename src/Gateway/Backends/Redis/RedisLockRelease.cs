@@ -29,6 +29,7 @@ internal sealed class RedisLockRelease(RedisServers redis, RedisTopology topolog
         {
             if (type == "string" && locks.IsNamedAsLock(key))
             {
+                await RedisCounters.RequireNoCounterAsync(redis, server, key);
                 var owner = (byte[]?)await redis.AskAsync(server.Address, "GETRANGE", key, 0, Inspection.ShownBytes) ?? [];
                 DistributedLocks.RequireHolder(key, owner);
                 await scripts.RequireScriptAsync(server, [key], ["DEL", key]);

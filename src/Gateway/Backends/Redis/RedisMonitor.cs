@@ -2,12 +2,13 @@ using Quorate.Gateway.Adapters;
 
 namespace Quorate.Gateway.Redis;
 
-/// <summary>Polls the servers, and then their keys.</summary>
-internal sealed class RedisMonitor(RedisTopology topology, RedisKeyTracker keys) : ISystemMonitor
+/// <summary>Polls the servers, then their keys, and then their job queues.</summary>
+internal sealed class RedisMonitor(RedisTopology topology, RedisKeyTracker keys, JobQueues jobs) : ISystemMonitor
 {
     public async Task ReadAsync(Reading reading)
     {
         await topology.ReadAsync(reading);
         await reading.OrGapAsync(keys.ReadAsync(reading));
+        await jobs.ReadAsync(reading);
     }
 }

@@ -58,6 +58,18 @@ internal sealed class RedisServers(ConnectionString address, Budget budget) : ID
         return answers;
     }
 
+    /// <summary>Sends different commands in one request. Each begins with its name. A key of another type or shard yields null.</summary>
+    /// <param name="what">The name of the request in a gap.</param>
+    public Task<RedisResult[]> PipelineAsync(string server, string what, object[][] commands) => budget.AskAsync(
+        $"{what} at {server}",
+        async limit =>
+        {
+            var connected = await ConnectAsync(server);
+            await SelectAsync(connected).WaitAsync(limit);
+            return await Task.WhenAll(commands.Select(each => SendAsync(connected, (string)each[0], each[1..]))).WaitAsync(limit);
+        },
+        commands.Length);
+
     /// <summary>Runs a script. The script selects the database itself, so that it cannot write to another one even after a reconnect.</summary>
     public Task<RedisResult> EvaluateAsync(string server, string script, string[] keys, IEnumerable<object> arguments) =>
         AskAsync(server, "EVAL", [_database == 0 ? script : $"redis.call('SELECT', {_database})\n{script}", keys.Length, .. keys, .. arguments]);

@@ -14,6 +14,7 @@ internal static class SystemFeature
         .AddRoutes(SystemEndpoints.Map)
         .AddRoutes(TopicEndpoints.Map)
         .AddRoutes(SystemUseEndpoints.Map)
+        .AddRoutes(JobEndpoints.Map)
         .AddTopic(_ => new ValueTopic<Page<SystemView>>(Topics.Systems, new([], null)))
         .AddInstruments<JobMeter>()
         .AddInstruments<SystemMeter>();

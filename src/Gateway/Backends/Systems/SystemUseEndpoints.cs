@@ -69,6 +69,7 @@ internal static class SystemUseEndpoints
     /// Previews the changes that an action would make in an external system. Actions: <c>reset-offsets</c> (consumer group), <c>release-lock</c>, <c>replay</c>
     /// or <c>publish</c> (topic, stream or list), and <c>failover</c> (Sentinel master name). The system's connection string must allow the action.
     /// Kafka also has <c>create-topic</c>, <c>add-partitions</c> and <c>set-retention</c> (topic), and <c>delete-group</c> (consumer group).
+    /// The queue of a job library has <c>retry-jobs</c>, <c>run-jobs</c>, <c>delete-jobs</c>, <c>pause-queue</c> and <c>resume-queue</c>.
     /// </summary>
     private static Task<Ok<SystemPreview>> PreviewSystemAction(SegmentName name, SegmentName action, SegmentName target, SystemActionRequest request, SystemSet systems, HttpContext context) =>
         PlanAsync(systems, systems.Require(name.Value), action.Value, target.Value, request with { Preview = null }, context);
@@ -133,6 +134,7 @@ internal static class SystemUseEndpoints
         RequireAllowed(watch, action);
         RequireForOwnTopics(watch, AccessLevels.Manage, context.RequestServices, context.Rights(), target, request.To);
         TopicRequests.Validate(action, request);
+        JobRequests.Validate(action, request);
         if (TopicRequests.ChangesTopic(action) && OwnTopics(watch, context.RequestServices).Contains(target))
         {
             throw Plan.Refuse($"Quorate keeps its log or the changes of its regions in '{target}'. Another layout or retention could lose data.");
@@ -147,6 +149,7 @@ internal static class SystemUseEndpoints
                 var checkpoints = systems.CheckpointsOf(watch.View.Name);
                 var plan = await system.Get<ISystemActions>().PlanAsync(action, target, request, checkpoints);
                 var id = Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes<object[]>([watch.View.Address, action, target, request with { Preview = null }, plan.Seen])), 0, 12);
+                id += plan.IdSuffix;
                 if (request.Preview is { } previewed)
                 {
                     applying?.Invoke();
@@ -159,6 +162,7 @@ internal static class SystemUseEndpoints
                 {
                     Consequences = plan.Consequences is [] ? null : plan.Consequences,
                     Skipped = plan.Skipped is [] ? null : plan.Skipped,
+                    Operation = request.Preview is null ? null : plan.Follow?.Invoke(watch.Refresh),
                 });
             },
             context.RequestAborted);

@@ -1,13 +1,126 @@
+using Quorate.Engines.Connections;
 using Quorate.Gateway.Adapters;
 
 namespace Quorate.Gateway.Redis;
 
-/// <summary>The job queues of one Redis.</summary>
+/// <summary>The job queues of one Redis, by replication group.</summary>
 internal sealed class JobQueues : IJobKeys
 {
-    public IReadOnlyList<string> Patterns { get; } = ["*:meta", "*bull*:id", "*_kombu.binding.*"];
+    private readonly ConnectionString _address;
+    private readonly RedisServers _redis;
+    private readonly RedisTopology _topology;
+    private readonly Lock _gate = new();
 
-    public Task RecognizeAsync(RedisNode primary, IReadOnlyCollection<string> scanned, Reading reading) => Task.CompletedTask;
+    /// <summary>Libraries without a server, for the questions that depend only on names.</summary>
+    private readonly IJobLibrary[] _templates;
 
-    public bool Owns(string key) => false;
+    // Replaced as a whole, because requests read it during a poll.
+    private volatile JobSite[] _sites = [];
+
+    public JobQueues(ConnectionString address, RedisServers redis, RedisTopology topology)
+    {
+        (_address, _redis, _topology) = (address, redis, topology);
+        _templates = LibrariesOn(StoreOn(new("")));
+        Patterns = [.. _templates.SelectMany(library => library.Patterns).Distinct()];
+    }
+
+    public IReadOnlyList<string> Patterns { get; }
+
+    public Task RecognizeAsync(RedisNode primary, IReadOnlyCollection<string> scanned, Reading reading) =>
+        SiteOf(_topology.GroupOf(primary)!, primary).RecognizeAsync(scanned, reading);
+
+    public bool Owns(string key) => OwnerOf(key) is { } library && !library.IsLock(key);
+
+    public IJobLibrary? OwnerOf(string key)
+    {
+        foreach (var site in _sites)
+        {
+            if (site.OwnerOf(key) is { } library)
+            {
+                return library;
+            }
+        }
+
+        return null;
+    }
+
+    /// <inheritdoc cref="IJobLibrary.CluesFor"/>
+    public string[] CluesFor(string key, bool isThorough) => [.. _templates.SelectMany(library => library.CluesFor(key, isThorough)).Distinct()];
+
+    /// <summary>Recognises the libraries that some keys reveal, without waiting for a poll or a scan.</summary>
+    public async Task FollowCluesAsync(string[] clues)
+    {
+        if (clues is not [] && _sites is [])
+        {
+            throw new SystemFailure(_topology.Stores.Any()
+                ? new("Reading job queues", "The gateway has not yet checked which keys belong to job libraries. Try again.")
+                : new("TYPE", "No primary is reachable."));
+        }
+
+        foreach (var site in clues is [] ? [] : _sites.Where(site => site.Store.Primary.IsUp))
+        {
+            await site.FollowCluesAsync(clues);
+        }
+    }
+
+    /// <summary>Adds a row for each queue. Call it after <see cref="RecognizeAsync"/>.</summary>
+    public async Task ReadAsync(Reading reading)
+    {
+        var groups = _topology.Groups.ToHashSet();
+        lock (_gate)
+        {
+            _sites = Array.FindAll(_sites, site => groups.Contains(site.Group));
+        }
+
+        foreach (var site in _sites)
+        {
+            await site.CountAsync(reading);
+        }
+
+        reading.Rows.AddRange(_sites.SelectMany(site => site.Queues).Select(queue => queue.Row).OrderBy(row => row.State == SystemStates.Unknown));
+    }
+
+    /// <exception cref="SystemFailure">Several independent servers have such a queue.</exception>
+    public JobQueue? Find(string name) => _sites.SelectMany(site => site.Queues).Where(queue => queue.Name == name).ToList() switch
+    {
+        [] => null,
+        [var only] => only,
+        var all => all.FindAll(queue => queue.Row.State != SystemStates.Unknown) is [var live] ? live
+            : throw new SystemFailure(new("Reading job queues", $"Several primaries have a queue '{name}'. Add one system for each.")),
+    };
+
+    private JobSite SiteOf(string group, RedisNode primary)
+    {
+        lock (_gate)
+        {
+            if (Array.Find(_sites, site => site.Group == group) is not { } known)
+            {
+                var store = StoreOn(primary);
+                known = new(group, store, LibrariesOn(store));
+                _sites = [.. _sites, known];
+            }
+
+            known.Store.Primary = primary;
+            return known;
+        }
+    }
+
+    private JobStore StoreOn(RedisNode primary) => new(_redis, $"{int.Parse(_address.Path ?? "0", CultureInfo.InvariantCulture)}", primary);
+
+    private IJobLibrary[] LibrariesOn(JobStore store) =>
+    [
+        new BullMqLibrary(store, Prefixes(JobLibraries.BullMq, ":", "bull:", "{bull}:")),
+        new BullLibrary(store, Prefixes(JobLibraries.Bull, ":", "bull:", "{bull}:")),
+        .. Prefixes(JobLibraries.Sidekiq, ":", "").Select(prefix => new SidekiqLibrary(store, prefix)),
+        .. Prefixes(JobLibraries.Celery, "", "").Select(prefix => new CeleryLibrary(store, prefix)),
+        .. Prefixes(JobLibraries.Rq, ":", "rq:").Select(prefix => new RqLibrary(store, prefix)),
+        .. Prefixes(JobLibraries.Hangfire, "", "{hangfire}:", "hangfire:").Select(prefix => new HangfireLibrary(store, prefix)),
+    ];
+
+    /// <param name="separator">What the library appends to a configured prefix.</param>
+    private string[] Prefixes(string library, string separator, params string[] defaults) =>
+    [
+        .. defaults.Union(_address.List("jobs").Select(entry => JobData.After(entry, library + ":")).OfType<string>()
+            .Select(prefix => prefix.EndsWith(separator, StringComparison.Ordinal) ? prefix : prefix + separator)),
+    ];
 }

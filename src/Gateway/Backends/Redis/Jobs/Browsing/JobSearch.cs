@@ -1,0 +1,98 @@
+using System.Diagnostics;
+using System.Text;
+using Quorate.Gateway.Adapters;
+
+namespace Quorate.Gateway.Redis;
+
+/// <summary>Lists the jobs of a queue, and finds jobs by id.</summary>
+internal static class JobSearch
+{
+    private const int MaxBytes = 16 << 20;
+
+    private static readonly TimeSpan TimePerPage = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan TimeToFind = TimeSpan.FromSeconds(15);
+
+    public static async Task<JobPage> ListAsync(JobQueue queue, JobFilter filter, int limit, string? cursor)
+    {
+        var (sets, actions, began) = (queue.SetsOf(filter.State), queue.ActionsOf(filter.State), Stopwatch.GetTimestamp());
+        var (at, items, scanned, bytes) = (Position.Parse(cursor), new List<JobView>(), 0, 0L);
+        var batch = Math.Min(limit + 1, JobWalk.FirstBatch / 4);
+        while (at.Set < sets.Length && scanned < Inspection.MaxScanned && bytes < MaxBytes && Stopwatch.GetElapsedTime(began) < TimePerPage)
+        {
+            // The pages of a hash must have the same size each time, because a cursor can point into one.
+            var (set, isHash) = (sets[at.Set], sets[at.Set].Kind == JobSetKind.Hash);
+            var count = isHash ? JobWalk.FirstBatch : Math.Min(batch, Inspection.MaxScanned - scanned);
+            var reply = (await queue.Store.ReadAsync([JobWalk.RangeCommand(set, at.From, count)]))[0];
+            var entries = JobWalk.RangeOf(set, reply).Skip(at.Skip).ToList();
+            var jobs = await queue.Library.ReadAsync(entries, withArguments: true);
+            foreach (var job in jobs.Where(job => queue.Has(job) && job.Matches(filter)))
+            {
+                if (items.Count == limit)
+                {
+                    var index = entries.IndexOf(job.Entry);
+                    var rest = isHash ? at with { Skip = at.Skip + index } : at with { From = at.From + (ulong)index };
+                    return new(items, rest.Text, scanned + index, actions);
+                }
+
+                items.Add(job.ViewOf(Job.ListedBytes, actions));
+            }
+
+            var next = isHash ? JobWalk.ScanOf(set, reply).Next : entries.Count < count ? 0 : at.From + (ulong)count;
+            (at, scanned, bytes) = (new(next == 0 ? at.Set + 1 : at.Set, next, 0), scanned + entries.Count, bytes + jobs.Sum(job => job.Size));
+            batch = jobs is [] ? batch : JobWalk.BatchAfter(jobs.Count, jobs.Sum(job => job.Size));
+        }
+
+        return new(items, at.Set < sets.Length ? at.Text : null, scanned, actions);
+    }
+
+    /// <summary>Finds jobs in some states, which are searched in their order.</summary>
+    /// <exception cref="SystemFailure">The library has no index of ids, and the queue is too long to search.</exception>
+    public static async Task<List<Job>> FindAsync(JobQueue queue, IReadOnlyList<string> ids, IEnumerable<string> states)
+    {
+        var (sets, found, began) = (states.SelectMany(queue.SetsOf).ToList(), new Dictionary<string, Job>(), Stopwatch.GetTimestamp());
+        if (queue.Library.HasIds)
+        {
+            Add(await queue.Library.ReadAsync(await LookUpAsync(queue, ids, sets), withArguments: true));
+
+            // The entry of an active job can also name its execution.
+            sets.RemoveAll(set => set.State != JobStates.Active);
+        }
+
+        var walk = new JobWalk(queue.Store, sets, ids is [var only] ? only : null);
+        while (found.Count < ids.Count && !walk.IsDone)
+        {
+            Add(Stopwatch.GetElapsedTime(began) < TimeToFind ? await walk.NextAsync(queue.Library, withArguments: true) : throw new SystemFailure(
+                new("Finding the job", $"{queue.Library.Title} has no index of ids, and the search stopped after {walk.Scanned} jobs. Give the job's state.")));
+        }
+
+        return [.. ids.Where(found.ContainsKey).Select(id => found[id])];
+
+        void Add(List<Job> jobs) => jobs.FindAll(job => queue.Has(job) && ids.Contains(job.Id)).ForEach(job => found.TryAdd(job.Id, job));
+    }
+
+    private static async Task<List<JobEntry>> LookUpAsync(JobQueue queue, IReadOnlyList<string> ids, List<JobSet> sets)
+    {
+        var places = from set in sets
+                     from id in ids
+                     from member in set.IsQualified ? new[] { id, $"{queue.Layout.Queue}:{id}" } : new[] { id }
+                     select new JobEntry(set, Encoding.UTF8.GetBytes(member));
+        var replies = await queue.Store.ReadEachAsync(places, entry => [[entry.Set.Kind == JobSetKind.List ? "LPOS" : "ZSCORE", entry.Set.Key, entry.Member]]);
+        return
+        [
+            .. replies.Where(each => !each.Replies[0].IsNull)
+                .Select(each => each.Item.Set.Kind == JobSetKind.List ? each.Item : each.Item with { Score = $"{each.Replies[0]}" }),
+        ];
+    }
+
+    /// <param name="From">A rank, or the cursor of a hash.</param>
+    /// <param name="Skip">The entries of a hash's page that were already listed.</param>
+    private sealed record Position(int Set, ulong From, int Skip)
+    {
+        public string Text => $"{Set}-{From}-{Skip}";
+
+        public static Position Parse(string? cursor) => cursor is null ? new(0, 0, 0)
+            : cursor.Split('-') is [var first, var second, var third] && ushort.TryParse(first, out var set) && uint.TryParse(second, out var rank)
+                && ushort.TryParse(third, out var skip) ? new(set, rank, skip)
+            : throw new InvalidArgumentException("cursor", "'cursor' must be the 'nextCursor' of a previous page.");
+    }
+}

@@ -1,0 +1,166 @@
+using System.Collections.Frozen;
+using System.Text;
+using StackExchange.Redis;
+
+namespace Quorate.Gateway.Redis;
+
+/// <summary>
+/// What Bull and BullMQ have in common. The keys of a queue begin with <c>prefix:name:</c>, a job is a hash under its id, and a worker is a client whose
+/// name contains the queue's name. There is no registry, so a queue is found by a scan. Here a queue is named <c>prefix:name</c>.
+/// </summary>
+/// <param name="marker">The last part of the key that reveals a queue.</param>
+internal abstract class BullFamily(JobStore store, string[] prefixes, string marker)
+{
+    /// <summary>Lua: moves all jobs between the lists <c>wait</c> and <c>paused</c>. Both exist only if versions of the library are mixed.</summary>
+    protected const string MoveList = """
+        local function moveList(from, to)
+            if not exists(from) then return end
+            if not exists(to) then return write('RENAME', from, to) end
+            if read('LLEN', from) > 5000 then return 'Both the waiting and the paused list contain jobs. Use the library to merge them.' end
+            write('RPUSH', to, unpack(read('LRANGE', from, 0, -1)))
+            write('DEL', from)
+        end
+
+        """;
+
+    /// <summary>The unverified scan results that one poll examines. Known prefixes come first.</summary>
+    private const int MaxCandidates = 2000;
+
+    /// <summary>The score of a delayed job is its due time in milliseconds, multiplied by this number.</summary>
+    private const double ScorePerMs = 4096;
+
+    private static readonly string[] Brief =
+    [
+        "name", "opts", "timestamp", "delay", "priority", "processedOn", "finishedOn", "retriedOn", "attemptsMade", "atm", "failedReason", "parentKey", "pb",
+    ];
+
+    private static readonly string[] Full = [.. Brief, "data", "stacktrace", "progress", "returnvalue"];
+    private static readonly string[] QueueKeys = ["wait", "paused", "active", "delayed", "prioritized", "failed", "completed", "events", "id", "meta"];
+
+    private volatile FrozenDictionary<string, JobLayout> _queues = FrozenDictionary<string, JobLayout>.Empty;
+
+    public bool HasIds => true;
+
+    protected JobStore Store => store;
+
+    protected string[] Prefixes => prefixes;
+
+    public async Task<IReadOnlyCollection<string>> RecognizeAsync(IReadOnlySet<string> found)
+    {
+        var candidates = found.Where(key => key.EndsWith(marker, StringComparison.Ordinal)).Select(key => key[..^marker.Length])
+            .Where(IsCandidate).OrderBy(queue => PrefixOf(queue) is null).Take(MaxCandidates);
+        var layouts = await DescribeAsync([.. _queues.Keys.Union(candidates)]);
+        var clients = layouts is [] ? [] : (await store.ClientNamesAsync())?.CountBy(name => name.Split(":w:")[0]).ToDictionary();
+        _queues = layouts.ToFrozenDictionary(layout => layout.Name, layout => layout with
+        {
+            Workers = clients?.GetValueOrDefault(layout.Name[..^layout.Queue.Length] + Convert.ToBase64String(Encoding.UTF8.GetBytes(layout.Queue))),
+            Caveat = clients is null ? SystemCaveats.WorkersUnknown : null,
+            CanPause = true,
+        });
+        return _queues.Keys;
+    }
+
+    /// <summary>The guard can find a queue gone while a poll counts it.</summary>
+    public JobLayout LayoutOf(string queue) => _queues.GetValueOrDefault(queue) ?? new(queue, queue, queue + ":", []);
+
+    public bool Owns(string key)
+    {
+        var queues = _queues.GetAlternateLookup<ReadOnlySpan<char>>();
+        for (var colon = _queues.Count == 0 ? -1 : key.IndexOf(':'); colon >= 0; colon = key.IndexOf(':', colon + 1))
+        {
+            if (queues.ContainsKey(key.AsSpan(0, colon)))
+            {
+                return true;
+            }
+        }
+
+        // The keys of a queue that does not exist yet.
+        return _queues.Count > 0 && PrefixOf(key) is { } prefix && key.LastIndexOf(':') is var last && last > prefix.Length
+            && QueueKeys.Contains(key[(last + 1)..]);
+    }
+
+    public bool IsLock(string key) => key.EndsWith(":lock", StringComparison.Ordinal);
+
+    public IEnumerable<string> CluesFor(string key, bool isThorough) => !isThorough && PrefixOf(key) is null ? []
+        : Enumerable.Range(0, key.Length).Where(at => key[at] == ':').Select(at => key[..at]).Where(IsCandidate).Take(8).Select(queue => queue + marker);
+
+    public async Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, bool withArguments)
+    {
+        var names = withArguments ? Full : Brief;
+        var replies = await store.ReadEachAsync(
+            entries, entry => [JobFields.Command(entry.Set.Key[..(entry.Set.Key.LastIndexOf(':') + 1)] + entry.Text, names)]);
+        return replies.ConvertAll(each => JobOf(each.Item, new(names, each.Replies[0])));
+    }
+
+    public string[] ActionsOf(string state) => state switch
+    {
+        JobStates.Failed => [SystemActions.RetryJobs, SystemActions.DeleteJobs],
+        JobStates.Delayed => [SystemActions.RunJobs, SystemActions.DeleteJobs],
+        JobStates.Active => [],
+        _ => [SystemActions.DeleteJobs],
+    };
+
+    protected static JobSet[] SetsOf(string queue) =>
+    [
+        new(JobStates.Ready, $"{queue}:wait", JobSetKind.List, IsReversed: true),
+        new(JobStates.Ready, $"{queue}:paused", JobSetKind.List, IsReversed: true),
+        new(JobStates.Delayed, $"{queue}:delayed", JobSetKind.SortedSet),
+        new(JobStates.Active, $"{queue}:active", JobSetKind.List, IsReversed: true),
+        new(JobStates.Failed, $"{queue}:failed", JobSetKind.SortedSet, IsReversed: true),
+        new(JobStates.Completed, $"{queue}:completed", JobSetKind.SortedSet, IsReversed: true),
+    ];
+
+    /// <summary>The commands whose replies <see cref="IsBullMq"/> takes.</summary>
+    protected static object[][] KindCommands(string queue) =>
+        [["HMGET", $"{queue}:meta", "version", "paused", "opts.maxLenEvents"], ["TYPE", $"{queue}:events"]];
+
+    /// <summary>Bull also writes <c>paused</c> to a hash <c>meta</c>, but has no other field there and no event stream.</summary>
+    protected static bool IsBullMq(RedisResult[] replies) => RedisServers.Items(replies[0]) is [var version, var paused, var maxEvents]
+        && ($"{version}".StartsWith("bullmq", StringComparison.Ordinal) || !maxEvents.IsNull || (!paused.IsNull && $"{replies[1]}" == "stream"));
+
+    protected string? PrefixOf(string key)
+    {
+        string? longest = null;
+        foreach (var prefix in prefixes)
+        {
+            longest = key.StartsWith(prefix, StringComparison.Ordinal) && !(longest?.Length > prefix.Length) ? prefix : longest;
+        }
+
+        return longest;
+    }
+
+    protected abstract bool IsCandidate(string queue);
+
+    /// <returns>The layouts of the candidates that are queues of this library.</returns>
+    protected abstract Task<List<JobLayout>> DescribeAsync(List<string> candidates);
+
+    private static Job JobOf(JobEntry entry, JobFields job)
+    {
+        if (job.IsEmpty)
+        {
+            return Job.Missing(entry, entry.Text) with { IsUnknown = job.IsWrongType };
+        }
+
+        var (options, created) = (JobData.Json(job.Bytes("opts")), job.Number("timestamp"));
+        return new(entry, entry.Text)
+        {
+            Name = job["name"] is not "__default__" and var name ? name : null,
+            Arguments = job.Bytes("data") ?? [],
+            Attempts = job.Number("atm") ?? job.Number("attemptsMade") ?? 0,
+            MaxAttempts = Math.Max(options.NumberOf("attempts") ?? 1, 1),
+            CreatedAt = JobData.TimeOf(created),
+            ReadyAt = new[] { JobData.TimeOf(created + (options.NumberOf("delay") ?? 0)), job.Time("processedOn"), job.Time("retriedOn") }.Max(),
+            RunAt = JobData.TimeOf(entry.Number / ScorePerMs),
+            StartedAt = job.Time("processedOn"),
+            FinishedAt = job.Time("finishedOn"),
+            Error = job["failedReason"],
+            StackTrace = JobData.Json(job.Bytes("stacktrace")).Elements().LastOrDefault().AsText(),
+            Details =
+            [
+                ("priority", job["priority"] is not "0" and var priority ? priority : null), ("parent", job["parentKey"]), ("worker", job["pb"]),
+                ("progress", job["progress"]), ("result", job["returnvalue"]),
+            ],
+            Hint = options.TextOf("lifo") == "true" ? "RPUSH" : "LPUSH",
+        };
+    }
+}

@@ -1,0 +1,56 @@
+namespace Quorate.Gateway.Redis;
+
+/// <summary>BullMQ 5 and 6. A queue is found by its hash <c>meta</c>, whatever its prefix, because a queue's name contains no colon.</summary>
+internal sealed class BullMqLibrary(JobStore store, string[] prefixes) : BullFamily(store, prefixes, ":meta"), IJobLibrary
+{
+    /// <summary>The queues without a recorded version that have shown a key or field which version 5 introduced.</summary>
+    private HashSet<string> _sinceVersion5 = [];
+
+    public string Name => JobLibraries.BullMq;
+
+    public string Title => "BullMQ";
+
+    public IEnumerable<string> Patterns => ["*:meta"];
+
+    public string Script => MoveList + BullMqScript.Text;
+
+    protected override bool IsCandidate(string queue) => queue.LastIndexOf(':') is > 0 and var colon && colon < queue.Length - 1;
+
+    protected override async Task<List<JobLayout>> DescribeAsync(List<string> candidates)
+    {
+        var queues = (await Store.ReadEachAsync(candidates, KindCommands)).Where(each => IsBullMq(each.Replies))
+            .Select(each => (Name: each.Item, Meta: RedisServers.Items(each.Replies[0]))).ToList();
+        await DetectVersion5Async([.. queues.Where(queue => queue.Meta[0].IsNull).Select(queue => queue.Name)]);
+        return queues.ConvertAll(queue => Describe(queue.Name, (string?)queue.Meta[0], isPaused: !queue.Meta[1].IsNull));
+    }
+
+    /// <summary>Only the class <c>Queue</c> records the version, and early releases of version 5 do not.</summary>
+    private async Task DetectVersion5Async(List<string> queues)
+    {
+        var ends = await Store.ReadEachAsync(queues.Except(_sinceVersion5), queue => [["TYPE", $"{queue}:marker"], ["ZREVRANGE", $"{queue}:failed", 0, 0]]);
+        var attempts = await Store.ReadEachAsync(
+            ends, each => [.. JobData.Strings(each.Replies[1]).Select(id => (object[])["HEXISTS", $"{each.Item}:{id}", "atm"])]);
+        var detected = attempts.Where(each => $"{each.Item.Replies[0]}" == "zset" || each.Replies.Any(reply => (long?)reply == 1));
+        _sinceVersion5 = [.. queues.Intersect(_sinceVersion5), .. detected.Select(each => each.Item.Item)];
+    }
+
+    private JobLayout Describe(string queue, string? recorded, bool isPaused)
+    {
+        var version = recorded is null ? null : JobData.After(recorded, "bullmq:") ?? recorded;
+        JobSet[] sets =
+        [
+            .. SetsOf(queue), new(JobStates.Ready, $"{queue}:prioritized", JobSetKind.SortedSet),
+            new(JobStates.Blocked, $"{queue}:waiting-children", JobSetKind.SortedSet),
+        ];
+        return new(queue, queue[(queue.LastIndexOf(':') + 1)..], queue + ":", sets)
+        {
+            IsPaused = isPaused,
+            Version = version,
+            Option = recorded ?? "",
+            ReadOnlyReason = version is null && !_sinceVersion5.Contains(queue)
+                ? "The queue does not record its BullMQ version, and may be older than version 5."
+                : JobLayout.UnknownVersion(Title, version, 5, 6),
+            ConsequenceOf = action => action == SystemActions.DeleteJobs ? "A parent job becomes ready when its last unfinished child is deleted." : null,
+        };
+    }
+}

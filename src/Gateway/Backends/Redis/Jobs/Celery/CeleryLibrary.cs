@@ -1,0 +1,130 @@
+namespace Quorate.Gateway.Redis;
+
+/// <summary>
+/// Celery's Redis transport. The bindings of each exchange name its queues, and a queue has one list for each priority. A worker keeps the messages that
+/// it has received in the hash <c>unacked</c>, and holds a delayed task there until it is due. The broker records no workers, active or failed tasks.
+/// </summary>
+internal sealed class CeleryLibrary(JobStore store, string prefix) : IJobLibrary
+{
+    private const string Separator = "\x06\x16";
+    private const int Priorities = 10;
+
+    private static readonly string[] Fixed = ["unacked", "unacked_index", "unacked_mutex"];
+
+    private readonly string _bindings = prefix + "_kombu.binding.";
+
+    private readonly JobSet[] _unacked =
+    [
+        new(JobStates.Delayed, prefix + "unacked", JobSetKind.Hash) { IsShared = true },
+        new(JobStates.Reserved, prefix + "unacked", JobSetKind.Hash) { IsShared = true },
+    ];
+
+    private volatile Installation _known = new([], [], []);
+
+    public string Name => JobLibraries.Celery;
+
+    public string Title => "Celery";
+
+    public IEnumerable<string> Patterns => [JobData.Escape(_bindings) + "*"];
+
+    public IEnumerable<string> Registries => [_bindings + "celery"];
+
+    public IReadOnlyList<JobSet> SharedSets => _known.Bindings is [] ? [] : _unacked;
+
+    public bool HasIds => false;
+
+    /// <summary>The only action is to delete a message, which the frame does.</summary>
+    public string Script => "local function change(job) end";
+
+    public async Task<IReadOnlyCollection<string>> RecognizeAsync(IReadOnlySet<string> found)
+    {
+        // Remote control and events use temporary queues, which hold no tasks.
+        var exchanges = found.Select(key => JobData.After(key, _bindings)).OfType<string>()
+            .Where(exchange => exchange != "celeryev" && !exchange.EndsWith(".pidbox", StringComparison.Ordinal));
+        var replies = await store.ReadEachAsync(
+            _known.Bindings.Select(binding => binding.Exchange).Union(exchanges).Take(JobSite.MaxQueues + 1),
+            exchange => [["SRANDMEMBER", _bindings + exchange, JobSite.MaxQueues + 1]]);
+        var bindings = replies.SelectMany(each => JobData.Strings(each.Replies[0]).Select(text => Binding.Parse(each.Item, text))).OfType<Binding>().ToList();
+        var queues = bindings.DistinctBy(binding => binding.Queue).ToDictionary(binding => binding.Queue, binding => binding.Separator);
+        _known = new(bindings, queues, [.. queues.SelectMany(queue => ListsOf(queue.Key, queue.Value))]);
+        return queues.Keys;
+    }
+
+    public JobLayout LayoutOf(string queue) => new(
+        $"{prefix}celery:{queue}", queue, prefix,
+        [
+            .. ListsOf(queue, _known.Separators.GetValueOrDefault(queue, Separator))
+                .Select(key => new JobSet(JobStates.Ready, key, JobSetKind.List, IsReversed: true)),
+            .. _unacked,
+        ])
+    {
+        ConsequenceOf = _ => "As after a purge, the result of a deleted task stays pending, and its chain or chord does not continue.",
+    };
+
+    public bool Owns(string key) => _known is { Bindings: not [] } known && JobData.After(key, prefix) is { } name
+        && (known.Lists.Contains(key) || Fixed.Contains(name) || name.StartsWith("_kombu.", StringComparison.Ordinal)
+            || name.StartsWith("celery-task", StringComparison.Ordinal) || name.Contains(".celery.pidbox", StringComparison.Ordinal));
+
+    public bool IsLock(string key) => key == prefix + "unacked_mutex";
+
+    /// <summary>By default, each queue is bound to an exchange of the same name.</summary>
+    public IEnumerable<string> CluesFor(string key, bool isThorough) => JobData.After(key, prefix) is not { } name ? []
+        : key.StartsWith(_bindings, StringComparison.Ordinal) ? [key]
+        : Fixed.Contains(name) ? Registries
+        : isThorough || name == "celery" || name.Contains(Separator, StringComparison.Ordinal) ? [_bindings + name.Split(Separator)[0], .. Registries]
+        : [];
+
+    public Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, bool withArguments) => Task.FromResult(entries.Select(JobOf).ToList());
+
+    public string[] ActionsOf(string state) => state == JobStates.Ready ? [SystemActions.DeleteJobs] : [];
+
+    private IEnumerable<string> ListsOf(string queue, string separator) =>
+        Enumerable.Range(0, Priorities).Select(priority => priority == 0 ? prefix + queue : $"{prefix}{queue}{separator}{priority}");
+
+    private Job JobOf(JobEntry entry)
+    {
+        // An unacknowledged entry is the message, its exchange and its routing key.
+        var value = JobData.Json(entry.Member);
+        var (message, exchange, route) = value.Elements() is [var first, var second, var third]
+            ? (first, second.AsText(), third.AsText())
+            : (value, null, null);
+        var (headers, properties) = (message.Member("headers"), message.Member("properties"));
+        var body = properties.TextOf("body_encoding") == "base64" ? JobData.FromBase64(message.TextOf("body")) : message.Member("body").AsBytes();
+
+        // Version 1 of the task protocol has these fields in the body.
+        var task = headers.TextOf("id") is null ? JobData.Json(body) : headers;
+        if ((task.TextOf("id") ?? properties.TextOf("delivery_tag")) is not { } id)
+        {
+            return Job.Unknown(entry);
+        }
+
+        var eta = JobData.TimeOf(task.TextOf("eta"));
+        return new(entry, id)
+        {
+            State = entry.Set.Kind == JobSetKind.List ? JobStates.Ready : eta is null ? JobStates.Reserved : JobStates.Delayed,
+            Queue = string.IsNullOrEmpty(exchange) ? route
+                : _known.Bindings.Where(each => each.Exchange == exchange).MaxBy(each => each.Route == route)?.Queue,
+            Name = task.TextOf("task"),
+            Arguments = body ?? [],
+            Attempts = task.NumberOf("retries"),
+            RunAt = eta,
+            Details =
+            [
+                ("args", headers.TextOf("argsrepr")), ("kwargs", headers.TextOf("kwargsrepr")), ("contentType", message.TextOf("content-type")),
+                ("eta", task.TextOf("eta")), ("priority", properties.TextOf("priority")), ("parent", task.TextOf("parent_id")),
+                ("origin", task.TextOf("origin")),
+            ],
+        };
+    }
+
+    private sealed record Installation(List<Binding> Bindings, Dictionary<string, string> Separators, HashSet<string> Lists);
+
+    /// <param name="Separator">The transport option <c>sep</c>. It also precedes the priority in the name of a list.</param>
+    private sealed record Binding(string Exchange, string Route, string Queue, string Separator)
+    {
+        public static Binding? Parse(string exchange, string text) =>
+            text.Split(CeleryLibrary.Separator) is [var route, _, not "" and var queue] ? new(exchange, route, queue, CeleryLibrary.Separator)
+            : text.Split("::", 2) is [var key, not "" and var name] ? new(exchange, key, name, ":")
+            : null;
+    }
+}

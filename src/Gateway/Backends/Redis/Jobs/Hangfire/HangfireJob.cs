@@ -1,0 +1,83 @@
+using System.Text;
+using StackExchange.Redis;
+
+namespace Quorate.Gateway.Redis;
+
+/// <summary>A Hangfire job: a hash for the call, a hash for the current state, and a list of past states. Type names are only displayed.</summary>
+internal static class HangfireJob
+{
+    public const string DefaultQueue = "default";
+
+    /// <summary>The last states that are searched for the job's queue. An attempt usually adds up to four.</summary>
+    private const int History = 6;
+
+    /// <summary>The same for a job that several servers have started without enqueuing it again.</summary>
+    private const int LongHistory = 500;
+
+    private static readonly string[] Brief = ["Type", "Method", "CreatedAt", "Queue", "RetryCount", "State"];
+    private static readonly string[] Full = [.. Brief, "Arguments", "RecurringJobId"];
+
+    private static readonly string[] State =
+        ["State", "Reason", "EnqueuedAt", "StartedAt", "FailedAt", "SucceededAt", "ExceptionType", "ExceptionMessage", "ServerId", "ParentId"];
+
+    public static async Task<List<Job>> ReadAsync(JobStore store, string prefix, IReadOnlyList<JobEntry> entries, bool withArguments)
+    {
+        var names = withArguments ? Full : Brief;
+        var replies = await store.ReadEachAsync(entries, entry =>
+        [
+            JobFields.Command($"{prefix}job:{IdOf(entry)}", names), JobFields.Command($"{prefix}job:{IdOf(entry)}:state", State),
+            ["LRANGE", $"{prefix}job:{IdOf(entry)}:history", -History, -1],
+        ]);
+        var jobs = replies.ConvertAll(each => JobOf(each.Item, new(names, each.Replies[0]), new(State, each.Replies[1]), each.Replies[2]));
+        var unplaced = Enumerable.Range(0, jobs.Count).Where(at => jobs[at].Hint == "" && replies[at].Replies[2].Length == History);
+        foreach (var (at, past) in await store.ReadEachAsync(unplaced, at => [["LRANGE", $"{prefix}job:{jobs[at].Id}:history", -LongHistory, -1]]))
+        {
+            jobs[at] = JobOf(jobs[at].Entry, new(names, replies[at].Replies[0]), new(State, replies[at].Replies[1]), past[0]);
+        }
+
+        return jobs;
+    }
+
+    private static string IdOf(JobEntry entry) => entry.Set.IsQualified ? entry.Text[(entry.Text.LastIndexOf(':') + 1)..] : entry.Text;
+
+    private static Job JobOf(JobEntry entry, JobFields job, JobFields state, RedisResult past)
+    {
+        if (job.IsEmpty)
+        {
+            return Job.Missing(entry, IdOf(entry)) with { Queue = DefaultQueue, IsUnknown = job.IsWrongType };
+        }
+
+        var history = RedisServers.Items(past).Select(each => JobData.Json((byte[]?)each)).ToList();
+        var (enqueued, failed) = (Last("Enqueued").TextOf("Queue"), Last("Failed"));
+
+        // As in Hangfire, the queue of the job replaces only the default queue.
+        var queue = enqueued is null or DefaultQueue ? job["Queue"] ?? enqueued : enqueued;
+        var (type, message) = (state["ExceptionType"] ?? failed.TextOf("ExceptionType"), state["ExceptionMessage"] ?? failed.TextOf("ExceptionMessage"));
+        return new(entry, IdOf(entry))
+        {
+            Queue = queue ?? DefaultQueue,
+            Name = $"{job["Type"]?.Split(',')[0]}.{job["Method"]}",
+            Arguments = ArgumentsOf(job.Bytes("Arguments")),
+            Attempts = (job.Number("RetryCount") ?? 0) + (entry.Set.State is JobStates.Failed or JobStates.Completed ? 1 : 0),
+            CreatedAt = job.Time("CreatedAt"),
+            ReadyAt = state.Time("EnqueuedAt"),
+            RunAt = JobData.TimeOf(entry.Number),
+            StartedAt = state.Time("StartedAt") ?? JobData.TimeOf(Last("Processing").TextOf("StartedAt")),
+            FinishedAt = state.Time("SucceededAt") ?? state.Time("FailedAt") ?? JobData.TimeOf(failed.TextOf("FailedAt")),
+            Error = type is null ? null : $"{type}: {message}",
+            StackTrace = failed.TextOf("ExceptionDetails"),
+            Details = [("reason", state["Reason"]), ("server", state["ServerId"]), ("parent", state["ParentId"]), ("recurringJob", job["RecurringJobId"])],
+
+            // Without transactions, Hangfire deletes the state hash for a moment while it changes the state. The history stays.
+            IsUnknown = job["Method"] is null || (job["State"] is not null && state["State"] is null && history is []),
+            Hint = queue is null ? "" : "has-queue",
+        };
+
+        JsonElement Last(string name) => history.FindLast(each => each.TextOf("State") == name);
+    }
+
+    /// <summary>Each argument is a string that contains JSON.</summary>
+    private static byte[] ArgumentsOf(byte[]? stored) => JobData.Json(stored).Elements() is [_, ..] all
+        ? Encoding.UTF8.GetBytes($"[{string.Join(',', all.Select(each => each.AsText() ?? "null"))}]")
+        : stored ?? [];
+}

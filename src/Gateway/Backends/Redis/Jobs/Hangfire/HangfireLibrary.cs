@@ -1,0 +1,82 @@
+namespace Quorate.Gateway.Redis;
+
+/// <summary>Hangfire with the storage Hangfire.Redis.StackExchange. Each queue has a list of ids. All other states are shared by all queues.</summary>
+internal sealed class HangfireLibrary(JobStore store, string prefix) : IJobLibrary
+{
+    /// <summary>Hangfire's default time after which a server without a heartbeat counts as dead.</summary>
+    private static readonly TimeSpan ServerTimeout = TimeSpan.FromMinutes(5);
+
+    private readonly JobSet[] _shared =
+    [
+        new(JobStates.Delayed, prefix + "schedule", JobSetKind.SortedSet) { IsShared = true, IsQualified = true },
+        new(JobStates.Blocked, prefix + "awaiting", JobSetKind.SortedSet) { IsShared = true },
+        new(JobStates.Active, prefix + "processing", JobSetKind.SortedSet) { IsShared = true },
+        new(JobStates.Failed, prefix + "failed", JobSetKind.SortedSet, IsReversed: true) { IsShared = true },
+        new(JobStates.Completed, prefix + "succeeded", JobSetKind.List) { IsShared = true },
+    ];
+
+    private volatile Installation? _known;
+
+    public string Name => JobLibraries.Hangfire;
+
+    public string Title => "Hangfire";
+
+    public IEnumerable<string> Registries => [prefix + "queues", prefix + "servers", prefix + "schedule"];
+
+    public IReadOnlyList<JobSet> SharedSets => _known is null ? [] : _shared;
+
+    public bool HasIds => true;
+
+    public string Script => HangfireScript.Text;
+
+    public async Task<IReadOnlyCollection<string>> RecognizeAsync(IReadOnlySet<string> found)
+    {
+        if (_known is null && !Registries.Any(found.Contains))
+        {
+            return [];
+        }
+
+        string[] fields = ["Heartbeat", "StartedAt"];
+        var servers = await store.ReadEachAsync(
+            await store.MembersAsync(prefix + "servers"),
+            id => [JobFields.Command($"{prefix}server:{id}", fields), ["LRANGE", $"{prefix}server:{id}:queues", 0, JobSite.MaxQueues]]);
+        var served = (from server in servers
+                      let times = new JobFields(fields, server.Replies[0])
+                      where DateTimeOffset.UtcNow - (times.Time("Heartbeat") ?? times.Time("StartedAt")) < ServerTimeout
+                      from queue in JobData.Strings(server.Replies[1]).Distinct()
+                      select queue).CountBy(queue => queue).ToDictionary();
+        var queues = (await store.MembersAsync(prefix + "queues")).Union(served.Keys).ToList();
+        _known = new(served, queues.TrueForAll(queue => queue == HangfireJob.DefaultQueue));
+        return queues;
+    }
+
+    public JobLayout LayoutOf(string queue) => new(
+        $"{(prefix == "{hangfire}:" ? "" : prefix)}hangfire:{queue}", queue, prefix,
+        [new(JobStates.Ready, $"{prefix}queue:{queue}", JobSetKind.List, IsReversed: true), .. _shared])
+    {
+        Workers = _known!.Workers.GetValueOrDefault(queue),
+        Option = _known.HasOneQueue ? "one-queue" : "",
+        ConsequenceOf = action => action == SystemActions.RunJobs && !_known.HasOneQueue
+            ? "A job that has never had a queue becomes due now, and Hangfire's scheduler chooses its queue. Job filters do not run for other jobs."
+            : "Job filters do not run for this change of state.",
+    };
+
+    public bool Owns(string key) => _known is not null && key.StartsWith(prefix, StringComparison.Ordinal);
+
+    public bool IsLock(string key) => key.EndsWith(":state-lock", StringComparison.Ordinal) || key.EndsWith(":lock", StringComparison.Ordinal)
+        || key.StartsWith(prefix + "lock:", StringComparison.Ordinal) || key.StartsWith(prefix + "locks:", StringComparison.Ordinal);
+
+    public IEnumerable<string> CluesFor(string key, bool isThorough) => key.StartsWith(prefix, StringComparison.Ordinal) ? Registries : [];
+
+    public Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, bool withArguments) => HangfireJob.ReadAsync(store, prefix, entries, withArguments);
+
+    public string[] ActionsOf(string state) => state switch
+    {
+        JobStates.Failed => [SystemActions.RetryJobs, SystemActions.DeleteJobs],
+        JobStates.Delayed => [SystemActions.RunJobs, SystemActions.DeleteJobs],
+        JobStates.Ready => [SystemActions.DeleteJobs],
+        _ => [],
+    };
+
+    private sealed record Installation(Dictionary<string, int> Workers, bool HasOneQueue);
+}

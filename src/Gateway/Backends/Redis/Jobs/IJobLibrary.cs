@@ -1,0 +1,124 @@
+using StackExchange.Redis;
+
+namespace Quorate.Gateway.Redis;
+
+/// <summary>
+/// The key layout and the transitions of one job library, with one key prefix, on one primary. Counting, paging, search and bulk actions are the same
+/// for all libraries, and work on the <see cref="JobSet"/>s that a library declares.
+/// </summary>
+internal interface IJobLibrary
+{
+    /// <summary>One of <see cref="JobLibraries"/>.</summary>
+    string Name { get; }
+
+    /// <summary>The library's name in messages.</summary>
+    string Title { get; }
+
+    /// <summary>SCAN patterns for the keys that reveal a queue.</summary>
+    IEnumerable<string> Patterns => [];
+
+    /// <summary>The keys with fixed names that reveal the library.</summary>
+    IEnumerable<string> Registries => [];
+
+    /// <summary>The sets that hold jobs of several queues. Empty until the library is recognised.</summary>
+    IReadOnlyList<JobSet> SharedSets => [];
+
+    /// <summary>Whether the sets contain job ids. Otherwise they contain whole jobs.</summary>
+    bool HasIds { get; }
+
+    /// <summary>Lua that defines the function <c>change</c>. See <see cref="JobScript"/>.</summary>
+    string Script { get; }
+
+    /// <summary>Updates the known queues and their workers. Calls never overlap, but all other members can be used meanwhile.</summary>
+    /// <param name="found">Existing keys: registries, and scan results of any library.</param>
+    /// <returns>The names of the queues, as <see cref="LayoutOf"/> takes them.</returns>
+    Task<IReadOnlyCollection<string>> RecognizeAsync(IReadOnlySet<string> found);
+
+    JobLayout LayoutOf(string queue);
+
+    /// <summary>Whether a key belongs to what was last recognised. Locks are included.</summary>
+    bool Owns(string key);
+
+    /// <summary>Whether a key that the library owns is a lock.</summary>
+    bool IsLock(string key) => false;
+
+    /// <summary>The keys whose existence suggests that the library owns <paramref name="key"/>, even if no poll has recognised it yet.</summary>
+    /// <param name="isThorough">If false, the result must be empty for an ordinary name.</param>
+    IEnumerable<string> CluesFor(string key, bool isThorough);
+
+    /// <summary>Decodes the jobs of some entries, in their order.</summary>
+    /// <param name="withArguments">If false, the arguments and the stack trace can be left out.</param>
+    Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, bool withArguments);
+
+    /// <summary>The actions that the library has for a job in this state.</summary>
+    string[] ActionsOf(string state);
+
+    /// <summary>The value of <c>job.data</c> in the <see cref="Script"/>.</summary>
+    RedisValue DataOf(Job job) => job.Hint;
+}
+
+internal enum JobSetKind
+{
+    List,
+    SortedSet,
+    Hash,
+}
+
+/// <summary>A key that holds jobs in one of <see cref="JobStates"/>.</summary>
+/// <param name="IsReversed">Whether jobs are listed from the end. A list is in the order in which workers take its jobs.</param>
+internal sealed record JobSet(string State, string Key, JobSetKind Kind, bool IsReversed = false)
+{
+    /// <summary>Whether the key also holds jobs of other queues or states.</summary>
+    public bool IsShared { get; init; }
+
+    /// <summary>Whether a score is the Unix time at which the entry expires.</summary>
+    public bool Expires { get; init; }
+
+    /// <summary>Whether a member can also be <c>queue:id</c>.</summary>
+    public bool IsQualified { get; init; }
+
+    public object[] CountCommand => [Kind switch { JobSetKind.List => "LLEN", JobSetKind.SortedSet => "ZCARD", _ => "HLEN" }, Key];
+}
+
+/// <param name="Member">The element of a list or sorted set, or the value of a hash field.</param>
+/// <param name="Score">The score as Redis prints it; empty outside of a sorted set.</param>
+internal sealed record JobEntry(JobSet Set, byte[] Member, string Score = "")
+{
+    public string Text => System.Text.Encoding.UTF8.GetString(Member);
+
+    public double? Number => JobData.NumberOf(Score);
+
+    /// <summary>A hash of the member, short enough to keep for millions of entries.</summary>
+    public long Fingerprint => BitConverter.ToInt64(System.Security.Cryptography.SHA256.HashData(Member));
+}
+
+/// <summary>The keys of one queue, and what its library records beside the jobs.</summary>
+/// <param name="Name">The name of the queue's row.</param>
+/// <param name="Queue">The queue's name in its library.</param>
+/// <param name="Base">The beginning of the keys that the library's script uses.</param>
+internal sealed record JobLayout(string Name, string Queue, string Base, JobSet[] Sets)
+{
+    public int? Workers { get; init; }
+
+    public bool? IsPaused { get; init; }
+
+    public bool CanPause { get; init; }
+
+    public string? Version { get; init; }
+
+    public string? ReadOnlyReason { get; init; }
+
+    /// <summary>One of <see cref="SystemCaveats"/>.</summary>
+    public string? Caveat { get; init; }
+
+    /// <summary>The value of <c>option</c> in the library's script.</summary>
+    public string Option { get; init; } = "";
+
+    /// <summary>Effects of each action that a user might not expect.</summary>
+    public Func<string, string?> ConsequenceOf { get; init; } = _ => null;
+
+    /// <returns>Null if the version is not recorded, or its major version is in the range.</returns>
+    public static string? UnknownVersion(string title, string? version, int oldest, int newest) =>
+        version is null || (int.TryParse(version.Split('.')[0], out var major) && major >= oldest && major <= newest) ? null
+            : $"The gateway does not know {title} version {JobData.Cut(version, 40)}. It changes only the queues of versions {oldest} to {newest}.";
+}

@@ -1,0 +1,108 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.RegularExpressions;
+using Quorate.Gateway.Adapters;
+
+namespace Quorate.Gateway.Redis;
+
+/// <summary>A decoded job. Its arguments stay bytes: no type name or pickle is ever interpreted.</summary>
+internal sealed partial record Job(JobEntry Entry, string Id)
+{
+    public const int ListedBytes = 1 << 10;
+    public const int ShownBytes = 256 << 10;
+
+    private const int MaxHeadline = 300;
+
+    public string State { get; init; } = Entry.Set.State;
+
+    /// <summary>The queue of a job in a shared set.</summary>
+    public string? Queue { get; init; }
+
+    public string? Name { get; init; }
+
+    public byte[] Arguments { get; init; } = [];
+
+    public double? Attempts { get; init; }
+
+    public double? MaxAttempts { get; init; }
+
+    public DateTimeOffset? CreatedAt { get; init; }
+
+    /// <summary>When the job last became ready.</summary>
+    public DateTimeOffset? ReadyAt { get; init; }
+
+    public DateTimeOffset? RunAt { get; init; }
+
+    public DateTimeOffset? StartedAt { get; init; }
+
+    public DateTimeOffset? FinishedAt { get; init; }
+
+    public string? Error { get; init; }
+
+    public string? StackTrace { get; init; }
+
+    public (string Name, string? Value)[] Details { get; init; } = [];
+
+    /// <summary>Whether the entry does not have its library's format. Such a job is shown as data and never changed.</summary>
+    public bool IsUnknown { get; init; }
+
+    /// <summary>What the library's script needs to know about the job.</summary>
+    public string Hint { get; init; } = "";
+
+    public long Size => Entry.Member.Length + Arguments.Length + (Error?.Length ?? 0) + (StackTrace?.Length ?? 0);
+
+    /// <summary>The first line of the error, which defines its group.</summary>
+    public string Headline => JobData.Cut(Error?.TrimStart().Split('\n', 2)[0].TrimEnd(), MaxHeadline) ?? "";
+
+    public string? ErrorGroup => Error is null && State is not (JobStates.Failed or JobStates.Retrying) ? null : GroupOf(Headline);
+
+    public static string GroupOf(string headline) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(headline)), 0, 8);
+
+    /// <summary>An entry that should contain a job, and has another format.</summary>
+    public static Job Unknown(JobEntry entry) => new(entry, $"unknown-{entry.Fingerprint:x16}") { Arguments = entry.Member, IsUnknown = true };
+
+    /// <summary>An id whose job has expired, or was removed while it was read.</summary>
+    public static Job Missing(JobEntry entry, string id) => new(entry, id) { Details = [("data", "missing")] };
+
+    public bool Matches(JobFilter filter) => (filter.ErrorGroup is null || filter.ErrorGroup == ErrorGroup)
+        && (filter.Text is not { } text || Texts().Any(each => each?.Contains(text, StringComparison.OrdinalIgnoreCase) == true));
+
+    public JobView ViewOf(int maxBytes, string[] actions)
+    {
+        var end = Math.Min(Arguments.Length, maxBytes);
+        while (end < Arguments.Length && end > maxBytes - 3 && (Arguments[end] & 0xC0) == 0x80)
+        {
+            end--;
+        }
+
+        var (value, encoding) = Inspection.Decode(Arguments.AsSpan(0, end));
+        var trace = maxBytes == ListedBytes ? null : StackTrace;
+        return new(Id, State, JobData.Cut(Name, ListedBytes), value, encoding, Arguments.Length)
+        {
+            IsTruncated = end < Arguments.Length || Error?.Length > maxBytes || trace?.Length > maxBytes,
+            Attempts = (int?)Attempts,
+            MaxAttempts = (int?)MaxAttempts,
+            CreatedAt = CreatedAt,
+            RunAt = State is JobStates.Delayed or JobStates.Retrying ? RunAt : null,
+            StartedAt = StartedAt,
+            FinishedAt = FinishedAt,
+            Error = JobData.Cut(Error, maxBytes),
+            ErrorGroup = ErrorGroup,
+            StackTrace = JobData.Cut(trace, maxBytes),
+            Details = Details.Where(each => !string.IsNullOrEmpty(each.Value)).ToDictionary(each => each.Name, each => JobData.Cut(each.Value, maxBytes)!),
+            Actions = IsUnknown ? [] : actions,
+        };
+    }
+
+    private IEnumerable<string?> Texts()
+    {
+        var arguments = Encoding.UTF8.GetString(Arguments);
+
+        // Python and Ruby escape characters in JSON that a user types literally.
+        var unescaped = UnicodeEscape().Replace(arguments, match => $"{(char)Convert.ToInt32(match.Groups[1].Value, 16)}");
+        return [Id, Name, Error, arguments, unescaped, .. Details.Select(each => each.Value)];
+    }
+
+    [GeneratedRegex(@"\\u([0-9a-fA-F]{4})")]
+    private static partial Regex UnicodeEscape();
+}

@@ -1,0 +1,134 @@
+using System.IO.Compression;
+using System.Text;
+using StackExchange.Redis;
+
+namespace Quorate.Gateway.Redis;
+
+/// <summary>Reads values that other programs wrote. A malformed value is null, and never an exception.</summary>
+internal static class JobData
+{
+    private const int MaxInflated = 4 << 20;
+
+    private static readonly JsonDocumentOptions Nested = new() { MaxDepth = 256 };
+
+    /// <returns>An undefined element if the value is not JSON.</returns>
+    public static JsonElement Json(byte[]? value)
+    {
+        try
+        {
+            return value is null or [] ? default : JsonElement.Parse(value, Nested);
+        }
+        catch (JsonException)
+        {
+            return default;
+        }
+    }
+
+    public static JsonElement Json(string? value) => Json(value is null ? null : Encoding.UTF8.GetBytes(value));
+
+    public static JsonElement Member(this JsonElement value, string name) =>
+        value.ValueKind == JsonValueKind.Object && value.TryGetProperty(name, out var member) ? member : default;
+
+    public static JsonElement[] Elements(this JsonElement value) => value.ValueKind == JsonValueKind.Array ? [.. value.EnumerateArray()] : [];
+
+    /// <summary>The content of a string, or the JSON of any other value but null.</summary>
+    public static string? AsText(this JsonElement value)
+    {
+        try
+        {
+            return value.ValueKind switch
+            {
+                JsonValueKind.Undefined or JsonValueKind.Null => null,
+                JsonValueKind.String => value.GetString(),
+                _ => Encoding.UTF8.GetString(value.AsBytes()),
+            };
+        }
+        catch (InvalidOperationException)
+        {
+            // The string has invalid UTF-8, or half of a surrogate pair.
+            return Encoding.UTF8.GetString(value.AsBytes()).Trim('"');
+        }
+    }
+
+    public static byte[] AsBytes(this JsonElement value) =>
+        value.ValueKind == JsonValueKind.Undefined ? [] : System.Runtime.InteropServices.JsonMarshal.GetRawUtf8Value(value).ToArray();
+
+    public static string? TextOf(this JsonElement value, string name) => value.Member(name).AsText();
+
+    public static double? NumberOf(this JsonElement value, string name) => NumberOf(value.TextOf(name));
+
+    public static double? NumberOf(string? text) => text switch
+    {
+        "inf" => double.PositiveInfinity,
+        "-inf" => double.NegativeInfinity,
+        _ => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) && !double.IsNaN(number) ? number : null,
+    };
+
+    /// <summary>Reads a Unix time. Values from 10^11 are milliseconds, and smaller ones are seconds.</summary>
+    public static DateTimeOffset? TimeOf(double? unix) =>
+        unix is > 0 and < 2.5e14 ? DateTimeOffset.FromUnixTimeMilliseconds((long)(unix.Value < 1e11 ? unix.Value * 1000 : unix.Value)) : null;
+
+    /// <summary>Reads a Unix time or an ISO 8601 time. The default zone is UTC.</summary>
+    public static DateTimeOffset? TimeOf(string? text) => NumberOf(text) is { } unix ? TimeOf(unix)
+        : DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) ? time.ToUniversalTime()
+        : null;
+
+    public static string? Cut(string? text, int length) =>
+        text is null || text.Length <= length ? text : text[..(char.IsHighSurrogate(text[length - 1]) ? length - 1 : length)];
+
+    public static byte[]? FromBase64(string? text)
+    {
+        var bytes = new byte[text?.Length ?? 0];
+        return text is not null && Convert.TryFromBase64String(text, bytes, out var length) ? bytes[..length] : null;
+    }
+
+    /// <summary>Decompresses the first 4 MiB of zlib data.</summary>
+    public static byte[]? Inflate(byte[]? compressed)
+    {
+        try
+        {
+            using var source = new ZLibStream(new MemoryStream(compressed ?? []), CompressionMode.Decompress);
+            using var result = new MemoryStream();
+            var buffer = new byte[4096];
+            while (result.Length < MaxInflated && source.Read(buffer) is > 0 and var read)
+            {
+                result.Write(buffer, 0, read);
+            }
+
+            return result.Length == 0 ? null : result.ToArray();
+        }
+        catch (Exception error) when (error is InvalidDataException or IOException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Escapes a literal for a SCAN pattern.</summary>
+    public static string Escape(string literal) => string.Concat(literal.Select(each => @"*?[]\".Contains(each) ? $@"\{each}" : $"{each}"));
+
+    /// <returns>Null if the key has another prefix.</returns>
+    public static string? After(string key, string prefix) => key.StartsWith(prefix, StringComparison.Ordinal) ? key[prefix.Length..] : null;
+
+    public static string[] Strings(RedisResult reply) => [.. RedisServers.Items(reply).Select(each => $"{each}")];
+}
+
+/// <summary>The reply to an HMGET, by field name.</summary>
+internal sealed class JobFields(string[] names, RedisResult reply)
+{
+    private readonly RedisResult[] _values = RedisServers.Items(reply);
+
+    /// <summary>Whether the key exists and is not a hash.</summary>
+    public bool IsWrongType => _values is [];
+
+    public bool IsEmpty => Array.TrueForAll(_values, value => value.IsNull);
+
+    public string? this[string name] => Bytes(name) is { Length: > 0 } value ? Encoding.UTF8.GetString(value) : null;
+
+    public static object[] Command(string key, string[] names) => ["HMGET", key, .. names];
+
+    public byte[]? Bytes(string name) => Array.IndexOf(names, name) is >= 0 and var at && at < _values.Length ? (byte[]?)_values[at] : null;
+
+    public double? Number(string name) => JobData.NumberOf(this[name]);
+
+    public DateTimeOffset? Time(string name) => JobData.TimeOf(this[name]);
+}

@@ -1,0 +1,22 @@
+using Quorate.Gateway.Adapters;
+
+namespace Quorate.Gateway.Redis;
+
+/// <summary>One queue of a job library, as of the last poll.</summary>
+internal sealed record JobQueue(IJobLibrary Library, JobStore Store, JobLayout Layout, SystemQueue Row)
+{
+    public string Name => Layout.Name;
+
+    public string? ReadOnlyReason => Row.Jobs!.ReadOnlyReason;
+
+    public IEnumerable<string> States => Row.Jobs!.States;
+
+    public string[] ActionsOf(string state) => ReadOnlyReason is null ? Library.ActionsOf(state) : [];
+
+    /// <exception cref="InvalidArgumentException">The library does not record this state.</exception>
+    public JobSet[] SetsOf(string state) => States.Contains(state) ? Array.FindAll(Layout.Sets, set => set.State == state)
+        : throw new InvalidArgumentException("state", $"'state' must be one of {string.Join(", ", States)}. {Library.Title} does not record {state} jobs.");
+
+    /// <summary>Whether a job from one of the queue's sets is in this queue, and in the state of that set.</summary>
+    public bool Has(Job job) => !job.Entry.Set.IsShared || (job.Queue == Layout.Queue && job.State == job.Entry.Set.State);
+}

@@ -1,0 +1,73 @@
+using Quorate.Gateway.Adapters;
+using StackExchange.Redis;
+
+namespace Quorate.Gateway.Redis;
+
+/// <summary>Sends the requests of job libraries to the current primary of one replication group. Reading needs no script.</summary>
+internal sealed class JobStore(RedisServers redis, string database, RedisNode primary)
+{
+    private const int CommandsPerRequest = 2000;
+
+    /// <summary>How long CLIENT LIST is not sent after a denial, which the server logs.</summary>
+    private static readonly TimeSpan DeniedPause = TimeSpan.FromMinutes(1);
+
+    private DateTimeOffset _clientsDeniedAt;
+
+    public RedisNode Primary { get; set; } = primary;
+
+    public async Task<RedisResult[]> ReadAsync(params IEnumerable<object[]> commands)
+    {
+        var replies = new List<RedisResult>();
+        foreach (var some in commands.Chunk(CommandsPerRequest))
+        {
+            replies.AddRange(await redis.PipelineAsync(Primary.Address, "Reading job queues", some));
+        }
+
+        return [.. replies];
+    }
+
+    /// <summary>Pipelines the commands of all items, and returns each item with its replies.</summary>
+    public async Task<List<(T Item, RedisResult[] Replies)>> ReadEachAsync<T>(IEnumerable<T> items, Func<T, object[][]> commandsOf)
+    {
+        var asked = items.Select(item => (Item: item, Commands: commandsOf(item))).ToList();
+        var (replies, end) = (await ReadAsync(asked.SelectMany(each => each.Commands)), 0);
+        return asked.ConvertAll(each => (each.Item, replies[end..(end += each.Commands.Length)]));
+    }
+
+    /// <summary>Reads a set of names, and stops soon after <see cref="JobSite.MaxQueues"/>.</summary>
+    public async Task<List<string>> MembersAsync(string key)
+    {
+        var (members, cursor) = (new HashSet<string>(), "0");
+        do
+        {
+            var page = RedisServers.Items((await ReadAsync([["SSCAN", key, cursor, "COUNT", JobSite.MaxQueues]]))[0]);
+            members.UnionWith(page is [] ? [] : JobData.Strings(page[1]));
+            cursor = page is [] ? "0" : $"{page[0]}";
+        }
+        while (cursor != "0" && members.Count <= JobSite.MaxQueues);
+        return [.. members];
+    }
+
+    /// <returns>The names of the clients of this database; null if the server does not list them.</returns>
+    public async Task<List<string>?> ClientNamesAsync()
+    {
+        try
+        {
+            return DateTimeOffset.UtcNow - _clientsDeniedAt < DeniedPause ? null :
+            [
+                .. from line in $"{await redis.AskAsync(Primary.Address, "CLIENT LIST")}".Split('\n')
+                   let client = RedisServers.Pairs(line, " ", '=')
+                   where client.GetValueOrDefault("db") == database && client.GetValueOrDefault("name") is { Length: > 0 }
+                   select client["name"],
+            ];
+        }
+        catch (SystemFailure failure)
+        {
+            _clientsDeniedAt = failure.Gap.IsDenied ? DateTimeOffset.UtcNow : default;
+            return null;
+        }
+    }
+
+    public Task<RedisResult> EvaluateAsync(string script, string key, IEnumerable<object> arguments) =>
+        redis.EvaluateAsync(Primary.Address, script, [key], arguments);
+}

@@ -1,0 +1,97 @@
+namespace Quorate.Gateway.Redis;
+
+/// <summary>RQ. Each queue has a list of ids and a sorted set for each other state. Workers can be suspended only for all queues together.</summary>
+internal sealed class RqLibrary(JobStore store, string prefix) : IJobLibrary
+{
+    private volatile Installation? _known;
+
+    public string Name => JobLibraries.Rq;
+
+    public string Title => "RQ";
+
+    public IEnumerable<string> Registries => [prefix + "queues", prefix + "workers"];
+
+    public bool HasIds => true;
+
+    /// <summary>RQ's scheduler reads the due jobs and enqueues them in a second step, so a change between the two would run a job twice.</summary>
+    public string Script => """
+        local function change(job)
+            local key = base .. 'job:' .. job.id
+            if job.state == 'delayed' and tonumber(job.score) <= now / 1000 + 5 and exists(base .. 'scheduler-lock:' .. queue) then
+                return 'The job is due, and the scheduler is about to enqueue it.'
+            end
+            if action == 'delete-jobs' then
+                for _, part in ipairs({key, key .. ':dependents', key .. ':dependencies', base .. 'results:' .. job.id}) do write('DEL', part) end
+                return
+            end
+            if not exists(key) then return 'The data of the job is missing.' end
+            local ttl, atFront = unpack(read('HMGET', key, 'ttl', 'enqueue_at_front'))
+            local list = base .. 'queue:' .. queue
+            write('HSET', key, 'status', 'queued', 'enqueued_at', job.data, 'started_at', '', 'ended_at', '')
+            write('HDEL', key, 'exc_info')
+            if (tonumber(ttl) or 0) > 0 then write('EXPIRE', key, math.ceil(tonumber(ttl))) else write('PERSIST', key) end
+            write('SADD', base .. 'queues', list)
+            write(action == 'run-jobs' and atFront == '1' and 'LPUSH' or 'RPUSH', list, job.id)
+        end
+        """;
+
+    public async Task<IReadOnlyCollection<string>> RecognizeAsync(IReadOnlySet<string> found)
+    {
+        if (_known is null && !Registries.Any(found.Contains))
+        {
+            return [];
+        }
+
+        // A worker that has died stays in the set, but its hash expires.
+        string[] fields = ["queues", "version", "death"];
+        var workers = (await store.ReadEachAsync(await store.MembersAsync(prefix + "workers"), key => [JobFields.Command(key, fields)]))
+            .Select(each => new JobFields(fields, each.Replies[0])).Where(worker => worker["queues"] is not null && worker["death"] is null).ToList();
+        var served = workers.SelectMany(worker => worker["queues"]!.Split(',').Distinct()).CountBy(queue => queue).ToDictionary();
+        var queues = (await store.MembersAsync(prefix + "queues")).Select(key => JobData.After(key, prefix + "queue:")).OfType<string>()
+            .Union(served.Keys).ToList();
+        var version = workers.Select(worker => worker["version"]).OfType<string>().OrderBy(each => WhyReadOnly(each) is null).FirstOrDefault();
+        var isSuspended = (long?)(await store.ReadAsync([["EXISTS", prefix + "suspended"]]))[0] == 1;
+        _known = queues is [] && _known is null ? null : new(served, version ?? _known?.Version, isSuspended);
+        return queues;
+    }
+
+    public JobLayout LayoutOf(string queue) => new(
+        prefix + queue, queue, prefix,
+        [
+            new(JobStates.Ready, $"{prefix}queue:{queue}", JobSetKind.List),
+            new(JobStates.Delayed, $"{prefix}scheduled:{queue}", JobSetKind.SortedSet),
+            new(JobStates.Blocked, $"{prefix}deferred:{queue}", JobSetKind.SortedSet),
+            new(JobStates.Active, $"{prefix}wip:{queue}", JobSetKind.SortedSet),
+            new(JobStates.Failed, $"{prefix}failed:{queue}", JobSetKind.SortedSet, IsReversed: true) { Expires = true },
+            new(JobStates.Completed, $"{prefix}finished:{queue}", JobSetKind.SortedSet, IsReversed: true) { Expires = true },
+        ])
+    {
+        Workers = _known!.Workers.GetValueOrDefault(queue),
+        IsPaused = _known.IsSuspended,
+        Version = _known.Version,
+        ReadOnlyReason = WhyReadOnly(_known.Version),
+        ConsequenceOf = action => action == SystemActions.DeleteJobs ? "Jobs that depend on a deleted job stay blocked." : null,
+    };
+
+    public bool Owns(string key) => _known is not null && key.StartsWith(prefix, StringComparison.Ordinal);
+
+    public bool IsLock(string key) => key.StartsWith(prefix + "scheduler-lock:", StringComparison.Ordinal);
+
+    public IEnumerable<string> CluesFor(string key, bool isThorough) => key.StartsWith(prefix, StringComparison.Ordinal) ? Registries : [];
+
+    public Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, bool withArguments) => RqJob.ReadAsync(store, prefix, entries, withArguments);
+
+    public string[] ActionsOf(string state) => state switch
+    {
+        JobStates.Failed => [SystemActions.RetryJobs, SystemActions.DeleteJobs],
+        JobStates.Delayed => [SystemActions.RunJobs, SystemActions.DeleteJobs],
+        JobStates.Active => [],
+        _ => [SystemActions.DeleteJobs],
+    };
+
+    public StackExchange.Redis.RedisValue DataOf(Job job) => DateTime.UtcNow.ToString("yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'", CultureInfo.InvariantCulture);
+
+    private string? WhyReadOnly(string? version) => JobLayout.UnknownVersion(Title, version, 1, 2);
+
+    private sealed record Installation(Dictionary<string, int> Workers, string? Version, bool IsSuspended);
+}

@@ -1,0 +1,61 @@
+using System.Runtime.InteropServices;
+using System.Text;
+
+namespace Quorate.Gateway.Redis;
+
+/// <summary>The JSON of a Sidekiq job. Version 8 records times in milliseconds, and earlier versions in seconds.</summary>
+internal static class SidekiqJob
+{
+    private const int DefaultRetries = 25;
+
+    public static Job Read(JobEntry entry, bool withArguments)
+    {
+        // The entry of an active job wraps the job, usually as a string.
+        var outer = JobData.Json(entry.Member);
+        var job = entry.Set.State == JobStates.Active ? JobData.Json(outer.TextOf("payload")) : outer;
+        if (job.TextOf("jid") is not { } id || job.TextOf("class") is not { } type || job.Member("args").ValueKind != JsonValueKind.Array)
+        {
+            return Job.Unknown(entry) with { Queue = outer.TextOf("queue") };
+        }
+
+        return new(entry, id)
+        {
+            Queue = outer.TextOf("queue") ?? "default",
+            Name = job.TextOf("wrapped") ?? type,
+            Arguments = job.Member("args").AsBytes(),
+            Attempts = (job.NumberOf("retry_count") + 1) ?? 0,
+            MaxAttempts = 1 + (job.NumberOf("retry") ?? (job.TextOf("retry") == "false" ? 0 : DefaultRetries)),
+            CreatedAt = JobData.TimeOf(job.NumberOf("created_at")),
+            ReadyAt = JobData.TimeOf(job.NumberOf("enqueued_at")),
+            RunAt = JobData.TimeOf(entry.Number),
+            StartedAt = JobData.TimeOf(outer.NumberOf("run_at")),
+            FinishedAt = JobData.TimeOf(job.NumberOf("retried_at") ?? job.NumberOf("failed_at")),
+            Error = job.TextOf("error_class") is { } error ? $"{error}: {job.TextOf("error_message")}" : null,
+            StackTrace = withArguments ? TraceOf(job.Member("error_backtrace")) : null,
+            Details = [("tags", job.TextOf("tags")), ("batch", job.TextOf("bid"))],
+        };
+    }
+
+    /// <summary>The job as Sidekiq enqueues it. A manual retry does not use up an attempt. All other members keep their exact bytes.</summary>
+    public static byte[] Enqueued(JobEntry entry, DateTimeOffset now)
+    {
+        var (job, text) = (JobData.Json(entry.Member), new List<byte> { (byte)'{' });
+        foreach (var member in job.EnumerateObject().Where(member => !member.NameEquals("enqueued_at") && !member.NameEquals("at")))
+        {
+            var value = member.NameEquals("retry_count") && long.TryParse(member.Value.AsText(), out var count)
+                ? Encoding.UTF8.GetBytes((count - 1).ToString(CultureInfo.InvariantCulture))
+                : member.Value.AsBytes();
+            text.AddRange([(byte)'"', .. JsonMarshal.GetRawUtf8PropertyName(member), .. "\":"u8, .. value, (byte)',']);
+        }
+
+        var time = now.ToUnixTimeMilliseconds() / (job.NumberOf("created_at") >= 1e11 ? 1m : 1000.0m);
+        return [.. text, .. Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"\"enqueued_at\":{time}") + "}")];
+    }
+
+    /// <summary>Since version 6, the lines are compressed JSON in base64.</summary>
+    private static string? TraceOf(JsonElement trace)
+    {
+        var lines = trace.ValueKind == JsonValueKind.String ? JobData.Json(JobData.Inflate(JobData.FromBase64(trace.AsText()))) : trace;
+        return lines.Elements() is [_, ..] all ? string.Join('\n', all.Select(line => line.AsText())) : null;
+    }
+}

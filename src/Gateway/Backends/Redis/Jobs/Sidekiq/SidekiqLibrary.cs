@@ -1,0 +1,116 @@
+using StackExchange.Redis;
+
+namespace Quorate.Gateway.Redis;
+
+/// <summary>Sidekiq. Entries are whole jobs. Scheduled, retrying and dead jobs of all queues share sorted sets. Each process lists its work.</summary>
+internal sealed class SidekiqLibrary(JobStore store, string prefix) : IJobLibrary
+{
+    private static readonly string[] Fixed = ["queues", "processes", "schedule", "retry", "dead"];
+
+    private readonly JobSet[] _sorted =
+    [
+        new(JobStates.Delayed, prefix + "schedule", JobSetKind.SortedSet) { IsShared = true },
+        new(JobStates.Retrying, prefix + "retry", JobSetKind.SortedSet) { IsShared = true },
+        new(JobStates.Failed, prefix + "dead", JobSetKind.SortedSet, IsReversed: true) { IsShared = true },
+    ];
+
+    private volatile Installation? _known;
+
+    public string Name => JobLibraries.Sidekiq;
+
+    public string Title => "Sidekiq";
+
+    public IEnumerable<string> Registries => Fixed.Select(key => prefix + key);
+
+    public IReadOnlyList<JobSet> SharedSets => _known is { } known ? [.. _sorted, .. known.Work] : [];
+
+    public bool HasIds => false;
+
+    public string Script => """
+        local function change(job)
+            if action == 'delete-jobs' then return end
+            write('SADD', base .. 'queues', queue)
+            write('LPUSH', base .. 'queue:' .. queue, job.data)
+        end
+        """;
+
+    public async Task<IReadOnlyCollection<string>> RecognizeAsync(IReadOnlySet<string> found)
+    {
+        if (_known is null && !Registries.Any(found.Contains))
+        {
+            return [];
+        }
+
+        var queues = await store.MembersAsync(prefix + "queues");
+
+        // A process that has died stays in the set, but its hash expires. Version 7 renamed the hash of its work.
+        var processes = (await store.ReadEachAsync(
+                await store.MembersAsync(prefix + "processes"), id => [["HGET", prefix + id, "info"], ["EXISTS", $"{prefix}{id}:workers"]]))
+            .Select(each => (Id: each.Item, Info: JobData.Json((byte[]?)each.Replies[0]), Work: (long?)each.Replies[1] == 1 ? "workers" : "work"))
+            .Where(process => process.Info.TextOf("concurrency") is not null).ToList();
+        if (_known is null && processes is [] && !await HasJobsAsync(queues))
+        {
+            return [];
+        }
+
+        var workers = processes.SelectMany(process => process.Info.Member("queues").Elements().Select(queue => queue.AsText()).OfType<string>().Distinct())
+            .CountBy(queue => queue).ToDictionary();
+        var versions = processes.Select(process => process.Info.TextOf("version")).OfType<string>();
+
+        // Without a process, an empty set shows that no job is active.
+        var known = _known = new(
+            [.. queues, .. workers.Keys], workers, [.. processes.Select(process => process.Id)],
+            [.. processes.Select(process => $"{process.Id}:{process.Work}").DefaultIfEmpty(":work")
+                .Select(key => new JobSet(JobStates.Active, prefix + key, JobSetKind.Hash) { IsShared = true })],
+            versions.OrderBy(version => WhyReadOnly(version) is null).FirstOrDefault() ?? _known?.Version);
+        return known.Queues;
+    }
+
+    public JobLayout LayoutOf(string queue) => new($"{prefix}sidekiq:{queue}", queue, prefix, [ReadyOf(queue), .. SharedSets])
+    {
+        Workers = _known!.Workers.GetValueOrDefault(queue),
+        Version = _known.Version,
+        ReadOnlyReason = WhyReadOnly(_known.Version),
+        ConsequenceOf = _ => "Sidekiq middleware and callbacks, such as those for unique jobs, do not run for this change.",
+    };
+
+    public bool Owns(string key) => _known is { } known && JobData.After(key, prefix) is { } name
+        && (Fixed.Contains(name) || (JobData.After(name, "queue:") is { } queue && known.Queues.Contains(queue))
+            || name.StartsWith("stat:processed", StringComparison.Ordinal) || name.StartsWith("stat:failed", StringComparison.Ordinal)
+            || known.Processes.Contains(name)
+            || (name.AsSpan().LastIndexOfAny(':', '-') is > 0 and var end && name.AsSpan(end) is ":work" or ":workers" or "-signals"
+                && known.Processes.Contains(name[..end])));
+
+    public IEnumerable<string> CluesFor(string key, bool isThorough) => JobData.After(key, prefix) is not { } name ? []
+        : Fixed.Contains(name) ? Registries
+        : name.StartsWith("queue:", StringComparison.Ordinal) ? [prefix + "queues"]
+        : [];
+
+    public Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, bool withArguments) =>
+        Task.FromResult(entries.Select(entry => SidekiqJob.Read(entry, withArguments)).ToList());
+
+    public string[] ActionsOf(string state) => state switch
+    {
+        JobStates.Failed or JobStates.Retrying => [SystemActions.RetryJobs, SystemActions.DeleteJobs],
+        JobStates.Delayed => [SystemActions.RunJobs, SystemActions.DeleteJobs],
+        JobStates.Ready => [SystemActions.DeleteJobs],
+        _ => [],
+    };
+
+    public RedisValue DataOf(Job job) => SidekiqJob.Enqueued(job.Entry, DateTimeOffset.UtcNow);
+
+    private string? WhyReadOnly(string? version) => JobLayout.UnknownVersion(Title, version, 6, 8);
+
+    private JobSet ReadyOf(string queue) => new(JobStates.Ready, $"{prefix}queue:{queue}", JobSetKind.List, IsReversed: true);
+
+    /// <summary>Other programs also use names such as <c>queues</c> and <c>schedule</c>.</summary>
+    private async Task<bool> HasJobsAsync(List<string> queues)
+    {
+        var heads = await store.ReadEachAsync(_sorted.Concat(queues.Take(100).Select(ReadyOf)), set => [JobWalk.RangeCommand(set, 0, 3)]);
+        return heads.SelectMany(each => JobWalk.RangeOf(each.Item, each.Replies[0])).Any(entry => !SidekiqJob.Read(entry, withArguments: false).IsUnknown)
+            || (queues is not []
+                && (await store.ReadAsync([["EXISTS", prefix + "stat:processed"], ["EXISTS", prefix + "stat:failed"]])).All(each => (long?)each == 1));
+    }
+
+    private sealed record Installation(HashSet<string> Queues, Dictionary<string, int> Workers, HashSet<string> Processes, JobSet[] Work, string? Version);
+}

@@ -1,0 +1,76 @@
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.OpenApi;
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Api.OpenApi;
+using Quorate.Gateway.Permissions;
+
+namespace Quorate.Gateway.Systems;
+
+/// <summary>The jobs in the queues of job libraries, and the progress of actions on them.</summary>
+internal static class JobEndpoints
+{
+    private static readonly ProblemKind[] Problems =
+        [ApiProblems.InvalidArgument, ApiProblems.Overloaded, ApiProblems.NotFound, SystemProblems.NotFound, SystemProblems.Unavailable];
+
+    public static void Map(IEndpointRouteBuilder routes)
+    {
+        var system = routes.MapGroup(Routes.Systems + "/{name}").WithTags("Systems").Needs(AccessAreas.Systems, AccessLevels.Read);
+        var reads = system.MapGroup("").WithMetadata(new ActsOnRead());
+        reads.MapOperation(HttpMethods.Get, "/jobs/{queue}", ListJobs, Problems).WithMetadata(
+            Query("state", $"One of {string.Join(", ", JobRequests.States)}. Default: ready, or failed with `errorGroup`."),
+            Query("text", "Returns only jobs whose id, name, arguments or error contain this string (case-insensitive)."),
+            Query("errorGroup", "Returns only jobs in this error group."));
+        reads.MapOperation(HttpMethods.Get, "/jobs/{queue}/{id}", GetJob, Problems)
+            .WithMetadata(Query("state", "The state to search first. Sidekiq and Celery have no index of ids."));
+        reads.MapOperation(HttpMethods.Get, "/job-failures/{queue}", GetJobFailures, Problems)
+            .WithMetadata(Query("state", "`failed` (default) or `retrying`."));
+        system.MapOperation(HttpMethods.Get, "/job-operations", ListJobOperations, [ApiProblems.InvalidArgument, SystemProblems.NotFound]);
+        system.MapOperation(
+            HttpMethods.Get, "/job-operations/{id}", GetJobOperation, [ApiProblems.InvalidArgument, ApiProblems.NotFound, SystemProblems.NotFound]);
+    }
+
+    /// <summary>
+    /// Lists the jobs in one state of a BullMQ, Bull, Sidekiq, Celery, RQ or Hangfire queue. Each request reads at most 5,000 jobs, and returns the cursor
+    /// to continue from.
+    /// </summary>
+    private static Task<Ok<JobPage>> ListJobs(SegmentName name, SegmentName queue, PageQuery page, SystemSet systems, HttpContext context)
+    {
+        var group = JobRequests.RequireErrorGroup(QueryFilters.Text(context, "errorGroup"));
+        var state = QueryFilters.Word(context, "state", JobRequests.States) ?? (group is null ? JobStates.Ready : JobStates.Failed);
+        var filter = new JobFilter(state, QueryFilters.Text(context, "text"), group);
+        return ReadAsync(systems.Require(name.Value), jobs => jobs.ListAsync(queue.Value, filter, page.Limit, page.Cursor), context);
+    }
+
+    /// <summary>Returns one job of a library's queue, with its arguments, error and stack trace.</summary>
+    private static Task<Ok<JobView>> GetJob(SegmentName name, SegmentName queue, SegmentName id, SystemSet systems, HttpContext context)
+    {
+        var state = QueryFilters.Word(context, "state", JobRequests.States);
+        return ReadAsync(systems.Require(name.Value), jobs => jobs.GetAsync(queue.Value, id.Value, state), context);
+    }
+
+    /// <summary>Groups the failed jobs of a library's queue by error. For a large queue, repeat the request until the result is complete.</summary>
+    private static Task<Ok<JobFailures>> GetJobFailures(SegmentName name, SegmentName queue, SystemSet systems, HttpContext context)
+    {
+        var state = QueryFilters.Word(context, "state", [JobStates.Failed, JobStates.Retrying]) ?? JobStates.Failed;
+        return ReadAsync(systems.Require(name.Value), jobs => jobs.GroupFailuresAsync(queue.Value, state), context);
+    }
+
+    /// <summary>Lists the running and the 50 most recent actions on jobs that this gateway has started, newest first.</summary>
+    private static Ok<Page<JobOperation>> ListJobOperations(SegmentName name, SystemSet systems) =>
+        TypedResults.Ok(new Page<JobOperation>(OperationsOf(systems.Require(name.Value)), null));
+
+    /// <summary>Returns the progress of an action on jobs. Only the gateway that started the action has it.</summary>
+    private static Ok<JobOperation> GetJobOperation(SegmentName name, SegmentName id, SystemSet systems) => TypedResults.Ok(
+        OperationsOf(systems.Require(name.Value)).FirstOrDefault(operation => operation.Id == id.Value)
+        ?? throw NotFound($"This gateway has no job operation '{id.Value}' for the system '{name.Value}'."));
+
+    private static IReadOnlyList<JobOperation> OperationsOf(SystemWatch watch) => watch.Attached.Find<IJobCatalog>()?.Operations ?? [];
+
+    private static Task<Ok<T>> ReadAsync<T>(SystemWatch watch, Func<IJobCatalog, Task<T>> read, HttpContext context) => watch.UseAsync(
+        async system => TypedResults.Ok(await read(system.Find<IJobCatalog>() ?? throw NotFound($"The system '{watch.View.Name}' has no job queues."))),
+        context.RequestAborted);
+
+    private static ParameterDoc Query(string name, string description) => new(name, ParameterLocation.Query, description);
+
+    private static RefusedRequestException NotFound(string why) => new(new ProblemResult(ApiProblems.NotFound, why));
+}

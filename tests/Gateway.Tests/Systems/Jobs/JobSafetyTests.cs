@@ -1,0 +1,150 @@
+using System.Text;
+using Quorate.Client;
+using Quorate.Gateway.Redis;
+
+namespace Quorate.Gateway.Tests.Systems;
+
+/// <summary>Layouts that no installed library writes, missing permissions, and invalid requests. The keys are written directly.</summary>
+[Collection(GuardedFixture.Name)]
+public sealed class JobSafetyTests(GuardedFixture gateways)
+{
+    private static readonly string[] FailedJob =
+        ["HSET bull:mail:meta version bullmq:6.0.0", "SET bull:mail:id 1", "HSET bull:mail:1 name send data {} failedReason boom", "ZADD bull:mail:failed 5 1"];
+
+    private static readonly SystemActionRequest First = new() { Jobs = ["1"] };
+
+    [RedisFact]
+    public async Task AnUnknownVersionOrLayout_IsReadOnly_WithTheReason()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync([.. FailedJob, "HSET bull:mail:meta version bullmq:7.0.0"]);
+        await using var queue = await AttachedQueue.AddAsync(gateways, "bull:mail", [redis]);
+        Assert.Empty((await queue.RowAsync(jobs => jobs is { Failed: 1, Version: "7.0.0" })).Jobs!.Actions);
+        Assert.Empty(Assert.Single((await queue.ListAsync(JobStates.Failed)).Items).Actions);
+        Assert.Contains("version 7.0.0", await queue.RefusalAsync(SystemActions.RetryJobs, First));
+
+        await redis.SayAsync("HSET bull:mail:meta opts.maxLenEvents 10", "HDEL bull:mail:meta version");
+        await queue.RowAsync(jobs => jobs.ReadOnlyReason?.Contains("older than version 5") == true);
+
+        await redis.SayAsync("HSET bull:mail:meta version bullmq:6.0.0", "SET bull:mail:delayed text");
+        await queue.RowAsync(jobs => jobs.Delayed is null && jobs.ReadOnlyReason?.Contains("bull:mail:delayed") == true);
+    }
+
+    [RedisFact]
+    public async Task ATransition_ThatCannotFinish_ChangesNothing()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync([.. FailedJob, "SET bull:mail:marker text"]);
+        await using var queue = await AttachedQueue.AddAsync(gateways, "bull:mail", [redis]);
+        await queue.RowAsync(jobs => jobs.Failed == 1);
+        Assert.Contains("unexpected type", await queue.RefusalAsync(SystemActions.RetryJobs, First));
+        var bulk = (await queue.ActAsync(SystemActions.RetryJobs, new() { All = true, State = JobStates.Failed }))!;
+        Assert.Equal((0L, 1L), (bulk.Changed, Assert.Single(bulk.SkipReasons).Value));
+
+        await redis.SayAsync("DEL bull:mail:marker", "ACL SETUSER quorate -xadd");
+        Assert.Contains("XADD", await queue.RefusalAsync(SystemActions.RetryJobs, First, ErrorCodes.SystemUnavailable));
+        Assert.Equal(("5", "boom"), (await redis.SayAsync("ZSCORE bull:mail:failed 1"), await redis.SayAsync("HGET bull:mail:1 failedReason")));
+    }
+
+    [RedisFact]
+    public async Task TheMonitorRules_AreEnoughToReadJobs_InAnyDatabase()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync([.. FailedJob, "SWAPDB 0 3"]);
+        await using var system = await Fronted.AddAsync(gateways, $"redis://{await redis.GrantAsync(DocumentedPermissions.Systems, "Monitor")}/3");
+        var row = await system.RowAsync<SystemQueue>("bull:mail", each => each.Jobs?.Failed == 1);
+        Assert.Null(row.Jobs!.Workers);
+        Assert.Equal([SystemCaveats.WorkersUnknown], row.Caveats);
+        await system.UntilAsync(view => view.Freshness == SystemFreshness.Live);
+        Assert.Equal("boom", (await gateways.Admin.GetJobAsync(system.Name, "bull:mail", "1")).Error);
+        await system.PreviewFailsAsync(ErrorCodes.ActionNotAllowed, SystemActions.RetryJobs, "bull:mail", First);
+    }
+
+    [RedisFact]
+    public async Task ReleaseLock_RefusesCountersAndJobData_AndWarnsAboutAJobLock()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync([.. FailedJob, "SET bull:mail:1:lock token PX 600000", "SET lock:orders:fence 1", "SET lock:tickets 17", "SET lock:orders 1"]);
+        await using var queue = await AttachedQueue.AddAsync(gateways, "bull:mail", [redis], "&locks=bull:,lock:");
+        var system = queue.System;
+        Assert.DoesNotContain(await system.RowsAsync<SystemLock>(rows => rows.Any(row => row.Name == "bull:mail:1:lock")), row => row.Name == "bull:mail:id");
+        Assert.Contains("not a lock", await system.PreviewFailsAsync(ErrorCodes.ActionRefused, SystemActions.ReleaseLock, "bull:mail:id"));
+        Assert.Contains("counter", await system.PreviewFailsAsync(ErrorCodes.ActionRefused, SystemActions.ReleaseLock, "lock:orders:fence"));
+        Assert.Contains("counter", await system.PreviewFailsAsync(ErrorCodes.ActionRefused, SystemActions.ReleaseLock, "lock:tickets"));
+        await system.ActAsync(SystemActions.ReleaseLock, "lock:orders");
+        var preview = await gateways.Admin.PreviewSystemActionAsync(system.Name, SystemActions.ReleaseLock, "bull:mail:1:lock", new());
+        Assert.Contains("twice", Assert.Single(preview.Consequences!));
+    }
+
+    [RedisFact]
+    public async Task TheGuard_KnowsQueuesBeforeAPoll_AndLeavesSimilarNamesAlone()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync("SADD queues orders", "RPUSH queue:orders {}", "HSET user:1:meta version 3", "RPUSH user:1:wait a", "ZADD schedule 1 lunch");
+        await using var queue = await AttachedQueue.AddAsync(gateways, "", [redis]);
+        Assert.All(await queue.System.RowsAsync<SystemQueue>(rows => rows.Count == 2), row => Assert.Null(row.Jobs));
+        await queue.System.ActAsync(SystemActions.Publish, "queue:orders", new(Value: "x"));
+        await queue.System.ActAsync(SystemActions.Publish, "user:1:wait", new(Value: "x"));
+
+        await redis.SayAsync("HSET app:new:meta version bullmq:5.1.0", "RPUSH app:new:wait 1", "SADD _kombu.binding.video video\x06\x16\x06\x16video");
+        foreach (var key in new[] { "app:new:wait", "video" })
+        {
+            Assert.Contains("belongs to", await queue.System.PreviewFailsAsync(ErrorCodes.ActionRefused, SystemActions.Publish, key, new(Value: "x")));
+        }
+    }
+
+    [RedisFact]
+    public async Task Sidekiq_CountsALargeSharedSetByQueue_UnderACustomPrefix()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.ExecuteAsync("EVAL", """
+            for i = 1, 3000 do
+                redis.call('ZADD', 'shop:retry', 4e9, cjson.encode({
+                    jid = 'j' .. i, class = 'Send', args = {i}, queue = i % 3 == 0 and 'mail' or 'video',
+                    retry_count = 2, error_class = 'E', error_message = 'm'}))
+            end
+            """, 0);
+        await using var queue = await AttachedQueue.AddAsync(gateways, "shop:sidekiq:mail", [redis], "&jobs=sidekiq:shop");
+        await queue.RowAsync(jobs => jobs is { Retrying: 1000, Ready: 0, Active: 0, IsPaused: null });
+        Assert.Contains("no such job", await queue.RefusalAsync(SystemActions.RetryJobs, new() { Jobs = ["j1"] }));
+        Assert.Equal(1000, (await queue.ActAsync(SystemActions.RetryJobs, new() { All = true, State = JobStates.Retrying }))!.Changed);
+        await queue.RowAsync(jobs => jobs is { Retrying: 0, Ready: 1000 });
+        Assert.Equal("2000", await redis.SayAsync("ZCARD shop:retry"));
+    }
+
+    [RedisFact]
+    public async Task InvalidRequests_NameTheirField()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync(FailedJob);
+        await using var queue = await AttachedQueue.AddAsync(gateways, "bull:mail", [redis]);
+        await queue.RowAsync(jobs => jobs.Failed == 1);
+        (string Action, SystemActionRequest Request, string Field)[] cases =
+        [
+            (SystemActions.DeleteJobs, new(), "jobs"), (SystemActions.DeleteJobs, First with { All = true }, "jobs"),
+            (SystemActions.DeleteJobs, new() { Jobs = [] }, "jobs"), (SystemActions.DeleteJobs, new() { All = true }, "state"),
+            (SystemActions.DeleteJobs, new() { All = true, State = JobStates.Reserved }, "state"),
+            (SystemActions.DeleteJobs, new(Count: 1) { All = true, State = JobStates.Failed }, "count"),
+            (SystemActions.RetryJobs, new() { ErrorGroup = "boom" }, "errorGroup"), (SystemActions.PauseQueue, First, "jobs"),
+            (SystemActions.Replay, First with { To = "other" }, "jobs"),
+        ];
+        foreach (var (action, request, field) in cases)
+        {
+            Assert.StartsWith($"'{field}'", await queue.RefusalAsync(action, request, ErrorCodes.InvalidArgument));
+        }
+
+        Assert.Equal(ErrorCodes.InvalidArgument, (await Assert.ThrowsAsync<QuorateException>(() => queue.ListAsync(JobStates.Failed, cursor: "x"))).Code);
+        Assert.Equal(ErrorCodes.NotFound, (await Assert.ThrowsAsync<QuorateException>(() => queue.GetAsync("meta"))).Code);
+    }
+
+    [Theory]
+    [InlineData("1700000000.5", "1800000000")]
+    [InlineData("1700000000500", "1800000000000")]
+    public void ASidekiqRetry_KeepsTheBytesOfItsArguments_AndTheUnitOfItsTimes(string created, string enqueued)
+    {
+        var job = $$"""{"args":[12345678901234567890123,1.10,"\u00e9",{},[]],"created_at":{{created}},"retry_count":3""";
+        var entry = new JobEntry(new(JobStates.Failed, "dead", JobSetKind.SortedSet), Encoding.UTF8.GetBytes(job + ""","enqueued_at":1}"""));
+        var text = Encoding.UTF8.GetString(SidekiqJob.Enqueued(entry, DateTimeOffset.FromUnixTimeSeconds(1_800_000_000)));
+        Assert.Equal($$"""{{job[..^1]}}2,"enqueued_at":{{enqueued}}}""", text);
+    }
+}

@@ -1,0 +1,67 @@
+// Drives Bull or BullMQ for JobDriver.cs, which describes the protocol.
+import { appendFileSync, existsSync } from "node:fs";
+import { createRequire } from "node:module";
+import process from "node:process";
+import { createInterface } from "node:readline";
+import { setTimeout as delay } from "node:timers/promises";
+
+const [library, port, prefix] = process.argv.slice(2);
+const require = createRequire(`${process.env.JOB_LIBRARIES}/`);
+const Redis = require("ioredis");
+const server = { host: "127.0.0.1", port: Number(port) };
+const options = { maxRetriesPerRequest: null, enableReadyCheck: false };
+const connect = () => (prefix.startsWith("{") ? new Redis.Cluster([server], { redisOptions: options }) : new Redis({ ...server, ...options }));
+
+async function run({ data: { label, error } }) {
+  if (error && existsSync("broken")) throw new Error(error);
+  while (label === "hold" && existsSync("hold")) await delay(20);
+  appendFileSync("runs", `${label}|${error}\n`);
+}
+
+const bull = require(library);
+const isBull = library === "bull";
+const open = () => (isBull ? new bull("mail", { prefix, createClient: connect }) : new bull.Queue("mail", { prefix, connection: connect() }));
+const queue = open();
+let worker;
+
+const commands = {
+  async add({ label, error, isDelayed, priority }) {
+    const settings = { delay: isDelayed ? 3_600_000 : 0, ...(priority && { priority }) };
+    return (await (isBull ? queue.add({ label, error }, settings) : queue.add("send", { label, error }, settings))).id;
+  },
+  async flow({ label, error }) {
+    const child = { name: "send", queueName: "mail", data: { label, error } };
+    const flows = new bull.FlowProducer({ prefix, connection: connect() });
+    const tree = await flows.add({ name: "send", queueName: "mail", data: { label: `parent of ${label}`, error: "" }, children: [child] });
+    return tree.children[0].job.id;
+  },
+  async counts() {
+    const counts = await queue.getJobCounts();
+    return {
+      ready: counts.waiting + (counts.paused ?? 0) + (counts.prioritized ?? 0),
+      delayed: counts.delayed,
+      active: counts.active,
+      failed: counts.failed,
+      isPaused: await queue.isPaused(),
+      // Bull lists the clients of one arbitrary server of a cluster.
+      workers: isBull && prefix.startsWith("{") ? Number(Boolean(worker)) : (await queue.getWorkers()).length,
+    };
+  },
+  start() {
+    worker = isBull ? open() : new bull.Worker("mail", run, { prefix, connection: connect() });
+    if (isBull) worker.process(run);
+  },
+  async stop() {
+    await worker.close();
+    if (isBull) worker.clients.forEach((client) => client.disconnect());
+    worker = undefined;
+  },
+  pause: () => queue.pause(),
+  resume: () => queue.resume(),
+};
+
+for await (const line of createInterface({ input: process.stdin })) {
+  const request = JSON.parse(line);
+  process.stdout.write(`reply ${JSON.stringify((await commands[request.command](request)) ?? null)}\n`);
+}
+process.exit();

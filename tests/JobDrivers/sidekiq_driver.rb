@@ -1,0 +1,40 @@
+# Drives Sidekiq for JobDriver.cs, which describes the protocol. The worker process loads this file too.
+require "json"
+require "sidekiq"
+require "sidekiq/api"
+
+class SendMail
+  include Sidekiq::Worker
+  sidekiq_options queue: "mail", retry: 0, backtrace: true
+
+  def perform(label, error)
+    raise error if !error.empty? && File.exist?("broken")
+    sleep 0.02 while label == "hold" && File.exist?("hold")
+    File.write("runs", "#{label}|#{error}\n", mode: "a")
+  end
+end
+
+if $PROGRAM_NAME == __FILE__
+  ENV["REDIS_URL"] = "redis://127.0.0.1:#{ARGV[1]}"
+  $stdout.sync = true
+  worker = nil
+  $stdin.each_line do |line|
+    request = JSON.parse(line)
+    reply =
+      case request["command"]
+      when "add"
+        SendMail.perform_in(request["isDelayed"] ? 3600 : 0, request["label"], request["error"])
+      when "counts"
+        {
+          ready: Sidekiq::Queue.new("mail").size, delayed: Sidekiq::ScheduledSet.new.size, active: Sidekiq::WorkSet.new.size,
+          failed: Sidekiq::DeadSet.new.size, workers: Sidekiq::ProcessSet.new.size
+        }
+      when "start"
+        worker = spawn("sidekiq", "-r", File.expand_path(__FILE__), "-q", "mail", "-c", "2", in: File::NULL, out: :err)
+      when "stop"
+        Process.kill("TERM", worker)
+        Process.wait(worker)
+      end
+    puts "reply #{JSON.generate(reply)}"
+  end
+end
