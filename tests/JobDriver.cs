@@ -72,7 +72,7 @@ internal sealed class ScriptedJobDriver : JobDriver
     private readonly Process _process;
     private readonly ConcurrentQueue<string?> _errors = [];
 
-    /// <param name="prefix">Only for Bull and BullMQ. With a hash tag, the server is a cluster.</param>
+    /// <param name="prefix">Only for Bull and BullMQ. For BullMQ, a hash tag means that the server is a cluster.</param>
     public ScriptedJobDriver(string library, int port, string prefix = "bull")
     {
         var root = new DirectoryInfo(AppContext.BaseDirectory);

@@ -20,7 +20,7 @@ async function run({ data: { label, error } }) {
 
 const bull = require(library);
 const isBull = library === "bull";
-const open = () => (isBull ? new bull("mail", { prefix, createClient: connect }) : new bull.Queue("mail", { prefix, connection: connect() }));
+const open = () => (isBull ? new bull("mail", { prefix, redis: server }) : new bull.Queue("mail", { prefix, connection: connect() }));
 const queue = open();
 let worker;
 
@@ -43,19 +43,14 @@ const commands = {
       active: counts.active,
       failed: counts.failed,
       isPaused: await queue.isPaused(),
-      // Bull lists the clients of one arbitrary server of a cluster.
-      workers: isBull && prefix.startsWith("{") ? Number(Boolean(worker)) : (await queue.getWorkers()).length,
+      workers: (await queue.getWorkers()).length,
     };
   },
   start() {
     worker = isBull ? open() : new bull.Worker("mail", run, { prefix, connection: connect() });
     if (isBull) worker.process(run);
   },
-  async stop() {
-    await worker.close();
-    if (isBull) worker.clients.forEach((client) => client.disconnect());
-    worker = undefined;
-  },
+  stop: () => worker.close(),
   pause: () => queue.pause(),
   resume: () => queue.resume(),
 };
