@@ -20,7 +20,8 @@ internal sealed class KafkaReplay(KafkaClient kafka, Budget budget, KafkaTopics 
     {
         var destination = await checks.RequireDestinationAsync(to, null);
         var source = await checks.RequireSourceAsync(topic, null);
-        var (starts, slices) = (await ResumeOffsetsAsync(source.Ranges, await checkpoints.ReadAsync(topic)), new List<Slice>());
+        List<SystemGap> skipped = [.. source.OfflineGaps, .. source.OpenTransactions];
+        var (starts, slices) = (await ResumeOffsetsAsync(source.Ranges, await checkpoints.ReadAsync(topic), skipped), new List<Slice>());
         await checks.RequireCommitAsync(Group, topic);
         foreach (var (partition, from) in starts)
         {
@@ -34,7 +35,6 @@ internal sealed class KafkaReplay(KafkaClient kafka, Budget budget, KafkaTopics 
             slices.AddRange(taken is null ? [] : [taken]);
         }
 
-        List<SystemGap> skipped = [.. source.OfflineGaps, .. source.OpenTransactions];
         if (slices is [])
         {
             throw Plan.Refuse(skipped is [var first, ..]
@@ -58,14 +58,22 @@ internal sealed class KafkaReplay(KafkaClient kafka, Budget budget, KafkaTopics 
         SHA256.HashData([.. BitConverter.GetBytes(record.UnixMs), .. record.Message.Key ?? [], .. record.Message.Value ?? []]), 0, 12);
 
     /// <summary>The next offset to replay in each partition. A committed offset wins unless a later commit failed, so that operators can reset it.</summary>
-    private async Task<Dictionary<TopicPartition, long>> ResumeOffsetsAsync(Dictionary<TopicPartition, OffsetRange> ranges, ReplayCheckpoint[] checkpoints)
+    /// <param name="skipped">Receives the offsets that were deleted after the previous replay had stopped before them.</param>
+    private async Task<Dictionary<TopicPartition, long>> ResumeOffsetsAsync(
+        Dictionary<TopicPartition, OffsetRange> ranges, ReplayCheckpoint[] checkpoints, List<SystemGap> skipped)
     {
         var commits = (await groups.CommitsAsync(Group, [.. ranges.Keys])).Where(commit => commit.Value <= ranges[commit.Key].High).ToDictionary();
         var starts = ranges.ToDictionary(range => range.Key, range => Math.Max(range.Value.Low, commits.GetValueOrDefault(range.Key)));
-        var ahead = (from range in ranges
-                     join last in checkpoints on range.Key.Partition.Value equals last.Partition
-                     where !(last.IsCommitted && commits.ContainsKey(range.Key)) && last.Offset >= starts[range.Key] && last.Offset < range.Value.Stable
-                     select (range.Key, last)).ToDictionary();
+        var uncommitted = (from partition in ranges.Keys
+                           join last in checkpoints on partition.Partition.Value equals last.Partition
+                           where !(last.IsCommitted && commits.ContainsKey(partition))
+                           select (partition, last)).ToDictionary();
+        skipped.AddRange(
+            from partition in commits.Keys.Union(uncommitted.Keys)
+            let next = Math.Max(commits.GetValueOrDefault(partition), uncommitted.GetValueOrDefault(partition)?.Offset + 1 ?? 0)
+            where next < ranges[partition].Low
+            select TopicRanges.Skip(partition, $"Offsets {next} to {ranges[partition].Low - 1} were deleted before they were replayed."));
+        var ahead = uncommitted.Where(each => each.Value.Offset >= starts[each.Key] && each.Value.Offset < ranges[each.Key].Stable).ToDictionary();
         await foreach (var records in BatchesAsync([.. ahead.Select(each => new Slice(each.Key, each.Value.Offset, each.Value.Offset + 1))], ahead.Count))
         {
             records.FindAll(record => HashOf(record) == ahead[record.Partition].Hash).ForEach(record => starts[record.Partition] = record.Offset + 1);

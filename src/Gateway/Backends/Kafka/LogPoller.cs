@@ -7,13 +7,15 @@ namespace Quorate.Gateway.Kafka;
 
 /// <summary>What a consumer would read first from some offset. Compaction, transaction markers and aborted records leave offsets without a record.</summary>
 /// <param name="Offset">The record's offset or, if there was none, the last stable offset at that time.</param>
-internal sealed record Probe(long Offset, bool IsRecord, DateTimeOffset? Time = null);
+internal sealed record Probe(DateTimeOffset ReadAt, long Offset, bool IsRecord, DateTimeOffset? Time = null);
 
 /// <summary>Polls the offsets of partitions, and probes them at their starts and at the positions of groups.</summary>
 internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics)
 {
     private const int ProbesPerReading = 32;
 
+    /// <summary>Compaction removes a probed record without changing the partition's offsets.</summary>
+    private static readonly TimeSpan ProbeMaxAge = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan FirstDenialPause = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan LongestDenialPause = TimeSpan.FromHours(1);
 
@@ -23,6 +25,7 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics)
     private Dictionary<string, (int Count, long RetryAt)> _denials = [];
     private string _lastUnmoved = "";
     private string _lastOther = "";
+    private string _lastExpired = "";
 
     public bool HasTransactions => !kafka.IsOld;
 
@@ -68,16 +71,19 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics)
 
         // A probe decides whether a group that does not move is stalled, so those come first. A fetch reads one place of each partition.
         var polled = groups.Where(group => group.Rows is null).ToList();
-        var turn = InTurn(Places(polled.SelectMany(group => group.Unmoved)), ProbesPerReading, ref _lastUnmoved);
-        turn.AddRange(InTurn(starts.Concat(Places(polled.SelectMany(group => group.Commits))), ProbesPerReading - turn.Count, ref _lastOther));
+        var turn = InTurn(Places(polled.SelectMany(group => group.Unmoved)).Where(LacksRecord), ProbesPerReading, ref _lastUnmoved);
+        var others = starts.Concat(Places(polled.SelectMany(group => group.Commits)));
+        turn.AddRange(InTurn(others.Where(LacksRecord), ProbesPerReading - turn.Count, ref _lastOther));
+        var expired = _probes.Where(probe => reading.At - probe.Value.ReadAt >= ProbeMaxAge).OrderBy(probe => probe.Value.ReadAt);
+        turn.AddRange(InTurn(expired.Select(probe => probe.Key), ProbesPerReading - turn.Count, ref _lastExpired));
         turn = [.. turn.DistinctBy(slice => slice.Partition)];
         var found = await topics.FetchAsync(new(turn, turn.Count, AheadKiB: 1) { FirstOnly = true, OmitsData = true });
         foreach (var slice in turn.Except(found.Rest))
         {
             _denials.Remove(slice.Partition.Topic);
             _probes[(slice.Partition, slice.From)] = found.Records.Find(record => record.Partition == slice.Partition) is { } first
-                ? new(first.Offset, IsRecord: true, first.Time())
-                : new(slice.End, IsRecord: false);
+                ? new(reading.At, first.Offset, IsRecord: true, first.Time())
+                : new(reading.At, slice.End, IsRecord: false);
         }
 
         foreach (var (partition, error) in found.Errors.DistinctBy(each => each.Key.Topic))
@@ -98,12 +104,14 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics)
 
     private List<Slice> InTurn(IEnumerable<(TopicPartition Partition, long Offset)> places, int most, ref string last)
     {
-        var due = places.Where(each => NeedsProbe(each.Partition, each.Offset)).DistinctBy(each => each.Partition)
+        var due = places.Where(each => CanProbe(each.Partition, each.Offset)).DistinctBy(each => each.Partition)
             .ToDictionary(each => each.Partition.ToString(), each => new Slice(each.Partition, each.Offset, _ranges[each.Partition].Stable));
         return most == 0 ? [] : Budget.InTurn(due.Keys.Order(StringComparer.Ordinal), most, ref last).ConvertAll(name => due[name]);
     }
 
-    private bool NeedsProbe(TopicPartition partition, long offset) =>
+    private bool LacksRecord((TopicPartition Partition, long Offset) place) => _probes.GetValueOrDefault(place) is not { IsRecord: true };
+
+    private bool CanProbe(TopicPartition partition, long offset) =>
         !kafka.IsOld && IsCurrent(partition) && offset >= _ranges[partition].Low && !IsDrained(partition, offset)
-        && ProbeAt(partition, offset) is not { IsRecord: true } && Environment.TickCount64 >= _denials.GetValueOrDefault(partition.Topic).RetryAt;
+        && Environment.TickCount64 >= _denials.GetValueOrDefault(partition.Topic).RetryAt;
 }
