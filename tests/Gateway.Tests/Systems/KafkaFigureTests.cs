@@ -85,6 +85,26 @@ public sealed class KafkaFigureTests(GuardedFixture gateways) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Replay_AfterItsNextRecordsWereDeleted_NamesThem()
+    {
+        var (topic, target) = (await _kafka.CreateAsync(), await _kafka.CreateAsync());
+        await _kafka.ProduceAsync(topic, 10);
+        await _kafka.DeleteBeforeAsync(topic, 1);
+        Assert.Null((await PreviewAsync()).Skipped);
+        await _system.ActAsync(SystemActions.Replay, topic, new(To: target, Count: 2));
+
+        await _kafka.DeleteBeforeAsync(topic, 7);
+        var preview = await PreviewAsync();
+
+        Assert.Equal("0:7–9", preview.Changes.Single().Subject);
+        Assert.Contains("Offsets 3 to 6 were deleted", preview.Skipped!.Single().Why);
+        await _system.ActAsync(SystemActions.Replay, topic, new(To: target, Count: 1));
+        Assert.Null((await PreviewAsync()).Skipped);
+
+        Task<SystemPreview> PreviewAsync() => gateways.Admin.PreviewSystemActionAsync(_system.Name, SystemActions.Replay, topic, new(To: target));
+    }
+
+    [Fact]
     public async Task Messages_DistinguishATombstone_AndNameAnOpenTransaction()
     {
         var topic = await _kafka.CreateAsync();

@@ -9,7 +9,7 @@ namespace Quorate.Gateway.Kafka;
 /// <param name="Description">Null if it could not be read.</param>
 internal sealed record PolledGroup(string Name, KafkaGroup? Description, Dictionary<TopicPartition, long> Commits)
 {
-    /// <summary>The commits that have not moved since the previous poll.</summary>
+    /// <summary>The commits that have not moved since the previous poll, or that it did not have.</summary>
     public List<KeyValuePair<TopicPartition, long>> Unmoved { get; init; } = [];
 
     /// <summary>Null until the offsets of its topics have been read. The same rows are repeated until its next poll.</summary>
@@ -54,7 +54,7 @@ internal sealed class GroupPoller(KafkaClient kafka, KafkaGroups groups, string[
             var before = _known.GetValueOrDefault(name) ?? new(name, null, []);
             var description = listed?.GetValueOrDefault(name) is { Members: not null } classic ? classic : described.GetValueOrDefault(name);
             _known[name] = commits.TryGetValue(name, out var offsets) && (offsets.Count > 0 || description is not null)
-                ? new(name, description, offsets) { Unmoved = [.. offsets.Where(each => before.Commits.GetValueOrDefault(each.Key, -1) == each.Value)] }
+                ? new(name, description, offsets) { Unmoved = [.. offsets.Where(it => before.Commits.GetValueOrDefault(it.Key, it.Value) == it.Value)] }
                 : before with { Rows = Array.ConvertAll(before.Rows ?? [], Reading.AsUnknown) };
         }
 

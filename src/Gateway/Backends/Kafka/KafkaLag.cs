@@ -50,7 +50,7 @@ internal static class KafkaLag
             Lost = deleted > 0 && !mayBeMarker ? deleted : null,
             Caveat = next > range.High && logs.IsCurrent(partition) ? SystemCaveats.CommitBeyondEnd
                 : commit is null && end > next ? SystemCaveats.NoCommit
-                : mayBeMarker ? SystemCaveats.MayBeMarker
+                : mayBeMarker || (commit == next && logs.IsDeferred(partition, next)) ? SystemCaveats.MayBeMarker
                 : null,
         };
     }

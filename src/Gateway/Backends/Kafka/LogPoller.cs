@@ -12,7 +12,9 @@ internal sealed record Probe(DateTimeOffset ReadAt, long Offset, bool IsRecord, 
 /// <summary>Polls the offsets of partitions, and probes them at their starts and at the positions of groups.</summary>
 internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics)
 {
-    private const int ProbesPerReading = 32;
+    private const int UnmovedPerReading = 256;
+    private const int ExpiredPerReading = 16;
+    private const int OthersPerReading = 32;
 
     /// <summary>Compaction removes a probed record without changing the partition's offsets.</summary>
     private static readonly TimeSpan ProbeMaxAge = TimeSpan.FromMinutes(1);
@@ -23,6 +25,7 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics)
     private Dictionary<TopicPartition, OffsetRange> _ranges = [];
     private Dictionary<(TopicPartition Partition, long Offset), Probe> _probes = [];
     private Dictionary<string, (int Count, long RetryAt)> _denials = [];
+    private HashSet<(TopicPartition Partition, long Offset)> _deferred = [];
     private string _lastUnmoved = "";
     private string _lastOther = "";
     private string _lastExpired = "";
@@ -40,6 +43,9 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics)
 
     /// <summary>Whether no committed record can be read from this offset.</summary>
     public bool IsDrained(TopicPartition partition, long offset) => (ProbeAt(partition, offset)?.Offset ?? offset) >= _ranges[partition].Stable;
+
+    /// <summary>Whether an unmoved commit still waits for its probe, and no other probe has found a record after it.</summary>
+    public bool IsDeferred(TopicPartition partition, long offset) => _deferred.Contains((partition, offset));
 
     public async Task ReadRangesAsync(Reading reading, Dictionary<string, TopicMetadata> all, IEnumerable<string> names)
     {
@@ -70,13 +76,15 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics)
         _probes = _probes.Where(probe => kept.Contains(probe.Key)).ToDictionary();
 
         // A probe decides whether a group that does not move is stalled, so those come first. A fetch reads one place of each partition.
+        // A record after the highest commit also decides for the lower ones.
         var polled = groups.Where(group => group.Rows is null).ToList();
-        var turn = InTurn(Places(polled.SelectMany(group => group.Unmoved)).Where(LacksRecord), ProbesPerReading, ref _lastUnmoved);
-        var others = starts.Concat(Places(polled.SelectMany(group => group.Commits)));
-        turn.AddRange(InTurn(others.Where(LacksRecord), ProbesPerReading - turn.Count, ref _lastOther));
+        var unmoved = Places(polled.SelectMany(group => group.Unmoved).OrderByDescending(commit => commit.Value)).Where(LacksRecord).ToList();
+        var turn = InTurn(unmoved, UnmovedPerReading, ref _lastUnmoved);
         var expired = _probes.Where(probe => reading.At - probe.Value.ReadAt >= ProbeMaxAge).OrderBy(probe => probe.Value.ReadAt);
-        turn.AddRange(InTurn(expired.Select(probe => probe.Key), ProbesPerReading - turn.Count, ref _lastExpired));
-        turn = [.. turn.DistinctBy(slice => slice.Partition)];
+        turn.AddRange(InTurn(expired.Select(probe => probe.Key), ExpiredPerReading, ref _lastExpired));
+        var others = starts.Concat(Places(polled.SelectMany(group => group.Commits)));
+        turn.AddRange(InTurn(others.Where(LacksRecord), OthersPerReading, ref _lastOther));
+        (turn, _deferred) = ([.. turn.DistinctBy(slice => slice.Partition)], []);
         var found = await topics.FetchAsync(new(turn, turn.Count, AheadKiB: 1) { FirstOnly = true, OmitsData = true });
         foreach (var slice in turn.Except(found.Rest))
         {
@@ -97,16 +105,23 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics)
                 _denials[partition.Topic] = (count + 1, Environment.TickCount64 + (long)pause.TotalMilliseconds);
             }
         }
+
+        // Where probes fail, waiting for them would hide every stall.
+        var hasTimedOut = turn.Count > 0 && found.Rest.Count == turn.Count && found.Errors.Count == 0;
+        reading.GapIf(hasTimedOut, "Fetch", Budget.TimedOut);
+        var records = _probes.Where(probe => probe.Value.IsRecord).ToLookup(probe => probe.Key.Partition, probe => probe.Value.Offset);
+        _deferred = hasTimedOut ? [] : [.. unmoved.Where(place => CanProbe(place.Partition, place.Offset)
+            && !found.Errors.ContainsKey(place.Partition) && !records[place.Partition].Any(offset => offset >= place.Offset))];
     }
 
-    private IEnumerable<(TopicPartition, long)> Places(IEnumerable<KeyValuePair<TopicPartition, long>> commits) =>
+    private IEnumerable<(TopicPartition Partition, long Offset)> Places(IEnumerable<KeyValuePair<TopicPartition, long>> commits) =>
         commits.Where(commit => _ranges.ContainsKey(commit.Key)).Select(commit => (commit.Key, commit.Value));
 
     private List<Slice> InTurn(IEnumerable<(TopicPartition Partition, long Offset)> places, int most, ref string last)
     {
         var due = places.Where(each => CanProbe(each.Partition, each.Offset)).DistinctBy(each => each.Partition)
             .ToDictionary(each => each.Partition.ToString(), each => new Slice(each.Partition, each.Offset, _ranges[each.Partition].Stable));
-        return most == 0 ? [] : Budget.InTurn(due.Keys.Order(StringComparer.Ordinal), most, ref last).ConvertAll(name => due[name]);
+        return Budget.InTurn(due.Keys.Order(StringComparer.Ordinal), most, ref last).ConvertAll(name => due[name]);
     }
 
     private bool LacksRecord((TopicPartition Partition, long Offset) place) => _probes.GetValueOrDefault(place) is not { IsRecord: true };

@@ -9,7 +9,7 @@ public static class SystemCaveats
     /// <summary>A committed offset is beyond the end of the log. Consumers may skip records until it is reset.</summary>
     public const string CommitBeyondEnd = "commit_beyond_end";
 
-    /// <summary>The only unread offset of a partition may be a transaction marker instead of a record.</summary>
+    /// <summary>The unread offsets of a partition have not been fetched, and may be transaction markers or aborted records.</summary>
     public const string MayBeMarker = "may_be_marker";
 
     /// <summary>Entries of a Redis stream may have been trimmed before the group read them. Redis has not counted the group's reads.</summary>
