@@ -18,7 +18,8 @@ internal static class KafkaPart
     private const string Name = "events";
     private const int BatchSize = 100;
     private const int Senders = 8;
-    private const int TailedRecords = 30;
+    private const int TailedRecords = 50;
+    private const int Viewers = 1000;
 
     private static readonly string Value = new('x', 256);
 
@@ -29,7 +30,7 @@ internal static class KafkaPart
         await using var peer = new AllInOne(workspace, "-kafka", [.. GatewayProcess.SignIn, $"--Systems:{Name}=kafka://{kafka.Hosts}?allow=produce,tail"]);
         await peer.StartAsync(cancel);
         using var producer = new ProducerBuilder<Null, string>(new ProducerConfig(kafka.Settings()) { EnableIdempotence = true, LingerMs = 1 }).Build();
-        IReadOnlyList<string>[] tails = [await TailAsync(peer, producer, topic, 1, cancel), await TailAsync(peer, producer, topic, 1000, cancel)];
+        var (one, many) = (await TailAsync(peer, producer, topic, 1, cancel), await TailAsync(peer, producer, topic, Viewers, cancel));
 
         var body = JsonSerializer.SerializeToUtf8Bytes(new { records = Enumerable.Repeat(new { value = Value }, BatchSize) });
         var (direct, ours) = (new List<double>(), new List<double>());
@@ -43,12 +44,25 @@ internal static class KafkaPart
             $"Batches of {BatchSize}", peer.Name, "records/s", Figures.Median(direct.Skip(1)), Figures.Median(ours.Skip(1)), LowerIsBetter: false, 0.5);
         return new Section(
             Title,
-            [comparison with { Peer = "Confluent.Kafka" }],
+            [
+                comparison with { Peer = "Confluent.Kafka" },
+                OfViewers("requests to the brokers", "per second", cost => cost.Requests) with { Target = 0.8 },
+                OfViewers("data from the brokers", "kB/s", cost => cost.Kilobytes) with { Target = 0.8 },
+                OfViewers("memory of gateway and worker", "MB", cost => cost.GatewayMb + cost.WorkerMb) with { Most = 200 },
+            ],
             [
                 $"{Senders} senders write values of 256 bytes to {(kafka.Mock is null ? "the brokers in QUORATE_TEST_KAFKA" : "librdkafka's mock")}. "
                 + $"The first round is a warm-up. Each viewer must receive {TailedRecords} records over server-sent events, 10 per second.",
+                "The brokers' load is counted on the worker's TCP connections, with one request for each data segment sent. It counts as constant if it grows "
+                + "by at most a quarter. Memory is resident memory, and includes the gateway's three embedded nodes and the pages that both processes map.",
             ],
-            new Table(["Viewers", "Native Kafka clients", "Gateway, MB", "Kafka worker, MB"], tails));
+            new Table(["Viewers", "Native Kafka clients", "Gateway, MB", "Kafka worker, MB", "Not backed by files, MB"], [one.Row(), many.Row()]));
+
+        Comparison OfViewers(string what, string unit, Func<TailCost, double> of) => new(
+            $"{Numbers.Show(Viewers)} viewers: {what}", peer.Name, unit, Figures.Median([of(one)]), Figures.Median([of(many)]), LowerIsBetter: true, null)
+        {
+            Peer = "1 viewer",
+        };
 
         async Task PostAsync()
         {
@@ -74,7 +88,7 @@ internal static class KafkaPart
         }
     }
 
-    private static async Task<string[]> TailAsync(AllInOne peer, IProducer<Null, string> producer, string topic, int viewers, CancellationToken cancel)
+    private static async Task<TailCost> TailAsync(AllInOne peer, IProducer<Null, string> producer, string topic, int viewers, CancellationToken cancel)
     {
         using var http = new HttpClient { BaseAddress = peer.Gateway.Address };
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
@@ -86,6 +100,8 @@ internal static class KafkaPart
             await streams[^1].MoveNextAsync();
         }
 
+        using var worker = Process.GetProcesses().Single(process => ReadProc($"{process.Id}/status").Contains($"PPid:\t{peer.Gateway.Id}\n"));
+        var (before, watch) = (TcpTraffic.Of(worker.Id), Stopwatch.StartNew());
         var receiving = Task.WhenAll(streams.Select(async stream =>
         {
             for (var count = 0; count < TailedRecords; count += stream.Current.Records.Count)
@@ -99,11 +115,13 @@ internal static class KafkaPart
         }
 
         await receiving;
-        using var worker = Process.GetProcesses().Single(process => ReadProc($"{process.Id}/status").Contains($"PPid:\t{peer.Gateway.Id}\n"));
+        var (seconds, traffic) = (watch.Elapsed.TotalSeconds, TcpTraffic.Of(worker.Id).Since(before));
         var clients = worker.Threads.Cast<ProcessThread>().Count(thread => ReadProc($"{thread.Id}/comm") == "rdk:main\n");
-        string[] row = [Numbers.Show(viewers), Numbers.Show(clients), Numbers.Show(Memory.Look(peer)[0].ResidentMb), Numbers.Show(worker.WorkingSet64 / 1e6)];
+        var (gateway, child) = (Memory.Look(peer)[0], Memory.Look(new PeerProcess("Kafka worker", worker.Id, false)));
         await Task.WhenAll(streams.Select(stream => stream.DisposeAsync().AsTask()));
-        return row;
+        return new(
+            viewers, clients, traffic.Segments / seconds, traffic.Bytes / seconds / 1000, gateway.ResidentMb, child.ResidentMb,
+            gateway.AnonymousMb + child.AnonymousMb);
     }
 
     /// <returns>An empty string if the process or thread has ended.</returns>
@@ -117,5 +135,10 @@ internal static class KafkaPart
         {
             return "";
         }
+    }
+
+    private sealed record TailCost(int Viewers, int Clients, double Requests, double Kilobytes, double GatewayMb, double WorkerMb, double AnonymousMb)
+    {
+        public string[] Row() => [.. new[] { Viewers, Clients, GatewayMb, WorkerMb, AnonymousMb }.Select(value => Numbers.Show(value))];
     }
 }

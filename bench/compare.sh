@@ -11,6 +11,7 @@ command -v etcd >/dev/null 2>&1 || missing+=(etcd-server)
 command -v etcdctl >/dev/null 2>&1 || missing+=(etcd-client)
 command -v redis-server >/dev/null 2>&1 || missing+=(redis-server)
 command -v rsync >/dev/null 2>&1 || missing+=(rsync)
+case " $* " in *" --all "* | *kafka*) command -v ss >/dev/null 2>&1 || missing+=(iproute2) ;; esac
 case " $* " in *" --all "* | *queues*) [ -x /usr/lib/rabbitmq/bin/rabbitmq-server ] || missing+=(rabbitmq-server) ;; esac
 if [ ${#missing[@]} -gt 0 ]; then
   if [ ! -f /etc/debian_version ] || [ "$(id -u)" -ne 0 ]; then

@@ -16,7 +16,7 @@ internal static class Memory
 
     public static IReadOnlyList<ProcessMemory> Look(IPeer peer) => [.. peer.Processes.Select(Look)];
 
-    private static ProcessMemory Look(PeerProcess process)
+    public static ProcessMemory Look(PeerProcess process)
     {
         var lines = File.ReadAllLines($"/proc/{process.Id}/status");
         return new ProcessMemory(process.Name, process.HoldsData, Megabytes("VmRSS:"), Megabytes("RssAnon:"));
