@@ -19,6 +19,7 @@ internal sealed partial class StubKafka
         (0, 3, Produce), (Fetch, 4, FetchRecords), (2, 2, ListOffsets), (3, 8, Metadata), (8, 2, OffsetCommit), (9, 2, OffsetFetch), (10, 0, FindCoordinator),
         (15, 3, DescribeGroups), (16, 0, ListGroups), (18, 3, ApiVersions), (19, 4, CreateTopics), (21, 0, DeleteRecords), (32, 1, DescribeConfigs),
         (37, 0, CreatePartitions), (42, 1, DeleteGroups), (44, 0, IncrementalAlterConfigs), (ConsumerGroupDescribe, 0, DescribeNewGroups),
+        (22, 0, InitProducerId),
     ];
 
     private int Port => ((System.Net.IPEndPoint)_listener.LocalEndpoint).Port;
@@ -106,6 +107,9 @@ internal sealed partial class StubKafka
             wire.Put(principal.OnTopic(AclOperation.Describe), -1L, log.HasNoOffsets ? -1L : offset);
         });
     }
+
+    /// <summary>The stub does not check the sequence numbers of an idempotent producer.</summary>
+    private void InitProducerId(KafkaWire wire, Principal principal) => wire.Put(NoThrottle, None, (long)Port, (short)0);
 
     private void FindCoordinator(KafkaWire wire, Principal principal) => wire.Put(principal.OnGroup(wire.Text(), AclOperation.Describe), 1, "127.0.0.1", Port);
 

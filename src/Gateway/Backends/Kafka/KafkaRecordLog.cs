@@ -13,6 +13,11 @@ internal sealed class KafkaRecordLog(KafkaClient kafka, KafkaTopics topics) : IR
     /// <summary>Longer than the producer's <c>message.timeout.ms</c>, so that the producer has stopped retrying when a call fails.</summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(15);
 
+    /// <summary>How long calls continue after the system is detached or shutdown begins. An abandoned write has an unknown outcome.</summary>
+    private static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(2);
+
+    private readonly CancellationToken _stopped = AfterGrace(kafka.Stopping);
+
     /// <remarks>An old broker creates a topic that is requested by name.</remarks>
     public async Task<TopicLayout?> DescribeAsync(string topic) =>
         !KafkaTopics.IsName(topic) ? null
@@ -88,9 +93,17 @@ internal sealed class KafkaRecordLog(KafkaClient kafka, KafkaTopics topics) : IR
 
     private static SystemFailure Failure(string what, string why) => new(Budget.GapOf(what, why));
 
+    private static CancellationToken AfterGrace(CancellationToken stopping)
+    {
+        var stopped = new CancellationTokenSource();
+        stopping.Register(() => stopped.CancelAfter(StopGrace));
+        return stopped.Token;
+    }
+
     private async Task<T> CallAsync<T>(string what, KafkaCall<T> call)
     {
-        using var deadline = new CancellationTokenSource(Deadline);
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(_stopped);
+        deadline.CancelAfter(Deadline);
         try
         {
             return await kafka.CallAsync(call, deadline.Token);
@@ -98,6 +111,10 @@ internal sealed class KafkaRecordLog(KafkaClient kafka, KafkaTopics topics) : IR
         catch (KafkaException error) when (error.Error.Code is ErrorCode.UnknownMemberId or ErrorCode.IllegalGeneration or ErrorCode.RebalanceInProgress)
         {
             throw Plan.Refuse("The group has other members, so the broker rejected the commit. Stop those consumers, or use another group.");
+        }
+        catch (OperationCanceledException) when (_stopped.IsCancellationRequested)
+        {
+            throw Failure(what, "The system was removed, or the gateway is stopping.");
         }
         catch (Exception error) when (error is KafkaException or IOException or OperationCanceledException)
         {

@@ -86,7 +86,7 @@ internal sealed class SharedReader(SystemTopics topics, string topic, Dictionary
         }
         catch (Exception error) when (error is SystemFailure or RefusedRequestException)
         {
-            await Task.Delay(WaitMs, topics.Detached);
+            await Task.Delay(WaitMs, topics.Detached).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return new(from, from, [], [], error.Message, from.Count * Overhead);
         }
     }

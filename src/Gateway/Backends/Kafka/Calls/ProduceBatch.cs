@@ -1,4 +1,4 @@
-using Confluent.Kafka;
+using System.Diagnostics;
 using Quorate.Engines.Connections;
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Kafka.Worker;
@@ -6,68 +6,76 @@ using Quorate.Gateway.Kafka.Worker;
 namespace Quorate.Gateway.Kafka.Calls;
 
 /// <summary>Writes records in order, and returns the broker's result for each.</summary>
+/// <remarks>
+/// A broker rejects a whole batch for one invalid record or for its total size, and a batch can mix the records of several callers. The records of such a
+/// batch are sent again in ever smaller parts, on a producer that serves one part at a time, until each error belongs to one record.
+/// </remarks>
 internal sealed record ProduceBatch(string Topic, RawRecord[] Records) : KafkaCall<ProduceResult[]>
 {
-    public override Task<ProduceResult[]> RunAsync(KafkaSession session, CancellationToken cancel) =>
-        session.Resource(() => new SharedProducer(session.Kafka)).SendAsync(Topic, Records);
+    /// <summary>No part is sent later than this. With the producer's <c>message.timeout.ms</c>, the call then ends before its deadline.</summary>
+    private static readonly TimeSpan ResendTime = TimeSpan.FromSeconds(4);
 
-    /// <summary>An idempotent producer is unusable after a fatal error, so the next batch replaces it.</summary>
-    private sealed class SharedProducer(KafkaConnection kafka) : IDisposable
+    public override async Task<ProduceResult[]> RunAsync(KafkaSession session, CancellationToken cancel)
     {
-        private readonly Lock _gate = new();
-        private IProducer<byte[]?, byte[]?> _producer = kafka.CreateOrderedProducer();
-        private bool _hasFailed;
-
-        public async Task<ProduceResult[]> SendAsync(string topic, RawRecord[] records)
+        var began = Stopwatch.GetTimestamp();
+        var producers = session.Resource(() => new Producers(session.Kafka));
+        var sent = await producers.Shared.SendAsync(Topic, Records);
+        foreach (var partition in Enumerable.Range(0, sent.Length).Where(i => sent[i].IsBatchError).GroupBy(i => sent[i].Partition).ToList())
         {
-            var (results, open) = (new ProduceResult[records.Length], records.Length);
-            var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            lock (_gate)
-            {
-                if (_hasFailed)
-                {
-                    // A fatal error fails all queued records. Their reports must reach their callers first.
-                    _producer.Flush(KafkaClient.BrokerTimeout);
-                    _producer.Dispose();
-                    (_producer, _hasFailed) = (kafka.CreateOrderedProducer(), false);
-                }
-
-                foreach (var (i, record) in records.Index())
-                {
-                    Send(topic, record, result =>
-                    {
-                        results[i] = result;
-                        _ = Interlocked.Decrement(ref open) == 0 && done.TrySetResult();
-                    });
-                }
-            }
-
-            await done.Task;
-            return results;
+            await ResendAsync([.. partition]);
         }
 
-        public void Dispose() => _producer.Dispose();
+        return Array.ConvertAll(sent, each => !each.IsBatchError ? each.Result
+            : each.Result with { Error = $"{each.Result.Error!.TrimEnd('.')}. The cause can be another record of the same batch." });
 
-        private void Send(string topic, RawRecord record, Action<ProduceResult> report)
+        async Task ResendAsync(int[] rejected)
         {
-            if (kafka.IsOld && record.Headers.Length > 0)
+            // A record must not follow a later record of its partition.
+            var partition = sent[rejected[0]].Partition;
+            var last = Array.FindLastIndex(sent, each => each.Partition == partition && each.Result is { Error: null } or { MayBeWritten: true });
+            int[] open = [.. rejected.Where(i => i > last)];
+            foreach (var part in open.Chunk(Math.Max((open.Length + 1) / 2, 1)))
             {
-                report(new(null, "This broker cannot store headers. Kafka stores them from version 0.11."));
-                return;
-            }
+                var left = ResendTime - Stopwatch.GetElapsedTime(began);
+                if (left <= TimeSpan.Zero || !await producers.Turn.WaitAsync(left, cancel))
+                {
+                    return;
+                }
 
-            try
-            {
-                var message = new KafkaMessage(record.Key, record.Value, record.Headers);
-                _producer.Produce(new TopicPartition(topic, record.Partition), message.ToLibrary(), sent => report(sent.Error.IsError
-                    ? new(null, sent.Error.Reason, MayBeWritten: sent.Status != PersistenceStatus.NotPersisted)
-                    : new($"{sent.Partition.Value}:{sent.Offset.Value}")));
+                try
+                {
+                    var results = await producers.Exclusive.SendAsync(Topic, Array.ConvertAll(part, i => Records[i] with { Partition = partition }));
+                    foreach (var (i, result) in part.Zip(results))
+                    {
+                        sent[i] = result with { IsBatchError = result.IsBatchError && part.Length > 1 };
+                    }
+                }
+                finally
+                {
+                    producers.Turn.Release();
+                }
+
+                if (Array.FindAll(part, i => sent[i].IsBatchError) is [_, ..] again)
+                {
+                    await ResendAsync(again);
+                }
             }
-            catch (KafkaException error)
-            {
-                _hasFailed |= error.Error.IsFatal || error.Error.Code == ErrorCode.Local_Fatal;
-                report(new(null, error.Error.Reason));
-            }
+        }
+    }
+
+    private sealed class Producers(KafkaConnection kafka) : IDisposable
+    {
+        public SharedProducer Shared { get; } = new(kafka);
+
+        /// <summary>Used only by the holder of <see cref="Turn"/>.</summary>
+        public SharedProducer Exclusive { get; } = new(kafka);
+
+        public SemaphoreSlim Turn { get; } = new(1);
+
+        public void Dispose()
+        {
+            Shared.Dispose();
+            Exclusive.Dispose();
         }
     }
 }

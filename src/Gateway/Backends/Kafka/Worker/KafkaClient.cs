@@ -33,6 +33,9 @@ internal sealed class KafkaClient : ISystemEvents, IDisposable
     /// <summary>A broker from before 0.10 stores no timestamps, and lists a group only while it has members.</summary>
     public bool IsOld => KafkaConnection.IsOldBroker(_address);
 
+    /// <inheritdoc cref="Budget.Stopping"/>
+    public CancellationToken Stopping => _budget.Stopping;
+
     /// <summary>Sends a call within the system's request budget.</summary>
     /// <param name="what">The name of the request in a gap.</param>
     /// <exception cref="SystemFailure">The broker or the worker failed, or the deadline passed.</exception>

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Confluent.Kafka;
+using Quorate.Gateway.Adapters;
 
 namespace Quorate.Gateway.Kafka.Worker;
 
@@ -10,6 +11,8 @@ internal static class PipeJson
     {
         Converters =
         {
+            new PackedRecords<RawRecord[]>(records => records),
+            new PackedRecords<List<RawRecord>>(records => [.. records]),
             new Pair<TopicPartition>(each => $"{each.Partition.Value}:{each.Topic}", (partition, topic) => new(topic, partition)),
 
             // An error without a reason would load the native library to look one up.

@@ -1,0 +1,62 @@
+using System.Text.Json;
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Kafka.Worker;
+using Quorate.Gateway.Systems;
+
+namespace Quorate.Gateway.Tests.Systems;
+
+/// <summary>The results of writes that the broker rejects or never acknowledges. Rejections run against any <see cref="TestKafka"/>.</summary>
+[Collection(GuardedFixture.Name)]
+public sealed class KafkaProduceTests(GuardedFixture gateways)
+{
+    [Fact]
+    public async Task OversizedRecord_FailsAlone_AndTheOthersKeepTheirOrder_EvenIfTheyExceedTheLimitTogether()
+    {
+        await using var kafka = TestKafka.Start();
+        var topic = await kafka.CreateAsync(settings: new() { ["max.message.bytes"] = "1000" });
+        await using var system = await Fronted.AddAsync(gateways, $"kafka://{kafka.Hosts}?allow=produce");
+        NewRecord[] records = [.. Enumerable.Range(0, 9).Select(i => new NewRecord(JsonSerializer.SerializeToElement(new string('x', i == 2 ? 2000 : 400))))];
+        var written = 0;
+
+        // If the library happens to send the last records in a batch of their own, the earlier ones must fail instead of following them.
+        await Eventually.HoldsAsync(async () =>
+        {
+            var results = (await gateways.Admin.ProduceRecordsAsync(system.Name, topic, records)).Results;
+            Assert.All(results.Where(result => result.Error is null), result => Assert.Equal($"0:{written++}", result.Position));
+            Assert.True(results[2] is { Position: null, MayBeWritten: false } && results[2].Error!.Contains("too large"), $"{results[2]}");
+            return results.Count(result => result.Error is not null) == 1 && !results[2].Error!.Contains("another record");
+        });
+
+        await system.RowAsync<SystemQueue>(topic, row => row.Depth == written);
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task Write_ToBrokersThatAreDown_IsAbandonedAtShutdown()
+    {
+        using var mock = new MockKafka("orders");
+        using var stop = new CancellationTokenSource();
+        using var budget = new Budget(stop.Token);
+        var (address, backend) = SystemWatch.Parse($"kafka://{mock.Hosts}", gateways.Plain.Service<IEnumerable<IBackend>>());
+        using var system = backend.Open(address, budget);
+        await gateways.Plain.Service<KafkaSupervisor>().ConnectAsync();
+        mock.SetUp(false);
+
+        var write = system.Get<IRecordLog>().ProduceAsync("orders", [new(0, null, [1], [])]);
+        await stop.CancelAsync();
+
+        Assert.Contains("is stopping", (await Assert.ThrowsAsync<SystemFailure>(() => write)).Gap.Why);
+    }
+
+    [Fact]
+    public void Records_CrossThePipeUnchanged()
+    {
+        List<RawRecord> records =
+        [
+            new(-1, null, null, []),
+            new(7, [], [0, 255], [new("é", null), new("é", []), new("", [1])], long.MaxValue, DateTimeOffset.FromUnixTimeMilliseconds(1234)),
+        ];
+
+        Assert.Equal(JsonSerializer.Serialize(records), JsonSerializer.Serialize(PipeJson.Read<RawRecord[]>(PipeJson.Write(records))));
+    }
+}
