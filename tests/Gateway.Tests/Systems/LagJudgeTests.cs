@@ -31,6 +31,7 @@ public sealed class LagJudgeTests
 
         Assert.Equal(SystemStates.Unknown, Watch(1, _ => [marker]).State);
         Assert.Equal(SystemStates.Ok, Watch(1, second => [marker with { Position = second, End = second + 1 }]).State);
+        Assert.Equal(SystemStates.Ok, Watch(0, second => [marker with { Position = second, End = second + 1 }]).State);
         Assert.Equal(SystemStates.Stalled, Watch(1, _ => [marker, new(1, 5, 9)]).State);
     }
 

@@ -54,7 +54,8 @@ internal sealed class LagJudge
                 if (position.Caveat is SystemCaveats.CommitBeyondEnd or SystemCaveats.MayBeMarker)
                 {
                     // Such a position proves neither a stall nor health. A reader that keeps moving is given the benefit of the doubt.
-                    isInDoubt |= position.End <= position.Position || reader.Members == 0 || now - part.StillSince >= Patience;
+                    isInDoubt |= position.End <= position.Position || (reader.Members == 0 && !(now - _movedAt < Patience))
+                        || now - part.StillSince >= Patience;
                 }
                 else if (position.End > position.Position)
                 {
