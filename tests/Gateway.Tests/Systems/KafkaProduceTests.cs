@@ -31,6 +31,23 @@ public sealed class KafkaProduceTests(GuardedFixture gateways)
     }
 
     [Fact]
+    public async Task Write_WithoutThePermission_NamesIt_AndSucceedsOnceItIsGranted()
+    {
+        using var kafka = new StubKafka();
+        kafka.Create("orders");
+        kafka.Grant(DocumentedPermissions.Systems, "Monitor depth and lag");
+        await using var system = await Fronted.AddAsync(gateways, $"kafka://{kafka.Address}?allow=produce");
+
+        Assert.True(await WriteAsync() is { MayBeWritten: false, Error: { } error } && error.Contains("needs Write on the topic"));
+        kafka.Grant(DocumentedPermissions.Systems, SystemActions.Publish);
+
+        Assert.Equal(new("0:0"), await WriteAsync());
+
+        async Task<ProduceResult> WriteAsync() =>
+            (await gateways.Admin.ProduceRecordsAsync(system.Name, "orders", [new(JsonSerializer.SerializeToElement("v"))])).Results.Single();
+    }
+
+    [Fact]
     [Trait("Category", "Slow")]
     public async Task Write_ToBrokersThatAreDown_IsAbandonedAtShutdown()
     {

@@ -109,7 +109,8 @@ internal sealed partial class StubKafka
     }
 
     /// <summary>The stub does not check the sequence numbers of an idempotent producer.</summary>
-    private void InitProducerId(KafkaWire wire, Principal principal) => wire.Put(NoThrottle, None, (long)Port, (short)0);
+    private void InitProducerId(KafkaWire wire, Principal principal) =>
+        wire.Put(NoThrottle, principal.May("topic", AclOperation.Write) ? None : ErrorCode.ClusterAuthorizationFailed, (long)Port, (short)0);
 
     private void FindCoordinator(KafkaWire wire, Principal principal) => wire.Put(principal.OnGroup(wire.Text(), AclOperation.Describe), 1, "127.0.0.1", Port);
 

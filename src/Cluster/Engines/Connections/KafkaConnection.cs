@@ -139,13 +139,14 @@ public sealed class KafkaConnection : IDisposable
     }).SetLogHandler((_, _) => { }).SetErrorHandler((_, error) => Note(error)).Build();
 
     /// <summary>Creates a producer whose own retries neither duplicate nor reorder records. An old broker cannot ensure that, so it gets no retries.</summary>
-    public IProducer<byte[]?, byte[]?> CreateOrderedProducer() => CreateProducer(new ProducerConfig(_producing.ToDictionary())
+    /// <param name="failed">Receives the errors of the producer as a whole.</param>
+    public IProducer<byte[]?, byte[]?> CreateOrderedProducer(Action<Error> failed) => CreateProducer(new ProducerConfig(_producing.ToDictionary())
     {
         EnableIdempotence = !IsOld,
         MessageSendMaxRetries = IsOld ? 0 : null,
         LingerMs = 1,
         DeliveryReportFields = "status",
-    });
+    }, failed);
 
     public void Dispose()
     {
@@ -185,6 +186,6 @@ public sealed class KafkaConnection : IDisposable
         ["broker.version.fallback"] = IsOld ? _address["version"] : null,
     }.Where(setting => setting.Value is not null).ToDictionary(setting => setting.Key, setting => setting.Value!);
 
-    private IProducer<byte[]?, byte[]?> CreateProducer(ProducerConfig settings) =>
-        new ProducerBuilder<byte[]?, byte[]?>(settings).SetLogHandler((_, _) => { }).SetErrorHandler((_, error) => Note(error)).Build();
+    private IProducer<byte[]?, byte[]?> CreateProducer(ProducerConfig settings, Action<Error>? failed = null) =>
+        new ProducerBuilder<byte[]?, byte[]?>(settings).SetLogHandler((_, _) => { }).SetErrorHandler((_, error) => (Note + failed)(error)).Build();
 }

@@ -14,7 +14,7 @@ internal sealed class SharedProducer(KafkaConnection kafka) : IDisposable
 {
     private readonly Lock _gate = new();
     private IProducer<byte[]?, byte[]?>? _producer;
-    private bool _hasFailed;
+    private volatile Error? _fatal;
 
     public async Task<Delivery[]> SendAsync(string topic, RawRecord[] records)
     {
@@ -22,15 +22,15 @@ internal sealed class SharedProducer(KafkaConnection kafka) : IDisposable
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (_gate)
         {
-            if (_hasFailed)
+            if (_fatal is not null)
             {
                 // A fatal error fails all queued records. Their reports must reach their callers first.
                 _producer!.Flush(KafkaClient.BrokerTimeout);
                 _producer.Dispose();
-                (_producer, _hasFailed) = (null, false);
+                (_producer, _fatal) = (null, null);
             }
 
-            _producer ??= kafka.CreateOrderedProducer();
+            _producer ??= kafka.CreateOrderedProducer(error => _fatal = error.IsFatal ? error : _fatal);
             foreach (var (i, record) in records.Index())
             {
                 Send(topic, record, result =>
@@ -47,9 +47,16 @@ internal sealed class SharedProducer(KafkaConnection kafka) : IDisposable
 
     public void Dispose() => _producer?.Dispose();
 
-    private static Delivery DeliveryOf(DeliveryReport<byte[]?, byte[]?> sent) => new(
+    /// <summary>The library reports a fatal error first, and then says of each record only that it was purged.</summary>
+    private string ReasonOf(Error error) => (error.Code is ErrorCode.Local_PurgeQueue or ErrorCode.Local_PurgeInflight ? _fatal ?? error : error) switch
+    {
+        { Code: ErrorCode.ClusterAuthorizationFailed } => "Authorization failed. The Kafka principal needs Write on the topic.",
+        var cause => cause.Reason,
+    };
+
+    private Delivery DeliveryOf(DeliveryReport<byte[]?, byte[]?> sent) => new(
         sent.Error.IsError
-            ? new(null, sent.Error.Reason, MayBeWritten: sent.Status != PersistenceStatus.NotPersisted)
+            ? new(null, ReasonOf(sent.Error), MayBeWritten: sent.Status != PersistenceStatus.NotPersisted)
             : new($"{sent.Partition.Value}:{sent.Offset.Value}"),
         sent.Partition.Value,
         sent.Status == PersistenceStatus.NotPersisted && sent.Error.Code is ErrorCode.MsgSizeTooLarge or ErrorCode.RecordListTooLarge
@@ -70,8 +77,8 @@ internal sealed class SharedProducer(KafkaConnection kafka) : IDisposable
         }
         catch (KafkaException error)
         {
-            _hasFailed |= error.Error.IsFatal || error.Error.Code == ErrorCode.Local_Fatal;
-            report(new(new(null, error.Error.Reason)));
+            _fatal ??= error.Error.IsFatal || error.Error.Code == ErrorCode.Local_Fatal ? error.Error : null;
+            report(new(new(null, ReasonOf(error.Error))));
         }
     }
 }
