@@ -53,6 +53,7 @@ internal sealed class BenchRun(BenchOptions options, string repository)
         await PartAsync("procedures", ProcedurePart.Title, () => ProcedurePart.MeasureAsync(workspace, options, cancel), cancel);
         await PartAsync("ledger", LedgerPart.Title, () => LedgerPart.MeasureAsync(workspace, options, cancel), cancel);
         await PartAsync("kafka", KafkaPart.Title, () => KafkaPart.MeasureAsync(workspace, options, cancel), cancel);
+        await PartAsync("redis", RedisPart.Title, () => RedisPart.MeasureAsync(workspace, options, cancel), cancel);
         await PartAsync("byzantine", ByzantinePart.Title, () => ByzantinePart.MeasureAsync(workspace, options, cancel), cancel);
         await PartAsync("raft", RaftPart.Title, () => RaftPart.MeasureAsync(workspace, _limits, options, cancel), cancel);
         await PartAsync("snapshot", "Writes while a snapshot is taken", () => SnapshotAsync(workspace, cancel), cancel);

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 using Quorate.Bench;
+using Quorate.Bench.Peers;
 using Quorate.Bench.Peers.RaftLibrary;
 using Quorate.Bench.Report;
 
@@ -20,6 +21,12 @@ using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
 if (args is [LibraryNode.Verb, ..])
 {
     await LibraryNode.RunAsync(args, stop.Token);
+    return 0;
+}
+
+if (args is [RedisProxy.Verb, var url, var redis])
+{
+    await RedisProxy.RunAsync(url, redis, stop.Token);
     return 0;
 }
 

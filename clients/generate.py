@@ -16,7 +16,11 @@ NOTE = "Generated from docs/openapi.json by clients/generate.py. Do not edit."
 LEDGER = re.compile("Ledger|PostTransfer")
 NOT_AMOUNTS = {"revision", "ttlMs"}
 #: For callers of routes that the clients have no methods for.
-RECORDS = ["ProduceRequest", "ProduceResponse", "ConsumeRecordsRequest", "ConsumedRecords", "AckRecordsRequest", "AckRecordsResponse", "TailMessage"]
+RECORDS = [
+    "ProduceRequest", "ProduceResponse", "ConsumeRecordsRequest", "ConsumedRecords", "AckRecordsRequest", "AckRecordsResponse", "TailMessage",
+    "SystemValue", "SetSystemValueRequest", "SwapSystemValueRequest", "SystemValueWritten", "PublishToChannelRequest", "PublishToChannelResponse",
+    "SystemChannelEvent", "AcquireSystemLockRequest", "RenewSystemLockRequest", "ReleaseSystemLockRequest", "SystemLockGrant", "SystemLockReleased",
+]
 
 TYPESCRIPT = {
     "file": "typescript/src/api.ts", "head": f"// {NOTE}\n", "record": "\nexport interface {name} {{\n{members}}}\n",

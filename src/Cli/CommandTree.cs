@@ -17,7 +17,7 @@ internal static class CommandTree
         ["workflow"] = WorkflowCommands.Create,
         ["ledger"] = LedgerCommands.Create,
         ["procedure"] = ProcedureCommands.Create,
-        ["system"] = SystemCommands.Create,
+        ["system"] = () => SystemDataCommands.AddTo(SystemCommands.Create()),
         ["status"] = ClusterCommands.Status,
         ["doctor"] = Doctor.Create,
         ["members"] = ClusterCommands.Members,

@@ -9,7 +9,7 @@ internal static class SystemCommands
     private const int BatchRecords = 100;
 
     private static readonly Argument<string> Name = Word("system", "The name of the attached system.");
-    private static readonly Argument<string> Topic = Word("topic", "The topic.");
+    private static readonly Argument<string> Topic = Word("topic", "The Kafka topic or Redis stream.");
     private static readonly Argument<string> Value = Word(
         "value", "The value, stored exactly as written. Default: one record for each line of standard input that is not empty.", isOptional: true);
     private static readonly Option<string> Key = Flag<string>("--key", "The key of the records.");
@@ -19,7 +19,7 @@ internal static class SystemCommands
     private static readonly Option<bool> Tombstone = Flag<bool>("--tombstone", "Write one record without a value. Requires --key.");
     private static readonly Option<string> Group = new("--group") { Description = "The consumer group.", Required = true };
     private static readonly Option<uint?> Count = Flag<uint?>("--count", "Stop after this many records. Default: run until interrupted.");
-    private static readonly Option<string> Position = Flag<string>("--position", "latest (default), earliest, an offset, or a position such as 0:17,1:4.");
+    private static readonly Option<string> Position = Flag<string>("--position", "latest (default), earliest, an offset, an entry id, or 0:17,1:4.");
     private static readonly Option<DateTimeOffset?> From = Flag<DateTimeOffset?>("--from", "Start at this time, such as 2026-05-01T12:30:00Z.");
     private static readonly Option<int?> Newest = Flag<int?>("--newest", "Start at this many of the newest records.");
     private static readonly Option<string> Until = Flag<string>("--until", "Stop at a position, or at the current end of the topic with 'end'.");
@@ -28,7 +28,7 @@ internal static class SystemCommands
     private static readonly Option<string> Field = Flag<string>("--field", "Only records with this JSON field: customer.id or customer.id=7.");
     private static readonly Option<string> Text = Flag<string>("--text", "Only records that contain this string, ignoring case.");
 
-    public static Command Create() => new("system", "Lists attached systems, and writes and reads their records.")
+    public static Command Create() => new("system", "Lists attached systems, and uses their records, values, channels and locks.")
     {
         new Command("list", "Lists the systems, their state, and what each allows.").Runs(ListAsync),
         new Command("produce", "Writes records, and prints their positions.") { Name, Topic, Value, Key, NewHeaders, Partition, Base64, Tombstone }

@@ -24,7 +24,12 @@ public static class GatewayServiceCollectionExtensions
         services.AddRoutes(WatchEndpoints.Map);
         services.AddPrometheus();
         builder.AddOtlp();
-        services.AddSignalR().AddJsonProtocol(options => Contracts.ContractJson.Configure(options.PayloadSerializerOptions));
+        services.AddSignalR().AddJsonProtocol(options => Contracts.ContractJson.Configure(options.PayloadSerializerOptions))
+            .AddHubOptions<LiveHub>(_ => { });
+
+        // A hub call can carry the same value as a request body.
+        services.AddOptions<HubOptions<LiveHub>>()
+            .Configure<IOptions<GatewayOptions>>((hub, gateway) => hub.MaximumReceiveMessageSize += gateway.Value.MaxPayloadBytes);
         services.AddSingleton<IHubProtocol>(provider => new OptionalArguments(new JsonHubProtocol(provider.GetRequiredService<IOptions<JsonHubProtocolOptions>>())));
         return builder;
     }

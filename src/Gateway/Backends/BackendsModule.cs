@@ -1,4 +1,5 @@
 using Quorate.Gateway.Adapters;
+using Quorate.Gateway.DataApi;
 using Quorate.Gateway.Etcd;
 using Quorate.Gateway.Kafka;
 using Quorate.Gateway.Kafka.Worker;
@@ -19,5 +20,6 @@ internal sealed class BackendsModule : GatewayModule
         .AddSingleton<IBackend, KafkaBackend>()
         .AddSingleton<IBackend, EtcdBackend>()
         .AddSystems()
+        .AddSystemData()
         .AddRecords();
 }

@@ -45,6 +45,10 @@ internal sealed record TopicLayout(int[] Partitions, int[] Offline)
 /// <param name="Value">Null for a tombstone.</param>
 internal sealed record RawRecord(int Partition, byte[]? Key, byte[]? Value, KeyValuePair<string, byte[]?>[] Headers, long Offset = 0, DateTimeOffset? At = null)
 {
+    /// <summary>The id of a stream entry, which is shown instead of the partition and offset.</summary>
+    [System.Text.Json.Serialization.JsonIgnore]
+    public string? Id { get; init; }
+
     public int Size() => (Key?.Length ?? 0) + (Value?.Length ?? 0) + Headers.Sum(header => header.Key.Length + (header.Value?.Length ?? 0));
 }
 

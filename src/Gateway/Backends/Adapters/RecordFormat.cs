@@ -49,7 +49,7 @@ internal static class RecordFormat
         var counts = record.Headers.CountBy(header => header.Key).ToDictionary();
         var isPlain = record.Headers.ToLookup(header => counts[header.Key] == 1 && header.Value is { } bytes && IsText(bytes));
         return new(
-            $"{record.Partition}:{record.Offset}", record.Partition, record.At, key?.Json, key?.Encoding, value?.Json, value?.Encoding,
+            record.Id ?? $"{record.Partition}:{record.Offset}", record.Partition, record.At, key?.Json, key?.Encoding, value?.Json, value?.Encoding,
             isPlain[true].ToDictionary(header => header.Key, header => Encoding.UTF8.GetString(header.Value!)))
         {
             RawHeaders = !isPlain.Contains(false) ? null
@@ -57,7 +57,7 @@ internal static class RecordFormat
         };
     }
 
-    private static (JsonElement Json, string Encoding)? ViewOf(byte[]? bytes, string wanted) => bytes is null ? null
+    public static (JsonElement Json, string Encoding)? ViewOf(byte[]? bytes, string wanted) => bytes is null ? null
         : wanted == RecordEncodings.Base64 || !IsText(bytes) ? (JsonSerializer.SerializeToElement(bytes), RecordEncodings.Base64)
         : wanted == RecordEncodings.Json && AsJson(bytes) is { } json ? (json, RecordEncodings.Json)
         : (JsonSerializer.SerializeToElement(Encoding.UTF8.GetString(bytes)), RecordEncodings.Text);
@@ -79,7 +79,7 @@ internal static class RecordFormat
         }
     }
 
-    private static byte[]? BytesOf(JsonElement? given, string? encoding, string field)
+    public static byte[]? BytesOf(JsonElement? given, string? encoding, string field)
     {
         if (given is not { ValueKind: not JsonValueKind.Null } value)
         {

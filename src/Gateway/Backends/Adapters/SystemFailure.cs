@@ -3,4 +3,7 @@ namespace Quorate.Gateway.Adapters;
 internal sealed class SystemFailure(SystemGap gap) : Exception($"{gap.Request}: {gap.Why}")
 {
     public SystemGap Gap => gap;
+
+    /// <summary>Whether a write was sent, and the system did not report its result.</summary>
+    public bool MayBeApplied { get; init; }
 }

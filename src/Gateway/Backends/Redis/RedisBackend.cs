@@ -12,7 +12,7 @@ internal sealed class RedisBackend : IBackend
     [
         .. RedisActions.Supported,
         SystemCapabilities.Keys, SystemCapabilities.Get, SystemCapabilities.Set, SystemCapabilities.Delete, SystemCapabilities.CompareAndSwap,
-        SystemCapabilities.PubSub, SystemCapabilities.Lock,
+        SystemCapabilities.PubSub, SystemCapabilities.Lock, .. RedisStreamLog.Supported,
     ];
 
     public AttachedSystem Open(ConnectionString address, Budget budget)
@@ -27,12 +27,16 @@ internal sealed class RedisBackend : IBackend
         var queues = new RedisQueues(address, redis, new RedisStreams(redis));
         var tracker = new RedisKeyTracker(redis, topology, locks, queues, jobs, new ScanPace(budget.Stopping));
         topology.IsKnownList = queues.IsKnownList;
+        var data = new RedisDataPath(address, redis, topology, guard, budget.Stopping);
         return new(
             new RedisMonitor(topology, tracker, jobs),
             tracker,
             new RedisInspector(redis, topology),
             new RedisActions(new(redis, topology, locks, scripts), new(redis, topology, scripts), new(redis, topology), new(catalog), guard),
             catalog,
+            new RedisDataStore(data),
+            new RedisStreamLog(data),
+            data,
             guard,
             redis);
     }

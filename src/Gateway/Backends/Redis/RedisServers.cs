@@ -170,7 +170,9 @@ internal sealed class RedisServers(ConnectionString address, Budget budget) : ID
             AllowAdmin = true,
             ConnectRetry = 1,
             ConnectTimeout = 1500,
-            BacklogPolicy = BacklogPolicy.FailFast,
+
+            // The library opens its socket for subscriptions at the first SUBSCRIBE, which must wait for it.
+            BacklogPolicy = subscribes ? BacklogPolicy.Default : BacklogPolicy.FailFast,
 
             // What the library would do by itself, and a reader may not.
             TieBreaker = "",

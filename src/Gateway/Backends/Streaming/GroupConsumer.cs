@@ -28,6 +28,11 @@ internal sealed class GroupConsumer(SystemTopics topics, string system, string t
         var encoding = RecordFormat.RequireEncoding(request.Encoding, "encoding") ?? RecordEncodings.Json;
 
         using var admitted = await SystemTopics.AdmitAsync(topics.Consumers, "concurrent consume requests", cancel);
+        if (topics.Log is IEntryLog log)
+        {
+            return await PollAsync(() => log.ConsumeAsync(topic, group, max, MaxBatchBytes, visibility, encoding), waitMs, cancel);
+        }
+
         var (leases, waited) = (new PartitionLeases(cluster, time, system, topic, group), Stopwatch.StartNew());
         for (var conflicts = 0; ;)
         {
@@ -66,6 +71,11 @@ internal sealed class GroupConsumer(SystemTopics topics, string system, string t
 
     public async Task<AckRecordsResponse> AckAsync(string? receipt, CancellationToken cancel)
     {
+        if (topics.Log is IEntryLog log)
+        {
+            return await log.AckAsync(topic, receipt) ?? throw Stale(receipt!);
+        }
+
         var batch = receipt?.Split('~', 4) is [_, var start, var end, [_, ..] name]
             && Positions.Parse(start) is { } from && Positions.Parse(end) is { Count: > 0 } next
             ? new Delivery(Names.Require("receipt", name), from.Only(next.Keys), next)
@@ -83,10 +93,26 @@ internal sealed class GroupConsumer(SystemTopics topics, string system, string t
         }
 
         await (isLeased ? leases.ReleaseAsync(receipt) : Task.CompletedTask);
-        const string Stale = "The batch has expired, or the group's offsets have changed since its delivery. Nothing was committed.";
         return commits || committed.All(each => each.Value >= batch.Next[each.Key] && each.Value != batch.From[each.Key])
             ? new(batch.Group, Positions.Format(batch.Next))
-            : throw new RefusedRequestException(new ProblemResult(QueueProblems.StaleReceipt, Stale).With("stale", new[] { receipt }));
+            : throw Stale(receipt);
+    }
+
+    private static RefusedRequestException Stale(string receipt) => new(new ProblemResult(
+        QueueProblems.StaleReceipt, "The batch has expired, or the group's offsets have changed since its delivery. Nothing was committed.")
+        .With("stale", new[] { receipt }));
+
+    private async Task<ConsumedRecords> PollAsync(Func<Task<ConsumedRecords>> consume, long waitMs, CancellationToken cancel)
+    {
+        for (var waited = Stopwatch.StartNew(); ; await Task.Delay(IEntryLog.PollMs, cancel))
+        {
+            topics.Detached.ThrowIfCancellationRequested();
+            var batch = await consume();
+            if (batch.Records.Count + batch.Missed.Count > 0 || waited.ElapsedMilliseconds >= waitMs)
+            {
+                return batch;
+            }
+        }
     }
 
     /// <returns>The receipt; null if another consumer has received the records.</returns>

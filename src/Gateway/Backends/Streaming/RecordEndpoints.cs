@@ -16,13 +16,13 @@ internal static class RecordEndpoints
     private const string LastEventId = "Last-Event-ID";
 
     private static readonly ProblemKind[] Problems =
-        [ApiProblems.InvalidArgument, ApiProblems.NotFound, SystemProblems.NotFound, SystemProblems.NotAllowed, SystemProblems.Unavailable];
+        [ApiProblems.InvalidArgument, ApiProblems.NotFound, SystemProblems.NotFound, SystemProblems.NotAllowed, SystemProblems.Unavailable, Plan.Refused];
 
-    private static readonly ProblemKind[] GroupProblems = [.. Problems, Plan.Refused, ApiProblems.NoQuorum, ApiProblems.DiskFull];
+    private static readonly ProblemKind[] GroupProblems = [.. Problems, ApiProblems.NoQuorum, ApiProblems.DiskFull];
 
     private static readonly object[] TailDocs =
     [
-        Query("position", "`latest` (default), `earliest`, an offset for all partitions, or the `position` of an earlier message."),
+        Query("position", "`latest` (default), `earliest`, an offset for all partitions, the id of a stream entry, or the `position` of an earlier message."),
         Query("from", "Starts at the first record at or after this time, such as 2026-05-01T12:30:00Z."),
         Query("key", "Only records with exactly this key."),
         Query("header", "Only records with this header: `name` or `name=value`."),
@@ -110,10 +110,11 @@ internal static class RecordEndpoints
         Require(name, topic, SystemCapabilities.Consume, context), name.Value, topic.Value,
         context.RequestServices.GetRequiredService<ClusterClient>(), context.RequestServices.GetRequiredService<TimeProvider>());
 
-    private static SystemTopics Require(SegmentName name, SegmentName topic, string capability, HttpContext context) =>
-        Array.Find([Headers.Fencing, Headers.SessionId, Headers.Receipt], context.Request.Headers.ContainsKey) is { } header
-            ? throw new InvalidArgumentException(header, $"An attached system cannot honor {header}. Send the request without it.")
-            : context.RequestServices.GetRequiredService<TopicAccess>().Require(name.Value, topic.Value, capability, context.Rights());
+    private static SystemTopics Require(SegmentName name, SegmentName topic, string capability, HttpContext context)
+    {
+        SystemProblems.RejectClusterHeaders(context.Request.Headers);
+        return context.RequestServices.GetRequiredService<TopicAccess>().Require(name.Value, topic.Value, capability, context.Rights());
+    }
 
     private static ParameterDoc Query(string name, string description) => new(name, ParameterLocation.Query, description);
 }

@@ -19,6 +19,11 @@ internal static class RecordProducer
         RawRecord[] records = request.Records is { Count: > 0 }
             ? [.. request.Records.Select((record, i) => RecordFormat.Parse(record, $"records[{i}]"))]
             : throw new InvalidArgumentException("records", "'records' must have at least one item.");
+        foreach (var (i, record) in records.Index())
+        {
+            (topics.Log as IEntryLog)?.RequireStorable(record, $"records[{i}]");
+        }
+
         using var admitted = await SystemTopics.AdmitAsync(topics.Requests, "requests", context.RequestAborted);
         var layout = await topics.LayoutAsync(topic);
         foreach (var (i, record) in records.Index().Where(each => each.Item.Partition >= layout.Partitions.Length))

@@ -59,7 +59,9 @@ internal sealed class SharedReader(SystemTopics topics, string topic, Dictionary
 
                 if (_fetching.IsCompleted)
                 {
-                    var from = _next.ToDictionary(each => each.Key, each => position.At(each.Key) - each.Value > MaxLead ? position[each.Key] : each.Value);
+                    // The distance between two offsets of a stream says nothing about the records between them.
+                    var lead = topics.Log is IEntryLog ? long.MaxValue : MaxLead;
+                    var from = _next.ToDictionary(each => each.Key, each => position.At(each.Key) - each.Value > lead ? position[each.Key] : each.Value);
                     _fetching = Task.Run(async () => Retain(await FetchAsync(from, addsPartitions: true)), CancellationToken.None);
                 }
 

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Systems;
@@ -20,6 +21,10 @@ internal sealed class TopicAccess(SystemSet systems, IServiceProvider services) 
         return _topics.GetValue(watch, _ => new(watch.Attached, watch.Stopping));
     }
 
-    public IAsyncEnumerable<TailMessage> Tail(string system, string topic, TailOptions options, Rights rights, CancellationToken cancel) =>
-        new TailViewer(Require(system, topic, SystemCapabilities.Tail, rights), topic, options).FollowAsync(cancel);
+    public IAsyncEnumerable<TailMessage> Tail(string system, string topic, TailOptions options, Rights rights, CancellationToken cancel)
+    {
+        var topics = Require(system, topic, SystemCapabilities.Tail, rights);
+        return topics.Log is IEntryLog log ? EntryTail.FollowAsync(topics, log, topic, options, cancel)
+            : new TailViewer(topics, topic, options).FollowAsync(cancel);
+    }
 }

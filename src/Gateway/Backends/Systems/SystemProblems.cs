@@ -11,6 +11,18 @@ internal static class SystemProblems
 
     public static RefusedRequestException Of(SystemGap gap) => new(new ProblemResult(Unavailable, $"{gap.Request} {(gap.IsDenied ? "is denied" : "failed")}: {gap.Why}"));
 
+    /// <exception cref="InvalidArgumentException">The request has a header that only Quorate's own writes can honor.</exception>
+    public static void RejectClusterHeaders(IHeaderDictionary headers)
+    {
+        foreach (var header in (ReadOnlySpan<string>)[Headers.Fencing, Headers.SessionId, Headers.Receipt, "If-Match", "If-None-Match"])
+        {
+            if (headers.ContainsKey(header))
+            {
+                throw new InvalidArgumentException(header, $"An attached system cannot honor {header}. Send the request without it.");
+            }
+        }
+    }
+
     /// <summary>Converts a failure of the system to its error response.</summary>
     public static async Task<T> OrRefusedAsync<T>(Task<T> call)
     {

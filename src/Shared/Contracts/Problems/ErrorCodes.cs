@@ -142,6 +142,9 @@ public static class ErrorCodes
     /// <summary>A precondition failed. <c>current</c> has the value and revision.</summary>
     public const string RevisionMismatch = "revision_mismatch";
 
+    /// <summary>A compare-and-swap in an attached Redis found another value. Nothing was written.</summary>
+    public const string ValueMismatch = "value_mismatch";
+
     /// <summary>The counter would exceed <c>min</c>, <c>max</c> or 64 bits. <c>current</c> has its value and revision.</summary>
     public const string OutOfBounds = "out_of_bounds";
 

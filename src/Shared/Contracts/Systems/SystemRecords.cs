@@ -63,13 +63,13 @@ public sealed record RawRecordHeader(string Name, string? Base64 = null);
 /// <param name="Failed">The number of results with an error.</param>
 public sealed record ProduceResponse(IReadOnlyList<ProduceResult> Results, int Failed);
 
-/// <param name="Position">Where the record is stored, as <c>partition:offset</c>; null after an error.</param>
+/// <param name="Position">Where the record is stored, as <c>partition:offset</c> or the id of a stream entry; null after an error.</param>
 /// <param name="Error">Why the broker did not acknowledge the record; null if it did.</param>
 /// <param name="MayBeWritten">True if the record may be stored despite the error. A retry with the same idempotency key does not send it again.</param>
 public sealed record ProduceResult(string? Position, string? Error = null, bool MayBeWritten = false);
 
 /// <summary>A record of a topic in an attached system.</summary>
-/// <param name="Position">As <c>partition:offset</c>.</param>
+/// <param name="Position">As <c>partition:offset</c>, or the id of a stream entry.</param>
 /// <param name="Partition">The partition that stores the record.</param>
 /// <param name="At">The record's timestamp; null if it has none.</param>
 /// <param name="Key">Null if the record has no key.</param>
@@ -128,7 +128,7 @@ public sealed record ConsumedRecords(IReadOnlyList<SystemRecord> Records, string
 public sealed record AckRecordsRequest(string Receipt);
 
 /// <param name="Group">The consumer group.</param>
-/// <param name="Position">The positions after the batch, as <c>partition:offset</c> with commas between partitions.</param>
+/// <param name="Position">The positions after the batch, as <c>partition:offset</c> with commas between partitions, or as a stream id.</param>
 public sealed record AckRecordsResponse(string Group, string Position);
 
 /// <summary>Where a tail starts, and which records it delivers. A record must match every filter.</summary>

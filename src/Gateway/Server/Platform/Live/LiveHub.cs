@@ -7,7 +7,7 @@ namespace Quorate.Gateway.Live;
 
 /// <summary>The live feed: for each topic first a snapshot (or, when resuming, what was missed), then deltas.</summary>
 /// <param name="gateway">The services of the whole gateway; those of a request may be a region's.</param>
-public sealed class LiveHub(RegionSet regions, RegionServices services, IServiceProvider gateway) : Hub
+public sealed partial class LiveHub(RegionSet regions, RegionServices services, IServiceProvider gateway) : Hub
 {
     private const int MaxTopics = 32;
     private const int MaxSubscriptions = 256;
@@ -58,24 +58,30 @@ public sealed class LiveHub(RegionSet regions, RegionServices services, IService
 
     /// <summary>Streams the records of a topic in an attached system until the caller cancels. It commits nothing.</summary>
     /// <exception cref="HubException">The request is not valid or not allowed, or a limit is reached.</exception>
-    public IAsyncEnumerable<TailMessage> Tail(string system, string topic, TailOptions? options, CancellationToken cancel)
+    public IAsyncEnumerable<TailMessage> Tail(string system, string topic, TailOptions? options, CancellationToken cancel) => StreamAsync(
+        $"{system}/{topic}",
+        (own, rights) => own.GetRequiredService<IRecordTails>()
+            .Tail(Names.Require("system", system), Names.Require("topic", topic), options ?? new(), rights, cancel),
+        cancel);
+
+    /// <param name="open">Only its call and the first step of its result can reject the request.</param>
+    private IAsyncEnumerable<T> StreamAsync<T>(string resource, Func<IServiceProvider, Rights, IAsyncEnumerable<T>> open, CancellationToken cancel)
     {
         var (caller, rights, own) = Admit();
         return FollowAsync(ReadAsync(), caller, gateway.GetRequiredService<AccessDirectory>());
 
-        async IAsyncEnumerable<TailMessage> ReadAsync()
+        async IAsyncEnumerable<T> ReadAsync()
         {
-            IAsyncEnumerator<TailMessage> messages;
+            IAsyncEnumerator<T> messages;
             try
             {
-                messages = own.GetRequiredService<IRecordTails>()
-                    .Tail(Names.Require("system", system), Names.Require("topic", topic), options ?? new(), rights, cancel).GetAsyncEnumerator(cancel);
+                messages = open(own, rights).GetAsyncEnumerator(cancel);
                 await messages.MoveNextAsync();
             }
             catch (BadHttpRequestException error)
             {
                 throw error.StatusCode == StatusCodes.Status403Forbidden
-                    ? Refusal(caller!, ErrorCodes.Forbidden, $"{system}/{topic}", error.Message)
+                    ? Refusal(caller!, ErrorCodes.Forbidden, resource, error.Message)
                     : new HubException(error.Message);
             }
 

@@ -31,9 +31,12 @@ internal sealed class OptionalArguments(JsonHubProtocol json) : IHubProtocol
         for (var left = 1; message is InvocationBindingFailureMessage failure && Types(binder, failure.Target) is { } types && left <= types.Count; left++)
         {
             var again = before;
-            if (json.TryParseMessage(ref again, new First(binder, types.Count - left), out var shorter) && shorter is StreamInvocationMessage call)
+            if (json.TryParseMessage(ref again, new First(binder, types.Count - left), out var shorter) && shorter is HubMethodInvocationMessage call)
             {
-                message = new StreamInvocationMessage(call.InvocationId!, call.Target, [.. call.Arguments, .. new object?[left]], call.StreamIds) { Headers = call.Headers };
+                object?[] arguments = [.. call.Arguments, .. new object?[left]];
+                message = call is StreamInvocationMessage
+                    ? new StreamInvocationMessage(call.InvocationId!, call.Target, arguments, call.StreamIds) { Headers = call.Headers }
+                    : new InvocationMessage(call.InvocationId, call.Target, arguments, call.StreamIds) { Headers = call.Headers };
             }
         }
 

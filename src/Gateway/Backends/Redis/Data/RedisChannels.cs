@@ -1,0 +1,192 @@
+using System.Runtime.CompilerServices;
+using Quorate.Gateway.Adapters;
+using StackExchange.Redis;
+
+namespace Quorate.Gateway.Redis;
+
+/// <summary>Subscribes to each channel once, and hands its messages to all callers that subscribe to it on this gateway.</summary>
+internal sealed class RedisChannels(RedisDataPath path)
+{
+    private const int MaxChannels = 1000;
+    private const int MaxSubscribers = 10_000;
+
+    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
+
+    private readonly Dictionary<string, Feed> _feeds = [];
+    private readonly StrongBox<long> _queuedBytes = new();
+
+    /// <summary>Keeps the UNSUBSCRIBE of a channel's last feed from overtaking the SUBSCRIBE of its next one.</summary>
+    private readonly SemaphoreSlim _changing = new(1);
+    private int _subscribers;
+
+    public async IAsyncEnumerable<SystemChannelEvent> SubscribeAsync(string channel, string encoding, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        using var backlog = new ChannelBacklog(encoding, _queuedBytes);
+        var feed = Join(channel, backlog);
+        try
+        {
+            await feed.Started.Task.WaitAsync(cancel);
+            yield return new([], 0, false, feed.Warning);
+            while (await backlog.TakeAsync(cancel) is { } next)
+            {
+                yield return next with { Warning = feed.Warning };
+            }
+        }
+        finally
+        {
+            Leave(channel, feed, backlog);
+        }
+    }
+
+    private Feed Join(string channel, ChannelBacklog backlog)
+    {
+        lock (_feeds)
+        {
+            var feed = _feeds.GetValueOrDefault(channel);
+            if (_subscribers >= MaxSubscribers || (feed is null && _feeds.Count >= MaxChannels) || path.Stopping.IsCancellationRequested)
+            {
+                throw new RefusedRequestException(ApiProblems.Overload("This gateway has reached its limit of channels or subscribers for the system."));
+            }
+
+            if (feed is null)
+            {
+                var created = _feeds[channel] = feed = new(CancellationTokenSource.CreateLinkedTokenSource(path.Stopping));
+                _ = Task.Run(() => PumpAsync(channel, created, created.End.Token));
+            }
+
+            (feed.Backlogs, _subscribers) = ([.. feed.Backlogs, backlog], _subscribers + 1);
+            return feed;
+        }
+    }
+
+    private void Leave(string channel, Feed feed, ChannelBacklog backlog)
+    {
+        lock (_feeds)
+        {
+            (feed.Backlogs, _subscribers) = (Array.FindAll(feed.Backlogs, each => each != backlog), _subscribers - 1);
+            if (feed.Backlogs is [] && _feeds.GetValueOrDefault(channel) == feed)
+            {
+                _feeds.Remove(channel);
+                _ = feed.End.CancelAsync();
+            }
+        }
+    }
+
+    private async Task PumpAsync(string channel, Feed feed, CancellationToken end)
+    {
+        try
+        {
+            while (!end.IsCancellationRequested)
+            {
+                try
+                {
+                    await ReceiveAsync(channel, feed, end);
+                }
+                catch (Exception error) when (error is SystemFailure or RefusedRequestException || RedisDataPath.IsFailure(error))
+                {
+                    var failure = error is SystemFailure or RefusedRequestException ? error
+                        : end.IsCancellationRequested && !path.Stopping.IsCancellationRequested ? null
+                        : path.FailureOf("The subscription", error, session: null);
+                    if (failure is null || feed.Started.TrySetException(failure))
+                    {
+                        return;
+                    }
+
+                    feed.Report(failure.Message);
+                    await Task.Delay(RetryPause, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                }
+            }
+        }
+        finally
+        {
+            lock (_feeds)
+            {
+                _ = _feeds.GetValueOrDefault(channel) == feed && _feeds.Remove(channel);
+                feed.Started.TrySetResult();
+                Array.ForEach(feed.Backlogs, backlog => backlog.End());
+                feed.End.Dispose();
+            }
+        }
+    }
+
+    /// <summary>Ends with an exception when the connection is lost or the feed ends.</summary>
+    private async Task ReceiveAsync(string channel, Feed feed, CancellationToken end)
+    {
+        var session = await path.Subscriptions.ConnectAsync();
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(end, session.Closed);
+        var subscriber = session.Multiplexer.GetSubscriber();
+        Task<ChannelMessageQueue>? subscribing = null;
+        try
+        {
+            await ChangeAsync(session, () => subscribing = subscriber.SubscribeAsync(RedisChannel.Literal(channel)));
+            var messages = await subscribing!;
+            if (!feed.Started.TrySetResult())
+            {
+                feed.Report(null);
+            }
+
+            while (true)
+            {
+                var message = new ChannelBacklog.Message((byte[]?)(await messages.ReadAsync(either.Token)).Message ?? []);
+                Array.ForEach(feed.Backlogs, backlog => backlog.Add(message));
+            }
+        }
+        catch (Exception error) when (error is System.Threading.Channels.ChannelClosedException || session.Closed.IsCancellationRequested)
+        {
+            throw new IOException("The connection was lost.", error);
+        }
+        finally
+        {
+            if (subscribing is not null && session.IsOpen)
+            {
+                // The client library remembers even a rejected subscription.
+                await ChangeAsync(session, () => subscribing.IsCompletedSuccessfully
+                    ? subscribing.Result.UnsubscribeAsync() : subscriber.UnsubscribeAsync(RedisChannel.Literal(channel)))
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        }
+    }
+
+    private async Task ChangeAsync(RedisSession session, Func<Task> change)
+    {
+        await _changing.WaitAsync(session.Closed);
+        try
+        {
+            await change().WaitAsync(RedisLink.Deadline, session.Closed);
+        }
+        catch (TimeoutException)
+        {
+            session.Close();
+            throw;
+        }
+        finally
+        {
+            _changing.Release();
+        }
+    }
+
+    private sealed class Feed(CancellationTokenSource end)
+    {
+        private volatile ChannelBacklog[] _backlogs = [];
+        private volatile string? _warning;
+
+        public CancellationTokenSource End => end;
+
+        /// <summary>Completes when Redis has confirmed the first subscription.</summary>
+        public TaskCompletionSource Started { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public ChannelBacklog[] Backlogs { get => _backlogs; set => _backlogs = value; }
+
+        public string? Warning => _warning;
+
+        /// <param name="warning">Null when the subscription works again.</param>
+        public void Report(string? warning)
+        {
+            if (_warning != warning)
+            {
+                _warning = warning;
+                Array.ForEach(_backlogs, backlog => backlog.Interrupt());
+            }
+        }
+    }
+}

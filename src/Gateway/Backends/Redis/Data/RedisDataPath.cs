@@ -1,0 +1,140 @@
+using System.Net.Sockets;
+using Quorate.Engines.Connections;
+using Quorate.Gateway.Adapters;
+using StackExchange.Redis;
+
+namespace Quorate.Gateway.Redis;
+
+/// <summary>Runs the scripts of the data API. It has its own connections and limit, so it does not use the request budget of monitoring.</summary>
+internal sealed class RedisDataPath : ISystemEvents, IDisposable
+{
+    /// <summary>The limit of the requests in flight. Each counts as its arguments, and at least as <see cref="MinWeight"/>.</summary>
+    private const int MaxWeight = 64 << 20;
+    private const int MinWeight = 16 << 10;
+    private const int RefreshMs = 2000;
+
+    private readonly RedisLink _commands;
+    private readonly JobKeyGuard _guard;
+    private readonly string _select;
+    private long _weight;
+    private long _refreshAt;
+
+    public RedisDataPath(ConnectionString address, RedisServers redis, RedisTopology topology, JobKeyGuard guard, CancellationToken stop)
+    {
+        var database = int.Parse(address.Path ?? "0", CultureInfo.InvariantCulture);
+
+        // The client library ignores the reply to its own SELECT, and would run a command in database 0.
+        (_select, _guard, Stopping) = (database == 0 ? "" : $"redis.call('SELECT', {database})\n", guard, stop);
+        _commands = new(redis, topology, database, subscribes: false, Suspect, stop);
+        Subscriptions = new(redis, topology, database, subscribes: true, Suspect, stop);
+    }
+
+    public event Action? ConnectionChanged;
+
+    public RedisLink Subscriptions { get; }
+
+    public CancellationToken Stopping { get; }
+
+    /// <summary>Runs a script that writes no key.</summary>
+    /// <param name="what">The operation's name in errors.</param>
+    public Task<RedisResult> RunAsync(string what, string script, string key, params RedisValue[] arguments) =>
+        EvaluateAsync(what, script, key, arguments, writes: false, secondKey: null);
+
+    /// <summary>Runs a script that writes a key, unless the key belongs to a job library.</summary>
+    public Task<RedisResult> WriteAsync(string what, string script, string key, RedisValue[] arguments, Func<RedisSession, string>? secondKey = null) =>
+        EvaluateAsync(what, script, key, arguments, writes: true, secondKey);
+
+    /// <summary>Whether an exception is a failure of the server, the connection or a deadline.</summary>
+    public static bool IsFailure(Exception error) => error is RedisException or RedisCommandException
+        or TimeoutException or IOException or SocketException or OperationCanceledException or ObjectDisposedException;
+
+    /// <param name="session">Null if no command was sent.</param>
+    public SystemFailure FailureOf(string what, Exception error, RedisSession? session)
+    {
+        var isMisrouted = error is RedisConnectionException or RedisCommandException || error.Message.Contains("READONLY", StringComparison.Ordinal);
+        if (isMisrouted && session is { IsCluster: false })
+        {
+            session.Close();
+        }
+
+        if (isMisrouted || error is not RedisServerException || error.Message.StartsWith("CLUSTERDOWN", StringComparison.Ordinal))
+        {
+            Suspect();
+        }
+
+        var gap = Budget.GapOf(what, error switch
+        {
+            _ when Stopping.IsCancellationRequested => "The system was changed or removed, or the gateway is stopping.",
+            TimeoutException or OperationCanceledException => Budget.TimedOut,
+
+            // The messages of the client library are advice about its own options.
+            RedisConnectionException or ObjectDisposedException => $"{Budget.Unreachable} The connection failed.",
+            _ => error.Message.Split(" script: ")[0],
+        });
+
+        // Within a script, Redis reports a missing permission as a generic error.
+        var isDenied = gap.Why.Contains("ACL failure", StringComparison.Ordinal) || gap.Why.Contains("user executing the script", StringComparison.Ordinal);
+        return new(gap with { IsDenied = gap.IsDenied || isDenied })
+        {
+            MayBeApplied = session is not null && error is not (RedisServerException or RedisCommandException
+                or RedisConnectionException { FailureType: ConnectionFailureType.UnableToResolvePhysicalConnection }),
+        };
+    }
+
+    public void Dispose()
+    {
+        _commands.Dispose();
+        Subscriptions.Dispose();
+    }
+
+    private async Task<RedisResult> EvaluateAsync(
+        string what, string script, string key, RedisValue[] arguments, bool writes, Func<RedisSession, string>? secondKey)
+    {
+        var weight = (long)MinWeight;
+        foreach (var argument in arguments)
+        {
+            weight += argument.Length();
+        }
+
+        RedisSession? sentTo = null;
+        try
+        {
+            if (Interlocked.Add(ref _weight, weight) is > MaxWeight and var total && total != weight)
+            {
+                throw new RefusedRequestException(ApiProblems.Overload("This gateway has reached its limit of requests in flight for the system."));
+            }
+
+            var session = await _commands.ConnectAsync();
+            if (writes)
+            {
+                await _guard.RequireUnownedAsync(key, session.Database).WaitAsync(RedisLink.Deadline, Stopping);
+            }
+
+            RedisKey[] keys = secondKey is null ? [key] : [key, secondKey(session)];
+            sentTo = session;
+            return await session.Database.ScriptEvaluateAsync(_select + script, keys, arguments, CommandFlags.NoScriptCache | CommandFlags.DemandMaster)
+                .WaitAsync(RedisLink.Deadline, Stopping);
+        }
+        catch (RedisServerException error) when (error.Message.Contains("WRONGTYPE", StringComparison.Ordinal))
+        {
+            throw Plan.Refuse($"The key '{key}' has a type that '{what}' does not apply to. Nothing was changed.");
+        }
+        catch (Exception error) when (IsFailure(error) && error is not BadHttpRequestException)
+        {
+            throw FailureOf($"The operation '{what}'", error, sentTo);
+        }
+        finally
+        {
+            Interlocked.Add(ref _weight, -weight);
+        }
+    }
+
+    private void Suspect()
+    {
+        var (now, due) = (Environment.TickCount64, Interlocked.Read(ref _refreshAt));
+        if (now >= due && Interlocked.CompareExchange(ref _refreshAt, now + RefreshMs, due) == due)
+        {
+            ConnectionChanged?.Invoke();
+        }
+    }
+}

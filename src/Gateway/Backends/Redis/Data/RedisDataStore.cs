@@ -1,0 +1,91 @@
+using Quorate.Gateway.Adapters;
+using StackExchange.Redis;
+
+namespace Quorate.Gateway.Redis;
+
+/// <summary>Values are plain string keys, and channels are plain channels, so applications share them with the gateway's callers.</summary>
+/// <remarks>Locks use the scripts of the client's <c>RedisSyncBackend</c>. STRLEN fails for a key of another type, before a script has written.</remarks>
+internal sealed class RedisDataStore(RedisDataPath path) : IDataStore
+{
+    /// <summary>Holds the last fencing token. In a cluster, each hash slot has such a key.</summary>
+    private const string TokenKey = "quorate:fencing-token";
+
+    /// <summary>ARGV: the last byte to read.</summary>
+    private const string Get = "local ttl = redis.call('PTTL', KEYS[1]) return ttl ~= -2 and {redis.call('GETRANGE', KEYS[1], 0, ARGV[1]), ttl}";
+
+    /// <summary>ARGV: the arguments of SET after the key.</summary>
+    private const string Set = "redis.call('STRLEN', KEYS[1]) redis.call('SET', KEYS[1], unpack(ARGV)) return 1";
+
+    private const string Delete = "redis.call('STRLEN', KEYS[1]) return redis.call('DEL', KEYS[1])";
+
+    /// <summary>ARGV: 1 if the key must exist, its expected value, and the arguments of SET after the key.</summary>
+    private const string Swap = """
+        if redis.call('STRLEN', KEYS[1]) ~= #ARGV[2] or redis.call('GET', KEYS[1]) ~= (ARGV[1] == '1' and ARGV[2]) then return 0 end
+        redis.call('SET', KEYS[1], unpack(ARGV, 3))
+        return 1
+        """;
+
+    /// <summary>The channel is passed as a key, so that a cluster receives all its messages at one server, in order.</summary>
+    private const string Publish = "return redis.call('PUBLISH', KEYS[1], ARGV[1])";
+
+    private static readonly string Acquire = Read("lock-acquire.lua");
+    private static readonly string Renew = Read("lock-renew.lua");
+    private static readonly string Release = Read("lock-release.lua");
+
+    /// <summary>Messages on these channels reconfigure sentinels, or pose as notifications of the server.</summary>
+    private static readonly string[] ServerChannels = ["__sentinel__:", "__redis__:", "__keyspace@", "__keyevent@"];
+
+    /// <summary>For each hash slot, the smallest number that hashes to it. The numbers below 110,000 cover all slots.</summary>
+    private static readonly Lazy<Dictionary<int, int>> Tags =
+        new(() => Enumerable.Range(0, 110_000).DistinctBy(SlotOf).ToDictionary(SlotOf));
+
+    private readonly RedisChannels _channels = new(path);
+
+    public async Task<(byte[] Value, long? TtlMs)?> GetAsync(string key, long maxBytes) =>
+        await path.RunAsync(SystemCapabilities.Get, Get, key, maxBytes) is { IsNull: false } found
+            ? ((byte[])found[0]!, (long)found[1] is >= 0 and var ttlMs ? ttlMs : null)
+            : null;
+
+    public Task SetAsync(string key, byte[] value, long? ttlMs) => WriteAsync(SystemCapabilities.Set, Set, key, SetArguments(value, ttlMs));
+
+    public async Task<bool> DeleteAsync(string key) => (long)await WriteAsync(SystemCapabilities.Delete, Delete, key, []) == 1;
+
+    public async Task<bool> SwapAsync(string key, byte[]? expected, byte[] value, long? ttlMs) => (long)await WriteAsync(
+        SystemCapabilities.CompareAndSwap, Swap, key, [expected is null ? 0 : 1, expected ?? [], .. SetArguments(value, ttlMs)]) == 1;
+
+    public async Task<long> PublishAsync(string channel, byte[] message) =>
+        Array.Exists(ServerChannels, prefix => channel.StartsWith(prefix, StringComparison.Ordinal))
+            ? throw Plan.Refuse($"The channel '{channel}' is reserved for Redis itself.")
+            : (long)await path.RunAsync("publish", Publish, channel, message);
+
+    public IAsyncEnumerable<SystemChannelEvent> SubscribeAsync(string channel, string encoding, CancellationToken cancel) =>
+        _channels.SubscribeAsync(channel, encoding, cancel);
+
+    public async Task<long?> AcquireAsync(string name, string owner, long ttlMs) =>
+        (long)await WriteAsync("acquire", Acquire, name, [owner, ttlMs], session => TokenKeyOf(session, name)) is > 0 and var token ? token : null;
+
+    public async Task<bool> RenewAsync(string name, string owner, long token, long ttlMs) =>
+        (long)await WriteAsync("renew", Renew, name, [$"{token}:{owner}", ttlMs]) == 1;
+
+    public async Task<bool> ReleaseAsync(string name, string owner, long token) => (long)await WriteAsync("release", Release, name, [$"{token}:{owner}"]) == 1;
+
+    /// <exception cref="RefusedRequestException">The key holds fencing tokens.</exception>
+    public static string RequireUnreserved(string key) =>
+        key.StartsWith(TokenKey, StringComparison.Ordinal) ? throw Plan.Refuse($"The key '{key}' is reserved for the fencing tokens of locks.") : key;
+
+    private static RedisValue[] SetArguments(byte[] value, long? ttlMs) => ttlMs is { } ms ? [value, "PX", ms] : [value];
+
+    private static int SlotOf(int tag) => RedisClusterNode.SlotOf($"{tag}");
+
+    private static string TokenKeyOf(RedisSession session, string name) =>
+        session.IsCluster ? $"{TokenKey}:{{{Tags.Value[RedisClusterNode.SlotOf(name)]}}}" : TokenKey;
+
+    private static string Read(string name)
+    {
+        using var reader = new StreamReader(typeof(RedisDataStore).Assembly.GetManifestResourceStream(name)!);
+        return reader.ReadToEnd();
+    }
+
+    private Task<RedisResult> WriteAsync(string what, string script, string key, RedisValue[] arguments, Func<RedisSession, string>? secondKey = null) =>
+        path.WriteAsync(what, script, RequireUnreserved(key), arguments, secondKey);
+}
