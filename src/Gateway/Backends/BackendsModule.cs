@@ -1,4 +1,5 @@
 using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Browsing;
 using Quorate.Gateway.DataApi;
 using Quorate.Gateway.Etcd;
 using Quorate.Gateway.Kafka;
@@ -19,6 +20,7 @@ internal sealed class BackendsModule : GatewayModule
         .AddSingleton<IBackend, RedisBackend>()
         .AddSingleton<IBackend, KafkaBackend>()
         .AddSingleton<IBackend, EtcdBackend>()
+        .AddBrowsing()
         .AddSystems()
         .AddSystemData()
         .AddRecords();

@@ -13,10 +13,13 @@ public sealed class EtcdEngine : ILogEngine
     public EtcdEngine(ConnectionString address)
     {
         (_address, _etcd) = (address, new EtcdConnection(address));
-        var prefix = (address.Path ?? "quorate").TrimEnd('/');
+        var prefix = PrefixOf(address);
         _commands = new EtcdLog(_etcd, $"{prefix}/log/", address["compact"] is null ? null : address.Has("compact"));
         Snapshots = new EtcdLog(_etcd, $"{prefix}/snapshots/", compacts: false);
     }
+
+    /// <summary>The names of all keys of a cluster begin with this string and a slash.</summary>
+    public static string PrefixOf(ConnectionString address) => (address.Path ?? "quorate").TrimEnd('/');
 
     public string Address => _address.ToString();
 

@@ -24,7 +24,7 @@ public sealed partial class ConnectionString
     {
         [Redis] = (6379, ["tls", .. Files, "allow", "locks", "queues", "jobs", "master", "sentinelPassword"]),
         [Kafka] = (9092, ["tls", .. Files, "allow", "sasl", "version", "groups", "partitioner", "unsafe", .. KafkaServiceOptions()]),
-        [Etcd] = (2379, ["tls", .. Files, "locks", "patroni", "unsafe", "compact"]),
+        [Etcd] = (2379, ["tls", .. Files, "allow", "locks", "patroni", "unsafe", "compact"]),
     };
 
     private readonly ILookup<string, string> _options;

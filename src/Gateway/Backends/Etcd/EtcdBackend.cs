@@ -13,6 +13,6 @@ internal sealed class EtcdBackend : IBackend
     public AttachedSystem Open(ConnectionString address, Budget budget)
     {
         var etcd = new EtcdConnection(address);
-        return new(new EtcdMonitor(address, etcd, budget), etcd);
+        return new(new EtcdMonitor(address, etcd, budget), new EtcdKeyBrowser(etcd, budget), etcd);
     }
 }

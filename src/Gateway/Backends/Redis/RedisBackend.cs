@@ -10,7 +10,7 @@ internal sealed class RedisBackend : IBackend
 
     public IReadOnlyList<string> Allowable =>
     [
-        .. RedisActions.Supported,
+        .. RedisActions.Supported, .. KeyRequests.Actions,
         SystemCapabilities.Keys, SystemCapabilities.Get, SystemCapabilities.Set, SystemCapabilities.Delete, SystemCapabilities.CompareAndSwap,
         SystemCapabilities.PubSub, SystemCapabilities.Lock, .. RedisStreamLog.Supported,
     ];
@@ -32,6 +32,9 @@ internal sealed class RedisBackend : IBackend
             new RedisMonitor(topology, tracker, jobs),
             tracker,
             new RedisInspector(redis, topology),
+            new RedisKeyBrowser(redis, topology, new(redis, topology, address.Path ?? "0")),
+            new RedisStreamBrowser(redis, topology),
+            new RedisKeyActions(redis, topology, scripts, guard),
             new RedisActions(new(redis, topology, locks, scripts), new(redis, topology, scripts), new(redis, topology), new(catalog), guard),
             catalog,
             new RedisDataStore(data),

@@ -5,9 +5,12 @@ namespace Quorate.Gateway.Redis;
 /// <summary>Polls the servers, then their keys, and then their job queues.</summary>
 internal sealed class RedisMonitor(RedisTopology topology, RedisKeyTracker keys, JobQueues jobs) : ISystemMonitor
 {
+    private readonly RedisServerStatistics _statistics = new(topology);
+
     public async Task ReadAsync(Reading reading)
     {
         await topology.ReadAsync(reading);
+        _statistics.AddTo(reading);
         await reading.OrGapAsync(keys.ReadAsync(reading));
         await jobs.ReadAsync(reading);
     }

@@ -71,7 +71,7 @@ internal sealed class RedisServers(ConnectionString address, Budget budget) : ID
         commands.Length);
 
     /// <summary>Runs a script. The script selects the database itself, so that it cannot write to another one even after a reconnect.</summary>
-    public Task<RedisResult> EvaluateAsync(string server, string script, string[] keys, IEnumerable<object> arguments) =>
+    public Task<RedisResult> EvaluateAsync(string server, string script, object[] keys, IEnumerable<object> arguments) =>
         AskAsync(server, "EVAL", [_database == 0 ? script : $"redis.call('SELECT', {_database})\n{script}", keys.Length, .. keys, .. arguments]);
 
     /// <exception cref="SystemFailure">The server does not have the configured database, or denies access to it.</exception>

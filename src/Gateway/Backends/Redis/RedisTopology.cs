@@ -81,7 +81,8 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
     }
 
     /// <summary>The primaries that have a key: one, or those of a RedLock.</summary>
-    public async Task<List<(RedisNode Server, string Type)>> FindAsync(string key)
+    /// <param name="key">A string or bytes.</param>
+    public async Task<List<(RedisNode Server, string Type)>> FindAsync(object key)
     {
         var found = new List<(RedisNode, string)>();
         foreach (var primary in Stores.Any() ? Stores : throw new SystemFailure(new("TYPE", "No primary is reachable.")))

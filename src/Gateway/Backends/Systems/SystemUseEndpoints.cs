@@ -68,6 +68,7 @@ internal static class SystemUseEndpoints
     /// <summary>
     /// Previews the changes that an action would make in an external system. Actions: <c>reset-offsets</c> (consumer group), <c>release-lock</c>, <c>replay</c>
     /// or <c>publish</c> (topic, stream or list), and <c>failover</c> (Sentinel master name). The system's connection string must allow the action.
+    /// Redis also has <c>edit-key</c>, <c>expire-key</c> and <c>delete-key</c> (key), and <c>claim-entries</c> and <c>ack-entries</c> (stream).
     /// Kafka also has <c>create-topic</c>, <c>add-partitions</c> and <c>set-retention</c> (topic), and <c>delete-group</c> (consumer group).
     /// The queue of a job library has <c>retry-jobs</c>, <c>run-jobs</c>, <c>delete-jobs</c>, <c>pause-queue</c> and <c>resume-queue</c>.
     /// </summary>
@@ -135,6 +136,7 @@ internal static class SystemUseEndpoints
         RequireForOwnTopics(watch, AccessLevels.Manage, context.RequestServices, context.Rights(), target, request.To);
         TopicRequests.Validate(action, request);
         JobRequests.Validate(action, request);
+        KeyRequests.Validate(action, request);
         if (TopicRequests.ChangesTopic(action) && OwnTopics(watch, context.RequestServices).Contains(target))
         {
             throw Plan.Refuse($"Quorate keeps its log or the changes of its regions in '{target}'. Another layout or retention could lose data.");
@@ -147,7 +149,9 @@ internal static class SystemUseEndpoints
             async system =>
             {
                 var checkpoints = systems.CheckpointsOf(watch.View.Name);
-                var plan = await system.Get<ISystemActions>().PlanAsync(action, target, request, checkpoints);
+                var planner = KeyRequests.Actions.Contains(action) ? system.Get<IKeyActions>().PlanAsync(action, target, request)
+                    : system.Get<ISystemActions>().PlanAsync(action, target, request, checkpoints);
+                var plan = await planner;
                 var id = Convert.ToHexStringLower(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes<object[]>([watch.View.Address, action, target, request with { Preview = null }, plan.Seen])), 0, 12);
                 id += plan.IdSuffix;
                 if (request.Preview is { } previewed)

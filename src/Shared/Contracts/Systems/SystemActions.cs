@@ -42,20 +42,42 @@ public static class SystemActions
     public const string PauseQueue = "pause-queue";
     public const string ResumeQueue = "resume-queue";
 
+    /// <summary>Changes a Redis string, or one element of a collection.</summary>
+    public const string EditKey = "edit-key";
+
+    /// <summary>Sets or removes the expiry of a Redis key.</summary>
+    public const string ExpireKey = "expire-key";
+
+    public const string DeleteKey = "delete-key";
+
+    /// <summary>Moves pending entries of a stream's group to another consumer.</summary>
+    public const string ClaimEntries = "claim-entries";
+
+    /// <summary>Acknowledges pending entries of a stream's group.</summary>
+    public const string AckEntries = "ack-entries";
+
     public static readonly IReadOnlyList<string> All =
     [
         ResetOffsets, ReleaseLock, Replay, Publish, Failover,
         CreateTopic, AddPartitions, SetRetention, DeleteGroup,
         RetryJobs, RunJobs, DeleteJobs, PauseQueue, ResumeQueue,
+        EditKey, ExpireKey, DeleteKey, ClaimEntries, AckEntries,
     ];
 }
 
 /// <param name="Topic">For <c>reset-offsets</c>: the topic whose offsets are reset.</param>
-/// <param name="To">For <c>reset-offsets</c>: <c>earliest</c>, <c>latest</c>, an offset or a time. For <c>replay</c>: the destination of the messages.</param>
+/// <param name="To">
+/// For <c>reset-offsets</c>: <c>earliest</c>, <c>latest</c>, an offset or a time. For <c>replay</c>: the destination of the messages.
+/// For <c>claim-entries</c>: the new consumer.
+/// </param>
 /// <param name="Partition">For <c>reset-offsets</c> and <c>publish</c>: restricts the action to this partition.</param>
-/// <param name="Count">For <c>replay</c>: the maximum number of messages, 1 to 1,000. Default 100.</param>
-/// <param name="Key">For <c>publish</c>: the message key in a topic, or the field name in a stream.</param>
-/// <param name="Value">For <c>publish</c>: the message.</param>
+/// <param name="Count">
+/// For <c>replay</c>: the maximum number of messages, 1 to 1,000. Default 100. For actions on pending entries: selects up to this number, oldest first.
+/// </param>
+/// <param name="Key">
+/// For <c>publish</c>: the message key in a topic, or the field name in a stream. For actions on a key whose name is too long for the path: the whole name.
+/// </param>
+/// <param name="Value">For <c>publish</c>: the message. For <c>edit-key</c>: the new value, or the new member of a set.</param>
 /// <param name="Preview">The id returned by the preview. Required to execute the action.</param>
 /// <example>{ "topic": "orders", "to": "earliest" }</example>
 public sealed record SystemActionRequest(string? Topic = null, string? To = null, int? Partition = null, int? Count = null, string? Key = null, string? Value = null, string? Preview = null)
@@ -99,6 +121,42 @@ public sealed record SystemActionRequest(string? Topic = null, string? To = null
     /// <summary>For actions on jobs: restricts <c>all</c> or <c>errorGroup</c> to the jobs that a search for this string finds.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Text { get; init; }
+
+    /// <summary>For actions on a key: the version of the key or element that the caller read, <c>none</c> for a new element, or <c>*</c> for no check.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Version { get; init; }
+
+    /// <summary>For <c>edit-key</c>: the hash field, list index, member or stream entry id.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Element { get; init; }
+
+    /// <summary>One of <c>text</c>, <c>base64</c>. For <c>edit-key</c>: the encoding of <c>value</c>. Default: text.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Encoding { get; init; }
+
+    /// <summary>For <c>edit-key</c>: the score of a member of a sorted set, such as <c>1.5</c> or <c>-inf</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Score { get; init; }
+
+    /// <summary>For <c>edit-key</c>: removes the element. For <c>expire-key</c>: removes the expiry.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? Remove { get; init; }
+
+    /// <summary>For <c>expire-key</c>: the time until the key expires, in milliseconds.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? TtlMs { get; init; }
+
+    /// <summary>For actions on pending entries: the consumer group.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Group { get; init; }
+
+    /// <summary>For actions on pending entries: selects only the entries of this consumer.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Consumer { get; init; }
+
+    /// <summary>For actions on pending entries: 1 to 1,000 entry ids. Give either <c>ids</c> or <c>count</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Ids { get; init; }
 }
 
 /// <summary>The changes that an action makes.</summary>

@@ -115,6 +115,10 @@ public sealed record SystemMember(string Name, string Type, string State, string
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? EvictedKeys { get; init; }
 
+    /// <summary>The load of a Redis server that responds; otherwise absent.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ServerStatistics? Statistics { get; init; }
+
     /// <summary>The details of a Quorate node; absent for external systems.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public NodeView? Node { get; init; }

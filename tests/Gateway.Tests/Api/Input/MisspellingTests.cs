@@ -98,6 +98,9 @@ public sealed partial class MisspellingTests(ClusterFixture cluster)
         [
             "interval", "region", "cursor", "position", "waitMs", "format", "width", "list", "blobs", "follower", "missingChunks", "forMs", "record", "local",
 
+            // These select only the keys and pending entries of an attached system.
+            "type", "delimiter", "element", "consumer",
+
             // These select only the records of a tail. Callers of 0.2.0 may send them to other operations.
             "header", "field", "partition",
         ];

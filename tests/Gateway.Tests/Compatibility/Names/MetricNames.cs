@@ -19,6 +19,7 @@ internal static class MetricNames
         do
         {
             await gateway.ChangeDocumentAsync();
+            await gateway.PollRedisAsync();
             foreach (var http in (HttpClient[])[gateway.Http, gateway.Byzantine])
             {
                 names.UnionWith(Exposition.Read(await http.GetStringAsync("/metrics"), isOpenMetrics: false).Values.SelectMany(Names));

@@ -15,6 +15,7 @@ public sealed class ObservedGateway : IAsyncLifetime
     private readonly MockKafka _kafka = new("orders");
     private readonly TcpListener _silentRedis = new(IPAddress.Loopback, 0);
     private RedisServer? _redis;
+    private RedisServer? _replica;
     private CompatibilityGateway _gateway = null!;
     private CompatibilityGateway _byzantine = null!;
 
@@ -39,7 +40,8 @@ public sealed class ObservedGateway : IAsyncLifetime
 
         if (RedisServer.IsInstalled)
         {
-            _redis = await RedisServer.StartAsync();
+            _redis = await RedisServer.StartAsync("maxmemory 64mb");
+            _replica = await RedisServer.StartAsync($"replicaof 127.0.0.1 {_redis.Port}");
             await _redis.SayAsync("HSET bull:mail:meta version bullmq:5.0.0");
         }
 
@@ -83,11 +85,19 @@ public sealed class ObservedGateway : IAsyncLifetime
     public async Task ChangeDocumentAsync() =>
         (await Http.PutAsJsonAsync($"/api/v1/collections/orders/docs/{Guid.NewGuid()}", new { value = 1 })).EnsureSuccessStatusCode().Dispose();
 
+    /// <summary>Rates need two polls, and the hit ratio needs a lookup between them.</summary>
+    public async Task PollRedisAsync()
+    {
+        await (_redis?.SayAsync("GET missing") ?? Task.CompletedTask);
+        ((Quorate.Gateway.Systems.SystemSet)Services.GetService(typeof(Quorate.Gateway.Systems.SystemSet))!).Require("redis").Refresh();
+    }
+
     public async Task DisposeAsync()
     {
         await _byzantine.DisposeAsync();
         await _gateway.DisposeAsync();
         await _provider.DisposeAsync();
+        await (_replica?.DisposeAsync() ?? default);
         await (_redis?.DisposeAsync() ?? default);
         _kafka.Dispose();
         _silentRedis.Dispose();

@@ -1,0 +1,68 @@
+using System.Text;
+using Quorate.Gateway.Adapters;
+
+namespace Quorate.Gateway.Redis;
+
+/// <summary>A command without its key, which follows its name.</summary>
+internal sealed record KeyCommand(string Name, params object[] Arguments);
+
+/// <summary>Translates the body of <c>edit-key</c> to the commands for a type. None of them changes the key's expiry.</summary>
+internal static class RedisKeyEdits
+{
+    /// <returns>The element that the edit compares (null for a string), the commands, and the value afterwards (null if it is removed).</returns>
+    /// <exception cref="InvalidArgumentException">A member is missing, or does not apply to the type.</exception>
+    public static (byte[]? Element, KeyCommand[] Commands, byte[]? After) Of(string type, SystemActionRequest request)
+    {
+        if (!SystemKeyTypes.All.Contains(type))
+        {
+            throw Plan.Refuse($"A key of the type {type} cannot be edited.");
+        }
+
+        var removes = request.Remove == true;
+        var value = request.Value is null ? null
+            : request.Encoding == RecordEncodings.Base64 ? Convert.FromBase64String(request.Value)
+            : Encoding.UTF8.GetBytes(request.Value);
+        KeyRequests.Require(!removes || type is not (SystemKeyTypes.Text or SystemKeyTypes.List), "remove", $"does not apply to a {type}");
+        KeyRequests.Require(removes || type != SystemKeyTypes.Stream, "remove", "is required, because the entries of a stream cannot be changed");
+        Expect("score", request.Score, !removes && type == SystemKeyTypes.SortedSet);
+        Expect("value", value, !removes && type != SystemKeyTypes.SortedSet);
+        if (type == SystemKeyTypes.Text)
+        {
+            Expect("element", request.Element, isNeeded: false);
+            return (null, [new("SET", value!, "KEEPTTL")], value);
+        }
+
+        if (type == SystemKeyTypes.Set && !removes && request.Element is null)
+        {
+            return (value, [new("SADD", value!)], value);
+        }
+
+        var element = KeyFormat.RequireName("element", request.Element, Inspection.ShownBytes);
+        KeyRequests.Require(type != SystemKeyTypes.List || IsIndex(request.Element!), "element", "must be an index, counted from 0");
+        KeyRequests.Require(type != SystemKeyTypes.Stream || RedisStreamBrowser.IsEntryId(request.Element), "element", "must be an entry id such as 17-0");
+        KeyRequests.Require(request.Score is null || IsScore(request.Score), "score", "must be a number, 'inf' or '-inf'");
+        KeyCommand[] commands = type switch
+        {
+            SystemKeyTypes.Hash => [removes ? new("HDEL", element) : new("HSET", element, value!)],
+            SystemKeyTypes.List => [new("LSET", element, value!)],
+            SystemKeyTypes.SortedSet => [removes ? new("ZREM", element) : new("ZADD", request.Score!, element)],
+            SystemKeyTypes.Stream => [new("XDEL", element)],
+            _ when removes => [new("SREM", element)],
+            _ when element.AsSpan().SequenceEqual(value) => [new("SADD", element)],
+
+            // Removing the only member first would delete the key, and with it the expiry.
+            _ => [new("SADD", value!), new("SREM", element)],
+        };
+        return (element, commands, request.Score is null ? value : Encoding.UTF8.GetBytes(request.Score));
+
+        void Expect(string field, object? given, bool isNeeded) => KeyRequests.Require(
+            given is not null == isNeeded, field,
+            isNeeded ? $"is required to edit a {type}" : removes ? "does not apply with 'remove'" : $"does not apply to a {type}");
+    }
+
+    private static bool IsIndex(string text) => uint.TryParse(text, CultureInfo.InvariantCulture, out var index) && text == $"{index}";
+
+    private static bool IsScore(string text) => text is "inf" or "+inf" or "-inf"
+        || (double.TryParse(text, NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent, CultureInfo.InvariantCulture,
+            out var score) && double.IsFinite(score));
+}
