@@ -20,7 +20,8 @@ public static class ArchiveLines
         {
             "seconds" => value => text.Milliseconds(value * 1000),
             "bytes" => value => Format.Bytes((long?)value),
-            "total" => Format.PerSecond,
+            "total" or "second" => Format.PerSecond,
+            "ratio" => Format.Percent,
             _ => value => Format.Number(value),
         };
         var step = Math.Max(view.StepSeconds, before?.StepSeconds ?? 0);

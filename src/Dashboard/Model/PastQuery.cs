@@ -26,7 +26,7 @@ public sealed record PastQuery(string Path, string? Range, TimeWindow Window, Da
     /// <summary>The external system that the page is about.</summary>
     internal string? SystemName { get; init; }
 
-    /// <summary>The label that selects the series of the page's Kafka topic or group.</summary>
+    /// <summary>The label that selects the series of the page's Kafka topic, Kafka group or Redis server.</summary>
     internal (string Name, string Value)? Subject { get; init; }
 
     /// <summary>The series that the page has charts of.</summary>
@@ -42,6 +42,7 @@ public sealed record PastQuery(string Path, string? Range, TimeWindow Window, Da
         Addresses.Queues + "/detail" => [OfQueue("quorate_queue_messages"), OfQueue("quorate_queue_enqueued_total"), OfQueue("quorate_queue_acked_total"), OfQueue("quorate_queue_oldest_age_seconds")],
         Addresses.JobQueues => [.. JobCharts.Metrics.Select(name => Selector(name, ("source", Queue ?? ""), ("system", SystemName ?? "")))],
         Addresses.Replication => ["quorate_follower_lag_seconds", "sync_link_lag_seconds", "sync_queue_size"],
+        KeyPlaces.ServerPage => [.. ServerCharts.Metrics.Select(name => ServerCharts.Selector(name, SystemName ?? "", Subject?.Value))],
         TopicPlaces.TopicPath or TopicPlaces.GroupPath when Subject is { } subject =>
             [.. LagCharts.MetricsOf(subject.Name).Select(name => Selector(name, subject, ("system", SystemName ?? "")))],
         Addresses.Conflicts => ["sync_conflicts_open"],
@@ -65,8 +66,12 @@ public sealed record PastQuery(string Path, string? Range, TimeWindow Window, Da
             Queue: query.GetValueOrDefault("queue"),
             Filter: query.GetValueOrDefault("filter").ToString())
         {
-            SystemName = parts[0] is Addresses.JobQueues or TopicPlaces.TopicPath or TopicPlaces.GroupPath ? SystemPlaces.Chosen(address) : null,
-            Subject = TopicPlaces.SubjectOf(address),
+            SystemName = parts[0] is Addresses.JobQueues or TopicPlaces.TopicPath or TopicPlaces.GroupPath or KeyPlaces.ServerPage
+                ? SystemPlaces.Chosen(address)
+                : null,
+            Subject = parts[0] == KeyPlaces.ServerPage && query.GetValueOrDefault(KeyPlaces.ServerField).ToString() is { Length: > 0 } server
+                ? (KeyPlaces.ServerField, server)
+                : TopicPlaces.SubjectOf(address),
         };
     }
 

@@ -1,0 +1,144 @@
+using System.Text.Json;
+using Microsoft.AspNetCore.Components;
+using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Tests.Fakes;
+
+namespace Quorate.Dashboard.Tests.Pages;
+
+public class SystemKeyPagesTests : ConsoleContext
+{
+    private const string Keys = "/systems/keys?system=shop";
+    private const string Markup = "<img src=x onerror=alert(1)>";
+
+    private static readonly DateTimeOffset Now = SettableClock.Start;
+    private static readonly string KeysRoute = Routes.OfSystem("shop", "keys");
+
+    public SystemKeyPagesTests() => Gateway.Answer("GET", $"{KeysRoute}?delimiter=%3A&limit=100", new SystemKeyPage([], [], null, 0, 0));
+
+    [Fact]
+    public void List_MergesItsPages_AndSaysThatTheScanIsIncomplete()
+    {
+        SystemKey[] many = [.. Enumerable.Range(100, 100).Select(i => new SystemKey($"k{i}", "hash", 2, 64, null))];
+        Gateway.Answer("GET", $"{KeysRoute}?delimiter=%3A&limit=100", new SystemKeyPage([], [new("user:", 5)], "a", 100, 900));
+        Gateway.Answer("GET", $"{KeysRoute}?delimiter=%3A&limit=100&cursor=a", new SystemKeyPage(many, [new("user:", 2)], "b", 200, 900));
+        Gateway.Answer("GET", $"{KeysRoute}?delimiter=%3A&limit=100&cursor=b", new SystemKeyPage([many[0]], [new("user:", 1)], null, 600, 900));
+        Attach("redis");
+        var page = Open<SystemKeysPage>(Keys);
+
+        Eventually(page, () => Assert.Equal("About 300 of 900 keys scanned. The list is incomplete.", Find(page, "keys-progress").TextContent.Trim()));
+        Assert.Contains("at least 7 keys", Line(Find(page, "keys-folder")).TextContent);
+        Press(page, "keys-more");
+
+        Eventually(page, () => Assert.Equal("The scan is complete.", Find(page, "keys-progress").TextContent.Trim()));
+        Assert.Equal((100, 0), (All(page, "keys-row").Count, All(page, "keys-more").Count));
+        Assert.Equal("8 keys", Line(Find(page, "keys-folder")).Children[2].TextContent.Trim());
+        Assert.Equal($"{Keys}&prefix=user%3A", Find(page, "keys-folder").GetAttribute("href"));
+    }
+
+    [Fact]
+    public void List_WithoutAllow_NamesTheOption()
+    {
+        Attach("redis", listsKeys: false);
+        var page = Open<SystemKeysPage>(Keys);
+
+        Eventually(page, () => Assert.Contains("allow=keys", Find(page, "empty-state").TextContent));
+        Assert.Empty(All(page, "keys-progress"));
+    }
+
+    [Theory]
+    [InlineData(Markup, "text", Markup, Markup, null)]
+    [InlineData("AP8=", "base64", "00 ff", "AP8=", "base64")]
+    [InlineData("a\r\nb", "text", "b", "YQ0KYg==", "base64")]
+    public void Edit_SendsTheVersionThatWasRead_AndKeepsTheBytes(string data, string encoding, string shown, string sent, string? sentEncoding)
+    {
+        var page = OpenKey("redis", "hash", new SystemKeyElement("f", "v7", new(data, encoding, 2, false)));
+
+        Assert.EndsWith(shown, Find(page, "key-value").TextContent);
+        Assert.Equal(
+            new SystemActionRequest(Value: sent, Preview: "p") { Element = "f", Version = "v7", Encoding = sentEncoding },
+            Confirm(page, "key-edit", SystemActions.EditKey, "k"));
+    }
+
+    [Fact]
+    public void Value_ThatIsCut_CannotBeEdited_ButItsKeyCanBeDeleted()
+    {
+        var page = OpenKey("redis", "string", new SystemKeyElement(null, "v7", new("begin", "text", 1 << 20, true)));
+
+        Assert.True(Find(page, "key-edit").HasAttribute("disabled"));
+        Assert.Equal("whole.never", Confirm(page, "act-delete-key", SystemActions.DeleteKey, "k").Version);
+    }
+
+    [Fact]
+    public void Key_OfEtcd_HasNoActions()
+    {
+        var page = OpenKey("etcd", "string", new SystemKeyElement(null, "7", new("value", "text", 5, false)));
+
+        Assert.Equal("value", Find(page, "key-value").TextContent);
+        Assert.Empty(All(page, "key-edit").Concat(All(page, "act-delete-key")));
+    }
+
+    [Fact]
+    public void Server_ChartsItsLoad_AndShowsNoOldFiguresDuringAnOutage()
+    {
+        var load = new ServerStatistics { Keys = 1200, Clients = 3, OperationsPerSecond = 40, HitRatio = 0.75, EvictionsPerSecond = 0 };
+        Gateway.Rows<SystemMember>(() => [new("a:1", "primary", SystemStates.Ok, "a:1", Bytes: 2048) { System = "shop", Statistics = load }]);
+        Attach("redis");
+        var page = Open<ServerPage>("/systems/server?system=shop");
+
+        Eventually(page, () => Assert.Equal(("1,200", 6), (Find(page, "server-keys").TextContent, All(page, "server-chart").Count)));
+        Assert.Contains("75%", All(page, "server-chart")[2].TextContent);
+        Assert.Contains("No samples", All(page, "server-chart")[5].TextContent);
+
+        Attach("redis", freshness: SystemFreshness.Down);
+        Eventually(page, () =>
+        {
+            page.FindComponent<ServerDetail>().Render();
+            Assert.Equal("–", Find(page, "server-keys").TextContent);
+        });
+    }
+
+    [Fact]
+    public void Stream_AcknowledgesThePickedEntries()
+    {
+        var route = Routes.OfSystem("shop", "streams", "mails");
+        Gateway.Answer("GET", route, new SystemStreamView("mails", 4, "1-0", "4-0", 1, [new("g", 1, 2, "2-0", null)]));
+        Gateway.Answer("GET", $"{route}/groups/g/consumers", new Page<SystemConsumer>([new("a", 2, Now)], null));
+        Gateway.Answer("GET", $"{route}/groups/g/pending", new Page<SystemPendingEntry>([new("1-0", "a", Now, 1), new("2-0", "a", Now, 3)], null));
+        Attach("redis");
+        var page = Open<StreamPage>("/systems/stream?system=shop&stream=mails");
+
+        Act(page, "pick", box => box.Change(true), box => box.GetAttribute("data-key") == "2-0");
+        var request = Confirm(page, "act-ack-entries", SystemActions.AckEntries, "mails");
+
+        Assert.Equal(("g", "2-0", null), (request.Group, Assert.Single(request.Ids!), request.Count));
+        Eventually(page, () => Assert.Empty(All(page, "picked")));
+    }
+
+    private void Attach(string kind, bool listsKeys = true, string freshness = SystemFreshness.Live)
+    {
+        var none = new Dictionary<string, int>();
+        var system = new SystemView("shop", kind, $"{kind}://shop", freshness, Now, [], kind == "redis" ? SystemActions.All : [], true, none, none, 0);
+        Feed.Snapshot(Topics.Systems, new Page<SystemView>([system with { Capabilities = listsKeys ? [SystemCapabilities.Keys] : null }], null));
+    }
+
+    private IRenderedComponent<SystemKeysPage> OpenKey(string kind, string type, SystemKeyElement element)
+    {
+        Gateway.Answer("GET", $"{KeysRoute}:content?key=k&limit=50", new SystemKeyContent(new("k", type, 1, 64, null), "whole.never", false, [element], null));
+        Attach(kind);
+        return Open<SystemKeysPage>($"{Keys}&key=k");
+    }
+
+    /// <returns>The request that executed the action.</returns>
+    private SystemActionRequest Confirm<T>(IRenderedComponent<T> page, string button, string action, string target)
+        where T : IComponent
+    {
+        Array.ForEach(["previews", "actions"], step => Gateway.Answer("POST", Routes.OfSystem("shop", step, action, target), new SystemPreview("p", [])));
+        Press(page, button);
+        Type(page, "confirm-reason", "a test");
+        Eventually(page, () => Assert.False(Find(page, "confirm-submit").HasAttribute("disabled")));
+        Submit(page, "confirm-dialog");
+        Eventually(page, () => Assert.Empty(All(page, "confirm-dialog")));
+        var request = Gateway.Requests.Single(request => request.Asked == $"POST {Routes.OfSystem("shop", "actions", action, target)}");
+        return JsonSerializer.Deserialize<SystemActionRequest>(request.Body!, ContractJson.Options)!;
+    }
+}
