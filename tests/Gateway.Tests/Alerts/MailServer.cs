@@ -15,11 +15,14 @@ internal sealed class MailFactAttribute : FactAttribute
 internal sealed class MailServer(int port) : LocalServer("env", port, ["/usr/bin/python3", "-c", Script, $"{port}"])
 {
     private const string Script = """
-        import os, ssl, sys, threading, time
+        import base64, os, ssl, sys, threading, time
         from aiosmtpd.controller import Controller
         from aiosmtpd.smtp import AuthResult
 
         class Handler:
+            async def auth_XOAUTH2(self, server, args):
+                return AuthResult(success=base64.b64decode(args[1]) == b"user=q@example.org\1auth=Bearer valid\1\1", handled=False)
+
             async def handle_RCPT(self, server, session, envelope, address, options):
                 if address.startswith("gone"):
                     return "550 No such user"

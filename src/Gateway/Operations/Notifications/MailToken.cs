@@ -28,7 +28,8 @@ internal sealed class MailToken
             var reason = $"{body.GetValueOrDefault("error")} {body.GetValueOrDefault("error_description")}"
                 .Replace(address.Option("clientSecret")!, "…", StringComparison.Ordinal).ReplaceLineEndings(" ").Trim();
             reason = reason.Length == 0 ? "" : $": {reason[..Math.Min(reason.Length, MaxErrorLength)].TrimEnd('.')}";
-            throw RetryAfterException.Wrap(new IOException($"The token endpoint returned no access token (HTTP {(int)response.StatusCode}){reason}."), response, now);
+            var failure = new IOException($"The token endpoint returned no access token (HTTP {(int)response.StatusCode}){reason}.");
+            throw RetryAfterException.Wrap(failure, response, now);
         }
 
         var seconds = long.TryParse(body.GetValueOrDefault("expires_in"), NumberStyles.None, null, out var given) ? Math.Min(given, MaxLifetimeSeconds) : 0;
@@ -55,7 +56,7 @@ internal sealed class MailToken
         {
             throw new IOException(
                 error.InnerException is AuthenticationException tls
-                    ? $"The TLS handshake with the token endpoint failed: {tls.Message.TrimEnd('.')}. For a private CA, add 'tokenCa=' with its file to the address."
+                    ? $"The TLS handshake with the token endpoint failed: {tls.Message.TrimEnd('.')}. For a private CA, add 'tokenCa=' to the address."
                     : $"The request to the token endpoint failed: {error.Message}",
                 error);
         }
