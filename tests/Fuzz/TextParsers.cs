@@ -21,6 +21,7 @@ internal static class TextParsers
             [
                 "rediss://user:p%40ss@a:6379,[::1]/2?master=m&allow=x,y&locks=l", "kafka://u:p@a,b:9093/topic?sasl=plain&version=0.9.0.1&tls=true",
                 "etcd://a.example:2379/prefix?unsafe=true&compact=false",
+                "kafkas://id:s@a?sasl=oauthbearer&tokenEndpoint=https://b/token&scope=x,y&extensions=a=b&registry=https://u:p@c/d",
             ],
             typeof(FormatException)),
         Of("gateway-connection", text => QuorateConnection.Parse(text), ["https://a:5080, http://[::1]:5080/;token=abc"], typeof(FormatException)),
@@ -46,7 +47,7 @@ internal static class TextParsers
     /// <summary>Skips strings that name certificate files, because the parser would open whichever path a mutation produces.</summary>
     private static void ReadConnectionString(string text)
     {
-        if (!text.Contains("ca=", StringComparison.Ordinal) && !text.Contains("cert=", StringComparison.Ordinal))
+        if (!text.Contains("ca=", StringComparison.OrdinalIgnoreCase) && !text.Contains("cert=", StringComparison.OrdinalIgnoreCase))
         {
             _ = ConnectionString.Parse(text).List("allow");
         }

@@ -1,3 +1,4 @@
+using System.Text;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 
@@ -9,8 +10,13 @@ public sealed class KafkaConnection : IDisposable
     /// <summary>The largest request that a broker accepts by default. Below it, the topic's <c>max.message.bytes</c> decides.</summary>
     private const int MaxMessageBytes = 100 << 20;
 
+    private const int MaxTokenFailureLength = 300;
     private const string NoToken = "Failed to acquire SASL OAUTHBEARER token";
     private const string TokenAdvice = "OAuth authentication failed. Check the client's id and secret, 'tokenEndpoint', 'tokenCa' and 'scope'. Cause";
+
+    /// <summary>The machine's CAs: as configured for OpenSSL, on Debian and Alpine, and on SUSE.</summary>
+    private static readonly string?[] CaBundles =
+        [Environment.GetEnvironmentVariable("SSL_CERT_FILE"), "/etc/ssl/certs/ca-certificates.crt", "/etc/ssl/ca-bundle.pem"];
 
     private readonly ConnectionString _address;
     private readonly ProducerConfig _producing;
@@ -71,6 +77,11 @@ public sealed class KafkaConnection : IDisposable
         catch (KafkaException error) when (_lastError is { } cause)
         {
             throw new KafkaException(cause, error);
+        }
+        catch (KafkaException error) when (UsesOAuth && error.Error.Code == ErrorCode.Local_Transport)
+        {
+            // The library opens no connection until it has a token.
+            throw new KafkaException(new Error(error.Error.Code, $"The token endpoint or the broker did not respond. {error.Error.Reason}"), error);
         }
     }
 
@@ -159,8 +170,16 @@ public sealed class KafkaConnection : IDisposable
     }
 
     private void Note(Error error) => _lastError = error.Code == ErrorCode.Local_AllBrokersDown ? _lastError
-        : error.Reason.StartsWith(NoToken, StringComparison.Ordinal) ? new(error.Code, TokenAdvice + error.Reason[NoToken.Length..])
+        : error.Reason.StartsWith(NoToken, StringComparison.Ordinal) ? new(error.Code, TokenAdvice + TokenFailure(error.Reason[NoToken.Length..]))
         : error;
+
+    /// <summary>The reason contains the response of the token endpoint, which can repeat the credentials.</summary>
+    private string TokenFailure(string reason)
+    {
+        var basic = Convert.ToBase64String(Encoding.UTF8.GetBytes($"{_address.User}:{_address.Password}"));
+        reason = reason.Replace(basic, "…", StringComparison.Ordinal).Replace(_address.Password!, "…", StringComparison.Ordinal).ReplaceLineEndings(" ");
+        return reason[..Math.Min(reason.Length, MaxTokenFailureLength)];
+    }
 
     private Dictionary<string, string> Settings() => new Dictionary<string, string?>
     {
@@ -178,7 +197,9 @@ public sealed class KafkaConnection : IDisposable
         // The library puts the scope into the form as it is.
         ["sasl.oauthbearer.scope"] = _address.List("scope") is [_, ..] scopes ? Uri.EscapeDataString(string.Join(' ', scopes)) : null,
         ["sasl.oauthbearer.extensions"] = _address.List("extensions") is [_, ..] extensions ? string.Join(',', extensions) : null,
-        ["https.ca.location"] = _address["tokenCa"],
+
+        // By default, and also with "probe", the library needs a file that only Red Hat's distributions have.
+        ["https.ca.location"] = _address["tokenCa"] ?? (UsesOAuth && OperatingSystem.IsLinux() ? Array.Find(CaBundles, File.Exists) : null),
         ["ssl.ca.location"] = _address["ca"],
         ["ssl.certificate.location"] = _address["cert"],
         ["ssl.key.location"] = _address["key"] ?? _address["cert"],

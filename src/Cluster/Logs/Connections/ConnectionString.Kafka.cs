@@ -27,7 +27,7 @@ public sealed partial class ConnectionString
     private static partial Regex EncodedUserInfo();
 
     /// <summary>The grammar of RFC 7628, which reserves the name <c>auth</c>.</summary>
-    [GeneratedRegex(@"^(?!auth=)[A-Za-z]+=[ -+\--~]+\z")]
+    [GeneratedRegex(@"^(?!auth=)[A-Za-z]+=[ -~-[,]]+\z")]
     private static partial Regex SaslExtension();
 
     private string? RegistryProblem() => (Registry, Array.Find(RegistryFiles(), _options.Contains)) switch
@@ -42,7 +42,8 @@ public sealed partial class ConnectionString
 
     private string? OAuthProblem() => HttpUrlOf(this["tokenEndpoint"]) switch
     {
-        _ when this["sasl"] != OAuthBearer => Array.Find(OAuthOptions(), _options.Contains) is { } option ? $"has '{option}', which needs sasl=oauthbearer" : null,
+        _ when this["sasl"] != OAuthBearer =>
+            Array.Find(OAuthOptions(), _options.Contains) is { } option ? $"has '{option}', which needs sasl=oauthbearer" : null,
         _ when User is null => "must have the OAuth client's id and secret as its user and password, for sasl=oauthbearer",
         not { UserInfo: "" } => "must set 'tokenEndpoint' to an http:// or https:// URL without credentials, for sasl=oauthbearer",
         { Scheme: "http" } when this["tokenCa"] is not null => "has 'tokenCa', which needs an https:// URL in 'tokenEndpoint'",
