@@ -11,7 +11,8 @@ public sealed record Parser(string Target, string Name, Action<byte[]> Parse, Fu
 
     private const long BytesPerInputByte = 512;
 
-    public static IReadOnlyList<Parser> All { get; } = [.. StorageParsers.All, .. WireParsers.All, .. BodyParsers.All, .. TextParsers.All];
+    public static IReadOnlyList<Parser> All { get; } =
+        [.. StorageParsers.All, .. WireParsers.All, .. BodyParsers.All, .. TextParsers.All, .. SchemaParsers.All];
 
     /// <summary>Parses the seeds without the memory bound, so that one-time initialization is not counted later.</summary>
     /// <returns>The seeds.</returns>

@@ -12,7 +12,8 @@ internal interface IRecordDecoder
 
     private sealed class NoDecoder : IRecordDecoder
     {
-        public Task<Func<RawRecord, DecodedRecord>> PrepareAsync(IEnumerable<RawRecord> records) => Task.FromResult<Func<RawRecord, DecodedRecord>>(_ => default);
+        public Task<Func<RawRecord, DecodedRecord>> PrepareAsync(IEnumerable<RawRecord> records) =>
+            Task.FromResult<Func<RawRecord, DecodedRecord>>(_ => default);
     }
 }
 

@@ -85,7 +85,8 @@ internal sealed record Inspection(string What, string Target, string? Position, 
         // A text that was cut may end within a character.
         var text = new char[value.Length];
         if (wanted == RecordEncodings.Base64 || value.Contains((byte)0)
-            || Utf8.ToUtf16(value, text, out _, out var length, replaceInvalidSequences: false, isFinalBlock: value.Length < ShownBytes) == OperationStatus.InvalidData)
+            || Utf8.ToUtf16(value, text, out _, out var length, replaceInvalidSequences: false, isFinalBlock: value.Length < ShownBytes)
+                == OperationStatus.InvalidData)
         {
             return (JsonSerializer.SerializeToElement(Convert.ToBase64String(value)), "base64");
         }

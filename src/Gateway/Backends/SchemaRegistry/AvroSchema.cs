@@ -47,7 +47,8 @@ internal sealed class AvroSchema : IRecordSchema
 
     /// <remarks>Confluent's serializers write a top-level <c>bytes</c> without its length.</remarks>
     public (string? Name, Action<ReadOnlyMemory<byte>, BoundedJson> Write) Select(WireReader framing) =>
-        (_root.Name, _root is { Kind: "bytes", Logical: null } ? (data, json) => json.Write(data) : (data, json) => new AvroDecoder(new(data), json).Run(_root));
+        (_root.Name, _root is { Kind: "bytes", Logical: null } ? (data, json) => json.Write(data)
+            : (data, json) => new AvroDecoder(new(data), json).Run(_root));
 
     private static JsonElement Member(JsonElement owner, string name) =>
         owner.TryGetProperty(name, out var member) ? member : throw new InvalidDataException($"'{name}' is missing.");
@@ -65,7 +66,8 @@ internal sealed class AvroSchema : IRecordSchema
         if (schema.ValueKind == JsonValueKind.Array)
         {
             AvroType[] branches = [.. schema.EnumerateArray().Select(branch => Parse(branch, scope))];
-            return branches.Any(branch => branch.Kind == "union") ? throw new InvalidDataException("A union contains a union.") : new("union") { Parts = branches };
+            return branches.Any(branch => branch.Kind == "union") ? throw new InvalidDataException("A union contains a union.")
+                : new("union") { Parts = branches };
         }
 
         var isObject = schema.ValueKind == JsonValueKind.Object;
@@ -74,7 +76,8 @@ internal sealed class AvroSchema : IRecordSchema
             return Parse(Member(schema, "type"), scope);
         }
 
-        var type = !isObject ? new AvroType(kind) : new(kind) { Logical = Text(schema, "logicalType"), Scale = Number(schema, "scale"), Size = Number(schema, "size") };
+        var type = !isObject ? new AvroType(kind)
+            : new(kind) { Logical = Text(schema, "logicalType"), Scale = Number(schema, "scale"), Size = Number(schema, "size") };
         switch (kind)
         {
             case "null" or "boolean" or "int" or "long" or "float" or "double" or "bytes" or "string":

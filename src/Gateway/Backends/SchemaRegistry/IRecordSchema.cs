@@ -1,6 +1,6 @@
 namespace Quorate.Gateway.SchemaRegistry;
 
-/// <summary>A parsed schema with its references. Threads can share it. Its methods throw <see cref="InvalidDataException"/> for data that does not fit.</summary>
+/// <summary>A parsed schema with its references. Threads can share it. Data that does not fit causes an <see cref="InvalidDataException"/>.</summary>
 internal interface IRecordSchema
 {
     /// <summary>Selects the type of a record.</summary>

@@ -37,7 +37,8 @@ internal readonly record struct ProtoValue(WireType Wire, ulong Bits = 0, ReadOn
     /// <summary>Splits a message into its fields, by their numbers. Of a oneof, only the last field stays.</summary>
     public static Dictionary<int, List<ProtoValue>> ReadFields(ProtoType type, ReadOnlyMemory<byte> message, BoundedJson json)
     {
-        var (fields, chosen, data) = (new Dictionary<int, List<ProtoValue>>(), new Dictionary<string, int>(ReferenceEqualityComparer.Instance), new WireReader(message));
+        var (fields, data) = (new Dictionary<int, List<ProtoValue>>(), new WireReader(message));
+        var chosen = new Dictionary<string, int>(ReferenceEqualityComparer.Instance);
         while (data.Left > 0)
         {
             var (number, wire) = ReadTag(data, json);

@@ -19,7 +19,8 @@ internal sealed class RegistryDecoder(SchemaCache schemas) : IRecordDecoder
     public async Task<Func<RawRecord, DecodedRecord>> PrepareAsync(IEnumerable<RawRecord> records)
     {
         // Values come first, because binary keys can look like schema ids.
-        var frames = records.Select(record => FrameOf(record, record.Value, ValueHeader)).Concat(records.Select(record => FrameOf(record, record.Key, KeyHeader)));
+        var frames = records.Select(record => FrameOf(record, record.Value, ValueHeader))
+            .Concat(records.Select(record => FrameOf(record, record.Key, KeyHeader)));
         await schemas.FetchAsync([.. frames.Select(frame => frame?.Id).OfType<string>().Distinct()]);
         var spent = 0;
         return record =>
@@ -31,13 +32,15 @@ internal sealed class RegistryDecoder(SchemaCache schemas) : IRecordDecoder
     }
 
     /// <returns>Null if the data refers to no schema. A registry's ids begin at 1, so a small big-endian integer is not mistaken for one.</returns>
-    private static Framed? FrameOf(RawRecord record, byte[]? data, string header) => (data, Array.FindLast(record.Headers, each => each.Key == header).Value) switch
+    private static Framed? FrameOf(RawRecord record, byte[]? data, string header) => (data, HeaderOf(record, header)) switch
     {
         (null, _) => null,
         (_, [1, ..] and { Length: >= 17 } id) => new(new Guid(id.AsSpan(1, 16), bigEndian: true).ToString(), new(id.AsMemory(17)), data),
         (_, { } id) => new(NumberIn(id), new(id.AsMemory(Math.Min(id.Length, 5))), data),
         _ => NumberIn(data) is { } id ? new(id, new(data.AsMemory(5)), null) : null,
     };
+
+    private static byte[]? HeaderOf(RawRecord record, string name) => Array.FindLast(record.Headers, each => each.Key == name).Value;
 
     private static string? NumberIn(byte[] bytes) =>
         bytes is [0, _, _, _, _, ..] && BinaryPrimitives.ReadInt32BigEndian(bytes.AsSpan(1)) is > 0 and var id ? $"{id}" : null;
@@ -55,7 +58,8 @@ internal sealed class RegistryDecoder(SchemaCache schemas) : IRecordDecoder
         var size = frame.Data?.Length ?? frame.Framing.Left;
         if (lookup.Schema is null || size > MaxDataBytes || spent > MaxBatchCost)
         {
-            var limit = size > MaxDataBytes ? $"The data exceeds {MaxDataBytes >> 20} MiB" : $"The decoded records of its batch exceed {MaxBatchCost >> 20} MiB";
+            var limit = size > MaxDataBytes ? $"The data exceeds {MaxDataBytes >> 20} MiB"
+                : $"The decoded records of its batch exceed {MaxBatchCost >> 20} MiB";
             return result with { Error = lookup.Error ?? $"{limit}, so it was not decoded." };
         }
 

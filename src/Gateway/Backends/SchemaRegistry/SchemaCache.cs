@@ -76,12 +76,14 @@ internal sealed class SchemaCache(Func<string, CancellationToken, Task<SchemaLoo
         {
             _pending--;
             _isSlow &= Age(entry) >= MaxWait;
-            (entry.Result, entry.ChangedAt, entry.Pending) = (result with { Error = result.Error is null ? null : Shorten(result.Error) }, time.GetTimestamp(), null);
+            entry.Result = result with { Error = result.Error is null ? null : Shorten(result.Error) };
+            (entry.ChangedAt, entry.Pending) = (time.GetTimestamp(), null);
 
             // Failures are evicted first, so that records with arbitrary ids do not displace real schemas.
             while (_entries.Count - _pending > MaxSchemas || _entries.Values.Sum(each => each.Result.Size) > MaxTotalSize)
             {
-                _entries.Remove(_entries.Where(each => each.Value.Pending is null).MinBy(each => (each.Value.Result.Schema is not null, each.Value.UsedAt)).Key);
+                var loaded = _entries.Where(each => each.Value.Pending is null);
+                _entries.Remove(loaded.MinBy(each => (each.Value.Result.Schema is not null, each.Value.UsedAt)).Key);
             }
         }
     }

@@ -114,7 +114,8 @@ internal static class SystemUseEndpoints
         {
             RequireForOwnTopics(watch, AccessLevels.Read, context.RequestServices, context.Rights(), target.Value);
             var position = context.Request.Query["position"].ToString() is { Length: > 0 } given ? given : null;
-            var inspection = new Inspection(what, target.Value, position, QueryFilters.Time(context, "from"), QueryFilters.Text(context, "text"), PageQuery.Read(context).Limit)
+            var inspection = new Inspection(
+                what, target.Value, position, QueryFilters.Time(context, "from"), QueryFilters.Text(context, "text"), PageQuery.Read(context).Limit)
             {
                 Options = what == Inspection.Messages ? MessageOptions(context) : new(),
             };

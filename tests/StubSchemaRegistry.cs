@@ -1,0 +1,35 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
+
+namespace Quorate.Testing;
+
+/// <summary>A stub of a Schema Registry, written from the documentation of its REST API. It returns prepared responses.</summary>
+internal sealed class StubSchemaRegistry : IDisposable
+{
+    private readonly StubHttpServer _server;
+
+    public StubSchemaRegistry() => _server = new((context, _) =>
+    {
+        Requests.Enqueue(context.Request.RawUrl!);
+        var found = Responses.GetValueOrDefault(context.Request.RawUrl!);
+        context.Response.StatusCode = IsDown ? 503 : StubHttpServer.CredentialsOf(context) != Credentials ? 401 : found is null ? 404 : 200;
+        return context.Response.StatusCode == 200 ? found! : $$"""{"error_code":{{context.Response.StatusCode}}}""";
+    });
+
+    public string Url => _server.Url;
+
+    /// <summary>The required <c>user:password</c>.</summary>
+    public string? Credentials { get; init; }
+
+    public bool IsDown { get; set; }
+
+    /// <summary>Response bodies by path and query.</summary>
+    public ConcurrentDictionary<string, string> Responses { get; } = new();
+
+    public ConcurrentQueue<string> Requests { get; } = new();
+
+    /// <param name="schemaType"><c>PROTOBUF</c> or <c>JSON</c>; null for Avro.</param>
+    public void Add(int id, string schema, string? schemaType = null) => Responses[$"/schemas/ids/{id}"] = JsonSerializer.Serialize(new { schema, schemaType });
+
+    public void Dispose() => _server.Dispose();
+}
