@@ -11,7 +11,7 @@ class AckRecordsRequest(TypedDict):
 class AckRecordsResponse(TypedDict):
     #: The consumer group.
     group: str
-    #: The positions after the batch, as `partition:offset` with commas between partitions.
+    #: The positions after the batch, as `partition:offset` with commas between partitions, or as a stream id.
     position: str
 
 
@@ -45,6 +45,13 @@ class AcquireLockResponse(TypedDict):
     expiresAt: str | None
     count: int
     permits: int | None
+
+
+class AcquireSystemLockRequest(TypedDict):
+    #: Identifies the holder.
+    owner: str
+    #: Milliseconds until the lock expires: 1 to 86,400,000. Default 30,000.
+    ttlMs: NotRequired[int | None]
 
 
 class CampaignRequest(TypedDict):
@@ -93,8 +100,20 @@ class RawRecordHeader(TypedDict):
     base64: NotRequired[str | None]
 
 
+class DecodedData(TypedDict):
+    #: The data as JSON; null if there is an error. An Avro or Protobuf integer beyond 53 bits is a string.
+    json: Any
+    #: Why the bytes could not be decoded; null if they were.
+    error: str | None
+    schemaType: Literal["avro", "protobuf", "json"] | None
+    #: The schema's number or GUID in the registry; null if the record has no valid id.
+    schemaId: str | None
+    #: The full name of the Avro record or Protobuf message, or the title of the JSON Schema; null if there is none.
+    messageName: str | None
+
+
 class SystemRecord(TypedDict):
-    #: As `partition:offset`.
+    #: As `partition:offset`, or the id of a stream entry.
     position: str
     #: The partition that stores the record.
     partition: int
@@ -110,6 +129,10 @@ class SystemRecord(TypedDict):
     headers: dict[str, str]
     #: All other headers. Absent if there are none.
     rawHeaders: NotRequired[list[RawRecordHeader] | None]
+    #: The key according to its schema. Absent if the key refers to no schema, or the system has no Schema Registry.
+    decodedKey: NotRequired[DecodedData | None]
+    #: The value according to its schema. Absent if the value refers to no schema, or the system has no Schema Registry.
+    decodedValue: NotRequired[DecodedData | None]
 
 
 MissedRecords = TypedDict("MissedRecords", {
@@ -359,7 +382,7 @@ class Problem(TypedDict):
     status: int
     #: The cause, the affected object, and how to fix the error.
     detail: str
-    code: Literal["no_quorum", "cluster_upgrading", "overloaded", "disk_full", "quota_exceeded", "invalid_argument", "malformed_body", "unauthorized", "forbidden", "account_not_found", "approval_not_found", "foreign_host", "foreign_origin", "body_timeout", "payload_too_large", "not_found", "key_not_found", "cache_miss", "lock_not_found", "queue_not_found", "election_not_found", "candidate_not_found", "limit_not_found", "rate_limited", "session_not_found", "node_not_found", "collection_not_found", "document_not_found", "blob_not_found", "blob_not_here_yet", "upload_not_found", "upload_mismatch", "wrong_checksum", "range_not_satisfiable", "follower_not_found", "region_not_found", "region_unavailable", "conflict_not_found", "brake_not_found", "conflict_open", "nothing_to_undo", "outbox_full", "collection_exists", "rev_conflict", "limit_reached", "snapshot_required", "read_only", "revision_mismatch", "out_of_bounds", "lock_held", "deadlock", "stale_token", "queue_full", "stale_receipt", "permits_mismatch", "already_waiting", "barrier_not_found", "barrier_incomplete", "barrier_broken", "parties_mismatch", "sequence_too_old", "idempotency_key_reused", "node_exists", "node_address_taken", "unsafe_change", "transfer_failed", "method_not_allowed", "unsupported_media_type", "internal", "archive_unavailable", "not_archived", "alert_not_found", "needs_nodes", "system_not_found", "system_unavailable", "action_not_allowed", "action_refused", "ledger_account_not_found", "ledger_account_in_use", "insufficient_funds", "amount_overflow", "transfer_conflict", "transfer_exists", "transfer_not_found", "transfer_not_pending", "meter_not_found", "procedure_not_found", "procedure_invalid", "procedure_failed", "procedure_limit_exceeded", "procedure_conflict", "procedure_unconfirmed", "workflow_not_found", "run_conflict", "lease_lost", "proposal_conflict", "needs_consortium", "needs_stake", "evidence_rejected", "member_denied", "agreement_required", "cluster_link_not_found", "cluster_link_unavailable", "proof_untrusted", "motion_not_found", "motion_conflict", "anchor_proof_not_found", "receipt_not_found"]
+    code: Literal["no_quorum", "cluster_upgrading", "overloaded", "disk_full", "quota_exceeded", "invalid_argument", "malformed_body", "unauthorized", "forbidden", "account_not_found", "approval_not_found", "foreign_host", "foreign_origin", "body_timeout", "payload_too_large", "not_found", "key_not_found", "cache_miss", "lock_not_found", "queue_not_found", "election_not_found", "candidate_not_found", "limit_not_found", "rate_limited", "session_not_found", "node_not_found", "collection_not_found", "document_not_found", "blob_not_found", "blob_not_here_yet", "upload_not_found", "upload_mismatch", "wrong_checksum", "range_not_satisfiable", "follower_not_found", "region_not_found", "region_unavailable", "conflict_not_found", "brake_not_found", "conflict_open", "nothing_to_undo", "outbox_full", "collection_exists", "rev_conflict", "limit_reached", "snapshot_required", "read_only", "revision_mismatch", "value_mismatch", "out_of_bounds", "lock_held", "deadlock", "stale_token", "queue_full", "stale_receipt", "permits_mismatch", "already_waiting", "barrier_not_found", "barrier_incomplete", "barrier_broken", "parties_mismatch", "sequence_too_old", "idempotency_key_reused", "node_exists", "node_address_taken", "unsafe_change", "transfer_failed", "method_not_allowed", "unsupported_media_type", "internal", "archive_unavailable", "not_archived", "alert_not_found", "needs_nodes", "system_not_found", "system_unavailable", "action_not_allowed", "action_refused", "ledger_account_not_found", "ledger_account_in_use", "insufficient_funds", "amount_overflow", "transfer_conflict", "transfer_exists", "transfer_not_found", "transfer_not_pending", "meter_not_found", "procedure_not_found", "procedure_invalid", "procedure_failed", "procedure_limit_exceeded", "procedure_conflict", "procedure_unconfirmed", "workflow_not_found", "run_conflict", "lease_lost", "proposal_conflict", "needs_consortium", "needs_stake", "evidence_rejected", "member_denied", "agreement_required", "cluster_link_not_found", "cluster_link_unavailable", "proof_untrusted", "motion_not_found", "motion_conflict", "anchor_proof_not_found", "receipt_not_found"]
     #: The invalid request field, header or parameter, if any.
     field: NotRequired[str | None]
     #: Identifies the request in the gateway's log.
@@ -387,7 +410,7 @@ class ProduceRequest(TypedDict):
 
 
 class ProduceResult(TypedDict):
-    #: Where the record is stored, as `partition:offset`; null after an error.
+    #: Where the record is stored, as `partition:offset` or the id of a stream entry; null after an error.
     position: str | None
     #: Why the broker did not acknowledge the record; null if it did.
     error: str | None
@@ -400,6 +423,17 @@ class ProduceResponse(TypedDict):
     results: list[ProduceResult]
     #: The number of results with an error.
     failed: int
+
+
+class PublishToChannelRequest(TypedDict):
+    #: A string is sent as text, and any other value as JSON. It must not be null.
+    value: Any
+    encoding: NotRequired[Literal["text", "json", "base64"] | None]
+
+
+class PublishToChannelResponse(TypedDict):
+    #: The connections that received the message. A gateway counts once. In a Redis Cluster, only one server counts.
+    receivers: int
 
 
 class PutKeyRequest(TypedDict):
@@ -450,12 +484,28 @@ class ReleaseLockRequest(TypedDict):
     fencingToken: int
 
 
+class ReleaseSystemLockRequest(TypedDict):
+    #: The holder.
+    owner: str
+    #: The token of the acquisition.
+    fencingToken: int
+
+
 class RenewLockRequest(TypedDict):
     #: The owner that holds the lock.
     owner: str
     #: The fencing token returned when the lock was acquired.
     fencingToken: int
     #: The new time to live in milliseconds, counted from now. Null: the duration originally requested.
+    ttlMs: NotRequired[int | None]
+
+
+class RenewSystemLockRequest(TypedDict):
+    #: The holder.
+    owner: str
+    #: The token of the acquisition.
+    fencingToken: int
+    #: Milliseconds from now until the lock expires: 1 to 86,400,000. Default 30,000.
     ttlMs: NotRequired[int | None]
 
 
@@ -475,6 +525,88 @@ class ResignRequest(TypedDict):
     fencingToken: NotRequired[int | None]
 
 
+class SetSystemValueRequest(TypedDict):
+    #: A string is stored as text, and any other value as JSON. It must not be null.
+    value: Any
+    encoding: NotRequired[Literal["text", "json", "base64"] | None]
+    #: Milliseconds until the key expires. Default: the key does not expire, even if it did before.
+    ttlMs: NotRequired[int | None]
+
+
+class SwapSystemValueRequest(TypedDict):
+    #: The current value; null if the key must not exist. A JSON object or array is compared as JSON, and all else as bytes.
+    expected: Any
+    #: A string is stored as text, and any other value as JSON. It must not be null.
+    value: Any
+    expectedEncoding: NotRequired[Literal["text", "json", "base64"] | None]
+    encoding: NotRequired[Literal["text", "json", "base64"] | None]
+    #: Milliseconds until the key expires. Default: the key does not expire, even if it did before.
+    ttlMs: NotRequired[int | None]
+
+
+class SystemChannelMessage(TypedDict):
+    #: A JSON object or array, a string, or bytes in base64.
+    value: Any
+    encoding: Literal["text", "json", "base64"]
+
+
+class SystemChannelEvent(TypedDict):
+    #: In the order of their publication.
+    messages: list[SystemChannelMessage]
+    #: The number of messages before these that were dropped, because the subscriber was too slow.
+    missed: int
+    #: True if the subscription was interrupted since the previous event, so an unknown number of messages is lost.
+    isInterrupted: bool
+    #: Why no messages can be received now; null if they can. The subscription continues.
+    warning: str | None
+
+
+class SystemLockGrant(TypedDict):
+    #: The lock's key.
+    name: str
+    #: The holder.
+    owner: str
+    #: Greater than the token of every earlier holder, unless Redis lost writes and its clock moved back.
+    fencingToken: int
+    #: The lifetime in milliseconds. Count it from the moment at which the request was sent.
+    ttlMs: int
+
+
+class SystemLockReleased(TypedDict):
+    #: The key of the released lock.
+    name: str
+
+
+class SystemValue(TypedDict):
+    #: The key.
+    key: str
+    #: A JSON object or array, a string, or bytes in base64.
+    value: Any
+    encoding: Literal["text", "json", "base64"]
+    #: Milliseconds until the key expires; null if it does not expire.
+    ttlMs: int | None
+
+
+class SystemValueWritten(TypedDict):
+    #: The key that was written.
+    key: str
+
+
+class TailProgress(TypedDict):
+    #: The records that were compared with the filters since the tail started.
+    scanned: int
+    #: The offsets up to `until`, or else up to the end of the topic when the tail started. An upper bound on the records.
+    remaining: int
+    #: The position at which the tail ends; null if it does not end. Send it as `until` to resume.
+    until: str | None
+    #: True in the last message of a tail that has reached `until`.
+    isComplete: bool
+    #: The scanned records that were left out, but might match, because their key or value could not be decoded.
+    undecoded: int
+    #: The position and the error of the last such record; null if there is none.
+    undecodedReason: str | None
+
+
 class TailMessage(TypedDict):
     #: The matching records, in order within each partition.
     records: list[SystemRecord]
@@ -484,3 +616,5 @@ class TailMessage(TypedDict):
     missed: list[MissedRecords]
     #: Why the topic, or a part of it, cannot be read now; null if it can. The tail continues.
     warning: str | None
+    #: How far the tail has read. While it reads records that do not match, it sends this about once a second.
+    progress: TailProgress

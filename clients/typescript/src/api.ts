@@ -8,7 +8,7 @@ export interface AckRecordsRequest {
 export interface AckRecordsResponse {
   /** The consumer group. */
   group: string;
-  /** The positions after the batch, as `partition:offset` with commas between partitions. */
+  /** The positions after the batch, as `partition:offset` with commas between partitions, or as a stream id. */
   position: string;
 }
 
@@ -42,6 +42,13 @@ export interface AcquireLockResponse {
   expiresAt: string | null;
   count: number;
   permits: number | null;
+}
+
+export interface AcquireSystemLockRequest {
+  /** Identifies the holder. */
+  owner: string;
+  /** Milliseconds until the lock expires: 1 to 86,400,000. Default 30,000. */
+  ttlMs?: number | null;
 }
 
 export interface CampaignRequest {
@@ -90,8 +97,20 @@ export interface RawRecordHeader {
   base64?: string | null;
 }
 
+export interface DecodedData {
+  /** The data as JSON; null if there is an error. An Avro or Protobuf integer beyond 53 bits is a string. */
+  json: unknown;
+  /** Why the bytes could not be decoded; null if they were. */
+  error: string | null;
+  schemaType: "avro" | "protobuf" | "json" | null;
+  /** The schema's number or GUID in the registry; null if the record has no valid id. */
+  schemaId: string | null;
+  /** The full name of the Avro record or Protobuf message, or the title of the JSON Schema; null if there is none. */
+  messageName: string | null;
+}
+
 export interface SystemRecord {
-  /** As `partition:offset`. */
+  /** As `partition:offset`, or the id of a stream entry. */
   position: string;
   /** The partition that stores the record. */
   partition: number;
@@ -107,6 +126,10 @@ export interface SystemRecord {
   headers: Record<string, string>;
   /** All other headers. Absent if there are none. */
   rawHeaders?: Array<RawRecordHeader> | null;
+  /** The key according to its schema. Absent if the key refers to no schema, or the system has no Schema Registry. */
+  decodedKey?: DecodedData | null;
+  /** The value according to its schema. Absent if the value refers to no schema, or the system has no Schema Registry. */
+  decodedValue?: DecodedData | null;
 }
 
 export interface MissedRecords {
@@ -353,7 +376,7 @@ export interface Problem {
   status: number;
   /** The cause, the affected object, and how to fix the error. */
   detail: string;
-  code: "no_quorum" | "cluster_upgrading" | "overloaded" | "disk_full" | "quota_exceeded" | "invalid_argument" | "malformed_body" | "unauthorized" | "forbidden" | "account_not_found" | "approval_not_found" | "foreign_host" | "foreign_origin" | "body_timeout" | "payload_too_large" | "not_found" | "key_not_found" | "cache_miss" | "lock_not_found" | "queue_not_found" | "election_not_found" | "candidate_not_found" | "limit_not_found" | "rate_limited" | "session_not_found" | "node_not_found" | "collection_not_found" | "document_not_found" | "blob_not_found" | "blob_not_here_yet" | "upload_not_found" | "upload_mismatch" | "wrong_checksum" | "range_not_satisfiable" | "follower_not_found" | "region_not_found" | "region_unavailable" | "conflict_not_found" | "brake_not_found" | "conflict_open" | "nothing_to_undo" | "outbox_full" | "collection_exists" | "rev_conflict" | "limit_reached" | "snapshot_required" | "read_only" | "revision_mismatch" | "out_of_bounds" | "lock_held" | "deadlock" | "stale_token" | "queue_full" | "stale_receipt" | "permits_mismatch" | "already_waiting" | "barrier_not_found" | "barrier_incomplete" | "barrier_broken" | "parties_mismatch" | "sequence_too_old" | "idempotency_key_reused" | "node_exists" | "node_address_taken" | "unsafe_change" | "transfer_failed" | "method_not_allowed" | "unsupported_media_type" | "internal" | "archive_unavailable" | "not_archived" | "alert_not_found" | "needs_nodes" | "system_not_found" | "system_unavailable" | "action_not_allowed" | "action_refused" | "ledger_account_not_found" | "ledger_account_in_use" | "insufficient_funds" | "amount_overflow" | "transfer_conflict" | "transfer_exists" | "transfer_not_found" | "transfer_not_pending" | "meter_not_found" | "procedure_not_found" | "procedure_invalid" | "procedure_failed" | "procedure_limit_exceeded" | "procedure_conflict" | "procedure_unconfirmed" | "workflow_not_found" | "run_conflict" | "lease_lost" | "proposal_conflict" | "needs_consortium" | "needs_stake" | "evidence_rejected" | "member_denied" | "agreement_required" | "cluster_link_not_found" | "cluster_link_unavailable" | "proof_untrusted" | "motion_not_found" | "motion_conflict" | "anchor_proof_not_found" | "receipt_not_found";
+  code: "no_quorum" | "cluster_upgrading" | "overloaded" | "disk_full" | "quota_exceeded" | "invalid_argument" | "malformed_body" | "unauthorized" | "forbidden" | "account_not_found" | "approval_not_found" | "foreign_host" | "foreign_origin" | "body_timeout" | "payload_too_large" | "not_found" | "key_not_found" | "cache_miss" | "lock_not_found" | "queue_not_found" | "election_not_found" | "candidate_not_found" | "limit_not_found" | "rate_limited" | "session_not_found" | "node_not_found" | "collection_not_found" | "document_not_found" | "blob_not_found" | "blob_not_here_yet" | "upload_not_found" | "upload_mismatch" | "wrong_checksum" | "range_not_satisfiable" | "follower_not_found" | "region_not_found" | "region_unavailable" | "conflict_not_found" | "brake_not_found" | "conflict_open" | "nothing_to_undo" | "outbox_full" | "collection_exists" | "rev_conflict" | "limit_reached" | "snapshot_required" | "read_only" | "revision_mismatch" | "value_mismatch" | "out_of_bounds" | "lock_held" | "deadlock" | "stale_token" | "queue_full" | "stale_receipt" | "permits_mismatch" | "already_waiting" | "barrier_not_found" | "barrier_incomplete" | "barrier_broken" | "parties_mismatch" | "sequence_too_old" | "idempotency_key_reused" | "node_exists" | "node_address_taken" | "unsafe_change" | "transfer_failed" | "method_not_allowed" | "unsupported_media_type" | "internal" | "archive_unavailable" | "not_archived" | "alert_not_found" | "needs_nodes" | "system_not_found" | "system_unavailable" | "action_not_allowed" | "action_refused" | "ledger_account_not_found" | "ledger_account_in_use" | "insufficient_funds" | "amount_overflow" | "transfer_conflict" | "transfer_exists" | "transfer_not_found" | "transfer_not_pending" | "meter_not_found" | "procedure_not_found" | "procedure_invalid" | "procedure_failed" | "procedure_limit_exceeded" | "procedure_conflict" | "procedure_unconfirmed" | "workflow_not_found" | "run_conflict" | "lease_lost" | "proposal_conflict" | "needs_consortium" | "needs_stake" | "evidence_rejected" | "member_denied" | "agreement_required" | "cluster_link_not_found" | "cluster_link_unavailable" | "proof_untrusted" | "motion_not_found" | "motion_conflict" | "anchor_proof_not_found" | "receipt_not_found";
   /** The invalid request field, header or parameter, if any. */
   field?: string | null;
   /** Identifies the request in the gateway's log. */
@@ -381,7 +404,7 @@ export interface ProduceRequest {
 }
 
 export interface ProduceResult {
-  /** Where the record is stored, as `partition:offset`; null after an error. */
+  /** Where the record is stored, as `partition:offset` or the id of a stream entry; null after an error. */
   position: string | null;
   /** Why the broker did not acknowledge the record; null if it did. */
   error: string | null;
@@ -394,6 +417,17 @@ export interface ProduceResponse {
   results: Array<ProduceResult>;
   /** The number of results with an error. */
   failed: number;
+}
+
+export interface PublishToChannelRequest {
+  /** A string is sent as text, and any other value as JSON. It must not be null. */
+  value: unknown;
+  encoding?: "text" | "json" | "base64" | null;
+}
+
+export interface PublishToChannelResponse {
+  /** The connections that received the message. A gateway counts once. In a Redis Cluster, only one server counts. */
+  receivers: number;
 }
 
 export interface PutKeyRequest {
@@ -444,12 +478,28 @@ export interface ReleaseLockRequest {
   fencingToken: number;
 }
 
+export interface ReleaseSystemLockRequest {
+  /** The holder. */
+  owner: string;
+  /** The token of the acquisition. */
+  fencingToken: number;
+}
+
 export interface RenewLockRequest {
   /** The owner that holds the lock. */
   owner: string;
   /** The fencing token returned when the lock was acquired. */
   fencingToken: number;
   /** The new time to live in milliseconds, counted from now. Null: the duration originally requested. */
+  ttlMs?: number | null;
+}
+
+export interface RenewSystemLockRequest {
+  /** The holder. */
+  owner: string;
+  /** The token of the acquisition. */
+  fencingToken: number;
+  /** Milliseconds from now until the lock expires: 1 to 86,400,000. Default 30,000. */
   ttlMs?: number | null;
 }
 
@@ -469,6 +519,88 @@ export interface ResignRequest {
   fencingToken?: number | null;
 }
 
+export interface SetSystemValueRequest {
+  /** A string is stored as text, and any other value as JSON. It must not be null. */
+  value: unknown;
+  encoding?: "text" | "json" | "base64" | null;
+  /** Milliseconds until the key expires. Default: the key does not expire, even if it did before. */
+  ttlMs?: number | null;
+}
+
+export interface SwapSystemValueRequest {
+  /** The current value; null if the key must not exist. A JSON object or array is compared as JSON, and all else as bytes. */
+  expected: unknown;
+  /** A string is stored as text, and any other value as JSON. It must not be null. */
+  value: unknown;
+  expectedEncoding?: "text" | "json" | "base64" | null;
+  encoding?: "text" | "json" | "base64" | null;
+  /** Milliseconds until the key expires. Default: the key does not expire, even if it did before. */
+  ttlMs?: number | null;
+}
+
+export interface SystemChannelMessage {
+  /** A JSON object or array, a string, or bytes in base64. */
+  value: unknown;
+  encoding: "text" | "json" | "base64";
+}
+
+export interface SystemChannelEvent {
+  /** In the order of their publication. */
+  messages: Array<SystemChannelMessage>;
+  /** The number of messages before these that were dropped, because the subscriber was too slow. */
+  missed: number;
+  /** True if the subscription was interrupted since the previous event, so an unknown number of messages is lost. */
+  isInterrupted: boolean;
+  /** Why no messages can be received now; null if they can. The subscription continues. */
+  warning: string | null;
+}
+
+export interface SystemLockGrant {
+  /** The lock's key. */
+  name: string;
+  /** The holder. */
+  owner: string;
+  /** Greater than the token of every earlier holder, unless Redis lost writes and its clock moved back. */
+  fencingToken: number;
+  /** The lifetime in milliseconds. Count it from the moment at which the request was sent. */
+  ttlMs: number;
+}
+
+export interface SystemLockReleased {
+  /** The key of the released lock. */
+  name: string;
+}
+
+export interface SystemValue {
+  /** The key. */
+  key: string;
+  /** A JSON object or array, a string, or bytes in base64. */
+  value: unknown;
+  encoding: "text" | "json" | "base64";
+  /** Milliseconds until the key expires; null if it does not expire. */
+  ttlMs: number | null;
+}
+
+export interface SystemValueWritten {
+  /** The key that was written. */
+  key: string;
+}
+
+export interface TailProgress {
+  /** The records that were compared with the filters since the tail started. */
+  scanned: number;
+  /** The offsets up to `until`, or else up to the end of the topic when the tail started. An upper bound on the records. */
+  remaining: number;
+  /** The position at which the tail ends; null if it does not end. Send it as `until` to resume. */
+  until: string | null;
+  /** True in the last message of a tail that has reached `until`. */
+  isComplete: boolean;
+  /** The scanned records that were left out, but might match, because their key or value could not be decoded. */
+  undecoded: number;
+  /** The position and the error of the last such record; null if there is none. */
+  undecodedReason: string | null;
+}
+
 export interface TailMessage {
   /** The matching records, in order within each partition. */
   records: Array<SystemRecord>;
@@ -478,4 +610,6 @@ export interface TailMessage {
   missed: Array<MissedRecords>;
   /** Why the topic, or a part of it, cannot be read now; null if it can. The tail continues. */
   warning: string | null;
+  /** How far the tail has read. While it reads records that do not match, it sends this about once a second. */
+  progress: TailProgress;
 }
