@@ -50,6 +50,9 @@ internal sealed class MockKafka : IDisposable
 
     public void Delay(int ms) => Check(rd_kafka_mock_broker_set_rtt(_cluster, AllBrokers, ms));
 
+    /// <summary>Fails the next requests of one type, each with one of the errors.</summary>
+    public void Fail(short apiKey, params ErrorCode[] errors) => rd_kafka_mock_push_request_errors_array(_cluster, apiKey, (nuint)errors.Length, errors);
+
     public void Dispose() => Producer.Dispose();
 
     private static void Check(ErrorCode code)
@@ -83,4 +86,7 @@ internal sealed class MockKafka : IDisposable
 
     [DllImport(Library)]
     private static extern ErrorCode rd_kafka_mock_coordinator_set(nint cluster, string keyType, string key, int broker);
+
+    [DllImport(Library)]
+    private static extern void rd_kafka_mock_push_request_errors_array(nint cluster, short apiKey, nuint count, ErrorCode[] errors);
 }

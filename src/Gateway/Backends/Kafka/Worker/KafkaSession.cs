@@ -8,6 +8,8 @@ namespace Quorate.Gateway.Kafka.Worker;
 internal sealed class KafkaSession(string connectionString)
 {
     private const int MaxExclusiveClients = 8;
+    private const int CoordinatorRetryMs = 200;
+    private const int CoordinatorWaitMs = 2000;
 
     private readonly SemaphoreSlim _exclusive = new(MaxExclusiveClients);
     private readonly Lock _gate = new();
@@ -35,14 +37,27 @@ internal sealed class KafkaSession(string connectionString)
         }
     }
 
-    /// <summary>Sends an admin request to a group's coordinator.</summary>
+    /// <summary>Sends an admin request to a group's coordinator. It waits briefly for a coordinator that is moving or loading.</summary>
     /// <remarks>
     /// librdkafka aborts the process if such a request times out and a coordinator is found afterwards. The request therefore gets a timeout that never
     /// passes, and its client is destroyed at the real deadline. This also prevents a late commit.
     /// </remarks>
     /// <param name="request">Must pass its second argument as <c>RequestTimeout</c>.</param>
-    public Task<T> AtCoordinatorAsync<T>(Func<IAdminClient, TimeSpan, Task<T>> request) =>
-        ExclusivelyAsync(admin => request(admin, TimeSpan.FromHours(1)).WaitAsync(KafkaClient.BrokerTimeout));
+    public async Task<T> AtCoordinatorAsync<T>(Func<IAdminClient, TimeSpan, Task<T>> request)
+    {
+        for (var end = Environment.TickCount64 + CoordinatorWaitMs; ; await Task.Delay(CoordinatorRetryMs))
+        {
+            try
+            {
+                return await ExclusivelyAsync(admin => request(admin, TimeSpan.FromHours(1)).WaitAsync(KafkaClient.BrokerTimeout));
+            }
+            catch (KafkaException error) when (Environment.TickCount64 < end && KafkaConnection.CauseOf(error).Code
+                is ErrorCode.GroupLoadInProgress or ErrorCode.NotCoordinatorForGroup or ErrorCode.GroupCoordinatorNotAvailable)
+            {
+                // A commit or a deletion is safe to repeat.
+            }
+        }
+    }
 
     /// <summary>Runs a request on a client that no other call uses until the request has ended.</summary>
     public async Task<T> ExclusivelyAsync<T>(Func<IAdminClient, Task<T>> request)

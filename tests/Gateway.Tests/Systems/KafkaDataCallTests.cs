@@ -1,13 +1,14 @@
 using System.Text.Json;
+using Confluent.Kafka;
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Kafka.Worker;
 using Quorate.Gateway.Systems;
 
 namespace Quorate.Gateway.Tests.Systems;
 
-/// <summary>The results of writes that the broker rejects or never acknowledges. Rejections run against any <see cref="TestKafka"/>.</summary>
+/// <summary>Data calls that the broker rejects or never acknowledges. The first test runs against any <see cref="TestKafka"/>.</summary>
 [Collection(GuardedFixture.Name)]
-public sealed class KafkaProduceTests(GuardedFixture gateways)
+public sealed class KafkaDataCallTests(GuardedFixture gateways)
 {
     [Fact]
     public async Task OversizedRecord_FailsAlone_AndTheOthersKeepTheirOrder_EvenIfTheyExceedTheLimitTogether()
@@ -63,6 +64,23 @@ public sealed class KafkaProduceTests(GuardedFixture gateways)
         await stop.CancelAsync();
 
         Assert.Contains("is stopping", (await Assert.ThrowsAsync<SystemFailure>(() => write)).Gap.Why);
+    }
+
+    [Fact]
+    public async Task Offsets_OfACoordinatorThatIsLoading_AreRequestedAgain()
+    {
+        const short OffsetFetch = 9;
+        using var mock = new MockKafka("orders");
+        using var budget = new Budget(default);
+        var (address, backend) = SystemWatch.Parse($"kafka://{mock.Hosts}", gateways.Plain.Service<IEnumerable<IBackend>>());
+        using var system = backend.Open(address, budget);
+
+        // On a slow machine, the first request can use up the time for retries.
+        await Eventually.HoldsAsync(async () =>
+        {
+            mock.Fail(OffsetFetch, ErrorCode.GroupLoadInProgress);
+            return await Record.ExceptionAsync(() => system.Get<IGroupOffsets>().CommittedAsync("g", "orders", [0])) is null;
+        });
     }
 
     [Fact]
