@@ -139,6 +139,6 @@ internal static class KafkaPart
 
     private sealed record TailCost(int Viewers, int Clients, double Requests, double Kilobytes, double GatewayMb, double WorkerMb, double AnonymousMb)
     {
-        public string[] Row() => [.. new[] { Viewers, Clients, GatewayMb, WorkerMb, AnonymousMb }.Select(value => Numbers.Show(value))];
+        public string[] Row() => [Numbers.Show(Viewers), Numbers.Show(Clients), Numbers.Show(GatewayMb), Numbers.Show(WorkerMb), Numbers.Show(AnonymousMb)];
     }
 }

@@ -11,7 +11,7 @@ internal sealed record TcpTraffic(Dictionary<string, (long Segments, long Bytes)
     /// <exception cref="BenchException">The process has no connection, or this kernel does not report it.</exception>
     public static TcpTraffic Of(int process)
     {
-        using var ss = Process.Start(new ProcessStartInfo("ss", ["--tcp", "--info", "--numeric", "--processes", "--oneline"]) { RedirectStandardOutput = true });
+        using var ss = Process.Start(new ProcessStartInfo("ss", ["-t", "--info", "--numeric", "--processes", "--oneline"]) { RedirectStandardOutput = true });
         var connections = ss!.StandardOutput.ReadToEnd().Split('\n').Where(line => line.Contains($"pid={process},", StringComparison.Ordinal)).ToDictionary(
             line => string.Join(' ', line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[3..5]),
             line => (Counter(line, "data_segs_out"), Counter(line, "bytes_received")));
