@@ -86,6 +86,24 @@ public sealed class KeyActionTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    public async Task Keys_OfAJobLibrary_AreNotChanged_EvenBeforeAPollHasSeenThem()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await using var system = await AddAsync(redis, SystemActions.EditKey, SystemActions.ExpireKey, SystemActions.DeleteKey, SystemActions.AckEntries);
+        await redis.SayAsync("HSET bull:mail:meta version bullmq:5.0.0", "SET bull:mail:id 1", "HSET bull:mail:1 data {}", "XADD bull:mail:events 1-0 a b");
+
+        (string Action, string Key, SystemActionRequest Request)[] cases =
+        [
+            (SystemActions.EditKey, "bull:mail:id", new(Value: "0")), (SystemActions.ExpireKey, "bull:mail:1", new() { TtlMs = 1 }),
+            (SystemActions.DeleteKey, @"\x62ull:mail:1", new()), (SystemActions.AckEntries, "bull:mail:events", new(Count: 1) { Group = "g" }),
+        ];
+        foreach (var (action, key, request) in cases)
+        {
+            Assert.Contains("belongs to Bull", await system.PreviewFailsAsync(ErrorCodes.ActionRefused, action, key, request));
+        }
+    }
+
+    [RedisFact]
     public async Task PendingEntries_AreListed_Claimed_AndAcknowledged()
     {
         await using var redis = await RedisServer.StartAsync();
