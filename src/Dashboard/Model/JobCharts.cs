@@ -10,13 +10,13 @@ internal sealed class JobCharts
 
     private const int StepSeconds = 5;
 
-    public static readonly string[] Metrics = [Jobs, OldestAge, Workers];
+    public static readonly string[] Metrics = [Jobs, OldestAge];
 
     public static readonly TimeSpan Span = TimeSpan.FromSeconds(Steps * StepSeconds);
 
     private static readonly (string State, string Tone)[] States =
     [
-        (JobStates.Ready, "hue-0"), (JobStates.Delayed, "hue-1"), (JobStates.Retrying, "hue-3"), (JobStates.Active, "hue-2"), (JobStates.Failed, "hue-5"),
+        (JobStates.Ready, "hue-0"), (JobStates.Delayed, "hue-1"), (JobStates.Retrying, "p0"), (JobStates.Active, "hue-2"), (JobStates.Failed, "hue-3"),
     ];
 
     private readonly Dictionary<(string Line, long Step), double> _values = [];
@@ -43,7 +43,6 @@ internal sealed class JobCharts
         if (row is { State: not SystemStates.Unknown, Jobs: { } jobs })
         {
             Array.ForEach(States, each => Set(each.State, jobs.CountOf(each.State)));
-            Set(Workers, jobs.Workers);
             double? whenEmpty = jobs is { Ready: 0, Library: not JobLibraries.Celery } ? 0 : null;
             Set(OldestAge, readAt - row.OldestAt is { } age ? Math.Max(0, age.TotalSeconds) : whenEmpty);
         }
@@ -57,7 +56,6 @@ internal sealed class JobCharts
         [
             (Jobs, [.. States.SelectMany(each => Line(each.State, text.Word("JobState", each.State), Jobs, each.Tone, value => Format.Number(value)))]),
             (OldestAge, Line(OldestAge, text["Queue.Oldest"], OldestAge, "", text.Seconds)),
-            (Workers, Line(Workers, text["Jobs.Workers"], Workers, "", value => Format.Number(value))),
         ];
         return [.. charts.Where(chart => chart.Lines.Count > 0)];
 

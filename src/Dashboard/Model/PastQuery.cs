@@ -40,7 +40,8 @@ public sealed record PastQuery(string Path, string? Range, TimeWindow Window, Da
         Addresses.Locks => ["quorate_locks", "quorate_lock_waiters"],
         Addresses.Queues => ["quorate_messages", "quorate_queue_oldest_age_seconds"],
         Addresses.Queues + "/detail" => [OfQueue("quorate_queue_messages"), OfQueue("quorate_queue_enqueued_total"), OfQueue("quorate_queue_acked_total"), OfQueue("quorate_queue_oldest_age_seconds")],
-        Addresses.JobQueues => [.. JobCharts.Metrics.Select(name => Selector(name, ("source", Queue ?? ""), ("system", SystemName ?? "")))],
+        Addresses.JobQueues =>
+            [.. JobCharts.Metrics.Append(JobCharts.Workers).Select(name => Selector(name, ("source", Queue ?? ""), ("system", SystemName ?? "")))],
         Addresses.Replication => ["quorate_follower_lag_seconds", "sync_link_lag_seconds", "sync_queue_size"],
         KeyPlaces.ServerPage => [.. ServerCharts.Metrics.Select(name => ServerCharts.Selector(name, SystemName ?? "", Subject?.Value))],
         TopicPlaces.TopicPath or TopicPlaces.GroupPath when Subject is { } subject =>

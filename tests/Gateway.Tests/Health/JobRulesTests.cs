@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Quorate.Gateway.Health;
 using Quorate.Gateway.Systems;
 
@@ -32,6 +33,21 @@ public sealed class JobRulesTests
         Assert.Equal((ProblemKinds.JobsFailed, "shop/bull:a/b", 1200, SystemFacets.Queues), (problem.Kind, problem.Subject, problem.Value, problem.Facet));
         Assert.Equal("""quorate_system_jobs{source="bull:a/b",state="failed",system="shop"}""", RuleBook.SeriesOf(problem));
         Assert.Empty(Poll(1, _ => Idle));
+    }
+
+    [Fact]
+    public void Json_HasAKindThatReleasedClientsKnow_AndTheRuleAsTheCause()
+    {
+        var problem = Assert.Single(Poll(1, _ => Idle with { Failed = 1 }));
+        var view = new ProblemsView(Start, [problem], [new(problem.Kind, problem.Severity, 1)]);
+
+        var json = JsonSerializer.SerializeToElement(view, ContractJson.Options);
+
+        Assert.All(
+            (JsonElement[])[json.GetProperty("items")[0], json.GetProperty("counts")[0]],
+            each => Assert.Equal("system_degraded jobs_failed", $"{each.GetProperty("kind")} {each.GetProperty("cause")}"));
+        var read = json.Deserialize<ProblemsView>(ContractJson.Options)!;
+        Assert.Equal((problem, view.Counts[0]), (read.Items[0], read.Counts[0]));
     }
 
     [Fact]

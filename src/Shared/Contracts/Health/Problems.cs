@@ -21,7 +21,16 @@ public sealed record ProblemsView(DateTimeOffset At, IReadOnlyList<HealthProblem
 
 /// <param name="Kind">One of <see cref="ProblemKinds"/>.</param>
 /// <param name="Severity">One of <see cref="ProblemSeverities"/>.</param>
-public sealed record ProblemCount(string Kind, string Severity, long Count);
+public sealed record ProblemCount([property: JsonConverter(typeof(ProblemKindConverter))] string Kind, string Severity, long Count)
+{
+    /// <summary>The rule that found the problems, if they concern job queues, such as <c>jobs_failed</c>; otherwise absent.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Cause
+    {
+        get => ProblemKinds.IsOfJobs(Kind) ? Kind : null;
+        init => Kind = value is not null && ProblemKinds.IsOfJobs(value) ? value : Kind;
+    }
+}
 
 /// <summary>A condition that needs an operator's attention now or soon.</summary>
 /// <param name="Kind">One of <see cref="ProblemKinds"/>.</param>
@@ -33,15 +42,23 @@ public sealed record ProblemCount(string Kind, string Severity, long Count);
 /// <param name="Message">A one-sentence description of the cause.</param>
 /// <param name="Advice">The recommended action.</param>
 public sealed record HealthProblem(
-    string Kind, string Severity, string? Subject, DateTimeOffset Since, double? Value, string? Detail, string Message, string Advice) : RegionalItem
+    [property: JsonConverter(typeof(ProblemKindConverter))] string Kind,
+    string Severity, string? Subject, DateTimeOffset Since, double? Value, string? Detail, string Message, string Advice) : RegionalItem
 {
     /// <summary>One of <see cref="SystemFacets"/>: the list of rows that the problem concerns; absent if there is none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Facet { get; init; }
 
-    /// <summary>The cause of an external system's problem; absent if it is not known. The current causes are <see cref="SystemCauses"/>.</summary>
+    /// <summary>
+    /// The cause of an external system's problem; absent if it is not known. The current causes are <see cref="SystemCauses"/>. For a job queue, it is
+    /// the rule: <c>jobs_unattended</c>, <c>jobs_growing</c>, <c>jobs_behind</c> or <c>jobs_failed</c>.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? Cause { get; init; }
+    public string? Cause
+    {
+        get => ProblemKinds.IsOfJobs(Kind) ? Kind : field;
+        init => (Kind, field) = value is not null && ProblemKinds.IsOfJobs(value) ? (value, null) : (Kind, value);
+    }
 }
 
 public static class ProblemSeverities
@@ -227,6 +244,6 @@ public static class ProblemKinds
     /// <summary>Whether problems of a kind concern an external system. Their subject begins with the system's name.</summary>
     public static bool IsExternal(string kind) => kind is SystemAway or SystemDegraded or SystemConflict or ReaderStuck or ReaderBehind || IsOfJobs(kind);
 
-    /// <summary>Whether problems of a kind concern a job queue.</summary>
+    /// <summary>Whether problems of a kind concern a job queue. JSON has these kinds in <c>cause</c>: see <see cref="ProblemKindConverter"/>.</summary>
     public static bool IsOfJobs(string kind) => kind is JobsUnattended or JobsGrowing or JobsBehind or JobsFailed;
 }
