@@ -29,7 +29,8 @@ public sealed class KafkaConsoleTests(Chromium browser)
         await group.GetByRole(AriaRole.Link).ClickAsync();
         await tab.TestId("group-open").ClickAsync();
         await Expect(tab.TestId("group-blocked")).ToContainTextAsync("partition 1 of orders, at offset 7");
-        await InspectAsync(gateway, ("group", GroupAddress, "group-partition", null), ("next", $"{GroupAddress}&next=orders:1", "record-skip", null));
+        await InspectAsync(
+            gateway, ("next", $"{GroupAddress}&next=orders:1", "record-skip", null), ("groups", $"{TopicAddress}&view=groups", "topic-group", null));
 
         await tab.TestId("group-next-record").ClickAsync();
         await Expect(tab.TestId("record-panel-key")).ToHaveTextAsync("k15");

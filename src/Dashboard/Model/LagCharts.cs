@@ -14,6 +14,9 @@ internal sealed class LagCharts(string subject)
     private const string TimeLag = "quorate_system_lag_seconds";
     private const int StepSeconds = 5;
 
+    /// <summary>A value lasts this many steps, because the archive and a slow broker give fewer than one for each step.</summary>
+    private const int HeldSteps = 3;
+
     public static readonly TimeSpan Span = TimeSpan.FromSeconds(Steps * StepSeconds);
 
     private readonly Dictionary<(string Metric, string Name), Dictionary<long, double>> _lines = [];
@@ -38,6 +41,11 @@ internal sealed class LagCharts(string subject)
     public void Add(double? writes, IEnumerable<SystemLag> rows, DateTimeOffset now)
     {
         _last = StepOf(now);
+        foreach (var line in _lines.Values.Where(line => ValueAt(line, _last) is not null))
+        {
+            line[_last] = double.NaN;
+        }
+
         Set(Writes, "", writes);
         foreach (var row in rows.Where(row => row.State != SystemStates.Unknown))
         {
@@ -50,7 +58,10 @@ internal sealed class LagCharts(string subject)
         foreach (var (key, line) in _lines)
         {
             line.Keys.Where(step => step <= _last - Steps).ToList().ForEach(step => line.Remove(step));
-            _ = line.Count == 0 && _lines.Remove(key);
+            if (line.Count == 0)
+            {
+                _lines.Remove(key);
+            }
         }
     }
 
@@ -76,11 +87,16 @@ internal sealed class LagCharts(string subject)
             !_lines.TryGetValue((metric, name), out var values) ? [] :
             [
                 new(title, metric, tone, format, [.. Enumerable.Range(0, (int)(_last - first + 1)).Select(index => new Sample(
-                    DateTimeOffset.FromUnixTimeSeconds((first + index) * StepSeconds), values.TryGetValue(first + index, out var value) ? value : null))]),
+                    DateTimeOffset.FromUnixTimeSeconds((first + index) * StepSeconds), ValueAt(values, first + index)))]),
             ];
     }
 
     private static long StepOf(DateTimeOffset time) => time.ToUnixTimeSeconds() / StepSeconds;
+
+    /// <summary>NaN marks a step at which the value was unknown.</summary>
+    private static double? ValueAt(Dictionary<long, double> line, long step) =>
+        Enumerable.Range(0, HeldSteps).Select(back => line.TryGetValue(step - back, out var value) ? value : (double?)null)
+            .FirstOrDefault(value => value is not null) is { } last and not double.NaN ? last : null;
 
     private Dictionary<long, double> LineOf(string metric, string name) =>
         _lines.TryGetValue((metric, name), out var line) ? line : _lines[(metric, name)] = [];

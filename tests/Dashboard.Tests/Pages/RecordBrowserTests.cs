@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Model;
 using Quorate.Dashboard.Tests.Fakes;
 using static Quorate.Dashboard.Tests.Fakes.KafkaExamples;
 
@@ -85,18 +86,20 @@ public class RecordBrowserTests : ConsoleContext
         Expect(page, "complete", [.. Enumerable.Range(0, 120).Select(offset => $"0:{offset}")]);
     }
 
-    [Fact]
-    public void Form_WithATime_SeeksToIt()
+    [Theory]
+    [InlineData("2026-03-01 14:00")]
+    [InlineData("2026-03-01 14:00:00.000 +00:00")]
+    public void Form_WithATime_SeeksToIt(string time)
     {
         Gateway.Tail("from=2026-03-01T14%3A00%3A00.0000000%2B00%3A00&key=k&until=end", Last(Stored("0:5", "k", "v")));
         var page = Show("");
 
-        Type(page, "records-start", "2026-03-01 14:00");
+        Type(page, "records-start", time);
         Type(page, "records-key", "k");
         Submit(page, "records-form");
 
         Expect(page, "complete", "0:5");
-        Assert.Contains("start=2026-03-01T14%3A00%3A00Z", Address);
+        Assert.Contains("start=2026-03-01T14%3A00%3A00", Address);
     }
 
     [Fact]
@@ -171,13 +174,27 @@ public class RecordBrowserTests : ConsoleContext
         Assert.Empty(All(page, "produce-result"));
     }
 
-    [Fact]
-    public void Partition_ThatIsNotANumber_IsRejectedInsteadOfIgnored()
+    [Theory]
+    [InlineData("&partition=first", "whole number")]
+    [InlineData("&partition=0&start=1:5", "another partition")]
+    public void Partition_ThatCannotApply_IsRejectedInsteadOfIgnored(string query, string error)
     {
-        var page = Show("&partition=first");
+        var page = Show(query);
 
-        Assert.Contains("whole number", Find(page, "records-error").TextContent);
+        Assert.Contains(error, Find(page, "records-error").TextContent);
         Assert.DoesNotContain(Gateway.Requests, each => each.Asked.Contains("/tail"));
+    }
+
+    [Fact]
+    public void Window_OfABusyTail_KeepsOnlyTheNewestRecords()
+    {
+        var (small, large) = (new RecordWindow(), new RecordWindow());
+
+        small.Follow(Enumerable.Range(0, 600).Select(offset => new RecordItem(Stored($"0:{offset}", null, "v"))));
+        large.Follow(Enumerable.Range(0, 10).Select(offset => new RecordItem(Stored($"0:{offset}", null, new string('v', 1 << 20)))));
+
+        Assert.Equal((600L, "0:100"), (small.Total, small.Records.First().Position));
+        Assert.Equal("0:3", large.Records.First().Position);
     }
 
     private static void Expect(IRenderedComponent<TopicPage> page, string state, params string[] positions) => Eventually(page, () =>

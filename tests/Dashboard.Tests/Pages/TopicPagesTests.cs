@@ -76,6 +76,36 @@ public class TopicPagesTests : ConsoleContext
     }
 
     [Fact]
+    public void AddPartitions_SendsTheNewTotal()
+    {
+        Allow(SystemActions.AddPartitions, "orders", new("p1", [new("partitions", "2", "6")]));
+        Gateway.Attach(Kafka(SystemActions.AddPartitions), Topic());
+        var page = Open<TopicPage>($"{TopicAddress}&view=partitions");
+
+        Press(page, "act-add-partitions");
+        Type(page, "act-partitions", "6");
+
+        Assert.Equal(new SystemActionRequest { Partitions = 6, Preview = "p1" }, Confirm(page, SystemActions.AddPartitions));
+    }
+
+    [Fact]
+    public void Group_WithoutMembers_IsResetOrDeleted()
+    {
+        Allow(SystemActions.ResetOffsets, "billing", new("p1", [new("orders:1", "200", "0")]));
+        Allow(SystemActions.DeleteGroup, "billing", new("p2", [new("group", "billing", null)]));
+        var page = ShowGroup(Lag(SystemStates.Stopped));
+
+        Press(page, "act-reset-offsets");
+        Type(page, "act-partition", "1");
+        Type(page, "act-field", "earliest");
+        Assert.Equal(new SystemActionRequest("orders", "earliest", 1, Preview: "p1"), Confirm(page, SystemActions.ResetOffsets));
+        Press(page, "act-delete-group");
+
+        Assert.Equal(new SystemActionRequest(Preview: "p2"), Confirm(page, SystemActions.DeleteGroup));
+        Eventually(page, () => Assert.Equal("/replication?system=events", Address));
+    }
+
+    [Fact]
     public void CreateTopic_SendsItsFieldsAndOpensTheTopic()
     {
         Allow(SystemActions.CreateTopic, "refunds", new("p1", [new("topic", null, "refunds")]));
@@ -135,6 +165,19 @@ public class TopicPagesTests : ConsoleContext
 
         Assert.Contains("has moved", Find(page, "preview-error").TextContent);
         Assert.True(Find(page, "confirm-submit").HasAttribute("disabled"));
+    }
+
+    [Fact]
+    public void Charts_BridgeASlowReading_ButNotAnUnknownLag()
+    {
+        var charts = new LagCharts(LagCharts.Reader);
+
+        charts.Add(null, [Lag(SystemStates.Ok)], SettableClock.Start);
+        charts.Add(null, [Lag(SystemStates.Ok, position: 250)], SettableClock.Start.AddSeconds(10));
+        charts.Add(null, [Lag(SystemStates.Unknown)], SettableClock.Start.AddSeconds(15));
+
+        var line = Assert.Single(charts.Draw(new()).Charts.Single(chart => chart.Id == "lag").Lines);
+        Assert.Equal([100, 100, 50, null], line.Samples.Select(sample => sample.Value));
     }
 
     [Theory]

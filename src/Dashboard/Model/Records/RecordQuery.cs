@@ -21,19 +21,25 @@ internal sealed record RecordQuery(
     /// <summary>Whether the query has no end.</summary>
     public bool Follows => WantsNewest || Start == Latest;
 
-    public DateTimeOffset? From =>
-        Start?.Contains('T') == true && DateTimeOffset.TryParse(Start, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) ? time : null;
+    public DateTimeOffset? From => Start?.Contains('T') == true
+        && DateTimeOffset.TryParse(Start, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) ? time : null;
 
     public bool HasInvalidPartition => Partition is not null && NumberOf(Partition) is null;
 
+    private int[] Named =>
+        From is null && Start?.Contains(':') == true ? [.. Start.Split(',').Select(pair => NumberOf(pair.Split(':')[0])).OfType<int>()] : [];
+
     /// <summary>The partitions that are read; empty for all. A position such as <c>0:17</c> reads only the partitions that it names.</summary>
-    public int[] Partitions => NumberOf(Partition) is { } only ? [only]
-        : From is null && Start?.Contains(':') == true ? [.. Start.Split(',').Select(pair => NumberOf(pair.Split(':')[0])).OfType<int>()]
-        : [];
+    public int[] Partitions => NumberOf(Partition) is { } only ? [only] : Named;
 
     /// <summary>The query in an address. Each member that is null removes its parameter.</summary>
     public (string Name, string? Value)[] Parameters =>
         [("start", Start), ("key", Key), ("header", Header), ("field", Field), ("text", Contains), ("partition", Partition)];
+
+    /// <summary>Why the query cannot run; null if it can. The gateway validates the rest.</summary>
+    public string? Error(Text text) => HasInvalidPartition ? text["Records.InvalidPartition"]
+        : Named is [_, ..] named && Partitions.Except(named).Any() ? text["Records.OtherPartition"]
+        : null;
 
     public static RecordQuery Of(string address) => new(
         Parameter(address, "start"), Parameter(address, "key"), Parameter(address, "header"), Parameter(address, "field"), Parameter(address, "text"),

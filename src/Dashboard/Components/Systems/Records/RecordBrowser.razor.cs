@@ -112,9 +112,7 @@ public partial class RecordBrowser(TimeProvider time) : IDisposable
     {
         Cancel();
         (_window, _shown, _pausedAt, _reader) = (new(), [], null, null);
-        _failure = _query.HasInvalidPartition ? Text["Records.InvalidPartition"]
-            : _query.Start == RecordQuery.Latest && !CanTail ? Text["Records.NoTail"]
-            : null;
+        _failure = _query.Error(Text) ?? (_query.Start == RecordQuery.Latest && !CanTail ? Text["Records.NoTail"] : null);
         if (_failure is null)
         {
             _reader = new(Client, System, Topic, _query);
