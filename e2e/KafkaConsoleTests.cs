@@ -3,7 +3,7 @@ using Confluent.Kafka;
 
 namespace Quorate.EndToEnd;
 
-/// <summary>The topic and group pages in a browser.</summary>
+/// <summary>The topic and group pages, and the record browser.</summary>
 [Collection(OwnGatewayCollection.Name)]
 public sealed class KafkaConsoleTests(Chromium browser)
 {
@@ -87,6 +87,27 @@ public sealed class KafkaConsoleTests(Chromium browser)
             ("resend", $"{TopicAddress}&record=0:3", "record-resend", "record-resend"),
             ("partitions", $"{TopicAddress}&view=partitions", "topic-partition", null),
             ("create", "/queues?system=events", "act-create-topic", "act-create-topic"));
+    }
+
+    [BrowserFact("redis-server")]
+    public async Task Operator_tailsAndSearchesARedisStream_withTheSameControls()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync("XADD mails 1-0 to ann", "XADD mails 2-0 to bob");
+        await using var gateway = await Gateway.StartAsync("--Systems:cache", $"redis://{redis.Address}?allow=produce,tail");
+        await using var tab = await browser.OpenAsync(gateway, "/systems/stream?system=cache&stream=mails");
+        await Expect(tab.TestId("record")).ToHaveTextAsync(["2-0", "1-0"]);
+
+        await tab.TestId("records-produce").ClickAsync();
+        await tab.TestId("produce-value").FillAsync("hello");
+        await Expect(tab.Dialog).ToContainTextAsync("hello");
+        await tab.ConfirmAsync();
+        await Expect(tab.TestId("record-value").First).ToHaveTextAsync("hello");
+
+        await tab.TestId("records-field").FillAsync("to=ann");
+        await tab.TestId("records-search").ClickAsync();
+        await Expect(tab.TestId("records-progress")).ToHaveTextAsync("1 found, 3 scanned.");
+        await Expect(tab.TestId("record")).ToHaveTextAsync(["1-0"]);
     }
 
     private static NewRecord Record(string key, object? value) => new(JsonSerializer.SerializeToElement(value), JsonSerializer.SerializeToElement(key))

@@ -47,8 +47,13 @@ internal static partial class NameSimilarity
             var spelling = KnownSpellings.GetOrAdd(candidate, Spelling.Of);
             var (difference, common) = (Compare(given, spelling), given.Letters.AsSpan().CommonPrefixLength(spelling.Letters));
 
+            // The capital in 'partitionSetting' begins a word. It is not the plural of 'partitions'.
+            common -= candidate.EndsWith('s') && name.StartsWith(candidate[..^1] + "S", StringComparison.Ordinal) ? 1 : 0;
+
             // Of several longer or shorter forms, the one that shares the longest beginning wins: 'ifValueSet' means 'ifValue', not 'value'.
-            var rank = difference == Difference.Length ? (difference, -common, spelling.Letters.Length - common) : (difference, 0, 0);
+            // Of names that are two edits away, one that the given name abbreviates wins: 'retentionB' means 'retentionBytes', not 'retentionMs'.
+            var rank = difference == Difference.Length ? (difference, -common, spelling.Letters.Length - common)
+                : (difference, difference == Difference.TwoEdits && common == given.Letters.Length ? -1 : 0, 0);
             if (rank.CompareTo(best.Rank) < 0 && admits?.Invoke(candidate, difference) != false)
             {
                 best = (candidate, rank);
