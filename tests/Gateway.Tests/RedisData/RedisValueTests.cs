@@ -45,6 +45,20 @@ public sealed class RedisValueTests(GuardedFixture gateways) : RedisDataTestBase
     }
 
     [RedisFact]
+    public async Task Value_WrittenBack_KeepsItsBytesAndItsExpiry()
+    {
+        await StartAsync();
+        var route = Routes.OfSystem(Name, "values", "k");
+        (await Api.PutAsync(route, """{"value":"AP8=","encoding":"base64","ttlMs":600000}""")).Ok();
+
+        (await Api.PutAsync(route, (await Api.GetAsync(route)).Ok().Text)).Ok();
+
+        var read = (await Api.GetAsync(route)).Ok();
+        Assert.Equal(("AP8=", "base64"), (read["value"].GetString(), read["encoding"].GetString()));
+        Assert.InRange(read["ttlMs"].GetInt64(), 1, 600_000);
+    }
+
+    [RedisFact]
     public async Task Writes_ToTheKeysOfAJobLibrary_AreRefused_BeforeAPollHasSeenThem()
     {
         var redis = await StartAsync();

@@ -31,7 +31,8 @@ internal static class DataEndpoints
 
     private static void Map(IEndpointRouteBuilder routes)
     {
-        var system = routes.MapGroup(Routes.Systems + "/{name}").WithTags("Systems").NeedsPartOf(AccessAreas.Systems);
+        var system = routes.MapGroup(Routes.Systems + "/{name}").NeedsPartOf(AccessAreas.Systems)
+            .WithTag("Redis", "The string values, channels and locks of an attached Redis.");
         system.MapOperation(HttpMethods.Get, "/values/{key}", GetSystemValue, [.. Problems, KvProblems.KeyNotFound, ApiProblems.PayloadTooLarge])
             .WithMetadata(EncodingDoc, new ActsOnRead());
         system.MapOperation(HttpMethods.Get, "/channels/{channel}/subscribe", SubscribeToChannel, Problems)

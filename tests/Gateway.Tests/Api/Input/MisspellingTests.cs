@@ -102,7 +102,7 @@ public sealed partial class MisspellingTests(ClusterFixture cluster)
             "type", "delimiter", "element", "consumer",
 
             // These select only the records of a tail. Callers of 0.2.0 may send them to other operations.
-            "header", "field", "partition",
+            "header", "field", "partition", "newest", "encoding",
         ];
         var deletion = Operations.Single(operation => operation.Name == "DELETE /api/v1/queues/{name}");
         foreach (var filter in Operations.SelectMany(ParametersOf).Distinct().Except(notFilters))

@@ -67,7 +67,8 @@ public sealed class WriteBackTests(ClusterFixture cluster)
     public void EveryResource_HasATest()
     {
         // UnknownInputTests covers queues. A blob is not JSON, and no response contains the address of a channel or a system.
-        string[] others = ["queues/*", "events:routing", "blobs/*", "alerts/channels/*", "systems/*"];
+        // RedisValueTests covers the values of an attached Redis.
+        string[] others = ["queues/*", "events:routing", "blobs/*", "alerts/channels/*", "systems/*", "systems/*/values/*"];
         var tested = Resources.Select(row => (string)row[0]).Concat(others).Select(path => ApiDescription.Committed.Find("PUT", $"/api/v1/{path}")!.Name);
 
         var puts = ApiDescription.Committed.Operations.Select(each => each.Name).Where(name => name.StartsWith("PUT /api/", StringComparison.Ordinal));

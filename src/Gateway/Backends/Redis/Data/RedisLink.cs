@@ -21,7 +21,6 @@ internal sealed class RedisLink(RedisServers redis, RedisTopology topology, int 
     private Task<RedisSession>? _opening;
     private volatile RedisSession? _session;
     private volatile RedisNode[]? _checked;
-    private bool _hasIndependentPrimaries;
 
     /// <summary>Concurrent callers share one attempt.</summary>
     /// <exception cref="RefusedRequestException">The system has several independent primaries.</exception>
@@ -76,9 +75,7 @@ internal sealed class RedisLink(RedisServers redis, RedisTopology topology, int 
                 continue;
             }
 
-            // The servers of a RedLock stay independent while all but one of them are down.
-            _hasIndependentPrimaries |= !first.IsCluster && primaries.Exists(other => other != first && !other.Rivals(first));
-            return first.IsCluster || (primaries.Count == 1 && !_hasIndependentPrimaries) ? (up, primaries[Random.Shared.Next(primaries.Count)])
+            return first.IsCluster || primaries.Count == 1 ? (up, primaries[Random.Shared.Next(primaries.Count)])
                 : throw Plan.Refuse("The system has several primaries that are not shards of one cluster, so a key has no single place.");
         }
 
