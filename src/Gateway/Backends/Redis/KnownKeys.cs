@@ -22,6 +22,9 @@ internal sealed class KnownKeys(IEnumerable<string> entries, int maxAbsent)
     /// <summary>The keys that have disappeared and returned. A lock with a unique name never does.</summary>
     public List<RememberedKey> Recurring => Select(entry => entry.Recurs);
 
+    /// <summary>Whether names that have returned before use up the limit. Names that were used only once make room without notice.</summary>
+    public bool IsFull => Select(entry => entry is { IsAbsent: true, Recurs: true }).Count >= maxAbsent;
+
     /// <summary>Notes a key that was seen, but may be gone already.</summary>
     public void Remember(string name, string type, DateTimeOffset now)
     {

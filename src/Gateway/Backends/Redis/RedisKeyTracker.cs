@@ -63,7 +63,8 @@ internal sealed class RedisKeyTracker(RedisServers redis, RedisTopology topology
             var asked = new Reading(reading.At);
             var subscriptions = await asked.OrGapAsync(locks.SubscriptionsAsync(primary, queried));
             subscriptions?.SelectMany(RedisLocks.LockNamesOf).Where(key => key.Length <= Names.MaxBytes).ToList().ForEach(key => keys.Locks.Offer(key, null));
-            await RefreshAsync(primary, keys.Locks, locks.Known, lockNames, reading, (type, alike) => locks.RowsAsync(primary, type, alike, subscriptions, reading));
+            await RefreshAsync(primary, keys.Locks, locks.Known, lockNames, reading,
+                (type, alike) => locks.RowsAsync(primary, type, alike, subscriptions, reading));
             empty.UnionWith(await RefreshAsync(primary, keys.Queues, queues.Known, queueNames, reading,
                 (type, alike) => queues.RowsAsync(primary, type, alike, reading)));
 
@@ -76,6 +77,8 @@ internal sealed class RedisKeyTracker(RedisServers redis, RedisTopology topology
         var all = _keyspaces.OrderByDescending(each => live.ContainsKey(each.Key)).ToList();
         locks.Known.Settle(key => all.Exists(each => each.Value.Locks.Contains(key)), IsWanted, reading.At);
         queues.Known.Settle(key => all.Exists(each => each.Value.Queues.Contains(key)), IsWanted, reading.At);
+        reading.GapIf(locks.Known.IsFull, SystemFacets.Locks, "Too many released locks are known to read them all. Narrow the option 'locks'.");
+        reading.GapIf(queues.Known.IsFull, SystemFacets.Queues, "Too many empty queues are known to list them all. Narrow the option 'queues'.");
         reading.Rows.AddRange([.. all.SelectMany(each => each.Value.Queues.Rows), .. queues.EmptyRows(empty)]);
         reading.Rows.AddRange(_disputes.Merge(all.SelectMany(each => each.Value.Locks.Rows, (each, row) => (each.Key, (SystemLock)row)), live.ContainsKey));
 

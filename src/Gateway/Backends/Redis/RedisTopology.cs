@@ -53,10 +53,12 @@ internal sealed class RedisTopology(ConnectionString address, RedisServers redis
         _servers.Values.Where(server => server.IsUp).ToList().ForEach(server => server.ReportedOffset = null);
         foreach (var (server, gap) in failures)
         {
-            var report = server.IsUp ? default : ReportOn(server);
-            (server.ReportedOffset, server.SaidPrimary) = (report.Offset, report.Primary ?? server.SaidPrimary);
-            server.Info = report.Offset is not null && server.Role == "primary" ? [] : server.Info;
-            reading.Gaps.UnionWith(report.Offset is not null && IsNetworkFailure(gap) ? [] : [gap]);
+            var report = ReportOn(server);
+            (server.ReportedOffset, server.SaidPrimary) = (server.IsUp ? null : report.Offset, report.Primary ?? server.SaidPrimary);
+
+            // The last INFO of a former primary is outdated once another server lists it as a replica.
+            server.Info = report.Primary is not null && server.Role == "primary" && (!server.IsUp || server.Blocked is not null) ? [] : server.Info;
+            reading.Gaps.UnionWith(server.ReportedOffset is not null && IsNetworkFailure(gap) ? [] : [gap]);
         }
 
         foreach (var gone in _servers.Values.Where(server => reading.At - server.NamedAt > Remembered).ToList())
