@@ -65,6 +65,19 @@ public sealed class ExternalLockTests(GuardedFixture gateways)
         async Task<string> LeaseAsync() => (await etcd.SayAsync("lease grant 600")).Split(' ')[1];
     }
 
+    [EtcdFact]
+    public async Task Patroni_NeedsOnlyTheDocumentedPermission_AndADeniedNamespaceIsReported()
+    {
+        await using var etcd = await LocalEtcd.StartAsync();
+        await etcd.SayAsync("put /service/shop/initialize 7312345678901234567");
+        await etcd.EnableAuthAsync(DocumentedPermissions.Systems, "Monitor Patroni");
+        var url = $"etcd://{LocalEtcd.Credentials}{etcd.Hosts}?locks=/service/";
+        await using var system = await Fronted.AddAsync(gateways, url);
+
+        await system.RowAsync<SystemLeader>("/service/shop", row => row.State == SystemStates.Leaderless);
+        Assert.Contains((await gateways.Admin.TestSystemAsync($"{url}&patroni=/db/")).Gaps, gap => gap is { Request: SystemFacets.Leaders, IsDenied: true });
+    }
+
     private async Task DistributedLockAsync(string program)
     {
         await using var redis = await RedisServer.LaunchAsync(program);

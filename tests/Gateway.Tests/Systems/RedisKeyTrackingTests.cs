@@ -1,0 +1,188 @@
+using Quorate.Engines.Connections;
+using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Redis;
+using Quorate.Gateway.Systems;
+using StackExchange.Redis;
+
+namespace Quorate.Gateway.Tests.Systems;
+
+/// <summary>How the gateway discovers and remembers the queues and locks of a real Redis or Valkey.</summary>
+[Collection(GuardedFixture.Name)]
+public sealed class RedisKeyTrackingTests(GuardedFixture gateways)
+{
+    private const string Page = DocumentedPermissions.Systems;
+    private const string Admin = ",allowAdmin=true,asyncTimeout=60000";
+
+    [RedisFact]
+    public Task SeenKeys_OnRedis_StayKnownWhileEmpty_AndReturnWithoutAScan() => SeenKeysAsync(RedisServer.Program);
+
+    [ValkeyFact]
+    public Task SeenKeys_OnValkey_StayKnownWhileEmpty_AndReturnWithoutAScan() => SeenKeysAsync(RedisServer.Valkey);
+
+    [RedisFact]
+    public async Task NamedKeys_AreReadWithoutAScan_OnTheirShard()
+    {
+        var servers = await RedisServer.StartClusterAsync(RedisServer.Program);
+        await using RedisServer low = servers.Low, high = servers.High;
+        await Task.WhenAll(low.SayAsync("ACL SETUSER default -scan"), high.SayAsync("ACL SETUSER default -scan"));
+        await using var system = await Fronted.AddAsync(gateways, $"redis://{low.Address}?queues=a,b,due,prefix:&locks=nightly&allow=publish");
+
+        Assert.Equal([("a", 0), ("b", 0), ("due", 0)], (await system.RowsAsync<SystemQueue>()).Select(row => (row.Name, row.Depth)));
+        await system.ActAsync(SystemActions.Publish, "a", new(Value: "1"));
+        await system.PreviewFailsAsync(ErrorCodes.ActionRefused, SystemActions.Publish, "prefix:", new(Value: "1"));
+        await low.SayAsync("RPUSH b 1 2", "ZADD due 1 x 2 y 3 z", "SET nightly me");
+
+        await system.RowsAsync<SystemQueue>(rows => rows is [{ Depth: 1 }, { Depth: 2 }, { Depth: 3, Type: "zset" }]);
+        await system.RowsAsync<SystemLock>(rows => rows is [{ Name: "nightly", Holders: ["me"] }]);
+    }
+
+    [RedisFact]
+    public async Task EmptyQueues_AreKnownAfterARestartOfTheGateway()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync("RPUSH mail 1");
+        await using var system = await Fronted.AddAsync(gateways, $"redis://{redis.Address}");
+        await system.RowsAsync<SystemQueue>();
+        await redis.SayAsync("DEL mail");
+        await using var restarted = Watch(system.Name, $"redis://{redis.Address}");
+
+        await Eventually.HoldsAsync(async () =>
+        {
+            await new KeyMemoryStore(gateways.Plain.Cluster).SyncAsync([system.Watch, restarted]);
+            return await restarted.ReadAsync() && restarted.Picture.Rows[SystemFacets.Queues].ToList() is [SystemQueue { Name: "mail", Depth: 0 }];
+        });
+    }
+
+    [RedisFact]
+    public async Task Scan_OfALargeDatabase_IsFilteredOnTheServer_AndEndsWithoutFurtherPolls()
+    {
+        await using var redis = await RedisServer.StartAsync("slowlog-log-slower-than 0", "slowlog-max-len 10000");
+        await redis.ExecuteAsync("EVAL", "for i = 1, 20000 do redis.call('SET', 'filler:' .. i, 1) end", 0);
+        await redis.ExecuteAsync("EVAL", "for i = 1, 30 do redis.call('RPUSH', 'q' .. i, 1) redis.call('SET', 'lock:' .. i, 'me') end", 0);
+        await redis.SayAsync("SLOWLOG RESET");
+        await using var watch = Watch("large", $"redis://{redis.Address}");
+        var ended = new TaskCompletionSource();
+        watch.Attached.Get<RedisKeyTracker>().ConnectionChanged += () => ended.TrySetResult();
+
+        Assert.True(await watch.ReadAsync());
+        await ended.Task.WaitAsync(Eventually.Deadline);
+        Assert.True(await watch.ReadAsync());
+        await using var admin = await ConnectionMultiplexer.ConnectAsync(redis.Address + Admin);
+        var log = RedisServers.Items(await admin.GetServer(redis.Address).ExecuteAsync("SLOWLOG", "GET", 10_000)).Select(each => (string[])each[3]!).ToList();
+
+        Assert.Equal((SystemFreshness.Live, 30, 30), (watch.View.Freshness, watch.View.Rows[SystemFacets.Queues], watch.View.Rows[SystemFacets.Locks]));
+        Assert.Equal(["MATCH", "TYPE"], log.Where(words => words[0] == "SCAN").Select(words => words[2]).Distinct().Order());
+        Assert.DoesNotContain(log, words => words[0] == "KEYS" || Array.Exists(words, word => word.StartsWith("filler:", StringComparison.Ordinal)));
+    }
+
+    [RedisFact]
+    public async Task KeysOfAJobLibrary_AreNeitherQueuesNorLocks_AndDoNotUseUpTheLimit()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.ExecuteAsync("EVAL", "for i = 1, 10500 do redis.call('RPUSH', 'fake:history:' .. i, 1) end", 0);
+        await redis.SayAsync("HSET fake:meta a b", "SET fake:id 7", "SET fake:7:lock worker", "RPUSH plain 1");
+        var address = ConnectionString.Parse($"redis://{redis.Address}?locks=fake:");
+        using var stop = new CancellationTokenSource();
+        using var budget = new Budget(stop.Token);
+        using var servers = new RedisServers(address, budget);
+        var topology = new RedisTopology(address, servers);
+        var tracker = new RedisKeyTracker(
+            servers, topology, new(address, servers, topology), new(address, servers, new(servers)), new FakeJobLibrary(), new(stop.Token));
+
+        await Eventually.HoldsAsync(async () =>
+        {
+            var reading = new Reading(DateTimeOffset.UtcNow);
+            await topology.ReadAsync(reading);
+            await tracker.ReadAsync(reading);
+            return reading.Gaps.Count == 0
+                && reading.Rows.Where(row => row is SystemQueue or SystemLock).Select(row => row.Name).ToList() is ["plain", "fake:7:lock"];
+        });
+        await stop.CancelAsync();
+
+        Assert.Equal(["plain"], tracker.Export().Select(key => key.Name));
+    }
+
+    [RedisFact]
+    public async Task Patterns_MatchAsRedisDoes_AndTheirMergedFormMissesNothing()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await using var connection = await ConnectionMultiplexer.ConnectAsync(redis.Address + Admin);
+        var (database, random) = (connection.GetDatabase(), new Random(7));
+        string[] letters = ["a", "b", ":", "é", "*", "[", "^", "-", "\\"];
+        string[] tokens = ["a", "b", ":", "é", "*", "*", "?", "[ab]", "[^a]", "[:-a]", @"\*", @"\[", "-", "^"];
+        var keys = Enumerable.Range(0, 2000).Select(_ => string.Concat(random.GetItems(letters, random.Next(1, 6)))).Distinct().ToList();
+        await Task.WhenAll(keys.Select(key => database.StringSetAsync(key, "1")));
+
+        for (var round = 0; round < 200; round++)
+        {
+            var globs = Enumerable.Range(0, 3).Select(_ => string.Concat(random.GetItems(tokens, random.Next(1, 5)))).Where(KeyPatterns.IsGlob).ToList();
+            var patterns = new KeyPatterns([.. globs, "b[:"]);
+            var expected = await KeysAsync([.. globs, @"b\[:*"]);
+
+            Assert.Equal(expected.Order(StringComparer.Ordinal), keys.Where(patterns.Matches).Order(StringComparer.Ordinal));
+            Assert.Empty(expected.Except(await KeysAsync([.. patterns.Merge()])));
+        }
+
+        async Task<List<string>> KeysAsync(List<object> globs) =>
+            [.. (await Task.WhenAll(globs.Select(glob => database.ExecuteAsync("KEYS", glob)))).SelectMany(found => (string[])found!).Distinct()];
+    }
+
+    [Fact]
+    public void KnownNames_AreBoundedAndExpire_AndThoseThatReturnedStayLongest()
+    {
+        var (known, now) = (new KnownKeys(["named"], maxAbsent: 3), DateTimeOffset.UtcNow);
+        Array.ForEach(["named", "returns", "returns", "once-1", "once-2"], name => SeeAndLose(name, now = now.AddSeconds(1)));
+        Assert.Equal(["named", "once-2", "returns"], known.Absent.Select(key => key.Name).Order());
+        Assert.False(known.IsFull);
+
+        Array.ForEach(["named", "once-2"], name => SeeAndLose(name, now));
+        Assert.True(known.IsFull);
+        known.Settle(_ => false, _ => true, now.AddDays(RememberedKey.Days + 1));
+        Assert.Equal(["named"], known.All.Select(key => key.Name));
+
+        void SeeAndLose(string name, DateTimeOffset at)
+        {
+            known.Remember(name, "list", at);
+            known.Settle(_ => false, _ => true, at);
+        }
+    }
+
+    private SystemWatch Watch(string name, string url) => SystemWatch.Of(name, url, isKept: true, gateways.Plain.Service<IEnumerable<IBackend>>(), default);
+
+    private async Task SeenKeysAsync(string program)
+    {
+        await using var redis = await RedisServer.LaunchAsync(program);
+        await redis.SayAsync("RPUSH mail 1", "SET lock:a one", "XADD events * a b", "RPUSH reused 1");
+        await using var system = await Fronted.AddAsync(gateways, $"redis://{await redis.GrantAsync(Page, "Monitor", "publish")}?allow=publish");
+        await system.RowsAsync<SystemLock>();
+
+        await redis.SayAsync("ACL SETUSER quorate -scan", "DEL mail lock:a events", "SET reused text");
+        await system.RowsAsync<SystemQueue>(rows => rows is [{ Name: "mail", Depth: 0, State: SystemStates.Ok }]);
+        await system.RowsAsync<SystemLock>(rows => rows is []);
+        await system.PreviewFailsAsync(ErrorCodes.ActionRefused, SystemActions.Publish, "mial", new(Value: "x"));
+        await system.ActAsync(SystemActions.Publish, "mail", new(Value: "x"));
+        await redis.SayAsync("RPUSH mail y z", "SET lock:a two", "XADD events * a b");
+        var refilledAt = DateTimeOffset.UtcNow;
+        await system.UntilAsync(view => view.ReadAt > refilledAt);
+
+        var rows = system.Watch.Picture.Rows;
+        Assert.Equal([("events", 1), ("mail", 3)], rows[SystemFacets.Queues].Cast<SystemQueue>().Select(row => (row.Name, row.Depth)));
+        Assert.Equal(["two"], rows[SystemFacets.Locks].Cast<SystemLock>().Single().Holders);
+    }
+
+    /// <summary>Owns the keys under <c>fake:</c>, except for locks, once the scan has found its marker.</summary>
+    private sealed class FakeJobLibrary : IJobKeys
+    {
+        private volatile bool _isRecognized;
+
+        public IReadOnlyList<string> Patterns => ["*:meta"];
+
+        public Task RecognizeAsync(RedisNode primary, IReadOnlyCollection<string> scanned, Reading reading)
+        {
+            _isRecognized = _isRecognized || scanned.Contains("fake:meta");
+            return Task.CompletedTask;
+        }
+
+        public bool Owns(string key) => _isRecognized && key.StartsWith("fake:", StringComparison.Ordinal) && !key.EndsWith(":lock", StringComparison.Ordinal);
+    }
+}
