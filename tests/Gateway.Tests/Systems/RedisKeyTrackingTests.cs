@@ -103,6 +103,19 @@ public sealed class RedisKeyTrackingTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    public async Task JobQueues_AmongManyKeysThatLookLikeTheirs_AreFoundInTheFirstPass()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.ExecuteAsync("EVAL", "for i = 1, 7000 do redis.call('HSET', 'user:' .. i .. ':meta', 'a', 'b') end", 0);
+        await redis.SayAsync("HSET bull:mail:meta version bullmq:5.0.0 opts.maxLenEvents 10000", "SET bull:mail:id 1", "XADD bull:mail:events * a b");
+        await using var watch = Watch("crowded", $"redis://{redis.Address}");
+
+        Assert.True(await watch.ReadAsync());
+
+        Assert.Equal([("bull:mail", JobLibraries.BullMq)], watch.Picture.Rows[SystemFacets.Queues].Select(row => (row.Name, row.Type)));
+    }
+
+    [RedisFact]
     public async Task Patterns_MatchAsRedisDoes_AndTheirMergedFormMissesNothing()
     {
         await using var redis = await RedisServer.StartAsync();

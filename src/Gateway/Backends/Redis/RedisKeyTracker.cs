@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Text;
 using System.Text.Unicode;
 using Quorate.Engines.Connections;
@@ -13,10 +12,6 @@ namespace Quorate.Gateway.Redis;
 internal sealed class RedisKeyTracker(RedisServers redis, RedisTopology topology, RedisLocks locks, RedisQueues queues, IJobKeys jobs, ScanPace pace)
     : IKeyMemory, ISystemEvents
 {
-    /// <summary>The scan waits for the next poll when it has found this many possible keys of job libraries.</summary>
-    private const int JobKeysPerPoll = 2000;
-
-    private readonly KeyPatterns _jobPatterns = new(jobs.Patterns);
     private readonly RedisLockDisputes _disputes = new();
 
     // By replication group, so that they outlast a failover.
@@ -47,7 +42,7 @@ internal sealed class RedisKeyTracker(RedisServers redis, RedisTopology topology
         foreach (var (group, keys) in _keyspaces.Where(each => live.ContainsKey(each.Key)))
         {
             await reading.OrGapAsync(ScanAsync(live[group], keys, reading));
-            await reading.OrGapAsync(jobs.RecognizeAsync(live[group], keys.TakeJobKeys(), reading));
+            await reading.OrGapAsync(jobs.RecognizeAsync(live[group], keys.JobKeys.Take(), reading));
         }
 
         foreach (var (group, keys) in _keyspaces)
@@ -90,9 +85,9 @@ internal sealed class RedisKeyTracker(RedisServers redis, RedisTopology topology
 
     private Keyspace CreateKeyspace()
     {
-        var (keys, globs) = (new Keyspace(), new KeyPatterns([.. locks.Entries, .. jobs.Patterns]).Merge());
+        var (keys, globs) = (new Keyspace(new(jobs.Patterns)), new KeyPatterns([.. locks.Entries, .. jobs.Patterns]).Merge());
         KeySearch[] searches = [.. globs.Select(glob => new KeySearch(glob, null)), .. queues.Searches];
-        keys.Scan = new(redis, pace, searches, (search, name) => Offer(keys, search.Type, name), () => keys.JobKeys.Count >= JobKeysPerPoll, isUnseen =>
+        keys.Scan = new(redis, pace, searches, (search, name) => Offer(keys, search.Type, name), isUnseen =>
         {
             keys.Locks.EndPass();
             keys.Queues.EndPass();
@@ -109,9 +104,9 @@ internal sealed class RedisKeyTracker(RedisServers redis, RedisTopology topology
     {
         var key = Encoding.UTF8.GetString(name);
         var isListable = name.Length <= Names.MaxBytes && Utf8.IsValid(name);
-        if (type is null && isListable && _jobPatterns.Matches(key))
+        if (type is null && isListable)
         {
-            keys.JobKeys.Enqueue(key);
+            keys.JobKeys.Offer(key);
         }
 
         if (!(type is null ? locks.IsNamedAsLock(key) : queues.Accepts(key, type)) || !IsWanted(key))
@@ -189,8 +184,10 @@ internal sealed class RedisKeyTracker(RedisServers redis, RedisTopology topology
     }
 
     /// <summary>The keys of one replication group.</summary>
-    private sealed class Keyspace
+    private sealed class Keyspace(JobKeySamples jobKeys)
     {
+        public JobKeySamples JobKeys => jobKeys;
+
         public TrackedKeys Locks { get; } = new();
 
         public TrackedKeys Queues { get; } = new();
@@ -199,19 +196,5 @@ internal sealed class RedisKeyTracker(RedisServers redis, RedisTopology topology
 
         /// <summary>A key that cannot be listed because its name is binary or too long.</summary>
         public byte[]? Unlisted { get; set; }
-
-        /// <summary>The matches of <see cref="IJobKeys.Patterns"/> since the last poll.</summary>
-        public ConcurrentQueue<string> JobKeys { get; } = [];
-
-        public HashSet<string> TakeJobKeys()
-        {
-            var taken = new HashSet<string>();
-            for (var left = JobKeys.Count; left > 0 && JobKeys.TryDequeue(out var key); left--)
-            {
-                taken.Add(key);
-            }
-
-            return taken;
-        }
     }
 }

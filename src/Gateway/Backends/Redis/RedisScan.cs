@@ -13,10 +13,8 @@ internal sealed record KeySearch(byte[]? Glob, string? Type);
 /// background. All searches advance in the same request: they then visit the same buckets, and only the first one waits for the server's memory.
 /// </summary>
 /// <param name="found">Receives each match, on any thread.</param>
-/// <param name="isBacklogged">Whether the pass must wait for the next poll, because too many matches are unread.</param>
 /// <param name="ended">Called after each pass. Its argument is true if no poll is waiting for the first results.</param>
-internal sealed class RedisScan(
-    RedisServers redis, ScanPace pace, IReadOnlyList<KeySearch> searches, Action<KeySearch, byte[]> found, Func<bool> isBacklogged, Action<bool> ended)
+internal sealed class RedisScan(RedisServers redis, ScanPace pace, IReadOnlyList<KeySearch> searches, Action<KeySearch, byte[]> found, Action<bool> ended)
 {
     private const int KeysPerStep = 2000;
     private const int StepsPerPoll = 4;
@@ -63,7 +61,7 @@ internal sealed class RedisScan(
     {
         try
         {
-            while (_cursors.Count > 0 && !isBacklogged())
+            while (_cursors.Count > 0)
             {
                 // A pass that outgrows the previous one has many new keys to discover.
                 await pace.WaitAsync(isDiscovery: _steps >= _previousSteps);

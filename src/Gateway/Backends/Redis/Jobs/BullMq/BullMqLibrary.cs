@@ -10,7 +10,8 @@ internal sealed class BullMqLibrary(JobStore store, string[] prefixes) : BullFam
 
     public string Title => "BullMQ";
 
-    public IEnumerable<string> Patterns => ["*:meta"];
+    /// <summary>The known prefixes have patterns of their own, because the matches of each pattern are limited.</summary>
+    public IEnumerable<string> Patterns => ["*:meta", .. Prefixes.Select(prefix => $"{JobData.Escape(prefix)}*:meta")];
 
     public string Script => MoveList + BullMqScript.Text;
 
