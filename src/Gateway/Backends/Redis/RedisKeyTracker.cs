@@ -16,22 +16,22 @@ internal sealed class RedisKeyTracker(RedisServers redis, RedisTopology topology
 
     // By replication group, so that they outlast a failover.
     private Dictionary<string, Keyspace> _keyspaces = [];
+    private RememberedKey[] _imported = [];
 
     /// <summary>Raised when a first scan ends between two polls.</summary>
     public event Action? ConnectionChanged;
 
     public List<RememberedKey> Export() => [.. queues.Known.All, .. locks.Known.Recurring];
 
-    public void Import(IEnumerable<RememberedKey> keys)
-    {
-        var areLocks = keys.ToLookup(key => key.Type == RememberedKey.Lock);
-        locks.Known.Import(areLocks[true].Where(key => locks.IsNamedAsLock(key.Name)));
-        queues.Known.Import(areLocks[false].Where(key => queues.Accepts(key.Name, key.Type)));
-    }
+    /// <summary>The next poll adopts the names. A poll that is in progress would list them without having read them.</summary>
+    public void Import(IEnumerable<RememberedKey> keys) => Volatile.Write(ref _imported, [.. keys]);
 
     public async Task ReadAsync(Reading reading)
     {
         pace.NotePoll();
+        var areLocks = Interlocked.Exchange(ref _imported, []).ToLookup(key => key.Type == RememberedKey.Lock);
+        locks.Known.Import(areLocks[true].Where(key => locks.IsNamedAsLock(key.Name)));
+        queues.Known.Import(areLocks[false].Where(key => queues.Accepts(key.Name, key.Type)));
         var live = topology.Stores.Where(primary => primary.Blocked is null).OrderByDescending(primary => primary.Number("connected_slaves"))
             .DistinctBy(topology.GroupOf).ToDictionary(primary => topology.GroupOf(primary)!);
         _keyspaces = topology.Groups.ToDictionary(group => group, group => _keyspaces.GetValueOrDefault(group) ?? CreateKeyspace());

@@ -103,7 +103,7 @@ internal sealed class RedisScan(RedisServers redis, ScanPace pace, IReadOnlyList
 /// </summary>
 internal sealed class ScanPace(CancellationToken stop)
 {
-    private static readonly TimeSpan Discovery = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan Discovery = TimeSpan.FromMilliseconds(110);
     private static readonly TimeSpan Rescan = TimeSpan.FromMilliseconds(400);
     private static readonly TimeSpan FrequentPolls = TimeSpan.FromSeconds(15);
 
