@@ -22,7 +22,9 @@ public sealed partial class MisspellingTests
                 continue;
             }
 
-            foreach (var given in returned[TagOf(operation)].DistinctBy(MembersOf))
+            // A pair of a name and a value is not a record, although a record needs only a value.
+            var candidates = returned[TagOf(operation)].Where(each => !(place.Path == "records[0]." && each.Members.ContainsKey("name")));
+            foreach (var given in candidates.DistinctBy(MembersOf))
             {
                 var common = given.Members.Keys.Count(place.Members.ContainsKey);
                 if (common > Math.Max(1, place.Members.Count / 4) || (place.Required.Length > 0 && place.Required.All(given.Members.ContainsKey)))
