@@ -65,8 +65,9 @@ internal sealed class LiveFeedNames(IServiceProvider services)
     {
         var name = method.GetCustomAttribute<HubMethodNameAttribute>()?.Name ?? method.Name;
         var arguments = method.GetParameters().Where(parameter => parameter.ParameterType != typeof(CancellationToken));
+        var result = method.ReturnType.BaseType == typeof(Task) ? method.ReturnType.GenericTypeArguments[0] : method.ReturnType;
         return arguments.SelectMany(argument => Members($"{name} argument{argument.Position + 1}", argument.ParameterType, []))
-            .Concat(Members($"{name} result", method.ReturnType, []));
+            .Concat(Members($"{name} result", result, []));
     }
 
     /// <summary>A line for each JSON path that ends in a value, with the JSON type of the value.</summary>
