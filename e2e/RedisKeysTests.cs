@@ -63,6 +63,14 @@ public sealed class RedisKeysTests(Chromium browser)
         await Expect(tab.TestId("act-preview").Locator("td")).ToHaveTextAsync(["2-0", "worker-1", "worker-2"]);
         await tab.ConfirmAsync(reason: "worker-1 is gone");
         await Expect(tab.Row("stream-pending-entry", "2-0")).ToContainTextAsync("worker-2");
+        await tab.TestId("stream-view-entries").ClickAsync();
+        await Expect(tab.Rows("record")).ToHaveCountAsync(5);
+        await tab.ShootAsync("redis-entries-light");
+
+        await tab.GoAsync("/systems/server?system=cache");
+        await tab.TestId("server-history").ClickAsync();
+        await Expect(tab.TestId("archive-chart")).ToHaveCountAsync(6);
+        await tab.ShootAsync("redis-history-light");
 
         foreach (var look in Look.All)
         {

@@ -29,6 +29,7 @@ public sealed class KeyActionTests(GuardedFixture gateways)
         [
             ("s", new(), "value"), ("s", new(Value: "!") { Encoding = "base64" }, "value"), ("s", new(Value: "v") { TtlMs = 5 }, "ttlMs"),
             ("h", new(Value: "v"), "element"), ("l", new(Value: "v") { Element = "-1" }, "element"), ("z", new() { Element = "a", Score = "NaN" }, "score"),
+            ("z", new() { Element = "a", Score = "1e-400" }, "score"),
         ];
         foreach (var (key, request, field) in cases)
         {
@@ -62,6 +63,10 @@ public sealed class KeyActionTests(GuardedFixture gateways)
         await system.ActAsync(SystemActions.ExpireKey, "s", new() { Remove = true });
         await system.ActAsync(SystemActions.DeleteKey, "h", new() { Version = SystemKeyContent.AnyVersion }, () => redis.SayAsync("HSET h c 3"));
         Assert.Equal((-1, -2), ((long)await redis.ExecuteAsync("PTTL", "s"), (long)await redis.ExecuteAsync("PTTL", "h")));
+
+        await redis.SayAsync("SETRANGE s 2000000 x");
+        var partial = await gateways.Admin.PreviewSystemActionAsync(system.Name, SystemActions.DeleteKey, "s", new());
+        Assert.Contains("too large to compare", Assert.Single(partial.Consequences!));
 
         SystemActionRequest Field(int i) => new(Value: "mine") { Element = hash.Elements[i].Name, Version = hash.Elements[i].Version };
     }

@@ -11,9 +11,7 @@ internal sealed class RedisKeyActions(RedisServers redis, RedisTopology topology
 {
     private const int ShownBytes = 256;
     private const string Absent = "none";
-
-    private static readonly SystemGap PartlyCompared =
-        new("Full comparison", "The key is too large to compare completely. A change that keeps its length may go unnoticed.");
+    private const string PartlyCompared = "The key is too large to compare completely. A concurrent change that keeps its length may go unnoticed.";
 
     public Task<Plan> PlanAsync(string action, string target, SystemActionRequest request) =>
         action is SystemActions.ClaimEntries or SystemActions.AckEntries
@@ -68,7 +66,7 @@ internal sealed class RedisKeyActions(RedisServers redis, RedisTopology topology
             SystemActions.ExpireKey => new(name, ExpiryOf(expiry), request.TtlMs is { } ms ? $"expires in {ms} ms" : ExpiryOf("never")),
             _ => new(name, state[1].IsNull ? type : $"{type} of length {state[1]}", null),
         };
-        return new Plan([change], ApplyAsync) { Seen = expected, Skipped = isChecked && state[4].IsNull ? [PartlyCompared] : [] };
+        return new Plan([change], ApplyAsync) { Seen = expected, Consequences = isChecked && state[4].IsNull ? [PartlyCompared] : [] };
 
         async Task ApplyAsync()
         {

@@ -62,7 +62,8 @@ internal static class RedisKeyEdits
 
     private static bool IsIndex(string text) => uint.TryParse(text, CultureInfo.InvariantCulture, out var index) && text == $"{index}";
 
+    /// <summary>Redis rejects a number that is rounded to infinity or to 0.</summary>
     private static bool IsScore(string text) => text is "inf" or "+inf" or "-inf"
         || (double.TryParse(text, NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent, CultureInfo.InvariantCulture,
-            out var score) && double.IsFinite(score));
+            out var score) && double.IsFinite(score) && (score != 0 || !text.Split('e', 'E')[0].AsSpan().ContainsAnyInRange('1', '9')));
 }
