@@ -114,7 +114,10 @@ public sealed record SystemActionRequest(string? Topic = null, string? To = null
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? All { get; init; }
 
-    /// <summary>For actions on jobs: the state of the jobs. It is required with <c>all</c>. The default for an error group is <c>failed</c>.</summary>
+    /// <summary>
+    /// One of <see cref="JobStates"/>. For actions on jobs: the state of the jobs. It is required with <c>all</c>. The default for an error group is
+    /// <c>failed</c>.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? State { get; init; }
 

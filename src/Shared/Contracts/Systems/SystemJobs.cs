@@ -161,7 +161,7 @@ public sealed record JobFailures(IReadOnlyList<JobErrorGroup> Groups, long Other
 public sealed record JobErrorGroup(string Id, string Error, long Count, DateTimeOffset? FirstAt, DateTimeOffset? LastAt, string ExampleJob);
 
 /// <summary>The progress of an action on jobs. Only the gateway that runs the action has it.</summary>
-/// <param name="Action">The action, such as <c>retry-jobs</c>.</param>
+/// <param name="Action">One of <c>retry-jobs</c>, <c>run-jobs</c>, <c>delete-jobs</c>.</param>
 /// <param name="Queue">The name of the queue's row.</param>
 /// <param name="State">One of <c>running</c>, <c>done</c>, <c>failed</c>.</param>
 /// <param name="Total">The entries to examine.</param>

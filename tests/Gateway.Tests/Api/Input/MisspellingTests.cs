@@ -98,6 +98,9 @@ public sealed partial class MisspellingTests(ClusterFixture cluster)
         [
             "interval", "region", "cursor", "position", "waitMs", "format", "width", "list", "blobs", "follower", "missingChunks", "forMs", "record", "local",
 
+            // This selects only the jobs of an attached system.
+            "errorGroup",
+
             // These select only the keys and pending entries of an attached system.
             "type", "delimiter", "element", "consumer",
 

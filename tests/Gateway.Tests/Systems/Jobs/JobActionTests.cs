@@ -5,8 +5,7 @@ using static Quorate.Testing.ScriptedJobDriver;
 namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>Bulk actions, and the transitions that only some libraries have.</summary>
-[Collection(GuardedFixture.Name)]
-public sealed class JobActionTests(GuardedFixture gateways)
+public sealed class JobActionTests(GuardedFixture gateways) : IClassFixture<GuardedFixture>
 {
     /// <summary>ARGV: the id of a failed job, the prefix of the copies' ids, and their number.</summary>
     private const string CopyFailedJob = """

@@ -3,8 +3,7 @@ using static Quorate.Testing.ScriptedJobDriver;
 namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>One scenario for all job libraries. The real library creates the jobs, reports the expected counts, and runs the jobs after each action.</summary>
-[Collection(GuardedFixture.Name)]
-public sealed class JobConformanceTests(GuardedFixture gateways)
+public sealed class JobConformanceTests(GuardedFixture gateways) : IClassFixture<GuardedFixture>
 {
     /// <summary>Part of each label, to show that a job keeps its data.</summary>
     private const string Mark = " żółw \"漢\"";
@@ -110,6 +109,7 @@ public sealed class JobConformanceTests(GuardedFixture gateways)
         await queue.AgreeAsync(library, counts => counts is { Ready: 0, Delayed: 2, Active: null or 1, Failed: null or 5, Workers: null or 1 });
         if (keepsFailed)
         {
+            await Eventually.HoldsAsync(async () => (await queue.ListAsync(JobStates.Active)).Items.Any(job => job.Id == ids["hold"]));
             Assert.Contains("active", await queue.RefusalAsync(SystemActions.DeleteJobs, new() { Jobs = [ids["hold"]] }));
         }
 

@@ -94,6 +94,20 @@ public sealed class JobSafetyTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    public async Task DataWrites_AreRefusedForLibraryKeys_EvenBeforeAPoll()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await using var system = await Fronted.AddAsync(gateways, $"redis://{redis.Address}?allow=set,delete");
+        await redis.SayAsync([.. FailedJob, "SADD rq:queues rq:queue:mail"]);
+        var value = new SetSystemValueRequest(System.Text.Json.JsonSerializer.SerializeToElement(0));
+        await GuardedFixture.RefusedAsync(ErrorCodes.ActionRefused, gateways.Admin.SetSystemValueAsync(system.Name, "bull:mail:id", value));
+        await GuardedFixture.RefusedAsync(ErrorCodes.ActionRefused, gateways.Admin.SetSystemValueAsync(system.Name, "rq:suspended", value));
+        await GuardedFixture.RefusedAsync(ErrorCodes.ActionRefused, gateways.Admin.DeleteSystemValueAsync(system.Name, "bull:mail:id"));
+        await gateways.Admin.SetSystemValueAsync(system.Name, "bull:market", value);
+        Assert.Equal("1", await redis.SayAsync("GET bull:mail:id"));
+    }
+
+    [RedisFact]
     public async Task Sidekiq_CountsALargeSharedSetByQueue_UnderACustomPrefix()
     {
         await using var redis = await RedisServer.StartAsync();
@@ -110,6 +124,23 @@ public sealed class JobSafetyTests(GuardedFixture gateways)
         Assert.Equal(1000, (await queue.ActAsync(SystemActions.RetryJobs, new() { All = true, State = JobStates.Retrying }))!.Changed);
         await queue.RowAsync(jobs => jobs is { Retrying: 0, Ready: 1000 });
         Assert.Equal("2000", await redis.SayAsync("ZCARD shop:retry"));
+    }
+
+    [RedisFact]
+    public async Task HangfireHistories_DoNotUseUpTheTrackedKeys_AndALongOneStillNamesTheQueue()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.ExecuteAsync("EVAL", """
+            for i = 1, 10500 do redis.call('RPUSH', '{hangfire}:job:' .. i .. ':history', '{"State":"Enqueued","Queue":"mail"}') end
+            for i = 1, 10 do redis.call('RPUSH', '{hangfire}:job:1:history', '{"State":"Processing"}') end
+            """, 0);
+        await redis.SayAsync(
+            "SADD {hangfire}:queues mail", "HSET {hangfire}:job:1 Type Mail Method Send State Failed", "HSET {hangfire}:job:1:state State Failed",
+            "ZADD {hangfire}:failed 5 1", "RPUSH orders a");
+        await using var queue = await AttachedQueue.AddAsync(gateways, "hangfire:mail", [redis]);
+        await queue.RowAsync(jobs => jobs.Failed == 1);
+        await queue.System.RowsAsync<SystemQueue>(rows => rows.Select(row => row.Name).Order().SequenceEqual(["hangfire:mail", "orders"]));
+        await queue.System.UntilAsync(view => view.Freshness == SystemFreshness.Live);
     }
 
     [RedisFact]

@@ -33,7 +33,10 @@ internal sealed class JobCatalog(JobQueues queues, CancellationToken stop) : IJo
         var (total, signature) = await JobWalk.MeasureAsync(known.Store, known.SetsOf(state));
 
         // A count that fails has lost a batch, and is not put back.
-        var count = _failures.TryRemove(key, out var begun) && begun.IsCurrent(signature) ? begun : new FailureCount(known, state, total, signature);
+        var count = _failures.TryRemove(key, out var begun) && begun.IsCurrent(signature)
+            && !Operations.Any(operation => operation.Queue == queue && operation.EndedAt >= begun.StartedAt)
+                ? begun
+                : new FailureCount(known, state, total, signature);
         await count.AdvanceAsync();
         _failures[key] = count;
         _failures.ToArray().OrderByDescending(each => each.Value.AdvancedAt).Skip(MaxCounts).ToList().ForEach(each => _failures.TryRemove(each));
@@ -57,7 +60,7 @@ internal sealed class JobCatalog(JobQueues queues, CancellationToken stop) : IJo
         }
 
         var started = new JobRun(queue, action, errorGroup, total);
-        started.Start(work, () => _failures.Keys.Where(key => key.Queue == queue.Name).ToList().ForEach(key => _failures.TryRemove(key, out _)), stop);
+        started.Start(work, stop);
         _runs = [started, .. _runs.Where((run, index) => index < MaxEnded - 1 || running.Contains(run))];
         return started;
     }

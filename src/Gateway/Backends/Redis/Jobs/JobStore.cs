@@ -6,6 +6,7 @@ namespace Quorate.Gateway.Redis;
 /// <summary>Sends the requests of job libraries to the current primary of one replication group. Reading needs no script.</summary>
 internal sealed class JobStore(RedisServers redis, string database, RedisNode primary)
 {
+    private const string Request = "Reading job queues";
     private const int CommandsPerRequest = 2000;
 
     /// <summary>How long CLIENT LIST is not sent after a denial, which the server logs.</summary>
@@ -20,7 +21,15 @@ internal sealed class JobStore(RedisServers redis, string database, RedisNode pr
         var replies = new List<RedisResult>();
         foreach (var some in commands.Chunk(CommandsPerRequest))
         {
-            replies.AddRange(await redis.PipelineAsync(Primary.Address, "Reading job queues", some));
+            try
+            {
+                replies.AddRange(await redis.PipelineAsync(Primary.Address, Request, some));
+            }
+            catch (SystemFailure failure) when (failure.Gap.Why == Budget.TimedOut)
+            {
+                // One slow reply must not end an operation of hundreds of requests.
+                replies.AddRange(await redis.PipelineAsync(Primary.Address, Request, some));
+            }
         }
 
         return [.. replies];

@@ -19,8 +19,7 @@ internal sealed class JobRun(JobQueue queue, string action, string? errorGroup, 
     /// <summary>The request that ended the operation; otherwise null.</summary>
     public SystemFailure? Failure { get; private set; }
 
-    /// <param name="ending">Called before the progress shows the end.</param>
-    public void Start(Func<JobRun, Task> work, Action ending, CancellationToken stop) => Ended = Task.Run(
+    public void Start(Func<JobRun, Task> work, CancellationToken stop) => Ended = Task.Run(
         async () =>
         {
             string? error = null;
@@ -35,7 +34,6 @@ internal sealed class JobRun(JobQueue queue, string action, string? errorGroup, 
                     : $"{failure.Message} The last batch may have been applied without being counted.";
             }
 
-            ending();
             Progress = Progress with
             {
                 State = error is null ? JobOperation.Done : JobOperation.Failed,

@@ -20,6 +20,8 @@ internal sealed class FailureCount(JobQueue queue, string state, long total, lon
     private long _scanned;
     private TimeSpan _busy;
 
+    public DateTimeOffset StartedAt { get; } = DateTimeOffset.UtcNow;
+
     public DateTimeOffset AdvancedAt { get; private set; } = DateTimeOffset.UtcNow;
 
     public bool IsComplete => _walk is null;
