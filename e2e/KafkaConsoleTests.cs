@@ -95,7 +95,7 @@ public sealed class KafkaConsoleTests(Chromium browser)
         await using var redis = await RedisServer.StartAsync();
         await redis.SayAsync("XADD mails 1-0 to ann", "XADD mails 2-0 to bob");
         await using var gateway = await Gateway.StartAsync("--Systems:cache", $"redis://{redis.Address}?allow=produce,tail");
-        await using var tab = await browser.OpenAsync(gateway, "/systems/stream?system=cache&stream=mails");
+        await using var tab = await browser.OpenAsync(gateway, "/systems/stream?system=cache&stream=mails&view=entries");
         await Expect(tab.TestId("record")).ToHaveTextAsync(["2-0", "1-0"]);
 
         await tab.TestId("records-produce").ClickAsync();
