@@ -23,7 +23,10 @@ public sealed record ProblemsView(DateTimeOffset At, IReadOnlyList<HealthProblem
 /// <param name="Severity">One of <see cref="ProblemSeverities"/>.</param>
 public sealed record ProblemCount([property: JsonConverter(typeof(ProblemKindConverter))] string Kind, string Severity, long Count)
 {
-    /// <summary>The rule that found the problems, if they concern job queues, such as <c>jobs_failed</c>; otherwise absent.</summary>
+    /// <summary>
+    /// One of <c>jobs_unattended</c>, <c>jobs_growing</c>, <c>jobs_behind</c>, <c>jobs_failed</c>: the rule that found the problems, if they concern job
+    /// queues; otherwise absent.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Cause
     {
@@ -50,8 +53,8 @@ public sealed record HealthProblem(
     public string? Facet { get; init; }
 
     /// <summary>
-    /// The cause of an external system's problem; absent if it is not known. The current causes are <see cref="SystemCauses"/>. For a job queue, it is
-    /// the rule: <c>jobs_unattended</c>, <c>jobs_growing</c>, <c>jobs_behind</c> or <c>jobs_failed</c>.
+    /// One of <see cref="SystemCauses"/>, <c>jobs_unattended</c>, <c>jobs_growing</c>, <c>jobs_behind</c>, <c>jobs_failed</c>: the cause of an external
+    /// system's problem or, for a job queue, the rule. Absent if it is not known.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Cause

@@ -91,7 +91,7 @@ public abstract record SystemRow(string Name, string Type, string State)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? RejectsWrites { get; init; }
 
-    /// <summary>Why the object rejects writes or has no leader; absent if that is not known. The current causes are <see cref="SystemCauses"/>.</summary>
+    /// <summary>One of <see cref="SystemCauses"/>: why the object rejects writes or has no leader; absent if that is not known.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Cause { get; init; }
 
