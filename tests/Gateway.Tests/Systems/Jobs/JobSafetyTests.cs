@@ -143,6 +143,20 @@ public sealed class JobSafetyTests(GuardedFixture gateways)
         await queue.System.UntilAsync(view => view.Freshness == SystemFreshness.Live);
     }
 
+    [Fact]
+    public void ABulkAction_LeavesOutAnOldJob_ThatEnteredItsStateAfterThePreview()
+    {
+        var preview = DateTimeOffset.UtcNow.AddHours(-1);
+        var cutoff = new JobCutoff(preview.ToUnixTimeMilliseconds(), 0);
+        var ready = new Job(new JobEntry(new JobSet(JobStates.Ready, "wait", JobSetKind.List), []), "1") { CreatedAt = preview.AddDays(-1) };
+        Assert.True(cutoff.Includes(ready with { ReadyAt = preview.AddMinutes(-1) }));
+        Assert.False(cutoff.Includes(ready with { ReadyAt = preview.AddMinutes(1) }));
+
+        // A job that was promoted before its due time, and a job that waits for its next attempt.
+        Assert.True(cutoff.Includes(ready with { ReadyAt = preview.AddDays(1) }));
+        Assert.False(cutoff.Includes(ready with { State = JobStates.Delayed, StartedAt = preview.AddMinutes(1) }));
+    }
+
     [RedisFact]
     public async Task InvalidRequests_NameTheirField()
     {

@@ -25,7 +25,13 @@ internal sealed record JobCutoff(long At, double Score)
 
     /// <summary>A score that is an expiry also depends on the job's time to live, so the job's own time is checked as well.</summary>
     public bool Includes(Job job) => (!IsByEnd(job.Entry.Set) || job.Entry.Number <= Score)
-        && (job.Entry.Set is { Expires: false } set && IsByEnd(set) || !((job.FinishedAt ?? job.CreatedAt)?.ToUnixTimeMilliseconds() > At));
+        && (job.Entry.Set is { Expires: false } set && IsByEnd(set) || !(ChangedAt(job)?.ToUnixTimeMilliseconds() > At));
+
+    /// <summary>The last recorded change of state. Bull and BullMQ keep the future due time of a job that was promoted early.</summary>
+    private static DateTimeOffset? ChangedAt(Job job) => new[]
+    {
+        job.CreatedAt, job.StartedAt, job.FinishedAt, job.State == JobStates.Ready && job.ReadyAt <= DateTimeOffset.UtcNow ? job.ReadyAt : null,
+    }.Max();
 
     private static bool IsByEnd(JobSet set) => set is { Kind: JobSetKind.SortedSet, State: JobStates.Failed or JobStates.Completed };
 }
