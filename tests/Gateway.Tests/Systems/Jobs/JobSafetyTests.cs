@@ -158,6 +158,18 @@ public sealed class JobSafetyTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    public async Task ABulkDeletion_OfCeleryTasks_WarnsThatItIncludesLaterTasks()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.ExecuteAsync("SADD", "_kombu.binding.celery", "celery\u0006\u0016\u0006\u0016celery");
+        await redis.ExecuteAsync("LPUSH", "celery", """{"headers":{"id":"1","task":"send"}}""");
+        await using var queue = await AttachedQueue.AddAsync(gateways, "celery:celery", [redis]);
+        await queue.RowAsync(jobs => jobs.Ready == 1);
+        var preview = await queue.PreviewAsync(SystemActions.DeleteJobs, new() { All = true, State = JobStates.Ready });
+        Assert.Contains(preview.Consequences!, each => each.Contains("also deleted", StringComparison.Ordinal));
+    }
+
+    [RedisFact]
     public async Task InvalidRequests_NameTheirField()
     {
         await using var redis = await RedisServer.StartAsync();

@@ -26,6 +26,9 @@ internal interface IJobLibrary
     /// <summary>Whether the sets contain job ids. Otherwise they contain whole jobs.</summary>
     bool HasIds { get; }
 
+    /// <summary>Whether a job records when it arrived, so that a bulk action can leave out the jobs that arrive after its preview.</summary>
+    bool RecordsArrival => true;
+
     /// <summary>Lua that defines the function <c>change</c>. See <see cref="JobScript"/>.</summary>
     string Script { get; }
 

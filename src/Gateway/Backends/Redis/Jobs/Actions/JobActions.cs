@@ -142,13 +142,15 @@ internal sealed class JobActions(JobCatalog catalog)
         var size = walk.IsDone ? count : await SizeAsync(queue, filter, total);
         var subject = string.Create(CultureInfo.InvariantCulture, $"{(size is null ? "At least " : "")}{size ?? count:N0} {(size == 1 ? "job" : "jobs")}");
         subject += filter.ErrorGroup is not null && sample is [var first, ..] ? $": {first.Headline}" : "";
+        var arrivals = queue.Library.RecordsArrival ? "Jobs that arrive or fail after this preview are left unchanged."
+            : $"{queue.Library.Title} does not record when a job arrived. Matching jobs that arrive after this preview are also deleted.";
         JobRun? run = null;
         return new([new(subject, filter.State, After(action))], ApplyAsync)
         {
             Seen = cutoff.Suffix,
             IdSuffix = cutoff.Suffix,
             Skipped = [.. sample.Zip(refusals).Where(each => each.Second != "").Select(each => new SystemGap($"Job {each.First.Id}", each.Second))],
-            Consequences = ["Jobs that arrive or fail after this preview are left unchanged.", .. ConsequencesOf(queue, action)],
+            Consequences = [arrivals, .. ConsequencesOf(queue, action)],
             Follow = ended => Follow(run!, ended),
         };
 

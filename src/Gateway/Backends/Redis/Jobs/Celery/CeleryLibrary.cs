@@ -33,6 +33,8 @@ internal sealed class CeleryLibrary(JobStore store, string prefix) : IJobLibrary
 
     public bool HasIds => false;
 
+    public bool RecordsArrival => false;
+
     /// <summary>The only action is to delete a message, which the frame does.</summary>
     public string Script => "local function change(job) end";
 
