@@ -170,6 +170,17 @@ public sealed class JobSafetyTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    public async Task TheGuard_KnowsASidekiqQueue_ThatHasOnlyScheduledJobs()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.ExecuteAsync("ZADD", "schedule", "4000000000", """{"jid":"1","class":"Send","args":[],"queue":"mail"}""");
+        await redis.SayAsync("RPUSH other x");
+        await using var queue = await AttachedQueue.AddAsync(gateways, "sidekiq:mail", [redis]);
+        await queue.RowAsync(jobs => jobs.Delayed == 1);
+        Assert.Contains("belongs to", await queue.System.PreviewFailsAsync(ErrorCodes.ActionRefused, SystemActions.Replay, "other", new(To: "queue:mail")));
+    }
+
+    [RedisFact]
     public async Task InvalidRequests_NameTheirField()
     {
         await using var redis = await RedisServer.StartAsync();

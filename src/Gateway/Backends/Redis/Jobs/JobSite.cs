@@ -23,11 +23,11 @@ internal sealed class JobSite(string group, JobStore store, IJobLibrary[] librar
 
     public IJobLibrary? OwnerOf(string key)
     {
-        foreach (var library in libraries)
+        foreach (var each in _installations)
         {
-            if (library.Owns(key))
+            if (each.Library.Owns(key) || each.Keys.Contains(key))
             {
-                return library;
+                return each.Library;
             }
         }
 
@@ -64,6 +64,7 @@ internal sealed class JobSite(string group, JobStore store, IJobLibrary[] librar
         {
             var counted = each.RecognizedIn == reading ? await reading.OrGapAsync(each.Counter.CountAsync(each.Names, reading)) : null;
             each.Queues = counted ?? [.. each.Queues.Select(queue => queue with { Row = Reading.AsUnknown(queue.Row) })];
+            each.Keys = [.. each.Queues.SelectMany(queue => queue.Layout.Sets).Select(set => set.Key)];
         }
     }
 
@@ -137,5 +138,8 @@ internal sealed class JobSite(string group, JobStore store, IJobLibrary[] librar
         public Reading? RecognizedIn { get; set; }
 
         public List<JobQueue> Queues { get; set; } = [];
+
+        /// <summary>The keys of the listed queues. A queue whose jobs are all in shared sets is in no registry. Replaced as a whole.</summary>
+        public HashSet<string> Keys { get; set; } = [];
     }
 }
