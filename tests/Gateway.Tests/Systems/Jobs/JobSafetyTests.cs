@@ -181,6 +181,19 @@ public sealed class JobSafetyTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    public async Task AnObliteratedQueue_ReturnsWithoutAScan()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync(FailedJob);
+        await using var queue = await AttachedQueue.AddAsync(gateways, "bull:mail", [redis]);
+        await queue.RowAsync(jobs => jobs.Failed == 1);
+        await redis.SayAsync("FLUSHDB");
+        await queue.System.RowsAsync<SystemQueue>(rows => rows.Count == 0);
+        await redis.SayAsync(["ACL SETUSER quorate -scan", .. FailedJob]);
+        await queue.RowAsync(jobs => jobs.Failed == 1);
+    }
+
+    [RedisFact]
     public async Task InvalidRequests_NameTheirField()
     {
         await using var redis = await RedisServer.StartAsync();

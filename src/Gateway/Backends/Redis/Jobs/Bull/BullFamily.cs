@@ -26,6 +26,8 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
     /// <summary>The unverified scan results that one poll examines. Known prefixes come first.</summary>
     private const int MaxCandidates = 2000;
 
+    private const int MaxVanished = 200;
+
     /// <summary>The score of a delayed job is its due time in milliseconds, multiplied by this number.</summary>
     private const double ScorePerMs = 4096;
 
@@ -39,6 +41,9 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
 
     private volatile FrozenDictionary<string, JobLayout> _queues = FrozenDictionary<string, JobLayout>.Empty;
 
+    /// <summary>The queues whose keys were deleted most recently. Each poll reads them, so a refill does not wait for a scan.</summary>
+    private string[] _vanished = [];
+
     public bool HasIds => true;
 
     protected JobStore Store => store;
@@ -49,7 +54,9 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
     {
         var candidates = found.Where(key => key.EndsWith(marker, StringComparison.Ordinal)).Select(key => key[..^marker.Length])
             .Where(IsCandidate).OrderBy(queue => PrefixOf(queue) is null).Take(MaxCandidates);
-        var layouts = await DescribeAsync([.. _queues.Keys.Union(candidates)]);
+        var known = _queues.Keys.Union(_vanished).ToList();
+        var layouts = await DescribeAsync([.. known.Union(candidates)]);
+        _vanished = [.. known.Except(layouts.Select(layout => layout.Name)).Take(MaxVanished)];
         var clients = layouts is [] ? [] : (await store.ClientNamesAsync())?.CountBy(name => name.Split(":w:")[0]).ToDictionary();
         _queues = layouts.ToFrozenDictionary(layout => layout.Name, layout => layout with
         {
