@@ -83,6 +83,8 @@ public sealed class RedisValueTests(GuardedFixture gateways) : RedisDataTestBase
             ("values/k/cas", """{"value":"v"}""", "expected"), ("values/k/cas", """{"expected":null,"value":null}""", "value"),
             ("values/k/cas", """{"expected":null,"value":"v","ttlMs":0}""", "ttlMs"), ("channels/c", """{"value":"!","encoding":"base64"}""", "value"),
             ("locks/k/acquire", "{}", "owner"), ("locks/k/acquire", """{"owner":"a","ttlMs":86400001}""", "ttlMs"),
+            ("locks/k/acquire", """{"owner":"a","waitMs":500}""", "waitMs"), ("locks/k/acquire", """{"owner":"a","mode":"shared"}""", "mode"),
+            ("locks/k/acquire", """{"owner":"a","permits":3}""", "permits"),
             ("locks/k/release", """{"owner":"a"}""", "fencingToken"), ("records/s/ack", """{"receipt":"5f1c~0:7~0:9~billing"}""", "receipt"),
             ("records/s", """{"records":[{"value":"v"},{"value":"v","headers":{"value":"w"}}]}""", "records[1].headers"),
             ("records/s", """{"records":[{"value":"v","partition":1}]}""", "records[0].partition"),
@@ -93,6 +95,10 @@ public sealed class RedisValueTests(GuardedFixture gateways) : RedisDataTestBase
 
         (await Api.PutAsync(Routes.OfSystem(Name, "values", "k"), """{"value":"v"}""", ("If-None-Match", "*")))
             .Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "If-None-Match");
+        (await Api.PutAsync(Routes.OfSystem(Name, "values", "k"), """{"value":"v","expected":""}"""))
+            .Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "expected");
+        (await Api.DeleteAsync($"{Routes.OfSystem(Name, "values", "k")}?expected=old"))
+            .Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "expected");
         Assert.Equal("0", await redis.SayAsync("DBSIZE"));
     }
 
