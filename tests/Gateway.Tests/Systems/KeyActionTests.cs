@@ -72,6 +72,20 @@ public sealed class KeyActionTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    public async Task LastFencingToken_CanOnlyBeDeleted()
+    {
+        const string Key = "quorate:fencing-token";
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync($"SET {Key} 7");
+        await using var system = await AddAsync(redis, SystemActions.EditKey, SystemActions.ExpireKey, SystemActions.DeleteKey);
+
+        Assert.Contains("reserved", await system.PreviewFailsAsync(ErrorCodes.ActionRefused, SystemActions.EditKey, Key, new(Value: "abc")));
+        Assert.Contains("reserved", await system.PreviewFailsAsync(ErrorCodes.ActionRefused, SystemActions.ExpireKey, Key, new() { TtlMs = 5 }));
+        await system.ActAsync(SystemActions.DeleteKey, Key);
+        Assert.Equal(0, (long)await redis.ExecuteAsync("EXISTS", Key));
+    }
+
+    [RedisFact]
     public async Task Key_WithABinaryOrLongName_IsDeleted_AndAudited()
     {
         await using var redis = await RedisServer.StartAsync();

@@ -23,7 +23,10 @@ internal sealed class RedisKeyActions(RedisServers redis, RedisTopology topology
         KeyRequests.Require(request.Key?.StartsWith(target, StringComparison.Ordinal) != false, "key", "must begin with the target");
         var key = KeyFormat.RequireName("key", request.Key ?? target);
         var name = EscapedNames.Escape(key);
-        await guard.RequireUnownedAsync(Encoding.UTF8.GetString(key));
+        var text = Encoding.UTF8.GetString(key);
+
+        // Deleting the last fencing token stays possible, because that repairs a corrupt one. The next token is then the server's time.
+        await guard.RequireUnownedAsync(action == SystemActions.DeleteKey ? text : RedisDataStore.RequireUnreserved(text));
         var (server, type) = await topology.FindAsync(key) is [var only] ? only
             : throw Plan.Refuse($"'{name}' does not exist on a reachable primary, or exists on several primaries.");
         (byte[]? element, KeyCommand[] commands, byte[]? after) = action switch
