@@ -77,7 +77,7 @@ internal static partial class NearMisses
     private static readonly HashSet<string> Filters = StemsOf(
         "id messageId receipt key owner collection pattern search query text filter where match selector state status priority kind severity level result "
         + "account operationId resource object who strategy writer system waiting role grant scope permission rev revision at from to after before since until "
-        + "olderThan max limit offset sort recurse recursive except exclude facet expression readOnly expected");
+        + "olderThan max limit offset sort recurse recursive except exclude facet expression readOnly");
 
     private static readonly HashSet<string> LifetimeStems = StemsOf(Lifetimes);
 
@@ -143,7 +143,7 @@ internal static partial class NearMisses
     private static bool Restricts(string name, string stem, InputScope scope) =>
         Previews.Contains(stem) || Restrictions.Contains(stem) || name.Equals("ids", StringComparison.OrdinalIgnoreCase) || ConditionName().IsMatch(name)
         || (scope.Selects && Filters.Contains(stem))
-        || (stem == "expected" && scope.Names.Contains("value") && scope.Names.Contains("encoding"))
+        || (stem == "expected" && scope.Names.Contains("encoding") && scope.Names.Contains("ttlMs") && !scope.Names.Contains("preview"))
         || (name is "linked" or "pendingId" && scope.Names.Contains("pending"))
         || (LifetimeStems.Contains(stem) && StoresValue(scope.Names));
 
