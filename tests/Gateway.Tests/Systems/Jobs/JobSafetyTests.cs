@@ -91,6 +91,18 @@ public sealed class JobSafetyTests(GuardedFixture gateways)
         {
             Assert.Contains("belongs to", await queue.System.PreviewFailsAsync(ErrorCodes.ActionRefused, SystemActions.Publish, key, new(Value: "x")));
         }
+
+        // Each action starts a poll, so the previews that follow it run while that poll is in flight.
+        for (var i = 0; i < 30; i++)
+        {
+            await queue.System.ActAsync(SystemActions.Publish, "queue:orders", new(Value: "x"), between: async () =>
+            {
+                await redis.ExecuteAsync("HSET", $"app:q{i}:meta", "version", "bullmq:5.1.0");
+                await redis.ExecuteAsync("RPUSH", $"app:q{i}:wait", "1");
+            });
+            var error = await queue.System.PreviewFailsAsync(ErrorCodes.ActionRefused, SystemActions.Publish, $"app:q{i}:wait", new(Value: "x"));
+            Assert.Contains("belongs to", error);
+        }
     }
 
     [RedisFact]

@@ -57,7 +57,8 @@ internal sealed class JobQueues : IJobKeys
                 : new("TYPE", "No primary is reachable."));
         }
 
-        foreach (var site in clues is [] ? [] : _sites.Where(site => site.Store.Primary.IsUp))
+        // A server's own IsUp is false while a poll waits for its reply.
+        foreach (var site in clues is [] ? [] : _sites.Where(site => _topology.Up.Contains(site.Store.Primary)))
         {
             await site.FollowCluesAsync(clues);
         }
