@@ -47,7 +47,7 @@ internal sealed class SidekiqLibrary(JobStore store, string prefix) : IJobLibrar
         var processes = (await store.ReadEachAsync(
                 await store.MembersAsync(prefix + "processes"), id => [["HGET", prefix + id, "info"], ["EXISTS", $"{prefix}{id}:workers"]]))
             .Select(each => (Id: each.Item, Info: JobData.Json((byte[]?)each.Replies[0]), Work: (long?)each.Replies[1] == 1 ? "workers" : "work"))
-            .Where(process => process.Info.TextOf("concurrency") is not null).ToList();
+            .Where(process => (process.Info.TextOf("identity") ?? process.Info.TextOf("concurrency")) is not null).ToList();
         if (_known is null && processes is [] && !await HasJobsAsync(queues))
         {
             return [];

@@ -1,0 +1,20 @@
+using Quorate.Client;
+using Quorate.Gateway.Redis;
+
+namespace Quorate.Gateway.Tests.Systems;
+
+/// <summary>Versions and options of the libraries that the conformance scenario does not use. The keys are written directly.</summary>
+[Collection(GuardedFixture.Name)]
+public sealed class JobVariantTests(GuardedFixture gateways)
+{
+    [RedisFact]
+    public async Task ASidekiqProcess_Counts_WhenItsInfoHasNoConcurrency()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync("SADD processes host:1:a");
+        await redis.ExecuteAsync("HSET", "host:1:a", "concurrency", "5", "info", """{"identity":"host:1:a","queues":["mail"],"version":"8.1.7"}""");
+        await redis.ExecuteAsync("HSET", "host:1:a:work", "t1", """{"queue":"mail","payload":"{\"jid\":\"1\",\"class\":\"Send\",\"args\":[]}"}""");
+        await using var queue = await AttachedQueue.AddAsync(gateways, "sidekiq:mail", [redis]);
+        await queue.RowAsync(jobs => jobs is { Workers: 1, Active: 1, Version: "8.1.7", ReadOnlyReason: null });
+    }
+}
