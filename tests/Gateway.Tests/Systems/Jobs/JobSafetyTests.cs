@@ -231,7 +231,7 @@ public sealed class JobSafetyTests(GuardedFixture gateways)
     }
 
     [Theory]
-    [InlineData("1700000000.5", "1800000000")]
+    [InlineData("1700000000.5", "1800000000.000")]
     [InlineData("1700000000500", "1800000000000")]
     public void ASidekiqRetry_KeepsTheBytesOfItsArguments_AndTheUnitOfItsTimes(string created, string enqueued)
     {

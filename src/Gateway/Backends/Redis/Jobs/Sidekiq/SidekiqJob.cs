@@ -48,8 +48,10 @@ internal static class SidekiqJob
             text.AddRange([(byte)'"', .. JsonMarshal.GetRawUtf8PropertyName(member), .. "\":"u8, .. value, (byte)',']);
         }
 
-        var time = now.ToUnixTimeMilliseconds() / (job.NumberOf("created_at") >= 1e11 ? 1m : 1000.0m);
-        return [.. text, .. Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"\"enqueued_at\":{time}") + "}")];
+        // Version 8 reads an integer as milliseconds, so seconds always have a fraction.
+        var time = job.NumberOf("created_at") >= 1e11 ? now.ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture)
+            : (now.ToUnixTimeMilliseconds() / 1000m).ToString("0.000", CultureInfo.InvariantCulture);
+        return [.. text, .. Encoding.UTF8.GetBytes("\"enqueued_at\":" + time + "}")];
     }
 
     /// <summary>Since version 6, the lines are compressed JSON in base64.</summary>
