@@ -17,4 +17,20 @@ public sealed class JobVariantTests(GuardedFixture gateways)
         await using var queue = await AttachedQueue.AddAsync(gateways, "sidekiq:mail", [redis]);
         await queue.RowAsync(jobs => jobs is { Workers: 1, Active: 1, Version: "8.1.7", ReadOnlyReason: null });
     }
+
+    [RedisFact]
+    public async Task AHeldCeleryTask_CountsUnderItsTopic_AndIsReservedOnceItIsDue()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.ExecuteAsync("SADD", "_kombu.binding.celery", "mail.#\u0006\u0016\u0006\u0016mail", "video.*\u0006\u0016\u0006\u0016video");
+        await HoldAsync("1", "mail.eu.bulk", DateTimeOffset.UtcNow.AddDays(1));
+        await HoldAsync("2", "video.hd", DateTimeOffset.UtcNow.AddDays(1));
+        await using var queue = await AttachedQueue.AddAsync(gateways, "celery:mail", [redis]);
+        await queue.RowAsync(jobs => jobs is { Delayed: 1, Reserved: 0 });
+        await HoldAsync("3", "mail.us", DateTimeOffset.UtcNow.AddSeconds(2));
+        await queue.RowAsync(jobs => jobs is { Delayed: 1, Reserved: 1 });
+
+        Task HoldAsync(string id, string route, DateTimeOffset eta) => redis.ExecuteAsync(
+            "HSET", "unacked", id, System.Text.Json.JsonSerializer.Serialize<object[]>([new { headers = new { id, task = "send", eta } }, "celery", route]));
+    }
 }

@@ -70,7 +70,8 @@ internal sealed class SharedTally(JobStore store, IJobLibrary library, JobSet se
         var read = jobs.Select(job => (KeyOf(job.Entry), job.State == set.State ? job.Queue : null));
         foreach (var (key, queue) in known[true].Select(each => (each.Key, _queues[each.Key])).Concat(read))
         {
-            if (pass.Queues.Count < MaxRemembered)
+            // An entry of a hash is a whole job, and its state can change with time.
+            if (set.Kind != JobSetKind.Hash && pass.Queues.Count < MaxRemembered)
             {
                 pass.Queues[key] = queue;
             }

@@ -1,3 +1,5 @@
+using System.IO.Enumeration;
+
 namespace Quorate.Gateway.Redis;
 
 /// <summary>
@@ -103,9 +105,9 @@ internal sealed class CeleryLibrary(JobStore store, string prefix) : IJobLibrary
         var eta = JobData.TimeOf(task.TextOf("eta"));
         return new(entry, id)
         {
-            State = entry.Set.Kind == JobSetKind.List ? JobStates.Ready : eta is null ? JobStates.Reserved : JobStates.Delayed,
+            State = entry.Set.Kind == JobSetKind.List ? JobStates.Ready : eta > DateTimeOffset.UtcNow ? JobStates.Delayed : JobStates.Reserved,
             Queue = string.IsNullOrEmpty(exchange) ? route
-                : _known.Bindings.Where(each => each.Exchange == exchange).MaxBy(each => each.Route == route)?.Queue,
+                : _known.Bindings.Where(each => each.Exchange == exchange).MaxBy(each => each.Fit(route))?.Queue,
             Name = task.TextOf("task"),
             Arguments = body ?? [],
             Attempts = task.NumberOf("retries"),
@@ -128,5 +130,10 @@ internal sealed class CeleryLibrary(JobStore store, string prefix) : IJobLibrary
             text.Split(CeleryLibrary.Separator) is [var route, _, not "" and var queue] ? new(exchange, route, queue, CeleryLibrary.Separator)
             : text.Split("::", 2) is [var key, not "" and var name] ? new(exchange, key, name, ":")
             : null;
+
+        /// <summary>Ranks the bindings of an exchange for a routing key: the same key, then a topic with the wildcards <c>*</c> and <c>#</c>.</summary>
+        public int Fit(string? routingKey) => Route == routingKey ? 2
+            : FileSystemName.MatchesSimpleExpression(Route.Replace('#', '*'), routingKey, ignoreCase: false) ? 1
+            : 0;
     }
 }
