@@ -33,4 +33,16 @@ public sealed class JobVariantTests(GuardedFixture gateways)
         Task HoldAsync(string id, string route, DateTimeOffset eta) => redis.ExecuteAsync(
             "HSET", "unacked", id, System.Text.Json.JsonSerializer.Serialize<object[]>([new { headers = new { id, task = "send", eta } }, "celery", route]));
     }
+
+    [RedisFact]
+    public async Task TheOldestAge_IgnoresAJobThatWasPromotedEarly_AndIncludesTheFarEndOfAList()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync(
+            "HSET bull:mail:meta version bullmq:6.0.0", """HSET bull:mail:1 timestamp 1700000000000 opts {"delay":3000000000000}""", "LPUSH bull:mail:wait 1");
+        await using var queue = await AttachedQueue.AddAsync(gateways, "bull:mail", [redis]);
+        Assert.Null((await queue.RowAsync(jobs => jobs.Ready == 1)).OldestAt);
+        await redis.SayAsync("HSET bull:mail:2 timestamp 1710000000000", "LPUSH bull:mail:wait 2");
+        await queue.System.RowAsync<SystemQueue>("bull:mail", row => row.OldestAt == DateTimeOffset.FromUnixTimeSeconds(1_710_000_000));
+    }
 }

@@ -8,6 +8,9 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
     /// <summary>The jobs that are examined at each end of a set of priorities. Its oldest job can be anywhere.</summary>
     private const int PrioritySample = 10;
 
+    /// <summary>A later time is the original due time of a job that was promoted early. The age of such a job is not known.</summary>
+    private static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(1);
+
     private Dictionary<JobSet, SharedTally> _tallies = [];
 
     public async Task<List<JobQueue>> CountAsync(IReadOnlyCollection<string> names, Reading reading)
@@ -39,16 +42,20 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
             layout => new JobQueue(library, store, layout, RowOf(layout, sizes, [.. layout.Sets.SelectMany(set => next[set])], reading.At)));
     }
 
-    private static object[][] CommandsOf(JobSet set, DateTimeOffset now) => set switch
+    private object[][] CommandsOf(JobSet set, DateTimeOffset now) => set switch
     {
         { Expires: true } => [set.CountCommand, ["ZCOUNT", set.Key, 0, now.ToUnixTimeSeconds()]],
         { State: not JobStates.Ready } => [set.CountCommand],
+
+        // The libraries with ids can also add a job at the consuming end, which leaves the oldest job at the other end.
+        { Kind: JobSetKind.List } when library.HasIds =>
+            [set.CountCommand, JobWalk.RangeCommand(set, 0, 1), JobWalk.RangeCommand(set with { IsReversed = !set.IsReversed }, 0, 1)],
         { Kind: JobSetKind.List } => [set.CountCommand, JobWalk.RangeCommand(set, 0, 1)],
         _ => [set.CountCommand, JobWalk.RangeCommand(set, 0, PrioritySample), JobWalk.RangeCommand(set with { IsReversed = true }, 0, PrioritySample)],
     };
 
     /// <param name="sizes">Null for a key of another type.</param>
-    /// <param name="next">The ready jobs that workers take next.</param>
+    /// <param name="next">The ready jobs at the ends of their sets.</param>
     private SystemQueue RowOf(JobLayout layout, Dictionary<JobSet, long?> sizes, List<Job> next, DateTimeOffset now)
     {
         string[] states = [.. JobRequests.States.Where(state => layout.Sets.Any(set => set.State == state))];
@@ -72,7 +79,7 @@ internal sealed class JobCounter(JobStore store, IJobLibrary library)
         };
         var isCounting = layout.Sets.Any(set => _tallies.GetValueOrDefault(set)?.IsCounting == true);
         string[] caveats = [.. new[] { layout.Caveat, isCounting ? SystemCaveats.Counting : null }.OfType<string>()];
-        var oldest = next.Min(job => job.ReadyAt ?? job.CreatedAt);
+        var oldest = next.Select(job => job.ReadyAt ?? job.CreatedAt).Where(time => time <= now + MaxClockSkew).Min();
         return new(layout.Name, library.Name, SystemStates.Ok, jobs.Ready, oldest > now ? now : oldest)
         {
             Jobs = jobs,
