@@ -45,4 +45,13 @@ public sealed class JobVariantTests(GuardedFixture gateways)
         await redis.SayAsync("HSET bull:mail:2 timestamp 1710000000000", "LPUSH bull:mail:wait 2");
         await queue.System.RowAsync<SystemQueue>("bull:mail", row => row.OldestAt == DateTimeOffset.FromUnixTimeSeconds(1_710_000_000));
     }
+
+    [Fact]
+    public void APoll_ReadsABoundedNumberOfBullQueues_ThatIncludesTheListedOnes()
+    {
+        var names = Enumerable.Range(100_000, 30_000).Select(number => $"bull:{number}").ToArray();
+        var (read, unread) = BullFamily.Partition(names.OrderDescending(StringComparer.Ordinal));
+        Assert.Equal(names[..2000], read);
+        Assert.Equal(names[2000..22_000], unread);
+    }
 }

@@ -28,6 +28,12 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
 
     private const int MaxVanished = 200;
 
+    /// <summary>The known queues that each poll reads again. The listed queues are the first of these.</summary>
+    private const int MaxRead = 2 * JobSite.MaxQueues;
+
+    /// <summary>The further queues that stay known without being read, so that their keys remain guarded.</summary>
+    private const int MaxUnread = 20_000;
+
     /// <summary>The score of a delayed job is its due time in milliseconds, multiplied by this number.</summary>
     private const double ScorePerMs = 4096;
 
@@ -50,13 +56,23 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
 
     protected string[] Prefixes => prefixes;
 
+    /// <summary>Divides the known queues, in the order of their rows, into those that a poll reads and those that it only keeps.</summary>
+    public static (string[] Read, string[] Unread) Partition(IEnumerable<string> queues)
+    {
+        var all = queues.Order(StringComparer.Ordinal).ToList();
+        return ([.. all.Take(MaxRead)], [.. all.Skip(MaxRead).Take(MaxUnread)]);
+    }
+
     public async Task<IReadOnlyCollection<string>> RecognizeAsync(IReadOnlySet<string> found)
     {
         var candidates = found.Where(key => key.EndsWith(marker, StringComparison.Ordinal)).Select(key => key[..^marker.Length])
             .Where(IsCandidate).OrderBy(queue => PrefixOf(queue) is null).Take(MaxCandidates);
-        var known = _queues.Keys.Union(_vanished).ToList();
-        var layouts = await DescribeAsync([.. known.Union(candidates)]);
+        var (read, unread) = Partition(_queues.Keys);
+        var known = read.Union(_vanished).ToList();
+        var asked = known.Union(candidates).ToList();
+        var layouts = await DescribeAsync(asked);
         _vanished = [.. known.Except(layouts.Select(layout => layout.Name)).Take(MaxVanished)];
+        layouts.AddRange(unread.Except(asked).Select(queue => _queues[queue]));
         var clients = layouts is [] ? [] : (await store.ClientNamesAsync())?.CountBy(name => name.Split(":w:")[0]).ToDictionary();
         _queues = layouts.ToFrozenDictionary(layout => layout.Name, layout => layout with
         {
