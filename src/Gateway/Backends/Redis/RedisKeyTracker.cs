@@ -172,7 +172,7 @@ internal sealed class RedisKeyTracker(RedisServers redis, RedisTopology topology
                 {
                     known.Remember(key, type, reading.At);
                 }
-                else if (known == queues.Known && alike.Key is not ("none" or ""))
+                else if (known == queues.Known && alike.Key is not ("none" or "") && !queues.Accepts(key, alike.Key))
                 {
                     // The name now belongs to a key of another type.
                     known.Forget(key);
