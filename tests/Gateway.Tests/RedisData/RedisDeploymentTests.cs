@@ -77,6 +77,7 @@ public sealed class RedisDeploymentTests(GuardedFixture gateways) : RedisDataTes
         Assert.Equal("second", await second.SayAsync("GET k"));
 
         await AttachAsync($"{second.Address},{Own(await RedisServer.StartAsync()).Address}");
+        await Attached.RowsAsync<SystemMember>(rows => rows.Count(row => row is { Type: "primary", State: SystemStates.Ok }) == 2);
         await RefusedAsync(ErrorCodes.ActionRefused, Client.AcquireSystemLockAsync(Name, "l", new("a")));
     }
 

@@ -27,7 +27,7 @@ public sealed class RedisKeyTrackingTests(GuardedFixture gateways)
         await Task.WhenAll(low.SayAsync("ACL SETUSER default -scan"), high.SayAsync("ACL SETUSER default -scan"));
         await using var system = await Fronted.AddAsync(gateways, $"redis://{low.Address}?queues=a,b,due,prefix:&locks=nightly&allow=publish");
 
-        Assert.Equal([("a", 0), ("b", 0), ("due", 0)], (await system.RowsAsync<SystemQueue>()).Select(row => (row.Name, row.Depth)));
+        await system.RowsAsync<SystemQueue>(rows => rows is [{ Name: "a", Depth: 0 }, { Name: "b", Depth: 0 }, { Name: "due", Depth: 0 }]);
         await system.ActAsync(SystemActions.Publish, "a", new(Value: "1"));
         await system.PreviewFailsAsync(ErrorCodes.ActionRefused, SystemActions.Publish, "prefix:", new(Value: "1"));
         await low.SayAsync("RPUSH b 1 2", "ZADD due 1 x 2 y 3 z", "SET nightly me");
