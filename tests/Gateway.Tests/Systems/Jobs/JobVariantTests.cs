@@ -19,6 +19,23 @@ public sealed class JobVariantTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    public async Task ABullMqWorker_Counts_OnWhicheverShardItNamedItsConnection()
+    {
+        var servers = await RedisServer.StartClusterAsync(RedisServer.Program);
+        await using var low = servers.Low;
+        await using var high = servers.High;
+        await low.SayAsync("HSET {bull}:mail:meta version bullmq:6.0.0");
+        await using var queue = await AttachedQueue.AddAsync(gateways, "{bull}:mail", [low, high]);
+        foreach (var server in new[] { low, high })
+        {
+            await queue.RowAsync(jobs => jobs.Workers == 0);
+            using var worker = new System.Net.Sockets.TcpClient("127.0.0.1", server.Port);
+            await worker.GetStream().WriteAsync("CLIENT SETNAME {bull}:bWFpbA==\r\n"u8.ToArray());
+            await queue.RowAsync(jobs => jobs.Workers == 1);
+        }
+    }
+
+    [RedisFact]
     public async Task AHeldCeleryTask_CountsUnderItsTopic_AndIsReservedOnceItIsDue()
     {
         await using var redis = await RedisServer.StartAsync();

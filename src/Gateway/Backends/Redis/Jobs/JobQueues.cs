@@ -106,7 +106,7 @@ internal sealed class JobQueues : IJobKeys
         }
     }
 
-    private JobStore StoreOn(RedisNode primary) => new(_redis, $"{int.Parse(_address.Path ?? "0", CultureInfo.InvariantCulture)}", primary);
+    private JobStore StoreOn(RedisNode primary) => new(_redis, _topology, $"{int.Parse(_address.Path ?? "0", CultureInfo.InvariantCulture)}", primary);
 
     private IJobLibrary[] LibrariesOn(JobStore store) =>
     [

@@ -4,7 +4,7 @@ using StackExchange.Redis;
 namespace Quorate.Gateway.Redis;
 
 /// <summary>Sends the requests of job libraries to the current primary of one replication group. Reading needs no script.</summary>
-internal sealed class JobStore(RedisServers redis, string database, RedisNode primary)
+internal sealed class JobStore(RedisServers redis, RedisTopology topology, string database, RedisNode primary)
 {
     private const string Request = "Reading job queues";
     private const int CommandsPerRequest = 2000;
@@ -57,18 +57,33 @@ internal sealed class JobStore(RedisServers redis, string database, RedisNode pr
         return [.. members];
     }
 
-    /// <returns>The names of the clients of this database; null if the server does not list them.</returns>
-    public async Task<List<string>?> ClientNamesAsync()
+    /// <summary>A cluster client names its connection on any one server, or on all. As in BullMQ, the server with the most clients counts.</summary>
+    /// <param name="keyOf">Groups the names of clients.</param>
+    /// <returns>The number of this database's clients in each group; null if a server does not list them.</returns>
+    public async Task<Dictionary<string, int>?> CountClientsAsync(Func<string, string> keyOf)
     {
+        if (DateTimeOffset.UtcNow - _clientsDeniedAt < DeniedPause)
+        {
+            return null;
+        }
+
         try
         {
-            return DateTimeOffset.UtcNow - _clientsDeniedAt < DeniedPause ? null :
-            [
-                .. from line in $"{await redis.AskAsync(Primary.Address, "CLIENT LIST")}".Split('\n')
-                   let client = RedisServers.Pairs(line, " ", '=')
-                   where client.GetValueOrDefault("db") == database && client.GetValueOrDefault("name") is { Length: > 0 }
-                   select client["name"],
-            ];
+            var counts = new Dictionary<string, int>();
+            foreach (var server in Primary.IsCluster ? topology.Primaries : [Primary])
+            {
+                var names =
+                    from line in $"{await redis.AskAsync(server.Address, "CLIENT LIST")}".Split('\n')
+                    let client = RedisServers.Pairs(line, " ", '=')
+                    where client.GetValueOrDefault("db") == database && client.GetValueOrDefault("name") is { Length: > 0 }
+                    select client["name"];
+                foreach (var (key, count) in names.CountBy(keyOf))
+                {
+                    counts[key] = Math.Max(counts.GetValueOrDefault(key), count);
+                }
+            }
+
+            return counts;
         }
         catch (SystemFailure failure)
         {

@@ -73,7 +73,7 @@ internal abstract class BullFamily(JobStore store, string[] prefixes, string mar
         var layouts = await DescribeAsync(asked);
         _vanished = [.. known.Except(layouts.Select(layout => layout.Name)).Take(MaxVanished)];
         layouts.AddRange(unread.Except(asked).Select(queue => _queues[queue]));
-        var clients = layouts is [] ? [] : (await store.ClientNamesAsync())?.CountBy(name => name.Split(":w:")[0]).ToDictionary();
+        var clients = layouts is [] ? [] : await store.CountClientsAsync(name => name.Split(":w:")[0]);
         _queues = layouts.ToFrozenDictionary(layout => layout.Name, layout => layout with
         {
             Workers = clients?.GetValueOrDefault(layout.Name[..^layout.Queue.Length] + Convert.ToBase64String(Encoding.UTF8.GetBytes(layout.Queue))),
