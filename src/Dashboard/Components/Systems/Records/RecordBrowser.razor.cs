@@ -32,6 +32,8 @@ public partial class RecordBrowser(TimeProvider time) : IDisposable
     [Parameter, EditorRequired]
     public required string Topic { get; set; }
 
+    private string CurrentPath => Navigation.ToBaseRelativePath(Navigation.Uri).Split('?', '#')[0];
+
     private bool IsKafka => System.Kind == "kafka";
 
     private bool CanTail => RecordReader.Allows(System, SystemCapabilities.Tail);
@@ -80,7 +82,7 @@ public partial class RecordBrowser(TimeProvider time) : IDisposable
 
     protected override void OnInitialized()
     {
-        _path = new Uri(Navigation.Uri).AbsolutePath;
+        _path = CurrentPath;
         _drawing = new Throttle(time, DrawInterval, _ => InvokeAsync(Draw));
         Navigation.LocationChanged += OnMoved;
     }
@@ -95,7 +97,7 @@ public partial class RecordBrowser(TimeProvider time) : IDisposable
 
     private void ReadAddress()
     {
-        if (!RendererInfo.IsInteractive || new Uri(Navigation.Uri).AbsolutePath != _path)
+        if (!RendererInfo.IsInteractive || CurrentPath != _path)
         {
             return;
         }
