@@ -20,6 +20,7 @@ internal static class KafkaPart
     private const int Senders = 8;
     private const int TailedRecords = 50;
     private const int Viewers = 1000;
+    private const int WarmUpRounds = 6;
 
     private static readonly string Value = new('x', 256);
 
@@ -34,14 +35,15 @@ internal static class KafkaPart
 
         var body = JsonSerializer.SerializeToUtf8Bytes(new { records = Enumerable.Repeat(new { value = Value }, BatchSize) });
         var (direct, ours) = (new List<double>(), new List<double>());
-        for (var round = 0; round <= options.Rounds; round++)
+        for (var round = 0; round < WarmUpRounds + options.Rounds; round++)
         {
             direct.Add(await RateAsync(() => Task.WhenAll(Enumerable.Range(0, BatchSize).Select(_ => producer.ProduceAsync(topic, new() { Value = Value })))));
             ours.Add(await RateAsync(PostAsync));
         }
 
         var comparison = new Comparison(
-            $"Batches of {BatchSize}", peer.Name, "records/s", Figures.Median(direct.Skip(1)), Figures.Median(ours.Skip(1)), LowerIsBetter: false, 0.5);
+            $"Batches of {BatchSize}", peer.Name, "records/s", Figures.Median(direct.Skip(WarmUpRounds)), Figures.Median(ours.Skip(WarmUpRounds)),
+            LowerIsBetter: false, 0.5);
         return new Section(
             Title,
             [
@@ -52,7 +54,7 @@ internal static class KafkaPart
             ],
             [
                 $"{Senders} senders write values of 256 bytes to {(kafka.Mock is null ? "the brokers in QUORATE_TEST_KAFKA" : "librdkafka's mock")}. "
-                + $"The first round is a warm-up. Each viewer must receive {TailedRecords} records over server-sent events, 10 per second.",
+                + $"The first {WarmUpRounds} rounds are a warm-up. Each viewer must receive {TailedRecords} records over server-sent events, 10 per second.",
                 "The brokers' load is counted on the worker's TCP connections, with one request for each data segment sent. It counts as constant if it grows "
                 + "by at most a quarter. Memory is resident memory, and includes the gateway's three embedded nodes and the pages that both processes map.",
             ],

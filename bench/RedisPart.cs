@@ -17,7 +17,7 @@ internal static class RedisPart
     private const string Name = "cache";
     private const int Connections = 64;
     private const int Keys = 1000;
-    private const int WarmUpRounds = 2;
+    private const int WarmUpRounds = 6;
     private const double Target = 0.8;
 
     public static async Task<Section> MeasureAsync(Workspace workspace, BenchOptions options, CancellationToken cancel)
