@@ -1,7 +1,6 @@
-using System.Diagnostics;
 using System.Net;
-using System.Text;
 using Quorate.Bench.Load;
+using Quorate.Bench.Load.Clients;
 using Quorate.Bench.Measure;
 using Quorate.Bench.Peers;
 using Quorate.Bench.Report;
@@ -53,7 +52,7 @@ internal static class RedisPart
                 var ring = new KeyRing(Keys);
                 await (workload.IsWrite ? redis.SayAsync("FLUSHALL") : Task.CompletedTask);
                 var result = LoadClient.Use(
-                    [.. Enumerable.Range(0, Connections).Select(_ => new ValueClient(each, workload, ring))],
+                    [.. Enumerable.Range(0, Connections).Select(_ => new QuorateKeyClient(each.Server, each.Token, $"{each.Route}/values", workload, ring))],
                     clients => EventLoop.Run(clients, TimeSpan.FromSeconds(options.Seconds), cancel));
                 rates[each].Add(!workload.IsWrite || await redis.SayAsync("DBSIZE") == $"{Math.Min(ring.Writes, Keys)}" ? result.PerSecond
                     : throw new BenchException($"{each.Name} acknowledged writes that Redis does not have."));
@@ -75,44 +74,4 @@ internal static class RedisPart
     }
 
     private sealed record Contender(string Name, IPEndPoint Server, string Route, string? Token);
-
-    private sealed class ValueClient : Http1Client
-    {
-        private readonly Workload _workload;
-        private readonly KeyRing _keys;
-        private readonly byte[] _head;
-        private readonly byte[] _body;
-        private readonly int[] _places;
-        private LoadRun? _run;
-        private long _begunAt;
-
-        public ValueClient(Contender target, Workload workload, KeyRing keys)
-            : base(target.Server)
-        {
-            (_workload, _keys) = (workload, keys);
-            _head = Head(target.Server, $"{target.Route}/values/{KeyRing.Placeholder}", target.Token, workload.IsWrite ? "PUT" : "GET");
-            _body = Encoding.UTF8.GetBytes(workload.IsWrite ? $$"""{"value":"{{Workload.Value}}"}""" : "");
-            _places = KeyRing.PlacesIn(_head);
-        }
-
-        public override void Begin(LoadRun run)
-        {
-            (_run, _begunAt) = (run, Stopwatch.GetTimestamp());
-            _keys.Fill(_head, _places, _workload);
-            Post(_head, _body);
-        }
-
-        protected override void Answered(ReadOnlySpan<byte> body)
-        {
-            if (!_workload.IsWrite && body.Length < Workload.ValueBytes)
-            {
-                throw new BenchException($"unexpected response: {Encoding.UTF8.GetString(body)}");
-            }
-
-            if (_run!.Complete(1, _begunAt))
-            {
-                Begin(_run);
-            }
-        }
-    }
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Net;
 using System.Text;
 using Quorate.Bench.Peers;
 using Quorate.Contracts;
@@ -17,15 +18,21 @@ internal sealed class QuorateKeyClient : Http1Client
     private long _begunAt;
 
     public QuorateKeyClient(GatewayProcess gateway, Workload workload, KeyRing keys)
-        : base(gateway.EndPoint)
+        : this(gateway.EndPoint, gateway.Token, $"{Routes.Api}/kv", workload, keys)
+    {
+    }
+
+    /// <param name="route">The path that precedes the name of a key.</param>
+    public QuorateKeyClient(IPEndPoint server, string? token, string route, Workload workload, KeyRing keys)
+        : base(server)
     {
         (_workload, _keys) = (workload, keys);
         var put = $$"""{"op":"put","key":"{{KeyRing.Placeholder}}","value":"{{workload.Written}}"}""";
         var (method, path, body) =
-            IsBatch ? ("POST", "batch", $$"""{"operations":[{{string.Join(',', Enumerable.Repeat(put, workload.Operations))}}]}""")
-            : workload.IsWrite ? ("PUT", $"kv/{KeyRing.Placeholder}", $$"""{"value":"{{workload.Written}}"}""")
-            : ("GET", $"kv/{KeyRing.Placeholder}", "");
-        _head = Head(gateway.EndPoint, $"{Routes.Api}/{path}", gateway.Token, method);
+            IsBatch ? ("POST", $"{Routes.Api}/batch", $$"""{"operations":[{{string.Join(',', Enumerable.Repeat(put, workload.Operations))}}]}""")
+            : workload.IsWrite ? ("PUT", $"{route}/{KeyRing.Placeholder}", $$"""{"value":"{{workload.Written}}"}""")
+            : ("GET", $"{route}/{KeyRing.Placeholder}", "");
+        _head = Head(server, path, token, method);
         _body = Encoding.UTF8.GetBytes(body);
         _places = KeyRing.PlacesIn(IsBatch ? _body : _head);
     }
