@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Quorate.Testing;
 
-/// <summary>An HTTP server on loopback that stands in for another service.</summary>
+/// <summary>A stub of another HTTP service, on loopback.</summary>
 internal sealed class StubHttpServer : IDisposable
 {
     private readonly HttpListener _listener = new();

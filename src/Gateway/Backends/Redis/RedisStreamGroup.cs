@@ -2,7 +2,7 @@ using StackExchange.Redis;
 
 namespace Quorate.Gateway.Redis;
 
-/// <summary>Where a consumer group stands in its stream. Redis counts added and read entries since version 7.0, and not in every case.</summary>
+/// <summary>A consumer group's position in its stream. Redis counts added and read entries since version 7.0, and not in every case.</summary>
 /// <param name="Stream">The fields of XINFO STREAM.</param>
 /// <param name="Info">The group's fields in XINFO GROUPS.</param>
 internal sealed record RedisStreamGroup(string Key, Dictionary<string, RedisResult> Stream, Dictionary<string, string> Info)

@@ -74,7 +74,9 @@ public sealed record AnnotateRequest(string Text, DateTimeOffset? At = null);
 /// <summary>A point-in-time view of the cluster, limited to what the caller may read.</summary>
 /// <param name="At">When the history snapshot was taken: at most 2 minutes before the requested time.</param>
 /// <param name="Truncated">Whether there were more than 20,000 locks, queues or conflicts. If so, only the first by name are included.</param>
-public sealed record PastView(DateTimeOffset At, Topology Topology, IReadOnlyList<PastLock> Locks, IReadOnlyList<PastQueue> Queues, IReadOnlyList<PastConflict> Conflicts, bool Truncated)
+public sealed record PastView(
+    DateTimeOffset At, Topology Topology, IReadOnlyList<PastLock> Locks, IReadOnlyList<PastQueue> Queues,
+    IReadOnlyList<PastConflict> Conflicts, bool Truncated)
 {
     /// <summary>The job queues of attached systems. At most 20,000 are included.</summary>
     public IReadOnlyList<PastJobQueue> JobQueues { get; init; } = [];

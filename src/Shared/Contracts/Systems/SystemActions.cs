@@ -80,7 +80,8 @@ public static class SystemActions
 /// <param name="Value">For <c>publish</c>: the message. For <c>edit-key</c>: the new value, or the new member of a set.</param>
 /// <param name="Preview">The id returned by the preview. Required to execute the action.</param>
 /// <example>{ "topic": "orders", "to": "earliest" }</example>
-public sealed record SystemActionRequest(string? Topic = null, string? To = null, int? Partition = null, int? Count = null, string? Key = null, string? Value = null, string? Preview = null)
+public sealed record SystemActionRequest(
+    string? Topic = null, string? To = null, int? Partition = null, int? Count = null, string? Key = null, string? Value = null, string? Preview = null)
 {
     /// <summary>For <c>create-topic</c> and <c>add-partitions</c>: the total number of partitions, 1 to 10,000.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -125,7 +126,9 @@ public sealed record SystemActionRequest(string? Topic = null, string? To = null
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Text { get; init; }
 
-    /// <summary>For actions on a key: the version of the key or element that the caller read, <c>none</c> for a new element, or <c>*</c> for no check.</summary>
+    /// <summary>
+    /// For actions on a key: the version of the key or element that the caller read, <c>none</c> for a new element, or <c>*</c> for no check.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Version { get; init; }
 

@@ -33,7 +33,8 @@ public sealed partial class ResponseTests
         await using var cluster = await ClusterFixture.StartAsync("--Demo:Enabled=true", "--Auth:Mode=Tokens", "--Regions:NodesPerRegion=1");
         await Eventually.HoldsAsync(async () => (await cluster.Api.GetAsync("/api/v1/conflicts")).Ok()["items"].GetArrayLength() > 0);
         await Eventually.HoldsAsync(async () => !RedisServer.IsInstalled
-            || (await cluster.Api.GetAsync(Routes.Systems)).Ok()["items"].EnumerateArray().Any(system => system.GetProperty("freshness").GetString() == "live"));
+            || (await cluster.Api.GetAsync(Routes.Systems)).Ok()["items"].EnumerateArray()
+                .Any(system => system.GetProperty("freshness").GetString() == "live"));
         foreach (var (method, path) in Writes.Select(write => write.Split(' ')).Select(words => (words[0], $"/api/v1/{words[1]}")))
         {
             var example = Api.Find(method, path)!.Json.GetProperty("requestBody").GetProperty("content").GetProperty("application/json").GetProperty("example");
