@@ -135,7 +135,8 @@ public sealed partial class ConnectionString
     }
 
     [GeneratedRegex(
-        @"^(?<kind>redis|kafka|etcd)(?<secure>s)?://((?<user>[^:@/?]*)(:(?<password>[^@/?]*))?@)?((?<host>(?>[\w.-]+|\[[0-9a-fA-F:]+\])(?>:[0-9]+)?)(,|(?=[/?]|$)))+"
+        @"^(?<kind>redis|kafka|etcd)(?<secure>s)?://((?<user>[^:@/?]*)(:(?<password>[^@/?]*))?@)?"
+        + @"((?<host>(?>[\w.-]+|\[[0-9a-fA-F:]+\])(?>:[0-9]+)?)(,|(?=[/?]|$)))+"
         + @"(/(?<path>[^?@]*))?(\?(?<query>(?>(?<=[?&])registry=https?://[^@&/]*@|[^@])*))?$")]
     private static partial Regex Form();
 }
