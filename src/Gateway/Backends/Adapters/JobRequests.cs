@@ -1,3 +1,5 @@
+using static Quorate.Gateway.Adapters.ActionRequests;
+
 namespace Quorate.Gateway.Adapters;
 
 /// <summary>Validates the bodies of the actions on job queues.</summary>
@@ -20,8 +22,7 @@ internal static class JobRequests
     /// <exception cref="InvalidArgumentException">A member is missing, is not valid, or does not apply to the action.</exception>
     public static void Validate(string action, SystemActionRequest request)
     {
-        var given = JsonSerializer.SerializeToElement(request with { Preview = null }, ContractJson.Options).EnumerateObject()
-            .Where(member => member.Value.ValueKind is not (JsonValueKind.Null or JsonValueKind.False)).Select(member => member.Name).ToList();
+        var given = GivenMembers(request);
         var selectsJobs = action is SystemActions.RetryJobs or SystemActions.RunJobs or SystemActions.DeleteJobs;
         var unused = (selectsJobs ? given.Except(Members) : Actions.Contains(action) ? given : given.Intersect(Members)).FirstOrDefault();
         Require(unused is null, unused!, $"does not apply to the action {action}");
@@ -44,13 +45,5 @@ internal static class JobRequests
     {
         Require(group is null || (group.Length == 16 && group.All(char.IsAsciiHexDigitLower)), "errorGroup", "must be the id of an error group");
         return group;
-    }
-
-    private static void Require(bool holds, string field, string otherwise)
-    {
-        if (!holds)
-        {
-            throw new InvalidArgumentException(field, $"'{field}' {otherwise}.");
-        }
     }
 }

@@ -1,3 +1,5 @@
+using static Quorate.Gateway.Adapters.ActionRequests;
+
 namespace Quorate.Gateway.Adapters;
 
 /// <summary>Validates the bodies of the actions on keys and on pending stream entries.</summary>
@@ -23,8 +25,7 @@ internal static class KeyRequests
     /// <exception cref="InvalidArgumentException">A member is missing, is not valid, or does not apply to the action.</exception>
     public static void Validate(string action, SystemActionRequest request)
     {
-        var given = JsonSerializer.SerializeToElement(request with { Preview = null }, ContractJson.Options).EnumerateObject()
-            .Where(member => member.Value.ValueKind is not (JsonValueKind.Null or JsonValueKind.False)).Select(member => member.Name);
+        var given = GivenMembers(request);
         var unused = (Members.TryGetValue(action, out var used) ? given.Except(used) : given.Intersect(Exclusive)).FirstOrDefault();
         Require(unused is null, unused!, $"does not apply to the action {action}");
         Require(request.Version is not "", "version", "must not be empty");
@@ -40,13 +41,5 @@ internal static class KeyRequests
         Require(
             action is not (SystemActions.ClaimEntries or SystemActions.AckEntries) || request.Ids is not null || request.Count is not null,
             "ids", "is required, or else 'count' to select the oldest pending entries");
-    }
-
-    public static void Require(bool holds, string field, string otherwise)
-    {
-        if (!holds)
-        {
-            throw new InvalidArgumentException(field, $"'{field}' {otherwise}.");
-        }
     }
 }

@@ -1,3 +1,5 @@
+using static Quorate.Gateway.Adapters.ActionRequests;
+
 namespace Quorate.Gateway.Adapters;
 
 /// <summary>Validates the bodies of the actions that administer topics and groups.</summary>
@@ -24,8 +26,7 @@ internal static class TopicRequests
     /// <exception cref="InvalidArgumentException">A member is missing, is not valid, or does not apply to the action.</exception>
     public static void Validate(string action, SystemActionRequest request)
     {
-        var given = JsonSerializer.SerializeToElement(request with { Preview = null }, ContractJson.Options).EnumerateObject()
-            .Where(member => member.Value.ValueKind is not (JsonValueKind.Null or JsonValueKind.False)).Select(member => member.Name);
+        var given = GivenMembers(request);
         var unused = (Members.TryGetValue(action, out var used) ? given.Except(used) : given.Intersect(Members[SystemActions.CreateTopic])).FirstOrDefault();
         Require(unused is null, unused!, $"does not apply to the action {action}");
         Require(action != SystemActions.AddPartitions || request.Partitions is not null, "partitions", "is required: the new total number of partitions");
@@ -51,12 +52,4 @@ internal static class TopicRequests
             .Concat(request.Settings?.AsEnumerable() ?? []).ToDictionary();
 
     private static bool IsText(string? text) => text is { Length: <= MaxSettingLength } && !text.Any(char.IsControl);
-
-    private static void Require(bool holds, string field, string otherwise)
-    {
-        if (!holds)
-        {
-            throw new InvalidArgumentException(field, $"'{field}' {otherwise}.");
-        }
-    }
 }

@@ -7,6 +7,7 @@ using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Api.OpenApi;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
+using static Quorate.Gateway.Adapters.ActionRequests;
 
 namespace Quorate.Gateway.Systems;
 
@@ -197,14 +198,6 @@ internal static class SystemUseEndpoints
         {
             throw new RefusedRequestException(
                 new ProblemResult(SystemProblems.NotAllowed, $"The connection string of '{watch.View.Name}' does not include allow={action}."));
-        }
-    }
-
-    private static void Require(bool holds, string field, string otherwise)
-    {
-        if (!holds)
-        {
-            throw new InvalidArgumentException(field, $"'{field}' {otherwise}.");
         }
     }
 

@@ -20,7 +20,7 @@ internal sealed class RedisKeyActions(RedisServers redis, RedisTopology topology
 
     private async Task<Plan> PlanChangeAsync(string action, string target, SystemActionRequest request)
     {
-        KeyRequests.Require(request.Key?.StartsWith(target, StringComparison.Ordinal) != false, "key", "must begin with the target");
+        ActionRequests.Require(request.Key?.StartsWith(target, StringComparison.Ordinal) != false, "key", "must begin with the target");
         var key = KeyFormat.RequireName("key", request.Key ?? target);
         var name = EscapedNames.Escape(key);
         var text = Encoding.UTF8.GetString(key);
@@ -89,7 +89,7 @@ internal sealed class RedisKeyActions(RedisServers redis, RedisTopology topology
             return true;
         }
 
-        KeyRequests.Require(element is "" || !version.Contains('.'), "version", "must be the version of the element, not of the key");
+        ActionRequests.Require(element is "" || !version.Contains('.'), "version", "must be the version of the element, not of the key");
         return element is not "" ? version == element : expiry is "" ? version.Split('.')[0] == content : version == $"{content}.{expiry}";
     }
 

@@ -22,8 +22,8 @@ internal static class RedisKeyEdits
         var value = request.Value is null ? null
             : request.Encoding == RecordEncodings.Base64 ? Convert.FromBase64String(request.Value)
             : Encoding.UTF8.GetBytes(request.Value);
-        KeyRequests.Require(!removes || type is not (SystemKeyTypes.Text or SystemKeyTypes.List), "remove", $"does not apply to a {type}");
-        KeyRequests.Require(removes || type != SystemKeyTypes.Stream, "remove", "is required, because the entries of a stream cannot be changed");
+        ActionRequests.Require(!removes || type is not (SystemKeyTypes.Text or SystemKeyTypes.List), "remove", $"does not apply to a {type}");
+        ActionRequests.Require(removes || type != SystemKeyTypes.Stream, "remove", "is required, because the entries of a stream cannot be changed");
         Expect("score", request.Score, !removes && type == SystemKeyTypes.SortedSet);
         Expect("value", value, !removes && type != SystemKeyTypes.SortedSet);
         if (type == SystemKeyTypes.Text)
@@ -38,9 +38,9 @@ internal static class RedisKeyEdits
         }
 
         var element = KeyFormat.RequireName("element", request.Element, Inspection.ShownBytes);
-        KeyRequests.Require(type != SystemKeyTypes.List || IsIndex(request.Element!), "element", "must be an index, counted from 0");
-        KeyRequests.Require(type != SystemKeyTypes.Stream || RedisStreamBrowser.IsEntryId(request.Element), "element", "must be an entry id such as 17-0");
-        KeyRequests.Require(request.Score is null || IsScore(request.Score), "score", "must be a number, 'inf' or '-inf'");
+        ActionRequests.Require(type != SystemKeyTypes.List || IsIndex(request.Element!), "element", "must be an index, counted from 0");
+        ActionRequests.Require(type != SystemKeyTypes.Stream || RedisStreamBrowser.IsEntryId(request.Element), "element", "must be an entry id such as 17-0");
+        ActionRequests.Require(request.Score is null || IsScore(request.Score), "score", "must be a number, 'inf' or '-inf'");
         KeyCommand[] commands = type switch
         {
             SystemKeyTypes.Hash => [removes ? new("HDEL", element) : new("HSET", element, value!)],
@@ -55,7 +55,7 @@ internal static class RedisKeyEdits
         };
         return (element, commands, request.Score is null ? value : Encoding.UTF8.GetBytes(request.Score));
 
-        void Expect(string field, object? given, bool isNeeded) => KeyRequests.Require(
+        void Expect(string field, object? given, bool isNeeded) => ActionRequests.Require(
             given is not null == isNeeded, field,
             isNeeded ? $"is required to edit a {type}" : removes ? "does not apply with 'remove'" : $"does not apply to a {type}");
     }

@@ -33,7 +33,7 @@ internal sealed class RedisPendingActions(RedisServers redis, RedisTopology topo
     {
         var (key, group) = (EscapedNames.Unescape(target), KeyFormat.RequireName("group", request.Group));
         var to = action == SystemActions.ClaimEntries ? KeyFormat.RequireName("to", request.To) : null;
-        KeyRequests.Require(request.Ids?.All(RedisStreamBrowser.IsEntryId) != false, "ids", "must contain entry ids such as 1700000000000-0");
+        ActionRequests.Require(request.Ids?.All(RedisStreamBrowser.IsEntryId) != false, "ids", "must contain entry ids such as 1700000000000-0");
         await guard.RequireUnownedAsync(Encoding.UTF8.GetString(key));
         var server = await topology.FindAsync(key) is [{ Type: SystemKeyTypes.Stream } only] ? only.Server
             : throw Plan.Refuse($"The stream '{target}' does not exist on a reachable primary, or exists on several primaries.");
