@@ -32,7 +32,12 @@ public abstract partial class Lease
         }
 
         ThrowIfLost();
-        _timer = _clock.CreateTimer(_ => Watch(), null, Remaining, Timeout.InfiniteTimeSpan);
+        lock (_gate)
+        {
+            // The callback reads the field under this lock, and may run before CreateTimer returns.
+            _timer = _clock.CreateTimer(_ => Watch(), null, Remaining, Timeout.InfiniteTimeSpan);
+        }
+
         _renewing = Task.Run(KeepAsync, CancellationToken.None);
     }
 

@@ -52,12 +52,15 @@ public sealed partial class ClusterClient : ILinkEvents, IAsyncDisposable
         _connect = connect;
         _links = links;
         _options = options;
+
+        // The callback reads the field, so the timer starts only after the assignment.
+        _sweeper = new Timer(_ => Sweep(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         foreach (var link in links)
         {
             link.Attach(this);
         }
 
-        _sweeper = new Timer(_ => Sweep(), null, SweepInterval, SweepInterval);
+        _sweeper.Change(SweepInterval, SweepInterval);
     }
 
     /// <summary>
