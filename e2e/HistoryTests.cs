@@ -13,7 +13,7 @@ public sealed class HistoryTests(ArchivingGateway shared, Chromium browser) : IC
         await client.AcquireLockAsync("orders/settle", new AcquireLockRequest("worker-211", TtlMs: 300_000));
         await using var tab = await browser.OpenAsync(_gateway, "/locks");
         await Deadlines.EventuallyAsync(
-            async () => (await (await _gateway.Http.GetAsync($"{Routes.Past}?at={DateTime.UtcNow.AddSeconds(-1):O}")).Content.ReadAsStringAsync()).Contains("worker-211"), "the lock is in a picture");
+            async () => (await (await _gateway.Http.GetAsync($"{Routes.SystemRows(SystemFacets.Locks)}?at={DateTime.UtcNow.AddSeconds(-1):O}")).Content.ReadAsStringAsync()).Contains("worker-211"), "the lock is archived");
         await client.AnnotateAsync("checkout deployed");
         await client.ForceReleaseLockAsync("orders/settle");
         await Deadlines.EventuallyAsync(async () => (await client.ListChangesAsync(kind: "lock")).Items.Count == 1, "the archive has it");
@@ -24,8 +24,8 @@ public sealed class HistoryTests(ArchivingGateway shared, Chromium browser) : IC
         await AccessibilityTests.CheckAsync(tab, "range");
         await tab.Rows("mark-row").Filter(new() { HasText = "checkout deployed" }).GetByRole(AriaRole.Link).ClickAsync();
 
-        await Expect(tab.Rows("past-row")).ToContainTextAsync("worker-211");
-        await Expect(tab.TestId("past").GetByTestId("headline")).ToContainTextAsync("Point-in-time view at");
+        await Expect(tab.Rows("lock-row")).ToContainTextAsync("worker-211");
+        await Expect(tab.TestId("past-banner")).ToContainTextAsync("Point-in-time view at");
         await AccessibilityTests.CheckAsync(tab, "moment");
         await tab.TestId("time-picker-open").ClickAsync();
         await tab.TestId("past-live").ClickAsync();

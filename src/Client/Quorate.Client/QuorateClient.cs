@@ -28,7 +28,7 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
     /// <summary>A client whose writes happen only while the lock is held with the token: each is checked in the step that writes.</summary>
     /// <remarks>A write that comes too late throws <see cref="QuorateException"/> with <c>stale_token</c>.</remarks>
     public QuorateClient With(LockFence fence) =>
-        new(http, accessToken) { _fence = fence, _region = _region, _onReceipt = _onReceipt, _overrides = _overrides };
+        new(http, accessToken) { _fence = fence, _region = _region, _onReceipt = _onReceipt, _overrides = _overrides, PointInTime = PointInTime };
 
     private Task<T> GetAsync<T>(string path, CancellationToken cancellation) =>
         SendAsync<T>(Request(HttpMethod.Get, path), cancellation);
@@ -94,6 +94,11 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
         if (_overrides && request.Method != HttpMethod.Get)
         {
             request.Headers.TryAddWithoutValidation(Headers.Override, "true");
+        }
+
+        if (PointInTime is { } time)
+        {
+            request.RequestUri = Archived(request, time);
         }
 
         if (_region is not null)

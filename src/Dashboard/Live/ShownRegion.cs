@@ -33,7 +33,8 @@ public sealed class ShownRegion(NavigationManager navigation, IOptions<Dashboard
     }
 
     /// <summary>The address of a page in the region that is shown.</summary>
-    public string Keep(string address) => Keep(address, Id);
+    /// <remarks>It also has the point in time that is shown.</remarks>
+    public string Keep(string address) => PastLinks.Keep(Keep(address, Id), navigation.Uri);
 
     /// <summary>An address with a region, unless it names one itself.</summary>
     public static string Keep(string address, string? region) => region is null || Of(address) is not null ? address : QueryHelpers.AddQueryString(address, Field, region);

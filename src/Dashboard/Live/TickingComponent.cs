@@ -9,6 +9,12 @@ public abstract class TickingComponent : ComponentBase, IDisposable
     [Inject]
     protected Clock Clock { get; set; } = default!;
 
+    /// <summary>In a point-in-time view, the time of the snapshot.</summary>
+    protected DateTimeOffset Now => Moment ?? Ticker.Now;
+
+    [CascadingParameter(Name = PastQuery.AtField)]
+    private DateTimeOffset? Moment { get; set; }
+
     protected string Words { get; private set; } = "";
 
     public void Dispose()
@@ -20,7 +26,7 @@ public abstract class TickingComponent : ComponentBase, IDisposable
 
     protected override void OnInitialized() => Ticker.Ticked += OnTicked;
 
-    protected override void OnParametersSet() => Words = Say(Ticker.Now);
+    protected override void OnParametersSet() => Words = Say(Now);
 
     protected abstract string Say(DateTimeOffset now);
 
@@ -30,7 +36,7 @@ public abstract class TickingComponent : ComponentBase, IDisposable
 
     protected void OnTicked() => _ = InvokeAsync(() =>
     {
-        var words = Say(Ticker.Now);
+        var words = Say(Now);
         if (words != Words)
         {
             Words = words;

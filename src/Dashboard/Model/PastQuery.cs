@@ -21,7 +21,11 @@ public sealed record PastQuery(string Path, string? Range, TimeWindow Window, Da
     };
 
     /// <summary>The pages that can be shown as they were.</summary>
-    public static readonly IReadOnlyList<string> Pictured = [Addresses.Overview, Addresses.Topology, Addresses.Locks, Addresses.Queues, Addresses.Conflicts];
+    public static readonly IReadOnlyList<string> Pictured =
+        [Addresses.Overview, Addresses.Topology, Addresses.Leaders, Addresses.Locks, Addresses.Queues, Addresses.Conflicts, Addresses.Replication];
+
+    /// <summary>The time in the address. Unlike <see cref="At"/>, it is also set on a page that can show only the present.</summary>
+    internal DateTimeOffset? Moment { get; init; }
 
     /// <summary>The external system that the page is about.</summary>
     internal string? SystemName { get; init; }
@@ -58,15 +62,21 @@ public sealed record PastQuery(string Path, string? Range, TimeWindow Window, Da
     {
         var parts = address.Split('#')[0].Split('?', 2);
         var query = QueryHelpers.ParseQuery(parts.ElementAtOrDefault(1));
+        DateTimeOffset? moment =
+            DateTimeOffset.TryParse(TimeIn(address), CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at) && IsSane(at) ? at : null;
+
+        // The other views of these pages, such as the wait graph, need live data. The overview's parameter names a saved view.
+        var isList = parts[0] == Addresses.Overview || query.GetValueOrDefault("view").ToString() is "" or "nodes" or "locks" or "list" or "followers";
         return new PastQuery(
             Path: parts[0],
             Range: Ranges.Keys.FirstOrDefault(range => range == query.GetValueOrDefault(RangeField)),
             Window: TimeWindow.Of(address),
-            At: Pictured.Contains(parts[0]) && DateTimeOffset.TryParse(query.GetValueOrDefault(AtField), CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at) && IsSane(at) ? at : null,
+            At: Pictured.Contains(parts[0]) && isList ? moment : null,
             Compares: query.ContainsKey(CompareField),
             Queue: query.GetValueOrDefault("queue"),
             Filter: query.GetValueOrDefault("filter").ToString())
         {
+            Moment = moment,
             SystemName = parts[0] is Addresses.JobQueues or TopicPlaces.TopicPath or TopicPlaces.GroupPath or KeyPlaces.ServerPage
                 ? SystemPlaces.Chosen(address)
                 : null,
@@ -75,6 +85,12 @@ public sealed record PastQuery(string Path, string? Range, TimeWindow Window, Da
                 : TopicPlaces.SubjectOf(address),
         };
     }
+
+    /// <summary>The unparsed time in an address; null if it has none.</summary>
+    internal static string? TimeIn(string address) =>
+        QueryHelpers.ParseQuery(address.Split('#')[0].Split('?', 2).ElementAtOrDefault(1)).GetValueOrDefault(AtField).FirstOrDefault() is { Length: > 0 } time
+            ? time
+            : null;
 
     /// <summary>The series of a metric that have these labels.</summary>
     public static string Selector(string name, params (string Name, string Value)[] labels) =>

@@ -56,24 +56,6 @@ public class JobQueuePageTests : ConsoleContext
     }
 
     [Fact]
-    public void PointInTimeView_ListsJobQueuesWithTheOwnQueues()
-    {
-        var past = new PastView(Now, null!, [], [new("orders", 9, 1, 2, 3)], [], false) { JobQueues = [new("shop", Queue, 4, null, 0, null, true, null)] };
-
-        var table = Framed<Components.Past.PastQueues>(builder =>
-        {
-            builder.OpenComponent<Components.Past.PastQueues>(0);
-            builder.AddComponentParameter(1, "Of", past);
-            builder.AddComponentParameter(2, "Filter", "");
-            builder.CloseComponent();
-        });
-
-        Eventually(table, () => Assert.Equal(
-            ["orders|9|1|2|3|–|–", "bull:mail · shop|4|n/a|0|n/a|n/a|yes"],
-            All(table, "past-row").Select(row => string.Join('|', Line(row).QuerySelectorAll("td").Select(cell => cell.TextContent.Trim())))));
-    }
-
-    [Fact]
     public void Page_ValueThatIsNotRecorded_IsNotAvailable_AndRaisesNoNotice()
     {
         _jobs = Celery;

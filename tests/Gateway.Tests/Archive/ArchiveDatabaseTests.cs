@@ -127,6 +127,7 @@ public sealed class ArchiveDatabaseTests(Databases databases) : IDisposable
 
     [Theory]
     [InlineData(RecordKinds.Event)]
+    [InlineData(RecordKinds.Rows)]
     [InlineData(RecordKinds.Overview)]
     public async Task Records_BeyondTheBoundOfSqlite_PushOutOlderOnesAndNoAudit(string kind)
     {

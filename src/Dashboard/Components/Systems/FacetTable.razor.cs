@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Components.Routing;
+using Microsoft.AspNetCore.WebUtilities;
 using Quorate.Dashboard.Components.Controls;
 
 namespace Quorate.Dashboard.Components.Systems;
@@ -65,7 +66,11 @@ public partial class FacetTable<TRow>
 
     private string? Filter => SystemPlaces.Chosen(Navigation.Uri);
 
-    private string? Open => SystemPlaces.Opened(Navigation.Uri);
+    /// <summary>The panels of the cluster's own objects need live data, so the past opens every row in the common panel.</summary>
+    private string? Open => SystemPlaces.Opened(Navigation.Uri) ?? (IsPast && OwnField is not null
+        && QueryHelpers.ParseQuery(new Uri(Navigation.Uri).Query).TryGetValue(OwnField, out var name) ? $"{SystemView.Own}/{name}" : null);
+
+    private bool IsPast => Client.PointInTime is not null;
 
     protected override void OnInitialized()
     {
@@ -75,7 +80,7 @@ public partial class FacetTable<TRow>
 
     protected override void Disposing() => Navigation.LocationChanged -= OnMoved;
 
-    protected override void Prepare() => _version++;
+    protected override void Prepare() => _version += IsPast ? 0 : 1;
 
     private static bool IsNative(SystemRow row) =>
         row is SystemMember { Node: not null } or SystemLock { Lock: not null } or SystemQueue { Queue: not null } or SystemLag { Follower: not null };
@@ -104,7 +109,7 @@ public partial class FacetTable<TRow>
 
     private string AddressOf(TRow row) =>
         IsNative(row) && OwnField is not null ? Navigation.With((OwnField, row.Name), (SystemPlaces.OpenField, null))
-        : SystemPlaces.OfOwn(row) ?? Navigation.With((SystemPlaces.OpenField, row.Id), (OwnField ?? "own", null));
+        : (IsPast ? null : SystemPlaces.OfOwn(row)) ?? Navigation.With((SystemPlaces.OpenField, row.Id), (OwnField ?? "own", null));
 
     /// <summary>The page's notices name every unknown source. The table reports only the regions that do not respond.</summary>
     private async Task<Page<TRow>> ReadAsync(TableRead read, CancellationToken cancellation)

@@ -1,9 +1,11 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.OpenApi;
 using Quorate.Gateway.Api.OpenApi;
+using Quorate.Gateway.History;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Queues;
+using Quorate.Gateway.Records;
 using Quorate.Gateway.Regions;
 using Quorate.Gateway.Systems;
 
@@ -16,6 +18,9 @@ internal static class EvaluationEndpoints
         "Returns only rows of this system. Use `quorate` for the cluster itself.");
 
     private static readonly ParameterDoc IdDoc = new("id", ParameterLocation.Query, "Returns only the row with this id.");
+
+    private static readonly ParameterDoc AtDoc = new("at", ParameterLocation.Query,
+        "Returns the rows as they were archived at most 2 minutes before this time, such as 2026-05-01T12:30:00Z. Default: now.");
 
     private static readonly ParameterDoc FacetDoc = new("facet", ParameterLocation.Query,
         $"{ClosedSet.Describe(SystemFacets.All)}: the list to summarize. Default `{SystemFacets.Members}`.");
@@ -36,8 +41,9 @@ internal static class EvaluationEndpoints
 
         // A caller who may read only the cluster's own objects uses the same lists.
         void Map(string path, Delegate handler, ParameterDoc parameter, params string[] ownAreas) => systems
-            .MapOperation(HttpMethods.Get, path, handler, ApiProblems.InvalidArgument, SystemProblems.NotFound)
-            .WithMetadata(SystemDoc, parameter, new MergesRegions())
+            .MapOperation(HttpMethods.Get, path, handler,
+                ApiProblems.InvalidArgument, SystemProblems.NotFound, RecordReader.Unavailable, HistoryEndpoints.NotArchived)
+            .WithMetadata(SystemDoc, parameter, AtDoc, new MergesRegions())
             .NeedsPartOfAny(AccessAreas.Systems, ownAreas);
     }
 
@@ -98,7 +104,7 @@ internal static class EvaluationEndpoints
     private static Task<PageAnswer<SystemConflict>> ListSystemConflicts(TableQuery<SystemConflict, SystemsTable<SystemConflict>> query, HttpContext context) =>
         ListAsync(query, context);
 
-    /// <param name="complete">Adds what is too expensive to compute for the rows outside the page.</param>
+    /// <param name="complete">Adds what is too expensive to compute for the rows outside the page. It describes the present.</param>
     private static async Task<PageAnswer<TRow>> ListAsync<TRow>(
         TableQuery<TRow, SystemsTable<TRow>> query, HttpContext context, Func<TRow, TRow>? complete = null)
         where TRow : SystemRow
@@ -107,7 +113,7 @@ internal static class EvaluationEndpoints
         var state = await ReadAsync(context, SystemFacets.Of(typeof(TRow)));
         var rows = state.Rows.Cast<TRow>().Where(row => id is null || row.Id == id);
         var (items, total) = query.Order(query.Read((_, after) => rows.Where(row => after is null || string.CompareOrdinal(FacetState.KeyOf(row), after) > 0)));
-        var page = query.Page.Cut(items, complete ?? (row => row), query.CursorOf);
+        var page = query.Page.Cut(items, complete is not null && state.RecordedAt is null ? complete : row => row, query.CursorOf);
         return new PageAnswer<TRow>(page with { Total = total, Missing = MissingOf(context, state.Facet, state.Unknown) }, part: null);
     }
 
@@ -115,16 +121,21 @@ internal static class EvaluationEndpoints
     {
         var system = QueryFilters.Text(context, SystemDoc.Name);
         var evaluator = context.RequestServices.GetRequiredService<StateEvaluator>();
-        var state = await evaluator.ReadAsync(facet, RegionOf(context), isWatched: context.Request.Headers[RemoteRegionReader.IdleHeader] != bool.TrueString);
+        var at = QueryFilters.Time(context, AtDoc.Name);
+        var state = await ReadRegionAsync(RegionOf(context), isWatched: context.Request.Headers[RemoteRegionReader.IdleHeader] != bool.TrueString);
 
         // An external system is not located in a region, so it can be named together with any region.
-        state = Has(state, system) ? state : await evaluator.ReadAsync(facet);
+        state = Has(state, system) ? state : await ReadRegionAsync(null, isWatched: true);
 
         // A caller without any access to systems must not learn which names exist.
         var isHidden = system is not (null or SystemView.Own) && context.Rights().PartsOf(AccessAreas.Systems, AccessLevels.Read).Count == 0;
         return Has(state, system) && !isHidden
             ? state.Narrow(context.Rights(), system)
             : throw new RefusedRequestException(new ProblemResult(SystemProblems.NotFound, $"There is no system '{system}'."));
+
+        Task<FacetState> ReadRegionAsync(string? region, bool isWatched) => at is { } moment
+            ? context.RequestServices.GetRequiredService<RowHistory>().ReadAsync(facet, region, moment, context.RequestAborted)
+            : evaluator.ReadAsync(facet, region, isWatched);
     }
 
     private static bool Has(FacetState state, string? system) => system is null or SystemView.Own || state.Systems.Any(each => each.Name == system);

@@ -7,7 +7,7 @@ internal static class EvaluationFeature
 {
     /// <summary>Registers what the process has once.</summary>
     public static IServiceCollection AddEvaluation(this IServiceCollection services) =>
-        services.AddSingleton<RemoteRegionReader>().AddSingleton<StateEvaluator>().AddRoutes(EvaluationEndpoints.Map);
+        services.AddSingleton<RemoteRegionReader>().AddSingleton<StateEvaluator>().AddSingleton<RowHistory>().AddRoutes(EvaluationEndpoints.Map);
 
     /// <summary>Registers what each region has.</summary>
     public static IServiceCollection AddRegionEvaluation(this IServiceCollection services) =>

@@ -13,6 +13,12 @@ internal sealed record FacetState(
     private const int SummarizedProblems = 5;
     private const int SizeBits = 56;
 
+    /// <summary>Null for the present.</summary>
+    public DateTimeOffset? RecordedAt { get; init; }
+
+    /// <summary>The topologies that were archived with the members.</summary>
+    public IReadOnlyList<Topology>? Topologies { get; init; }
+
     /// <summary>Identifies a row among those of all regions.</summary>
     public static string KeyOf(SystemRow row) => row.Region is null ? row.Id : $"{row.Id}\0{row.Region}";
 
@@ -68,7 +74,11 @@ internal sealed record FacetState(
         [.. Rows.Where(row => (system is null || row.System == system) && rights.Sees(row))],
         [.. Unknown.Where(scope => IsVisible(rights, scope.System) && (system is null || scope.System == system || Hides(scope, system)))],
         [.. Problems.Where(problem => rights.Sees(problem) && (system is null || ProblemTargets.Of(problem.Kind, problem.Subject)?.System == system))],
-        [.. Systems.Where(each => rights.Reads(AccessAreas.Systems, each.Name))]);
+        [.. Systems.Where(each => rights.Reads(AccessAreas.Systems, each.Name))])
+    {
+        RecordedAt = RecordedAt,
+        Topologies = rights.Reads(AccessAreas.Cluster, null) ? Topologies : null,
+    };
 
     public FacetSummary Summary() => new(
         Facet,
@@ -78,7 +88,11 @@ internal sealed record FacetState(
         Rows.CountBy(row => row.State).ToDictionary(),
         [.. Problems.OrderByDescending(problem => RowSeverities.Rank(problem.Severity)).Take(SummarizedProblems)],
         [.. Unknown.OrderBy(scope => scope.Reason == UnknownReasons.Partial)],
-        Systems);
+        Systems)
+    {
+        RecordedAt = RecordedAt,
+        Topologies = Topologies,
+    };
 
     private static bool IsVisible(Rights rights, string system) => system == SystemView.Own || rights.Reads(AccessAreas.Systems, system);
 

@@ -14,6 +14,8 @@ namespace Quorate.Gateway.History;
 /// <summary>What the archive answers. None of it needs a quorum.</summary>
 internal static class HistoryEndpoints
 {
+    public const string NotRecorded = "No gateway was recording at that time, or the snapshot has expired.";
+
     /// <summary>More would push everything else out of the timeline.</summary>
     private const int AnnotationsPerHour = 200;
 
@@ -37,7 +39,10 @@ internal static class HistoryEndpoints
         .AddSingleton(options).AddSingleton<ArchiveIntake>().AddSingleton<ArchiveStore>()
         .AddSingleton<IRecordWriter>(provider => provider.GetRequiredService<ArchiveIntake>())
         .AddSingleton<RecordReader>(provider => provider.GetRequiredService<ArchiveStore>())
-        .AddSingleton<ArchiveWriter>().AddHostedService(provider => provider.GetRequiredService<ArchiveWriter>());
+        .AddSingleton<ArchiveWriter>().AddHostedService(provider => provider.GetRequiredService<ArchiveWriter>())
+
+        // Services stop in reverse order, so the writer's last batch includes the end of the recording.
+        .AddSingleton<RecordingLog>().AddHostedService(provider => provider.GetRequiredService<RecordingLog>());
 
     public static IServiceCollection AddHistory(this IServiceCollection services) => services
         .AddSingleton<SeriesSampler>().AddHostedService(provider => provider.GetRequiredService<SeriesSampler>())

@@ -1,14 +1,15 @@
 using System.Collections.Immutable;
 using Quorate.Gateway.Archive;
+using Quorate.Gateway.Evaluation;
+using Quorate.Gateway.History;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Records;
 
 namespace Quorate.Gateway.Overview;
 
-/// <summary>Keeps the last hour of samples in memory, and archives a snapshot every minute for the point-in-time view.</summary>
-internal sealed class OverviewHistory(ArchiveIntake intake, RecordReader archive, RegionSet regions, GatewayId gateway)
+/// <summary>Keeps the last hour of samples in memory, and archives a snapshot with all rows every minute and when the health changes.</summary>
+internal sealed class OverviewHistory(ArchiveIntake intake, ArchiveStore archive, RecordingLog recording, RowHistory rows, RegionSet regions, GatewayId gateway)
 {
-    private const string SamplesKind = "overview-samples";
     private const int MaxSamples = 2000;
 
     /// <summary>As for the history snapshots of locks and queues: one minute by default, and never more.</summary>
@@ -19,13 +20,13 @@ internal sealed class OverviewHistory(ArchiveIntake intake, RecordReader archive
     /// <summary>A longer time between two readings means that the process was suspended.</summary>
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(30);
 
-    private static readonly TimeSpan MaxSnapshotAge = TimeSpan.FromMinutes(2);
-
     private readonly Lock _gate = new();
     private readonly List<OverviewSample> _unarchived = [];
     private ImmutableList<OverviewSample> _samples = [];
     private DateTimeOffset _readAt;
     private DateTimeOffset _archivedAt;
+    private HashSet<string> _archivedHealth = [];
+    private Task _archiving = Task.CompletedTask;
 
     /// <returns>The samples of the last hour, ending with this snapshot's.</returns>
     public IReadOnlyList<OverviewSample> Add(OverviewSnapshot snapshot)
@@ -36,7 +37,7 @@ internal sealed class OverviewHistory(ArchiveIntake intake, RecordReader archive
             _readAt = snapshot.At;
 
             // Samples from the future remain after the wall clock was set back.
-            var kept = _samples.RemoveAll(each => each.At > sample.At || sample.At - each.At > OverviewTrends.Longest + MaxSnapshotAge);
+            var kept = _samples.RemoveAll(each => each.At > sample.At || sample.At - each.At > OverviewTrends.Longest + RecordingLog.MaxSnapshotAge);
             var (last, all) = (kept.LastOrDefault(), kept.Add(sample));
             var isChange = sample.IsChangeFrom(last);
             if (isChange || sample.At - last!.At >= SampleInterval)
@@ -60,19 +61,33 @@ internal sealed class OverviewHistory(ArchiveIntake intake, RecordReader archive
         }
     }
 
-    /// <returns>Null if no gateway archived a snapshot in the 2 minutes before that time.</returns>
+    /// <returns>Null if that time was not recorded.</returns>
     /// <exception cref="RefusedRequestException">The archive is unavailable.</exception>
     public async Task<(OverviewSnapshot Snapshot, List<OverviewSample> Samples)?> ReadAsync(DateTimeOffset at, CancellationToken cancel)
     {
-        var range = new RecordRange(RecordKinds.Overview, regions.First.Id, at - MaxSnapshotAge, at.AddMilliseconds(1));
-        return (await archive.ScanAsync(range, null, cancel).FirstOrDefaultAsync(cancel))?.Read<OverviewSnapshot>() is { } snapshot
-            ? (snapshot, await ReadSamplesAsync(snapshot.At.AddMilliseconds(1), cancel))
-            : null;
+        if (await recording.FindAsync(at, cancel) is not { } id
+            || await archive.ReadAsync((database, limit) => database.RecordsAsync(id.Query(RecordKinds.Overview, regions.First.Id), limit), cancel)
+                is not [var record])
+        {
+            return null;
+        }
+
+        var snapshot = record.Read<OverviewSnapshot>();
+        return (snapshot, await ReadSamplesAsync(snapshot.At.AddMilliseconds(1), cancel));
     }
+
+    /// <summary>The facts whose change is archived early, so that an outage between two regular snapshots is not missed.</summary>
+    private static HashSet<string> HealthOf(OverviewSnapshot snapshot) =>
+    [
+        .. snapshot.Problems.Select(each => (each.Problem.Region, each.Problem.Kind, each.Problem.Severity)).Distinct().Select(each => each.ToString()),
+        .. from source in snapshot.Sources
+           let members = source.Facets[SystemFacets.Members]
+           select (source.System, source.Region, members.Unknown?.Reason, members.Amount, source.Facets[SystemFacets.Leaders].Amount).ToString(),
+    ];
 
     private async Task<List<OverviewSample>> ReadSamplesAsync(DateTimeOffset before, CancellationToken cancel)
     {
-        var range = new RecordRange(SamplesKind, regions.First.Id, before - OverviewTrends.Longest - MaxSnapshotAge, before);
+        var range = new RecordRange(RecordingLog.SamplesKind, regions.First.Id, before - OverviewTrends.Longest - RecordingLog.MaxSnapshotAge, before);
         var records = await archive.ScanAsync(range, null, cancel).Take(MaxSamples).ToListAsync(cancel);
         return [.. records.SelectMany(record => record.Read<List<OverviewSample>>()).OrderBy(sample => sample.At).TakeLast(MaxSamples)];
     }
@@ -80,24 +95,44 @@ internal sealed class OverviewHistory(ArchiveIntake intake, RecordReader archive
     /// <summary>The archive gets one sample with each snapshot, and every change of leadership in between.</summary>
     private void Archive(OverviewSnapshot snapshot, OverviewSample sample, bool isChange)
     {
-        var interval = Math.Min(60, intake.Options.Interval.TotalSeconds * ArchiveIntervalsPerSnapshot);
-        var isDue = (snapshot.At - _archivedAt).Duration().TotalSeconds >= interval;
-        if (!intake.Options.Enabled || !(isChange || isDue))
+        if (!intake.Options.Enabled)
         {
             return;
         }
 
-        _unarchived.Add(sample);
-        if (isDue)
+        var (health, age) = (HealthOf(snapshot), (snapshot.At - _archivedAt).Duration());
+        var isDue = !recording.IsRecording(snapshot.At) || !sample.IsContinuous
+            || age.TotalSeconds >= Math.Min(60, intake.Options.Interval.TotalSeconds * ArchiveIntervalsPerSnapshot)
+            || (age >= intake.Options.Interval && !health.SetEquals(_archivedHealth));
+        if (isChange || isDue)
         {
-            intake.Add(
-                RecordRow.Of(RecordKinds.Overview, regions.First.Id, snapshot.At, gateway.Value, snapshot.Compact()),
-                RecordRow.Of(SamplesKind, regions.First.Id, snapshot.At, gateway.Value, _unarchived));
+            _unarchived.Add(sample);
+        }
+
+        if (isDue && _archiving.IsCompleted)
+        {
+            recording.AddSnapshot(snapshot.At);
+            _archiving = ArchiveAsync(snapshot, [.. _unarchived]);
             _unarchived.Clear();
 
             // A starting gateway knows nothing yet, so it archives its next reading too.
             var isStarting = !sample.IsContinuous;
-            _archivedAt = isStarting ? default : snapshot.At;
+            (_archivedAt, _archivedHealth) = (isStarting ? default : snapshot.At, health);
+        }
+    }
+
+    /// <summary>Readers find a snapshot by its samples, so these come last. The overview is archived even if the rows cannot be read.</summary>
+    private async Task ArchiveAsync(OverviewSnapshot snapshot, List<OverviewSample> samples)
+    {
+        try
+        {
+            intake.Add(await rows.TakeAsync(new SnapshotId(snapshot.At, gateway.Value)));
+        }
+        finally
+        {
+            intake.Add(
+                RecordRow.Of(RecordKinds.Overview, regions.First.Id, snapshot.At, gateway.Value, snapshot.Compact()),
+                RecordRow.Of(RecordingLog.SamplesKind, regions.First.Id, snapshot.At, gateway.Value, samples));
         }
     }
 }

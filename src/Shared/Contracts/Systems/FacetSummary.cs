@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts;
 
 public static partial class Routes
@@ -22,7 +24,16 @@ public sealed record FacetSummary(
     IReadOnlyDictionary<string, int> States,
     IReadOnlyList<HealthProblem> Problems,
     IReadOnlyList<UnknownScope> Unknown,
-    IReadOnlyList<SystemView> Systems);
+    IReadOnlyList<SystemView> Systems)
+{
+    /// <summary>When the archived rows were evaluated. Absent without <c>at</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? RecordedAt { get; init; }
+
+    /// <summary>The archived topology of each region that the gateway serves. Absent without <c>at</c>, and for other lists than members.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<Topology>? Topologies { get; init; }
+}
 
 /// <summary>A region's cluster or an external system whose current state is not known.</summary>
 /// <param name="System">The system's name; <c>quorate</c> for a region's cluster.</param>

@@ -45,6 +45,9 @@ public partial class ConflictsPage
 
     private ConflictFilter Filter => new(Status, Collection, Strategy, Writer, Prefix);
 
+    /// <summary>The archive has the rows of open conflicts, but no conflict log.</summary>
+    private bool IsPast => Client.PointInTime is not null;
+
     private bool HasExternal => (Summary?.Systems ?? Store.Systems).Any(system => system.Name != SystemView.Own);
 
     private object Version => (_changes, Store.Regions?.Stamp(Scope.Id), Summary?.Total, Summary?.Severity, Summary?.Unknown.Count);
@@ -68,11 +71,18 @@ public partial class ConflictsPage
 
     private static string TestIdOf(ConflictRow row) => row.ConflictId is null ? "system-conflicts-row" : "conflict-row";
 
-    private string AddressOf(ConflictRow row) => row.ConflictId is { } id ? Addresses.Conflict(id) : Navigation.With((SystemPlaces.OpenField, row.Key));
+    private string AddressOf(ConflictRow row) =>
+        row.ConflictId is { } id && !IsPast ? Addresses.Conflict(id) : Navigation.With((SystemPlaces.OpenField, row.Found!.Id));
 
     /// <summary>The first page begins with the conflicts that the conflict log cannot supply.</summary>
     private async Task<Page<ConflictRow>> ReadAsync(string? cursor)
     {
+        if (IsPast)
+        {
+            var past = await Client.In(Shown.Listed).ListSystemRowsAsync<SystemConflict>(SystemPlaces.Chosen(Navigation.Uri), PageSize, cursor);
+            return new Page<ConflictRow>([.. past.Items.Select(row => new ConflictRow(null, row))], past.NextCursor);
+        }
+
         var hasLog = ShowsOwn && Store.Regions is not null && (Shown.IsOpen || Store.Topology is not { HasQuorum: false });
         var log = hasLog ? await ReadLogAsync(cursor) : new Page<ConflictView>([], null);
         var found = cursor is null ? await ReadUnloggedAsync() : [];

@@ -46,7 +46,8 @@ public partial class ReplicationPage
 
     private string? Headline(FacetSummary summary)
     {
-        var stores = SystemPlaces.ShowsOnlyOwn(Navigation.Uri, summary) || ShowsRegions ? Others.Current(Topics.Lag) : null;
+        var isLive = Client.PointInTime is null && (SystemPlaces.ShowsOnlyOwn(Navigation.Uri, summary) || ShowsRegions);
+        var stores = isLive ? Others.Current(Topics.Lag) : null;
         return stores is null ? summary.Total == 0 ? null : Text["Facet.lag.Well"]
             : IsConsortium ? Text["Consensus.AllCurrent"]
             : ShowsRegions ? Headlines.Regions(stores, Text)

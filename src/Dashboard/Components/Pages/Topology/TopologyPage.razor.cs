@@ -24,13 +24,17 @@ public partial class TopologyPage(OtherRegions others, ShownRegion shown)
 
     protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Topology, Topics.Lag, Topics.Problems];
 
-    private Topology? View => Store.Topology;
+    private bool IsPast => Client.PointInTime is not null;
+
+    private Topology? View => IsPast ? Clusters.FirstOrDefault() : Store.Topology;
 
     private ConsortiumView? Consortium => View?.Consortium;
 
     private bool ShowsAll => !others.All.IsEmpty;
 
-    private IEnumerable<Topology> Clusters => ShowsAll ? others.All.Select(each => each.Live.Store.Topology).OfType<Topology>() : View is { } own ? [own] : [];
+    private IEnumerable<Topology> Clusters => IsPast ? Summary?.Topologies ?? []
+        : ShowsAll ? others.All.Select(each => each.Live.Store.Topology).OfType<Topology>()
+        : Store.Topology is { } own ? [own] : [];
 
     private string Shown => TopologyViews.Parse(ViewName);
 
@@ -71,7 +75,7 @@ public partial class TopologyPage(OtherRegions others, ShownRegion shown)
             : null;
 
     private string? Headline(FacetSummary summary) =>
-        SystemPlaces.ShowsOnlyOwn(Navigation.Uri, summary) ? others.Current(Topics.Topology) is { } stores ? Headlines.Nodes(stores, Text) : null
+        !IsPast && SystemPlaces.ShowsOnlyOwn(Navigation.Uri, summary) ? others.Current(Topics.Topology) is { } stores ? Headlines.Nodes(stores, Text) : null
         : summary.Total == 0 ? null
         : summary.Severity == RowSeverities.Healthy ? Text.Count("Scope.Healthy", summary.Total)
         : Text["Facet.members.Well"];

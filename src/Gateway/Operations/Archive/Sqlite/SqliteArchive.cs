@@ -66,8 +66,10 @@ internal sealed partial class SqliteArchive : ArchiveDatabase
         var usedPages = Sql("SELECT page_count - freelist_count FROM pragma_page_count, pragma_freelist_count");
         for (var deleted = 1; deleted > 0 && await QueryNumberAsync(usedPages, cancel) * PageBytes > _maxBytes / 4 * 3;)
         {
-            // Overview snapshots grow with the number of regions and systems, and could fill the file within the retention period.
-            deleted = await EvictAsync(RecordKinds.Event, 100) is > 0 and var events ? events : await EvictAsync(RecordKinds.Overview, 10);
+            // Rows and overview snapshots grow with the number of regions and systems, and could fill the file within the retention period.
+            deleted = await EvictAsync(RecordKinds.Event, 100) is > 0 and var events ? events
+                : await EvictAsync(RecordKinds.Rows, 30) is > 0 and var rows ? rows
+                : await EvictAsync(RecordKinds.Overview, 10);
         }
 
         Task<int> EvictAsync(string kind, int count) => ExecuteAsync(

@@ -15,6 +15,7 @@ internal static class RecordKinds
     public const string Alert = "alerts";
     public const string Picture = "pictures";
     public const string Overview = "overview";
+    public const string Rows = "rows";
 
     /// <summary>Who may send a notification while there is no quorum to decide it.</summary>
     public const string Claim = "claims";

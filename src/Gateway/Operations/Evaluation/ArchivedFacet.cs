@@ -1,0 +1,81 @@
+using System.IO.Compression;
+
+namespace Quorate.Gateway.Evaluation;
+
+/// <summary>One facet of one region, as the archive stores it.</summary>
+/// <param name="Topology">Only with the members of a region in this process.</param>
+internal sealed record ArchivedFacet(FacetState State, Topology? Topology)
+{
+    public const int MaxRows = 10_000;
+
+    private const int MaxProblems = 1000;
+
+    public static ArchivedFacet Unpack(string facet, byte[] packed) => facet switch
+    {
+        SystemFacets.Members => Unpack<SystemMember>(packed),
+        SystemFacets.Leaders => Unpack<SystemLeader>(packed),
+        SystemFacets.Locks => Unpack<SystemLock>(packed),
+        SystemFacets.Queues => Unpack<SystemQueue>(packed),
+        SystemFacets.Lag => Unpack<SystemLag>(packed),
+        _ => Unpack<SystemConflict>(packed),
+    };
+
+    /// <summary>Converts a history snapshot. It has values but no evaluation, so every state is unknown.</summary>
+    public static ArchivedFacet Of(string facet, string? region, PastView past)
+    {
+        const string Unknown = SystemStates.Unknown;
+        IEnumerable<SystemRow> rows = facet switch
+        {
+            SystemFacets.Members => past.Topology.Nodes.Select(node => new SystemMember(node.Id, node.Role, Unknown, node.Address) { Node = node }),
+            SystemFacets.Locks => past.Locks.Select(each => new SystemLock(each.Name, "lock", Unknown, each.Holders, each.Waiters.Count, null)),
+            SystemFacets.Queues => past.Queues.Select(each => new SystemQueue(each.Name, "queue", Unknown, each.Ready, null))
+                .Concat(past.JobQueues.Select(each => new SystemQueue(each.Name, "queue", Unknown, each.Ready, null) { System = each.System })),
+            SystemFacets.Conflicts => past.Conflicts.Select(each =>
+                new SystemConflict($"{each.Collection}/{each.Key}", "document", Unknown, each.Regions) { ConflictId = each.Id }),
+            _ => [],
+        };
+        var located = rows.Select(row => row with { System = row.System is "" ? SystemView.Own : row.System, Region = region });
+        var scope = new UnknownScope(
+            SystemView.Own, region, UnknownReasons.Partial, "The archive has only basic values for that time: no states, and no external rows but job queues.", past.At);
+        return new(new FacetState(facet, [.. located.OrderBy(FacetState.KeyOf, StringComparer.Ordinal)], [scope], [], []), past.Topology);
+    }
+
+    /// <summary>Returns compressed JSON with the worst <see cref="MaxRows"/> rows. Each system that loses rows is listed as incomplete.</summary>
+    public byte[] Pack(DateTimeOffset at)
+    {
+        var rows = State.Rows.Count <= MaxRows ? State.Rows : [.. State.Rows.OrderByDescending(FacetState.Weight)];
+        var cap = FormattableString.Invariant($"Only the worst {MaxRows:N0} of {rows.Count:N0} rows were archived.");
+        var capped = rows.Skip(MaxRows).Select(row => new UnknownScope(row.System, row.Region, UnknownReasons.Partial, cap, at)).Distinct();
+        var stored = new Stored<object>(
+            State.Facet,
+            [.. rows.Take(MaxRows).OrderBy(FacetState.KeyOf, StringComparer.Ordinal)],
+            [.. State.Unknown.Concat(capped).DistinctBy(scope => (scope.System, scope.Region))],
+            [.. State.Problems.OrderByDescending(problem => RowSeverities.Rank(problem.Severity)).Take(MaxProblems)],
+            State.Systems,
+            Topology);
+        using var packed = new MemoryStream();
+        using (var compressor = new GZipStream(packed, CompressionLevel.Optimal))
+        {
+            JsonSerializer.Serialize(compressor, stored, ContractJson.Options);
+        }
+
+        return packed.ToArray();
+    }
+
+    private static ArchivedFacet Unpack<TRow>(byte[] packed)
+        where TRow : SystemRow
+    {
+        using var json = new GZipStream(new MemoryStream(packed), CompressionMode.Decompress);
+        var stored = JsonSerializer.Deserialize<Stored<TRow>>(json, ContractJson.Options)!;
+        return new(new FacetState(stored.Facet, stored.Rows, stored.Unknown, stored.Problems, stored.Systems), stored.Topology);
+    }
+
+    /// <summary>The stored format. Members can be added but not renamed.</summary>
+    private sealed record Stored<TRow>(
+        string Facet,
+        IReadOnlyList<TRow> Rows,
+        IReadOnlyList<UnknownScope> Unknown,
+        IReadOnlyList<HealthProblem> Problems,
+        IReadOnlyList<SystemView> Systems,
+        Topology? Topology);
+}

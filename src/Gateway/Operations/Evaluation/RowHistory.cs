@@ -1,0 +1,68 @@
+using Quorate.Gateway.Archive;
+using Quorate.Gateway.Cluster;
+using Quorate.Gateway.History;
+using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Records;
+
+namespace Quorate.Gateway.Evaluation;
+
+/// <summary>Archives the evaluated rows of every region with each snapshot of the overview, and reads them as <see cref="StateEvaluator"/> does.</summary>
+internal sealed class RowHistory(StateEvaluator evaluator, RecordingLog recording, ArchiveStore archive, RegionSet regions, RegionServices services)
+{
+    /// <summary>The gateway's own region comes first, as in <see cref="StateEvaluator"/>.</summary>
+    private IEnumerable<string> AllRegions => regions.Options.All.OrderBy(id => id != regions.First.Id);
+
+    /// <summary>Returns one record for each region and facet. Regions in this process are read before the first await, and compressed after it.</summary>
+    public async Task<List<RecordRow>> TakeAsync(SnapshotId snapshot)
+    {
+        var parts = await Task.WhenAll(AllRegions.SelectMany(_ => SystemFacets.All, async (region, facet) =>
+        {
+            var topology = facet == SystemFacets.Members && regions.Find(region) is { } served
+                ? services.Of(served).GetRequiredService<ITopologySource>().Current
+                : null;
+            return (Key: KeyOf(snapshot, region, facet), Facet: new ArchivedFacet(await evaluator.ReadAsync(facet, region, isWatched: false), topology));
+        }));
+        return await Task.Run(() => parts.Select(part => RecordRow.Of(
+            RecordKinds.Rows, regions.First.Id, snapshot.At, part.Key, part.Facet.Pack(snapshot.At))).ToList());
+    }
+
+    /// <param name="region">Null for all regions.</param>
+    /// <returns>The state, which is not filtered by permissions.</returns>
+    /// <exception cref="RefusedRequestException">That time was not recorded, or the archive is unavailable.</exception>
+    public async Task<FacetState> ReadAsync(string facet, string? region, DateTimeOffset at, CancellationToken cancel)
+    {
+        var snapshot = await recording.FindAsync(at, cancel) ?? throw NotRecorded();
+        var parts = new List<(string Region, ArchivedFacet? Facet)>();
+        foreach (var id in region is null ? AllRegions : [region])
+        {
+            parts.Add((id, await archive.ReadAsync((database, limit) => ReadAsync(database, snapshot, id, facet, limit), cancel)));
+        }
+
+        if (parts.TrueForAll(part => part.Facet is null))
+        {
+            throw NotRecorded();
+        }
+
+        var states = parts.ConvertAll(part => part.Facet?.State ?? new FacetState(
+            facet, [], [new(SystemView.Own, IdOf(part.Region), UnknownReasons.Partial, "The region's rows were not recorded at that time.", null)], [], []));
+        return (states is [var only] ? only : FacetState.Merge(states)) with
+        {
+            RecordedAt = snapshot.At,
+            Topologies = facet == SystemFacets.Members ? [.. parts.Select(part => part.Facet?.Topology).OfType<Topology>()] : null,
+        };
+    }
+
+    private static string KeyOf(SnapshotId snapshot, string region, string facet) => RecordRow.KeyOf($"{snapshot.Gateway}\n{region}\n{facet}");
+
+    private static RefusedRequestException NotRecorded() => new(new ProblemResult(HistoryEndpoints.NotArchived, HistoryEndpoints.NotRecorded));
+
+    private string? IdOf(string region) => regions.Options.AreOff ? null : region;
+
+    /// <summary>Version 0.2.0 archived no rows, and SQLite evicts them first. The smaller history snapshot then supplies what it has.</summary>
+    private async Task<ArchivedFacet?> ReadAsync(ArchiveDatabase database, SnapshotId snapshot, string region, string facet, CancellationToken cancel) =>
+        await database.RecordsAsync(snapshot.Query(RecordKinds.Rows, regions.First.Id, KeyOf(snapshot, region, facet)), cancel) is [var record]
+            ? ArchivedFacet.Unpack(facet, record.Read<byte[]>())
+            : await Pictures.DrawAsync(database, region, snapshot.At, Rights.All, cancel) is { } past ? ArchivedFacet.Of(facet, IdOf(region), past)
+            : null;
+}

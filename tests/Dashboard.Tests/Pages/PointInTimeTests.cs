@@ -1,0 +1,45 @@
+using Quorate.Dashboard.Components.Past;
+using Quorate.Dashboard.Model;
+using Quorate.Dashboard.Tests.Fakes;
+
+namespace Quorate.Dashboard.Tests.Pages;
+
+public sealed class PointInTimeTests : ConsoleContext
+{
+    private const string At = "at=2026-03-01T14%3A03%3A00Z";
+
+    [Theory]
+    [InlineData("/queues?system=shop", "/locks?" + At, "/queues?system=shop&" + At)]
+    [InlineData("/queues#top", "/kv?" + At, "/queues?" + At + "#top")]
+    [InlineData("/locks?at=now", "/locks?" + At, "/locks?at=now")]
+    [InlineData("/locks?past=hour", "/locks?" + At, "/locks?past=hour")]
+    [InlineData("/queues", "/locks?at=now", "/queues")]
+    public void Link_KeepsTheTime_UnlessItHasItsOwn(string target, string current, string expected) =>
+        Assert.Equal(Uri.UnescapeDataString(expected), Uri.UnescapeDataString(PastLinks.Keep(target, current)));
+
+    [Theory]
+    [InlineData("/kv?" + At, "It shows the present, not")]
+    [InlineData("/locks?view=waits&" + At, "It shows the present, not")]
+    [InlineData("/locks?at=yesterday", "is not a time")]
+    public void Page_ThatShowsThePresent_SaysSo(string address, string words)
+    {
+        var notice = Render<PresentNotice>(parameters => parameters.Add(each => each.Address, address));
+
+        Assert.False(PastQuery.Of(address).IsPast);
+        Assert.Contains(words, Find(notice, "past-unavailable").TextContent);
+    }
+
+    [Fact]
+    public void Scrubber_ReadsTheChosenTime_AndShowsNoPanelsInAGap()
+    {
+        Gateway.Refuse("GET", Routes.Overview, FakeGateway.Problem(404, ErrorCodes.NotArchived));
+        var from = new DateTimeOffset(2026, 3, 1, 14, 0, 0, TimeSpan.Zero);
+        var scrubber = Render<OverviewScrubber>(parameters => parameters.Add(each => each.From, from).Add(each => each.To, from.AddMinutes(10)));
+        Eventually(scrubber, () => Assert.Contains("14:10:00", Find(scrubber, "not-recorded").TextContent));
+
+        Act(scrubber, "scrubber-slider", slider => slider.Input("90"));
+
+        Eventually(scrubber, () => Assert.Contains("14:01:30", Find(scrubber, "not-recorded").TextContent));
+        Assert.Empty(All(scrubber, "overview-panel"));
+    }
+}
