@@ -11,6 +11,8 @@ namespace Quorate.Client;
 [JsonSerializable(typeof(AcquirePermitsResponse)), JsonSerializable(typeof(AddMemberRequest)), JsonSerializable(typeof(AddToCounterRequest))]
 [JsonSerializable(typeof(AlertPreview)), JsonSerializable(typeof(Page<AlertMetricView>)), JsonSerializable(typeof(PutAlertChannelRequest))]
 [JsonSerializable(typeof(UpdateAlertRuleRequest))]
+[JsonSerializable(typeof(Page<IncidentView>)), JsonSerializable(typeof(IncidentDetails)), JsonSerializable(typeof(IncidentTimeline))]
+[JsonSerializable(typeof(AddIncidentNoteRequest))]
 [JsonSerializable(typeof(AlertChannelView)), JsonSerializable(typeof(AlertRuleView)), JsonSerializable(typeof(AlertView)), JsonSerializable(typeof(AnnotateRequest))]
 [JsonSerializable(typeof(ApproveResponse)), JsonSerializable(typeof(ArchiveStatus)), JsonSerializable(typeof(AuditVerification)), JsonSerializable(typeof(BarrierView))]
 [JsonSerializable(typeof(BatchRequest)), JsonSerializable(typeof(BatchResponse)), JsonSerializable(typeof(BlobStatus)), JsonSerializable(typeof(BlobUploadView))]

@@ -5,6 +5,7 @@ using Quorate.Gateway.Evaluation;
 using Quorate.Gateway.Health;
 using Quorate.Gateway.History;
 using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Incidents;
 using Quorate.Gateway.Notifications;
 using Quorate.Gateway.Overview;
 
@@ -21,12 +22,13 @@ internal sealed class OperationsModule : GatewayModule
         .AddHealth()
         .AddRegionEvaluation()
         .AddAlerts()
+        .AddRegionIncidents()
         .AddHistory()
         .AddOverviewTopic();
 
     public override void AddAcrossRegions(WebApplicationBuilder builder)
     {
-        builder.Services.AddEvaluation().AddOverview();
+        builder.Services.AddEvaluation().AddOverview().AddIncidents();
         if (GatewaySettings.DemoEnabled.Read(builder.Configuration))
         {
             builder.Services.AddHostedService<DemoWorkload>().AddHostedService<DemoJobs>();

@@ -24,6 +24,12 @@ internal static class GroupedNotification
     /// <param name="notes">Further lines.</param>
     public static Notification Compose(ProblemGroup group, IReadOnlyList<AlertView> alerts, AlertOrigin origin, params IEnumerable<string> notes)
     {
+        var notification = Describe(group, alerts, origin, notes);
+        return notification with { Alerts = [.. notification.Alerts.Select(alert => alert with { Group = origin.WithIncident(alert.Group!, alert, alerts) })] };
+    }
+
+    private static Notification Describe(ProblemGroup group, IReadOnlyList<AlertView> alerts, AlertOrigin origin, params IEnumerable<string> notes)
+    {
         var (isResolved, all, cause) = (alerts[0].State == AlertStates.Resolved, group.All.ToList(), group.Cause);
         var region = all.TrueForAll(problem => problem.Region == cause.Region) ? cause.Region : null;
         var summary = isResolved ? Located(cause) + (all.Count > 1 ? Invariant($" ({all.Count - 1:N0} more resolved with it)") : "")
@@ -49,7 +55,7 @@ internal static class GroupedNotification
         var problem = new HealthProblem(
             ProblemKinds.Custom, ProblemSeverities.Info, "test", now, null, null, $"{account} is testing this channel.", "No action is needed.")
         { Region = region };
-        return Compose(ProblemGrouping.Group([problem])[0], [new(Records.RecordRow.KeyOf(now.UtcTicks), "test", AlertStates.Firing, problem, null)], origin);
+        return Describe(ProblemGrouping.Group([problem])[0], [new(Records.RecordRow.KeyOf(now.UtcTicks), "test", AlertStates.Firing, problem, null)], origin);
     }
 
     private static (string? Region, string Kind, string? Subject) KeyOf(HealthProblem problem) => (problem.Region, problem.Kind, problem.Subject);

@@ -3,7 +3,7 @@ using Quorate.Gateway.Hosting;
 
 namespace Quorate.Gateway.Notifications;
 
-/// <summary>Identifies the deployment that raises alerts, and links to the runbook in its console.</summary>
+/// <summary>Identifies the deployment that raises alerts, and links to the runbook and the incidents in its console.</summary>
 internal sealed class AlertOrigin(IOptions<GatewayOptions> options, IConfiguration configuration, IServiceProvider services)
 {
     private readonly string _configuredUrl = GatewaySettings.AlertsConsoleUrl.Read(configuration);
@@ -13,13 +13,25 @@ internal sealed class AlertOrigin(IOptions<GatewayOptions> options, IConfigurati
 
     /// <param name="request">Supplies the console's address if none is configured. Null for a notification.</param>
     /// <returns>Null for a custom rule.</returns>
-    public string? RunbookOf(string kind, HttpRequest? request = null)
+    public string? RunbookOf(string kind, HttpRequest? request = null) => kind == ProblemKinds.Custom ? null : UrlOf($"{Routes.Runbook}#{kind}", request);
+
+    public string? IncidentUrlOf(string id, HttpRequest? request = null) => UrlOf(Routes.IncidentPage(id), request);
+
+    /// <summary>Adds the incident of an alert to its group.</summary>
+    /// <param name="alerts">The alerts of the notification, cause first.</param>
+    public AlertGroup WithIncident(AlertGroup group, AlertView alert, IReadOnlyList<AlertView> alerts)
+    {
+        var id = services.GetRequiredService<IIncidentIndex>().IncidentOf(alert, alerts);
+        return group with { IncidentId = id, IncidentUrl = IncidentUrlOf(id) };
+    }
+
+    private string? UrlOf(string path, HttpRequest? request)
     {
         var console = _configuredUrl.Length > 0 ? _configuredUrl
             : request is not null ? $"{request.Scheme}://{request.Host}{request.PathBase}"
             : options.Value.AllowedOrigins is [var first, ..] ? first + _pathBase
             : services.GetService<OwnAddress>()?.Known is { } own ? own.GetLeftPart(UriPartial.Authority) + _pathBase
             : null;
-        return kind == ProblemKinds.Custom || console is null ? null : $"{console.TrimEnd('/')}{Routes.Runbook}#{kind}";
+        return console is null ? null : console.TrimEnd('/') + path;
     }
 }

@@ -50,8 +50,7 @@ internal static partial class HttpDelivery
     {
         AlertChannelKinds.Chat => new
         {
-            Text = Inert(notification.Text).Replace("&", "&amp;", StringComparison.Ordinal).Replace("<", "&lt;", StringComparison.Ordinal)
-                + notification.RunbookLine,
+            Text = notification.ToText(line => Inert(line).Replace("&", "&amp;", StringComparison.Ordinal).Replace("<", "&lt;", StringComparison.Ordinal)),
         },
         AlertChannelKinds.Teams => TeamsMessage(notification),
         AlertChannelKinds.Alertmanager => notification.Alerts.Select(alert => AlertmanagerAlert(alert, now)).ToList(),
@@ -67,9 +66,11 @@ internal static partial class HttpDelivery
             ["summary"] = Inert(alert.Problem.Message),
             ["description"] = Inert(alert.Problem.Advice),
             ["group"] = alert.Group is { Size: > 1 } group ? Inert(group.Summary) : null,
+            ["incident_url"] = alert.Group?.IncidentUrl,
             ["runbook_url"] = alert.Runbook,
             ["silenced_until"] = alert.SilencedUntil?.ToString("O", CultureInfo.InvariantCulture),
         }.Where(annotation => annotation.Value is not null).ToDictionary(),
+        GeneratorURL = alert.Group?.IncidentUrl ?? "",
         StartsAt = alert.Problem.Since,
         EndsAt = alert.ResolvedAt ?? now + AlertLifetime,
     };
@@ -84,12 +85,14 @@ internal static partial class HttpDelivery
             ["version"] = "1.2",
             ["body"] = new JsonArray([Paragraph(notification.Title, "Bolder"), .. notification.Body.Select(line => Paragraph(line, "Default"))]),
         };
-        if (notification.Runbook is { } url)
+        if ((notification.Incident ?? notification.Runbook) is not null)
         {
-            card["actions"] = new JsonArray(new JsonObject { ["type"] = "Action.OpenUrl", ["title"] = "Runbook", ["url"] = url });
+            card["actions"] = new JsonArray([.. Link("Incident", notification.Incident), .. Link("Runbook", notification.Runbook)]);
         }
 
         return new { Type = "message", Attachments = new[] { new { ContentType = "application/vnd.microsoft.card.adaptive", Content = card } } };
+
+        static JsonObject[] Link(string title, string? url) => url is null ? [] : [new() { ["type"] = "Action.OpenUrl", ["title"] = title, ["url"] = url }];
 
         static JsonObject Paragraph(string text, string weight) => new()
         {

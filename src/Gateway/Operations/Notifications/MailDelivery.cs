@@ -21,7 +21,7 @@ internal sealed class MailDelivery(ChannelAddress address, MailToken token) : Sm
     /// <returns>Names the recipients that the server rejected; null if it accepted all.</returns>
     public async Task<string?> DeliverAsync(Notification notification, DateTimeOffset now, CancellationToken cancel)
     {
-        using var message = new MimeMessage(address.From, address.To, notification.Title, new TextPart { Text = notification.Text + notification.RunbookLine });
+        using var message = new MimeMessage(address.From, address.To, notification.Title, new TextPart { Text = notification.ToText(line => line) });
         message.MessageId = $"{notification.Id}@quorate";
 
         // A private CA rarely publishes a revocation list.

@@ -18,12 +18,18 @@ internal sealed record Notification(IReadOnlyList<AlertView> Alerts, string Head
 
     public string Title => Headline.ReplaceLineEndings(" ");
 
-    public string RunbookLine => Runbook is null ? "" : $"\nRunbook: {Runbook}";
+    /// <summary>The URL of the incident's page; null for a test message.</summary>
+    public string? Incident => Alerts[0].Group?.IncidentUrl;
 
-    public string Text => string.Join('\n', Body.Prepend(Title));
+    /// <summary>The incident's link follows the headline, because chats fold long messages.</summary>
+    /// <param name="escape">Applied to all lines except the links.</param>
+    public string ToText(Func<string, string> escape) =>
+        string.Join('\n', [escape(Title), .. Link("Incident", Incident), .. Body.Select(escape), .. Link("Runbook", Runbook)]);
 
     /// <summary>Starts a headline: <c>[critical] production/eu: </c>.</summary>
     /// <param name="region">Null if the notification is about several regions.</param>
     public static string Prefix(string label, string environment, string? region) =>
         $"[{label}] {environment}{(region is null || region == environment ? "" : $"/{region}")}: ";
+
+    private static string[] Link(string label, string? url) => url is null ? [] : [$"{label}: {url}"];
 }

@@ -64,7 +64,16 @@ public sealed record AlertView(
 /// <param name="Cause">The root cause, or the worst problem of the group.</param>
 /// <param name="Size">The number of problems in the group, including those without an alert of their own.</param>
 /// <param name="Alerts">The alerts that this notification reports, cause first.</param>
-public sealed record AlertGroup(string Key, string Summary, HealthProblem Cause, int Size, IReadOnlyList<GroupedAlert> Alerts);
+public sealed record AlertGroup(string Key, string Summary, HealthProblem Cause, int Size, IReadOnlyList<GroupedAlert> Alerts)
+{
+    /// <summary>The id of the alert's incident. Absent in a test message.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? IncidentId { get; init; }
+
+    /// <summary>The URL of the incident's page in the console. Absent in a test message.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? IncidentUrl { get; init; }
+}
 
 /// <summary>An alert within a grouped notification.</summary>
 public sealed record GroupedAlert(string Id, string Rule, HealthProblem Problem);

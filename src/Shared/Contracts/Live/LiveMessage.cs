@@ -69,6 +69,9 @@ public static class Topics
     /// <summary><see cref="ProblemsView"/>, whole in snapshot and delta.</summary>
     public const string Problems = "problems";
 
+    /// <summary>A page of <see cref="IncidentView"/>, whole in snapshot and delta: the open and recently resolved incidents of the gateway's regions.</summary>
+    public const string Incidents = "incidents";
+
     /// <summary>A page of <see cref="SystemView"/>, whole in snapshot and delta.</summary>
     public const string Systems = "systems";
 

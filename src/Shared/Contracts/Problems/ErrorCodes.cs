@@ -214,6 +214,9 @@ public static class ErrorCodes
     /// <summary>The archive has no point-in-time view for that minute.</summary>
     public const string NotArchived = "not_archived";
 
+    /// <summary>The incident does not exist or has expired, or the caller may read none of its alerts.</summary>
+    public const string IncidentNotFound = "incident_not_found";
+
     /// <summary>The alert is not firing, or the channel does not exist.</summary>
     public const string AlertNotFound = "alert_not_found";
 

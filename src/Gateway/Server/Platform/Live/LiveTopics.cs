@@ -33,6 +33,7 @@ public sealed class LiveTopics(ChangeFeed feed, IEnumerable<ITopicFamily> famili
         _ when name.StartsWith(Topics.Overview, StringComparison.Ordinal) => rights.Reads(AccessAreas.Cluster, null),
         Topics.Topology or Topics.Leaders or Topics.Metrics or Topics.Lag or Topics.Problems or Topics.Events => rights.Reads(AccessAreas.Cluster, null),
         Topics.Proposals => rights.Reads(AccessAreas.Cluster, null) || rights.PartsOf(AccessAreas.Proposals, AccessLevels.Read).Count > 0,
+        Topics.Incidents => rights.Reads(AccessAreas.Cluster, null),
         _ => PartsOf(rights, name).Count > 0,
     };
 

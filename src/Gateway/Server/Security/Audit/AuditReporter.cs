@@ -47,6 +47,15 @@ internal sealed partial class AuditReporter(ClusterClient cluster, ClusterOption
     /// <param name="result">What came of it: <see cref="Done"/>, or the code of a problem.</param>
     public void Note(AuditContext context, string result, string? reason) => Add(new AuditNote(time.GetUtcNow().ToUnixTimeMilliseconds(), context, result, reason, 1));
 
+    /// <summary>The notes that are not in the log yet, as without a quorum.</summary>
+    public List<AuditNote> Unreplicated()
+    {
+        lock (_gate)
+        {
+            return [.. _report?.Notes ?? [], .. _waiting.Values];
+        }
+    }
+
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
         try

@@ -1,0 +1,177 @@
+using System.Text;
+using Quorate.Core.StateMachine.Audit;
+using Quorate.Gateway.Archive;
+using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Records;
+using Quorate.Gateway.Systems;
+
+namespace Quorate.Gateway.Incidents;
+
+/// <summary>
+/// Archives what a timeline needs and the list of changes lacks: the leader changes of external systems, and the accounts behind repairs and
+/// configuration writes. The audit log has those among all ordinary writes, which it does not archive by default.
+/// </summary>
+internal sealed class ActivityRecorder(Region region, SystemSet systems, ResultViews results, ArchiveIntake archive, TimeProvider time) : BackgroundService
+{
+    public const string Kind = "activity";
+
+    /// <summary>A kind of its own, so that applications' writes cannot hide the rest.</summary>
+    public const string KeyWriteKind = "key-writers";
+
+    private const int MaxRecent = 200;
+    private const int NamedPartitions = 3;
+
+    private static readonly byte[][] KeyWrites = Utf8("putKey", "deleteKey");
+
+    private static readonly byte[][] Actions = Utf8(
+        "redriveQueue", "requeueMessages", "resumeRun", "cancelRun", "retrySyncQueue", "resolveConflict", "resolveConflicts", "undoConflict", "putQueue",
+        "putWorkflow", "putProcedure", "putLimit");
+
+    private readonly Lock _gate = new();
+    private readonly Allowance _keyWrites = new();
+    private readonly Allowance _actions = new();
+    private readonly Queue<IncidentEntry> _recentKeyWrites = [];
+    private readonly Queue<IncidentEntry> _recent = [];
+    private Dictionary<string, (SystemPicture Picture, Dictionary<string, string?> Leaders)> _systems = [];
+
+    /// <summary>The newest entries, which the archive may not have yet.</summary>
+    public List<IncidentEntry> Recent()
+    {
+        lock (_gate)
+        {
+            return [.. _recent, .. _recentKeyWrites];
+        }
+    }
+
+    /// <returns>Null if no partition that both readings have changed its leader.</returns>
+    public static string? DescribeLeaderChanges(string system, Dictionary<string, string?> before, Dictionary<string, string?> after)
+    {
+        var changes = after.Where(each => before.TryGetValue(each.Key, out var old) && old != each.Value)
+            .Select(each => $"{each.Key}: {before[each.Key] ?? "none"} → {each.Value ?? "none"}").Order(StringComparer.Ordinal).ToList();
+        var more = changes.Count > NamedPartitions ? FormattableString.Invariant($", and {changes.Count - NamedPartitions:N0} more") : "";
+        return changes.Count == 0 ? null : $"Leader change in {system}: {string.Join(", ", changes.Take(NamedPartitions))}{more}.";
+    }
+
+    public override Task StartAsync(CancellationToken cancellationToken)
+    {
+        region.Cluster.Changed += OnChanged;
+        return base.StartAsync(cancellationToken);
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        while (true)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(1), time.OnSharedTicks(), stoppingToken);
+            _systems = systems.Others.DistinctBy(picture => picture.View.Name).ToDictionary(picture => picture.View.Name, Compare);
+        }
+    }
+
+    private static byte[][] Utf8(params string[] operations) => Array.ConvertAll(operations, Encoding.UTF8.GetBytes);
+
+    private static bool IsOneOf(ReadOnlySpan<byte> who, byte[][] operations)
+    {
+        foreach (var operation in operations)
+        {
+            if (who.EndsWith(operation))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private (SystemPicture Picture, Dictionary<string, string?> Leaders) Compare(SystemPicture picture)
+    {
+        var (name, last) = (picture.View.Name, _systems.GetValueOrDefault(picture.View.Name));
+        if (ReferenceEquals(last.Picture, picture) || !picture.Rows[SystemFacets.Leaders].Any(row => row.State != SystemStates.Unknown))
+        {
+            return (picture, last.Leaders ?? []);
+        }
+
+        var leaders = picture.Rows[SystemFacets.Leaders].OfType<SystemLeader>().Where(row => row.State != SystemStates.Unknown)
+            .DistinctBy(row => row.Name).ToDictionary(row => row.Name, row => row.Leader);
+        if (DescribeLeaderChanges(name, last.Leaders ?? [], leaders) is { } message)
+        {
+            var change = new EventView(0, picture.View.ReadAt ?? time.GetUtcNow(), "system.leader.changed", ProblemSeverities.Info, name, message);
+            Add(IncidentEntries.Of(change, region.Id) with { System = name }, RecordRow.KeyOf(message));
+        }
+
+        return (picture, leaders);
+    }
+
+    /// <summary>Called for every write with the mirror locked. It decodes only the few that it records.</summary>
+    private void OnChanged(MirrorChange change)
+    {
+        for (var i = 0; i < change.Events.Count; i++)
+        {
+            if (change.Events[i] is CommandAudited command && AuditContext.Split(command.Encoded) is var (who, resource)
+                && (IsOneOf(who.Span, KeyWrites) ? _keyWrites : IsOneOf(who.Span, Actions) ? _actions : null) is { } allowance
+                && allowance.Admits(change.Times[i].UnixMs, who.Span, resource.Span, isRepeatable: allowance == _actions))
+            {
+                var (context, result) = (command.Context, results.WordOf(command.Result, change.State.Calendar));
+                var actor = AuditContexts.ActorOf(command.Member, context.Account);
+                Add(
+                    IncidentEntries.OfAction(Times.Of(change.Times[i]), region.Id, actor, context.Operation, context.Resource, result, command.Reason),
+                    RecordRow.KeyOf(command.Index));
+            }
+        }
+    }
+
+    private void Add(IncidentEntry entry, string key)
+    {
+        var (kind, recent) = IncidentEntries.IsKeyWrite(entry) ? (KeyWriteKind, _recentKeyWrites) : (Kind, _recent);
+        archive.Add(RecordRow.Of(kind, region.Id, entry.Event.At, key, entry));
+        lock (_gate)
+        {
+            recent.Enqueue(entry);
+            if (recent.Count > MaxRecent)
+            {
+                recent.Dequeue();
+            }
+        }
+    }
+
+    /// <summary>Bounds the records of one minute. Each account has its own share, so that an application cannot use up that of an operator.</summary>
+    private sealed class Allowance
+    {
+        private const int PerAccount = 20;
+        private const int Total = 300;
+
+        private readonly Dictionary<int, int> _byAccount = [];
+        private readonly HashSet<(int Account, int Resource)> _named = [];
+        private long _minute;
+        private int _count;
+
+        /// <param name="who">Begins with the length and the name of the account.</param>
+        /// <param name="isRepeatable">Whether an account's further writes to one resource in the same minute are recorded.</param>
+        public bool Admits(long unixMs, ReadOnlySpan<byte> who, ReadOnlySpan<byte> resource, bool isRepeatable)
+        {
+            if (unixMs / 60_000 is var minute && minute != _minute)
+            {
+                (_minute, _count) = (minute, 0);
+                _byAccount.Clear();
+                _named.Clear();
+            }
+
+            var account = HashOf(who[..Math.Min(who.Length, 1 + who[0])]);
+            var used = _byAccount.GetValueOrDefault(account);
+            if (_count == Total || used == PerAccount || !(isRepeatable || _named.Add((account, HashOf(resource)))))
+            {
+                return false;
+            }
+
+            (_count, _byAccount[account]) = (_count + 1, used + 1);
+            return true;
+        }
+
+        private static int HashOf(ReadOnlySpan<byte> bytes)
+        {
+            var hash = default(HashCode);
+            hash.AddBytes(bytes);
+            return hash.ToHashCode();
+        }
+    }
+}

@@ -1,0 +1,81 @@
+using System.Runtime.CompilerServices;
+using Quorate.Gateway.Archive;
+using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Records;
+
+namespace Quorate.Gateway.Incidents;
+
+/// <summary>
+/// Resolved incidents in the archive. Records are immutable, so each version of an incident is a record at the incident's end, and a reader merges them.
+/// Every query is a range of the primary key (kind, region, time, key).
+/// </summary>
+internal sealed class IncidentArchive(ArchiveIntake intake, ArchiveStore archive, RegionSet regions)
+{
+    public const string Kind = "incidents";
+
+    /// <summary>An index from the id of an incident or alert to the incident. The id is in the region column, which precedes the time in the key.</summary>
+    private const string IdKind = "incident-ids";
+
+    /// <summary>An alert can be in several incidents, and an incident can reopen.</summary>
+    private const int MaxEnds = 16;
+
+    private const int MaxVersions = 250;
+
+    public bool IsEnabled => archive.IsEnabled;
+
+    public static IEnumerable<RecordRow> RowsOf(Incident incident, string region, DateTimeOffset end)
+    {
+        var row = RecordRow.Of(Kind, region, end, "", incident);
+        return incident.Views().Select(alert => alert.Id).Union([incident.Id]).Select(id => new RecordRow(IdKind, id, row.At, incident.Id, "{}"))
+            .Append(row with { Key = $"{incident.Id}-{RecordRow.KeyOf(row.Body)}" });
+    }
+
+    public static bool IsId(string text) => text.All(char.IsAsciiHexDigitLower);
+
+    /// <summary>Ignores an open incident.</summary>
+    public void Add(Incident incident) => intake.Add(incident.End() is { } end ? RowsOf(incident, regions.First.Id, end) : []);
+
+    /// <param name="id">The id of an incident or of one of its alerts.</param>
+    /// <exception cref="RefusedRequestException">The archive is unavailable.</exception>
+    public async Task<Incident?> FindAsync(string id, CancellationToken cancel) => !IsEnabled || !IsId(id) ? null : await archive.ReadAsync(
+        async (database, limit) =>
+        {
+            var ends = await database.RecordsAsync(new(IdKind, id, 0, long.MaxValue) { NewestFirst = true, Limit = MaxEnds }, limit);
+            var wanted = (ends.Find(end => end.Key == id) ?? ends.FirstOrDefault())?.Key;
+            Incident? found = null;
+            foreach (var end in ends.Where(end => end.Key == wanted))
+            {
+                var versions = await database.RecordsAsync(
+                    new(Kind, regions.First.Id, end.At, end.At) { After = (end.At, end.Key), Limit = MaxVersions }, limit);
+                found = versions.Where(row => IdOf(row) == wanted).Select(row => row.Read<Incident>())
+                    .Aggregate(found, (all, next) => all?.Merge(next) ?? next);
+            }
+
+            return found;
+        },
+        cancel);
+
+    /// <summary>Reads incidents by their end and id, newest first.</summary>
+    /// <exception cref="RefusedRequestException">The archive is unavailable.</exception>
+    public async IAsyncEnumerable<Incident> ScanAsync((long End, string Id)? after, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        Incident? current = null;
+        await foreach (var row in archive.ScanAsync(new(Kind, regions.First.Id, null, null), after, cancel))
+        {
+            if (current is not null && current.Id != IdOf(row))
+            {
+                yield return current;
+                current = null;
+            }
+
+            current = current?.Merge(row.Read<Incident>()) ?? row.Read<Incident>();
+        }
+
+        if (current is not null)
+        {
+            yield return current;
+        }
+    }
+
+    private static string IdOf(RecordRow row) => row.Key.Split('-')[0];
+}

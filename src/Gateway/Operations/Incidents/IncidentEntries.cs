@@ -1,0 +1,71 @@
+using Quorate.Gateway.Permissions;
+
+namespace Quorate.Gateway.Incidents;
+
+/// <summary>Converts alerts, events and audit entries to timeline entries. All of them are only nearby, unless the timeline marks them as its own.</summary>
+internal static class IncidentEntries
+{
+    public const string ActionTopic = "system.audit.act";
+    public const string KeyTopic = "system.key.changed";
+
+    public static IncidentEntry Of(EventView change, string region)
+    {
+        var kind = change switch
+        {
+            { Kind: "alert" } => IncidentEntryKinds.Alert,
+            { Kind: "leader" or "election" } => IncidentEntryKinds.Leader,
+            { Kind: "key" or "setting" } or { Topic: "system.queue.changed" } => IncidentEntryKinds.Configuration,
+            { Kind: "audit" or "annotation" } or { Topic: "system.lock.forced" or "system.queue.purged" } => IncidentEntryKinds.Action,
+            _ => IncidentEntryKinds.Event,
+        };
+
+        // An alert's event has the kind of its problem in Who. Only in these two kinds of events is Who an account.
+        var system = change is { Kind: "alert", Who: { } problem, Subject: { } subject } && ProblemKinds.IsExternal(problem)
+            ? subject.Split('/')[0] : SystemView.Own;
+        var actor = change.Kind is "audit" or "annotation" ? change.Who : null;
+        return new(kind, IncidentRelations.Nearby, system, actor, change with { Id = change.At.ToUnixTimeMilliseconds(), Region = region });
+    }
+
+    /// <summary>The entries for the start and the end of an alert.</summary>
+    public static IEnumerable<IncidentEntry> Of(AlertView alert)
+    {
+        var problem = alert.Problem;
+        yield return Of(
+            CodedMessage.Of("alert.fired", problem).ToEvent(problem.Since, "system.alert.fired", problem.Severity, problem.Subject, problem.Kind),
+            problem.Region!);
+        if (alert.ResolvedAt is { } end)
+        {
+            yield return Of(
+                CodedMessage.Of("alert.resolved", problem).ToEvent(end, "system.alert.resolved", ProblemSeverities.Info, problem.Subject, problem.Kind),
+                problem.Region!);
+        }
+    }
+
+    /// <summary>Has the wording of the same action in the list of changes, so that the timeline recognizes the duplicate.</summary>
+    public static IncidentEntry OfAction(DateTimeOffset at, string region, string actor, string operation, string resource, string result, string? reason)
+    {
+        var message = $"{operation} {resource}: {result}{(reason is null ? "" : $" ({reason})")}";
+        return Of(new EventView(0, at, ActionTopic, ProblemSeverities.Info, resource, message, actor), region) with
+        {
+            Kind = operation.StartsWith("put", StringComparison.Ordinal) || operation == "deleteKey"
+                ? IncidentEntryKinds.Configuration : IncidentEntryKinds.Action,
+            System = resource.Split('/') is ["systems", var system, ..] ? Uri.UnescapeDataString(system) : SystemView.Own,
+            OperationId = operation,
+            Result = result,
+        };
+    }
+
+    /// <returns>Null for what changed nothing: reads, sign-ins and denied requests.</returns>
+    public static IncidentEntry? Of(AuditEntry entry, string firstRegion) =>
+        entry is { Level: AccessLevels.Manage, Account.Length: > 0, Result: not (ErrorCodes.Forbidden or ErrorCodes.Unauthorized or ErrorCodes.Overloaded) }
+            ? OfAction(
+                entry.At, entry.Region ?? firstRegion, AuditContexts.ActorOf(entry.Member, entry.Account), entry.OperationId, entry.Resource,
+                entry.Result, entry.Reason)
+            : null;
+
+    public static bool IsVisible(IncidentEntry entry, Rights rights) => entry is { Kind: IncidentEntryKinds.Leader, System: not SystemView.Own }
+        ? rights.Reads(AccessAreas.Systems, entry.System)
+        : rights.Sees(entry.Event);
+
+    public static bool IsKeyWrite(IncidentEntry entry) => entry.Event.Topic == KeyTopic || entry.OperationId is "putKey" or "deleteKey";
+}

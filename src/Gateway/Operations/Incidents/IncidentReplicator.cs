@@ -1,0 +1,60 @@
+using Quorate.Gateway.Hosting;
+
+namespace Quorate.Gateway.Incidents;
+
+/// <summary>Exchanges incidents with other gateways through the replicated state of the process's first region.</summary>
+internal sealed class IncidentReplicator(IncidentStore store, RegionSet regions, TimeProvider time) : BackgroundService
+{
+    private const string Prefix = "incident/";
+
+    /// <summary>A quarter of the gateways' records, so that incidents leave room for alerts. Beyond it, an incident stays at its gateway.</summary>
+    private const int MaxBytes = 1 << 20;
+
+    private static readonly SharedRecords<Incident> Records = new(Prefix);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private Dictionary<string, long> _merged = [];
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        while (true)
+        {
+            await Task.Delay(Interval, time.OnSharedTicks(), stoppingToken);
+            if (regions.First.Cluster is { HasCaughtUp: true } cluster)
+            {
+                await ExchangeAsync(cluster, stoppingToken);
+                store.Save();
+            }
+        }
+    }
+
+    private async Task ExchangeAsync(ClusterClient cluster, CancellationToken cancel)
+    {
+        var records = cluster.Peek(state => state.GatewayRecords.Range(Prefix).ToList()).ToDictionary(record => record.Name[Prefix.Length..]);
+        foreach (var (_, record) in records.Where(each => _merged.GetValueOrDefault(each.Key) != each.Value.Revision))
+        {
+            store.Merge(JsonSerializer.Deserialize<Incident>(record.Value.Span, ContractJson.Options)!, isReplicated: true);
+        }
+
+        _merged = records.ToDictionary(each => each.Key, each => each.Value.Revision);
+        var bytes = records.Values.Sum(record => record.Value.Length);
+
+        // These incidents were evicted, or were merged into an incident with another id.
+        foreach (var (id, record) in records.Where(each => store.Find(each.Key) is not { } kept || (kept.Incident.Id != each.Key && kept.IsReplicated)))
+        {
+            bytes -= await Records.TryPutAsync(cluster, id, null, record.Revision, cancel) == true ? record.Value.Length : 0;
+        }
+
+        foreach (var incident in store.All.Where(stored => !stored.IsReplicated).Select(stored => stored.Incident)
+            .OrderBy(incident => incident.End() is not null))
+        {
+            var record = records.GetValueOrDefault(incident.Id);
+            var growth = IncidentStore.JsonOf(incident).Length - (record?.Value.Length ?? 0);
+            if (bytes + growth <= MaxBytes && await Records.TryPutAsync(cluster, incident.Id, incident, record?.Revision ?? 0, cancel) == true)
+            {
+                bytes += growth;
+                store.Merge(incident, isReplicated: true);
+            }
+        }
+    }
+}

@@ -1,0 +1,153 @@
+using Quorate.Gateway.Hosting;
+using Quorate.Node.Storage;
+
+namespace Quorate.Gateway.Incidents;
+
+/// <param name="IsReplicated">Whether the replicated state has this version.</param>
+internal sealed record StoredIncident(Incident Incident, bool IsReplicated);
+
+/// <summary>
+/// This gateway's copy of the open and the recently resolved incidents. It is kept in <c>incidents.json</c>, so that it needs neither a quorum nor the
+/// archive. Each version of a resolved incident is also archived.
+/// </summary>
+internal sealed partial class IncidentStore
+{
+    private const int RecentCount = 50;
+    private const int RecentBytes = 512 << 10;
+
+    /// <summary>The bound on resolved incidents, including those that are not replicated yet or were only just changed.</summary>
+    private const int MaxResolved = 500;
+
+    /// <summary>The time that other gateways and the archive have to receive a change before the incident can be evicted.</summary>
+    private static readonly TimeSpan MinStay = TimeSpan.FromMinutes(5);
+
+    private readonly Lock _gate = new();
+    private readonly string _file;
+    private readonly IncidentArchive _archive;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private volatile List<StoredIncident> _all;
+    private List<StoredIncident> _saved;
+    private long _version;
+    private bool _hasFailed;
+
+    public IncidentStore(RegionSet regions, IncidentArchive archive, TimeProvider time, ILogger<IncidentStore> logger)
+    {
+        (_file, _archive, _time, _logger) = (Path.Combine(regions.First.Options.DataDirectory, "incidents.json"), archive, time, logger);
+        _all = _saved = Load();
+        _version = time.GetUtcNow().ToUnixTimeMilliseconds();
+
+        // A crash loses the archive's last batch.
+        _saved.ForEach(stored => archive.Add(stored.Incident));
+    }
+
+    public event Action? Changed;
+
+    public IReadOnlyList<StoredIncident> All => _all;
+
+    /// <summary>The version of the live topic.</summary>
+    public long Version => Interlocked.Read(ref _version);
+
+    public static byte[] JsonOf(Incident incident) => JsonSerializer.SerializeToUtf8Bytes(incident, ContractJson.Options);
+
+    /// <param name="id">The id of an incident or of one of its alerts.</param>
+    public StoredIncident? Find(string id) => _all.Find(stored => stored.Incident.Id == id) ?? _all.FindLast(stored => stored.Incident.Has(id));
+
+    /// <summary>Merges a version of an incident into this gateway's copy.</summary>
+    /// <param name="isReplicated">Whether the version comes from the replicated state.</param>
+    public StoredIncident Merge(Incident incident, bool isReplicated = false)
+    {
+        lock (_gate)
+        {
+            var same = _all.FindAll(stored => stored.Incident.IsSameAs(incident));
+            var merged = same.Aggregate(incident.Merge(incident), (result, stored) => stored.Incident.Merge(result));
+            var json = JsonOf(merged);
+            var isComplete = isReplicated && json.AsSpan().SequenceEqual(JsonOf(incident));
+            if (same is [var only] && json.AsSpan().SequenceEqual(JsonOf(only.Incident)) && (!isReplicated || only.IsReplicated == isComplete))
+            {
+                return only;
+            }
+
+            var result = new StoredIncident(merged, isComplete);
+            _archive.Add(merged);
+            _all = Evict([.. _all.Except(same), result]);
+            Publish();
+            return result;
+        }
+    }
+
+    /// <summary>Notifies the subscribers of the live topic.</summary>
+    public void Publish()
+    {
+        lock (_gate)
+        {
+            Interlocked.Exchange(ref _version, Math.Max(_version + 1, _time.GetUtcNow().ToUnixTimeMilliseconds()));
+        }
+
+        Changed?.Invoke();
+    }
+
+    /// <summary>Writes the file if it is out of date. After a failure, the incidents stay in memory and are still replicated.</summary>
+    public void Save()
+    {
+        lock (_gate)
+        {
+            try
+            {
+                if (_saved != _all)
+                {
+                    DurableFile.CreateDirectory(Path.GetDirectoryName(_file)!);
+                    DurableFile.Replace(_file, JsonSerializer.SerializeToUtf8Bytes(_all, ContractJson.Options));
+                    (_saved, _hasFailed) = (_all, false);
+                }
+            }
+            catch (Exception error) when (error is IOException or UnauthorizedAccessException or DataDirectoryException)
+            {
+                if (!_hasFailed)
+                {
+                    FileFailed(_logger, _file, error.Message);
+                }
+
+                _hasFailed = true;
+            }
+        }
+    }
+
+    private List<StoredIncident> Evict(List<StoredIncident> all)
+    {
+        var resolved = from stored in all
+                       let end = stored.Incident.End()
+                       where end is not null
+                       let changedAt = stored.Incident.Notes.Select(note => note.At).Concat(stored.Incident.Acknowledgements.Select(each => each.At))
+                           .Append(end!.Value).Max()
+                       orderby changedAt descending
+                       select (Stored: stored, IsSettled: stored.IsReplicated && _time.GetUtcNow() - changedAt > MinStay);
+        var (count, bytes) = (0, 0L);
+        foreach (var (stored, isSettled) in resolved.ToList())
+        {
+            (count, bytes) = (count + 1, bytes + JsonOf(stored.Incident).Length);
+            if (count > MaxResolved || (isSettled && (count > RecentCount || bytes > RecentBytes)))
+            {
+                all.Remove(stored);
+            }
+        }
+
+        return all;
+    }
+
+    private List<StoredIncident> Load()
+    {
+        try
+        {
+            return File.Exists(_file) ? JsonSerializer.Deserialize<List<StoredIncident>>(File.ReadAllBytes(_file), ContractJson.Options) ?? [] : [];
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException)
+        {
+            FileFailed(_logger, _file, error.Message);
+            return [];
+        }
+    }
+
+    [LoggerMessage(3385, LogLevel.Warning, "The incidents in {File} cannot be read or written: {Problem} Free disk space, or check the file's owner.")]
+    private static partial void FileFailed(ILogger logger, string file, string problem);
+}

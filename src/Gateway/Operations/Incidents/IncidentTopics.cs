@@ -1,0 +1,39 @@
+using Quorate.Gateway.Live;
+using Quorate.Gateway.Permissions;
+
+namespace Quorate.Gateway.Incidents;
+
+/// <summary>The topic <c>incidents</c>. Each subscriber has an instance, because an incident's summary depends on the alerts that it may read.</summary>
+internal sealed class IncidentTopics(IncidentStore store, IncidentViews views, ChangeFeed feed) : IRestrictedTopicFamily
+{
+    public string Prefix => Topics.Incidents;
+
+    public bool Accepts(string parameter) => parameter.Length == 0;
+
+    public ITopic Open(string name, string parameter) => Open(name, parameter, Rights.All);
+
+    public ITopic Open(string name, string parameter, Rights rights)
+    {
+        var topic = new IncidentTopic(store, views, rights, feed);
+        store.Changed += topic.Notify;
+        return topic;
+    }
+
+    private sealed class IncidentTopic(IncidentStore store, IncidentViews views, Rights rights, ChangeFeed feed) : ITopic, IDisposable
+    {
+        public string Name => Topics.Incidents;
+
+        public long Version => store.Version;
+
+        public TopicRead Snapshot() => new(
+            Version,
+            new Page<IncidentView>([.. IncidentViews.Sorted(store.All.Select(stored => views.Of(stored, rights)?.Incident).OfType<IncidentView>())], null),
+            IsDelta: false);
+
+        public TopicRead? Since(long version) => version == Version ? null : Snapshot() with { IsDelta = true };
+
+        public void Notify() => feed.Changed.Beat();
+
+        public void Dispose() => store.Changed -= Notify;
+    }
+}

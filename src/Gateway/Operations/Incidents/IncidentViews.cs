@@ -1,0 +1,86 @@
+using Quorate.Gateway.Health;
+using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Overview;
+using Quorate.Gateway.Permissions;
+
+namespace Quorate.Gateway.Incidents;
+
+/// <summary>Builds the part of an incident that a caller may read. The list, the live topic, the timeline and the report all start from it.</summary>
+internal sealed class IncidentViews(IncidentTracker tracker, RegionSet regions)
+{
+    /// <summary>The order of lists is descending. Open incidents come before all times, the most severe first.</summary>
+    public static (long Rank, string Id) PositionOf(IncidentView incident) => (
+        incident.End?.ToUnixTimeMilliseconds() ?? ((4L - ProblemGrouping.Order(incident.Severity)) << 50) + incident.Start.ToUnixTimeMilliseconds(),
+        incident.Id);
+
+    public static IEnumerable<IncidentView> Sorted(IEnumerable<IncidentView> incidents) =>
+        incidents.OrderByDescending(incident => PositionOf(incident).Rank).ThenByDescending(incident => incident.Id, StringComparer.Ordinal);
+
+    /// <returns>Null if the caller may read none of its alerts.</returns>
+    public IncidentDetails? Of(StoredIncident stored, Rights rights)
+    {
+        var incident = stored.Incident;
+        var alerts = incident.Views().Where(alert => rights.Sees(alert.Problem)).Select(tracker.Refresh).ToList();
+        if (alerts.Count == 0)
+        {
+            return null;
+        }
+
+        var groups = Incident.GroupsOf(alerts);
+        var (group, isRestricted, end) = (groups[0], alerts.Count < incident.Alerts.Count, incident.End());
+        var order = groups.SelectMany(each => each.All).Select(KeyOf).Index().DistinctBy(each => each.Item).ToDictionary(each => each.Item, each => each.Index);
+        var peak = isRestricted || !rights.SeesProblem(group.Cause.Kind, null) ? 0 : incident.Peaks.FirstOrDefault(each => each.Group == group.Key)?.Count ?? 0;
+
+        // A note can name any object of the incident.
+        var notes = incident.Notes.Where(note => !isRestricted || note.By == rights.View.Account).ToList();
+        var acknowledgement = incident.Acknowledgements is [.., var last] ? last : null;
+        var view = new IncidentView(
+            incident.Id,
+            end is null ? IncidentStates.Open : IncidentStates.Resolved,
+            group.Severity,
+            alerts.Min(alert => alert.Problem.Since),
+            end,
+            ViewOf(group, Math.Max(peak, group.Members.Count)),
+            NamesCause(group),
+            alerts.Count,
+            alerts.Count(alert => alert.ResolvedAt is null))
+        {
+            Region = group.Cause.Region ?? regions.First.Id,
+            AcknowledgedBy = acknowledgement?.By,
+            AcknowledgedAt = acknowledgement?.At,
+            NoteCount = notes.Count,
+            IsRestricted = isRestricted,
+            IsReplicated = stored.IsReplicated,
+        };
+        return new IncidentDetails(view, [.. alerts.OrderBy(alert => order.GetValueOrDefault(KeyOf(alert.Problem), int.MaxValue))], notes, incident.Truncated);
+    }
+
+    private static (string? Region, string Kind, string? Subject) KeyOf(HealthProblem problem) => (problem.Region, problem.Kind, problem.Subject);
+
+    /// <summary>Only a rule's own finding counts as a cause: failed nodes, a system's stated reason, a lock's holder, or a missing consumer.</summary>
+    private static bool NamesCause(ProblemGroup group) => group.Cause.Kind switch
+    {
+        ProblemKinds.NoQuorum or ProblemKinds.NoSpareVoter => group.Nodes.Count > 0,
+        ProblemKinds.SystemAway or ProblemKinds.RegionAway => group.Consequences.Count > 0 || group.Cause.Cause is not null,
+        ProblemKinds.LockAwaited => group.Cause.Detail is not null,
+        ProblemKinds.QueueUnattended or ProblemKinds.QueueAbandoned or ProblemKinds.JobsUnattended or ProblemKinds.TasksUnattended
+            or ProblemKinds.ReaderStuck => true,
+        var kind => group.Cause.Cause is { } cause && cause != kind,
+    };
+
+    /// <param name="count">The size of the group, including the problems that have no alert.</param>
+    private ProblemGroupView ViewOf(ProblemGroup group, int count)
+    {
+        var cause = regions.Options.AreOff ? group.Cause with { Region = null } : group.Cause;
+        return new ProblemGroupView(
+            group.Key,
+            group.Severity,
+            group.Since,
+            (group with { Members = [.. Enumerable.Repeat(cause, count)] }).Message,
+            count,
+            [.. group.Members.Take(OverviewComposer.ListedProblems)],
+            group.Consequences.Count,
+            [.. group.Consequences.OrderBy(problem => problem.Kind != ProblemKinds.NodeAway).Take(OverviewComposer.ListedProblems)],
+            group.Nodes);
+    }
+}

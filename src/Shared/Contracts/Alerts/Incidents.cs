@@ -1,0 +1,127 @@
+namespace Quorate.Contracts;
+
+public static partial class Routes
+{
+    public const string Incidents = Api + "/incidents";
+
+    public static string Incident(string id) => $"{Incidents}/{Segment(id)}";
+
+    public static string IncidentTimeline(string id) => $"{Incident(id)}/timeline";
+
+    public static string IncidentReport(string id) => $"{Incident(id)}/report";
+
+    public static string IncidentNotes(string id) => $"{Incident(id)}/notes";
+
+    public static string AcknowledgeIncident(string id) => $"{Incident(id)}/acknowledge";
+
+    /// <summary>The console page of an incident. The id of any of its alerts opens the same page.</summary>
+    public static string IncidentPage(string id) => $"/alerts/incidents/{Segment(id)}";
+}
+
+public static class IncidentStates
+{
+    /// <summary>At least one of its alerts is firing.</summary>
+    public const string Open = "open";
+    public const string Resolved = "resolved";
+}
+
+/// <summary>A group of related alerts with a start and an end. Limited to the alerts that the caller may read.</summary>
+/// <param name="State">One of <see cref="IncidentStates"/>.</param>
+/// <param name="Severity">One of <see cref="ProblemSeverities"/>: the worst of its alerts, including resolved ones.</param>
+/// <param name="Start">When its first problem began.</param>
+/// <param name="End">When its last alert was resolved; null while it is open.</param>
+/// <param name="Group">Its problems, including resolved ones, grouped as on the overview.</param>
+/// <param name="IsCauseKnown">Whether the group's first problem names a cause. Otherwise it is only the worst symptom.</param>
+/// <param name="AlertCount">The number of its alerts.</param>
+/// <param name="FiringCount">The number of those that are still firing.</param>
+public sealed record IncidentView(
+    string Id, string State, string Severity, DateTimeOffset Start, DateTimeOffset? End, ProblemGroupView Group,
+    bool IsCauseKnown, int AlertCount, int FiringCount)
+{
+    /// <summary>The region of its first problem. Pass it as <c>region</c> to reach a region that another process serves.</summary>
+    public string Region { get; init; } = "";
+
+    /// <summary>The account that last acknowledged the incident; null if none has.</summary>
+    public string? AcknowledgedBy { get; init; }
+
+    /// <summary>When the incident was last acknowledged.</summary>
+    public DateTimeOffset? AcknowledgedAt { get; init; }
+
+    /// <summary>The number of notes that the caller may read.</summary>
+    public int NoteCount { get; init; }
+
+    /// <summary>Whether the incident has alerts that the caller may not read. The notes of other accounts are then hidden too.</summary>
+    public bool IsRestricted { get; init; }
+
+    /// <summary>False while only this gateway has the latest changes, as without a quorum. The gateway replicates them later.</summary>
+    public bool IsReplicated { get; init; } = true;
+}
+
+/// <summary>An incident with its alerts and notes.</summary>
+/// <param name="Alerts">The alerts, cause first. Each names an affected object and its chart. Firing alerts have current values.</param>
+/// <param name="Notes">The notes, oldest first.</param>
+/// <param name="Truncated">Whether the incident had more than 300 alerts. If so, the oldest resolved alerts are omitted.</param>
+public sealed record IncidentDetails(IncidentView Incident, IReadOnlyList<AlertView> Alerts, IReadOnlyList<IncidentNote> Notes, bool Truncated);
+
+/// <summary>A note on an incident.</summary>
+/// <param name="By">The account that wrote the note.</param>
+/// <param name="Text">Plain text.</param>
+public sealed record IncidentNote(string Id, DateTimeOffset At, string By, string Text);
+
+/// <param name="Text">Plain text. 1 to 2,048 bytes.</param>
+/// <example>{ "text": "Restarted the mailer. The backlog is shrinking." }</example>
+public sealed record AddIncidentNoteRequest(string Text);
+
+/// <summary>What happened in all systems around an incident. Limited to what the caller may read.</summary>
+/// <param name="From">10 minutes before the incident's start.</param>
+/// <param name="To">1 minute after the incident's end, or now if that is earlier.</param>
+/// <param name="Entries">The entries, oldest first. Acknowledgements and notes can be later than <paramref name="To"/>.</param>
+/// <param name="Truncated">Whether nearby entries were omitted because there are too many.</param>
+/// <param name="HidesActions">Whether operator actions and their actors are hidden, because the caller may not read the audit log.</param>
+/// <param name="ArchiveFailure">Why the archive could not be read; null if it was read. Only recent entries are listed without it.</param>
+public sealed record IncidentTimeline(
+    DateTimeOffset From, DateTimeOffset To, IReadOnlyList<IncidentEntry> Entries, bool Truncated, bool HidesActions, string? ArchiveFailure);
+
+/// <summary>An entry of an incident's timeline.</summary>
+/// <param name="Kind">One of <see cref="IncidentEntryKinds"/>.</param>
+/// <param name="Relation">One of <see cref="IncidentRelations"/>. A nearby entry is only close in time, and is not known to be a cause.</param>
+/// <param name="System">The system's name; <c>quorate</c> for a region's cluster.</param>
+/// <param name="Actor">The account that acted; null if there is none or it is not known.</param>
+/// <param name="Event">The time, region, object and message.</param>
+public sealed record IncidentEntry(string Kind, string Relation, string System, string? Actor, EventView Event)
+{
+    /// <summary>For an audited action, the operation's id in the OpenAPI document; otherwise null.</summary>
+    public string? OperationId { get; init; }
+
+    /// <summary>For an audited action, <c>done</c> or an error code; otherwise null.</summary>
+    public string? Result { get; init; }
+}
+
+public static class IncidentEntryKinds
+{
+    /// <summary>An alert fired or was resolved.</summary>
+    public const string Alert = "alert";
+
+    /// <summary>The leader of a cluster, an election or a partition changed.</summary>
+    public const string Leader = "leader";
+
+    /// <summary>A key, a setting or the settings of a queue were written.</summary>
+    public const string Configuration = "configuration";
+
+    /// <summary>An operator action.</summary>
+    public const string Action = "action";
+    public const string Acknowledgement = "acknowledgement";
+    public const string Note = "note";
+
+    /// <summary>Any other event, such as a stopped node or a deadlock.</summary>
+    public const string Event = "event";
+}
+
+public static class IncidentRelations
+{
+    /// <summary>One of the incident's own alerts, acknowledgements or notes.</summary>
+    public const string Incident = "incident";
+
+    /// <summary>Close in time, and nothing more.</summary>
+    public const string Nearby = "nearby";
+}
