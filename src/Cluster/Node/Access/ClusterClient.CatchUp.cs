@@ -5,7 +5,11 @@ namespace Quorate.Node.Access;
 /// <summary>While the mirror replays the log it passes through states of the past, which must not be taken for the present.</summary>
 public sealed partial class ClusterClient
 {
+    /// <summary>A mirror that finds a new leader this many entries ahead, as after a partition, replays again.</summary>
+    private const long ReplayGap = 2000;
+
     private volatile bool _hasCaughtUp;
+    private volatile bool _isFarBehind;
     private volatile RestorePoint? _lastRestore;
     private LogIndex? _catchUpTarget;
 
@@ -14,6 +18,12 @@ public sealed partial class ClusterClient
 
     /// <summary>Whether the mirror has reached a leader's position at least once since it was empty. Takes no lock.</summary>
     public bool HasCaughtUp => _hasCaughtUp;
+
+    /// <summary>Whether the mirror holds a past state: it has not caught up yet, or it is applying a long backlog after a reconnect. Takes no lock.</summary>
+    public bool IsReplaying => !_hasCaughtUp || _isFarBehind;
+
+    /// <summary>The entry with which the replay ends; null if there is no replay, or if no leader has reported its position yet.</summary>
+    public LogIndex? ReplayTarget => Peek(_ => IsReplaying ? _catchUpTarget : null);
 
     /// <summary>The mirror's <see cref="ClusterState.LastRestore"/>. Takes no lock.</summary>
     public RestorePoint? LastRestore => _lastRestore;
@@ -44,8 +54,18 @@ public sealed partial class ClusterClient
         }
     }
 
+    private void NoteBacklog(LogIndex leaderIndex)
+    {
+        if (_hasCaughtUp)
+        {
+            _isFarBehind = leaderIndex - _mirror.AppliedIndex > (_isFarBehind ? 0 : ReplayGap);
+            _catchUpTarget = leaderIndex;
+        }
+    }
+
     private void NoteProgress()
     {
+        _isFarBehind = _isFarBehind && !IsAtTarget;
         if (!_hasCaughtUp && IsAtTarget)
         {
             (_hasCaughtUp, _isReloading) = (true, false);

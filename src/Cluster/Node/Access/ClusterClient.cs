@@ -111,7 +111,7 @@ public sealed partial class ClusterClient : ILinkEvents, IAsyncDisposable
     /// <summary>Whether a leader is known; takes no lock.</summary>
     public bool HasLeader => Volatile.Read(ref _leader) is not null;
 
-    /// <summary>Commands seen in the log since this client started, whoever sent them.</summary>
+    /// <summary>Commands that any client has added to the log since this one started. Replayed commands do not count.</summary>
     public long Commands => Interlocked.Read(ref _commands);
 
     /// <summary>Linearizable reads served since this client started.</summary>
@@ -221,6 +221,7 @@ public sealed partial class ClusterClient : ILinkEvents, IAsyncDisposable
                 _leader = link;
                 _leaderTerm = status.Term;
                 link.Follow(_mirror.AppliedIndex);
+                NoteBacklog(status.LastIndex);
                 CatchUpTo(status.LastIndex);
                 SendParked();
             }
@@ -322,7 +323,7 @@ public sealed partial class ClusterClient : ILinkEvents, IAsyncDisposable
             _times.Add(entry.Time);
         }
 
-        if (entry.Kind == EntryKind.Command)
+        if (entry.Kind == EntryKind.Command && (_hasCaughtUp || entry.Index > _catchUpTarget))
         {
             Interlocked.Increment(ref _commands);
         }

@@ -30,7 +30,7 @@ internal sealed class OwnCluster(ClusterClient cluster, ITopologySource topology
     public UnknownScope? Unknown => topology.Current switch
     {
         { HasQuorum: false } now => new(SystemView.Own, null, UnknownReasons.NoQuorum, "The cluster has no quorum.", now.LeaderlessSince),
-        _ when !cluster.HasCaughtUp => new(SystemView.Own, null, UnknownReasons.Connecting, "The gateway is still loading the state.", null),
+        _ when cluster.IsReplaying => new(SystemView.Own, null, UnknownReasons.Connecting, "The gateway is still loading the state.", null),
         _ => null,
     };
 
@@ -54,6 +54,7 @@ internal sealed class OwnCluster(ClusterClient cluster, ITopologySource topology
             [.. _consortium.Lag(view, now.At), .. sync.Status().Followers.Select(RowOf)],
         SystemFacets.Members => Members(topology.Current),
         SystemFacets.Leaders => [Leader(topology.Current)],
+        not SystemFacets.Lag when cluster.IsReplaying => [],
         SystemFacets.Locks => Scan((state, after) => state.Locks.Range("", after).Select(item => RowOf(LockViews.Of(item, state.Calendar)))),
         SystemFacets.Queues => Scan((state, after) => state.Queues.Range("", after).Select(queue => RowOf(queues.View(queue, recent: false)))),
         SystemFacets.Lag => [.. sync.Status().Followers.Select(RowOf), .. regions.Current.Links.Select(RowOf)],

@@ -18,7 +18,7 @@ internal sealed class JobMeter(SystemSet systems, PinnedObjects pinned) : IObjec
             queue.Measure(queue.Jobs.IsPaused is { } isPaused ? Convert.ToInt32(isPaused) : null)),
     ];
 
-    public void Register(Meter meter)
+    public void Register(GatedMeter meter)
     {
         foreach (var metric in Metrics)
         {

@@ -24,7 +24,7 @@ internal sealed class ServerMeter(SystemSet systems, PinnedObjects pinned) : IOb
             "Bytes that a Redis replica has not acknowledged. For a primary, the maximum over its replicas."),
     ];
 
-    public void Register(Meter meter)
+    public void Register(GatedMeter meter)
     {
         foreach (var metric in Metrics)
         {

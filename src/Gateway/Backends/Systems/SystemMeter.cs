@@ -22,7 +22,7 @@ internal sealed class SystemMeter(SystemSet systems, PinnedObjects pinned) : IOb
         Metric<SystemLag>("quorate_system_end_offset", row => row.Parts.Sum(part => part.End), "End position of the source, summed over partitions."),
     ];
 
-    public void Register(Meter meter)
+    public void Register(GatedMeter meter)
     {
         meter.CreateObservableGauge("quorate_system_up", () => Each(view => Responds(view) ? 1 : 0), description: "1 while a system responds.");
         meter.CreateObservableCounter(

@@ -112,7 +112,12 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable
         await _following.WaitAsync();
         try
         {
-            var wanted = Kept.Read(_cluster).Where(each => !_fixed.Concat(_attached).Any(watch => watch.View.Name == each.Key)).ToDictionary();
+            if (Kept.ReadCurrent(_cluster) is not { } stored)
+            {
+                return;
+            }
+
+            var wanted = stored.Where(each => !_fixed.Concat(_attached).Any(watch => watch.View.Name == each.Key)).ToDictionary();
             var gone = _kept.Where(each => wanted.GetValueOrDefault(each.Key) is not { } record || record.Revision != each.Value.Revision
                 || (each.Value.Watch.View.Kind == Unknown && CanOpen(record.Value))).ToList();
             gone.ForEach(each => _kept.Remove(each.Key));

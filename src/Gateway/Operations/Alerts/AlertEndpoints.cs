@@ -12,7 +12,7 @@ using static Quorate.Gateway.Alerts.AlertRequests;
 
 namespace Quorate.Gateway.Alerts;
 
-/// <summary>Alerts and silences. Reading them needs no quorum.</summary>
+/// <summary>Alerts and silences. No operation here needs a quorum.</summary>
 internal static class AlertEndpoints
 {
     /// <summary>Registers what all regions of a process share.</summary>
@@ -20,7 +20,8 @@ internal static class AlertEndpoints
         .AddSingleton(configured).AddSingleton<ChannelStore>().AddSingleton<AlertOrigin>().AddSingleton<AlertClaims>().AddSingleton<AlertSender>();
 
     public static IServiceCollection AddAlerts(this IServiceCollection services) => services
-        .AddSingleton<AlertLedger>().AddSingleton<AlertKeeper>().AddHostedService(provider => provider.GetRequiredService<AlertKeeper>())
+        .AddSingleton<PendingAlertChanges>().AddSingleton<AlertLedger>()
+        .AddSingleton<AlertKeeper>().AddHostedService(provider => provider.GetRequiredService<AlertKeeper>())
         .AddSingleton<ISeriesDemand, AlertSeries>()
         .AddRoutes(Map).AddRoutes(RuleEndpoints.Map).AddRoutes(ChannelEndpoints.Map)
         .AddResults(ProblemOf);
@@ -37,7 +38,7 @@ internal static class AlertEndpoints
 
         var managed = alerts.MapGroup("").Needs(AccessAreas.Cluster, AccessLevels.Manage, byName: false);
         managed.MapCommand(HttpMethods.Post, Routes.Silences, Silence, ApiProblems.LimitReached);
-        managed.MapCommand(HttpMethods.Delete, Routes.Silences + "/{id}", DeleteSilence);
+        managed.MapCommand(HttpMethods.Delete, Routes.Silences + "/{id}", DeleteSilence, ApiProblems.LimitReached);
     }
 
     private static ProblemResult? ProblemOf(CommandResult result, LeaseCalendar calendar) => result switch
@@ -59,7 +60,12 @@ internal static class AlertEndpoints
                      where context.Rights().Sees(alert.Problem)
                      orderby alert.State == AlertStates.Pending, TimelineQuery.Rank(alert.Problem.Severity) descending, alert.Problem.Since
                      let current = verdicts[(alert.Rule, alert.Problem.Subject)].FirstOrDefault()?.Problem ?? alert.Problem
-                     select alert with { Problem = current with { Region = alert.Problem.Region }, SilencedUntil = silenced(alert) };
+                     select alert with
+                     {
+                         Problem = current with { Region = alert.Problem.Region },
+                         SilencedUntil = silenced(alert),
+                         Unreplicated = ledger.HasPendingChange(alert),
+                     };
         return TypedResults.Ok(new Page<AlertView>([.. alerts.Select(alert => WithRunbook(alert, origin, context))], null));
     }
 
@@ -72,21 +78,35 @@ internal static class AlertEndpoints
         return TypedResults.Ok(found with { Items = [.. found.Items.Select(alert => WithRunbook(alert, origin, context))] });
     }
 
-    /// <summary>Acknowledges a firing alert, recording that the caller is handling it.</summary>
-    private static async Task<Execute<AlertView>> AcknowledgeAlert(SegmentName id, ClusterClient cluster, AlertOrigin origin, HttpContext context)
+    /// <summary>
+    /// Acknowledges a firing alert, recording that the caller is handling it. Without a quorum, the acknowledgement applies at this gateway and is
+    /// replicated later.
+    /// </summary>
+    private static async Task<Execute<AlertView>> AcknowledgeAlert(
+        SegmentName id, ClusterClient cluster, AlertLedger ledger, AlertOrigin origin, HttpContext context)
     {
-        await cluster.ReadAsync(_ => true, context.RequestAborted);
-        var (name, found) = AlertLedger.Alerts.Read(cluster).FirstOrDefault(alert => alert.Value.Value.View is { State: AlertStates.Firing } view && view.Id == id.Value && context.Rights().Sees(view.Problem));
-        var alert = found?.Value ?? throw new RefusedRequestException(new ProblemResult(AlertNotFound, "No firing alert has this id."));
-        var view = alert.View with { AcknowledgedBy = NameOf(context) };
-        return Execute.Command(
-            AlertLedger.Alerts.Put(name, alert with { View = view }, found.Revision), (CommandResult.Done _) => WithRunbook(view, origin, context));
+        var isCurrent = await OutageWrite.TryCatchUpAsync(cluster, context.RequestAborted);
+        var (name, found) = ledger.Read().FirstOrDefault(
+            alert => alert.Value.Value.View is { State: AlertStates.Firing } view && view.Id == id.Value && context.Rights().Sees(view.Problem));
+        if (found is null)
+        {
+            // Another gateway may know the alert, so only a current mirror can deny that it exists.
+            throw isCurrent ? new RefusedRequestException(new ProblemResult(AlertNotFound, "No firing alert has this id.")) : new NoQuorumException(false);
+        }
+
+        var by = NameOf(context);
+        var view = found.Value.View with { AcknowledgedBy = by };
+        return OutageWrite.Of(
+            AlertLedger.Alerts.Put(name, found.Value with { View = view }, found.Revision),
+            mustQueue: !isCurrent || ledger.IsUnsaved(name) || ledger.Pending.Acknowledgements.ContainsKey(name),
+            () => ledger.Pending.Acknowledge(view, by),
+            isLocal => WithRunbook(view with { Unreplicated = isLocal }, origin, context));
     }
 
     /// <summary>Lists the active silences, which suppress alert notifications.</summary>
-    private static Ok<Page<SilenceView>> ListSilences(ClusterClient cluster, TimeProvider time, HttpContext context)
+    private static Ok<Page<SilenceView>> ListSilences(AlertLedger ledger, TimeProvider time, HttpContext context)
     {
-        var silences = from silence in AlertLedger.Silences.Read(cluster).Values.Select(silence => silence.Value)
+        var silences = from silence in ledger.ReadSilences().Values
                        let kind = HealthRules.All.Any(rule => rule.Name == silence.Rule) ? silence.Rule : ProblemKinds.Custom
                        where silence.Until > time.GetUtcNow() && (silence.Subject is null || context.Rights().SeesProblem(kind, silence.Subject))
                        orderby silence.Until
@@ -96,20 +116,32 @@ internal static class AlertEndpoints
 
     /// <summary>
     /// Silences notifications for an alert rule for a given time. Alerts that are still firing when the silence expires are sent then. Replaces any silence
-    /// with the same rule and subject.
+    /// with the same rule and subject. Without a quorum, the silence applies at this gateway and is replicated later.
     /// </summary>
-    private static Execute<SilenceView> Silence(SilenceRequest request, ClusterClient cluster, TimeProvider time, HttpContext context)
+    private static Execute<SilenceView> Silence(SilenceRequest request, AlertLedger ledger, ActiveRules rules, TimeProvider time, HttpContext context)
     {
         Durations.Require("forMs", request.ForMs, 1000, 30 * DayMs);
         Names.RequireText("subject", request.Subject ?? "", 4 * Names.MaxBytes);
-        Require("rule", RuleBook.Read(cluster).Exists(rule => rule.Name == request.Rule), "must be the name of a rule");
+        Require("rule", rules.Read().Exists(rule => rule.Name == request.Rule), "must be the name of a rule");
         var silence = new SilenceView(
             AlertLedger.NameOf(request.Rule, request.Subject), request.Rule, request.Subject, time.GetUtcNow().AddMilliseconds(request.ForMs), By: NameOf(context), Reason: ReasonHeader.Read(context.Request.Headers));
-        return Execute.Command(AlertLedger.Silences.Put(silence.Id, silence), (CommandResult.Done _) => silence);
+        return SetSilence(ledger, silence.Id, silence, isLocal => silence with { Unreplicated = isLocal });
     }
 
-    /// <summary>Deletes a silence, so that notifications for its alerts resume.</summary>
-    private static Execute<DeletedResponse> DeleteSilence(SegmentName id, ClusterClient cluster) => Delete(AlertLedger.Silences, id.Value, cluster);
+    /// <summary>Deletes a silence, so that notifications for its alerts resume. Without a quorum, the deletion is replicated later.</summary>
+    private static Execute<DeletedResponse> DeleteSilence(SegmentName id, AlertLedger ledger)
+    {
+        var existed = ledger.ReadSilences().ContainsKey(id.Value);
+        return SetSilence(ledger, id.Value, null, _ => new DeletedResponse(id.Value, existed));
+    }
+
+    /// <param name="silence">Null deletes the silence.</param>
+    private static Execute<T> SetSilence<T>(AlertLedger ledger, string id, SilenceView? silence, Func<bool, T> respond)
+        where T : class => OutageWrite.Of(
+            AlertLedger.Silences.Put(id, silence),
+            mustQueue: ledger.Pending.Silences.ContainsKey(id),
+            () => ledger.Pending.SetSilence(id, silence, ledger.ReadSilences().GetValueOrDefault(id)),
+            respond);
 
     private static AlertView WithRunbook(AlertView alert, AlertOrigin origin, HttpContext context) =>
         alert with { Runbook = origin.RunbookOf(alert.Problem.Kind, context.Request) };

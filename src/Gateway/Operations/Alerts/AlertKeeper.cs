@@ -48,7 +48,9 @@ internal sealed class AlertKeeper(
     /// <summary>An alert that begins.</summary>
     public AlertView ViewOf(Verdict verdict)
     {
-        var epoch = (Cluster.Peek(state => state.Terms.All().LastOrDefault()?.From.UnixMs) ?? verdict.Problem.Since.UtcTicks, LastResolved.Read(Cluster).Values.FirstOrDefault()?.Revision);
+        // A term from a replay would repeat the id of an earlier alert.
+        var term = Cluster.Peek(state => Cluster.IsReplaying ? null : state.Terms.All().LastOrDefault()?.From.UnixMs);
+        var epoch = (term ?? verdict.Problem.Since.UtcTicks, LastResolved.ReadCurrent(Cluster)?.Values.FirstOrDefault()?.Revision);
         return new AlertView(
             RecordRow.KeyOf($"{region.Id} {KeyOf(verdict)} {epoch}"), verdict.Rule, verdict.Fires ? AlertStates.Firing : AlertStates.Pending, verdict.Problem with { Region = region.Id }, RuleBook.SeriesOf(verdict.Problem));
     }
@@ -58,6 +60,7 @@ internal sealed class AlertKeeper(
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.WhenAny(
     [
         RepeatAsync(JudgeAsync, Interval, stoppingToken),
+        RepeatAsync(ledger.SynchronizeAsync, Interval, stoppingToken),
         RepeatAsync(BeatAsync, Interval * HeartbeatRounds, stoppingToken),
         .. region.Id == regions.First.Id ? [RepeatAsync(sender.SendAsync, Interval, stoppingToken)] : Array.Empty<Task>(),
     ]).Unwrap();
@@ -73,6 +76,11 @@ internal sealed class AlertKeeper(
 
     private async Task BeatAsync(CancellationToken cancel)
     {
+        if (Cluster.IsReplaying)
+        {
+            return;
+        }
+
         var (owners, now) = (ledger.Read().Values.Select(alert => alert.Value.Gateway).ToHashSet(), time.GetUtcNow());
         if (owners.Contains(gateway.Value))
         {
@@ -92,13 +100,16 @@ internal sealed class AlertKeeper(
 
     private async Task JudgeAsync(CancellationToken cancel)
     {
+        // The verdicts are read before the alerts. If a replay ends in between, no verdict is mistaken for a new alert.
+        var (isReplaying, findings) = (Cluster.IsReplaying, health.Verdicts);
         var (alerts, now) = (ledger.Read(), time.GetUtcNow());
         var open = alerts.Values.Select(alert => alert.Value.View).Where(alert => alert.State != AlertStates.Resolved).ToList();
-        var verdicts = health.Verdicts.DistinctBy(KeyOf).ToDictionary(KeyOf);
+        var verdicts = findings.DistinctBy(KeyOf).ToDictionary(KeyOf);
         health.Known = open.ToDictionary(KeyOf, alert => alert.Problem.Since);
 
         // What a gateway without a quorum does not see may well be there.
-        _absent = open.Where(alert => Cluster.Leader is not null && !(verdicts.TryGetValue(KeyOf(alert), out var found) && (found.Fires || alert.State == AlertStates.Pending)))
+        _absent = open.Where(alert => Cluster.Leader is not null && !(isReplaying && IsUnknownInReplay(alert.Problem.Kind)))
+            .Where(alert => !(verdicts.TryGetValue(KeyOf(alert), out var found) && (found.Fires || alert.State == AlertStates.Pending)))
             .ToDictionary(alert => alert.Id, alert => _absent.GetValueOrDefault(alert.Id) + 1);
         await TakeOverAsync(alerts, cancel);
         foreach (var (name, (alert, revision)) in alerts.Where(alert => alert.Value.Value.Gateway == gateway.Value))
@@ -112,7 +123,8 @@ internal sealed class AlertKeeper(
         // What people know of makes room for what they do not.
         var silenced = ledger.Silenced(now);
         var taken = open.Where(alert => alert.AcknowledgedBy is null && silenced(alert) is null).ToLookup(alert => alert.Rule);
-        var fresh = health.Verdicts.Where(verdict => (verdict.Fires || (!verdict.IsDated && now - verdict.Problem.Since >= Noteworthy)) && !health.Known.ContainsKey(KeyOf(verdict)));
+        var fresh = findings.Where(verdict => (verdict.Fires || (!verdict.IsDated && now - verdict.Problem.Since >= Noteworthy))
+            && !health.Known.ContainsKey(KeyOf(verdict)));
         foreach (var rule in fresh.GroupBy(verdict => verdict.Rule).Where(rule => region.Id == regions.First.Id || !OfProcess.Contains(rule.Key)))
         {
             foreach (var verdict in rule.Take(Math.Min(Visibility.ShownOfAKind - taken[rule.Key].Count(), MaxOfARule - open.Count(alert => alert.Rule == rule.Key))))
@@ -130,6 +142,8 @@ internal sealed class AlertKeeper(
         var told = last?.Value.Told.Where(channel => channel.Value != AlertStates.Resolved).ToImmutableDictionary() ?? [];
         return told.IsEmpty || verdict.Fires ? MoveAsync(name, new AlertRecord(told.IsEmpty ? view : view with { Id = last!.Value.View.Id }, gateway.Value, told), last?.Revision ?? 0, cancel) : Task.CompletedTask;
     }
+
+    private static bool IsUnknownInReplay(string kind) => kind == ProblemKinds.Custom || ReplayGate.NeedsMirror(kind);
 
     private static (string Rule, string? Subject) KeyOf(Verdict verdict) => (verdict.Rule, verdict.Problem.Subject);
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Quorate.Gateway.Archive;
+using Quorate.Gateway.Health;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Records;
 
@@ -12,26 +13,56 @@ namespace Quorate.Gateway.Alerts;
 internal sealed record AlertRecord(AlertView View, string Gateway, ImmutableDictionary<string, string> Told);
 
 /// <summary>
-/// The alerts of a region, in the replicated state. Every change is a compare-and-set, so that one gateway makes it. What the cluster does not take, as without a quorum, holds at
-/// this gateway alone until it does.
+/// The alerts and silences of a region, in the replicated state. Every change is a compare-and-swap, so that one gateway makes it. A change that the
+/// cluster cannot store, as without a quorum, applies at this gateway until it can. During a replay, the mirror's records are not read.
 /// </summary>
-internal sealed class AlertLedger(ClusterClient cluster)
+internal sealed class AlertLedger(ClusterClient cluster, PendingAlertChanges pending, AlertFiles files)
 {
     public static readonly SharedRecords<AlertRecord> Alerts = new("alert/");
     public static readonly SharedRecords<SilenceView> Silences = new("silence/");
 
     private readonly ConcurrentDictionary<string, Shared<AlertRecord>> _unsaved = [];
+    private readonly LocalCopy<SilenceView[]> _knownSilences = files.Open<SilenceView[]>("silences", []);
+    private readonly LocalCopy<string[]> _notified = files.Open<string[]>("notified", []);
+
+    public PendingAlertChanges Pending => pending;
+
+    private bool CanReplicate => cluster is { HasLeader: true, IsReplaying: false };
 
     public static string NameOf(string rule, string? subject) => RecordRow.KeyOf($"{rule} {subject}");
 
-    public Dictionary<string, Shared<AlertRecord>> Read() => _unsaved.UnionBy(Alerts.Read(cluster), alert => alert.Key).ToDictionary();
+    public Dictionary<string, Shared<AlertRecord>> Read() => _unsaved.UnionBy(Alerts.ReadCurrent(cluster) ?? [], alert => alert.Key)
+        .ToDictionary(alert => alert.Key, alert => WithAcknowledgement(alert.Key, alert.Value));
 
     public bool IsUnsaved(string name) => _unsaved.ContainsKey(name);
+
+    /// <summary>The names of the alerts that were detected again during a replay, after the channels had received them.</summary>
+    public HashSet<string> Repeated() => _unsaved.IsEmpty ? [] :
+    [
+        .. (Alerts.ReadCurrent(cluster) is { } stored ? Notified(stored) : _notified.Value)
+            .Where(name => _unsaved.GetValueOrDefault(name) is { Value.Told.IsEmpty: true }),
+    ];
+
+    /// <summary>Whether the alert has an acknowledgement or a silence that only this gateway knows.</summary>
+    public bool HasPendingChange(AlertView alert) => NameOf(alert.Rule, alert.Problem.Subject) is var name
+        && (pending.Of(name, alert, IsUnsaved(name)) is not null
+            || pending.Silences.ContainsKey(name) || pending.Silences.ContainsKey(NameOf(alert.Rule, null)));
+
+    /// <summary>The silences by id, including expired ones that are not deleted yet.</summary>
+    public Dictionary<string, SilenceView> ReadSilences()
+    {
+        // Pending changes are read first, because replication removes them after the mirror has them.
+        var changes = pending.Silences;
+        var stored = Silences.ReadCurrent(cluster)?.Values.Select(silence => silence.Value) ?? _knownSilences.Value;
+        return stored.Where(silence => !changes.ContainsKey(silence.Id))
+            .Concat(changes.Values.Select(change => change.Silence).OfType<SilenceView>().Select(silence => silence with { Unreplicated = true }))
+            .ToDictionary(silence => silence.Id);
+    }
 
     /// <summary>Tells until when nobody is told of an alert.</summary>
     public Func<AlertView, DateTimeOffset?> Silenced(DateTimeOffset now)
     {
-        var silences = Silences.Read(cluster).Values.Select(silence => silence.Value).Where(silence => silence.Until > now).ToLookup(silence => silence.Rule);
+        var silences = ReadSilences().Values.Where(silence => silence.Until > now).ToLookup(silence => silence.Rule);
         return alert => silences[alert.Rule].Where(silence => silence.Subject is null || silence.Subject == alert.Problem.Subject).Max(silence => (DateTimeOffset?)silence.Until);
     }
 
@@ -40,6 +71,13 @@ internal sealed class AlertLedger(ClusterClient cluster)
     public async Task<bool> SaveAsync(string name, AlertRecord? alert, long revision, CancellationToken cancel)
     {
         var saved = await Alerts.TryPutAsync(cluster, name, alert, revision, cancel);
+        if (saved == false && IsUnsaved(name) && Alerts.Read(cluster).GetValueOrDefault(name) is { } stored
+            && stored.Value.View.ResolvedAt < alert?.View.Problem.Since)
+        {
+            // The alert began during a replay, when the record of its previous occurrence was unknown.
+            saved = await Alerts.TryPutAsync(cluster, name, alert, stored.Revision, cancel);
+        }
+
         if (saved is null && alert is not null)
         {
             _unsaved[name] = new(alert, revision);
@@ -51,4 +89,63 @@ internal sealed class AlertLedger(ClusterClient cluster)
 
         return saved != false;
     }
+
+    /// <summary>Replicates the pending changes, and stores what the next replay needs.</summary>
+    public async Task SynchronizeAsync(CancellationToken cancel)
+    {
+        foreach (var (id, change) in pending.Silences)
+        {
+            if (CanReplicate && await ReplicateAsync(id, change, cancel))
+            {
+                Cache();
+                pending.Remove(id, change);
+            }
+        }
+
+        foreach (var (name, change) in pending.Acknowledgements)
+        {
+            if (CanReplicate && !IsUnsaved(name) && await ReplicateAsync(name, change, cancel))
+            {
+                pending.Remove(name, change);
+            }
+        }
+
+        Cache();
+    }
+
+    /// <summary>A lost quorum is always notified again, because the stored alert cannot be of the present outage.</summary>
+    private static string[] Notified(Dictionary<string, Shared<AlertRecord>> alerts) =>
+    [
+        .. from each in alerts
+           let alert = each.Value.Value
+           where alert.View is { State: AlertStates.Firing, Rule: not ProblemKinds.NoQuorum } && alert.Told.ContainsValue(AlertStates.Firing)
+           select each.Key,
+    ];
+
+    private static AlertRecord Acknowledged(AlertRecord alert, string by) => alert with { View = alert.View with { AcknowledgedBy = by } };
+
+    private Shared<AlertRecord> WithAcknowledgement(string name, Shared<AlertRecord> alert) =>
+        pending.Of(name, alert.Value.View, IsUnsaved(name)) is { } change ? alert with { Value = Acknowledged(alert.Value, change.By) } : alert;
+
+    private void Cache()
+    {
+        if (Silences.ReadCurrent(cluster) is { } silences && Alerts.ReadCurrent(cluster) is { } alerts)
+        {
+            _knownSilences.Update(_ => [.. silences.Values.Select(silence => silence.Value)]);
+            _notified.Update(_ => Notified(alerts));
+        }
+    }
+
+    /// <returns>True if the change is stored or obsolete.</returns>
+    private async Task<bool> ReplicateAsync(string id, PendingSilence change, CancellationToken cancel)
+    {
+        var stored = Silences.Read(cluster).GetValueOrDefault(id);
+        return stored?.Value.Until > change.ReplacesUntil || await Silences.TryPutAsync(cluster, id, change.Silence, stored?.Revision ?? 0, cancel) == true;
+    }
+
+    /// <returns>True if the change is stored or obsolete.</returns>
+    private async Task<bool> ReplicateAsync(string name, PendingAcknowledgement change, CancellationToken cancel) =>
+        Alerts.Read(cluster).GetValueOrDefault(name) is not { } stored || pending.Of(name, stored.Value.View, isUnsaved: false) is null
+        || stored.Value.View.AcknowledgedBy == change.By
+        || await Alerts.TryPutAsync(cluster, name, Acknowledged(stored.Value, change.By), stored.Revision, cancel) == true;
 }

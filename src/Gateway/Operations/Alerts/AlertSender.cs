@@ -74,7 +74,7 @@ internal sealed class AlertSender(
     {
         foreach (var each in alerts.DistinctBy(each => each.View.Rule))
         {
-            if (!RuleBook.Read(each.Source.Region.Cluster).Exists(rule => rule.Name == each.View.Rule && rule.Enabled))
+            if (!each.Source.Services.GetRequiredService<ActiveRules>().Read().Exists(rule => rule.Name == each.View.Rule && rule.Enabled))
             {
                 yield return $"The rule {each.View.Rule} was disabled or deleted. Its condition may still hold.";
             }
@@ -86,14 +86,22 @@ internal sealed class AlertSender(
         }
     }
 
+    /// <summary>A record has the values from the time when its alert fired. A silence or a restart can delay the notification for hours.</summary>
+    private static AlertView WithCurrentValues(AlertView alert, List<HealthProblem> firing) => alert is { State: AlertStates.Firing, Problem: var then }
+        && firing.Find(now => (now.Region, now.Kind, now.Subject) == (then.Region, then.Kind, then.Subject)) is { } current
+            ? alert with { Problem = then with { Value = current.Value, Detail = current.Detail, Message = current.Message } }
+            : alert;
+
     private List<Due> FindDue(List<Source> sources, DateTimeOffset now)
     {
         var channels = store.Refresh().All;
         var all = (
             from source in channels.Count == 0 ? [] : sources
             let silenced = source.Ledger.Silenced(now)
-            from record in source.Ledger.Read()
-            where record.Value.Value.Gateway == gateway.Value
+            let records = source.Ledger.Read()
+            let repeated = source.Ledger.Repeated()
+            from record in records
+            where record.Value.Value.Gateway == gateway.Value && !repeated.Contains(record.Key)
             let view = record.Value.Value.View with { SilencedUntil = silenced(record.Value.Value.View) }
             from channel in channels
             let delivery = _deliveries.GetValueOrDefault((view.Id, view.State, channel.View.Name)) ?? new Delivery(now)
@@ -131,7 +139,7 @@ internal sealed class AlertSender(
         if (await ClaimAsync(batch.FindAll(each => each.IsRepeat || !each.Delivery.IsSent), cancel) is [var first, ..] own)
         {
             var notes = first.View.State == AlertStates.Resolved ? ResolutionNotes(group, own, firing.Value) : [];
-            var notification = GroupedNotification.Compose(group, own.ConvertAll(each => each.View), origin, notes);
+            var notification = GroupedNotification.Compose(group, own.ConvertAll(each => WithCurrentValues(each.View, firing.Value)), origin, notes);
             foreach (var part in own.Zip(notification.Alerts).Chunk(channel.View.Kind == AlertChannelKinds.Webhook ? 1 : own.Count))
             {
                 if (!await channel.SendAsync(notification with { Alerts = [.. part.Select(each => each.Second)] }, time.GetUtcNow(), cancel))

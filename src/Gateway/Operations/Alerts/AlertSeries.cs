@@ -4,14 +4,14 @@ using Quorate.Gateway.Metrics;
 namespace Quorate.Gateway.Alerts;
 
 /// <summary>Lists the series that the rules evaluate, and the objects whose history the alerts' charts need.</summary>
-internal sealed class AlertSeries(ClusterClient cluster, HealthMonitor health) : ISeriesDemand
+internal sealed class AlertSeries(ActiveRules rules, HealthMonitor health) : ISeriesDemand
 {
     /// <summary>One outage can affect every queue. Those with an open alert come first, then the worst of each rule.</summary>
     private const int MaxProblems = 300;
 
     public IReadOnlyList<SeriesSelector> OfRules() =>
     [
-        .. RuleBook.Read(cluster).Where(rule => rule is { Kind: ProblemKinds.Custom, Enabled: true }).Select(rule => Threshold.Parse(rule.Expression)!.Series!),
+        .. rules.Read().Where(rule => rule is { Kind: ProblemKinds.Custom, Enabled: true }).Select(rule => Threshold.Parse(rule.Expression)!.Series!),
     ];
 
     public IEnumerable<SeriesSelector> OfProblems() => health.Verdicts.GroupBy(verdict => verdict.Rule).SelectMany(rule => rule.Index())

@@ -90,8 +90,9 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
 
     private FacetState Evaluate(string facet)
     {
-        var (verdicts, watches) = (VerdictsOf(facet), systems.All);
+        // In this order: if a replay ends in between, its incomplete verdicts are not taken for current ones.
         var unknown = (own.Unknown ?? Unevaluated()) is { } scope ? scope with { Region = Id } : null;
+        var (verdicts, watches) = (VerdictsOf(facet), systems.All);
 
         // The states of nodes and leaders come from the nodes themselves, and need neither a quorum nor the mirror.
         var isObserved = facet is SystemFacets.Members or SystemFacets.Leaders && unknown?.Reason != UnknownReasons.Stale;

@@ -6,7 +6,7 @@ namespace Quorate.Gateway.Health;
 /// <summary>The instruments of links to other clusters. A closed link has no series, and neither has an unknown value.</summary>
 internal sealed class ClusterLinkMeter(TimeProvider time, IConsortium? consortium = null) : IInstruments
 {
-    public void Register(Meter meter)
+    public void Register(GatedMeter meter)
     {
         Gauge("quorate_link_lag_seconds", link => link.LagMs / 1000.0, "Age of the link's oldest outgoing message or transfer. Absent while unknown.");
         Gauge("quorate_link_waiting", link => link.Backlog + link.Sent - link.Settled, "Outgoing messages and transfers that are not yet acknowledged.");

@@ -7,7 +7,7 @@ namespace Quorate.Gateway.Health;
 /// <summary>The instruments of Byzantine mode. They have no series in other modes, or while their value is unknown.</summary>
 internal sealed class ConsortiumMeter(ITopologySource topology) : IInstruments
 {
-    public void Register(Meter meter)
+    public void Register(GatedMeter meter)
     {
         Consensus("quorate_consensus_height", view => view.Height, "Number of the last committed block.");
         Consensus("quorate_consensus_round", view => view.Round, "Round of the next block. Above 0, a proposal has failed.");

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Microsoft.AspNetCore.Http.HttpResults;
+using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Permissions;
@@ -11,6 +12,8 @@ internal static class HealthFeature
 {
     public static IServiceCollection AddHealth(this IServiceCollection services) => services
         .AddSingleton<OwnCertificates>()
+        .AddSingleton<AlertFiles>()
+        .AddSingleton<ActiveRules>()
         .AddSingleton<HealthMonitor>()
         .AddHostedService(provider => provider.GetRequiredService<HealthMonitor>())
         .AddRoutes(routes => routes.MapOperation(HttpMethods.Get, Routes.Problems, ListProblems).WithTags("Cluster").Needs(AccessAreas.Cluster))
@@ -24,10 +27,14 @@ internal static class HealthFeature
 
     private sealed class ProblemMeter(HealthMonitor monitor) : IInstruments
     {
-        public void Register(Meter meter) => meter.CreateObservableGauge(
+        public void Register(GatedMeter meter) => meter.CreateObservableGauge(
             "quorate_problems",
-            () => monitor.Current.Counts.UnionBy(HealthRules.All.Select(rule => new ProblemCount(rule.Kind, rule.Severity, 0)), count => (count.Kind, count.Severity))
-                .Select(count => new Measurement<long>(count.Count, new("kind", count.Kind), new("severity", count.Severity))),
+            () => CountsOf(monitor.Current).Select(count => new Measurement<long>(count.Count, new("kind", count.Kind), new("severity", count.Severity))),
             description: "Current health problems by kind and severity, as in GET /api/v1/problems.");
+
+        /// <summary>A kind that was not evaluated has no series, because 0 would claim health.</summary>
+        private static IEnumerable<ProblemCount> CountsOf(ProblemsView view) => view.Counts.UnionBy(
+            HealthRules.All.Where(rule => !view.IsLoading || !ReplayGate.NeedsMirror(rule.Kind)).Select(rule => new ProblemCount(rule.Kind, rule.Severity, 0)),
+            count => (count.Kind, count.Severity));
     }
 }

@@ -7,6 +7,7 @@ using Quorate.Gateway.Backups;
 using Quorate.Gateway.Blobs;
 using Quorate.Gateway.Cache;
 using Quorate.Gateway.Cluster;
+using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Notifications;
@@ -34,6 +35,7 @@ internal sealed class HealthMonitor(
     OwnCertificates certificates,
     SystemSet systems,
     TaskQueueMonitor taskQueues,
+    ActiveRules rules,
     TimeProvider time,
     IConsortium? consortium = null) : BackgroundService
 {
@@ -45,17 +47,18 @@ internal sealed class HealthMonitor(
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
+    private readonly Lock _gate = new();
     private readonly HealthJudge _judge = new();
     private readonly JobTrends _jobs = new();
     private List<QueueFacts> _queues = [];
     private List<LockFacts> _locks = [];
     private (Dictionary<string, long>? Earlier, Dictionary<string, long>? Later, DateTimeOffset At) _depths;
     private long _scanAt;
-    private volatile ProblemsView _current = ProblemsView.None;
+    private volatile Evaluation _current = new(ProblemsView.None with { IsLoading = true }, []);
 
-    public ProblemsView Current => _current;
+    public ProblemsView Current => Evaluated().View;
 
-    public IReadOnlyList<Verdict> Verdicts => _judge.Verdicts;
+    public IReadOnlyList<Verdict> Verdicts => Evaluated().Verdicts;
 
     /// <summary>As <see cref="HealthFacts.Known"/>; said by whoever keeps the alerts.</summary>
     public IReadOnlyDictionary<(string Rule, string? Subject), DateTimeOffset> Known { get; set; } = new Dictionary<(string, string?), DateTimeOffset>();
@@ -64,15 +67,53 @@ internal sealed class HealthMonitor(
     {
         while (!stoppingToken.IsCancellationRequested)
         {
-            Scan();
-            var (before, now) = (_current, _judge.Judge(Look()));
-            _current = now;
-            if (!now.Items.SequenceEqual(before.Items) || !now.Counts.SequenceEqual(before.Counts))
+            Evaluate();
+            rules.Cache();
+            await Task.Delay(Interval, time.OnSharedTicks(), stoppingToken);
+        }
+    }
+
+    /// <summary>An evaluation from a replay lacks most rules. The first reader after the replay replaces it, so that no row looks healthy.</summary>
+    private Evaluation Evaluated()
+    {
+        if (_current.View.IsLoading && !cluster.IsReplaying)
+        {
+            Evaluate(onlyAfterReplay: true);
+        }
+
+        return _current;
+    }
+
+    private void Evaluate(bool onlyAfterReplay = false)
+    {
+        lock (_gate)
+        {
+            var (before, isLoading) = (_current.View, cluster.IsReplaying);
+            if (onlyAfterReplay && !before.IsLoading)
+            {
+                return;
+            }
+
+            if (isLoading)
+            {
+                (_scanAt, _depths) = (0, default);
+            }
+            else
+            {
+                Scan();
+            }
+
+            // The mirror can be discarded while it is read.
+            var facts = Look();
+            isLoading |= cluster.IsReplaying;
+            var evaluated = isLoading ? facts with { Rules = [.. facts.Rules.Where(rule => !ReplayGate.NeedsMirror(rule.Kind))] } : facts;
+            var now = _judge.Judge(evaluated) with { IsLoading = isLoading };
+            _current = new(now, _judge.Verdicts);
+            if (before.At == ProblemsView.None.At || isLoading != before.IsLoading
+                || !now.Items.SequenceEqual(before.Items) || !now.Counts.SequenceEqual(before.Counts))
             {
                 feed.Publish(now);
             }
-
-            await Task.Delay(Interval, time.OnSharedTicks(), stoppingToken);
         }
     }
 
@@ -116,7 +157,7 @@ internal sealed class HealthMonitor(
             cache.Stats().Redis)
         {
             Emergencies = cluster.Peek(state => Emergency.All(state.Access, now)),
-            Rules = RuleBook.Read(cluster),
+            Rules = rules.Read(),
             Known = Known,
             Systems = [.. systems.Others],
             JobQueues = _jobs.Observe(systems.Others),
@@ -190,4 +231,6 @@ internal sealed class HealthMonitor(
             UsualHold = LockFacts.Usual(LockTransitionKind.Granted, LockTransitionKind.Released, steps),
         };
     }
+
+    private sealed record Evaluation(ProblemsView View, IReadOnlyList<Verdict> Verdicts);
 }

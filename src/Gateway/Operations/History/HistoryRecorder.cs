@@ -48,9 +48,9 @@ internal sealed class HistoryRecorder(
         {
             var now = time.GetUtcNow();
             RecordNotices();
-            if (region.Cluster.Peek(state => state.Formats.Version) <= 1)
+            if (region.Cluster.IsReplaying || region.Cluster.Peek(state => state.Formats.Version) <= 1)
             {
-                // The mirror is still empty, which the cluster is not.
+                // The mirror does not have the present state yet.
                 continue;
             }
 

@@ -34,7 +34,7 @@ internal sealed class ChannelStore(AlertChannels channels, RegionSet regions, ID
         lock (_gate)
         {
             var known = _open?.ToDictionary(each => each.Key, each => each.Value.Stored) ?? ReadCache();
-            var hasState = Cluster.Peek(state => state.Formats.Version) > 1;
+            var hasState = !Cluster.IsReplaying && Cluster.Peek(state => state.Formats.Version) > 1;
             var stored = hasState ? Records.Read(Cluster).ToDictionary(each => each.Key, each => each.Value.Value) : known;
             if (stored.Count != known.Count || stored.Except(known).Any())
             {

@@ -144,8 +144,10 @@ internal sealed partial class OverviewMonitor(
         var facets = await Task.WhenAll(SystemFacets.All.Select(facet => evaluator.ReadWithCopiesAsync(facet, isWatched)));
         _conflictLogs =
         [
-            .. regions.Served.Select((region, index) =>
-                ConflictLog.Read(region.Cluster, regions.Options.AreOff ? null : region.Id, _conflictLogs.ElementAtOrDefault(index))),
+            .. from region in regions.Served
+               where !region.Cluster.IsReplaying
+               let id = regions.Options.AreOff ? null : region.Id
+               select ConflictLog.Read(region.Cluster, id, Array.Find(_conflictLogs, log => log.Region == id)),
         ];
         var hasData = regions.Served.Any(region => region.Cluster.Peek(state => state.Kv.Count > 0 || state.Documents.Count > 0));
         var reading = new OverviewReading(time.GetUtcNow(), IdsOf(regions), facets, await problems, _conflictLogs, hasData);

@@ -49,6 +49,10 @@ public sealed record AlertView(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Runbook { get; init; }
 
+    /// <summary>True while only this gateway knows the alert's acknowledgement or silence. It is replicated when the cluster has a quorum.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Unreplicated { get; init; }
+
     /// <summary>The name of the deployment, <c>Environment:Name</c>. Present in notifications only.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Environment { get; init; }
@@ -153,7 +157,12 @@ public sealed record AlertMetricLabel(string Name, IReadOnlyList<string> Values,
 public sealed record AlertPreview(int Series, int Matching, double? Value, int Firings, DateTimeOffset? LastFiredAt, SeriesView? History);
 
 /// <param name="Subject">The silenced subject; null for all subjects of the rule.</param>
-public sealed record SilenceView(string Id, string Rule, string? Subject, DateTimeOffset Until, string By, string? Reason);
+public sealed record SilenceView(string Id, string Rule, string? Subject, DateTimeOffset Until, string By, string? Reason)
+{
+    /// <summary>True while only this gateway knows the silence. It is replicated when the cluster has a quorum.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Unreplicated { get; init; }
+}
 
 /// <param name="Rule">The name of the alert rule to silence.</param>
 /// <param name="ForMs">The duration of the silence in milliseconds: 1,000 to 2,592,000,000.</param>

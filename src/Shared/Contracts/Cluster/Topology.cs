@@ -52,6 +52,10 @@ public sealed record Topology(
     /// <summary>The size of the replicated state and its quota.</summary>
     public StateRoom State { get; init; } = StateRoom.Unknown;
 
+    /// <summary>Present while this gateway loads the replicated state. It publishes no values of that state meanwhile.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public StateLoading? Loading { get; init; }
+
     /// <summary>Since when this gateway has known of no leader with a quorum; absent while there is one.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? LeaderlessSince { get; init; }

@@ -17,6 +17,10 @@ public sealed record ProblemsView(DateTimeOffset At, IReadOnlyList<HealthProblem
     /// <summary>The number of problems that custom rules have found, by <c>facet</c>. Absent if there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, int>? CustomCounts { get; init; }
+
+    /// <summary>True while the gateway loads the replicated state. The rules that need that state are not evaluated, so the list is incomplete.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsLoading { get; init; }
 }
 
 /// <param name="Kind">One of <see cref="ProblemKinds"/>.</param>

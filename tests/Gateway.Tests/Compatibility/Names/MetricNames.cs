@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.DependencyInjection;
+using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Tests.Metrics;
 
@@ -50,7 +51,8 @@ internal static class MetricNames
     public static List<Instrument> Instruments(IServiceProvider services)
     {
         using var meter = new Meter(nameof(MetricNames));
-        services.GetServices<IInstruments>().ToList().ForEach(feature => feature.Register(meter));
+        var regions = services.GetRequiredService<RegionSet>();
+        services.GetServices<IInstruments>().ToList().ForEach(feature => feature.Register(new GatedMeter(meter, regions.First.Cluster, regions)));
         var published = new ConcurrentBag<Instrument>();
         using var listener = new MeterListener { InstrumentPublished = (instrument, _) => published.Add(instrument) };
         listener.Start();

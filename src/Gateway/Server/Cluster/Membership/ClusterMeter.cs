@@ -6,13 +6,13 @@ namespace Quorate.Gateway.Cluster;
 /// <summary>The instruments of the cluster as a whole, and of each node.</summary>
 internal sealed class ClusterMeter(ClusterClient cluster, ITopologySource topology) : IInstruments
 {
-    public void Register(Meter meter)
+    public void Register(GatedMeter meter)
     {
         meter.CreateObservableCounter(
             "quorate_commands_total", () => cluster.Commands, description: "Committed commands that this gateway has seen since it started.");
         meter.CreateObservableCounter("quorate_reads_total", () => cluster.Reads, description: "Linearizable reads served by this gateway.");
         var writes = meter.CreateHistogram(
-            "quorate_write_duration_seconds", "s", "Time from this gateway's proposal of a write to its result.", tags: null, Prometheus.Latency);
+            "quorate_write_duration_seconds", "s", "Time from this gateway's proposal of a write to its result.", Prometheus.Latency);
         cluster.WriteLatency.Added += duration => writes.Record(duration.TotalSeconds);
         meter.CreateObservableGauge(
             "quorate_write_p99_seconds", () => cluster.WriteLatency.Figures().P99?.TotalSeconds ?? 0,
@@ -21,10 +21,14 @@ internal sealed class ClusterMeter(ClusterClient cluster, ITopologySource topolo
         meter.CreateObservableGauge(
             "quorate_has_quorum", () => topology.Current.HasQuorum ? 1 : 0, description: "1 while a leader is backed by a majority of voters.");
         meter.CreateObservableGauge(
+            "quorate_state_loading", () => cluster.IsReplaying ? 1 : 0,
+            description: "1 while this gateway loads the replicated state. The metrics of that state are absent meanwhile.");
+        meter.CreateObservableGauge(
             "quorate_fault_tolerance", () => topology.Current.FaultTolerance, description: "Voters that can still fail without losing the quorum.");
         meter.CreateObservableGauge(
-            "quorate_state_bytes", () => topology.Current.State.Bytes, "By", "Size of the replicated state, as counted against the quota.");
-        meter.CreateObservableGauge("quorate_quota_bytes", () => topology.Current.State.QuotaBytes ?? 0, "By", "The state quota, or 0 until it is known.");
+            "quorate_state_bytes", () => cluster.Peek(state => state.Bytes), "By", "Size of the replicated state, as counted against the quota.");
+        meter.CreateObservableGauge(
+            "quorate_quota_bytes", () => cluster.Peek(state => state.Quota.Bytes), "By", "The state quota, or 0 until it is known.");
         State("quorate_keys", state => state.Kv.Count, "Keys in the replicated state.");
         State("quorate_locks", state => state.Locks.Count, "Locks that have holders or waiters.");
         State("quorate_lock_waiters", state => state.Locks.Waiters, "Requests waiting for a lock.");

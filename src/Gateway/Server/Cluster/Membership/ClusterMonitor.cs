@@ -93,6 +93,7 @@ public sealed class ClusterMonitor(
         var leaderId = hasQuorum ? leader!.Id.Value : null;
         var majority = membership.Voters.Count / 2 + 1;
         var healthyVoters = membership.Voters.Count(healthy.Contains);
+        var loading = cluster.Loading();
         return new Topology(
             DateTimeOffset.UtcNow,
             new EnvironmentBadge(gateway.Value.EnvironmentName, gateway.Value.EnvironmentColor),
@@ -109,7 +110,8 @@ public sealed class ClusterMonitor(
             [new PartitionView(0, leaderId)],
             gateway.Value.FaultInjectionEnabled)
         {
-            State = Room(leader),
+            State = loading is null ? Room(leader) : StateRoom.Unknown,
+            Loading = loading,
         };
     }
 
@@ -262,6 +264,7 @@ public sealed class ClusterMonitor(
         topology.Term,
         topology.HasQuorum,
         topology.HealthyVoters,
+        topology.Loading is null,
         topology.State.Level,
         topology.State.QuotaBytes,
         ConsortiumTopology.Fingerprint(topology.Consortium),

@@ -1,3 +1,4 @@
+using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Metrics;
 using Quorate.Node.Hosting;
@@ -10,7 +11,7 @@ public sealed class MetricsSampler(ClusterClient cluster, ChangeFeed feed, TimeP
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         var (commands, reads) = (cluster.Commands, cluster.Reads);
-        await foreach (var seconds in time.EachSecondAsync(stoppingToken))
+        await foreach (var seconds in time.EachSecondAsync(stoppingToken).WhileCurrent(cluster, stoppingToken))
         {
             var (nowCommands, nowReads) = (cluster.Commands, cluster.Reads);
             feed.Publish(Sample((nowCommands - commands) / seconds, (nowReads - reads) / seconds));

@@ -10,6 +10,10 @@ internal sealed class SharedRecords<T>(string prefix)
     public Dictionary<string, Shared<T>> Read(ClusterClient cluster) => cluster.Peek(state => state.GatewayRecords.Range(prefix).ToList())
         .ToDictionary(record => record.Name[prefix.Length..], record => new Shared<T>(JsonSerializer.Deserialize<T>(record.Value.Span, ContractJson.Options)!, record.Revision));
 
+    /// <summary>As <see cref="Read"/>, but null while the mirror replays the log.</summary>
+    public Dictionary<string, Shared<T>>? ReadCurrent(ClusterClient cluster) =>
+        !cluster.IsReplaying && Read(cluster) is var records && !cluster.IsReplaying ? records : null;
+
     /// <param name="value">Null deletes it.</param>
     /// <param name="expected">As in <see cref="GatewayRecordPut"/>.</param>
     public GatewayRecordPut Put(string name, T? value, long expected = -1) => new(prefix + name, value is null ? [] : JsonSerializer.SerializeToUtf8Bytes(value, ContractJson.Options), expected);
@@ -19,7 +23,8 @@ internal sealed class SharedRecords<T>(string prefix)
     {
         try
         {
-            return (cluster.Leader is null ? null : await cluster.ExecuteAsync(Put(name, value, expected), WriteOptions.None, cancel)) switch
+            var isAvailable = cluster is { HasLeader: true, IsReplaying: false };
+            return (!isAvailable ? null : await cluster.ExecuteAsync(Put(name, value, expected), WriteOptions.None, cancel)) switch
             {
                 CommandResult.Done => true,
                 GatewayRecordRefused { IsFull: false } => false,

@@ -36,7 +36,7 @@ public sealed class LiveFeed(ChangeFeed feed, LiveTopics all)
                 foreach (var topic in topics)
                 {
                     var read = seen.TryGetValue(topic.Name, out var version) ? all.Since(topic, version) : topic.Snapshot();
-                    if (read is null)
+                    if (read is null || ((wasLoading || all.IsLoading) && ShowsMirror(topic, read)))
                     {
                         continue;
                     }
@@ -72,6 +72,10 @@ public sealed class LiveFeed(ChangeFeed feed, LiveTopics all)
             watched.Clear();
         }
     }
+
+    /// <summary>Such a read is withheld during a replay. The deltas of a key watch or of the event bus are log entries, not the present state.</summary>
+    private static bool ShowsMirror(ITopic topic, TopicRead read) =>
+        topic.Name is Topics.Cache or Topics.Blobs || (topic is IReplicatedTopic && !(topic is ISelectiveTopic && read.IsDelta));
 
     private static LiveMessage Message(ITopic topic, long version, string kind, object payload) => new(
         topic.Name, version, kind, DateTimeOffset.UtcNow, JsonSerializer.SerializeToElement(payload, payload.GetType(), ContractJson.Options));

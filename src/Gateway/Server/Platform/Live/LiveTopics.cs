@@ -37,8 +37,8 @@ public sealed class LiveTopics(ChangeFeed feed, IEnumerable<ITopicFamily> famili
         _ => PartsOf(rights, name).Count > 0,
     };
 
-    /// <summary>While the mirror loads, <see cref="Since"/> withholds reads.</summary>
-    internal bool IsLoading => !cluster.HasCaughtUp;
+    /// <summary>While the mirror replays the log, <see cref="LiveFeed"/> withholds reads.</summary>
+    internal bool IsLoading => cluster.IsReplaying;
 
     public bool Exists(string name) => FamilyOf(name) is { } family ? family.Accepts(name[family.Prefix.Length..]) : feed.Find(name) is not null;
 
@@ -61,12 +61,6 @@ public sealed class LiveTopics(ChangeFeed feed, IEnumerable<ITopicFamily> famili
 
         // Cluster properties are checked after the read, because the mirror may be replaced meanwhile.
         var read = topic.Since(version);
-        if (version > 0 && !cluster.HasCaughtUp && read is { IsDelta: false })
-        {
-            // A mirror that is still loading would replace the subscriber's state with an older one.
-            return null;
-        }
-
         return cluster.LastRestore is { } restore && version < replicated.VersionAt(restore) && version != topic.Version
             ? topic.Snapshot() with { Missed = 0, Reason = "the cluster was restored" }
             : read;

@@ -42,7 +42,7 @@ internal sealed record ObjectMetric(
         while (step.Count == ScanStep);
     }
 
-    public void Register(Meter meter)
+    public void Register(GatedMeter meter)
     {
         var isSampled = meter.Name == SeriesSampler.MeterName;
         if (!isSampled && !IsExported)

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using OpenTelemetry.Metrics;
+using Quorate.Gateway.Hosting;
 
 namespace Quorate.Gateway.Metrics;
 
@@ -23,7 +24,7 @@ internal static class Prometheus
         var name = number == 1 ? QuorateMeter.Name : string.Create(CultureInfo.InvariantCulture, $"{QuorateMeter.Name}.{number}");
         services.AddOpenTelemetry().WithMetrics(metrics => metrics
             .AddMeter([name, .. Frameworks])
-            .AddInstrumentation(provider => new QuorateMeter(name, provider.GetServices<IInstruments>()))
+            .AddInstrumentation(provider => new QuorateMeter(name, provider.GetServices<IInstruments>(), provider.GetRequiredService<RegionSet>()))
             .AddPrometheusExporter(options =>
             {
                 options.ScopeInfoEnabled = false;

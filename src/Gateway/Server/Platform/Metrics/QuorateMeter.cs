@@ -1,11 +1,12 @@
 using System.Diagnostics.Metrics;
+using Quorate.Gateway.Hosting;
 
 namespace Quorate.Gateway.Metrics;
 
 /// <summary>The instruments of a feature.</summary>
 internal interface IInstruments
 {
-    void Register(Meter meter);
+    void Register(GatedMeter meter);
 }
 
 /// <summary>The product's own instruments. Names are part of the contract with dashboards and alerts.</summary>
@@ -17,12 +18,12 @@ internal sealed class QuorateMeter : IDisposable
     private readonly SeriesOverflow _overflow;
 
     /// <param name="name"><see cref="Name"/>, or another where several gateways share a process.</param>
-    public QuorateMeter(string name, IEnumerable<IInstruments> features)
+    public QuorateMeter(string name, IEnumerable<IInstruments> features, RegionSet regions)
     {
         _meter = new Meter(name);
         foreach (var feature in features)
         {
-            feature.Register(_meter);
+            feature.Register(new GatedMeter(_meter, regions.First.Cluster, regions));
         }
 
         _overflow = new SeriesOverflow(_meter);

@@ -38,13 +38,15 @@ internal sealed class SeriesSampler : BackgroundService
 
     public IEnumerable<string> Names => Catalog.All.Select(metric => metric.Name);
 
+    private ClusterClient Cluster => _services.GetRequiredService<ClusterClient>();
+
     public bool IsPerObject(string metric) => _instruments.Value.PerObject.ContainsKey(metric);
 
     /// <summary>All current series of a selector, tracked or not. A counter that is not sampled has no rate, so its value is NaN.</summary>
     public IEnumerable<SeriesSample> Current(SeriesSelector selector)
     {
         var sampled = Latest.Where(sample => selector.Matches(sample.Series));
-        if (!_instruments.Value.PerObject.TryGetValue(selector.Name, out var metric))
+        if (!_instruments.Value.PerObject.TryGetValue(selector.Name, out var metric) || IsWithheld(selector))
         {
             return sampled;
         }
@@ -82,7 +84,7 @@ internal sealed class SeriesSampler : BackgroundService
             }
 
             List<SeriesSample> tracked = [.. _taken];
-            foreach (var selector in rules.Where(selector => perObject.ContainsKey(selector.Name)).DistinctBy(selector => selector.Text))
+            foreach (var selector in rules.Where(each => perObject.ContainsKey(each.Name) && !IsWithheld(each)).DistinctBy(each => each.Text))
             {
                 foreach (var measurement in perObject[selector.Name].Select(selector).Where(each => selector.Matches(each.Tags)))
                 {
@@ -94,6 +96,8 @@ internal sealed class SeriesSampler : BackgroundService
             Sampled?.Invoke(tracked);
         }
     }
+
+    private bool IsWithheld(SeriesSelector selector) => Cluster.IsReplaying && ReplayGate.MetricNeedsMirror(selector.Name);
 
     private (MetricCatalog, Dictionary<string, ObjectMetric>) RegisterInstruments()
     {
@@ -111,7 +115,7 @@ internal sealed class SeriesSampler : BackgroundService
         _listener.SetMeasurementEventCallback<double>((instrument, value, tags, _) => Take(instrument.Name, value, tags));
         _listener.Start();
         var features = _services.GetServices<IInstruments>().ToList();
-        features.ForEach(feature => feature.Register(_meter));
+        features.ForEach(feature => feature.Register(new GatedMeter(_meter, Cluster, _services.GetRequiredService<RegionSet>())));
         var perObject = features.OfType<IObjectInstruments>().SelectMany(feature => feature.Metrics).ToDictionary(metric => metric.Name);
         return (new MetricCatalog(instruments, perObject), perObject);
     }

@@ -6,7 +6,7 @@ namespace Quorate.Gateway.Cache;
 /// <summary>The instruments of the cache.</summary>
 internal sealed class CacheMeter(CacheService cache) : IInstruments
 {
-    public void Register(Meter meter)
+    public void Register(GatedMeter meter)
     {
         meter.CreateObservableCounter(
             "quorate_cache_reads_total", () => Reads(cache.Reads),

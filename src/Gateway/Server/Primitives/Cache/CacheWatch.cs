@@ -1,10 +1,11 @@
+using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Metrics;
 
 namespace Quorate.Gateway.Cache;
 
 /// <summary>Looks at the cache once a second: samples for the charts, events when Redis comes and goes, and what Redis missed brought up to date.</summary>
-internal sealed class CacheWatch(CacheService cache, ChangeFeed feed, TimeProvider time) : BackgroundService
+internal sealed class CacheWatch(ClusterClient cluster, CacheService cache, ChangeFeed feed, TimeProvider time) : BackgroundService
 {
     public override Task StartAsync(CancellationToken cancellationToken)
     {
@@ -22,7 +23,7 @@ internal sealed class CacheWatch(CacheService cache, ChangeFeed feed, TimeProvid
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         var before = cache.Reads;
-        await foreach (var seconds in time.EachSecondAsync(stoppingToken))
+        await foreach (var seconds in time.EachSecondAsync(stoppingToken).WhileCurrent(cluster, stoppingToken))
         {
             var (reads, stats) = (cache.Reads, cache.Stats());
             feed.Publish(new CacheSample(

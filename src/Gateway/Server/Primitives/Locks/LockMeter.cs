@@ -29,7 +29,7 @@ internal sealed class LockMeter(ClusterClient cluster, PinnedObjects pinned, Tim
         Metric("quorate_lock_held_seconds", "Time for which the oldest holder has held a lock; 0 if the lock is free.", item => HeldSeconds(item, time)),
     ];
 
-    public void Register(Meter meter)
+    public void Register(GatedMeter meter)
     {
         foreach (var metric in Metrics)
         {

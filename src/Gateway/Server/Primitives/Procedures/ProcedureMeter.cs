@@ -43,7 +43,7 @@ internal sealed class ProcedureMeter(ClusterClient cluster, TimeProvider time) :
 
     public void Remove(string procedure) => _tallies.TryRemove(procedure, out _);
 
-    public void Register(Meter meter)
+    public void Register(GatedMeter meter)
     {
         Counter("quorate_procedure_calls_total", counts => counts.Calls, "Calls of a stored procedure through this gateway.");
         Counter("quorate_procedure_retries_total", counts => counts.Retries, "Runs of a stored procedure that were repeated after a conflict.");

@@ -32,7 +32,7 @@ internal sealed class QueueMeter(ClusterClient cluster, PinnedObjects pinned, Ti
         Each("quorate_queue_dropped_total", "Messages dropped from a full queue by dropOldest.", queue => queue.Counters.Dropped),
     ];
 
-    public void Register(Meter meter)
+    public void Register(GatedMeter meter)
     {
         foreach (var metric in Metrics)
         {

@@ -1,4 +1,5 @@
 using Quorate.Core.StateMachine.Queues;
+using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Metrics;
 
 namespace Quorate.Gateway.Queues;
@@ -21,7 +22,7 @@ public sealed class QueueSampler(ClusterClient cluster, TimeProvider time) : Bac
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        await foreach (var _ in time.EachSecondAsync(stoppingToken))
+        await foreach (var _ in time.EachSecondAsync(stoppingToken).WhileCurrent(cluster, stoppingToken))
         {
             // The clock is read with the counters, however long the state had to be waited for.
             var (now, upTo, looks) = cluster.Peek(state => (time.GetUtcNow(), state.Time, state.Queues.Range("").Select(QueueLook.At).ToList()));

@@ -6,7 +6,7 @@ namespace Quorate.Gateway.Workflows;
 /// <summary>One series of each instrument for every task queue.</summary>
 internal sealed class TaskQueueMeter(ClusterClient cluster, TaskQueueMonitor queues, TimeProvider time) : IInstruments
 {
-    public void Register(Meter meter)
+    public void Register(GatedMeter meter)
     {
         Gauge("quorate_task_queue_backlog", queue => queue.Backlog, "Workflow tasks that are ready for a worker.");
         Gauge("quorate_task_queue_unattended_tasks", queue => queue.UnattendedSince is null ? 0 : queue.Backlog, "Ready tasks that no worker takes.");

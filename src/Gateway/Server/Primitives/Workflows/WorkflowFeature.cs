@@ -43,7 +43,7 @@ internal static class WorkflowFeature
 
     private sealed class WorkflowMeter(ClusterClient cluster) : IInstruments
     {
-        public void Register(Meter meter) => meter.CreateObservableGauge(
+        public void Register(GatedMeter meter) => meter.CreateObservableGauge(
             "quorate_workflow_runs",
             () => Enum.GetValues<RunStatus>().Select(status => new Measurement<int>(cluster.Peek(state => state.Workflows.Count(status)), KeyValuePair.Create("status", (object?)WorkflowViews.WordOf(status)))),
             description: "Retained workflow runs by status.");

@@ -7,7 +7,7 @@ namespace Quorate.Gateway.Blobs;
 /// <summary>The instruments of blobs.</summary>
 internal sealed class BlobMeter(ClusterClient cluster, RegionBlobs own, BlobMonitor monitor, BlobTransfers transfers) : IInstruments
 {
-    public void Register(Meter meter)
+    public void Register(GatedMeter meter)
     {
         meter.CreateObservableGauge("quorate_blobs", () => cluster.Peek(state => state.Blobs.Count), description: "Blobs in the cluster.");
         meter.CreateObservableGauge("quorate_blob_bytes", () => cluster.Peek(state => state.Blobs.Bytes), description: "Total size of all blobs.");

@@ -40,7 +40,7 @@ internal sealed class BlobMonitor(BlobRegions regions, BlobArrivals arrivals, Bl
             }
 
             await Task.WhenAll(regions.All.Select(region => AskAsync(region, stoppingToken)));
-            foreach (var region in regions.All)
+            foreach (var region in regions.All.Where(each => !each.Region.Cluster.IsReplaying))
             {
                 var status = Current(region);
                 if (!sent.TryGetValue(region.Id, out var before) || Differs(before, status))

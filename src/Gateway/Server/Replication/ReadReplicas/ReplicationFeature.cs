@@ -18,7 +18,8 @@ internal static class ReplicationFeature
         .AddTopic(provider =>
         {
             var (sync, regions) = (provider.GetRequiredService<SyncMonitor>(), provider.GetRequiredService<RegionMonitor>());
-            return new RingTopic<SyncSample>(Topics.Lag, KeptSamples, samples => new LagPayload(sync.Status(), samples, regions.IsOn ? regions.Current : null));
+            return new RingTopic<SyncSample>(Topics.Lag, KeptSamples, samples => new LagPayload(
+                sync.Status(), [.. samples.Where(sample => sample != LagSampler.Tick)], regions.IsOn ? regions.Current : null));
         })
         .AddInstruments<SyncMeter>();
 }

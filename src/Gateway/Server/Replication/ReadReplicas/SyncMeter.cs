@@ -11,7 +11,7 @@ internal sealed class SyncMeter(SyncMonitor sync, RegionSet regions, RegionMonit
 {
     private static readonly SyncOperation[] Types = Enum.GetValues<SyncOperation>();
 
-    public void Register(Meter meter)
+    public void Register(GatedMeter meter)
     {
         meter.CreateObservableCounter(
             "sync_events_total",

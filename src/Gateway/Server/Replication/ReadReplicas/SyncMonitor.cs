@@ -12,6 +12,8 @@ public sealed class SyncMonitor
     /// <summary>A follower asks at least this often while it is well: longer than it waits for changes.</summary>
     private static readonly TimeSpan Silent = TimeSpan.FromSeconds(15);
 
+    private static readonly Lazy<ClusterState> Unloaded = new(() => new());
+
     private readonly ConcurrentDictionary<string, Contact> _contacts = new(StringComparer.Ordinal);
     private readonly ClusterClient _cluster;
     private readonly EmbeddedFollowers _embedded;
@@ -52,7 +54,10 @@ public sealed class SyncMonitor
 
     public void Refused() => Interlocked.Increment(ref _failures);
 
-    public SyncStatus Status() => _cluster.Peek(Status);
+    internal bool IsReplaying => _cluster.IsReplaying;
+
+    /// <summary>Empty during a replay.</summary>
+    public SyncStatus Status() => _cluster.Peek(state => Status(IsReplaying ? Unloaded.Value : state));
 
     public SyncStatus Status(ClusterState state)
     {

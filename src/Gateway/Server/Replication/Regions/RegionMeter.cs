@@ -8,7 +8,7 @@ namespace Quorate.Gateway.Regions;
 /// <summary>The instruments of regions, nothing of which is measured while there is only one. Names and labels are fixed.</summary>
 internal sealed class RegionMeter(RegionMonitor regions) : IInstruments
 {
-    public void Register(Meter meter)
+    public void Register(GatedMeter meter)
     {
         meter.CreateObservableCounter(
             "conflicts_total",

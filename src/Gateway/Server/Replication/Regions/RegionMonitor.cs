@@ -69,7 +69,8 @@ internal sealed class RegionMonitor
             return new RegionsView(now, options.Coordinator, [], [], options.Limits.ClockBudgetMs);
         }
 
-        var facts = _regions.Served.ToDictionary(region => region.Id, region => region.Cluster.Peek(state => RegionFacts.Of(state, options)), StringComparer.Ordinal);
+        var facts = _regions.Served.Where(region => !region.Cluster.IsReplaying)
+            .ToDictionary(region => region.Id, region => region.Cluster.Peek(state => RegionFacts.Of(state, options)), StringComparer.Ordinal);
         var links = options.All.SelectMany(to => options.All.Where(from => from != to).Select(from => Link(from, to, facts, now))).OfType<RegionLinkView>().ToList();
         var coordinator = facts.GetValueOrDefault(options.Coordinator);
         var regions = options.All.Select(id => View(id, facts.GetValueOrDefault(id), coordinator, links, now)).ToList();
@@ -83,7 +84,7 @@ internal sealed class RegionMonitor
         var (operations, bytes) = (incoming.Sum(link => link.LagOperations), incoming.Sum(link => link.LagBytes));
         return new RegionView(
             Id: id,
-            Local: facts is not null,
+            Local: _regions.Find(id) is not null,
             IsCoordinator: id == _regions.Options.Coordinator,
             Phase: _agents.PhaseOf(id) ?? RegionPhases.Unknown,
             Clock: facts?.Clock ?? ClockOf(id, coordinator),

@@ -85,7 +85,7 @@ internal sealed class RegionWatch(RegionSet regions, RegionAgents agents, Region
 
     private void TellDeletionGuards()
     {
-        foreach (var region in regions.Served)
+        foreach (var region in regions.Served.Where(region => !region.Cluster.IsReplaying))
         {
             var pulled = region.Cluster.Peek(state => state.Regions.DeletionGuards.Active.ToDictionary(guard => guard.Collection, guard => guard.Held, StringComparer.Ordinal));
             foreach (var (collection, held) in pulled.Where(guard => _guarded.Add((region.Id, guard.Key))))

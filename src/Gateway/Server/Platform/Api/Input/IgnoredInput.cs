@@ -49,7 +49,7 @@ internal sealed class IgnoredInputMeter : IInstruments
 
     public void Add(string operation, InputPart part, int names) => _counts.AddOrUpdate((operation, part), names, (_, count) => count + names);
 
-    public void Register(Meter meter) => meter.CreateObservableCounter(
+    public void Register(GatedMeter meter) => meter.CreateObservableCounter(
         "quorate_ignored_input_total",
         () => _counts.Select(each => new Measurement<long>(
             each.Value, new("operation", each.Key.Operation), new("in", each.Key.Part == InputPart.Body ? "body" : "query"))),

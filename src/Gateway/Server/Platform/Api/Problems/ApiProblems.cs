@@ -33,7 +33,8 @@ internal static class ApiProblems
     public static readonly ProblemKind Overloaded = new(ErrorCodes.Overloaded, Status429TooManyRequests, "Too many requests", RetryAfter);
     public static readonly ProblemKind OutboxFull = new(ErrorCodes.OutboxFull, Status429TooManyRequests, "The outbox to other regions is full", RetryAfter);
     public static readonly ProblemKind Internal = new(ErrorCodes.Internal, Status500InternalServerError, "An unexpected error occurred");
-    public static readonly ProblemKind NoQuorum = new(ErrorCodes.NoQuorum, Status503ServiceUnavailable, "No quorum is available", RetryAfter);
+    public static readonly ProblemKind NoQuorum = new(
+        ErrorCodes.NoQuorum, Status503ServiceUnavailable, "No quorum is available", RetryAfter, (StateLoading.ProblemMember, typeof(bool)));
     public static readonly ProblemKind RegionUnavailable = new(ErrorCodes.RegionUnavailable, Status503ServiceUnavailable, "The region is not responding");
     public static readonly ProblemKind ClusterUpgrading = new(ErrorCodes.ClusterUpgrading, Status503ServiceUnavailable, "The cluster is being upgraded", RetryAfter);
     public static readonly ProblemKind DiskFull = new(ErrorCodes.DiskFull, Status507InsufficientStorage, "The disk is full");

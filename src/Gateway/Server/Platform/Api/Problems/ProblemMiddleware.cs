@@ -66,6 +66,15 @@ internal sealed class ProblemMiddleware(RequestDelegate next, ILogger<ProblemMid
             };
         }
 
+        if (error is NoQuorumException { MayHaveHappened: false }
+            && context.RequestServices?.GetService<ClusterClient>() is { HasLeader: true, IsReplaying: true })
+        {
+            return new(ApiProblems.NoQuorum, "This gateway is still loading the state, and nothing was changed. Retry later, or use another gateway.")
+            {
+                RetryAfterMs = ApiProblems.NoQuorumRetryMs,
+            };
+        }
+
         if (ApiProblems.Of(error) is { } problem)
         {
             return problem;

@@ -55,6 +55,11 @@ internal sealed class ProblemResult(ProblemKind kind, string detail) : IResult, 
             response.Headers[HeaderNames.RetryAfter] = ((ms + 999) / 1000).ToString(CultureInfo.InvariantCulture);
         }
 
+        if (Kind.Code == ErrorCodes.NoQuorum && context.RequestServices?.GetService<ClusterClient>() is { HasLeader: true, IsReplaying: true })
+        {
+            With(StateLoading.ProblemMember, true);
+        }
+
         var problem = new Problem(Kind.Type, Kind.Title, Kind.Status, Detail, Kind.Code, Field, TraceIdOf(context)) { Extensions = Extensions };
         return response.WriteAsJsonAsync(problem, Json, ContentType, context.RequestAborted);
     }

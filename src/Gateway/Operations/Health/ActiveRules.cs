@@ -1,0 +1,25 @@
+using Quorate.Gateway.Timeline;
+
+namespace Quorate.Gateway.Health;
+
+/// <summary>The rules that apply now. During a replay the mirror has past versions of them, so the gateway uses those that it last knew.</summary>
+internal sealed class ActiveRules(ClusterClient cluster, AlertFiles files)
+{
+    private readonly LocalCopy<Dictionary<string, PutAlertRuleRequest>> _known = files.Open("rules", new Dictionary<string, PutAlertRuleRequest>());
+
+    /// <summary>Most severe first.</summary>
+    public List<HealthRule> Read() => !cluster.IsReplaying ? RuleBook.Read(cluster) :
+    [
+        .. _known.Value.Select(rule => RuleBook.Of(rule.Key, rule.Value)).OfType<HealthRule>().UnionBy(HealthRules.All, rule => rule.Name)
+            .OrderByDescending(rule => TimelineQuery.Rank(rule.Severity)),
+    ];
+
+    /// <summary>Stores the current rules for the next replay.</summary>
+    public void Cache()
+    {
+        if (RuleBook.Written.ReadCurrent(cluster) is { } written)
+        {
+            _known.Update(_ => written.ToDictionary(rule => rule.Key, rule => rule.Value.Value));
+        }
+    }
+}

@@ -1,0 +1,45 @@
+using System.Diagnostics.Metrics;
+using Quorate.Gateway.Hosting;
+
+namespace Quorate.Gateway.Metrics;
+
+/// <summary>Creates instruments that follow the <see cref="ReplayGate"/>: a metric of the replicated state has no series while its region replays.</summary>
+internal sealed class GatedMeter(Meter meter, ClusterClient cluster, RegionSet regions)
+{
+    public string Name => meter.Name;
+
+    public void CreateObservableGauge<T>(string name, Func<T> observe, string? unit = null, string? description = null)
+        where T : struct => CreateObservableGauge(name, One(observe), unit, description);
+
+    public void CreateObservableGauge<T>(string name, Func<IEnumerable<Measurement<T>>> observe, string? unit = null, string? description = null)
+        where T : struct => meter.CreateObservableGauge(name, Gated(name, observe), unit, description);
+
+    public void CreateObservableCounter<T>(string name, Func<T> observe, string? unit = null, string? description = null)
+        where T : struct => CreateObservableCounter(name, One(observe), unit, description);
+
+    public void CreateObservableCounter<T>(string name, Func<IEnumerable<Measurement<T>>> observe, string? unit = null, string? description = null)
+        where T : struct => meter.CreateObservableCounter(name, Gated(name, observe), unit, description);
+
+    public Histogram<double> CreateHistogram(string name, string unit, string description, InstrumentAdvice<double> advice) =>
+        meter.CreateHistogram(name, unit, description, tags: null, advice);
+
+    private static Func<IEnumerable<Measurement<T>>> One<T>(Func<T> observe)
+        where T : struct => () => [new Measurement<T>(observe())];
+
+    private static bool IsOf<T>(Measurement<T> measurement, List<string> regionIds)
+        where T : struct => measurement.Tags.ToArray().Any(tag => tag is { Key: "region" or "from" or "to", Value: string id } && regionIds.Contains(id));
+
+    private Func<IEnumerable<Measurement<T>>> Gated<T>(string name, Func<IEnumerable<Measurement<T>>> observe)
+        where T : struct => ReplayGate.MetricNeedsMirror(name) ? () => Read(observe) : observe;
+
+    private List<Measurement<T>> Read<T>(Func<IEnumerable<Measurement<T>>> observe)
+        where T : struct
+    {
+        // The metrics of replication also report on the other regions of the process.
+        var replaying = regions.Served.Where(region => region.Cluster.IsReplaying).Select(region => region.Id).ToList();
+        List<Measurement<T>> read = cluster.IsReplaying ? [] : [.. observe().Where(each => replaying.Count == 0 || !IsOf(each, replaying))];
+
+        // The mirror can be discarded during the read.
+        return cluster.IsReplaying ? [] : read;
+    }
+}

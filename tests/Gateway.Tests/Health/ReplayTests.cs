@@ -1,0 +1,119 @@
+using System.Net;
+using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
+using Quorate.Client;
+using Quorate.Gateway.Alerts;
+using Quorate.Gateway.Tests.Access;
+using Quorate.Node.Access;
+using static Quorate.Gateway.Tests.Archive.HistoryTests;
+
+namespace Quorate.Gateway.Tests.Health;
+
+/// <summary>A gateway whose mirror is in the middle of the log publishes nothing from it.</summary>
+public sealed class ReplayTests : IAsyncLifetime, IDisposable
+{
+    private const string Ready = """quorate_queue_messages{queue="orders",state="ready"}""";
+
+    private readonly Receiver _receiver = new();
+    private readonly FakeSlowLinks _links = new();
+    private readonly HttpClient _http = new();
+    private ClusterFixture _nodes = null!;
+
+    private QuorateClient Writer => new(_http);
+
+    public async Task InitializeAsync()
+    {
+        _nodes = await ClusterFixture.StartAsync();
+        _http.BaseAddress = _nodes.Address;
+        await _nodes.Service<AlertKeeper>().StopAsync(default);
+    }
+
+    public Task DisposeAsync() => _nodes.DisposeAsync();
+
+    public void Dispose()
+    {
+        _http.Dispose();
+        _receiver.Dispose();
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task Replay_IsNotSampledPublishedOrAlerted_ButAStoppedNodeIs()
+    {
+        // Halfway the queue has 2 ready messages and a dead letter. At the end it has 7 and none.
+        await Writer.PutQueueAsync("orders", new QueueConfiguration(MaxDeliveries: 1));
+        await EnqueueAsync(3);
+        await Writer.NackAsync("orders", new NackRequest([(await Writer.DequeueAsync("orders", new DequeueRequest())).Messages.Single().Receipt]));
+        var halfway = _nodes.Cluster.AppliedIndex.Value;
+        await Writer.PurgeQueueAsync("orders", new PurgeRequest(MessageStates.Dead));
+        await EnqueueAsync(5);
+        var end = _nodes.Cluster.AppliedIndex;
+        await Eventually.HoldsAsync(() => _nodes.Leader.Host!.Status.LastIndex >= end);
+        _links.StopAfter(halfway);
+        await using var gateway = await ClusterFixture.JoinAsync(
+            _nodes, services => services.AddSingleton(_links.To(_nodes)),
+            $"--Alerts:Channels=hook webhook {_receiver.Address}hook", "--Archive:IntervalMs=200");
+        using var http = new HttpClient { BaseAddress = gateway.Address };
+        var client = new QuorateClient(http);
+        using var limit = new CancellationTokenSource(3 * Eventually.Deadline);
+        var firstMessage = new LiveFeed(new LiveFeedOptions { GatewayUrl = () => gateway.Address })
+            .Subscribe([Topics.Queues], null, limit.Token).FirstAsync(limit.Token).AsTask();
+
+        // The alert's delay of 5 seconds also gives each sampler several turns.
+        _nodes.Followers.First().Stop();
+        await Eventually.HoldsAsync(() => Sent().Contains(ProblemKinds.NodeAway));
+        await Eventually.HoldsAsync(async () =>
+            (await client.GetClusterAsync()).Loading is { } loading && loading.Applied == halfway && loading.Target >= end.Value);
+
+        var metrics = await http.GetStringAsync(Routes.Metrics);
+        Assert.Matches(@"quorate_state_loading(\{.*\})? 1", metrics);
+        Assert.Contains("quorate_node_up{", metrics);
+        Assert.DoesNotContain("quorate_queue_messages{", metrics);
+        Assert.DoesNotContain(ProblemKinds.DeadLetters, metrics);
+        Assert.True((await client.GetProblemsAsync()).IsLoading);
+        Assert.Empty((await client.ListSystemRowsAsync<SystemQueue>(SystemView.Own)).Items);
+        Assert.Null((await client.GetOverviewAsync()).Queues.Depth);
+        Assert.False(firstMessage.IsCompleted);
+        gateway.UseProductionTimeout();
+        var read = (await gateway.Api.GetAsync(Routes.Key("k"))).Problem(HttpStatusCode.ServiceUnavailable, ErrorCodes.NoQuorum);
+        Assert.Contains("loading the state", read["detail"].GetString());
+        gateway.UseLongTimeout();
+
+        _links.Resume(gateway.Cluster);
+
+        Assert.Contains("\"ready\":7", (await firstMessage).Payload.GetRawText());
+        var series = await AwaitAsync(gateway, $"{Routes.Series}?query={Uri.EscapeDataString(Ready)}", "\"max\":7");
+        Assert.DoesNotMatch("\"min\":[0-6]", series.Text);
+        Assert.DoesNotContain(ProblemKinds.DeadLetters, Sent());
+        Assert.False((await client.GetProblemsAsync()).IsLoading);
+        await Eventually.HoldsAsync(async () => (await client.GetClusterAsync()).Loading is null);
+    }
+
+    [Fact]
+    public async Task Mirror_ThatReconnectsFarBehind_ReplaysAgain_AndCountsNoCommandsFromBeforeItsStart()
+    {
+        await EnqueueAsync(1);
+        await Eventually.HoldsAsync(() => _nodes.Leader.Host!.Status.LastIndex >= _nodes.Cluster.AppliedIndex);
+        await using var client = new ClusterClient(_links.To(_nodes), new ClusterClientOptions());
+        await Eventually.HoldsAsync(() => !client.IsReplaying && client.HasLeader);
+        Assert.Equal(0, client.Commands);
+
+        // The mirror's lock is reentrant: holding it keeps real reports from coming between.
+        var (events, leader) = ((ILinkEvents)client, client.Leader!.Value.Link);
+        var (near, far) = client.Peek(_ => (Reconnect(behind: 10), Reconnect(behind: 5000)));
+
+        Assert.Equal((false, true), (near, far));
+
+        bool Reconnect(long behind)
+        {
+            events.OnDown(leader);
+            events.OnStatus(leader, leader.Status! with { LastIndex = client.AppliedIndex + behind });
+            return client.IsReplaying;
+        }
+    }
+
+    private async Task EnqueueAsync(int count) =>
+        await Writer.EnqueueAsync("orders", [.. Enumerable.Repeat(new NewQueueMessage(JsonElement.Parse("1")), count)]);
+
+    private List<string> Sent() => _receiver.Bodies("/hook").ConvertAll(body => JsonSerializer.Deserialize<AlertView>(body, ContractJson.Options)!.Rule);
+}
