@@ -45,7 +45,10 @@ internal static class Export
     private static string[] ColumnsOf(Type type, bool isByzantine) =>
     [
         .. Metadata.GetTypeInfo(type).Properties.Where(member => member.Get is not null).Select(member => member.Name)
-            .Where(name => isByzantine || type != typeof(AuditEntry) || name != "member"),
+            .Where(name => isByzantine || type != typeof(AuditEntry) || name != "member")
+
+            // An archived alert is always replicated.
+            .Where(name => type != typeof(AlertView) || name != "unreplicated"),
     ];
 
     /// <summary>A text that a spreadsheet would take for a formula gets an apostrophe.</summary>
