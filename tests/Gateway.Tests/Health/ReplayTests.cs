@@ -92,7 +92,7 @@ public sealed class ReplayTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Mirror_ThatReconnectsFarBehind_ReplaysAgain_AndCountsNoCommandsFromBeforeItsStart()
     {
-        await EnqueueAsync(1);
+        await Writer.PutQueueAsync("orders", new QueueConfiguration());
         await Eventually.HoldsAsync(() => _nodes.Leader.Host!.Status.LastIndex >= _nodes.Cluster.AppliedIndex);
         await using var client = new ClusterClient(_links.To(_nodes), new ClusterClientOptions());
         await Eventually.HoldsAsync(() => !client.IsReplaying && client.HasLeader);
