@@ -45,6 +45,10 @@ public sealed class Browser(IJSRuntime script) : IAsyncDisposable
 
     public ValueTask<bool> RememberAsync<T>(string name, T value) => InvokeAsync<bool>("store", name, value);
 
+    /// <summary>Deletes the drafts of a form that was saved or cancelled. The caller does not wait for the browser, which may be disconnected.</summary>
+    /// <param name="scope">The name of its <see cref="Components.Controls.DraftScope"/>.</param>
+    public void DropDrafts(string scope) => _ = InvokeAsync<bool>("dropDrafts", scope).AsTask();
+
     public async ValueTask DisposeAsync()
     {
         if (_module is { IsCompletedSuccessfully: true })

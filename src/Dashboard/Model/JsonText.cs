@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Quorate.Dashboard.Model;
 
 /// <summary>What stands where a JSON value is to be typed.</summary>
@@ -14,7 +16,7 @@ public sealed class JsonText
         }
         catch (JsonException exception)
         {
-            (Value, Error) = (Ellipsis, $"{exception.LineNumber + 1}:{exception.BytePositionInLine + 1}");
+            (Value, Error) = (Ellipsis, PositionOf(exception, text));
         }
     }
 
@@ -31,4 +33,11 @@ public sealed class JsonText
 
     /// <summary>Where the text is not JSON, as line and column; null when it is.</summary>
     public string? Error { get; }
+
+    /// <summary>The parser counts bytes of UTF-8, and an editor counts characters.</summary>
+    private static string PositionOf(JsonException error, string text)
+    {
+        var line = Encoding.UTF8.GetBytes(text.Split('\n').ElementAtOrDefault((int)(error.LineNumber ?? 0)) ?? "");
+        return $"{error.LineNumber + 1}:{Encoding.UTF8.GetCharCount(line, 0, (int)Math.Min(error.BytePositionInLine ?? 0, line.Length)) + 1}";
+    }
 }

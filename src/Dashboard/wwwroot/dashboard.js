@@ -2,9 +2,12 @@
 // and language work before the circuit stands, and imported as a module by the circuit.
 
 import { redraw, watchCharts } from './charts.js';
+import './editors.js';
 import './links.js';
 import './passkeys.js';
-import { checkSizes, onDisconnected, onReconnected, restoreTyped, watchTyping } from './typing.js';
+import { checkSizes, onReconnected, watchTyping } from './typing.js';
+
+export { dropDrafts } from './drafts.js';
 
 const aYear = 60 * 60 * 24 * 365;
 
@@ -76,10 +79,7 @@ function startCircuit() {
       reconnectionOptions: { maxRetries: Infinity, retryIntervalMilliseconds: attempt => attempt < 20 ? 1000 : 5000 },
       configureSignalR: builder => builder.withServerTimeout(silenceMs).withKeepAliveInterval(silenceMs / 2),
       reconnectionHandler: {
-        onConnectionDown: (...reasons) => {
-          onDisconnected();
-          Blazor.defaultReconnectionHandler.onConnectionDown(...reasons);
-        },
+        onConnectionDown: (...reasons) => Blazor.defaultReconnectionHandler.onConnectionDown(...reasons),
         onConnectionUp: () => {
           Blazor.defaultReconnectionHandler.onConnectionUp();
           onReconnected();
@@ -123,10 +123,9 @@ let current = null;
 
 function onChanges(changes) {
   const modal = document.getElementById('components-reconnect-modal');
-  if (changes.some(change => !modal?.contains(change.target))) {
+  if (changes.some(change => !modal?.contains(change.target) && !change.target.closest?.('.code-view'))) {
     lastChange = new Date();
     revealCurrent();
-    restoreTyped();
     if (changes.some(change => change.target.matches?.('.mud-resizer:not(.mud-resizing)'))) keepWidths();
     redraw();
     if (document.querySelector('#unsent-notice:popover-open')) checkSizes();

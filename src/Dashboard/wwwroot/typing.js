@@ -72,41 +72,7 @@ function onRejected(event) {
   resendSoon();
 }
 
-// A server that was started anew knows nothing of the page, which is then loaded again. What stood in a field comes back as soon as that is there again, be it in
-// a dialog that is opened later, if it is for the same state of the same thing (data-base): over what somebody else has written meanwhile it would be saved unseen.
-const storedAs = 'quorate-typed';
-const stored = new Map(JSON.parse(sessionStorage.getItem(storedAs) ?? '[]'));
-sessionStorage.removeItem(storedAs);
-let isDown = false;
-
-function keep() {
-  for (const field of isDown ? document.querySelectorAll('[data-base]') : []) {
-    if (field.type === 'hidden' || typed.get(field) === field.value) stored.set(field.dataset.base, field.value);
-  }
-  try {
-    if (stored.size) sessionStorage.setItem(storedAs, JSON.stringify([...stored]));
-  } catch {
-    // More than the browser stores.
-  }
-}
-
-/** Gives fields that have appeared what was typed in them before the page was loaded. */
-export function restoreTyped() {
-  for (const field of stored.size ? document.querySelectorAll('[data-base]') : []) {
-    const text = stored.get(field.dataset.base);
-    if (text === undefined) continue;
-    stored.delete(field.dataset.base);
-    field.value = text;
-    field.dispatchEvent(new Event('input', { bubbles: true }));
-  }
-}
-
-export function onDisconnected() {
-  isDown = true;
-}
-
 export function onReconnected() {
-  isDown = false;
   resendSoon();
 }
 
@@ -115,6 +81,5 @@ export function watchTyping() {
   addEventListener('input', onType, true);
   addEventListener('change', onType, true);
   addEventListener('click', onAct, true);
-  addEventListener('pagehide', keep);
   addEventListener('unhandledrejection', onRejected);
 }

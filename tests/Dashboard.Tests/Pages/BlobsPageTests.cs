@@ -129,7 +129,7 @@ public class BlobsPageTests : ConsoleContext
         Eventually(page, () => Assert.Equal(["http://localhost/api/v1/blobs/a?region=eu", "http://localhost/api/v1/blobs/a?region=us"], All(page, "blob-download").Select(link => link.GetAttribute("href"))));
         Eventually(page, () => Assert.Equal(["7", "1"], All(page, "blobs-total").Take(2).Select(tile => tile.QuerySelector(".figure")!.TextContent)));
         Eventually(page, () => Assert.Equal(["eu", "us"], All(page, "blob-node").Select(row => RegionOf(row))));
-        Assert.True(Find(page, "blob-upload-open").HasAttribute("disabled"));
+        Assert.False(Find(page, "blob-upload-open").HasAttribute("disabled"));
     }
 
     [Fact]

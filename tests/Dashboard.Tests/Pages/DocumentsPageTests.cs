@@ -113,7 +113,7 @@ public class DocumentsPageTests : ConsoleContext
 
         var page = Open<DocumentsPage>("/documents");
         Eventually(page, () => Assert.Equal(["/documents?collection=c&region=eu", "/documents?collection=c&region=us"], All(page, "collection-row").Select(row => row.GetAttribute("href"))));
-        Assert.Equal("Select a region first", Find(page, "collection-create").GetAttribute("title"));
+        Assert.False(Find(page, "collection-create").HasAttribute("disabled"));
 
         page = Open<DocumentsPage>("/documents?collection=c");
         Eventually(page, () => Assert.Equal("/documents?collection=c&key=a&region=ap", Find(page, "document-row").GetAttribute("href")));

@@ -29,7 +29,7 @@ public class EventsPageTests : ConsoleContext
         var page = Open<EventsPage>("/events");
 
         Eventually(page, () => Assert.Equal(["eu", "us"], All(page, "bus-event").Select(row => row.QuerySelector(".region")!.TextContent.Trim()).Order()));
-        Assert.True(Find(page, "event-publish-open").HasAttribute("disabled"));
+        Assert.False(Find(page, "event-publish-open").HasAttribute("disabled"));
     }
 
     [Fact]

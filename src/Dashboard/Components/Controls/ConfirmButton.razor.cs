@@ -6,7 +6,7 @@ namespace Quorate.Dashboard.Components.Controls;
 /// A button that says what will happen and asks before it does so: for the target's name where that cannot be undone, and for a reason. It also shows the
 /// command that does the same.
 /// </summary>
-public partial class ConfirmButton : IDisposable
+public partial class ConfirmButton(Browser browser) : IDisposable
 {
     private const int MaxReasonLength = 200;
 
@@ -70,10 +70,6 @@ public partial class ConfirmButton : IDisposable
     [Parameter]
     public bool Primary { get; set; }
 
-    /// <summary>As <see cref="ActButton.InRegion"/>.</summary>
-    [Parameter]
-    public bool InRegion { get; set; }
-
     /// <summary>Only the icon is shown.</summary>
     [Parameter]
     public bool Quiet { get; set; }
@@ -88,6 +84,12 @@ public partial class ConfirmButton : IDisposable
     /// <summary>Attributes of the button.</summary>
     [Parameter(CaptureUnmatchedValues = true)]
     public Dictionary<string, object>? Attributes { get; set; }
+
+    /// <summary>Passed on, because the library draws the dialog outside the region of the button.</summary>
+    [CascadingParameter]
+    private RegionScope Scope { get; set; } = default!;
+
+    private string DraftName => $"{Scope.Id}/{Heading}";
 
     private string? Reason => string.IsNullOrWhiteSpace(_reason) ? null : _reason.Trim();
 
@@ -136,10 +138,12 @@ public partial class ConfirmButton : IDisposable
 
         _working = true;
         _errors.Clear();
+        var drafts = DraftName;
         _failure = await Failures.OfAsync(ConfirmAsync, Text);
         _working = false;
         if (_failure is null && _errors.Current is null)
         {
+            browser.DropDrafts(drafts);
             await CloseAsync();
             await OnDone.InvokeAsync();
         }

@@ -1,12 +1,13 @@
 namespace Quorate.Dashboard.Components.Workflows;
 
 /// <summary>Edits a workflow definition. The gateway validates each change in a dry run, so the console has no copy of its rules.</summary>
-public partial class DefinitionEditor(TimeProvider time, CurrentUser user) : IDisposable
+public partial class DefinitionEditor(TimeProvider time, CurrentUser user, Browser browser) : IDisposable
 {
     private static readonly TimeSpan ValidationInterval = TimeSpan.FromMilliseconds(250);
 
     private Throttle? _validating;
     private JsonText _text = DefinitionText.Example;
+    private string _loaded = DefinitionText.Example.Text;
     private string? _name;
     private long _baseVersion;
     private bool _isLoaded;
@@ -15,7 +16,7 @@ public partial class DefinitionEditor(TimeProvider time, CurrentUser user) : IDi
 
     /// <summary>The last valid definition, with the version that was stored at that time.</summary>
     private WorkflowView? _preview;
-    private (string Name, string Text)? _valid;
+    private (string Name, string Text, string? Region)? _valid;
 
     /// <summary>The workflow to edit; null creates one.</summary>
     [Parameter]
@@ -23,7 +24,9 @@ public partial class DefinitionEditor(TimeProvider time, CurrentUser user) : IDi
 
     private string Name => Existing ?? _name?.Trim() ?? "";
 
-    private bool IsValid => _valid == (Name, _text.Text);
+    private bool IsValid => _valid == (Name, _text.Text, Region);
+
+    private string DraftName => Existing is null ? "workflow" : $"{Scope.Id}/workflow/{Existing}";
 
     private bool CanSave => IsValid && Name.Length > 0;
 
@@ -51,13 +54,14 @@ public partial class DefinitionEditor(TimeProvider time, CurrentUser user) : IDi
     {
         var stored = _preview = await Client.GetWorkflowAsync(Name);
         (_text, _baseVersion) = (DefinitionText.Of(stored), stored.Version);
+        _loaded = _text.Text;
     }
 
     private void Validate() => _ = _validating!.AskAsync();
 
     private async Task ValidateAsync()
     {
-        var (name, text) = (Name, _text);
+        var (name, text, region) = (Name, _text, Region);
         if (!_isLoaded || text.Error is not null)
         {
             return;
@@ -67,7 +71,7 @@ public partial class DefinitionEditor(TimeProvider time, CurrentUser user) : IDi
         var placeholder = user.Identity?.Grants.FirstOrDefault(grant => grant.Covers(AccessAreas.Workflows, AccessLevels.Write))?.Prefix + "new";
         _error = await Failures.OfAsync(
             async () => _preview = await Client.PutWrittenWorkflowAsync(name.Length > 0 ? name : placeholder, text.Value, dryRun: true), Text);
-        _valid = _error is null ? (name, text.Text) : null;
+        _valid = _error is null ? (name, text.Text, region) : null;
         StateHasChanged();
     }
 
@@ -92,6 +96,7 @@ public partial class DefinitionEditor(TimeProvider time, CurrentUser user) : IDi
         }
 
         await Client.PutWrittenWorkflowAsync(Name, _text.Value, dryRun: false, reason);
+        browser.DropDrafts(DraftName);
         Navigation.NavigateTo(Here(Addresses.Definition(Name)));
     }
 }

@@ -1,7 +1,7 @@
 namespace Quorate.Dashboard.Components.Pages;
 
 /// <summary>One document, edited against the revision that was read; what others write meanwhile never replaces what is being typed.</summary>
-public partial class DocumentPanel
+public partial class DocumentPanel(Browser browser)
 {
     private DocumentEditor? _editor;
     private string? _newKey;
@@ -32,6 +32,8 @@ public partial class DocumentPanel
     public EventCallback<string> OnCreated { get; set; }
 
     private string Path(string key, string? rev = null) => Addresses.With(Routes.Document(Collection, key), ("rev", rev));
+
+    private string DraftName => $"{Scope.Id}/document/{Collection}/{DocumentKey}";
 
     private bool CanSave => !_working && _editor is { Text.Error: null, Dirty: true, Theirs: null, Removed: false };
 
@@ -111,7 +113,12 @@ public partial class DocumentPanel
             }
 
             _saved = true;
-            if (DocumentKey is null)
+            browser.DropDrafts(DraftName);
+            if (DocumentKey is null && Region is not null)
+            {
+                Navigation.Change(("key", editor.Key), ("create", null), (ShownRegion.Field, Region));
+            }
+            else if (DocumentKey is null)
             {
                 await OnCreated.InvokeAsync(editor.Key);
             }

@@ -12,6 +12,7 @@ public partial class DocumentsPage
     private string? _created;
     private int _creations;
     private string? _name;
+    private string? _region;
     private string _strategy = ConflictStrategies.LastWriterWins;
 
     [SupplyParameterFromQuery(Name = CollectionField)]
@@ -26,6 +27,9 @@ public partial class DocumentsPage
     protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Lag];
 
     private bool PanelIsOpen => DocumentKey is not null || Create;
+
+    /// <summary>Where a collection is created or dropped.</summary>
+    private string? Region => Scope.Id ?? (Shown.IsOpen ? _region : null);
 
     private bool IsSystem => Collection?.StartsWith('_') == true;
 

@@ -44,7 +44,8 @@ public partial class KeyImportDialog(IOptions<DashboardOptions> options, ISnackb
     {
         (string Name, string? Value)[] flags = [("--strip-prefix", _stripPrefix), ("--add-prefix", _addPrefix), ("--reason", reason)];
         var given = string.Concat(flags.Where(flag => !string.IsNullOrEmpty(flag.Value)).Select(flag => $" {flag.Name} {Quote(flag.Value!)}"));
-        return $"quorate kv import {Quote(_file?.Name ?? "keys.json")}{given}{(Scope.Id is { } region ? $" # {Text["KeyImport.InRegion", region]}" : "")}";
+        var note = (Region ?? Scope.Id) is { } region ? $" # {Text["KeyImport.InRegion", region]}" : "";
+        return $"quorate kv import {Quote(_file?.Name ?? "keys.json")}{given}{note}";
     }
 
     private string Describe(Exception error)
@@ -107,7 +108,7 @@ public partial class KeyImportDialog(IOptions<DashboardOptions> options, ISnackb
 
     private async Task PreviewAsync(CancellationToken stop)
     {
-        var (entries, strip, add) = (_entries, _stripPrefix, _addPrefix);
+        var (entries, strip, add, region) = (_entries, _stripPrefix, _addPrefix, Region);
         if (entries is null)
         {
             return;
@@ -128,7 +129,7 @@ public partial class KeyImportDialog(IOptions<DashboardOptions> options, ISnackb
         }
 
         _progress = null;
-        if ((entries, strip, add) == (_entries, _stripPrefix, _addPrefix))
+        if ((entries, strip, add, region) == (_entries, _stripPrefix, _addPrefix, Region))
         {
             (_import, _error, _errorCode, _shown) = (import, error, code, PageSize);
         }

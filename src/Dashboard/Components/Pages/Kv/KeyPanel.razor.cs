@@ -1,7 +1,7 @@
 namespace Quorate.Dashboard.Components.Pages;
 
 /// <summary>One key: its value, edited with compare-and-set; what others write meanwhile never replaces what is being typed.</summary>
-public partial class KeyPanel(TimeProvider time, KeyDeletion deletion)
+public partial class KeyPanel(TimeProvider time, KeyDeletion deletion, Browser browser)
 {
     private KeyEditor? _editor;
     private KeyChanges? _seen;
@@ -27,6 +27,8 @@ public partial class KeyPanel(TimeProvider time, KeyDeletion deletion)
 
     [Parameter, EditorRequired]
     public EventCallback<string> OnCreated { get; set; }
+
+    private string DraftName => $"{Scope.Id}/key/{KeyName}";
 
     private bool CanSave => !_working && _editor is { Text.Error: null, Dirty: true };
 
@@ -176,7 +178,12 @@ public partial class KeyPanel(TimeProvider time, KeyDeletion deletion)
                 sessionId: editor.Lifetime?.SessionId);
             editor.Saved(saved, answer.Revision, time.GetUtcNow());
             _saved = true;
-            if (KeyName is null)
+            browser.DropDrafts(DraftName);
+            if (KeyName is null && Region is not null)
+            {
+                Navigation.Change(("key", editor.Key), ("create", null), (ShownRegion.Field, Region));
+            }
+            else if (KeyName is null)
             {
                 await OnCreated.InvokeAsync(editor.Key);
             }

@@ -54,12 +54,12 @@ public partial class ReplicationPage
             : Headlines.Followers(stores, Text) ?? Headlines.Regions(stores, Text);
     }
 
-    private async Task TriggerAsync()
+    private async Task TriggerAsync(string? region)
     {
         (_working, _failure, _answer) = (true, null, null);
         try
         {
-            _answer = await Client.TriggerSyncAsync(new TriggerSyncRequest(WaitMs: TriggerWaitMs));
+            _answer = await Client.In(region).TriggerSyncAsync(new TriggerSyncRequest(WaitMs: TriggerWaitMs));
         }
         catch (Exception exception) when (Failures.IsExpected(exception))
         {
