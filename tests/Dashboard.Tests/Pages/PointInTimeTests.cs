@@ -32,7 +32,11 @@ public sealed class PointInTimeTests : ConsoleContext
     [Fact]
     public void Scrubber_ReadsTheChosenTime_AndShowsNoPanelsInAGap()
     {
-        Gateway.Refuse("GET", Routes.Overview, FakeGateway.Problem(404, ErrorCodes.NotArchived));
+        foreach (var time in (string[])["14%3A10%3A00", "14%3A01%3A30"])
+        {
+            Gateway.Refuse("GET", $"{Routes.Overview}?at=2026-03-01T{time}.0000000Z&region=all", FakeGateway.Problem(404, ErrorCodes.NotArchived));
+        }
+
         var from = new DateTimeOffset(2026, 3, 1, 14, 0, 0, TimeSpan.Zero);
         var scrubber = Render<OverviewScrubber>(parameters => parameters.Add(each => each.From, from).Add(each => each.To, from.AddMinutes(10)));
         Eventually(scrubber, () => Assert.Contains("14:10:00", Find(scrubber, "not-recorded").TextContent));
