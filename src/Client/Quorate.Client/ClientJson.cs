@@ -56,6 +56,7 @@ namespace Quorate.Client;
 [JsonSerializable(typeof(OverviewView))]
 [JsonSerializable(typeof(Problem)), JsonSerializable(typeof(ProblemsView)), JsonSerializable(typeof(ProclaimRequest)), JsonSerializable(typeof(ProposalResponse))]
 [JsonSerializable(typeof(ProposalView)), JsonSerializable(typeof(ProposeRequest)), JsonSerializable(typeof(PublishEventRequest)), JsonSerializable(typeof(PublishEventResponse))]
+[JsonSerializable(typeof(SavedView)), JsonSerializable(typeof(Page<SavedView>)), JsonSerializable(typeof(PutSavedViewRequest))]
 [JsonSerializable(typeof(PurgeRequest)), JsonSerializable(typeof(PurgeResponse)), JsonSerializable(typeof(PutAccountRequest)), JsonSerializable(typeof(PutAlertRuleRequest))]
 [JsonSerializable(typeof(PutBlobResponse)), JsonSerializable(typeof(PutCacheResponse)), JsonSerializable(typeof(PutDocumentRequest)), JsonSerializable(typeof(PutDocumentResponse))]
 [JsonSerializable(typeof(KeyPreflightRequest)), JsonSerializable(typeof(KeyPreflightResponse))]

@@ -12,14 +12,21 @@ public sealed record OverviewQuery(string? Region, string? System, bool IsWallbo
     /// <summary>The time of a point-in-time view. Its links lead to the same time, because detail views show only the present.</summary>
     public DateTimeOffset? At { get; init; }
 
-    public string Topic => Region is null && System is null ? Topics.Overview : $"{Topics.Overview}:{Region ?? SystemPlaces.All}/{System ?? SystemPlaces.All}";
+    /// <summary>The saved view; null for none.</summary>
+    public string? View { get; init; }
+
+    public string Topic => Region is null && System is null && View is null ? Topics.Overview
+        : $"{Topics.Overview}:{Region ?? SystemPlaces.All}/{System ?? SystemPlaces.All}{(View is null ? null : "/" + View)}";
 
     public static OverviewQuery Of(string address)
     {
         var query = QueryHelpers.ParseQuery(address.Split('#')[0].Split('?', 2).ElementAtOrDefault(1));
         var isWallboard = query.TryGetValue(WallboardField, out var wallboard) && wallboard.ToString() is not ("false" or "0");
         var region = query.GetValueOrDefault("region").ToString();
-        return new(region is "" or SystemPlaces.All ? null : region, SystemPlaces.Chosen(address), isWallboard);
+        return new(region is "" or SystemPlaces.All ? null : region, SystemPlaces.Chosen(address), isWallboard)
+        {
+            View = query.GetValueOrDefault(ViewPlaces.Field).ToString() is { Length: > 0 } view ? view : null,
+        };
     }
 
     /// <summary>The page that lists a facet, with the overview's filters.</summary>

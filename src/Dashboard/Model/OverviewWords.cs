@@ -31,6 +31,8 @@ internal static class OverviewWords
         return string.Join(" · ", clauses.Where(clause => !string.IsNullOrEmpty(clause))) is { Length: > 0 } found ? found
             : view.Sources.Count == 0 ? text["Board.NoSource"]
             : view.Severity == RowSeverities.Unknown ? text["Board.PartlyUnknown"]
+            : view.View is { IsMissing: false } saved ? text["Views.NoProblems", saved.Name]
+            : view.Topology.IsRestricted || view.Locks.IsRestricted || view.Queues.IsRestricted ? text["Limited.NoProblems"]
             : text["Problems.None"];
 
         List<ProblemGroupView> Of(string severity) => [.. view.Problems.Where(group => group.Severity == severity)];

@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using Quorate.Gateway.Archive;
 using Quorate.Gateway.Health;
 using Quorate.Gateway.Hosting;
-using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Records;
+using Quorate.Gateway.Views;
 
 namespace Quorate.Gateway.Alerts;
 
@@ -12,7 +12,8 @@ namespace Quorate.Gateway.Alerts;
 /// life, and the others take them over when that stays away. A cluster without problems writes nothing. See ADR 22.
 /// </summary>
 internal sealed class AlertKeeper(
-    Region region, RegionSet regions, HealthMonitor health, AlertLedger ledger, AlertSender sender, ArchiveIntake archive, GatewayId gateway, TimeProvider time) : BackgroundService
+    Region region, RegionSet regions, HealthMonitor health, AlertLedger ledger, AlertSender sender, ChannelRouting routing, ArchiveIntake archive,
+    GatewayId gateway, TimeProvider time) : BackgroundService
 {
     /// <summary>What ends sooner is not worth calling pending.</summary>
     public static readonly TimeSpan Noteworthy = TimeSpan.FromSeconds(10);
@@ -127,7 +128,8 @@ internal sealed class AlertKeeper(
             && !health.Known.ContainsKey(KeyOf(verdict)));
         foreach (var rule in fresh.GroupBy(verdict => verdict.Rule).Where(rule => region.Id == regions.First.Id || !OfProcess.Contains(rule.Key)))
         {
-            foreach (var verdict in rule.Take(Math.Min(Visibility.ShownOfAKind - taken[rule.Key].Count(), MaxOfARule - open.Count(alert => alert.Rule == rule.Key))))
+            var chosen = routing.Choose(rule, verdict => verdict.Problem, taken[rule.Key].Select(alert => alert.Problem), now);
+            foreach (var verdict in chosen.Take(MaxOfARule - open.Count(alert => alert.Rule == rule.Key)))
             {
                 await BeginAsync(verdict, alerts, cancel);
             }

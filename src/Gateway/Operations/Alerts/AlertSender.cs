@@ -1,7 +1,7 @@
 using Quorate.Gateway.Health;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Notifications;
-using Quorate.Gateway.Timeline;
+using Quorate.Gateway.Views;
 
 namespace Quorate.Gateway.Alerts;
 
@@ -10,7 +10,7 @@ namespace Quorate.Gateway.Alerts;
 /// regions of the process, because a group can span regions. The alert's record holds what each channel has received.
 /// </summary>
 internal sealed class AlertSender(
-    RegionSet regions, IServiceProvider services, ChannelStore store, AlertClaims claims, AlertOrigin origin, GatewayId gateway, TimeProvider time)
+    RegionSet regions, IServiceProvider services, ChannelRouting routing, AlertClaims claims, AlertOrigin origin, GatewayId gateway, TimeProvider time)
 {
     /// <summary>Alertmanager resolves an alert that is not repeated, so this continues during a silence.</summary>
     private static readonly TimeSpan RepeatInterval = TimeSpan.FromMinutes(1);
@@ -41,7 +41,8 @@ internal sealed class AlertSender(
         var batches = from each in due
                       where each.Channel.RetryAt <= now
                       group each by (each.Channel, each.View.State, each.IsRepeat) into alike
-                      from batch in GroupedNotification.Group(alike, each => each.View, alike.Key.State == AlertStates.Firing ? firing.Value : [])
+                      let others = alike.Key.State == AlertStates.Firing ? firing.Value.FindAll(alike.Key.Channel.Includes) : []
+                      from batch in GroupedNotification.Group(alike, each => each.View, others)
                       where alike.Key.IsRepeat || IsReady(batch.Group, batch.Alerts, now)
                       orderby batch.Alerts.Min(each => each.Delivery.TriedAt)
                       select batch;
@@ -63,8 +64,7 @@ internal sealed class AlertSender(
     private static bool IsDue(Due each, DateTimeOffset now) => (each.View.State, each.Told) switch
     {
         (AlertStates.Firing, AlertStates.Firing) => each.Channel.View.Kind == AlertChannelKinds.Alertmanager && now - each.Delivery.TriedAt >= RepeatInterval,
-        (AlertStates.Firing, _) =>
-            each.View.SilencedUntil is null && TimelineQuery.Rank(each.View.Problem.Severity) >= TimelineQuery.Rank(each.Channel.View.Severity),
+        (AlertStates.Firing, _) => each.View.SilencedUntil is null && each.Channel.Accepts(each.View.Problem),
         (AlertStates.Resolved, AlertStates.Firing or AlertStates.Pending) => true,
         _ => false,
     };
@@ -80,7 +80,7 @@ internal sealed class AlertSender(
             }
         }
 
-        if (ProblemGrouping.Group(firing).FirstOrDefault(other => other.Key == group.Key) is { } rest)
+        if (ProblemGrouping.Group(firing.Where(alerts[0].Channel.Includes)).FirstOrDefault(other => other.Key == group.Key) is { } rest)
         {
             yield return $"Still firing: {rest.Message}";
         }
@@ -94,7 +94,7 @@ internal sealed class AlertSender(
 
     private List<Due> FindDue(List<Source> sources, DateTimeOffset now)
     {
-        var channels = store.Refresh().All;
+        var channels = routing.Refresh(now).All;
         var all = (
             from source in channels.Count == 0 ? [] : sources
             let silenced = source.Ledger.Silenced(now)

@@ -3,6 +3,7 @@ using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Notifications;
 using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Views;
 using Quorate.Node;
 using static Quorate.Gateway.Alerts.AlertRequests;
 
@@ -28,8 +29,8 @@ internal static class ChannelEndpoints
     }
 
     /// <summary>Lists the alert notification channels, with the result of this gateway's last delivery to each.</summary>
-    private static Ok<Page<AlertChannelView>> ListAlertChannels(ChannelStore store) =>
-        TypedResults.Ok(new Page<AlertChannelView>([.. store.Refresh().All.Select(channel => channel.View)], null));
+    private static Ok<Page<AlertChannelView>> ListAlertChannels(ChannelRouting routing, TimeProvider time) =>
+        TypedResults.Ok(new Page<AlertChannelView>([.. routing.Refresh(time.GetUtcNow()).All.Select(channel => channel.View)], null));
 
     /// <summary>Sends a test notification to an alert channel. If delivery fails, the response contains the error.</summary>
     private static async Task<Results<Ok<AlertChannelView>, ProblemResult>> TestAlertChannel(SegmentName name, ChannelStore store, HttpContext context) =>
@@ -43,14 +44,18 @@ internal static class ChannelEndpoints
 
     /// <summary>
     /// Adds or replaces a notification channel. The address is stored encrypted, for all gateways of the cluster. The channel receives the alerts of every
-    /// region that the gateway serves.
+    /// region that the gateway serves, or only those of a saved view.
     /// </summary>
     private static async Task<Execute<AlertChannelView>> PutAlertChannel(
-        SegmentName name, PutAlertChannelRequest request, ChannelStore store, CancellationToken cancel)
+        SegmentName name, PutAlertChannelRequest request, ChannelStore store, SavedViewStore views, CancellationToken cancel)
     {
         Require("name", NodeOptions.IsName(name.Value, 64), "must be 1 to 64 letters, digits, '.', '_' or '-'");
         var existing = await FindStoredAsync(name.Value, store, cancel);
-        var view = Parse(name.Value, request with { Severity = request.Severity ?? existing?.View.Severity }).View;
+        var view = Parse(name.Value, request with { Severity = request.Severity ?? existing?.View.Severity }).View with
+        {
+            View = request.View is "" ? null : request.View ?? existing?.View.View,
+        };
+        Require("view", string.IsNullOrEmpty(request.View) || views.Find(request.View) is not null, "must be the name of a saved view");
         return existing is null && store.Refresh().All.Count(channel => channel.View.IsStored) >= MaxChannels
             ? throw new RefusedRequestException(new ProblemResult(ApiProblems.LimitReached, $"There are already {MaxChannels} channels. Remove one first."))
             : Store(store.Put(view, request.Address), store, view with { IsStored = true });

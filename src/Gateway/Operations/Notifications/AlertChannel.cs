@@ -10,9 +10,15 @@ internal sealed class AlertChannel(AlertChannelView view, Func<ChannelAddress> a
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     private readonly MailToken _token = new();
+    private AlertChannelView _view = view;
+    private Func<HealthProblem, bool> _includes = _ => view.View is null;
     private int _failures;
 
-    public AlertChannelView View { get; private set; } = view;
+    public AlertChannelView View => IsViewMissing
+        ? _view with { Failure = $"Its saved view '{_view.View}' does not exist, so it receives only outages of the cluster. {_view.Failure}".TrimEnd() }
+        : _view;
+
+    public bool IsViewMissing { get; private set; }
 
     /// <summary>The end of the backoff after a failure: one second, doubling up to a minute, or longer if the receiver asks for it.</summary>
     public DateTimeOffset RetryAt { get; private set; }
@@ -23,6 +29,24 @@ internal sealed class AlertChannel(AlertChannelView view, Func<ChannelAddress> a
     /// <summary>Whether a notification summarizes its group. The other kinds receive every alert as an item of its own.</summary>
     public bool Summarizes => View.Kind is not (AlertChannelKinds.Webhook or AlertChannelKinds.Alertmanager);
 
+    /// <summary>Applies the channel's saved view. A missing view counts as a current failure, which raises <c>channel_failing</c>.</summary>
+    public void Limit(Func<HealthProblem, bool> includes, bool isViewMissing, DateTimeOffset now)
+    {
+        (_includes, IsViewMissing) = (includes, isViewMissing);
+        if (isViewMissing && now - RetryAt > 2 * Timeout)
+        {
+            // This is in the past, so that it delays no delivery.
+            RetryAt = now - Timeout;
+        }
+    }
+
+    /// <summary>Whether the problem is within the channel's saved view.</summary>
+    public bool Includes(HealthProblem problem) => _includes(problem) || ReportsMissingView(problem);
+
+    /// <summary>Whether the channel receives the problem's alert. The alert about its own missing view ignores the minimum severity.</summary>
+    public bool Accepts(HealthProblem problem) =>
+        ReportsMissingView(problem) || (_includes(problem) && RowSeverities.Rank(problem.Severity) >= RowSeverities.Rank(_view.Severity));
+
     /// <returns>Whether at least one recipient accepted it. <see cref="View"/> has the error.</returns>
     public async Task<bool> SendAsync(Notification notification, DateTimeOffset now, CancellationToken cancel)
     {
@@ -32,7 +56,7 @@ internal sealed class AlertChannel(AlertChannelView view, Func<ChannelAddress> a
         try
         {
             var rejections = await DeliverAsync(address(), notification, now, deadline.Token);
-            (View, _failures) = (View with { SentAt = now, Failure = rejections }, 0);
+            (_view, _failures) = (_view with { SentAt = now, Failure = rejections }, 0);
 
             // A recent failure raises channel_failing. The notifications of that alert must not raise it again without end.
             RetryAt = RetryAt > now || (rejections is not null && notification.Alerts[0].Rule != ProblemKinds.ChannelFailing) ? now : RetryAt;
@@ -40,7 +64,7 @@ internal sealed class AlertChannel(AlertChannelView view, Func<ChannelAddress> a
         }
         catch (Exception error) when (!cancel.IsCancellationRequested)
         {
-            View = View with { Failure = deadline.IsCancellationRequested ? $"No response within {Timeout.TotalSeconds:0} s." : Describe(error) };
+            _view = _view with { Failure = deadline.IsCancellationRequested ? $"No response within {Timeout.TotalSeconds:0} s." : Describe(error) };
             RetryAt = now + (deadline.IsCancellationRequested ? Timeout : TimeSpan.Zero)
                 + Backoff.After(_failures++, TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
             if (error is RetryAfterException asked && now + Stopwatch.GetElapsedTime(began) + asked.Delay is var allowedAt && allowedAt > RetryAt)
@@ -59,6 +83,8 @@ internal sealed class AlertChannel(AlertChannelView view, Func<ChannelAddress> a
             $"The TLS handshake failed: {tls.Message.TrimEnd('.')}. For a private CA, append '#ca=' with its file to the address.",
         _ => error.Message,
     };
+
+    private bool ReportsMissingView(HealthProblem problem) => IsViewMissing && problem.Kind == ProblemKinds.ChannelFailing && problem.Subject == _view.Name;
 
     private async Task<string?> DeliverAsync(ChannelAddress target, Notification notification, DateTimeOffset now, CancellationToken cancel)
     {

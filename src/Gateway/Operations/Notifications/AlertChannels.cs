@@ -1,13 +1,16 @@
 using Quorate.Gateway.Hosting;
+using Quorate.Node;
 
 namespace Quorate.Gateway.Notifications;
 
 /// <summary>All notification channels of the process: those of the configuration, then those that were added through the API.</summary>
 internal sealed class AlertChannels(IReadOnlyList<AlertChannel> configured)
 {
+    private const string ViewOption = "view=";
+
     public IReadOnlyList<AlertChannel> All { get; private set; } = configured;
 
-    /// <summary>Reads one channel per line: <c>name kind address [minimum severity]</c>.</summary>
+    /// <summary>Reads one channel per line: <c>name kind address [minimum severity] [view=NAME]</c>.</summary>
     /// <exception cref="StartupException">Names each invalid line by its number, because addresses contain secrets.</exception>
     public static AlertChannels Read(IConfiguration configuration)
     {
@@ -35,22 +38,24 @@ internal sealed class AlertChannels(IReadOnlyList<AlertChannel> configured)
     /// <returns>The error; null if the channel was added.</returns>
     private static string? Add(string[] words, List<AlertChannel> channels)
     {
-        if (words is not [var name, var kind, var text, .. { Length: <= 1 } rest])
+        var view = words is [_, _, _, .., var last] && last.StartsWith(ViewOption, StringComparison.Ordinal) ? last[ViewOption.Length..] : null;
+        if ((view is null ? words : words[..^1]) is not [var name, var kind, var text, .. { Length: <= 1 } rest])
         {
-            return "Expected a name, a kind, an address without spaces and, optionally, a minimum severity.";
+            return "Expected a name, a kind, an address without spaces and, optionally, a minimum severity. The last word can be view=NAME.";
         }
 
         var severity = rest.FirstOrDefault(ProblemSeverities.Warning);
         var error = channels.Exists(other => other.View.Name == name) ? "An earlier line has the same name."
             : !ChannelAddress.IsKind(kind) ? $"The kind {ChannelAddress.KindRule}."
             : !IsSeverity(severity) ? "The severity must be info, warning or critical."
+            : view is not null && !NodeOptions.IsName(view, 64) ? "The view must be 1 to 64 letters, digits, '.', '_' or '-'."
             : null;
         try
         {
             if (error is null)
             {
                 var address = ChannelAddress.Parse(kind, text);
-                channels.Add(new AlertChannel(new AlertChannelView(name, kind, address.Url.Host, severity), () => address));
+                channels.Add(new AlertChannel(new AlertChannelView(name, kind, address.Url.Host, severity) { View = view }, () => address));
             }
 
             return error;

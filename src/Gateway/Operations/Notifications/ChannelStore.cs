@@ -6,7 +6,7 @@ using Quorate.Gateway.Hosting;
 namespace Quorate.Gateway.Notifications;
 
 /// <param name="Address">Encrypted like the connection strings of systems.</param>
-internal sealed record StoredChannel(string Kind, string Host, string Severity, string Address);
+internal sealed record StoredChannel(string Kind, string Host, string Severity, string Address, string? View = null);
 
 /// <summary>
 /// The channels that were added through the API. They are stored in the process's first region and serve all its regions. A gateway that starts without
@@ -26,7 +26,7 @@ internal sealed class ChannelStore(AlertChannels channels, RegionSet regions, ID
     public static GatewayRecordPut Delete(string name) => Records.Put(name, null);
 
     public GatewayRecordPut Put(AlertChannelView view, string address) =>
-        Records.Put(view.Name, new StoredChannel(view.Kind, view.Host, view.Severity, _protector.Protect(address)));
+        Records.Put(view.Name, new StoredChannel(view.Kind, view.Host, view.Severity, _protector.Protect(address), view.View));
 
     /// <summary>Applies what was added, changed or removed at any gateway.</summary>
     public AlertChannels Refresh()
@@ -53,10 +53,11 @@ internal sealed class ChannelStore(AlertChannels channels, RegionSet regions, ID
 
     /// <summary>Whether a channel that could not be opened, and was never tried, can be opened now.</summary>
     private bool IsRepaired(StoredChannel stored, AlertChannel channel) =>
-        channel is { View: { Failure: not null, SentAt: null }, IsDown: false } && FailureOf(stored) is null;
+        channel is { View: { Failure: not null, SentAt: null }, IsDown: false, IsViewMissing: false } && FailureOf(stored) is null;
 
-    private AlertChannel Open(string name, StoredChannel stored) =>
-        new(new AlertChannelView(name, stored.Kind, stored.Host, stored.Severity, Failure: FailureOf(stored)) { IsStored = true }, () => AddressOf(stored));
+    private AlertChannel Open(string name, StoredChannel stored) => new(
+        new AlertChannelView(name, stored.Kind, stored.Host, stored.Severity, Failure: FailureOf(stored)) { IsStored = true, View = stored.View },
+        () => AddressOf(stored));
 
     private string? FailureOf(StoredChannel stored)
     {

@@ -1,13 +1,17 @@
 using Quorate.Gateway.Health;
 using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Views;
 
 namespace Quorate.Gateway.Overview;
 
 /// <summary>Selects sources. A null member selects all.</summary>
-internal sealed record OverviewFilter(string? Region, string? System)
+internal sealed record OverviewFilter(string? Region, string? System, ViewScope? View = null)
 {
     /// <summary>What has no region concerns every region.</summary>
-    public bool Includes(string system, string? region) => (System is null || System == system) && (Region is null || region is null || Region == region);
+    public bool Includes(string system, string? region) =>
+        (System is null || System == system) && (Region is null || region is null || Region == region) && View?.Includes(system, region) != false;
+
+    public bool Includes(HealthProblem problem) => Includes(ProblemScope.SystemOf(problem), problem.Region) && View?.Includes(problem) != false;
 }
 
 /// <summary>Builds the overview from a snapshot and the samples before it. The present and the past both use this pure function.</summary>
@@ -22,9 +26,10 @@ internal static class OverviewComposer
         var trends = new OverviewTrends(
             history,
             snapshot.At,
-            (system, region) => filter.Includes(system, region) && (system == SystemView.Own || rights.Reads(AccessAreas.Systems, system)));
+            (system, region) => filter.Includes(system, region)
+                && (system == SystemView.Own ? rights.Reads(AccessAreas.Cluster, null) : rights.Reads(AccessAreas.Systems, system)));
         var leadership = sources.ConvertAll(source => trends.Leadership(source.System, source.Region));
-        var problems = GroupProblems(snapshot.Problems.Where(each => filter.Includes(ProblemScope.SystemOf(each.Problem), each.Problem.Region)));
+        var problems = GroupProblems(snapshot.Problems.Where(each => filter.Includes(each.Problem)));
         var (nodes, leaders, locks) = (Facet(SystemFacets.Members), Facet(SystemFacets.Leaders), Facet(SystemFacets.Locks));
         var (queues, conflicts, lag) = (Facet(SystemFacets.Queues), Facet(SystemFacets.Conflicts), Facet(SystemFacets.Lag));
         var (down, leaderless) = ((int)(nodes.Sum(each => each.Amount) ?? 0), (int)(leaders.Sum(each => each.Amount) ?? 0));

@@ -8,6 +8,7 @@ using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Records;
 using Quorate.Gateway.Regions;
 using Quorate.Gateway.Systems;
+using Quorate.Gateway.Views;
 
 namespace Quorate.Gateway.Overview;
 
@@ -20,43 +21,53 @@ internal static class OverviewFeature
     private static readonly ParameterDoc AtDoc = new("at", ParameterLocation.Query,
         "Returns the overview as it was archived at most 2 minutes before this time, such as 2026-05-01T12:30:00Z. Default: now.");
 
+    private static readonly ParameterDoc ViewDoc = new("view", ParameterLocation.Query, "Returns only what this saved view selects.");
+
     /// <summary>Registers what the process has once.</summary>
     public static IServiceCollection AddOverview(this IServiceCollection services) => services
         .AddSingleton<OverviewHistory>()
         .AddSingleton<OverviewMonitor>()
         .AddHostedService(provider => provider.GetRequiredService<OverviewMonitor>())
-        .AddRoutes(Map);
+        .AddRoutes(Map)
+        .AddSavedViews();
 
     /// <summary>Registers the topic in a region's live feed.</summary>
     public static IServiceCollection AddOverviewTopic(this IServiceCollection services) => services.AddTopicFamily<OverviewTopics>();
 
     private static void Map(IEndpointRouteBuilder routes) => routes
         .MapOperation(HttpMethods.Get, Routes.Overview, GetOverview,
-            ApiProblems.InvalidArgument, SystemProblems.NotFound, RecordReader.Unavailable, HistoryEndpoints.NotArchived)
-        .WithTags("Cluster").Needs(AccessAreas.Cluster).WithMetadata(SystemDoc, AtDoc, new MergesRegions());
+            ApiProblems.InvalidArgument, SystemProblems.NotFound, RecordReader.Unavailable, HistoryEndpoints.NotArchived, SavedViewEndpoints.NotFound)
+        .WithTags("Cluster").NeedsPartOfAny(AccessAreas.Cluster, [.. LiveTopics.OverviewAreas])
+        .WithMetadata(SystemDoc, AtDoc, ViewDoc, new MergesRegions());
 
     /// <summary>
     /// Returns the overview: problems grouped by cause, and the topology, leaders, locks, queue depth, conflicts and lag. Covers all regions unless
     /// <c>region</c> names one. Works without a quorum.
     /// </summary>
-    private static async Task<Results<Ok<OverviewView>, ProblemResult>> GetOverview(OverviewMonitor monitor, OverviewHistory history, HttpContext context)
+    private static async Task<Results<Ok<OverviewView>, ProblemResult>> GetOverview(
+        OverviewMonitor monitor, OverviewHistory history, SavedViewStore views, ScopedOverviews scoped, HttpContext context)
     {
         var (rights, filter) = (context.Rights(), FilterOf(QueryFilters.Text(context, RegionSet.Parameter), QueryFilters.Text(context, SystemDoc.Name)));
+        var saved = QueryFilters.Text(context, ViewDoc.Name) is { } name ? views.Get(name).Definition.Name : null;
         OverviewView view;
         if (QueryFilters.Time(context, AtDoc.Name) is not { } at)
         {
-            view = (await monitor.ReadAsync()).ViewFor(rights, filter);
+            view = scoped.Present(await monitor.ReadAsync(), rights, filter, saved);
+        }
+        else if (!rights.Reads(AccessAreas.Cluster, null))
+        {
+            return AccessProblems.Forbidden(AccessAreas.Cluster, AccessLevels.Read, null);
         }
         else if (at.Year is > 2000 and < 3000 && await history.ReadAsync(at, context.RequestAborted) is var (snapshot, samples))
         {
-            view = OverviewComposer.Compose(snapshot.Redact(rights), samples, filter, rights);
+            view = scoped.Past(snapshot.Redact(rights), samples, rights, filter, saved);
         }
         else
         {
             return new ProblemResult(HistoryEndpoints.NotArchived, "No gateway archived the overview in the 2 minutes before that time, or it has expired.");
         }
 
-        return view.Sources.Count == 0 && filter.System is { } system
+        return view.Sources.Count == 0 && saved is null && filter.System is { } system
             ? new ProblemResult(SystemProblems.NotFound, $"There is no system '{system}' in the requested regions.")
             : TypedResults.Ok(view);
     }
@@ -64,8 +75,8 @@ internal static class OverviewFeature
     private static OverviewFilter FilterOf(string? region, string? system) =>
         new(region is RegionSet.All ? null : region, system is RegionSet.All ? null : system);
 
-    /// <summary>The topics <c>overview</c> and <c>overview:REGION/SYSTEM</c>.</summary>
-    private sealed class OverviewTopics(OverviewMonitor monitor, RegionSet regions, ChangeFeed feed) : IRestrictedTopicFamily
+    /// <summary>The topics <c>overview</c>, <c>overview:REGION/SYSTEM</c> and <c>overview:REGION/SYSTEM/VIEW</c>.</summary>
+    private sealed class OverviewTopics(OverviewMonitor monitor, ScopedOverviews scoped, RegionSet regions, ChangeFeed feed) : IRestrictedTopicFamily
     {
         public string Prefix => Topics.Overview;
 
@@ -75,7 +86,8 @@ internal static class OverviewFeature
 
         public ITopic Open(string name, string parameter, Rights rights)
         {
-            var topic = new OverviewTopic(name, Parse(parameter)!, rights, monitor, feed);
+            var (filter, view) = (Parse(parameter)!, parameter.Split('/', 3).ElementAtOrDefault(2));
+            var topic = new OverviewTopic(name, reading => scoped.Present(reading, rights, filter, view), monitor, feed);
             monitor.AddViewer(topic.Notify);
             return topic;
         }
@@ -83,13 +95,15 @@ internal static class OverviewFeature
         private OverviewFilter? Parse(string parameter) => parameter switch
         {
             "" => new(null, null),
-            [':', .. var scope] when scope.Split('/') is [var region, var system] && (region == RegionSet.All || regions.Options.All.Contains(region))
+            [':', .. var scope] when scope.Split('/', 3) is [var region, var system, ..]
+                && (region == RegionSet.All || regions.Options.All.Contains(region))
                 && (system is RegionSet.All or SystemView.Own || SystemSet.IsName(system)) => FilterOf(region, system),
             _ => null,
         };
     }
 
-    private sealed class OverviewTopic(string name, OverviewFilter filter, Rights rights, OverviewMonitor monitor, ChangeFeed feed) : ITopic, IDisposable
+    private sealed class OverviewTopic(string name, Func<OverviewReading, OverviewView> compose, OverviewMonitor monitor, ChangeFeed feed)
+        : ITopic, IDisposable
     {
         public string Name => name;
 
@@ -98,7 +112,7 @@ internal static class OverviewFeature
         public TopicRead Snapshot()
         {
             var (version, reading) = monitor.Current;
-            return new(version, reading.ViewFor(rights, filter), IsDelta: false);
+            return new(version, compose(reading), IsDelta: false);
         }
 
         public TopicRead? Since(long version) => version == Version ? null : Snapshot() with { IsDelta = true };

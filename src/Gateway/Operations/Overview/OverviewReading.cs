@@ -7,7 +7,7 @@ namespace Quorate.Gateway.Overview;
 /// <summary>One evaluation of everything. Each view of it is computed once, for all callers with the same permissions and filter.</summary>
 /// <param name="regions">The ids of all regions; one null if there are no regions.</param>
 /// <param name="conflictLogs">The logs of the regions that this process serves.</param>
-internal sealed class OverviewReading(
+internal sealed partial class OverviewReading(
     DateTimeOffset at,
     IReadOnlyList<string?> regions,
     IReadOnlyList<FacetState> facets,

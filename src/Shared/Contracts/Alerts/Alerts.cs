@@ -179,6 +179,10 @@ public sealed record AlertChannelView(string Name, string Kind, string Host, str
 {
     /// <summary>Whether the channel was added through the API. Other channels come from the gateway's configuration.</summary>
     public bool IsStored { get; init; }
+
+    /// <summary>The saved view to which the channel is limited; absent if it receives all alerts.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? View { get; init; }
 }
 
 public static class AlertChannelKinds
@@ -204,4 +208,9 @@ public static class AlertChannelKinds
 /// </param>
 /// <param name="Severity">One of <see cref="ProblemSeverities"/>: the minimum severity to send. Default: <c>warning</c>, or the channel's current one.</param>
 /// <example>{ "kind": "webhook", "address": "https://pager.example.org/hooks/quorate", "severity": "critical" }</example>
-public sealed record PutAlertChannelRequest(string Kind, string Address, string? Severity = null);
+public sealed record PutAlertChannelRequest(string Kind, string Address, string? Severity = null)
+{
+    /// <summary>The saved view to which the channel is limited. An empty string removes the limit. Default: the channel's current view, or none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? View { get; init; }
+}

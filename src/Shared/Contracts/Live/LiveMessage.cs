@@ -80,7 +80,7 @@ public static class Topics
 
     /// <summary>
     /// <see cref="OverviewView"/>, whole in snapshot and delta, 1 to 4 times per second. <c>overview:REGION/SYSTEM</c> filters it; either part can be
-    /// <c>all</c>.
+    /// <c>all</c>. <c>overview:REGION/SYSTEM/VIEW</c> also applies a saved view.
     /// </summary>
     public const string Overview = "overview";
 

@@ -12,7 +12,7 @@ public static partial class Routes
 /// <param name="IsEmpty">Whether there are no keys, documents, locks, queues or external systems yet.</param>
 /// <param name="Problems">All firing problems in groups, most severe first.</param>
 /// <param name="Sources">Each region's cluster, then the external systems.</param>
-public sealed record OverviewView(
+public sealed partial record OverviewView(
     DateTimeOffset At,
     DateTimeOffset From,
     string Severity,

@@ -220,6 +220,12 @@ public static class ErrorCodes
     /// <summary>The alert is not firing, or the channel does not exist.</summary>
     public const string AlertNotFound = "alert_not_found";
 
+    /// <summary>The saved view does not exist.</summary>
+    public const string ViewNotFound = "view_not_found";
+
+    /// <summary>A notification channel is limited to the saved view. <c>detail</c> names the channels.</summary>
+    public const string ViewInUse = "view_in_use";
+
     /// <summary>The operation is not available on a log backend. <c>detail</c> gives the alternative.</summary>
     public const string NeedsNodes = "needs_nodes";
 

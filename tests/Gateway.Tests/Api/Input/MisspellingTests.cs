@@ -101,6 +101,9 @@ public sealed partial class MisspellingTests(ClusterFixture cluster)
             // This selects only the jobs of an attached system.
             "errorGroup",
 
+            // This selects only the contents of the overview.
+            "view",
+
             // These select only the keys and pending entries of an attached system.
             "type", "delimiter", "element", "consumer",
 

@@ -34,6 +34,7 @@ public sealed class WriteBackTests(ClusterFixture cluster)
         { "ledger/meters/*", """{"account":"*a","to":"*b","areas":["queues"]}""", """{"pricePerByte":4}""" },
         { "access/accounts/*", """{"roles":["viewer"]}""", "{}" },
         { "access/roles/*", $$"""{"grants":{{Grants}}}""", "{}" },
+        { "views/*", """{"systems":["quorate"],"prefixes":["a/"]}""", """{"prefixes":["b/"]}""" },
         { "alerts/rules/*", """{"expression":"quorate_keys > 9","severity":"warning","advice":"a","forMs":7000,"enabled":false}""", """{"advice":"b"}""" },
     };
 

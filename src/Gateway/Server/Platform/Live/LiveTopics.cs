@@ -23,6 +23,9 @@ internal interface IRestrictedTopicFamily : ITopicFamily
 /// <summary>Every topic that can be subscribed to: those of the feed, and those with a parameter.</summary>
 public sealed class LiveTopics(ChangeFeed feed, IEnumerable<ITopicFamily> families, ClusterClient cluster)
 {
+    /// <summary>The areas besides the cluster that have rows in the overview. Any part of one of them admits a caller to it.</summary>
+    internal static readonly string[] OverviewAreas = [AccessAreas.Locks, AccessAreas.Queues, AccessAreas.Documents, AccessAreas.Systems];
+
     private readonly ITopicFamily[] _families = [.. families];
 
     /// <summary>Whether somebody may read what a topic tells, or a part of it. A topic that says nothing here is for nobody.</summary>
@@ -30,7 +33,8 @@ public sealed class LiveTopics(ChangeFeed feed, IEnumerable<ITopicFamily> famili
     {
         _ when name.StartsWith(Topics.KvWatch, StringComparison.Ordinal) => rights.Reads(AccessAreas.Keys, name[Topics.KvWatch.Length..]),
         _ when name.StartsWith(Topics.Bus, StringComparison.Ordinal) => rights.PartsOf(AccessAreas.Events, AccessLevels.Read, name[Topics.Bus.Length..].Split('*', '#')[0]).Count > 0,
-        _ when name.StartsWith(Topics.Overview, StringComparison.Ordinal) => rights.Reads(AccessAreas.Cluster, null),
+        _ when name.StartsWith(Topics.Overview, StringComparison.Ordinal) =>
+            OverviewAreas.Append(AccessAreas.Cluster).Any(area => rights.PartsOf(area, AccessLevels.Read).Count > 0),
         Topics.Topology or Topics.Leaders or Topics.Metrics or Topics.Lag or Topics.Problems or Topics.Events => rights.Reads(AccessAreas.Cluster, null),
         Topics.Proposals => rights.Reads(AccessAreas.Cluster, null) || rights.PartsOf(AccessAreas.Proposals, AccessLevels.Read).Count > 0,
         Topics.Incidents => rights.Reads(AccessAreas.Cluster, null),

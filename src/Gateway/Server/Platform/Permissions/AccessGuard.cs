@@ -166,7 +166,8 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
             return null;
         }
 
-        return AccessProblems.Forbidden(need.Area!, level, name);
+        // A list of the cluster's objects and external ones does not need access to external systems, so the error names the cluster's area.
+        return AccessProblems.Forbidden(need is { Area: AccessAreas.Systems, Alternatives: [var own, ..] } ? own : need.Area!, level, name);
     }
 
     /// <summary>The headers of a write can use a session, and tell how a lock stands.</summary>

@@ -1,0 +1,32 @@
+namespace Quorate.Client;
+
+public sealed partial class QuorateClient
+{
+    /// <summary>Lists the saved views by name.</summary>
+    public Task<Page<SavedView>> ListSavedViewsAsync(CancellationToken cancellation = default) => GetAsync<Page<SavedView>>(Routes.SavedViews, cancellation);
+
+    /// <summary>Returns one saved view.</summary>
+    /// <exception cref="QuorateException"><c>view_not_found</c>.</exception>
+    public Task<SavedView> GetSavedViewAsync(string name, CancellationToken cancellation = default) =>
+        GetAsync<SavedView>(Routes.SavedView(name), cancellation);
+
+    /// <summary>Creates or replaces a saved view.</summary>
+    public Task<SavedView> PutSavedViewAsync(string name, PutSavedViewRequest view, string? reason = null, CancellationToken cancellation = default) =>
+        SendAsync<SavedView>(Request(HttpMethod.Put, Routes.SavedView(name), view, reason), cancellation);
+
+    /// <summary>Deletes a saved view.</summary>
+    /// <exception cref="QuorateException"><c>view_in_use</c>: a notification channel is limited to the view.</exception>
+    public Task<DeletedResponse> DeleteSavedViewAsync(string name, string? reason = null, CancellationToken cancellation = default) =>
+        SendAsync<DeletedResponse>(Request(HttpMethod.Delete, Routes.SavedView(name), reason: reason), cancellation);
+
+    /// <summary>Returns the overview of a saved view. It also lists the critical problems outside the view.</summary>
+    /// <param name="system">The name of one of the view's systems; null for all.</param>
+    /// <param name="at">A point in time in the past; null for now.</param>
+    /// <exception cref="QuorateException"><c>view_not_found</c>, or <c>not_archived</c>: no gateway recorded that time.</exception>
+    public Task<OverviewView> GetSavedViewOverviewAsync(
+        string name, string? system = null, DateTimeOffset? at = null, CancellationToken cancellation = default) =>
+        GetAsync<OverviewView>(
+            WithQuery(Routes.Overview, ("view", string.IsNullOrEmpty(name) ? throw new ArgumentException("The name is empty.", nameof(name)) : name),
+                ("system", system), ("at", Text(at))),
+            cancellation);
+}

@@ -1,0 +1,30 @@
+namespace Quorate.Dashboard.Live;
+
+/// <summary>Which parts of the console work for an account that may not read the cluster.</summary>
+internal static class LimitedAccess
+{
+    private static readonly string[] OverviewAreas = [AccessAreas.Cluster, AccessAreas.Locks, AccessAreas.Queues, AccessAreas.Documents, AccessAreas.Systems];
+
+    private static readonly string[] OtherLiveAreas =
+        [AccessAreas.Keys, AccessAreas.Cache, AccessAreas.Elections, AccessAreas.Workflows, AccessAreas.Proposals, AccessAreas.Blobs];
+
+    public static bool ReadsCluster(CurrentUser user) => user.May(Permission.Read(AccessAreas.Cluster));
+
+    public static bool ReadsOverview(CurrentUser user) => OverviewAreas.Any(area => ReadsPartOf(user, area));
+
+    /// <summary>If not, the gateway denies the console's subscription. That is not a lost connection.</summary>
+    public static bool ReadsLiveTopics(CurrentUser user) =>
+        ReadsCluster(user) || OverviewAreas.Skip(1).Concat(OtherLiveAreas).Any(area => ReadsPartOf(user, area));
+
+    /// <summary>Whether a panel of the overview can have rows for the user.</summary>
+    public static bool ReadsPanel(CurrentUser user, string facet, OverviewView? view) =>
+        ReadsCluster(user) || view?.Sources.Any(source => source.System != SystemView.Own) == true || facet switch
+        {
+            SystemFacets.Locks => ReadsPartOf(user, AccessAreas.Locks),
+            SystemFacets.Queues => ReadsPartOf(user, AccessAreas.Queues),
+            SystemFacets.Conflicts => user.May(Permission.Read(AccessAreas.Documents)) && user.May(Permission.Read(AccessAreas.Blobs)),
+            _ => false,
+        };
+
+    private static bool ReadsPartOf(CurrentUser user, string area) => user.May(Permission.Read(area, name: null));
+}

@@ -1,0 +1,29 @@
+using System.Collections.Concurrent;
+using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Views;
+
+namespace Quorate.Gateway.Overview;
+
+internal sealed partial class OverviewReading
+{
+    private readonly ConcurrentDictionary<ViewScope, Lazy<OverviewReading>> _narrowed = new();
+
+    /// <summary>Returns the reading with only the rows that match a view's prefixes. It keeps all problems, so that critical ones remain visible.</summary>
+    /// <param name="samples">The view's own samples.</param>
+    public OverviewReading Within(ViewScope view, IReadOnlyList<OverviewSample> samples) =>
+        view.HasPrefixes ? _narrowed.GetOrAdd(view, _ => new(() => Narrow(view, samples))).Value : this;
+
+    private OverviewReading Narrow(ViewScope view, IReadOnlyList<OverviewSample> samples)
+    {
+        var narrowed = new OverviewReading(
+            at,
+            regions,
+            [.. facets.Select(facet => facet with { Rows = [.. facet.Rows.Where(view.Matches)], Problems = [.. facet.Problems.Where(view.Includes)] })],
+            problems,
+            [.. conflictLogs.Select(log => log with { Resolved = [.. log.Resolved.Where(row => view.Matches(SystemFacets.Conflicts, row))] })],
+            hasData: true);
+        var current = OverviewSample.Of(narrowed.SnapshotFor(Rights.All), isContinuous: true);
+        narrowed.History = [.. SavedViewHistory.Narrow(History, [.. samples.Where(sample => sample.At < at), current])];
+        return narrowed;
+    }
+}

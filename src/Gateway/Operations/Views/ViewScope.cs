@@ -1,0 +1,71 @@
+using Quorate.Gateway.Health;
+using Quorate.Gateway.Metrics;
+using Quorate.Gateway.Permissions;
+
+namespace Quorate.Gateway.Views;
+
+/// <summary>
+/// Decides what a saved view selects, for its overview and its channels alike. Prefixes select named objects. Nodes, leaders and the links between regions
+/// serve all names, so only the regions and systems select them.
+/// </summary>
+internal sealed class ViewScope(SavedView definition)
+{
+    /// <summary>The labels that name an object in the series of a custom rule.</summary>
+    private static readonly string[] NameLabels = ["queue", "lock", "source", "reader", "task_queue", "workflow", "election", "procedure", "link"];
+
+    /// <summary>Permissions already define which object a problem names, so the prefixes are evaluated as grants.</summary>
+    private readonly Rights _prefixes = new(null, [],
+        [new(AccessAreas.Cluster, AccessLevels.Read), .. definition.Prefixes.Select(each => new AccessGrant(AccessAreas.Data, AccessLevels.Read, each))]);
+
+    public SavedView Definition => definition;
+
+    public bool HasPrefixes => definition.Prefixes.Count > 0;
+
+    /// <summary>An external system that the view names is selected in whichever region monitors it.</summary>
+    /// <param name="region">Null for what concerns every region.</param>
+    public bool Includes(string system, string? region) =>
+        (definition.Systems.Count == 0 || definition.Systems.Contains(system))
+        && (definition.Regions.Count == 0 || region is null || definition.Regions.Contains(region)
+            || (system != SystemView.Own && definition.Systems.Contains(system)));
+
+    public bool Includes(HealthProblem problem)
+    {
+        var (target, isShared) = (ProblemTargets.Of(problem.Kind, problem.Subject), ProblemTargets.IsShared(problem.Kind));
+        var system = ProblemGrouping.SystemOf(problem) ?? target?.System ?? SystemView.Own;
+        return Includes(system, isShared ? null : problem.Region) && (!HasPrefixes || isShared || MatchesName(problem, target));
+    }
+
+    /// <summary>Applies only the prefixes.</summary>
+    public bool Matches(SystemRow row) => Matches(SystemFacets.Of(row.GetType()), row.System, row.Name, (row as SystemLag)?.Reads);
+
+    /// <inheritdoc cref="Matches(SystemRow)"/>
+    public bool Matches(string facet, OverviewRow row) => Matches(facet, row.System, row.Name, row.Detail);
+
+    private bool Matches(string facet, string system, string name, string? reads) => !HasPrefixes || facet switch
+    {
+        SystemFacets.Locks or SystemFacets.Queues => Matches(name),
+        SystemFacets.Conflicts => system != SystemView.Own || Matches(name),
+        SystemFacets.Lag => system == SystemView.Own || Matches(name) || Matches(reads),
+        _ => true,
+    };
+
+    private bool Matches(string? name) => name is not null && definition.Prefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal));
+
+    private bool MatchesName(HealthProblem problem, ProblemTarget? target)
+    {
+        if (problem.Kind == ProblemKinds.Custom)
+        {
+            var labels = SeriesSelector.Parse(problem.Subject?.Split(' ', 2)[^1] ?? "")?.Labels;
+            var names = NameLabels.Select(label => labels?.GetValueOrDefault(label)).OfType<string>().ToList();
+            return names.Count == 0 || names.Exists(Matches);
+        }
+
+        // The subject of an external system's object is the id of its row. Its conflicts can concern whole servers, so prefixes do not apply to them.
+        return !ProblemKinds.IsExternal(problem.Kind) ? _prefixes.Sees(problem) : (target?.Facet, problem.Subject?.Split('/')) switch
+        {
+            (SystemFacets.Lag, [_, .. var reader, var source]) => Matches(string.Join('/', reader)) || Matches(Uri.UnescapeDataString(source)),
+            (SystemFacets.Queues or SystemFacets.Locks, [_, .. var name]) => Matches(string.Join('/', name)),
+            _ => true,
+        };
+    }
+}

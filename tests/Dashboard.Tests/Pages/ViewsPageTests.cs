@@ -1,0 +1,52 @@
+using Microsoft.Extensions.DependencyInjection;
+using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Live;
+
+namespace Quorate.Dashboard.Tests.Pages;
+
+public class ViewsPageTests : ConsoleContext
+{
+    private static readonly SavedView Orders = new("orders", [], [], ["orders/"]);
+
+    [Fact]
+    public void Channel_IsSavedWithTheChosenView()
+    {
+        Gateway.List(Routes.AlertChannels, Array.Empty<AlertChannelView>);
+        Gateway.List(Routes.SavedViews, () => (SavedView[])[Orders]);
+        var page = Open<AddChannelDialog>("/alerts?view=channels");
+
+        Press(page, "channel-add");
+        Type(page, "channel-name", "room");
+        Type(page, "channel-address", "https://chat.example.org/hooks/abc");
+        Choose(page, "channel-view", "orders");
+        Eventually(page, () => Assert.Contains("\"view\":\"orders\"", Find(page, "confirm-dialog").TextContent));
+        Submit(page, "confirm-dialog");
+
+        Eventually(page, () => Assert.Contains(Gateway.Requests, request => request.Body?.Contains("\"view\":\"orders\"") == true));
+    }
+
+    [Fact]
+    public void View_ThatAChannelUses_NamesItInsteadOfBeingDeleted()
+    {
+        Gateway.List(Routes.SavedViews, () => (SavedView[])[Orders with { Channels = ["room"] }]);
+        var page = Open<ViewsPage>("/views");
+
+        Press(page, "view-delete");
+
+        Assert.Contains("limited to the view: room", Find(page, "confirm-consequences").TextContent);
+        Assert.True(Find(page, "confirm-submit").HasAttribute("disabled"));
+    }
+
+    [Fact]
+    public async Task Account_WithoutOverviewRows_LandsOnItsLists()
+    {
+        Gateway.Answer("GET", Routes.Identity, new IdentityView("ada", [], [new(AccessAreas.Counters, AccessLevels.Read, "orders/")]));
+        await Services.GetRequiredService<CurrentUser>().StartAsync();
+
+        var page = Open<OverviewPage>("/");
+
+        Assert.Equal("/counters", Find(page, "access-place").GetAttribute("href"));
+        Assert.Empty(All(page, "skeleton"));
+        Assert.False(LimitedAccess.ReadsLiveTopics(Services.GetRequiredService<CurrentUser>()));
+    }
+}

@@ -1,0 +1,77 @@
+using System.Net;
+using System.Text.Json;
+using Quorate.Client;
+using Quorate.Gateway.Tests.Access;
+
+namespace Quorate.Gateway.Tests.Views;
+
+/// <summary>Saved views and their overviews, for callers with different permissions.</summary>
+[Collection(nameof(PermissionCluster))]
+public sealed class SavedViewTests(PermissionCluster cluster)
+{
+    private ApiClient Admin => cluster.Gateway.Api;
+
+    [Theory]
+    [InlineData("""{"regions":["mars"]}""", "regions")]
+    [InlineData("""{"systems":["none"]}""", "systems")]
+    [InlineData("""{"prefixes":[""]}""", "prefixes")]
+    [InlineData("""{"prefixes":["a","b","c","d","e","f","g","h","i","j","k","l","m","n","o","p","q"]}""", "prefixes")]
+    public async Task View_WithAnInvalidSelection_IsRejected(string body, string field) =>
+        (await Admin.PutAsync(Routes.SavedView("invalid"), body)).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, field);
+
+    [Fact]
+    public async Task Overview_OfAView_HasItsRowsWithinTheGrants_AndSurvivesItsDeletion()
+    {
+        using var http = new HttpClient { BaseAddress = cluster.Gateway.Address };
+        var (admin, token) = (new QuorateClient(http, cluster.Gateway.Token), await cluster.TokenAsync("developer:team/a"));
+        var developer = new QuorateClient(http, token);
+        foreach (var (region, name) in ((string, string)[])[("eu", "team/a"), ("eu", "crew/b"), ("eu", "other/c"), ("us", "team/a2")])
+        {
+            await admin.In(region).AcquireLockAsync(name, new AcquireLockRequest("worker", TtlMs: 300_000));
+        }
+
+        await admin.PutSavedViewAsync("team", new(["eu"], [SystemView.Own], ["team/", "crew/"]));
+
+        await Eventually.HoldsAsync(async () => (await admin.GetSavedViewOverviewAsync("team")).Locks is { Held: 2, Trend: not null });
+        var (whole, part) = (await admin.GetSavedViewOverviewAsync("team"), await developer.GetSavedViewOverviewAsync("team"));
+        Assert.Equal(["crew/b", "team/a"], whole.Locks.Rows.Select(row => row.Name).Order());
+        Assert.Equal(("eu", new AppliedView("team", false)), (Assert.Single(whole.Sources).Region, whole.View));
+        Assert.Equal("team/a", Assert.Single(part.Locks.Rows).Name);
+        Assert.True(await developer.GetSavedViewAsync("team") is { IsRestricted: true, Prefixes: ["team/"] });
+        Assert.DoesNotContain("crew", await cluster.SnapshotAsync(token, $"{Topics.Overview}:all/all/team"));
+        using var manager = await cluster.WithAsync(AccessAreas.Cluster, AccessLevels.Manage, "");
+        (await manager.PutAsync(Routes.SavedView("team"), "{}")).Problem(HttpStatusCode.Forbidden, ErrorCodes.Forbidden);
+
+        await admin.DeleteSavedViewAsync("team");
+
+        Assert.DoesNotContain((await admin.ListSavedViewsAsync()).Items, view => view.Name == "team");
+        (await Admin.GetAsync($"{Routes.Overview}?view=team")).Problem(HttpStatusCode.NotFound, ErrorCodes.ViewNotFound);
+        Assert.Contains("\"isMissing\":true", await cluster.SnapshotAsync(token, $"{Topics.Overview}:all/all/team"));
+    }
+
+    [Fact]
+    public async Task Overview_WithoutAccessToTheCluster_HasOnlyTheCallersObjects()
+    {
+        await Admin.PutAsync(Routes.Queue("solo/a"), "{}");
+        await Admin.PutAsync(Routes.Queue("foreign/b"), "{}");
+        using var limited = await cluster.WithAsync(AccessAreas.Queues, AccessLevels.Read, "solo/");
+        using var keys = await cluster.WithAsync(AccessAreas.Keys, AccessLevels.Read, "solo/");
+
+        await Eventually.HoldsAsync(async () => (await limited.GetAsync(Routes.Overview)).Text.Contains("solo/a"));
+
+        var text = (await limited.GetAsync(Routes.Overview)).Ok().Text;
+        var overview = JsonSerializer.Deserialize<OverviewView>(text, ContractJson.Options)!;
+        Assert.DoesNotContain("foreign", text);
+        Assert.All(overview.Sources, source => Assert.True(source is { NodeCount: 0, Nodes: [], Terms: [] }));
+        Assert.All<OverviewPanel>(
+            [overview.Topology, overview.Leaders, overview.Locks, overview.Conflicts, overview.Lag],
+            panel => Assert.True(panel is { IsRestricted: true, Rows: [], Trend: null }));
+        foreach (var (caller, path) in ((ApiClient, string)[])
+            [(limited, Routes.SavedViews), (limited, $"{Routes.Overview}?at=2026-05-01T12:30:00Z"), (keys, Routes.Overview)])
+        {
+            Assert.Equal(AccessAreas.Cluster, (await caller.GetAsync(path)).Ok(HttpStatusCode.Forbidden)["area"].GetString());
+        }
+
+        Assert.Equal(AccessAreas.Queues, (await keys.GetAsync(Routes.SystemRows(SystemFacets.Queues)))["area"].GetString());
+    }
+}
