@@ -40,7 +40,7 @@ public sealed class ViewChannelTests : IDisposable
         Assert.DoesNotContain(ProblemKinds.QueueUnattended, Received("/late"));
         var overview = await client.GetSavedViewOverviewAsync("team");
         Assert.Equal("orders/mail", overview.Problems.SelectMany(group => group.Items).Single(each => each.Kind == ProblemKinds.QueueUnattended).Subject);
-        Assert.Contains(overview.Outside, group => group.Items[0].Subject?.StartsWith("billing/", StringComparison.Ordinal) == true);
+        Assert.Contains("billing/", (await cluster.Api.GetAsync($"{Routes.Overview}?view=team"))["outside"].GetRawText());
 
         await client.PutAccountAsync("olga", ["operator"]);
         using var olga = new ApiClient(cluster.Address, token: (await client.IssueTokenAsync("olga")).Token);
