@@ -28,7 +28,7 @@ internal sealed class SavedViewStore(RegionSet regions)
             lock (_gate)
             {
                 _scopes ??= ReadCache().ToDictionary(view => view.Name, view => new ViewScope(view));
-                if (Cluster.HasCaughtUp && Cluster.Peek(state => state.GatewayRecords.Range(Prefix).ToList()) is var records
+                if (!Cluster.IsReplaying && Cluster.Peek(state => state.GatewayRecords.Range(Prefix).ToList()) is var records
                     && _loaded?.SequenceEqual(records) != true)
                 {
                     (_loaded, _scopes) = (records, Load(_scopes));
