@@ -35,17 +35,46 @@ public class AlertingTests : ConsoleContext
     }
 
     [Fact]
-    public void Alerts_OfARegionWithACriticalProblem_ComeFirst()
+    public void Alerts_OfAllRegions_AreOneTable_WithTheCriticalFirst()
     {
         ShowRegions();
         Gateway.List(Routes.Alerts, () => Array.Empty<AlertView>());
-        FeedOf("us").Snapshot(Topics.Problems, new ProblemsView(Now, [], [new(ProblemKinds.NoQuorum, ProblemSeverities.Critical, 1)]));
+        Gateway.Answer("GET", $"{Routes.Alerts}?region=eu", new Page<AlertView>([IncidentExamples.Alert(ProblemKinds.DeadLetters, "mail")], null));
+        Gateway.Answer("GET", $"{Routes.Alerts}?region=us", new Page<AlertView>([IncidentExamples.Alert(ProblemKinds.NoQuorum, null)], null));
+
         var page = Open<AlertsPage>("/alerts");
-        Find(page, "of-region");
 
-        Feed.Snapshot(Topics.Problems, Examples.Problems((ProblemKinds.DeadLetters, 1)));
+        Eventually(page, () => Assert.Equal(
+            ["/alerts/incidents/no_quorum-?region=us", "/alerts/incidents/dead_letters-mail?region=eu"],
+            All(page, "alert-incident").Select(link => link.GetAttribute("href"))));
+    }
 
-        Eventually(page, () => Assert.Equal(["us", "eu", "ap"], All(page, "of-region").Select(region => region.GetAttribute("data-key"))));
+    [Fact]
+    public void Alerts_ByTheHundred_AreAFewGroups_ThatTheSearchOpens()
+    {
+        AlertView[] alerts =
+        [
+            .. Enumerable.Range(1, 20).Select(number => IncidentExamples.Alert(ProblemKinds.QueueUnattended, $"q{number}")),
+            IncidentExamples.Alert(ProblemKinds.DeadLetters, "q7"),
+            IncidentExamples.Alert(ProblemKinds.NoQuorum, null) with { State = AlertStates.Pending },
+            IncidentExamples.Alert(ProblemKinds.DiskFull, "n1"),
+        ];
+        var problems = new ProblemsView(
+            Now, [.. alerts.Where(alert => alert.State == AlertStates.Firing).Select(alert => alert.Problem)], [new(ProblemKinds.QueueUnattended, "warning", 262)]);
+        Gateway.List(Routes.Alerts, () => alerts);
+        Feed.Snapshot(Topics.Problems, problems);
+        var page = Open<AlertsPage>("/alerts");
+
+        Eventually(page, () => Assert.Contains("262 queues", Assert.Single(All(page, "alert-group")).TextContent, StringComparison.Ordinal));
+        Assert.Equal([ProblemKinds.DiskFull, ProblemKinds.NoQuorum], All(page, "alert").Select(row => row.GetAttribute("data-key")));
+        Assert.Contains("242", Find(page, "alerts-unlisted").TextContent, StringComparison.Ordinal);
+        Assert.Equal(2, ProblemGrouping.Count(problems));
+
+        Navigate("/alerts?filter=Q7");
+
+        Eventually(page, () => Assert.Equal(
+            [ProblemKinds.QueueUnattended, ProblemKinds.DeadLetters], All(page, "alert").Select(row => row.GetAttribute("data-key"))));
+        Find(page, "alerts-hidden");
     }
 
     [Fact]

@@ -1,5 +1,3 @@
-using Quorate.Gateway.Health;
-
 namespace Quorate.Gateway.Tests.Health;
 
 public sealed class ProblemGroupingTests
@@ -32,6 +30,25 @@ public sealed class ProblemGroupingTests
         var queues = Enumerable.Range(1, 2000).Select(number => Problem(ProblemKinds.QueueUnattended, $"q{number}", number % 2 == 0 ? "eu" : "us", number));
 
         Assert.Equal("2,000 queues have messages but no consumer. Largest: 'q2000', 2,000.", Assert.Single(ProblemGrouping.Group(queues)).Message);
+    }
+
+    [Fact]
+    public void QueueWithSeveralProblems_IsInOneGroup_UnderItsWorstProblem()
+    {
+        var groups = ProblemGrouping.Group(
+        [
+            Problem(ProblemKinds.DeadLetters, "mail", "eu", 94),
+            Problem(ProblemKinds.QueueGrowing, "mail", "eu", 500),
+            Problem(ProblemKinds.QueueUnattended, "mail", "eu", 500),
+            Problem(ProblemKinds.DeadLetters, "mail", "us", 1),
+            Problem(ProblemKinds.QueueUnattended, "orders", "eu", 9),
+            Problem(ProblemKinds.QueueFull, "orders", "eu", 95) with { Severity = ProblemSeverities.Critical },
+        ]);
+
+        Assert.Equal(
+            ["queue_full queue_unattended", "dead_letters", "queue_unattended dead_letters queue_growing"],
+            groups.Select(group => string.Join(' ', group.All.Select(problem => problem.Kind))));
+        Assert.Equal("us", groups[1].Cause.Region);
     }
 
     [Fact]

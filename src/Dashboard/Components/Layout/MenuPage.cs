@@ -93,8 +93,9 @@ internal sealed record MenuPage(MenuGroup Group, string Path, string? View, stri
     /// <summary>The problems in the scope that <see cref="AddressFrom"/> opens.</summary>
     public ProblemsView? ProblemsFrom(string current, ProblemsView? all) => HasSystems ? all.Of(SystemPlaces.Chosen(current)) : all;
 
-    /// <summary>Problems that something can be done about here.</summary>
+    /// <summary>Problems that something can be done about here. The alerts page lists groups, so it counts groups.</summary>
     public long CountOf(ProblemsView? problems) => View is not null || problems is null ? 0
+        : Path == Addresses.Alerts ? ProblemGrouping.Count(problems)
         : problems.Counts.Where(count => Has(count.Kind)).Sum(count => count.Count) + (problems.CustomCounts?.GetValueOrDefault(Facet ?? "") ?? 0);
 
     /// <summary>Every problem is an alert too. Problems of the quorum count for the leaders, so that the topology counts each failed node once.</summary>

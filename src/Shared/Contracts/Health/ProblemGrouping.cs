@@ -1,11 +1,11 @@
 using static System.FormattableString;
 
-namespace Quorate.Gateway.Health;
+namespace Quorate.Contracts;
 
 /// <summary>Problems that an operator handles together: one cause with its consequences, or many objects with the same problem.</summary>
 /// <param name="Key">Identifies the group while its members change.</param>
 /// <param name="Members">The problems of the group's own kind, worst first. Never empty.</param>
-/// <param name="Consequences">The problems that the first member explains.</param>
+/// <param name="Consequences">The problems that a member explains, and the further problems of a member's queue.</param>
 internal sealed record ProblemGroup(string Key, IReadOnlyList<HealthProblem> Members, IReadOnlyList<HealthProblem> Consequences)
 {
     private const int NamedNodes = 5;
@@ -45,7 +45,7 @@ internal sealed record ProblemGroup(string Key, IReadOnlyList<HealthProblem> Mem
     private static string Located(HealthProblem problem) => problem.Region is { } region ? $"{region}: {problem.Message}" : problem.Message;
 }
 
-/// <summary>Groups problems, cause first. The overview and the notifications both use this function.</summary>
+/// <summary>Groups problems, cause first. The overview, the notifications and the console use this function.</summary>
 internal static class ProblemGrouping
 {
     /// <summary>The kinds that can explain other problems. An earlier kind takes precedence, and can explain a later one.</summary>
@@ -56,6 +56,13 @@ internal static class ProblemGrouping
     [
         ProblemKinds.QueueUnattended, ProblemKinds.QueueAbandoned, ProblemKinds.QueueBehind, ProblemKinds.QueueGrowing, ProblemKinds.LockAwaited,
         ProblemKinds.FollowerAway, ProblemKinds.FollowerBehind, ProblemKinds.ArchiveBehind, ProblemKinds.ChunksMissing, ProblemKinds.TasksUnattended,
+    ];
+
+    /// <summary>The problems that one queue can have together. Among those of equal severity, an earlier kind leads.</summary>
+    private static readonly string[] OfQueues =
+    [
+        ProblemKinds.QueueAbandoned, ProblemKinds.QueueUnattended, ProblemKinds.QueueFull, ProblemKinds.QueueBehind, ProblemKinds.QueueGrowing,
+        ProblemKinds.DeadLetters, ProblemKinds.JobsUnattended, ProblemKinds.JobsBehind, ProblemKinds.JobsGrowing, ProblemKinds.JobsFailed,
     ];
 
     /// <summary>A quorum loss is detected after a delay, and a queue's problem dates from its consumer's last request.</summary>
@@ -76,11 +83,15 @@ internal static class ProblemGrouping
         }
 
         var byCause = all.ToLookup(problem => roots.Find(root => Explains(root, problem)));
+        var leads = byCause[null].Where(problem => QueueOf(problem) is not null).GroupBy(QueueOf)
+            .ToDictionary(same => same.Key!, same => same.MinBy(problem => (Order(problem.Severity), Array.IndexOf(OfQueues, problem.Kind)))!);
+        var byLead = byCause[null].ToLookup(problem => QueueOf(problem) is { } queue && leads[queue].Kind != problem.Kind ? leads[queue] : null);
         var groups =
-            from problem in byCause[null]
+            from problem in byLead[null]
             group problem by KeyOf(problem) into same
             let members = same.OrderByDescending(each => each.Value).ThenBy(each => each.Since).ThenBy(each => each.Subject, StringComparer.Ordinal).ToList()
-            select new ProblemGroup(same.Key, members, [.. members.SelectMany(member => Array.IndexOf(Causes, member.Kind) < 0 ? [] : byCause[member])]);
+            let related = members.Distinct().SelectMany(member => Array.IndexOf(Causes, member.Kind) < 0 ? byLead[member] : byCause[member])
+            select new ProblemGroup(same.Key, members, [.. related]);
         return
         [
             .. groups.OrderBy(group => Order(group.Severity))
@@ -89,6 +100,10 @@ internal static class ProblemGrouping
                 .ThenBy(group => group.Key, StringComparer.Ordinal),
         ];
     }
+
+    /// <summary>The number of groups in a view, which lists only some problems of each kind.</summary>
+    public static int Count(ProblemsView view) =>
+        Group(view.Items).Count + view.Counts.Count(count => !view.Items.Any(item => item.Kind == count.Kind && item.Severity == count.Severity));
 
     /// <summary>0 for the most severe.</summary>
     public static int Order(string severity) => severity switch { ProblemSeverities.Critical => 0, ProblemSeverities.Warning => 1, _ => 2 };
@@ -106,6 +121,11 @@ internal static class ProblemGrouping
         ProblemKinds.Custom => $"{problem.Kind}/{problem.Severity}/{problem.Subject?.Split(' ')[0]}",
         _ => $"{problem.Kind}/{problem.Severity}",
     };
+
+    /// <summary>Identifies the queue of a problem. A problem without a value is a placeholder for other queues.</summary>
+    private static string? QueueOf(HealthProblem problem) => problem is { Subject: { } name, Value: not null } && Array.IndexOf(OfQueues, problem.Kind) >= 0
+        ? $"{problem.Region}/{ProblemKinds.IsOfJobs(problem.Kind)}/{name}"
+        : null;
 
     private static bool Explains(HealthProblem cause, HealthProblem other) => (cause.Kind, other.Kind) switch
     {

@@ -1,0 +1,175 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+
+namespace Quorate.EndToEnd;
+
+/// <summary>From the link in a webhook delivery, the cause needs no click, and a repair needs two: its button and the confirmation.</summary>
+[Collection(OwnGatewayCollection.Name)]
+public sealed class IncidentTests : IDisposable
+{
+    private readonly ConcurrentQueue<AlertView> _delivered = new();
+    private readonly TempDirectory _directory = new();
+    private readonly Chromium _browser;
+    private readonly StubHttpServer _pager;
+
+    public IncidentTests(Chromium browser)
+    {
+        _browser = browser;
+        _pager = new StubHttpServer((_, body) =>
+        {
+            _delivered.Enqueue(JsonSerializer.Deserialize<AlertView>(body, ContractJson.Options)!);
+            return "{}";
+        });
+    }
+
+    [BrowserFact]
+    public async Task LostQuorum_namesItsNodes_isAcknowledged_andEndsWhenTheyStart()
+    {
+        await using var gateway = await StartAsync();
+        await gateway.PutAsync("config/limit", 5);
+        await Task.WhenAll(gateway.Client.ActOnNodeAsync("n1", FaultActions.Stop), gateway.Client.ActOnNodeAsync("n2", FaultActions.Stop));
+
+        await using var tab = await FollowLinkAsync(gateway, ProblemKinds.NoQuorum, "n1 and n2 are down");
+        await Expect(tab.TestId("node-start-n1")).ToBeVisibleAsync();
+        await InspectAsync(tab, "incident-quorum");
+        await tab.TestId("incident-acknowledge").ClickAsync();
+        await tab.ConfirmAsync();
+        await Expect(tab.TestId("incident-acknowledged")).ToBeVisibleAsync();
+        await tab.TestId("incident-note-text").FillAsync("The rack lost power.");
+        await tab.TestId("incident-note-add").ClickAsync();
+        await Expect(tab.TestId("incident-note")).ToContainTextAsync("The rack lost power.");
+
+        await RepairAsync(tab, "node-start-n1");
+
+        await Expect(tab.Row("incident-object", ProblemKinds.NoQuorum)).ToHaveAttributeAsync("data-state", AlertStates.Resolved);
+        await Expect(tab.TestId("incident-entry").Filter(new() { HasText = "config/limit" }).First).ToContainTextAsync("Near in time");
+        var download = await tab.Page.RunAndWaitForDownloadAsync(() => tab.TestId("incident-export").ClickAsync());
+        Assert.Contains("The rack lost power", await File.ReadAllTextAsync((await download.PathAsync())!), StringComparison.Ordinal);
+    }
+
+    [BrowserFact]
+    public async Task StuckLockHolder_isNamed_andReleased_amongManyOtherAlerts()
+    {
+        await using var gateway = await StartAsync();
+        var client = gateway.Client;
+        await client.UpdateAlertRuleAsync(ProblemKinds.LockAwaited, new(ForMs: 0, Expression: "lock.times_the_usual_hold_or_wait >= 0"));
+        await client.UpdateAlertRuleAsync(ProblemKinds.QueueUnattended, new(ForMs: 0));
+        await gateway.WriteManyAsync(30, async (writer, number) =>
+        {
+            await writer.PutQueueAsync($"idle/{number:00}", new QueueConfiguration());
+            await writer.EnqueueAsync($"idle/{number:00}", [new NewQueueMessage(JsonSerializer.SerializeToElement(number))]);
+        });
+        await client.AcquireLockAsync("orders", new AcquireLockRequest("worker-1", TtlMs: 600_000));
+        var waiting = client.AcquireLockAsync("orders", new AcquireLockRequest("worker-2", TtlMs: 600_000, WaitMs: 300_000));
+
+        await using var tab = await FollowLinkAsync(gateway, ProblemKinds.LockAwaited, "held by worker-1");
+        await Expect(tab.TestId("lock-force-release")).ToBeVisibleAsync();
+        await InspectAsync(tab, "incident-lock");
+        await RepairAsync(tab, "lock-force-release", type: "orders");
+
+        await waiting;
+        await Expect(tab.Row("incident-figure", "holder")).ToHaveTextAsync("worker-2");
+        await Expect(tab.TestId("incident-state")).ToHaveAttributeAsync("data-state", IncidentStates.Resolved);
+        await Expect(tab.TestId("lock-force-release")).ToHaveCountAsync(0);
+        await Expect(tab.TestId("incident-timeline")).ToContainTextAsync("worker-1 is gone");
+
+        await tab.GoAsync("/alerts");
+        await Expect(tab.Rows("incident-row").Filter(new() { HasText = "30 queues" })).ToBeVisibleAsync();
+        await Expect(tab.Row("alert-group", ProblemKinds.QueueUnattended)).ToContainTextAsync("30 queues");
+        await Expect(tab.TestId("nav-alerts-badge")).ToHaveTextAsync(new Regex(@"^\d$"));
+        await InspectAsync(tab, "alerts-grouped");
+        await tab.TestId("alerts-search").FillAsync("idle/2");
+        await Expect(tab.TestId("alerts-object")).ToHaveCountAsync(10);
+        await InspectAsync(tab, "alerts-search");
+    }
+
+    [BullMqFact]
+    public async Task FailingRedisJobs_showTheirError_andAreRetried()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await using var library = new ScriptedJobDriver(ScriptedJobDriver.BullMq6, redis.Port) { IsBroken = true };
+        await library.AddAsync("first", "SMTP 421 busy");
+        await library.AddAsync("second", "SMTP 421 busy");
+        await library.StartWorkerAsync();
+        await Deadlines.EventuallyAsync(async () => (await library.CountAsync()).Failed == 2, "both jobs have failed");
+        library.IsBroken = false;
+        await using var gateway = await StartAsync("--Systems:shop", $"redis://{redis.Address}?allow=retry-jobs");
+
+        await using var tab = await FollowLinkAsync(gateway, ProblemKinds.JobsFailed, "2 failed jobs");
+        await Expect(tab.TestId("incident-job-error")).ToContainTextAsync("SMTP 421 busy");
+        await InspectAsync(tab, "incident-jobs");
+        await RepairAsync(tab, "jobs-retry-jobs");
+
+        await Expect(tab.TestId("jobs-operation")).ToContainTextAsync("2 jobs retried");
+        await Expect(tab.Row("incident-figure", "failed")).ToHaveTextAsync("0");
+    }
+
+    [BrowserFact("java", "npm")]
+    public async Task StoppedKafkaGroup_isNamed_andItsOffsetsAreReset()
+    {
+        await using var kafka = await OldKafka.StartAsync();
+        await kafka.FillAsync("orders", 40);
+        using var member = kafka.Join("billing", "orders", offset: 5);
+        await using var gateway = await StartAsync("--Systems:events", $"{kafka.ConnectionString}&allow=reset-offsets");
+        await Deadlines.EventuallyAsync(async () => (await gateway.Client.ListSystemRowsAsync<SystemLag>("events")).Total == 1, "the group is seen");
+        member.Close();
+        await gateway.Client.UpdateAlertRuleAsync(ProblemKinds.ReaderStuck, new(ForMs: 0));
+
+        await using var tab = await FollowLinkAsync(gateway, ProblemKinds.ReaderStuck, "'billing' in events has stopped");
+        await Expect(tab.TestId("act-reset-offsets")).ToBeVisibleAsync();
+        await InspectAsync(tab, "incident-kafka");
+        await RepairAsync(tab, "act-reset-offsets");
+
+        await Expect(tab.Row("incident-figure", "lag")).ToHaveTextAsync(new Regex(@"^0\b"));
+    }
+
+    public void Dispose()
+    {
+        _pager.Dispose();
+        _directory.Dispose();
+    }
+
+    private static async Task RepairAsync(Tab tab, string button, string? type = null)
+    {
+        await tab.TestId("incident-repairs").GetByTestId(button).ClickAsync();
+        await tab.ConfirmAsync(type, reason: type is null ? "the cause is fixed" : "worker-1 is gone");
+    }
+
+    /// <summary>Checks that axe has no finding of any impact, and that the page fits a phone.</summary>
+    private static async Task InspectAsync(Tab tab, string name)
+    {
+        foreach (var look in (Look[])[Look.Phone, Look.Dark, Look.Light])
+        {
+            await tab.Page.SetViewportSizeAsync(look.Width, look.Height);
+            await tab.Page.EmulateMediaAsync(new() { ColorScheme = look.Scheme });
+            await tab.ShootAsync($"{name}-{look.Name}", fullPage: true);
+            await tab.ExpectFitsAsync(name);
+            var findings = look == Look.Phone ? [] : await Axe.ViolationsAsync(tab, look == Look.Dark ? ["color-contrast"] : null);
+            Assert.True(findings.Length == 0, $"{name}, {look.Name}:\n{string.Join('\n', findings)}");
+        }
+    }
+
+    private async Task<Gateway> StartAsync(params string[] arguments)
+    {
+        var channels = Path.Combine(_directory.Path, "channels");
+        await File.WriteAllTextAsync(channels, $"pager webhook {_pager.Url}/hook\n");
+        return await Gateway.StartAsDeliveredAsync(["--Alerts:ChannelsFile", channels, .. Gateway.StableLeader, .. arguments]);
+    }
+
+    private async Task<Tab> FollowLinkAsync(Gateway gateway, string rule, string cause)
+    {
+        await Deadlines.EventuallyAsync(() => _delivered.Any(alert => alert.Rule == rule), $"the webhook has received {rule}");
+        var tab = await _browser.OpenAsync(gateway, _delivered.First(alert => alert.Rule == rule).Group!.IncidentUrl!);
+        await Expect(tab.TestId("incident-cause")).ToContainTextAsync(cause);
+        await Expect(tab.TestId("incident-entry").First).ToBeAttachedAsync();
+        await Expect(tab.TestId("incident-charts")).ToBeVisibleAsync();
+        await Expect(tab.TestId("scrubber")).ToBeVisibleAsync();
+        return tab;
+    }
+
+    private sealed class BullMqFactAttribute : FactAttribute
+    {
+        public BullMqFactAttribute() => Skip = Chromium.WhyMissing ?? ScriptedJobDriver.WhyMissing(ScriptedJobDriver.BullMq6);
+    }
+}

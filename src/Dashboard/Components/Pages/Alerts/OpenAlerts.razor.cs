@@ -1,0 +1,70 @@
+namespace Quorate.Dashboard.Components.Pages;
+
+public partial class OpenAlerts
+{
+    private const int AlertsPerRule = 20;
+
+    /// <summary>Up to this number of alerts, groups and charts are open from the start.</summary>
+    private const int FewAlerts = 3;
+
+    private readonly Dictionary<string, IReadOnlyList<AlertView>> _alerts = [];
+    private readonly Dictionary<string, string> _failures = [];
+    private Dictionary<string, bool> _toggled = [];
+    private IReadOnlyList<AlertTableGroup>? _groups;
+
+    /// <summary>Null for all alerts.</summary>
+    [Parameter]
+    public string? Search { get; set; }
+
+    protected override IReadOnlyCollection<string> Follows { get; } = [];
+
+    private bool HasFew => _alerts.Values.Sum(alerts => alerts.Count) <= FewAlerts;
+
+    /// <summary>The regions whose alerts may be outdated.</summary>
+    private IEnumerable<RegionScope> Unknown =>
+        Scopes.Where(scope => _failures.ContainsKey(scope.Id ?? "") || scope.Live.Freshness(Topics.Topology).Kind == FreshnessKind.Stale);
+
+    private int Unlisted => _groups?.Sum(group => group.View.Count + group.View.RelatedCount - group.Alerts.Count) ?? 0;
+
+    /// <summary>A region that cannot be read keeps its last alerts, and does not hide those of the others.</summary>
+    protected override async Task ReadAsync()
+    {
+        await Task.WhenAll(Scopes.Select(ReadRegionAsync));
+        _groups = AlertTableGroup.Of([.. _alerts.Values.SelectMany(alerts => alerts)], Scopes.SelectMany(UnlistedIn));
+
+        // A group that was shown open stays open when more alerts fire, because closing it would close its dialogs.
+        _toggled = _groups.Where(group => HasFew || _toggled.ContainsKey(group.Key))
+            .ToDictionary(group => group.Key, group => _toggled.GetValueOrDefault(group.Key, true));
+    }
+
+    private static int Critical(IEnumerable<AlertTableGroup>? groups) =>
+        groups?.Count(group => group is { State: AlertStates.Firing, View.Severity: ProblemSeverities.Critical }) ?? 0;
+
+    private async Task ReadRegionAsync(RegionScope scope)
+    {
+        var region = scope.Id ?? "";
+        var failure = await Failures.OfAsync(
+            async () => _alerts[region] =
+                [.. (await scope.Client.ListAlertsAsync()).Items.Select(alert => alert with { Problem = alert.Problem with { Region = scope.Id } })],
+            Text);
+        _failures.Remove(region);
+        if (failure is not null)
+        {
+            _failures[region] = failure;
+        }
+    }
+
+    /// <summary>A placeholder for each problem that has no alert of its own, because its rule has reached its limit.</summary>
+    private IEnumerable<HealthProblem> UnlistedIn(RegionScope scope) =>
+        from alert in _alerts.GetValueOrDefault(scope.Id ?? "", [])
+        where alert.State == AlertStates.Firing
+        group alert.Problem by (alert.Problem.Kind, alert.Problem.Severity) into listed
+        where listed.Count() >= AlertsPerRule
+        let total = scope.Live.Store.Problems?.Counts.Where(count => (count.Kind, count.Severity) == listed.Key).Sum(count => count.Count) ?? 0
+        from placeholder in Enumerable.Repeat(listed.Last() with { Value = null }, (int)Math.Max(0, total - listed.Count()))
+        select placeholder;
+
+    private bool IsOpen(AlertTableGroup group) => _toggled.GetValueOrDefault(group.Key, Search is not null);
+
+    private static string IncidentOf(AlertView alert) => ShownRegion.Keep(Routes.IncidentPage(alert.Id), alert.Problem.Region);
+}

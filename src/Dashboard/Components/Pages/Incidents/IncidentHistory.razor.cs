@@ -1,0 +1,82 @@
+namespace Quorate.Dashboard.Components.Pages;
+
+/// <summary>Reads the timeline separately from the incident, so that a slow archive does not delay the cause and the repairs.</summary>
+public partial class IncidentHistory
+{
+    private const int ChartsPerStep = 4;
+    private const int MaxMarks = 60;
+
+    private static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan FollowInterval = TimeSpan.FromSeconds(5);
+
+    /// <summary>The timeline extends a minute past the incident's end, and the archive receives its entries with a delay.</summary>
+    private static readonly TimeSpan FollowAfterEnd = TimeSpan.FromSeconds(90);
+
+    private IncidentTimeline? _timeline;
+    private IReadOnlyList<ChartMark> _marks = [];
+    private Throttle? _reading;
+    private object? _version;
+    private DateTimeOffset _readAt;
+    private DateTimeOffset? _at;
+    private int _shownCharts = ChartsPerStep;
+    private string? _failure;
+
+    [Parameter, EditorRequired]
+    public required IncidentDetails Details { get; set; }
+
+    private List<(string? Region, string Query)> Charts =>
+    [
+        .. (from alert in Details.Alerts
+            let query = IncidentPlaces.SeriesOf(alert)
+            where query is not null
+            select (alert.Problem.Region, query)).Distinct(),
+    ];
+
+    public void Dispose()
+    {
+        _reading?.Dispose();
+        GC.SuppressFinalize(this);
+    }
+
+    protected override void OnParametersSet()
+    {
+        var incident = Details.Incident;
+        var version = (incident.Id, incident.AlertCount, incident.FiringCount, incident.NoteCount, incident.AcknowledgedAt);
+        var isGrowing = incident.End is not { } end || _readAt < end + FollowAfterEnd;
+        if (!version.Equals(_version) || (isGrowing && Clock.Now - _readAt >= FollowInterval))
+        {
+            _version = version;
+            Read();
+        }
+    }
+
+    private void Read()
+    {
+        _readAt = Clock.Now;
+        _ = (_reading ??= new Throttle(Time, MinInterval, ReadAsync)).AskAsync();
+    }
+
+    private async Task ReadAsync(CancellationToken stop)
+    {
+        _failure = await Failures.OfAsync(async () => _timeline = await Client.GetIncidentTimelineAsync(Details.Incident.Id, stop), Text);
+        Mark();
+        StateHasChanged();
+    }
+
+    private void Choose(DateTimeOffset at)
+    {
+        _at = at;
+        Mark();
+    }
+
+    /// <summary>The incident's own entries take precedence. A nearby entry is labelled as such on a chart too.</summary>
+    private void Mark()
+    {
+        var entries = (_timeline?.Entries ?? []).OrderBy(entry => (entry.IsNearby(), entry.Kind == IncidentEntryKinds.Event)).Take(MaxMarks);
+        _marks =
+        [
+            .. entries.Select(entry => new ChartMark(entry.Event.At, entry.IsNearby() ? Text["Incident.NearbyMark", Text.Kind(entry)] : Text.Kind(entry))),
+            .. _at is { } at ? [new ChartMark(at, Text["Incident.Chosen"])] : Array.Empty<ChartMark>(),
+        ];
+    }
+}

@@ -1,0 +1,39 @@
+namespace Quorate.Dashboard.Model;
+
+/// <summary>A group in the table of active alerts.</summary>
+/// <param name="State">Firing or pending. A pending alert is not yet a problem, so it never joins a firing group.</param>
+/// <param name="View">Also counts the problems that have no alert of their own.</param>
+/// <param name="Alerts">Cause first. Never empty.</param>
+internal sealed record AlertTableGroup(string State, ProblemGroupView View, IReadOnlyList<AlertView> Alerts)
+{
+    public string Key => $"{State}/{View.Key}";
+
+    /// <param name="unlisted">Placeholders for the firing problems that have no alert.</param>
+    public static IReadOnlyList<AlertTableGroup> Of(IReadOnlyList<AlertView> alerts, IEnumerable<HealthProblem> unlisted) =>
+        [.. InState(AlertStates.Firing, alerts, unlisted), .. InState(AlertStates.Pending, alerts, [])];
+
+    /// <summary>Keeps the alerts that contain every word of a search.</summary>
+    /// <returns>Null if no alert matches.</returns>
+    public AlertTableGroup? Matching(string? search, Text text)
+    {
+        var words = search?.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? [];
+        var found = Alerts.Where(alert => words.All(word => Searched(alert).Contains(word, StringComparison.OrdinalIgnoreCase))).ToList();
+        return found.Count == 0 ? null : this with { Alerts = found };
+
+        string Searched(AlertView alert) => string.Join(
+            '\n', alert.Rule, alert.Problem.Subject, alert.Problem.Region, alert.Problem.Severity, alert.AcknowledgedBy, text.Of(alert.Problem));
+    }
+
+    private static IEnumerable<AlertTableGroup> InState(string state, IReadOnlyList<AlertView> alerts, IEnumerable<HealthProblem> unlisted)
+    {
+        var byProblem = alerts.Where(alert => alert.State == state).DistinctBy(alert => (alert.Problem.Region, alert.Rule, alert.Problem.Subject))
+            .ToLookup(alert => alert.Problem);
+        return from each in ProblemGrouping.Group(byProblem.Select(same => same.Key).Concat(unlisted))
+               let listed = each.All.Distinct().SelectMany(problem => byProblem[problem]).ToList()
+               where listed.Count > 0
+               select new AlertTableGroup(
+                   state,
+                   new(each.Key, each.Severity, each.Since, each.Message, each.Members.Count, [each.Cause], each.Consequences.Count, [], each.Nodes),
+                   listed);
+    }
+}

@@ -1,0 +1,11 @@
+namespace Quorate.Dashboard.Model;
+
+internal static class IncidentPlaces
+{
+    public const string List = Addresses.Alerts + "?view=incidents";
+
+    /// <summary>The query for the chart of an alert's object. The series of a lock's alert covers all locks, so it is narrowed to that lock.</summary>
+    public static string? SeriesOf(AlertView alert) => alert.Problem is { Kind: ProblemKinds.LockAwaited, Subject: { } name }
+        ? PastQuery.Selector("quorate_lock_waiting_requests", ("lock", name))
+        : alert.Series;
+}

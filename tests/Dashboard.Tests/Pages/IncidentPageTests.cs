@@ -1,0 +1,93 @@
+using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Model;
+using Quorate.Dashboard.Tests.Fakes;
+
+namespace Quorate.Dashboard.Tests.Pages;
+
+public class IncidentPageTests : ConsoleContext
+{
+    private const string Id = IncidentExamples.Id;
+
+    private static readonly AlertView DeadLetters = IncidentExamples.Alert(ProblemKinds.DeadLetters, "mail");
+
+    [Fact]
+    public void Page_CallsNeitherASymptomNorANearbyEntryTheCause()
+    {
+        IncidentEntry[] entries =
+        [
+            IncidentExamples.Entry(IncidentEntryKinds.Configuration, IncidentRelations.Nearby, "Key <b>limit</b> was written.", "bob"),
+            IncidentExamples.Entry(IncidentEntryKinds.Alert, IncidentRelations.Incident, "The alert fired."),
+        ];
+        Gateway.Answer("GET", Routes.IncidentTimeline(Id), new IncidentTimeline(Examples.Now.AddMinutes(-13), Examples.Now, entries, false, true, null));
+
+        var page = OpenIncident(DeadLetters);
+
+        Assert.Contains("The cause is not known", Find(page, "incident-cause").TextContent, StringComparison.Ordinal);
+        var nearby = Find(page, "incident-nearby").Closest("li")!;
+        Assert.Matches("(?s)Key <b>limit</b> was written.*Near in time.*bob", nearby.TextContent);
+        Assert.Equal((2, 1), (All(page, "incident-entry").Count, All(page, "incident-nearby").Count));
+        Assert.Equal("actions", Find(page, "incident-notice").GetAttribute("data-key"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Redrive_IsOfferedOnlyWhileTheAlertFires(bool isResolved)
+    {
+        var row = new SystemQueue("mail", "queue", SystemStates.Ok, 0, null) { System = SystemView.Own, Queue = Examples.Queue("mail") with { Dead = 3 } };
+        Gateway.List(Routes.SystemRows(SystemFacets.Queues), () => new[] { row });
+
+        var page = OpenIncident(isResolved ? DeadLetters with { State = AlertStates.Resolved, ResolvedAt = Examples.Now } : DeadLetters);
+
+        Eventually(page, () => Assert.Contains(All(page, "incident-figure"), figure => figure.GetAttribute("data-key") == "dead" && figure.TextContent == "3"));
+        Assert.Equal(isResolved ? 0 : 1, All(page, "queue-redrive").Count);
+    }
+
+    [Fact]
+    public void Note_ThatIsRejected_StaysInItsField()
+    {
+        Gateway.Refuse("POST", Routes.IncidentNotes(Id), FakeGateway.Problem(400, ErrorCodes.InvalidArgument));
+        var page = OpenIncident(DeadLetters);
+
+        Type(page, "incident-note-text", "Restarted the mailer.");
+        Eventually(page, () => Assert.False(Find(page, "incident-note-add").HasAttribute("disabled")));
+        Press(page, "incident-note-add");
+
+        Find(page, "incident-note-error");
+        Eventually(page, () => Assert.Contains("Restarted the mailer.", Find(page, "incident-note-text").OuterHtml, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Incident_ThatDoesNotExist_IsReportedAsNotFound()
+    {
+        Gateway.Refuse("GET", Routes.Incident(Id), FakeGateway.Problem(404, ErrorCodes.IncidentNotFound));
+
+        Assert.Contains("Incident not found", Find(Show(), "empty-state").TextContent, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(ProblemKinds.NoQuorum, null, "leaders quorate/log")]
+    [InlineData(ProblemKinds.NodeAway, "n1", "members quorate/n1")]
+    [InlineData(ProblemKinds.LockAwaited, "orders/7", "locks quorate/orders/7")]
+    [InlineData(ProblemKinds.JobsFailed, "shop/bull:mail", "queues shop/bull:mail")]
+    [InlineData(ProblemKinds.Custom, "deep quorate_queue_messages{queue=\"a b\",state=\"dead\"}", "queues quorate/a b")]
+    [InlineData(ProblemKinds.Custom, "slow quorate_system_lag{reader=\"billing\",source=\"a/b\",system=\"events\"}", "lag events/billing/a%2Fb")]
+    [InlineData(ProblemKinds.Custom, "held quorate_system_lock_waiters{source=\"lock:a\",system=\"shop\"}", "locks shop/lock:a")]
+    [InlineData(ProblemKinds.Custom, "keys quorate_keys", null)]
+    [InlineData(ProblemKinds.QuotaFull, null, null)]
+    public void Problem_NamesTheRowOfItsObject(string kind, string? subject, string? expected) =>
+        Assert.Equal(expected, RepairTarget.Of(IncidentExamples.Alert(kind, subject).Problem) is { } target ? $"{target.Facet} {target.Id}" : null);
+
+    private IRenderedComponent<IncidentDetail> OpenIncident(AlertView alert)
+    {
+        Gateway.Answer("GET", Routes.Incident(Id), IncidentExamples.Of(alert));
+        return Show();
+    }
+
+    private IRenderedComponent<IncidentDetail> Show() => Framed<IncidentDetail>(builder =>
+    {
+        builder.OpenComponent<IncidentPage>(0);
+        builder.AddComponentParameter(1, nameof(IncidentPage.Id), Id);
+        builder.CloseComponent();
+    });
+}
