@@ -82,6 +82,7 @@ public sealed class OverviewBoardTests(Chromium browser, ITestOutputHelper outpu
             await ExpectOutageAsync(tab);
             Assert.Empty(await Axe.ViolationsAsync(tab));
             await tab.ShootAsync($"overview-outage-{look.Name}");
+            await tab.ExpectFitsAsync($"the overview in {look.Name}");
             if (look != Look.Phone)
             {
                 await Expect(tab.TestId("overview-board")).ToBeInViewportAsync(new() { Ratio = 1 });

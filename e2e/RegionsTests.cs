@@ -116,12 +116,12 @@ public sealed class RegionsTests(Chromium browser)
         await tab.Row("lock-row", "there").ClickAsync();
         await tab.ExpectUrlAsync("region=us");
         await Expect(tab.TestId("frame")).ToHaveAttributeAsync("data-ready", "true");
-        await Expect(tab.TestId("region-us")).ToHaveAttributeAsync("aria-current", "true");
+        await Expect(tab.TestId("region-all")).ToHaveAttributeAsync("aria-current", "true");
         await tab.TestId("lock-force-release").ClickAsync();
         await tab.ConfirmAsync("there", "bob is gone");
         await Expect(tab.Row("lock-row", "there")).ToHaveCountAsync(0);
         await tab.TestId("nav-queues").ClickAsync();
-        await tab.ExpectUrlAsync("/queues?region=us");
+        await Expect(tab.Page).ToHaveURLAsync(new System.Text.RegularExpressions.Regex("/queues$"));
 
         await us.ActOnNodeAsync("n1", FaultActions.Stop);
         await tab.GoAsync("/locks");

@@ -74,6 +74,12 @@ groups:
           condition: "system.has_conflict"
           description: "Decide which primary or owner is correct, and stop or demote the other."
           runbook: "docs/operations/runbook.md#system_conflict"
+      - alert: quorate_system_away
+        expr: max without (instance, pod) (quorate_problems{kind="system_away"} > 0)
+        annotations:
+          condition: "system.freshness is down or denied"
+          description: "Check the system, its network and the credentials."
+          runbook: "docs/operations/runbook.md#system_away"
       - alert: quorate_no_spare_voter
         expr: max without (instance, pod) (quorate_problems{kind="no_spare_voter"} > 0)
         annotations:
@@ -194,12 +200,6 @@ groups:
           condition: "follower.lag_seconds > 30"
           description: "Replication catches up automatically. Check the network and the load if the lag persists."
           runbook: "docs/operations/runbook.md#follower_behind"
-      - alert: quorate_system_away
-        expr: max without (instance, pod) (quorate_problems{kind="system_away"} > 0)
-        annotations:
-          condition: "system.freshness is down or denied"
-          description: "Check the system, its network and the credentials."
-          runbook: "docs/operations/runbook.md#system_away"
       - alert: quorate_system_degraded
         expr: max without (instance, pod) (quorate_problems{kind="system_degraded"} > 0)
         annotations:
@@ -242,6 +242,12 @@ groups:
           condition: "job_queue.failed > 0"
           description: "Inspect the errors, fix their cause, and retry or delete the jobs."
           runbook: "docs/operations/runbook.md#jobs_failed"
+      - alert: quorate_jobs_paused
+        expr: max without (instance, pod) (quorate_problems{kind="jobs_paused"} > 0)
+        annotations:
+          condition: "job_queue.ready_while_paused > 0"
+          description: "Resume the queue, or silence this alert while the pause is intended."
+          runbook: "docs/operations/runbook.md#jobs_paused"
       - alert: quorate_log_untrimmed
         expr: max without (instance, pod) (quorate_problems{kind="log_untrimmed"} > 0)
         annotations:
@@ -284,6 +290,18 @@ groups:
           condition: "cluster.stuck_runs > 0"
           description: "Fix the cause of the failed compensation, then resume the run."
           runbook: "docs/operations/runbook.md#runs_stuck"
+      - alert: quorate_runs_failed
+        expr: max without (instance, pod) (quorate_problems{kind="runs_failed"} > 0)
+        annotations:
+          condition: "workflow.failed_runs > 0"
+          description: "Read the errors of the runs and fix their cause. Then resume the runs or start new ones."
+          runbook: "docs/operations/runbook.md#runs_failed"
+      - alert: quorate_election_vacant
+        expr: max without (instance, pod) (quorate_problems{kind="election_vacant"} > 0)
+        annotations:
+          condition: "election.hours_since_leader_lost < 24"
+          description: "Start a candidate, and find out why the last leader stopped renewing."
+          runbook: "docs/operations/runbook.md#election_vacant"
       - alert: quorate_tasks_unattended
         expr: max without (instance, pod) (quorate_problems{kind="tasks_unattended"} > 0)
         annotations:

@@ -47,7 +47,7 @@ public static class DashboardServiceCollectionExtensions
                 new LiveFeedOptions { GatewayUrl = options.GatewayUrl, Region = region, AccessToken = () => options.AccessToken(circuit) }, circuit.GetRequiredService<TimeProvider>());
         }
 
-        static Func<string?> Region(IServiceProvider circuit) => () => ShownRegion.Of(circuit.GetRequiredService<NavigationManager>().Uri);
+        static Func<string?> Region(IServiceProvider circuit) => () => ShownRegion.FilterOf(circuit.GetRequiredService<NavigationManager>().Uri);
     }
 
     /// <summary>What belongs to one operator's circuit.</summary>

@@ -21,7 +21,7 @@ public sealed class Curl(NavigationManager navigation, IOptions<DashboardOptions
 
     /// <summary>Where the operator's browser and shell reach the gateway.</summary>
     public Uri Address(string path) =>
-        Routes.At(options.Value.PublicUrl() ?? new Uri(navigation.BaseUri), ShownRegion.Keep(path, _region ?? ShownRegion.Of(navigation.Uri)));
+        Routes.At(options.Value.PublicUrl() ?? new Uri(navigation.BaseUri), ShownRegion.Keep(path, _region ?? ShownRegion.FilterOf(navigation.Uri)));
 
     public string Get(string path) => Write("GET", path);
 

@@ -14,6 +14,15 @@ public sealed class OtherRegions(
     /// <summary>Not the items of lists: these are read as somebody looks at them.</summary>
     private static readonly string[] Followed = [.. Topics.All.Except([Topics.Kv, Topics.Queues, Topics.Elections])];
 
+    /// <summary>The problems of the regions that the filter excludes.</summary>
+    private readonly (string Id, LiveState Live)[] _excluded = shown.Id is not { } chosen ? [] :
+        [.. options.Value.Regions.Where(id => id != chosen).Select(id => (id, new LiveState(feeds(id), time, logger, [Topics.Problems])))];
+
+    /// <summary>The regions of the objects that were opened. They follow all topics.</summary>
+    private readonly Dictionary<string, RegionScope> _located = [];
+
+    private bool _isStarted;
+
     /// <summary>Every region, the gateway's own first; none while one is shown.</summary>
     public ImmutableArray<RegionScope> All { get; } = !shown.IsOpen ? [] :
     [
@@ -24,6 +33,38 @@ public sealed class OtherRegions(
     /// <summary>What needs a human, wherever it is; null until it is known.</summary>
     public ProblemsView? Problems => All.IsEmpty ? own.Live.Store.Problems : RegionProblems.Join(All.Select(each => (each.Id!, each.Live.Store.Problems)));
 
+    /// <summary>The firing problems of the regions that the filter excludes.</summary>
+    internal IReadOnlyList<HealthProblem> ExcludedProblems => RegionProblems.Join(_excluded.Select(each => (each.Id, each.Live.Store.Problems)))?.Items ?? [];
+
+    /// <summary>The region of the open object; null if that is the region of the page.</summary>
+    internal RegionScope? Located
+    {
+        get
+        {
+            if (shown.Located is not { } id)
+            {
+                return null;
+            }
+
+            if (!_located.TryGetValue(id, out var scope))
+            {
+                // The gateway rejects the requests for an unknown region, which therefore needs no feed.
+                var sharesFeed = !options.Value.Regions.Contains(id) || (All is [var home, ..] && home.Id == id);
+                _located[id] = scope = new(id, sharesFeed ? own.Live : new LiveState(feeds(id), time, logger), own.Client.In(id), own.Curl.In(id));
+            }
+
+            if (_isStarted)
+            {
+                scope.Live.Start();
+            }
+
+            return scope;
+        }
+    }
+
+    /// <summary>As <see cref="Located"/>, for a panel that is drawn from live data. It uses a feed that has already delivered that data.</summary>
+    internal RegionScope Opened => All.FirstOrDefault(each => each.Id == shown.Located) ?? Located ?? own;
+
     /// <summary>Newest first.</summary>
     public IEnumerable<EventView> Events => All.IsEmpty
         ? own.Live.Store.Events
@@ -31,24 +72,28 @@ public sealed class OtherRegions(
             .DistinctBy(item => (item.Region, item.Topic, Id: IsCommon(item) ? item.Subject : Format.Id(item.Id)))
             .OrderByDescending(item => item.At);
 
+    private IEnumerable<LiveState> Owned =>
+        All.Concat(_located.Values).Select(each => each.Live).Concat(_excluded.Select(each => each.Live)).Where(live => live != own.Live);
+
     /// <summary>What each region that is shown tells; null unless the topic is live in all of them.</summary>
     public IReadOnlyList<LiveStore>? Current(string topic) =>
         (All.IsEmpty ? [own] : All) is var scopes && scopes.All(each => each.Live.Freshness(topic).Kind == FreshnessKind.Live) ? [.. scopes.Select(each => each.Live.Store)] : null;
 
-    /// <summary>Begins to follow them, if all are shown.</summary>
+    /// <summary>Begins to follow them.</summary>
     public void Start()
     {
-        foreach (var each in All.Skip(1))
+        _isStarted = true;
+        foreach (var live in Owned)
         {
-            each.Live.Start();
+            live.Start();
         }
     }
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var each in All.Skip(1))
+        foreach (var live in Owned.ToList())
         {
-            await each.Live.DisposeAsync();
+            await live.DisposeAsync();
         }
     }
 

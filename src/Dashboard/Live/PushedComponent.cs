@@ -13,6 +13,7 @@ public abstract class PushedComponent : RegionalComponent, IDisposable
     /// <summary>A slow read is followed by a pause of this many times its duration, so that a busy topic cannot keep the gateway busy.</summary>
     private const int PauseFactor = 4;
 
+    private LiveState[] _followed = [];
     private Throttle? _reading;
     private DateTimeOffset _readAt;
 
@@ -44,9 +45,9 @@ public abstract class PushedComponent : RegionalComponent, IDisposable
 
     public void Dispose()
     {
-        foreach (var scope in Scopes)
+        foreach (var live in _followed)
         {
-            scope.Live.Changed -= OnChanged;
+            live.Changed -= OnChanged;
         }
 
         Ticker.Ticked -= OnTicked;
@@ -69,9 +70,10 @@ public abstract class PushedComponent : RegionalComponent, IDisposable
 
         Scopes = Regions.All.IsEmpty ? [Scope] : [.. Regions.All];
         _reading = new Throttle(Time, MinInterval, LookAsync);
-        foreach (var scope in Scopes)
+        _followed = [.. Scopes.Append(Scope).Select(scope => scope.Live).Distinct()];
+        foreach (var live in _followed)
         {
-            scope.Live.Changed += OnChanged;
+            live.Changed += OnChanged;
         }
 
         Ticker.Ticked += OnTicked;

@@ -9,7 +9,7 @@ public sealed record OverviewQuery(string? Region, string? System, bool IsWallbo
 {
     public const string WallboardField = "wallboard";
 
-    /// <summary>The time of a point-in-time view. Its links lead to the same time, because detail views show only the present.</summary>
+    /// <summary>The time of a point-in-time view. Its links lead to the lists at the same time.</summary>
     public DateTimeOffset? At { get; init; }
 
     /// <summary>The saved view; null for none.</summary>
@@ -17,6 +17,9 @@ public sealed record OverviewQuery(string? Region, string? System, bool IsWallbo
 
     public string Topic => Region is null && System is null && View is null ? Topics.Overview
         : $"{Topics.Overview}:{Region ?? SystemPlaces.All}/{System ?? SystemPlaces.All}{(View is null ? null : "/" + View)}";
+
+    /// <summary>Rounded up, because an address has whole seconds.</summary>
+    private string? Moment => At is { } at ? PastQuery.Write(at.AddSeconds(1)) : null;
 
     public static OverviewQuery Of(string address)
     {
@@ -30,31 +33,33 @@ public sealed record OverviewQuery(string? Region, string? System, bool IsWallbo
     }
 
     /// <summary>The page that lists a facet, with the overview's filters.</summary>
-    public string List(string facet) => At is null ? Filtered(PageOf(facet), Region, System) : Past(facet, Region);
+    public string List(string facet) => Filtered(Addresses.With(PageOf(facet), (PastQuery.AtField, Moment)), Region, System);
 
     /// <summary>The archived charts of a facet.</summary>
     public string Chart(string facet) => Addresses.With(
         PageOf(facet), (PastQuery.RangeField, "hour"), (TimeWindow.ToField, At is { } at ? PastQuery.Write(at) : null), ("region", Region));
 
-    public string Source(string facet, string system, string? region) =>
-        At is null ? Filtered(PageOf(facet), system == SystemView.Own ? region : Region, system) : Past(facet, region);
+    /// <summary>The list of a facet, searched for a system. The filters stay as they are.</summary>
+    public string Source(string facet, string system) =>
+        Filtered(Addresses.With(PageOf(facet), ("filter", system), (PastQuery.AtField, Moment)), Region, System);
 
     public string Row(string facet, OverviewRow row) => (facet, row.System) switch
     {
-        _ when At is not null => Past(facet, row.Region),
+        (SystemFacets.Conflicts, SystemView.Own) when At is not null => List(facet),
+        _ when At is not null => Filtered(Addresses.With(PageOf(facet), (PastQuery.AtField, Moment), (SystemPlaces.OpenField, row.Id)), row.Region),
         (SystemFacets.Members, SystemView.Own) => Filtered(Addresses.Node(row.Name), row.Region),
         (SystemFacets.Locks, SystemView.Own) => Filtered(Addresses.Lock(row.Name), row.Region),
         (SystemFacets.Queues, SystemView.Own) => Filtered(Addresses.Queue(row.Name), row.Region),
         (SystemFacets.Queues, _) when JobWords.IsLibrary(row.Type) => Filtered(Addresses.JobQueue(row.Id), Region),
         (SystemFacets.Conflicts, SystemView.Own) => Filtered(Addresses.Conflict(row.Id), Region),
-        (SystemFacets.Leaders, SystemView.Own) => Source(facet, row.System, row.Region),
-        _ => Filtered(SystemPlaces.Of(facet, row.System, row.Id), row.System == SystemView.Own ? row.Region : Region),
+        (SystemFacets.Leaders, SystemView.Own) => Source(facet, row.System),
+        _ => Filtered(Addresses.With(PageOf(facet), (SystemPlaces.OpenField, row.Id)), row.System == SystemView.Own ? row.Region : Region),
     };
 
     /// <returns>Null for a kind of problem that this console does not know.</returns>
     public string? Problem(HealthProblem problem) => ProblemPlaces.PageOf(problem.Kind) == Addresses.Overview ? null
         : At is null ? Filtered(ProblemPlaces.AddressOf(problem), problem.Region ?? Region)
-        : SystemPlaces.FacetOf(ProblemPlaces.PageOf(problem.Kind)) is { } facet ? Past(facet, problem.Region ?? Region)
+        : SystemPlaces.FacetOf(ProblemPlaces.PageOf(problem.Kind)) is { } facet ? List(facet)
         : null;
 
     /// <summary>A group of several objects leads to their list.</summary>
@@ -71,8 +76,4 @@ public sealed record OverviewQuery(string? Region, string? System, bool IsWallbo
             : QueryHelpers.AddQueryString(address, "region", region);
         return system is null ? located : QueryHelpers.AddQueryString(located, SystemPlaces.SystemField, system);
     }
-
-    private string Past(string facet, string? region) => PastQuery.Pictured.Contains(PageOf(facet))
-        ? Addresses.With(PageOf(facet), (PastQuery.AtField, PastQuery.Write(At!.Value.AddSeconds(1))), ("region", region))
-        : Chart(facet);
 }

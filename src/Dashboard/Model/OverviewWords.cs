@@ -31,6 +31,7 @@ internal static class OverviewWords
         return string.Join(" · ", clauses.Where(clause => !string.IsNullOrEmpty(clause))) is { Length: > 0 } found ? found
             : view.Sources.Count == 0 ? text["Board.NoSource"]
             : view.Severity == RowSeverities.Unknown ? text["Board.PartlyUnknown"]
+            : view.Outside.Count > 0 ? text["Board.NoneInFilter"]
             : view.View is { IsMissing: false } saved ? text["Views.NoProblems", saved.Name]
             : view.Topology.IsRestricted || view.Locks.IsRestricted || view.Queues.IsRestricted ? text["Limited.NoProblems"]
             : text["Problems.None"];

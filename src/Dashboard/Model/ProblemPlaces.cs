@@ -25,7 +25,8 @@ public static class ProblemPlaces
         ProblemKinds.ReaderStuck or ProblemKinds.ReaderBehind => Addresses.Replication,
         ProblemKinds.LogUntrimmed => Addresses.Topology,
         ProblemKinds.RedisAway => Addresses.Cache,
-        ProblemKinds.RunsStuck => Addresses.Workflows,
+        ProblemKinds.RunsStuck or ProblemKinds.RunsFailed => Addresses.Workflows,
+        ProblemKinds.ElectionVacant => Addresses.Elections,
         ProblemKinds.TasksUnattended => Addresses.TaskQueues,
         ProblemKinds.LedgerAccountLow => Addresses.Ledger,
         ProblemKinds.LinkFrozen or ProblemKinds.LinkExpired or ProblemKinds.LinkStalled => Addresses.ClusterLinks,
@@ -40,7 +41,8 @@ public static class ProblemPlaces
     public static string AddressOf(HealthProblem problem) => (PageOf(problem.Kind), problem.Subject) switch
     {
         (var page, { } id) when problem.Kind is ProblemKinds.SystemConflict or ProblemKinds.ReaderStuck or ProblemKinds.ReaderBehind => SystemPlaces.Of(SystemPlaces.FacetOf(page)!, open: id),
-        (_, { } system) when problem.Kind == ProblemKinds.SystemDegraded => SystemPlaces.Of(SystemFacets.Leaders, system.Split('/')[0]),
+        (_, { } id) when IsOfServer(problem) => KeyPlaces.Server(id.Split('/')[0], problem.Detail),
+        (_, { } system) when problem.Kind == ProblemKinds.SystemDegraded => Addresses.With(Addresses.Leaders, ("filter", system.Split('/')[0])),
         (_, { } id) when ProblemKinds.IsOfJobs(problem.Kind) =>
             Addresses.JobQueue(id, problem.Kind == ProblemKinds.JobsFailed ? JobStates.Failed : JobStates.Ready),
         (Addresses.Systems, var system) => Addresses.With(Addresses.Systems, (SystemPlaces.OpenField, system)),
@@ -53,8 +55,19 @@ public static class ProblemPlaces
         (Addresses.TaskQueues, { } queue) => Addresses.TaskQueue(queue),
         (Addresses.Ledger, { } account) => Addresses.LedgerAccount(account),
         (Addresses.ClusterLinks, { } link) => Addresses.With(Addresses.ClusterLinks, ("link", link)),
+        (Addresses.Elections, { } name) => Addresses.Election(name),
+        (Addresses.Workflows, { } name) => Addresses.With(Addresses.Workflows, ("status", RunStatuses.Failed), ("filter", name)),
         (Addresses.Locks, { } name) => Addresses.Lock(name),
         (Addresses.Replication, { } region) when problem.Kind is ProblemKinds.RegionAway or ProblemKinds.RegionBehind or ProblemKinds.DeletionsHeld => Addresses.Regions(region),
         var (page, _) => page,
+    };
+
+    internal static bool RejectsWrites(HealthProblem problem) => problem.Kind == ProblemKinds.SystemDegraded && problem.Subject?.Split('/') is [_, "writes"];
+
+    /// <summary>Whether the server's page, with its memory, clients and persistence, explains a problem of a Redis.</summary>
+    internal static bool IsOfServer(HealthProblem problem) => problem is
+    {
+        Kind: ProblemKinds.SystemDegraded,
+        Cause: SystemCauses.OutOfMemory or SystemCauses.Evictions or SystemCauses.SaveFailed or SystemCauses.TooManyClients,
     };
 }

@@ -3,6 +3,8 @@ namespace Quorate.Dashboard.Model;
 /// <summary>The one sentence that says whether to worry.</summary>
 public sealed record QuorumSentence(Severity Severity, string Sentence)
 {
+    private const int MaxNamedSystems = 2;
+
     public static QuorumSentence Of(Topology? topology, Text text, Clock clock)
     {
         if (topology is null)
@@ -57,6 +59,55 @@ public sealed record QuorumSentence(Severity Severity, string Sentence)
         Severity != Severity.Critical && problems?.Counts.FirstOrDefault(count => count.Kind is ProblemKinds.QuotaFull or ProblemKinds.DiskFull) is { } full
             ? new(Severity.Critical, full.Kind == ProblemKinds.QuotaFull ? text["Quorum.QuotaFull"] : text["Quorum.DiskFull"])
             : this;
+
+    /// <summary>Most health rules do not run until the state is loaded.</summary>
+    internal QuorumSentence WhileLoading(bool isLoading, Text text) =>
+        isLoading && Severity == Severity.Healthy ? new(Severity.Unknown, text["Loading.Title"]) : this;
+
+    /// <summary>Names the regions outside the filter that have no quorum.</summary>
+    internal QuorumSentence WithOtherRegions(RegionsView? regions, string? shown, Text text) =>
+        regions?.Regions.Where(region => region.Id != shown && region.Quorum is { Leader: null }).Select(region => region.Id).ToList() is [_, ..] stopped
+            && shown is not null
+            ? new(Severity.Critical, $"{text["Quorum.StoppedIn", string.Join(text["Quorum.Comma"], stopped)]} · {text["Board.Place", shown]} {Sentence}")
+            : this;
+
+    /// <summary>A quorum shows nothing about attached systems or other critical problems. The sentence is healthy only if those are too.</summary>
+    internal QuorumSentence WithSystems(IEnumerable<SystemView> systems, ProblemsView? problems, Text text)
+    {
+        var attached = systems.Where(system => system.Name != SystemView.Own).ToList();
+        var critical = problems?.Items.Where(problem => problem.Severity == ProblemSeverities.Critical).ToList() ?? [];
+        var clauses = critical.Where(ProblemPlaces.RejectsWrites)
+            .Select(problem => (Name: problem.Subject!.Split('/')[0], State: "writes", Severity: Severity.Critical))
+            .Concat(attached.Select(StateOf).Where(each => each.Severity != Severity.Healthy))
+            .DistinctBy(each => each.Name).OrderBy(each => each.Severity != Severity.Critical).ToList();
+        var own = attached.Count > 0 ? Sentence.Replace(text["Quorum.Everywhere"], text["Sentence.OwnWrites"], StringComparison.Ordinal) : Sentence;
+        var said = clauses.Take(MaxNamedSystems).Select(each => text[$"Sentence.System.{each.State}", each.Name]).ToList();
+        if (clauses.Count > MaxNamedSystems)
+        {
+            said.Add(text["Scope.More", clauses.Count - MaxNamedSystems]);
+        }
+
+        var isCritical = clauses.Exists(each => each.Severity == Severity.Critical);
+        if (!isCritical && Severity != Severity.Critical && critical.Count > 0)
+        {
+            said.Insert(0, text.Count("Problems.Now", problems!.Counts.Where(count => count.Severity == ProblemSeverities.Critical).Sum(count => count.Count)));
+            isCritical = true;
+        }
+
+        var trouble = string.Join(text["Quorum.Comma"], said);
+        return said.Count == 0 ? this with { Sentence = own }
+            : Severity == Severity.Critical ? this with { Sentence = $"{own} · {trouble}" }
+            : new(isCritical ? Severity.Critical : Severity.Warning, $"{trouble} · {own}");
+    }
+
+    private static (string Name, string State, Severity Severity) StateOf(SystemView system) => system.Freshness switch
+    {
+        SystemFreshness.Down => (system.Name, "down", Severity.Critical),
+        SystemFreshness.Denied => (system.Name, "denied", Severity.Critical),
+        _ when system.Troubled?.GetValueOrDefault(SystemFacets.Members) + system.Troubled?.GetValueOrDefault(SystemFacets.Leaders) > 0 =>
+            (system.Name, "degraded", Severity.Warning),
+        _ => (system.Name, "", Severity.Healthy),
+    };
 
     private static QuorumSentence WithoutQuorum(Topology topology, Text text)
     {

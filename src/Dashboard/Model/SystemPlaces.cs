@@ -9,6 +9,9 @@ public static class SystemPlaces
     public const string OpenField = "open";
     public const string All = "all";
 
+    /// <summary>Carries the system filter through a detail page, where <c>system</c> locates the object.</summary>
+    private const string CarriedField = "systems";
+
     private static readonly Dictionary<string, string> Pages =
         SystemFacets.All.Zip([Addresses.Topology, Addresses.Leaders, Addresses.Locks, Addresses.Queues, Addresses.Replication, Addresses.Conflicts]).ToDictionary();
 
@@ -19,7 +22,17 @@ public static class SystemPlaces
     public static string Of(string facet, string system = All, string? open = null) => Addresses.With(Pages[facet], (SystemField, system), (OpenField, open));
 
     /// <summary>The system that an address filters by; null for all systems.</summary>
-    public static string? Chosen(string address) => Parameter(address, SystemField) is var system and not All ? system : null;
+    public static string? Chosen(string address) =>
+        Parameter(address, ObjectAddresses.IsDetail(address) ? CarriedField : SystemField) is var system and not All ? system : null;
+
+    /// <summary>Keeps the system filter when a link opens an object on another page, or returns from a detail page.</summary>
+    /// <param name="path">The target's path from the root.</param>
+    internal static string Carry(string target, string path, string current) =>
+        ObjectAddresses.IsDetail(target) ? ObjectAddresses.Set(target, CarriedField, Parameter(target, CarriedField) ?? Chosen(current))
+        : FacetOf(path) is null || current.Split('?', '#')[0] == path || Chosen(target) == Chosen(current) ? target
+        : ObjectAddresses.IsObject(target) || (ObjectAddresses.IsDetail(current) && Parameter(target, SystemField) is null)
+            ? ObjectAddresses.Set(target, SystemField, Chosen(current))
+            : target;
 
     /// <summary>Whether an address selects only the cluster's own objects, or there are no others.</summary>
     public static bool ShowsOnlyOwn(string address, FacetSummary summary) =>
@@ -48,8 +61,5 @@ public static class SystemPlaces
         _ => Of(SystemFacets.Of(row.GetType()), SystemView.Own),
     };
 
-    private static string? Parameter(string address, string name) =>
-        QueryHelpers.ParseQuery(address.Split('#')[0].Split('?', 2).ElementAtOrDefault(1)).GetValueOrDefault(name).ToString() is { Length: > 0 } value
-            ? value
-            : null;
+    private static string? Parameter(string address, string name) => ObjectAddresses.Parameter(address, name);
 }

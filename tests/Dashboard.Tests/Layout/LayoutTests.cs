@@ -52,7 +52,8 @@ public class LayoutTests : ConsoleContext
     [InlineData("/locks?filter=a", "region-all")]
     [InlineData("/locks?filter=a&region=us", "region-us")]
     [InlineData("/locks?view=waits", "region-all")]
-    [InlineData("/queues/detail?queue=a", "region-eu")]
+    [InlineData("/queues/detail?queue=a&region=us", "region-all")]
+    [InlineData("/queues/detail?queue=a&region=us&scope=eu", "region-eu")]
     [InlineData("/backups", "region-all")]
     [InlineData("/access", "region-eu")]
     [InlineData("/replication?view=regions&region=us", "region-all")]
@@ -109,30 +110,6 @@ public class LayoutTests : ConsoleContext
         Assert.Contains("shop", Find(bar, "system-open").TextContent);
         Assert.Equal("/locks?filter=a", Find(bar, "system-all").GetAttribute("href"));
         Assert.Equal("/locks?filter=a&system=quorate", Find(bar, "system-quorate").GetAttribute("href"));
-    }
-
-    [Fact]
-    public void Region_Chosen_IsKeptByLinksThatNameNone()
-    {
-        Navigate("/locks?region=us");
-        var layout = Frame();
-        Eventually(layout, () => Assert.Equal("true", Find(layout, "frame").GetAttribute("data-ready")));
-
-        Navigate("/queues/detail?queue=a");
-
-        Eventually(layout, () => Assert.Equal("/queues/detail?queue=a&region=us", Address));
-    }
-
-    [Fact]
-    public void Region_AnotherOne_IsLoadedAnew()
-    {
-        Navigate("/locks");
-        var layout = Frame();
-        Eventually(layout, () => Assert.Equal("true", Find(layout, "frame").GetAttribute("data-ready")));
-
-        Navigate("/locks?lock=a&region=us");
-
-        Eventually(layout, () => Assert.Contains(History, entry => entry.Options.ForceLoad && entry.Uri.EndsWith("=a&region=us", StringComparison.Ordinal)));
     }
 
     [Theory]

@@ -85,7 +85,7 @@ public class OverviewBoardTests : ConsoleContext
 
         Assert.Equal("No problems", Find(page, "problems-title").TextContent);
         Assert.Equal("/topology?node=n1&region=eu", Find(page, "overview-node").GetAttribute("href"));
-        Assert.Equal("/leaders?region=eu&system=quorate", Find(page, "overview-lane").GetAttribute("href"));
+        Assert.Equal("/leaders?filter=quorate", Find(page, "overview-lane").GetAttribute("href"));
         Assert.Equal("/locks?lock=shop%2Fcheckout&region=eu", Find(page, "overview-row").GetAttribute("href"));
     }
 
@@ -118,15 +118,53 @@ public class OverviewBoardTests : ConsoleContext
             ["/locks", "/systems", "/alerts?view=channels", "/swagger"], All(page, "first-step").Select(step => step.QuerySelector("a")!.GetAttribute("href")));
     }
 
+    [Fact]
+    public void FirstLock_LeavesTheFirstSteps_UntilTheyAreHidden()
+    {
+        var page = Show(Healthy with { IsNew = true });
+        Eventually(page, () => Assert.Equal(4, All(page, "first-step").Count));
+
+        Press(page, "first-steps-hide");
+
+        Eventually(page, () => Assert.Empty(All(page, "first-step")));
+    }
+
+    [Fact]
+    public void CriticalProblemOutsideTheFilter_IsShown()
+    {
+        var page = Show(Healthy with { Outside = [Group(ProblemKinds.NoQuorum) with { Severity = ProblemSeverities.Critical, Nodes = ["n4"] }] });
+
+        Assert.Contains("1 critical problem outside the filter. us has lost its quorum: n4 is down.", Find(page, "outside-filter").TextContent);
+        Assert.Equal("No problems within the filter", Find(page, "problems-title").TextContent);
+    }
+
+    [Fact]
+    public void VacantElection_QualifiesTheLeadersPanel() => Assert.StartsWith(
+        "1 election without a leader", All(Show(Healthy with { Problems = [Group(ProblemKinds.ElectionVacant)] }), "overview-notes")[1].TextContent);
+
+    [Fact]
+    public void Wallboard_WithoutUpdates_IsCovered_UntilTheNextOne()
+    {
+        var page = Show(Healthy, "/?wallboard=true");
+        Assert.Empty(All(page, "wallboard-disconnected"));
+
+        Bus.Lose(TimeSpan.FromSeconds(3));
+        Assert.Contains("Disconnected", Find(page, "wallboard-disconnected").TextContent);
+
+        Bus.Reconnect();
+        Bus.Delta(Topics.Overview, Healthy);
+        Eventually(page, () => Assert.Empty(All(page, "wallboard-disconnected")));
+    }
+
     private static OverviewRow Row(string name) => new(name, name, "leader", SystemView.Own, "eu", SystemStates.Ok, RowSeverities.Healthy, null, 0, null, null);
 
     private ProblemGroupView Group(string kind) => new(
         kind, ProblemSeverities.Warning, Time.Now, "", 1,
         [new(kind, ProblemSeverities.Warning, "x", Time.Now, 7, null, kind, "") { Region = "us" }], 0, [], []);
 
-    private IRenderedComponent<OverviewPage> Show(OverviewView view)
+    private IRenderedComponent<OverviewPage> Show(OverviewView view, string address = "/")
     {
-        var page = Open<OverviewPage>("/");
+        var page = Open<OverviewPage>(address);
         Bus.Snapshot(Topics.Overview, view);
         Eventually(page, () => Assert.Equal("live", Find(page, "overview-board").GetAttribute("data-state")));
         return page;

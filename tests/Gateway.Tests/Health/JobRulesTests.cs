@@ -60,10 +60,14 @@ public sealed class JobRulesTests
     }
 
     [Theory]
-    [InlineData(0, false)]
-    [InlineData(5, true)]
-    public void QueueWithoutAWorker_IsNoProblem_WhileItIsEmptyOrPaused(int ready, bool isPaused) =>
-        Assert.Empty(Poll(60, _ => Idle with { Ready = ready, IsPaused = isPaused, Workers = 0 }));
+    [InlineData(false)]
+    [InlineData(true)]
+    public void QueueWithoutAWorker_IsNoProblem_WhileItIsEmpty(bool isPaused) => Assert.Empty(Poll(60, _ => Idle with { IsPaused = isPaused, Workers = 0 }));
+
+    [Fact]
+    public void PausedQueueWithABacklog_IsOneProblem() => Assert.Equal(
+        "Job queue 'bull:a/b' in shop is paused and has 5 ready jobs.",
+        Assert.Single(Poll(60, _ => Idle with { Ready = 5, IsPaused = true, Workers = 0 })).Message);
 
     [Fact]
     public void ValuesThatAreNotAvailable_RaiseNoProblem() => Assert.Empty(Poll(60, poll => Celery with { Ready = 1000 - poll }));
@@ -85,9 +89,12 @@ public sealed class JobRulesTests
     {
         var queue = Idle with { IsPaused = isPaused };
 
-        Assert.Empty(Poll(20, poll => queue with { Ready = 100 + poll }, oldest: TimeSpan.FromSeconds(5)));
-        Assert.Equal(ProblemKinds.JobsGrowing, Assert.Single(Poll(5, poll => queue with { Ready = 200 + poll }, oldest: TimeSpan.FromSeconds(5))).Kind);
-        Assert.Empty(Poll(1, _ => queue with { Ready = 50 }, oldest: TimeSpan.FromSeconds(5)));
+        Assert.Empty(Kinds(20, poll => 100 + poll));
+        Assert.Equal(ProblemKinds.JobsGrowing, Assert.Single(Kinds(5, poll => 200 + poll)));
+        Assert.Empty(Kinds(1, _ => 50));
+
+        IEnumerable<string> Kinds(int times, Func<int, int> ready) => Poll(times, poll => queue with { Ready = ready(poll) }, oldest: TimeSpan.FromSeconds(5))
+            .Select(problem => problem.Kind).Except([ProblemKinds.JobsPaused]);
     }
 
     [Fact]

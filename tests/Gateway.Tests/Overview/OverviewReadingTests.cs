@@ -26,6 +26,19 @@ public sealed class OverviewReadingTests
     }
 
     [Fact]
+    public void Filter_ListsTheCriticalProblemsThatItExcludes()
+    {
+        var warning = Unattended(Queue("mails", "us", 1));
+        var reading = Reading([], problems: [warning, warning with { Kind = ProblemKinds.QueueFull, Severity = ProblemSeverities.Critical, Subject = "b" }]);
+
+        Assert.All(
+            (OverviewFilter[])[new("eu", null), new(null, "cache")],
+            filter => Assert.Equal(ProblemKinds.QueueFull, Assert.Single(reading.ViewFor(Rights.All, filter).Outside).Items[0].Kind));
+        Assert.Empty(reading.ViewFor(Rights.All, new("us", null)).Outside);
+        Assert.Empty(reading.ViewFor(Limited("ada"), new("eu", null)).Outside);
+    }
+
+    [Fact]
     public void ConflictThatBothRegionsHave_CountsOnce()
     {
         var conflict = new SystemConflict("carts/1", "document", SystemStates.Conflict, ["eu", "us"]) { System = SystemView.Own };

@@ -235,7 +235,7 @@ public partial class DataTable<TRow>(Browser browser, NavigationManager navigati
 
     /// <summary>What a row leads to is in the row's region.</summary>
     internal string? AddressOf(TRow row) => (Address?.Invoke(row) ?? (OpenField is null ? null : navigation.With((OpenField, Format.Key(Key(row)))))) is { } address
-        ? ShownRegion.Keep(address, RegionOf(row) ?? Scope.Id)
+        ? region.Locate(address, RegionOf(row) ?? Scope.Id)
         : null;
 
     /// <summary>Reads the rows again, of a list that comes page by page the first ones.</summary>
@@ -298,6 +298,10 @@ public partial class DataTable<TRow>(Browser browser, NavigationManager navigati
 
         (_byKey, _held) = (byKey, [.. byKey.Values]);
     }
+
+    /// <summary>Several regions can have a row with the same key.</summary>
+    private bool IsOpen(Held<TRow> row) => Selected is not null && Format.Key(row.Key) == Selected
+        && (region.Located is not { } open || (RegionOf(row.Value) ?? Scope.Id ?? open) == open);
 
     private string? RegionOf(TRow row) => !HasRegions ? null : Region is null ? (row as RegionalItem)?.Region : Region(row);
 

@@ -9,11 +9,13 @@ public partial class MainLayout(
 {
     private bool _ready;
     private IDisposable? _moving;
-    private bool _leaving;
 
     private string Address => "/" + navigation.ToBaseRelativePath(navigation.Uri);
 
     private PastQuery Past => PastQuery.Of(Address);
+
+    /// <summary>The region of a page about one object or one region, if it differs from the filter. A list puts only its panel there.</summary>
+    private RegionScope? PageRegion => IsList(Address) ? null : others.Located;
 
     private string ContentLink => $"{navigation.Uri.Split('#')[0]}#content";
 
@@ -28,7 +30,7 @@ public partial class MainLayout(
 
         others.Start();
         live.Start();
-        _moving = navigation.RegisterLocationChangingHandler(KeepRegion);
+        _moving = navigation.RegisterLocationChangingHandler(KeepFilters);
         ticker.Start();
         await user.StartAsync();
         clock.UseZone(await browser.TimeZoneAsync());
@@ -36,16 +38,28 @@ public partial class MainLayout(
         StateHasChanged();
     }
 
-    /// <summary>Links lead to the same region unless they name another, and stay under the sub-path.</summary>
-    private ValueTask KeepRegion(LocationChangingContext moving)
+    private static bool IsList(string address) => MenuPage.At(address) is { AllRegions: true } && !ObjectAddresses.IsDetail(address);
+
+    /// <summary>Links keep the filters and the point in time, and stay under the sub-path.</summary>
+    private ValueTask KeepFilters(LocationChangingContext moving)
     {
-        var target = navigation.Rebase(region.Keep(moving.TargetLocation));
-        if (!_leaving && (ShownRegion.Of(target) != region.Id || target != moving.TargetLocation))
+        var (requested, url) = (moving.TargetLocation, navigation.UrlOf(moving.TargetLocation));
+
+        // The browser's history has absolute addresses, which were completed when they were visited.
+        var isHistory = !moving.IsNavigationIntercepted && requested == url && ShownRegion.FilterOf(url) == region.Id;
+        if (isHistory || !url.StartsWith(navigation.BaseUri, StringComparison.Ordinal))
         {
-            // It comes by here again.
-            _leaving = ShownRegion.Of(target) != region.Id;
+            return ValueTask.CompletedTask;
+        }
+
+        var page = "/" + navigation.ToBaseRelativePath(url);
+        var filtered = SystemPlaces.Carry(region.Carry(requested, IsList(page)), page.Split('?', '#')[0], Address);
+        var target = navigation.Rebase(PastLinks.Keep(filtered, Address));
+        if (target != requested)
+        {
+            // The new target passes through this handler again, unchanged.
             moving.PreventNavigation();
-            navigation.NavigateTo(target, forceLoad: _leaving);
+            navigation.NavigateTo(target);
         }
 
         return ValueTask.CompletedTask;

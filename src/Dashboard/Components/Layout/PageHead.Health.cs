@@ -8,7 +8,7 @@ public partial class PageHead
     [
         ("quorate_cache", Addresses.Cache), ("quorate_redis", Addresses.Cache), ("quorate_blob", Addresses.Blobs), ("quorate_keys", Addresses.KeyValue),
         ("quorate_workflow", Addresses.Workflows), ("quorate_sessions", "/sessions"), ("quorate_link_", Addresses.ClusterLinks),
-        ("quorate_task_queue", Addresses.Workflows), ("quorate_task_queue", Addresses.TaskQueues),
+        ("quorate_election_", Addresses.Elections), ("quorate_task_queue", Addresses.Workflows), ("quorate_task_queue", Addresses.TaskQueues),
     ];
 
     /// <summary>Evaluates a scope that filters define. By default the scope is the page's kinds of problems and the regions shown.</summary>
@@ -26,7 +26,7 @@ public partial class PageHead
     [Inject]
     private NavigationManager Navigation { get; set; } = default!;
 
-    [Inject]
+    [CascadingParameter]
     private RegionScope Own { get; set; } = default!;
 
     private (string Text, string? Severity) Headline
@@ -60,7 +60,7 @@ public partial class PageHead
     private ScopeHealth? TroubleOfPage()
     {
         var page = MenuPage.At("/" + Navigation.ToBaseRelativePath(Navigation.Uri));
-        var showsAll = page is { AllRegions: true } && !regions.All.IsEmpty;
+        var showsAll = page is { AllRegions: true } && !regions.All.IsEmpty && Own.Id is null;
         var problems = (showsAll ? regions.Problems : Own.Live.Store.Problems)?.Items ?? [];
         var unknown = (showsAll ? regions.All : [Own]).Select(UnknownOf).OfType<UnknownScope>();
         return ScopeHealth.Of([.. problems.Where(problem => page is not null && IsInScope(problem, page))], [.. unknown], Text);

@@ -9,12 +9,13 @@ public partial class RegionChooser(ShownRegion shown, NavigationManager navigati
 
     protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Lag, Topics.Topology];
 
-    /// <summary>What has a page of its own is in one region, and some pages are about one at a time.</summary>
-    private bool ShowsAll => MenuPage.At(Address) is { AllRegions: true } page && Address.Split('?')[0] == page.Path;
+    /// <summary>Some pages are about one region at a time. The page of an object shows the filter, and names the object's region itself.</summary>
+    private bool ShowsAll => MenuPage.At(Address) is { AllRegions: true } || ObjectAddresses.IsDetail(Address);
 
     /// <summary>Null: all of them.</summary>
-    private string? Current => shown.Id ?? (ShowsAll ? null : Store.Region);
+    private string? Current => ShowsAll ? shown.Id : shown.Located ?? shown.Id ?? Store.Region;
 
     /// <summary>Another region is another document: the browser loads it.</summary>
-    private string To(string? region) => navigation.With((ShownRegion.Field, region));
+    private string To(string? region) => ShownRegion.WithFilter(
+        navigation.With((ShownRegion.Field, region ?? (ObjectAddresses.IsObject(Address) ? ShownRegion.Of(Address) : null))), region);
 }

@@ -11,10 +11,14 @@ public partial class TopBar(Clock clock, ShownRegion region, OtherRegions others
     [Parameter, EditorRequired]
     public required string Address { get; set; }
 
-    protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Topology, Topics.Lag, Topics.Problems];
+    protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Topology, Topics.Lag, Topics.Problems, Topics.Systems];
 
     private QuorumSentence Sentence =>
-        (region.IsOpen ? QuorumSentence.Of(Store.Topology, Store.Regions, Text) : QuorumSentence.Of(Store.Topology, Text, clock)).With(others.Problems, Text);
+        (region.IsOpen ? QuorumSentence.Of(Store.Topology, Store.Regions, Text) : QuorumSentence.Of(Store.Topology, Text, clock))
+            .With(others.Problems, Text).WithOtherRegions(Store.Regions, region.Id, Text).WithSystems(Systems, others.Problems, Text)
+            .WhileLoading(others.All.Select(each => each.Live.Store).Append(Store).Any(store => store.Topology?.Loading is not null), Text);
+
+    private IEnumerable<SystemView> Systems => Store.Systems.Concat(others.All.Skip(1).SelectMany(each => each.Live.Store.Systems));
 
     private bool IsStale => Live.Freshness(Topics.Topology).Kind == FreshnessKind.Stale;
 

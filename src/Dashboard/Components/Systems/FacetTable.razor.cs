@@ -46,6 +46,10 @@ public partial class FacetTable<TRow>
     [Parameter]
     public bool Minor { get; set; }
 
+    /// <summary>Raised after each read: with the rows if they are the first in the default order, otherwise with null.</summary>
+    [Parameter]
+    public EventCallback<Page<TRow>?> OnFirstRows { get; set; }
+
     /// <summary>The columns.</summary>
     [Parameter]
     public RenderFragment? ChildContent { get; set; }
@@ -117,6 +121,7 @@ public partial class FacetTable<TRow>
         var page = await Client.In(Shown.Listed)
             .ListSystemRowsAsync<TRow>(Filter, read.Limit, read.Cursor, read.Search, FieldOf(read.Sort), read.Offset, cancellation: cancellation);
         var missing = page.Missing?.Where(each => each is { System: SystemView.Own, Reason: UnknownReasons.Unreachable }).ToList();
+        await OnFirstRows.InvokeAsync(read is { Offset: 0, Cursor: null, Search: null or "" } && read.Sort == FirstSort ? page : null);
         return page with { Missing = missing is { Count: > 0 } ? missing : null };
     }
 

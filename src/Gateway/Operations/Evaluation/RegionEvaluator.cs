@@ -135,9 +135,13 @@ internal sealed class RegionEvaluator(Region region, RegionMonitor regions, OwnC
 
         // A lock with two owners has the same id as its conflict.
         return health.Verdicts
-            .Where(verdict => verdict.Problem.Facet == facet || (facet, verdict.Problem.Kind) is (SystemFacets.Locks, ProblemKinds.SystemConflict))
+            .Where(verdict => verdict.Problem.Facet == facet || SourceOf(verdict) is not null
+                || (facet, verdict.Problem.Kind) is (SystemFacets.Locks, ProblemKinds.SystemConflict))
             .Where(verdict => verdict.Fires || now - verdict.Problem.Since >= AlertKeeper.Noteworthy)
-            .ToLookup(verdict => ProblemTargets.Of(verdict.Problem.Kind, verdict.Problem.Subject)?.Row);
+            .ToLookup(verdict => SourceOf(verdict) ?? ProblemTargets.Of(verdict.Problem.Kind, verdict.Problem.Subject)?.Row);
+
+        // A stream or topic has the problems of the groups that read it.
+        string? SourceOf(Verdict verdict) => facet == SystemFacets.Queues ? ProblemTargets.SourceOf(verdict.Problem) : null;
     }
 
     private UnknownScope? Unevaluated() => health.Current.At is var at && time.GetUtcNow() - at > MaxVerdictAge

@@ -56,6 +56,8 @@ internal sealed record HealthFacts(
     public IReadOnlyList<SystemPicture> Systems { get; init; } = [];
 
     public IReadOnlyList<JobQueueFacts> JobQueues { get; init; } = [];
+
+    public ApplicationFacts Applications { get; init; } = ApplicationFacts.None;
 }
 
 /// <param name="Request">Method and path.</param>

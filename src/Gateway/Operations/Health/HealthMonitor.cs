@@ -51,6 +51,7 @@ internal sealed class HealthMonitor(
     private readonly HealthJudge _judge = new();
     private readonly JobTrends _jobs = new();
     private List<QueueFacts> _queues = [];
+    private ApplicationFacts _applications = ApplicationFacts.None;
     private List<LockFacts> _locks = [];
     private (Dictionary<string, long>? Earlier, Dictionary<string, long>? Later, DateTimeOffset At) _depths;
     private long _scanAt;
@@ -135,6 +136,7 @@ internal sealed class HealthMonitor(
 
         _queues = _depths.Earlier is { } earlier ? _queues.ConvertAll(queue => queue with { Grows = queue.Ready > earlier.GetValueOrDefault(queue.Name) }) : _queues;
         _locks = cluster.Peek(state => state.Locks.Waiters) == 0 ? [] : Scan<LockState, LockFacts>((state, after) => state.Locks.Range("", after), item => item.Name, Of);
+        _applications = ApplicationFacts.Read(cluster, now);
         var ended = time.GetTimestamp();
         _scanAt = ended + ((ended - began) * Share);
     }
@@ -172,6 +174,7 @@ internal sealed class HealthMonitor(
             TaskQueues = cluster.Peek(state => taskQueues.Range(state)),
             LowAccounts = cluster.Peek(state => state.Ledger.LowCount == 0 ? [] : state.Ledger.Low.Take(HealthRules.MaxLowAccounts).ToArray()),
             ClusterLinks = consortium?.LinksAt(now) ?? [],
+            Applications = _applications,
             StuckRuns = cluster.Peek(state => state.Workflows.Count(RunStatus.Stuck)),
             Approvals = cluster.Peek(state => state.Approvals.All().Where(approval => !approval.IsGiven).Select(approval => new ApprovalFacts(approval.Account, approval.Subject)).ToList()),
         };

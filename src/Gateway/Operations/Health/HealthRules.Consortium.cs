@@ -35,7 +35,7 @@ internal static partial class HealthRules
         select new Finding(member.Name, $"{Named(member)} is {health}, so its votes are missing.", Detail: health);
 
     private static IEnumerable<Finding> AnchoringFailures(HealthFacts facts) =>
-        facts.Topology.Consortium?.Anchoring?.Failure is { } cause ? [new(null, $"New blocks are not anchored. {cause}", Detail: cause)] : [];
+        facts.Topology.Consortium?.Anchoring?.Failure is { } cause ? [new(null, "New blocks are not anchored.", Detail: cause)] : [];
 
     private static IEnumerable<Finding> AnchorConflicts(HealthFacts facts) => facts.Topology.Consortium?.Anchoring?.ConflictHeight is { } height
         ? [new(null, Invariant($"This member's history does not contain the anchored block {height:N0}. No further anchor is posted."), height)]

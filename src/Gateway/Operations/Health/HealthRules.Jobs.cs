@@ -1,6 +1,6 @@
 namespace Quorate.Gateway.Health;
 
-/// <summary>The problems of job queues. A value that is not available raises none. Jobs are expected to wait in a paused queue.</summary>
+/// <summary>The problems of job queues. A value that is not available raises none.</summary>
 internal static partial class HealthRules
 {
     private static IEnumerable<Finding> UnattendedJobs(HealthFacts facts) =>
@@ -32,6 +32,11 @@ internal static partial class HealthRules
         from queue in facts.JobQueues
         where queue.Jobs.Failed > 0
         select new Finding(queue.Row.Id, $"{NameOf(queue)} has {Many(queue.Jobs.Failed ?? 0, "failed job")}.", queue.Jobs.Failed);
+
+    private static IEnumerable<Finding> PausedJobs(HealthFacts facts) =>
+        from queue in facts.JobQueues
+        where queue.Jobs is { Ready: > 0, IsPaused: true }
+        select new Finding(queue.Row.Id, $"{NameOf(queue)} is paused and has {ReadyOf(queue)}.", queue.Jobs.Ready);
 
     private static bool IsUnattended(JobQueueView jobs) => jobs is { Ready: > 0, Workers: 0, IsPaused: not true };
 

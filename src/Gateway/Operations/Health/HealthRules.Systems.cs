@@ -8,7 +8,8 @@ internal static partial class HealthRules
     private static IEnumerable<Finding> SystemsAway(HealthFacts facts) =>
         from system in facts.Systems
         where system.View.Freshness is SystemFreshness.Down or SystemFreshness.Denied
-        select new Finding(system.View.Name, $"{system.View.Name} cannot be read. {system.View.Gaps[0].Why}", Detail: system.View.Gaps[0].Why);
+        let state = system.View.Freshness == SystemFreshness.Denied ? "denies access" : "is unreachable"
+        select new Finding(system.View.Name, $"{system.View.Name} {state}.", Detail: system.View.Gaps[0].Why);
 
     private static IEnumerable<Finding> SystemFaults(HealthFacts facts) =>
         [.. SystemsRejectingWrites(facts), .. LeaderlessDatabases(facts), .. DegradedSystems(facts), .. Evictions(facts)];
@@ -85,9 +86,9 @@ internal static partial class HealthRules
         select new Finding(reader.Id, $"'{reader.Name}' in {reader.System} is {Many((long)reader.BehindSeconds, "second")} behind '{reader.Reads}'.", Math.Round(reader.BehindSeconds));
 
     private static IEnumerable<Finding> UntrimmedLog(HealthFacts facts) => facts.Topology.Engine is { SnapshotFailure: { } why } engine
-        ? [new(null, $"The log in {engine.Address} cannot be trimmed and keeps growing. {why}", Detail: why)]
+        ? [new(null, $"The log in {engine.Address} cannot be trimmed and keeps growing.", Detail: why)]
         : facts.Topology.Consortium?.Blocks.SnapshotFailure is { } error
-        ? [new(null, $"Old blocks cannot be trimmed, because the snapshot failed. {error}", Detail: error)]
+        ? [new(null, "Old blocks cannot be trimmed, because the snapshot failed.", Detail: error)]
         : [];
 
     private static IEnumerable<TRow> RowsOf<TRow>(HealthFacts facts) => facts.Systems.SelectMany(system => system.Rows[SystemFacets.Of(typeof(TRow))]).Cast<TRow>();

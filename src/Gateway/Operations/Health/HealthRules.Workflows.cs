@@ -9,4 +9,8 @@ internal static partial class HealthRules
         select new Finding(
             queue.Name, $"No worker takes tasks from '{queue.Name}', which has {Many(queue.Backlog, "ready task")}.", queue.Backlog,
             Since: queue.UnattendedSince);
+
+    private static IEnumerable<Finding> FailingWorkflows(HealthFacts facts) =>
+        from runs in facts.Applications.Failed
+        select new Finding(runs.Workflow, $"Workflow '{runs.Workflow}' has {Many(runs.Count, "failed run")}.", runs.Count);
 }

@@ -71,6 +71,8 @@ internal static partial class HealthRules
             "link.is_frozen", "Contact the peer's members. Then vote to resume or close the link."),
         new(ProblemKinds.SystemConflict, ProblemSeverities.Critical, TenSeconds, SystemConflicts,
             "system.has_conflict", "Decide which primary or owner is correct, and stop or demote the other."),
+        new(ProblemKinds.SystemAway, ProblemSeverities.Critical, TenSeconds, SystemsAway,
+            "system.freshness is down or denied", "Check the system, its network and the credentials."),
         new(ProblemKinds.NoSpareVoter, ProblemSeverities.Warning, Restart, NoSpareVoter,
             "not cluster.has_spare_voter", "Restore the failed voter, or add another voter."),
         new(ProblemKinds.NodeAway, ProblemSeverities.Warning, Restart, NodesAway,
@@ -111,8 +113,6 @@ internal static partial class HealthRules
             "region.lag_seconds > 30", "Replication catches up automatically. Check the network and the load if the lag persists."),
         new(ProblemKinds.FollowerBehind, ProblemSeverities.Warning, TwoMinutes, FollowersBehind,
             "follower.lag_seconds > 30", "Replication catches up automatically. Check the network and the load if the lag persists."),
-        new(ProblemKinds.SystemAway, ProblemSeverities.Warning, TenSeconds, SystemsAway,
-            "system.freshness is down or denied", "Check the system, its network and the credentials."),
         new(ProblemKinds.SystemDegraded, ProblemSeverities.Warning, HalfAMinute, SystemFaults,
             "system.troubled_members_and_leaders > 0", "Restore the failed broker, server or member."),
         new(ProblemKinds.ReaderStuck, ProblemSeverities.Warning, HalfAMinute, StuckReaders,
@@ -127,6 +127,8 @@ internal static partial class HealthRules
             "job_queue.wait_seconds > 300", "Check that workers are running. Start more of them, or find out why they are slow."),
         new(ProblemKinds.JobsFailed, ProblemSeverities.Warning, AtOnce, FailedJobs,
             "job_queue.failed > 0", "Inspect the errors, fix their cause, and retry or delete the jobs."),
+        new(ProblemKinds.JobsPaused, ProblemSeverities.Warning, AMinute, PausedJobs,
+            "job_queue.ready_while_paused > 0", "Resume the queue, or silence this alert while the pause is intended."),
         new(ProblemKinds.LogUntrimmed, ProblemSeverities.Warning, AMinute, UntrimmedLog,
             "not engine.is_trimmed", "Allow the gateway to write snapshots and delete records in the log backend."),
         new(ProblemKinds.AnchoringFailed, ProblemSeverities.Warning, Restart, AnchoringFailures,
@@ -141,6 +143,10 @@ internal static partial class HealthRules
             "channel.is_failing", "Check the channel's address, then send a test notification."),
         new(ProblemKinds.RunsStuck, ProblemSeverities.Warning, AtOnce, StuckRuns,
             "cluster.stuck_runs > 0", "Fix the cause of the failed compensation, then resume the run."),
+        new(ProblemKinds.RunsFailed, ProblemSeverities.Warning, AtOnce, FailingWorkflows,
+            "workflow.failed_runs > 0", "Read the errors of the runs and fix their cause. Then resume the runs or start new ones."),
+        new(ProblemKinds.ElectionVacant, ProblemSeverities.Warning, HalfAMinute, VacantElections,
+            "election.hours_since_leader_lost < 24", "Start a candidate, and find out why the last leader stopped renewing."),
         new(ProblemKinds.TasksUnattended, ProblemSeverities.Warning, AMinute, UnattendedTasks,
             "task_queue.unattended_tasks > 0", "Start a worker for the task queue, or cancel the runs."),
         new(ProblemKinds.LedgerAccountLow, ProblemSeverities.Warning, Restart, LowLedgerAccounts,
@@ -163,8 +169,8 @@ internal static partial class HealthRules
 
     private static IEnumerable<Finding> NoQuorum(HealthFacts facts) => facts.Topology is { HasQuorum: false }
         ? [facts.Topology.Consortium is { } view ? Halted(view) : new(null, facts.Topology.Engine is { } engine
-            ? $"Writes are blocked by the log backend at {engine.Address}. {engine.Failure}".TrimEnd()
-            : "The cluster has no quorum, so writes are rejected.")]
+            ? $"Writes are blocked by the log backend at {engine.Address}."
+            : "The cluster has no quorum, so writes are rejected.", Detail: facts.Topology.Engine?.Failure)]
         : [];
 
     private static IEnumerable<Finding> Quota(HealthFacts facts, string level, string consequence) =>
@@ -344,13 +350,13 @@ internal static partial class HealthRules
             Measure: (certificate.Value - facts.Now).TotalDays);
 
     private static IEnumerable<Finding> ArchiveBehind(HealthFacts facts) => facts.Archive is { MissingSince: not null } archive && facts.Topology.HasQuorum
-        ? [new(null, $"History cannot be written to the database. {archive.Failure}".TrimEnd(), Detail: archive.Failure)]
+        ? [new(null, "History cannot be written to the database.", Detail: archive.Failure)]
         : [];
 
     private static IEnumerable<Finding> FailingChannels(HealthFacts facts) =>
         from channel in facts.Channels
         where channel.Failure is not null
-        select new Finding(channel.Name, $"Notifications cannot be sent to {channel.Name}. {channel.Failure}", Detail: channel.Failure);
+        select new Finding(channel.Name, $"Notifications cannot be sent to {channel.Name}.", Detail: channel.Failure);
 
     private static string Many(long count, string thing) => Invariant($"{count:N0} {thing}{(count == 1 ? "" : "s")}");
 

@@ -21,6 +21,7 @@ internal static class ProblemTargets
             or ProblemKinds.QuotaFull or ProblemKinds.QuotaNear or ProblemKinds.LogUntrimmed => Own(SystemFacets.Members, subject),
         ProblemKinds.DoubleSigning or ProblemKinds.StateDiverged or ProblemKinds.MemberMissingVotes => Own(SystemFacets.Members, subject),
         ProblemKinds.NoQuorum or ProblemKinds.NoSpareVoter or ProblemKinds.LeadersLost => Own(SystemFacets.Leaders, OwnCluster.Log),
+        ProblemKinds.ElectionVacant => Own(SystemFacets.Leaders),
         ProblemKinds.MemberSlashed or ProblemKinds.StakeUnweighted => Own(SystemFacets.Members),
         ProblemKinds.LockAwaited => Own(SystemFacets.Locks, subject),
         ProblemKinds.QueueFull or ProblemKinds.QueueAbandoned or ProblemKinds.QueueUnattended or ProblemKinds.QueueBehind or ProblemKinds.QueueGrowing
@@ -36,6 +37,12 @@ internal static class ProblemTargets
         ProblemKinds.Custom when subject?.Split(' ', 2) is [_, var text] && SeriesSelector.Parse(text) is { } series => Of(series),
         _ => null,
     };
+
+    /// <summary>The row of the stream or topic that a stuck or lagging group reads; null for any other problem.</summary>
+    public static string? SourceOf(HealthProblem problem) =>
+        problem.Kind is ProblemKinds.ReaderStuck or ProblemKinds.ReaderBehind && problem.Subject?.Split('/') is [var system, _, .., var source]
+            ? $"{system}/{Uri.UnescapeDataString(source)}"
+            : null;
 
     /// <summary>Whether a problem of a whole region affects one of the links between regions.</summary>
     public static bool Affects(HealthProblem problem, SystemLag link) => problem.Kind switch

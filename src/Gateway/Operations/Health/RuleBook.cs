@@ -54,6 +54,8 @@ internal static class RuleBook
             ProblemKinds.LinkExpired => With("quorate_link_trust_remaining_seconds", "link"),
             ProblemKinds.LinkStalled => With("quorate_link_lag_seconds", "link"),
             ProblemKinds.TasksUnattended => With("quorate_task_queue_backlog", "task_queue"),
+            ProblemKinds.RunsFailed => With("quorate_workflow_failed_runs", "workflow"),
+            ProblemKinds.ElectionVacant => With("quorate_election_has_leader", "election"),
             ProblemKinds.DiskSlow => With("quorate_node_fsync_p99_seconds", "node"),
             ProblemKinds.RegionAway or ProblemKinds.RegionBehind => With("sync_link_lag_seconds", "to"),
             ProblemKinds.FollowerAway or ProblemKinds.FollowerBehind => With("quorate_follower_lag_seconds", "follower"),

@@ -29,7 +29,8 @@ internal static class OverviewComposer
             (system, region) => filter.Includes(system, region)
                 && (system == SystemView.Own ? rights.Reads(AccessAreas.Cluster, null) : rights.Reads(AccessAreas.Systems, system)));
         var leadership = sources.ConvertAll(source => trends.Leadership(source.System, source.Region));
-        var problems = GroupProblems(snapshot.Problems.Where(each => filter.Includes(each.Problem)));
+        var selected = snapshot.Problems.ToLookup(each => filter.Includes(each.Problem));
+        var problems = GroupProblems(selected[true]);
         var (nodes, leaders, locks) = (Facet(SystemFacets.Members), Facet(SystemFacets.Leaders), Facet(SystemFacets.Locks));
         var (queues, conflicts, lag) = (Facet(SystemFacets.Queues), Facet(SystemFacets.Conflicts), Facet(SystemFacets.Lag));
         var (down, leaderless) = ((int)(nodes.Sum(each => each.Amount) ?? 0), (int)(leaders.Sum(each => each.Amount) ?? 0));
@@ -58,7 +59,11 @@ internal static class OverviewComposer
             conflicts.Fill(
                 new OverviewConflicts(conflicts.Sum(each => each.Amount), conflicts.IsRestricted ? null : trends.AutomaticConflicts()),
                 filter.System is null or SystemView.Own ? trends.ConflictBars() : null),
-            lag.Fill(new OverviewLag(lag.Sum(each => each.Known), lag.Max()), trends.Line(each => each.Lag, Enumerable.Max)));
+            lag.Fill(new OverviewLag(lag.Sum(each => each.Known), lag.Max()), trends.Line(each => each.Lag, Enumerable.Max)))
+        {
+            Outside = GroupProblems(selected[false]).FindAll(group => group.Severity == ProblemSeverities.Critical),
+            IsNew = snapshot.IsNew,
+        };
 
         FacetOfSources Facet(string facet) => new(facet, sources, rights);
     }

@@ -65,7 +65,11 @@ internal sealed partial class OverviewReading(
                            each, source, rows[each.Facet][(source.System, source.Region)], firing[each.Facet][source.System], rights)),
                    },
             ],
-            [.. problems.Where(problem => rights.Sees(problem)).Select(problem => new CountedProblem(problem))]);
+            [.. problems.Where(problem => rights.Sees(problem)).Select(problem => new CountedProblem(problem))])
+        {
+            IsNew = !hasData && facets.All(facet => facet.Unknown.All(scope => scope.System != SystemView.Own))
+                && !facets.Any(facet => facet.Facet == SystemFacets.Queues && facet.Rows.Any(row => row.System == SystemView.Own)),
+        };
     }
 
     private FacetTotals Total(FacetState facet, SourceSummary source, IEnumerable<SystemRow> rows, IEnumerable<HealthProblem> firing, Rights rights)

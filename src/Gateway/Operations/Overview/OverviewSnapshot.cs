@@ -6,6 +6,9 @@ namespace Quorate.Gateway.Overview;
 /// <summary>The totals and worst rows of every source at one time. The archive stores it as JSON, so members can be added but not renamed.</summary>
 internal sealed record OverviewSnapshot(DateTimeOffset At, bool IsEmpty, IReadOnlyList<SourceSummary> Sources, IReadOnlyList<CountedProblem> Problems)
 {
+    /// <summary>See <see cref="OverviewView.IsNew"/>.</summary>
+    public bool IsNew { get; init; }
+
     /// <summary>Returns a snapshot of bounded size: problems beyond the worst of their kind are only counted.</summary>
     public OverviewSnapshot Compact() => this with
     {

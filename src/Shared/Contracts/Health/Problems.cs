@@ -28,14 +28,14 @@ public sealed record ProblemsView(DateTimeOffset At, IReadOnlyList<HealthProblem
 public sealed record ProblemCount([property: JsonConverter(typeof(ProblemKindConverter))] string Kind, string Severity, long Count)
 {
     /// <summary>
-    /// One of <c>jobs_unattended</c>, <c>jobs_growing</c>, <c>jobs_behind</c>, <c>jobs_failed</c>: the rule that found the problems, if they concern job
-    /// queues; otherwise absent.
+    /// One of <c>jobs_unattended</c>, <c>jobs_growing</c>, <c>jobs_behind</c>, <c>jobs_failed</c>, <c>jobs_paused</c>, <c>election_vacant</c>,
+    /// <c>runs_failed</c>: the rule that found the problems, if it differs from <c>kind</c>; otherwise absent.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Cause
     {
-        get => ProblemKinds.IsOfJobs(Kind) ? Kind : null;
-        init => Kind = value is not null && ProblemKinds.IsOfJobs(value) ? value : Kind;
+        get => ProblemKindConverter.IsInCause(Kind) ? Kind : null;
+        init => Kind = value is not null && ProblemKindConverter.IsInCause(value) ? value : Kind;
     }
 }
 
@@ -57,14 +57,15 @@ public sealed record HealthProblem(
     public string? Facet { get; init; }
 
     /// <summary>
-    /// One of <see cref="SystemCauses"/>, <c>jobs_unattended</c>, <c>jobs_growing</c>, <c>jobs_behind</c>, <c>jobs_failed</c>: the cause of an external
-    /// system's problem or, for a job queue, the rule. Absent if it is not known.
+    /// One of <see cref="SystemCauses"/>, <c>jobs_unattended</c>, <c>jobs_growing</c>, <c>jobs_behind</c>, <c>jobs_failed</c>, <c>jobs_paused</c>,
+    /// <c>election_vacant</c>, <c>runs_failed</c>: the cause of an external system's problem, or the rule if it differs from <c>kind</c>. Absent if it is
+    /// not known.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Cause
     {
-        get => ProblemKinds.IsOfJobs(Kind) ? Kind : field;
-        init => (Kind, field) = value is not null && ProblemKinds.IsOfJobs(value) ? (value, null) : (Kind, value);
+        get => ProblemKindConverter.IsInCause(Kind) ? Kind : field;
+        init => (Kind, field) = value is not null && ProblemKindConverter.IsInCause(value) ? (value, null) : (Kind, value);
     }
 }
 
@@ -212,6 +213,15 @@ public static class ProblemKinds
     /// <summary>A job queue has failed jobs. Subject: the id of its row. Value: the failed jobs.</summary>
     public const string JobsFailed = "jobs_failed";
 
+    /// <summary>A paused job queue has ready jobs. Subject: the id of its row. Value: the ready jobs.</summary>
+    public const string JobsPaused = "jobs_paused";
+
+    /// <summary>The leader of a client election expired, and no candidate took over. Subject: the election. Detail: the last leader.</summary>
+    public const string ElectionVacant = "election_vacant";
+
+    /// <summary>Runs of a workflow failed in the last hour, or since its last completed run. Subject: the workflow. Value: the failed runs.</summary>
+    public const string RunsFailed = "runs_failed";
+
     /// <summary>The log in an etcd or a Kafka grows, because it cannot be trimmed. Detail: why.</summary>
     public const string LogUntrimmed = "log_untrimmed";
 
@@ -252,5 +262,5 @@ public static class ProblemKinds
     public static bool IsExternal(string kind) => kind is SystemAway or SystemDegraded or SystemConflict or ReaderStuck or ReaderBehind || IsOfJobs(kind);
 
     /// <summary>Whether problems of a kind concern a job queue. JSON has these kinds in <c>cause</c>: see <see cref="ProblemKindConverter"/>.</summary>
-    public static bool IsOfJobs(string kind) => kind is JobsUnattended or JobsGrowing or JobsBehind or JobsFailed;
+    public static bool IsOfJobs(string kind) => kind is JobsUnattended or JobsGrowing or JobsBehind or JobsFailed or JobsPaused;
 }

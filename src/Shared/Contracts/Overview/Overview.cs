@@ -24,7 +24,14 @@ public sealed partial record OverviewView(
     OverviewLocks Locks,
     OverviewQueues Queues,
     OverviewConflicts Conflicts,
-    OverviewLag Lag);
+    OverviewLag Lag)
+{
+    /// <summary>The critical problems that the filter excludes, in groups. They do not count in <c>severity</c>.</summary>
+    public IReadOnlyList<ProblemGroupView> Outside { get; init; } = [];
+
+    /// <summary>Whether the cluster has no keys, documents or queues yet. It can have locks and external systems.</summary>
+    public bool IsNew { get; init; }
+}
 
 /// <summary>One cause with its consequences, or many objects with the same problem.</summary>
 /// <param name="Key">Identifies the group while its members change.</param>

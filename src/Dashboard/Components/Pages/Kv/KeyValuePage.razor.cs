@@ -28,7 +28,7 @@ public partial class KeyValuePage(KeyDeletion deletion)
         // The feed is that of one region.
         if (!Shown.IsOpen)
         {
-            _changes = KeyChanges.Of(batch);
+            _changes = Shown.Located is null ? KeyChanges.Of(batch) : _changes;
             _written = [.. batch.KeyChanges.SelectMany(change => change.Items)];
         }
 

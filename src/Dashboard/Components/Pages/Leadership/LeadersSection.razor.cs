@@ -1,7 +1,7 @@
 namespace Quorate.Dashboard.Components.Pages;
 
 /// <summary>Who led when, why that changed, how long nobody did, and what each node believes now.</summary>
-public partial class LeadersSection
+public partial class LeadersSection(ShownRegion shown)
 {
     [Parameter, EditorRequired]
     public required TimeRange Range { get; set; }
@@ -33,5 +33,5 @@ public partial class LeadersSection
 
     private long DurationMs(LeaderTerm term) => (long)TermTimeline.Led(term, Clock.Now).TotalMilliseconds;
 
-    private void Select(long term) => Navigation.NavigateTo(ShownRegion.Keep(Navigation.With(("term", term == Term ? null : Format.Id(term))), Scope.Id));
+    private void Select(long term) => Navigation.NavigateTo(shown.Locate(Navigation.With(("term", term == Term ? null : Format.Id(term))), Scope.Id));
 }

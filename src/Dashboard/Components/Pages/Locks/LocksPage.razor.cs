@@ -9,6 +9,8 @@ public partial class LocksPage
     private const string LocksView = "locks";
     private const string WaitsView = "waits";
 
+    private Page<SystemLock>? _firstRows;
+
     [SupplyParameterFromQuery(Name = "lock")]
     private string? Name { get; set; }
 
@@ -37,6 +39,12 @@ public partial class LocksPage
 
     private string Example => Curl.Write(
         "POST", $"{Routes.Lock("orders/nightly")}/acquire", """{"owner":"me","ttlMs":60000}""");
+
+    /// <summary>A headline from a request of its own can be seconds older or newer than the rows. The default order has the most waiters first.</summary>
+    private string? HeadlineOfRows => ShowsWaits || Summary is null || _firstRows is not { Items.Count: > 0, Total: { } total } rows ? null
+        : rows.Items.MaxBy(row => row.Waiters) is { Waiters: long waiters and > 0 } most ? Text.Count("Locks.Awaited", waiters, most.Name)
+        : SystemPlaces.ShowsOnlyOwn(Navigation.Uri, Summary) ? Text.Count("Locks.Headline", total)
+        : Text["Facet.locks.Well"];
 
     private static DateTimeOffset? HeldSince(SystemLock row) => row.Lock?.Holders.Min(holder => (DateTimeOffset?)holder.AcquiredAt);
 

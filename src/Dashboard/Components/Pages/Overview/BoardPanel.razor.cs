@@ -36,6 +36,7 @@ public partial class BoardPanel
     private (string Figure, string? Tone, string Notes) Summarize(OverviewView view)
     {
         var period = Text.Duration(view.At - view.From);
+        var vacant = view.Problems.Where(group => group.Items[0].Kind == ProblemKinds.ElectionVacant).Sum(group => group.Count);
         return Panel switch
         {
             OverviewTopology { Nodes: > 0 } nodes => Summary(
@@ -48,7 +49,10 @@ public partial class BoardPanel
             OverviewLeaders { Leaderless: > 0 } leaders => Summary(
                 Text["Board.Leaderless", Format.Number(leaders.Leaderless)], "critical", Text.Count("Board.Changes", leaders.Changes, period)),
             OverviewLeaders { Led: > 0 } leaders => Summary(
-                Text["Board.Led", Format.Number(leaders.Led), Format.Number(leaders.Partitions)], null, Text.Count("Board.Changes", leaders.Changes, period)),
+                Text["Board.Led", Format.Number(leaders.Led), Format.Number(leaders.Partitions)],
+                vacant > 0 ? "warning" : null,
+                vacant > 0 ? Text.Count("Board.Vacant", vacant) : null,
+                Text.Count("Board.Changes", leaders.Changes, period)),
             OverviewLocks { Held: { } held } locks =>
                 Summary(Text["Board.Held", Format.Number(held)], null, Text["Board.Waiting", Format.Number(locks.Waiting)]),
             OverviewQueues { Depth: { } depth } queues => Summary(

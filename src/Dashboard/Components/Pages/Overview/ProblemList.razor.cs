@@ -25,10 +25,18 @@ public partial class ProblemList
 
     private string Headline => View is null ? Text["Problems.Unknown"] : IsStale ? Text["Problems.Stale"] : Text.Headline(View);
 
+    /// <summary>The error that a library or an operating system reported; null if the problem's detail is a name.</summary>
+    private static string? ErrorOf(HealthProblem problem) => problem.Kind is ProblemKinds.SystemAway or ProblemKinds.RedisAway or ProblemKinds.NoQuorum
+        or ProblemKinds.ArchiveBehind or ProblemKinds.ChannelFailing or ProblemKinds.LogUntrimmed or ProblemKinds.AnchoringFailed or ProblemKinds.RegionAway
+        ? problem.Detail
+        : null;
+
     private string Age(DateTimeOffset since) => Text.Duration(View!.At > since ? View.At - since : TimeSpan.Zero);
 
     private string ActionOf(ProblemGroupView group) => (ProblemPlaces.PageOf(group.Items[0].Kind), group.Count > 1 || Query.At is not null) switch
     {
+        (_, false) when ProblemPlaces.IsOfServer(group.Items[0]) => Text["Board.ViewServer"],
+        (Addresses.Leaders, _) when group.Items[0].Kind == ProblemKinds.SystemDegraded => Text["Problems.Act.systems"],
         (Addresses.Queues, true) => Text["Board.ViewQueues"],
         (Addresses.Locks, true) => Text["Board.ViewLocks"],
         var (page, _) => Text[$"Problems.Act.{page[1..]}"],

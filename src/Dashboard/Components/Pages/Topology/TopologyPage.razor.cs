@@ -45,7 +45,10 @@ public partial class TopologyPage(OtherRegions others, ShownRegion shown)
         new(TopologyViews.Charts, Text["Charts.Title"], Addresses.TopologyView(TopologyViews.Charts, NodeId)),
     ];
 
-    private NodeView? Chosen => View?.Nodes.FirstOrDefault(node => node.Id == NodeId);
+    /// <summary>The live data of the open node's region.</summary>
+    private LiveStore Opened => others.Opened.Live.Store;
+
+    private NodeView? Chosen => Opened.Topology?.Nodes.FirstOrDefault(node => node.Id == NodeId);
 
     private static TimeSpan? Uptime(NodeView node) => node.UptimeMs is { } milliseconds ? TimeSpan.FromMilliseconds(milliseconds) : null;
 

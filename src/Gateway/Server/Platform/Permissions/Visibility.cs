@@ -92,6 +92,8 @@ internal static class Visibility
             ? AccessAreas.Locks
         : series.StartsWith("quorate_procedure_", StringComparison.Ordinal) ? AccessAreas.Procedures
         : series.StartsWith("quorate_task_queue_", StringComparison.Ordinal) ? AccessAreas.Workflows
+        : series.StartsWith("quorate_workflow_failed_", StringComparison.Ordinal) ? AccessAreas.Workflows
+        : series.StartsWith("quorate_election_", StringComparison.Ordinal) ? AccessAreas.Elections
         : series.StartsWith("quorate_link_", StringComparison.Ordinal) ? AccessAreas.Links
         : AccessAreas.Queues;
 
@@ -101,7 +103,8 @@ internal static class Visibility
         ProblemKinds.QueueFull or ProblemKinds.QueueAbandoned or ProblemKinds.QueueUnattended or ProblemKinds.QueueBehind or ProblemKinds.DeadLetters
             or ProblemKinds.QueueGrowing or ProblemKinds.Custom => AccessAreas.Queues,
         _ when ProblemKinds.IsExternal(kind) => AccessAreas.Systems,
-        ProblemKinds.TasksUnattended => AccessAreas.Workflows,
+        ProblemKinds.TasksUnattended or ProblemKinds.RunsFailed => AccessAreas.Workflows,
+        ProblemKinds.ElectionVacant => AccessAreas.Elections,
         ProblemKinds.LedgerAccountLow => AccessAreas.Ledger,
         ProblemKinds.LinkFrozen or ProblemKinds.LinkExpired or ProblemKinds.LinkStalled => AccessAreas.Links,
         ProblemKinds.LockAwaited => AccessAreas.Locks,

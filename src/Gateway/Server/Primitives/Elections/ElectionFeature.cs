@@ -1,4 +1,5 @@
 using Quorate.Gateway.Live;
+using Quorate.Gateway.Metrics;
 using Quorate.Gateway.Transactions;
 
 namespace Quorate.Gateway.Elections;
@@ -9,6 +10,7 @@ internal static class ElectionFeature
         .AddRoutes(ElectionEndpoints.Map)
         .AddResults(ElectionProblems.Of, ElectionViews.OutcomeOf)
         .AddOperations<ElectionOperations>()
+        .AddInstruments<ElectionMeter>()
         .AddTopic<ElectionTopic>()
         .AddNotices(ElectionTopic.Tell)
         .AddClients(state => state.Elections.Range("").SelectMany(item => item.Candidates.Select(candidate =>

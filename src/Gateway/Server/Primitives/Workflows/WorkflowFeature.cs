@@ -18,6 +18,7 @@ internal static class WorkflowFeature
         .AddSingleton<TaskQueueMonitor>()
         .AddSingleton<IStateFollower>(provider => provider.GetRequiredService<TaskQueueMonitor>())
         .AddInstruments<TaskQueueMeter>()
+        .AddInstruments<FailedRunMeter>()
         .AddTopic<WorkflowTopic>()
         .AddTopic<ProposalTopic>();
 

@@ -37,7 +37,7 @@ internal sealed class ContractComments(string assembly)
         return kind switch
         {
             'T' when Contracts.GetType(name) is { IsAbstract: true, IsSealed: true } words => words.GetFields().Where(field => field.IsLiteral).Select(Text)
-                .Where(word => words != typeof(ProblemKinds) || !ProblemKinds.IsOfJobs(word)), // ProblemKindConverter never writes these.
+                .Where(word => words != typeof(ProblemKinds) || !ProblemKindConverter.IsInCause(word)),
             'T' => [last],
             'F' when Contracts.GetType(name[..^(last.Length + 1)])?.GetField(last) is { IsLiteral: true } constant => [Text(constant)],
             _ => [JsonName(last)],

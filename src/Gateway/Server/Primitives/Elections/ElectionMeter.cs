@@ -1,0 +1,32 @@
+using System.Diagnostics.Metrics;
+using Quorate.Core.StateMachine.Elections;
+using Quorate.Gateway.Metrics;
+
+namespace Quorate.Gateway.Elections;
+
+/// <summary>Whether each client election has a leader.</summary>
+internal sealed class ElectionMeter(ClusterClient cluster) : IObjectInstruments
+{
+    public const string HasLeader = "quorate_election_has_leader";
+
+    private const string Label = "election";
+    private const int MaxTracked = 100;
+
+    /// <summary>The elections whose last term ended most recently are tracked, so that a new vacancy has a series.</summary>
+    public IEnumerable<ObjectMetric> Metrics =>
+    [
+        new(
+            HasLeader,
+            "1 if a client election has a leader, otherwise 0.",
+            [Label],
+            () => All(cluster).OrderByDescending(item => item.Past is [.., var last] ? last.To.UnixMs : 0).Take(MaxTracked).Select(Measure),
+            _ => All(cluster).Select(Measure)),
+    ];
+
+    public static IEnumerable<ElectionState> All(ClusterClient cluster) =>
+        ObjectMetric.Scan(cluster, (state, after) => state.Elections.Range("", after), item => item.Name);
+
+    public void Register(GatedMeter meter) => Metrics.Single().Register(meter);
+
+    private static Measurement<double> Measure(ElectionState item) => new(item.Leader is null ? 0 : 1, new KeyValuePair<string, object?>(Label, item.Name));
+}

@@ -1,0 +1,109 @@
+using Bunit.TestDoubles;
+using Microsoft.AspNetCore.Components;
+using Microsoft.Extensions.DependencyInjection;
+using Quorate.Dashboard.Components.Layout;
+using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Tests.Fakes;
+
+namespace Quorate.Dashboard.Tests.Layout;
+
+/// <summary>Links keep the filters, and neither a filter nor the top bar's sentence hides a critical problem.</summary>
+public class FilterTests : ConsoleContext
+{
+    [Theory]
+    [InlineData("/", "/queues/detail?queue=a&region=us", "/queues/detail?queue=a&region=us")]
+    [InlineData("/queues/detail?queue=a&region=us", "/", "/")]
+    [InlineData("/queues/detail?queue=a&region=us", "/queues?region=us", "/queues")]
+    [InlineData("/queues/detail?queue=a&region=us", "/queues/detail?queue=a&view=dead", "/queues/detail?queue=a&view=dead&region=us")]
+    [InlineData("/locks?lock=a&region=us", "/locks?region=us", "/locks")]
+    [InlineData("/locks?lock=a&region=us", "/audit?region=us", "/audit?region=us&scope=all")]
+    [InlineData("/locks?region=us", "/queues", "/queues?region=us")]
+    [InlineData("/locks?region=us", "/queues/detail?queue=a", "/queues/detail?queue=a&region=us&scope=us")]
+    [InlineData("/locks?region=us", "/locks?lock=a&region=ap", "/locks?lock=a&region=ap&scope=us")]
+    [InlineData("/locks?lock=a&region=ap&scope=us", "/locks?region=ap&scope=us", "/locks?region=us")]
+    [InlineData("/locks?region=us", "/replication?view=regions&region=ap", "/replication?view=regions&region=ap&scope=us")]
+    [InlineData("/", "/replication?system=bus&open=bus%2Fg", "/replication?open=bus%2Fg")]
+    [InlineData("/?system=bus", "/queues/topic?system=bus&topic=t", "/queues/topic?system=bus&topic=t&systems=bus")]
+    [InlineData("/queues/topic?system=bus&topic=t&systems=bus", "/queues", "/queues?system=bus")]
+    [InlineData("/queues/topic?system=bus&topic=t", "/queues", "/queues")]
+    [InlineData("/locks?lock=a", "/locks?lock=a&system=bus", "/locks?lock=a&system=bus")]
+    public void Link_KeepsTheFilters_WithoutAReload(string from, string link, string expected)
+    {
+        ShowRegions();
+        var layout = Frame(from);
+
+        Navigate(link);
+
+        Eventually(layout, () => Assert.Equal(expected, Address));
+        Assert.DoesNotContain(((BunitNavigationManager)Services.GetRequiredService<NavigationManager>()).History, entry => entry.Options.ForceLoad);
+    }
+
+    [Fact]
+    public void Panel_ReadsFromItsRegion_WhileTheListKeepsAllRegions()
+    {
+        ShowRegions();
+        Gateway.List<ElectionView>(Routes.Elections, () => []);
+
+        var page = Open<ElectionsPage>("/elections?election=a&region=us");
+
+        Eventually(page, () => Assert.Contains(Gateway.Requests, request => request.Asked == "GET /api/v1/elections/a?region=us"));
+        Assert.All(
+            Gateway.Requests.Where(request => request.Asked.Contains("/elections?", StringComparison.Ordinal)),
+            request => Assert.EndsWith("region=all", request.Asked, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void RegionFilter_ShowsTheCriticalProblemsOfOtherRegions_ButNotTheirWarnings()
+    {
+        ShowRegions();
+        var layout = Frame("/locks?region=eu");
+
+        FeedOf("us").Snapshot(Topics.Problems, Problems(ProblemKinds.NoQuorum, null, ProblemSeverities.Critical));
+        FeedOf("ap").Snapshot(Topics.Problems, Problems(ProblemKinds.DeadLetters, "q", ProblemSeverities.Warning));
+
+        Eventually(layout, () =>
+        {
+            Feed.Snapshot(Topics.Lag, RegionExamples.Lag(RegionExamples.Three()));
+            Assert.Contains("1 critical problem outside the filter. us: It failed.", Find(layout, "outside-filter").TextContent);
+        });
+    }
+
+    [Fact]
+    public void SystemFilter_ShowsTheCriticalProblemsOfOtherSystems()
+    {
+        var layout = Frame("/locks?system=bus");
+
+        Feed.Snapshot(Topics.Problems, Problems(ProblemKinds.SystemAway, "cache", ProblemSeverities.Critical));
+        Find(layout, "outside-filter");
+
+        Feed.Snapshot(Topics.Problems, Problems(ProblemKinds.SystemAway, "bus", ProblemSeverities.Critical));
+        Eventually(layout, () => Assert.Empty(All(layout, "outside-filter")));
+    }
+
+    [Theory]
+    [InlineData(SystemFreshness.Live, ProblemKinds.SystemDegraded, "cache/writes", "cache rejects writes")]
+    [InlineData(SystemFreshness.Down, ProblemKinds.SystemAway, "cache", "cache is unreachable")]
+    [InlineData(SystemFreshness.Live, ProblemKinds.QueueFull, "orders", "1 critical problem")]
+    public void Sentence_BeginsWithWhatFails_InSpiteOfAQuorum(string freshness, string kind, string subject, string expected)
+    {
+        var layout = Frame("/");
+        var none = new Dictionary<string, int>();
+        ShowCluster(Examples.Cluster());
+        Feed.Snapshot(Topics.Systems, new Page<SystemView>([new("cache", "redis", "", freshness, null, [], [], true, none, none, 0)], null));
+        Feed.Snapshot(Topics.Problems, Problems(kind, subject, ProblemSeverities.Critical));
+
+        Eventually(layout, () => Assert.StartsWith($"{expected} · 3 of 3 voters", Find(layout, "quorum-sentence").TextContent.Trim()));
+        Assert.Equal("critical", Find(layout, "quorum-sentence").GetAttribute("data-severity"));
+    }
+
+    private static ProblemsView Problems(string kind, string? subject, string severity) =>
+        new(Examples.Now, [new(kind, severity, subject, Examples.Now, 1, null, "It failed.", "")], [new(kind, severity, 1)]);
+
+    private IRenderedComponent<MainLayout> Frame(string address)
+    {
+        Navigate(address);
+        var layout = Render<MainLayout>();
+        Eventually(layout, () => Assert.Equal("true", Find(layout, "frame").GetAttribute("data-ready")));
+        return layout;
+    }
+}
