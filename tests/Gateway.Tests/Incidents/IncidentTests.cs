@@ -1,0 +1,178 @@
+using System.Net;
+using System.Text.Json;
+using Quorate.Client;
+using Quorate.Gateway.Archive;
+using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Incidents;
+using Quorate.Gateway.Live;
+using Quorate.Gateway.Permissions;
+
+namespace Quorate.Gateway.Tests.Incidents;
+
+/// <summary>From a notification to its incident, through the API.</summary>
+[Trait("Category", "Slow")]
+public sealed class IncidentTests : IDisposable
+{
+    private const string ConsoleUrl = "https://console.example.org";
+
+    private readonly Receiver _receiver = new();
+    private readonly List<HttpClient> _connections = [];
+
+    public void Dispose()
+    {
+        _receiver.Dispose();
+        _connections.ForEach(connection => connection.Dispose());
+    }
+
+    [Fact]
+    public async Task DeadLetters_AreOneIncident_ThatEveryChannelLinksTo_RespectsGrants_AndSurvivesARestart()
+    {
+        string[] kinds = ["webhook", "grouped-webhook", "chat", "teams", "alertmanager"];
+        await using var cluster = await ClusterFixture.StartAsync(
+            "--Auth:Mode=Tokens", "--Cluster:Embedded:Nodes=1", "--Archive:IntervalMs=200", $"--Alerts:ConsoleUrl={ConsoleUrl}",
+            $"--Alerts:Channels={string.Join('\n', kinds.Select(kind => $"{kind} {kind} {_receiver.Address}{kind} info"))}");
+        var (admin, developer, stranger) = (Client(cluster), await ClientAsync(cluster, "developer:mine"), await ClientAsync(cluster, "developer:other"));
+        (await cluster.Api.PutAsync(Routes.Key("secret/config"), """{"value":1}""")).Ok();
+        foreach (var queue in (string[])["mine", "secret"])
+        {
+            await cluster.Api.PutAsync(Routes.Queue(queue), """{"maxDeliveries":1}""");
+            await cluster.Api.PostAsync($"{Routes.Queue(queue)}/messages", """{"messages":[{"body":1}]}""");
+            var receipt = (await cluster.Api.PostAsync($"{Routes.Queue(queue)}/dequeue", "{}"))["messages"][0].GetProperty("receipt");
+            (await cluster.Api.PostAsync($"{Routes.Queue(queue)}/nack", $$"""{"receipts":["{{receipt}}"]}""")).Ok();
+        }
+
+        await Eventually.HoldsAsync(() => Posted(ProblemKinds.DeadLetters).Count == 2);
+        var id = Assert.Single(Posted(ProblemKinds.DeadLetters).Select(alert => alert.Group!.IncidentId).Distinct())!;
+        await Eventually.HoldsAsync(() => kinds.All(kind => _receiver.Bodies(kind == "alertmanager" ? "/alertmanager/api/v2/alerts" : $"/{kind}")
+            .Exists(body => body.Contains($"{ConsoleUrl}/alerts/incidents/{id}", StringComparison.Ordinal))));
+        foreach (var alert in Posted(ProblemKinds.DeadLetters))
+        {
+            Assert.True((await admin.GetIncidentAsync(alert.Id)).Incident is { State: IncidentStates.Open, AlertCount: 2, IsCauseKnown: false } found
+                && found.Id == id);
+        }
+
+        var notes = Routes.IncidentNotes(id);
+        (await cluster.Api.PostAsync(notes, """{"text":" "}""")).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "text");
+        (await cluster.Api.PostAsync(notes, """{"text":"secret <b>\n# bold"}""", (Headers.IdempotencyKey, "k"))).Ok();
+        (await cluster.Api.PostAsync(notes, """{"text":"secret <b>\n# bold"}""", (Headers.IdempotencyKey, "k"))).Ok();
+        (await cluster.Api.PostAsync(notes, """{"text":"another"}""", (Headers.IdempotencyKey, "k"))).Ok(HttpStatusCode.UnprocessableEntity);
+        await admin.AcknowledgeIncidentAsync(id, "secret reason");
+
+        var topics = cluster.Service<IncidentTopics>();
+        using var live = (IDisposable)topics.Open(Topics.Incidents, "", new Rights("dev", [], [new(AccessAreas.Queues, AccessLevels.Read, "mine")]));
+        object[] limited =
+        [
+            await developer.ListIncidentsAsync(), await developer.GetIncidentAsync(id), await developer.GetIncidentTimelineAsync(id),
+            await developer.GetIncidentReportAsync(id), ((ITopic)live).Snapshot().Payload,
+        ];
+        Assert.All(limited.Select(each => JsonSerializer.Serialize(each)), text => Assert.True(text.Contains("mine") && !text.Contains("secret"), text));
+        Assert.Equal(ErrorCodes.IncidentNotFound, (await Assert.ThrowsAsync<QuorateException>(() => stranger.GetIncidentAsync(id))).Code);
+
+        foreach (var queue in (string[])["mine", "secret"])
+        {
+            (await cluster.Api.PostAsync($"{Routes.Queue(queue)}/redrive", "{}")).Ok();
+        }
+
+        await Eventually.HoldsAsync(() => Posted(ProblemKinds.DeadLetters).Count == 4);
+        Assert.All(Posted(ProblemKinds.DeadLetters), alert => Assert.Equal(id, alert.Group!.IncidentId));
+        await Eventually.HoldsAsync(async () => await cluster.Service<IncidentArchive>().FindAsync(id, default) is { Notes.Count: 1 });
+        await cluster.RestartAsync();
+
+        admin = Client(cluster);
+        var details = await admin.GetIncidentAsync(id);
+        var timeline = (await admin.GetIncidentTimelineAsync(id)).Entries;
+        var report = await admin.GetIncidentReportAsync(id);
+        Assert.Equal((IncidentStates.Resolved, "admin", 1), (details.Incident.State, details.Incident.AcknowledgedBy, details.Notes.Count));
+        Assert.Equal(4, timeline.Count(entry => entry is { Kind: IncidentEntryKinds.Alert, Event.Who: ProblemKinds.DeadLetters }));
+        Assert.Equal(2, timeline.Count(entry => entry is { OperationId: "redriveQueue", Actor: "admin", Relation: IncidentRelations.Nearby }));
+        Assert.Contains(timeline, entry => entry is { Kind: IncidentEntryKinds.Configuration, OperationId: "putKey", Actor: "admin" });
+        Assert.Contains("> secret &lt;b&gt;  \n> \\# bold", report);
+        Assert.Contains("The cause is not known.", report);
+        Assert.Contains("| near in time | leader |", report);
+    }
+
+    [Fact]
+    public async Task LostQuorum_HasAnIncidentWithItsCauseAndActor_WhoseNotesAreReplicatedAfterwards()
+    {
+        await using var first = await ClusterFixture.StartAsync("--Auth:Mode=Tokens", $"--Alerts:Channels=hook webhook {_receiver.Address}webhook");
+        var client = Client(first);
+        foreach (var rule in (string[])[ProblemKinds.NoQuorum, ProblemKinds.NodeAway])
+        {
+            (await first.Api.PutAsync(Routes.AlertRule(rule), """{"forMs":2000}""")).Ok();
+        }
+
+        first.UseProductionTimeout();
+        await ActAsync("stop");
+        await Eventually.HoldsAsync(() => Posted(ProblemKinds.NoQuorum).Exists(alert => alert.State == AlertStates.Firing) && first.Cluster.Leader is null);
+        var id = Posted(ProblemKinds.NoQuorum)[^1].Group!.IncidentUrl!.Split("/alerts/incidents/")[1];
+        await Eventually.HoldsAsync(async () => (await client.GetIncidentAsync(id)).Incident is { IsCauseKnown: true, Group.Nodes: ["n1", "n2", ..] });
+
+        await client.AcknowledgeIncidentAsync(id);
+        var noted = await client.AddIncidentNoteAsync(id, "Starting both nodes.");
+        Assert.Equal((IncidentStates.Open, "admin", false), (noted.Incident.State, noted.Incident.AcknowledgedBy, noted.Incident.IsReplicated));
+        Assert.Contains((await client.GetIncidentTimelineAsync(id)).Entries, entry => entry is { OperationId: "stopNode", Actor: "admin" });
+
+        first.UseLongTimeout();
+        await ActAsync("start");
+        await Eventually.HoldsAsync(async () => (await client.GetIncidentAsync(id)).Incident is { State: IncidentStates.Resolved, IsReplicated: true });
+        await using var second = await ClusterFixture.JoinAsync(first, "--Auth:Mode=Tokens");
+        await Eventually.HoldsAsync(() =>
+            second.Service<IncidentStore>().Find(id)?.Incident is { Notes: [{ Text: "Starting both nodes." }], Acknowledgements.Count: 1 });
+
+        Task ActAsync(string action) => Task.WhenAll(first.Api.PostAsync(Routes.NodeFault("n1", action)), first.Api.PostAsync(Routes.NodeFault("n2", action)));
+    }
+
+    [Fact]
+    public async Task ArchivedIncidents_AreListedPageByPage_AndAcceptNotes()
+    {
+        await using var cluster = await ClusterFixture.StartAsync("--Cluster:Embedded:Nodes=1", "--Archive:IntervalMs=100");
+        var (client, region, now) = (Client(cluster), cluster.Service<RegionSet>().First.Id, DateTimeOffset.UtcNow);
+        foreach (var i in Enumerable.Range(1, 5))
+        {
+            var alert = IncidentModelTests.Alert($"a{i}", ProblemKinds.DeadLetters, $"archived{i}")
+                with { State = AlertStates.Resolved, ResolvedAt = now.AddHours(-(i / 2)) };
+            var incident = new Incident($"f{i}", [new(alert)]);
+            Incident[] versions = [incident, incident with { Notes = [new("1", now, "ann", "Later.")] }];
+            cluster.Service<ArchiveIntake>().Add(versions.SelectMany(version => IncidentArchive.RowsOf(version, region, alert.ResolvedAt.Value)));
+        }
+
+        await Eventually.HoldsAsync(async () => (await client.ListIncidentsAsync(search: "archived")).Items.Count(incident => incident.NoteCount == 1) == 5);
+        Assert.Equal(["Later.", "Even later."], (await client.AddIncidentNoteAsync("a3", "Even later.")).Notes.Select(note => note.Text));
+
+        var (listed, cursor) = (new List<string>(), default(string));
+        do
+        {
+            var page = await client.ListIncidentsAsync(IncidentStates.Resolved, "archived", cursor, limit: 2);
+            listed.AddRange(page.Items.Select(incident => incident.Id));
+            cursor = page.NextCursor;
+        }
+        while (cursor is not null);
+
+        Assert.Equal(["f1", "f3", "f2", "f5", "f4"], listed);
+        Assert.Empty((await client.ListIncidentsAsync(IncidentStates.Open, "archived")).Items);
+        (await cluster.Api.GetAsync(Routes.IncidentTimeline("f5"))).Ok();
+        (await cluster.Api.GetAsync(Routes.IncidentReport("f5"))).Ok();
+        (await cluster.Api.GetAsync(Routes.Incident("f6"))).Problem(HttpStatusCode.NotFound, ErrorCodes.IncidentNotFound);
+        (await cluster.Api.GetAsync($"{Routes.Incidents}?cursor=YQ")).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "cursor");
+    }
+
+    private QuorateClient Client(ClusterFixture cluster, string? token = null)
+    {
+        _connections.Add(new HttpClient { BaseAddress = cluster.Address });
+        return new QuorateClient(_connections[^1], token ?? cluster.Token);
+    }
+
+    private async Task<QuorateClient> ClientAsync(ClusterFixture cluster, string role)
+    {
+        var account = Routes.Account(role.Replace(':', '-'));
+        (await cluster.Api.PutAsync(account, $$"""{"roles":["{{role}}"]}""")).Ok();
+        return Client(cluster, (await cluster.Api.PostAsync($"{account}/tokens", "{}"))["token"].GetString());
+    }
+
+    /// <summary>A notification can be delivered twice.</summary>
+    private List<AlertView> Posted(string rule) =>
+    [
+        .. _receiver.Bodies("/webhook").Select(body => JsonSerializer.Deserialize<AlertView>(body, ContractJson.Options)!)
+            .Where(alert => alert.Rule == rule).DistinctBy(alert => (alert.Id, alert.State)),
+    ];
+}
