@@ -13,7 +13,7 @@ internal sealed class ScopedOverviews(SavedViewStore views, SavedViewHistory his
         var view = name is null ? null : views.Find(name);
         var overview = (view is null ? reading : reading.Within(view, history.Of(view))).ViewFor(rights, filter with { View = view });
         overview = rights.Reads(AccessAreas.Cluster, null) ? overview : WithoutCluster(overview);
-        return name is null ? overview : overview with { IsEmpty = false, View = new(name, IsMissing: view is null) };
+        return name is null ? overview : overview with { IsEmpty = false, IsNew = false, View = new(name, IsMissing: view is null) };
     }
 
     /// <param name="snapshot">Contains only what the caller may read.</param>
@@ -34,6 +34,7 @@ internal sealed class ScopedOverviews(SavedViewStore views, SavedViewHistory his
     private static OverviewView WithoutCluster(OverviewView overview) => overview with
     {
         IsEmpty = false,
+        IsNew = false,
         Sources = [.. overview.Sources.Select(source => source.System == SystemView.Own ? source with { Severity = RowSeverities.Unknown } : source)],
         Locks = overview.Locks with { IsRestricted = true, Trend = null },
         Queues = overview.Queues with { IsRestricted = true, Trend = null, GrowthPerSecond = null },
