@@ -1,3 +1,5 @@
+using Quorate.Client;
+
 namespace Quorate.EndToEnd;
 
 [Collection(OwnGatewayCollection.Name)]
