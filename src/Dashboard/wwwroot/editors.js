@@ -27,8 +27,18 @@ const views = new Map();
 let monaco;
 let isRequested = false;
 
+/** Monaco fetches a language when it is first used, and does not handle a failure, as when the gateway stops. The text then has no colours. */
+function onUncaught(event) {
+  const error = event.reason ?? event.error;
+  if (!`${error?.stack}`.includes(`${library}/loader.js`) || !`${error.message}`.includes('[object Event]')) return;
+  event.preventDefault();
+  console.warn('Code fields are shown without highlighting.', error);
+}
+
 function load() {
   isRequested = true;
+  addEventListener('error', onUncaught);
+  addEventListener('unhandledrejection', onUncaught);
   const loader = Object.assign(document.createElement('script'), { src: `${library}/loader.js` });
   loader.onload = () => {
     globalThis.require.config({ paths: { vs: library } });
