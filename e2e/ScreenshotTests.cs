@@ -115,6 +115,10 @@ public sealed class ScreenshotTests(Chromium browser)
         await tab.GoAsync("/queues/detail?queue=demo/mails&view=delayed");
         await Expect(tab.TestId("queue-message").First).ToBeVisibleAsync();
         await KeepAsync(tab, "queue");
+        await tab.TestId("command-palette-open").ClickAsync();
+        await tab.TestId("palette-input").FillAsync("mail");
+        await Expect(tab.TestId("palette-item").Filter(new() { HasText = "demo/mails" }).First).ToBeVisibleAsync();
+        await KeepAsync(tab, "search", tab.Page.Locator(".mud-dialog"));
         await tab.GoAsync("/faults");
         await tab.TestId($"node-stop-{await gateway.LeaderAsync()}").ClickAsync();
         await Expect(tab.TestId("confirm-reason")).ToBeFocusedAsync();
@@ -137,12 +141,14 @@ public sealed class ScreenshotTests(Chromium browser)
         await KeepAsync(tab, "overview");
     }
 
-    private static async Task KeepAsync(Tab tab, string name)
+    /// <param name="part">The part of the page to show; null for the whole window.</param>
+    private static async Task KeepAsync(Tab tab, string name, ILocator? part = null)
     {
-        await tab.ShootAsync($"readme-{name}");
+        var path = Path.Combine(Paths.Screenshots, $"readme-{name}.png");
+        await (part?.ScreenshotAsync(new() { Path = path, Animations = ScreenshotAnimations.Disabled }) ?? tab.ShootAsync($"readme-{name}"));
         if (Look.UpdatesImages)
         {
-            File.Copy(Path.Combine(Paths.Screenshots, $"readme-{name}.png"), Path.Combine(Paths.Repository, "docs", "images", $"{name}.png"), overwrite: true);
+            File.Copy(path, Path.Combine(Paths.Repository, "docs", "images", $"{name}.png"), overwrite: true);
         }
     }
 }

@@ -19,7 +19,8 @@ public sealed class TimedTasksTests(Chromium browser)
         await using var tab = await browser.OpenAsync(gateway, "/");
 
         await AskAsync(tab, "who holds the lock, and who waits", [tab.TestId("nav-data"), tab.TestId("lock-row")], tab.TestId("lock-panel"), "worker-211", "worker-7");
-        await AskAsync(tab, "why the queue grows", [tab.TestId("command-palette-open"), tab.TestId("palette-item").Filter(new() { HasText = "orders/new" })],
+        await AskAsync(tab, "why the queue grows",
+            [tab.TestId("command-palette-open"), tab.TestId("palette-item").Filter(new() { HasText = "orders/new" }).First],
             tab.TestId("queue-story"), "No active consumers");
         await AskAsync(tab, "whether n2 may be stopped", [tab.TestId("nav-cluster"), tab.TestId("node-card-n2")],
             tab.TestId("node-if-stopped"), "2 of 3 voters remain; writes continue");

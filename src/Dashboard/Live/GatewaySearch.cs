@@ -1,85 +1,79 @@
 namespace Quorate.Dashboard.Live;
 
-/// <summary>Searches the gateway's lists for the command palette. A list that fails or is denied does not hide the results of the others.</summary>
-internal static class GatewaySearch
+/// <param name="IsComplete">Whether every list that the user may read has responded.</param>
+/// <param name="HasMore">Whether a list has more matches than are shown.</param>
+internal sealed record SearchResult(IReadOnlyList<PaletteEntry> Entries, bool IsComplete = true, bool HasMore = false)
 {
-    private const int MaxOfEach = 3;
-
-    /// <param name="systems">The names of the attached systems.</param>
-    /// <returns>The entries, and whether every list that the user may read has responded.</returns>
-    public static async Task<(List<PaletteEntry> Entries, bool IsComplete)> FindAsync(
-        QuorateClient client, IEnumerable<string> systems, bool hasRegions, string query, CancellationToken stop)
+    public static async Task<SearchResult> JoinAsync(IEnumerable<Task<SearchResult>> searches)
     {
-        List<Task<Found>> searches =
-        [
-            EntriesAsync(
-                client.ListLocksAsync(limit: MaxOfEach, search: query, cancellation: stop),
-                each => new("Palette.Lock", "lock", each.Name, Addresses.Lock(each.Name), each.Region)),
-            EntriesAsync(
-                client.ListQueuesAsync(limit: MaxOfEach, search: query, cancellation: stop),
-                each => new("Palette.Queue", "queue", each.Name, Addresses.Queue(each.Name), each.Region)),
-            EntriesAsync(
-                client.ListElectionsAsync(limit: MaxOfEach, search: query, cancellation: stop),
-                each => new("Palette.Election", "election", each.Name, Addresses.Election(each.Name), each.Region)),
-            EntriesAsync(
-                client.ListKeysAsync(query, MaxOfEach, cancellation: stop),
-                each => new("Palette.Key", "key", each.Key, Addresses.Key(each.Key), each.Region)),
-        ];
-        if (query.Length > 0)
-        {
-            searches.AddRange(Workflows(client, query, stop));
-            searches.AddRange(systems.SelectMany(system => Rows(client, system, query, stop)));
-        }
-
-        if (query.Length > 0 && hasRegions)
-        {
-            searches.Add(EntriesAsync(
-                client.ListConflictsAsync(prefix: query, limit: MaxOfEach, cancellation: stop),
-                each => new("Palette.Conflict", "conflict", $"{each.Collection} / {each.Key}", Addresses.Conflict(each.Id), each.Region)));
-        }
-
         var results = await Task.WhenAll(searches);
-        var entries = results.SelectMany(result => result.Entries).DistinctBy(entry => (entry.Address, entry.Kind == "Palette.Conflict" ? null : entry.Region));
-        return ([.. entries], Array.TrueForAll(results, result => result.IsComplete));
+        return new([.. results.SelectMany(each => each.Entries)], results.All(each => each.IsComplete), results.Any(each => each.HasMore));
+    }
+}
+
+/// <summary>One search of the gateway's lists for the command palette. A list that fails or is denied does not hide the results of the others.</summary>
+/// <param name="own">The client of the region that is shown, or of the gateway's own.</param>
+/// <param name="listed">The region parameter of lists that can cover all regions.</param>
+internal sealed partial class GatewaySearch(
+    QuorateClient own, string? listed, LiveStore store, CurrentUser user, Text text, string query, CancellationToken stop)
+{
+    private const int MaxOfEach = 5;
+
+    /// <summary>More are read than shown, so that the closest names can be chosen.</summary>
+    private const int Limit = 25;
+
+    private readonly QuorateClient _client = own.In(listed);
+
+    /// <param name="systems">The attached systems.</param>
+    /// <param name="regions">All regions, while all are shown.</param>
+    public async Task<SearchResult> FindAsync(IEnumerable<SystemView> systems, IReadOnlyList<RegionScope> regions)
+    {
+        if (query.Length == 0)
+        {
+            return new([]);
+        }
+
+        var result = await SearchResult.JoinAsync([.. Primitives(), .. systems.SelectMany(Rows), .. Administration(regions), .. Replicated()]);
+        var entries = result.Entries.DistinctBy(entry => (entry.Label, entry.Address, entry.Region)).OrderBy(entry => PaletteSearch.Rank(entry.Label, query));
+        return result with { Entries = [.. entries] };
     }
 
-    private static Task<Found>[] Workflows(QuorateClient client, string query, CancellationToken stop) =>
-    [
-        EntriesAsync(
-            client.ListWorkflowsAsync(limit: MaxOfEach, search: query, cancellation: stop),
-            each => new("Search.Workflow", "workflow", each.Name, Addresses.Definition(each.Name), each.Region)),
-        EntriesAsync(
-            client.ListRunsAsync(limit: MaxOfEach, search: query, cancellation: stop),
-            each => new("Search.Run", "workflow", $"{each.Workflow} / {each.Id}", Addresses.Run(each.Workflow, each.Id), each.Region)),
-    ];
+    private static string Filtered(string path, string name) => Addresses.With(path, ("filter", name));
 
-    private static Task<Found>[] Rows(QuorateClient client, string system, string query, CancellationToken stop)
+    /// <summary>Searches a list that the gateway filters.</summary>
+    /// <param name="area">One of <see cref="AccessAreas"/>; null if any account may call. A list is skipped without it, because denials are audited.</param>
+    /// <param name="kind">The resource key of the kind's name.</param>
+    /// <param name="place">The label and the address of an item.</param>
+    private Task<SearchResult> ListAsync<T>(string? area, string kind, string icon, Func<Task<Page<T>>> list, Func<T, (string, string)> place) =>
+        EntriesAsync(area, list, item =>
+        {
+            var (label, address) = place(item);
+            return new(text[kind], icon, label, address, (item as RegionalItem)?.Region);
+        });
+
+    /// <summary>Searches a short list that has no search parameter.</summary>
+    private Task<SearchResult> WholeAsync<T>(string? area, string kind, string icon, Func<Task<Page<T>>> list, Func<T, (string Label, string)> place) =>
+        ListAsync(area, kind, icon, async () => Matching(await list(), item => place(item).Label), place);
+
+    private Page<T> Matching<T>(Page<T> page, Func<T, string> name) =>
+        page with { Items = [.. page.Items.Where(item => PaletteSearch.Matches(name(item), query))] };
+
+    private async Task<SearchResult> EntriesAsync<T>(string? area, Func<Task<Page<T>>> list, Func<T, PaletteEntry> entry)
     {
-        return
-        [
-            RowsAsync<SystemQueue>("Palette.Queue", "queue"), RowsAsync<SystemLock>("Palette.Lock", "lock"), RowsAsync<SystemLag>("Search.Reader", "transfer"),
-            RowsAsync<SystemMember>("Palette.Node", "cluster"), RowsAsync<SystemLeader>("Search.Leader", "leader"),
-            RowsAsync<SystemConflict>("Palette.Conflict", "conflict"),
-        ];
+        if (area is not null && !user.May(Permission.Read(area, null)))
+        {
+            return new([]);
+        }
 
-        Task<Found> RowsAsync<T>(string kind, string icon)
-            where T : SystemRow => EntriesAsync(
-                client.ListSystemRowsAsync<T>(system, MaxOfEach, search: query, cancellation: stop),
-                row => new(kind, icon, $"{row.System} / {row.Name}", SystemPlaces.AddressOf(row), row.Region));
-    }
-
-    private static async Task<Found> EntriesAsync<T>(Task<Page<T>> list, Func<T, PaletteEntry> entry)
-    {
         try
         {
-            var page = await list;
-            return new([.. page.Items.Select(entry)], page.Missing is null);
+            var page = await list();
+            var entries = page.Items.Select(entry).Distinct().OrderBy(each => PaletteSearch.Rank(each.Label.Split(" / ", 2)[^1], query)).ToList();
+            return new([.. entries.Take(MaxOfEach)], page.Missing is null, entries.Count > MaxOfEach || page.NextCursor is not null);
         }
         catch (Exception exception) when (Failures.IsExpected(exception))
         {
             return new([], exception is QuorateException { Code: ErrorCodes.Forbidden });
         }
     }
-
-    private sealed record Found(PaletteEntry[] Entries, bool IsComplete);
 }

@@ -13,5 +13,14 @@ public sealed record ConflictRow(ConflictView? Logged, SystemConflict? Found) : 
 
     public IReadOnlyList<string> Parties => Logged?.Regions ?? Found!.Claims;
 
+    /// <summary>The region whose version won, even if it was overwritten later.</summary>
+    internal string? Winner => Logged is null ? null : Logged.Winner ?? OverwrittenWinner(Logged)?.Region;
+
     public DateTimeOffset? DetectedAt => Logged?.DetectedAt ?? Found!.DetectedAt;
+
+    /// <summary>The version that had the document's key until a later write replaced it: the latest one. Null for a conflict in another state.</summary>
+    internal static ConflictVersionView? OverwrittenWinner(ConflictView conflict) => conflict.Status != ConflictStatuses.Overwritten
+        ? null
+        : conflict.Versions.Where(version => conflict.Strategy != ConflictStrategies.Fork || !version.Deleted)
+            .OrderBy(version => HybridClock.Parse(version.Hlc)).ThenBy(version => version.Region, StringComparer.Ordinal).LastOrDefault();
 }

@@ -54,7 +54,7 @@ public static class JsonDiff
             default:
                 if (before is not null || after is not null)
                 {
-                    changes.Add(new JsonChange(path, before?.GetRawText(), after?.GetRawText()));
+                    changes.Add(new JsonChange(path, before?.Display(), after?.Display()));
                 }
 
                 break;

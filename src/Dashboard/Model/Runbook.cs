@@ -17,13 +17,22 @@ internal static partial class Runbook
 {
     private static readonly Uri Folder = new("file:///docs/operations/");
 
-    public static IReadOnlyList<RunbookEntry> Entries { get; } = Read();
+    public static IReadOnlyList<RunbookEntry> Entries { get; } = Read("runbook.md");
+
+    /// <summary>The Chinese entries. Their order and severity come from <see cref="Entries"/>.</summary>
+    public static IReadOnlyDictionary<string, RunbookEntry> Chinese { get; } = Read("runbook.zh.md").ToDictionary(entry => entry.Rule);
+
+    /// <summary>An entry that has no translation shows the rule's translated advice.</summary>
+    public static IEnumerable<RunbookEntry> In(Text text) => text.Language != Text.Chinese ? Entries : Entries.Select(entry => entry with
+    {
+        Paragraphs = Chinese.GetValueOrDefault(entry.Rule)?.Paragraphs ?? [[new RunbookSpan(text.Word("Advice", entry.Rule))]],
+    });
 
     public static string AddressOf(string rule) => $"{Routes.Runbook}#{rule}";
 
-    private static List<RunbookEntry> Read()
+    private static List<RunbookEntry> Read(string resource)
     {
-        using var reader = new StreamReader(typeof(Runbook).Assembly.GetManifestResourceStream("runbook.md")!);
+        using var reader = new StreamReader(typeof(Runbook).Assembly.GetManifestResourceStream(resource)!);
         return
         [
             .. from section in reader.ReadToEnd().ReplaceLineEndings("\n").Split("\n## ").Skip(1)

@@ -60,8 +60,8 @@ public sealed class Text
         $"{string.Format(CultureInfo.InvariantCulture, _words.GetValueOrDefault($"Refusal.{code}") ?? "{0}", Format.Name(detail))} ({code})";
 
     /// <summary>The cause of a problem. In English the gateway says it, also of kinds that this console does not know.</summary>
-    public string Of(HealthProblem problem) =>
-        (_words.GetValueOrDefault($"SystemCause.{problem.Cause}") ?? _words.GetValueOrDefault($"Problem.{problem.Kind}")) is { } words
+    public string Of(HealthProblem problem) => CustomAlertWords.Of(problem, this) is { } custom ? custom
+        : (_words.GetValueOrDefault($"SystemCause.{problem.Cause}") ?? _words.GetValueOrDefault($"Problem.{problem.Kind}")) is { } words
         ? string.Format(CultureInfo.InvariantCulture, words, Format.Name(problem.Subject ?? ""), Format.Number((long?)problem.Value), problem.Detail)
         : Format.Name(problem.Message);
 

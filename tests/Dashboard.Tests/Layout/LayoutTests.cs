@@ -217,13 +217,13 @@ public class LayoutTests : ConsoleContext
     {
         Assert.Equal(
             ["now", "data", "cluster", "activity", "admin"],
-            Query(Frame(), "[data-testid=navigation] a[data-testid]").Select(group => group.GetAttribute("data-testid")!["nav-".Length..]));
+            Query(Frame(), "[data-testid=navigation] > a[data-testid]").Select(group => group.GetAttribute("data-testid")!["nav-".Length..]));
 
         Navigate("/queues/detail?queue=q");
         var layout = Frame();
 
         Assert.Equal(
-            ["locks", "queues", "workflows", "kv", "documents", "blobs", "events", "cache", "ledger"],
+            ["locks", "queues", "conflicts", "workflows", "kv", "documents", "blobs", "events", "cache", "ledger", "procedures"],
             Query(layout, "[data-testid=pages] a").Select(page => page.GetAttribute("data-testid")!["nav-".Length..]));
         Assert.Equal("true", Find(layout, "nav-data").GetAttribute("aria-current"));
         Assert.Equal("page", Find(layout, "nav-queues").GetAttribute("aria-current"));

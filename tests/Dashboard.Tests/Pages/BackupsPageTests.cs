@@ -27,11 +27,15 @@ public class BackupsPageTests : ConsoleContext
         FeedOf("us").Snapshot(Topics.Blobs, new BlobStatus(Examples.Now, 1, 2_000_000, [], []));
         var page = Open<BackupsPage>("/backups");
 
-        Eventually(page, () => Assert.Contains("7\u202fMB of state", All(page, "backup-title")[1].TextContent));
-        Assert.Equal(
-            [.. ((string[])["eu", "us", "ap"]).Select(region => (region, $"http://localhost/api/v1/cluster/backup?region={region}"))],
-            All(page, "backup-download").Select(link => (RegionOf(link), link.GetAttribute("href"))));
-        Assert.Contains("-o quorate-us-$(date +%F).tar", All(page, "command")[1].TextContent);
+        Assert.Equal(["eu", "us", "ap"], All(page, "region-tab").Select(tab => tab.GetAttribute("data-key")));
+        Assert.Equal("eu", RegionOf(Assert.Single(All(page, "backup-download"))));
+
+        Press(page, "region-tab", tab => tab.GetAttribute("data-key") == "us");
+
+        Eventually(page, () => Assert.Contains("7\u202fMB of state", Find(page, "backup-title").TextContent));
+        Eventually(page, () => Assert.Equal("/backups?tab=us", Address));
+        Assert.Equal("http://localhost/api/v1/cluster/backup?region=us", Assert.Single(All(page, "backup-download")).GetAttribute("href"));
+        Assert.Contains("-o quorate-us-$(date +%F).tar", All(page, "command")[0].TextContent);
         Assert.Single(All(page, "backup-restore"));
     }
 }

@@ -53,7 +53,7 @@ public class BlobsPageTests : ConsoleContext
 
         Eventually(page, () => Assert.Contains("3", Find(page, "blobs-corrupt").TextContent));
         Assert.Contains("7", Find(page, "blobs-missing").TextContent);
-        Assert.Equal(["complete", "catching up", "unreachable"], All(page, "blob-node").Select(row => Line(row).QuerySelector(".chip")!.TextContent.Trim()));
+        Assert.Equal(["complete", "catching up", "down"], All(page, "blob-node").Select(row => Line(row).QuerySelector(".chip")!.TextContent.Trim()));
     }
 
     [Fact]
@@ -120,13 +120,13 @@ public class BlobsPageTests : ConsoleContext
     public void Blobs_OfAllRegions_StandInOneList_AndEachRegionSaysHowItDoes()
     {
         ShowRegions();
-        _blobs = [Blob("a") with { Region = "eu" }, Blob("a") with { Region = "us" }];
+        _blobs = [Blob("a") with { Region = "eu" }, Blob("a") with { Region = "us" }, Blob("a") with { Region = "ap" }];
         Feed.Snapshot(Topics.Blobs, Status() with { Blobs = 7 });
         FeedOf("us").Snapshot(Topics.Blobs, Status() with { Blobs = 1, Nodes = [Node("n1") with { Missing = 7 }] });
 
         var page = Open<BlobsPage>("/blobs");
 
-        Eventually(page, () => Assert.Equal(["http://localhost/api/v1/blobs/a?region=eu", "http://localhost/api/v1/blobs/a?region=us"], All(page, "blob-download").Select(link => link.GetAttribute("href"))));
+        Eventually(page, () => Assert.Equal(["http://localhost/api/v1/blobs/a"], All(page, "blob-download").Select(link => link.GetAttribute("href"))));
         Eventually(page, () => Assert.Equal(["7", "1"], All(page, "blobs-total").Take(2).Select(tile => tile.QuerySelector(".figure")!.TextContent)));
         Eventually(page, () => Assert.Equal(["eu", "us"], All(page, "blob-node").Select(row => RegionOf(row))));
         Assert.False(Find(page, "blob-upload-open").HasAttribute("disabled"));

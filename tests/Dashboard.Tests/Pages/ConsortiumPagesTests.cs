@@ -91,9 +91,12 @@ public class ConsortiumPagesTests : ConsoleContext
         var page = Show<TopologyPage>("/topology?view=members&node=m4", Healthy.Faulty("m4"));
 
         Find(page, "members-by-motion");
+        Assert.Empty(All(page, "member-remove-m4"));
+        Assert.Empty(All(page, "node-graph"));
+
+        Navigate("/topology?node=m4");
         Assert.Equal("warning", Find(page, "node-card-m4").GetAttribute("data-severity"));
         Assert.DoesNotMatch("(?i)follower|leader|term ", Find(page, "node-graph").TextContent + Find(page, "node-panel").TextContent);
-        Assert.Empty(All(page, "member-remove-m4"));
     }
 
     [Fact]

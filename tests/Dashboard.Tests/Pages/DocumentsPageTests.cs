@@ -112,7 +112,7 @@ public class DocumentsPageTests : ConsoleContext
         Documents(Examples.Document("a") with { Region = "ap" });
 
         var page = Open<DocumentsPage>("/documents");
-        Eventually(page, () => Assert.Equal(["/documents?collection=c&region=eu", "/documents?collection=c&region=us"], All(page, "collection-row").Select(row => row.GetAttribute("href"))));
+        Eventually(page, () => Assert.Equal(["/documents?collection=c&region=eu"], All(page, "collection-row").Select(row => row.GetAttribute("href"))));
         Assert.False(Find(page, "collection-create").HasAttribute("disabled"));
 
         page = Open<DocumentsPage>("/documents?collection=c");

@@ -50,9 +50,10 @@ public class SettingsPageTests : ConsoleContext
         }
 
         Gateway.Refuse("GET", $"{Routes.Settings}?region=ap", FakeGateway.Problem(503, "region_unavailable"));
-        var page = Open<SettingsPage>("/settings");
+        var page = Open<SettingsPage>("/settings?tab=us");
 
-        Eventually(page, () => Assert.Equal([("eu", "1000"), ("us", "2000")], All(page, "setting-row").Select(row => (RegionOf(row), Line(row).QuerySelectorAll("td")[1].TextContent.Trim()))));
+        Eventually(page, () => Assert.Equal("2000", Line(Assert.Single(All(page, "setting-row"))).QuerySelectorAll("td")[1].TextContent.Trim()));
+        Press(page, "region-tab", tab => tab.GetAttribute("data-key") == "ap");
         Eventually(page, () => Assert.Equal("ap", RegionOf(Find(page, "settings-error"))));
     }
 }

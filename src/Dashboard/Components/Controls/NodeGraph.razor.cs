@@ -7,6 +7,8 @@ public partial class NodeGraph(Browser browser, Clock clock)
 {
     private const double CardWidth = 196;
     private const double CardHeight = 76;
+    private const double CompactWidth = 456;
+    private const double CompactHeight = 230;
     private const double FactWidth = CardWidth - 16;
     private const double FactLetterWidth = 6;
     private const double IdLetterWidth = 7.8;
@@ -23,7 +25,7 @@ public partial class NodeGraph(Browser browser, Clock clock)
     [Parameter]
     public Func<NodeView, SystemMember?>? RowOf { get; set; }
 
-    /// <summary>Whether there is little room in any case, as beside other graphs.</summary>
+    /// <summary>Whether the graph shares its row with other graphs.</summary>
     [Parameter]
     public bool Narrow { get; set; }
 
@@ -34,7 +36,10 @@ public partial class NodeGraph(Browser browser, Clock clock)
     public EventCallback<string> OnSelect { get; set; }
 
     private (double Width, double Height) Room =>
-        _narrow ? GraphLayout.NarrowRoom(Topology.Nodes.Count) : GraphLayout.Room(Topology.Nodes.Count);
+        _narrow ? GraphLayout.NarrowRoom(Topology.Nodes.Count) : IsCompact ? (CompactWidth, CompactHeight) : GraphLayout.Room(Topology.Nodes.Count);
+
+    /// <summary>Three such graphs fit side by side on a laptop.</summary>
+    private bool IsCompact => Narrow && Topology.Nodes.Count <= 3;
 
     private double Width => Room.Width;
 
@@ -47,8 +52,6 @@ public partial class NodeGraph(Browser browser, Clock clock)
     /// <summary>A member of a consortium observes only its own connections.</summary>
     private IReadOnlyList<LinkView> ObservedLinks =>
         Topology.Consortium is { } view ? [.. Topology.Links.Where(link => link.From == view.Member || link.To == view.Member)] : Topology.Links;
-
-    protected override void OnParametersSet() => _narrow |= Narrow;
 
     protected override async Task OnAfterRenderAsync(bool firstRender)
     {

@@ -11,23 +11,35 @@ public partial class CommandPalette(LiveState live, QuorateClient own, ShownRegi
 
     private static readonly DialogOptions Look = new() { NoHeader = true, CloseOnEscapeKey = true, MaxWidth = MaxWidth.Small, FullWidth = true, Position = DialogPosition.TopCenter };
 
+    private static readonly string[] AlertViews = ["rules", "silences", "channels", "history"];
+
     private bool _open;
     private bool _answered;
     private bool _isIncomplete;
+    private bool _hasMore;
     private string _query = "";
     private int _active;
     private IReadOnlyList<PaletteEntry> _results = [];
     private CancellationTokenSource? _search;
 
+    [Inject]
+    private CurrentUser User { get; set; } = default!;
+
+    [Inject]
+    private IScrollManager Scroll { get; set; } = default!;
+
+    private IEnumerable<(string? Id, LiveState Live)> Regions => others.All.Select(region => (region.Id, region.Live)).DefaultIfEmpty((null, live));
+
     /// <summary>The attached systems of the regions that are shown.</summary>
-    private IEnumerable<string> Systems => others.All.Select(region => region.Live).Prepend(live)
-        .SelectMany(region => region.Store.Systems).Select(system => system.Name).Except([SystemView.Own]);
+    private IEnumerable<SystemView> Systems =>
+        Regions.SelectMany(region => region.Live.Store.Systems).Where(system => system.Name != SystemView.Own).DistinctBy(system => system.Name);
 
     public void Dispose() => _search?.Cancel();
 
     private void Open()
     {
-        (_open, _query, _active) = (true, "", 0);
+        _search?.Cancel();
+        (_open, _query, _active, _answered) = (true, "", 0, false);
         _results = PaletteSearch.Find(Entries(), "");
     }
 
@@ -47,10 +59,10 @@ public partial class CommandPalette(LiveState live, QuorateClient own, ShownRegi
         try
         {
             await Task.Delay(Pause, cancellation);
-            var (found, isComplete) = await GatewaySearch.FindAsync(own.In(shown.Listed), Systems, live.Store.Regions is not null, query, cancellation);
+            var found = await new GatewaySearch(own, shown.Listed, live.Store, User, Text, query.Trim(), cancellation).FindAsync(Systems, others.All);
             cancellation.ThrowIfCancellationRequested();
-            (_answered, _isIncomplete) = (true, !isComplete);
-            _results = [.. _results.Take(Math.Max(PaletteSearch.MaxResults - found.Count, PaletteSearch.MaxResults / 3)), .. found];
+            (_answered, _isIncomplete, _hasMore) = (true, !found.IsComplete, found.HasMore);
+            _results = [.. _results, .. found.Entries];
         }
         catch (OperationCanceledException)
         {
@@ -58,20 +70,26 @@ public partial class CommandPalette(LiveState live, QuorateClient own, ShownRegi
         }
     }
 
-    private void OnKey(KeyboardEventArgs args)
+    private async Task OnKeyAsync(KeyboardEventArgs args)
     {
         switch (args.Key)
         {
             case "ArrowDown" when _results.Count > 0:
-                _active = (_active + 1) % _results.Count;
+                await MarkAsync((_active + 1) % _results.Count);
                 break;
             case "ArrowUp" when _results.Count > 0:
-                _active = (_active + _results.Count - 1) % _results.Count;
+                await MarkAsync((_active + _results.Count - 1) % _results.Count);
                 break;
             case "Enter" when _active < _results.Count:
                 Go(_results[_active]);
                 break;
         }
+    }
+
+    private ValueTask MarkAsync(int index)
+    {
+        _active = index;
+        return Scroll.ScrollIntoViewAsync($"#palette-{index}", ScrollBehavior.Auto);
     }
 
     private void Go(PaletteEntry entry)
@@ -82,11 +100,23 @@ public partial class CommandPalette(LiveState live, QuorateClient own, ShownRegi
 
     private IEnumerable<PaletteEntry> Entries() =>
     [
-        .. MenuPage.Offered(live.Store.Topology).Select(page => new PaletteEntry("Palette.Page", page.Icon, Text[page.Title], page.Address)),
-        new("Palette.Page", "cluster", Text["Charts.Title"], Addresses.TopologyView(TopologyViews.Charts)),
-        new("Palette.Page", "replication", Text["Regions.Title"], Addresses.Regions()),
-        new("Palette.Page", "events", Text["Events.Routing"], Addresses.EventsView(EventViews.Routing)),
-        .. (live.Store.Topology?.Nodes ?? []).Select(node => new PaletteEntry("Palette.Node", node.Role, node.Id, Addresses.Node(node.Id))),
-        .. Systems.Select(system => new PaletteEntry("Search.System", "data", system, Addresses.With(Addresses.Systems, (SystemPlaces.OpenField, system)))),
+        .. MenuPage.Offered(live.Store.Topology).Select(page => Page(page.Icon, page.Title, page.Address)),
+        .. AlertViews.Select(view => Page("warning", $"Alerts.View.{view}", Addresses.With(Addresses.Alerts, ("view", view)))),
+        Page("warning", "Search.Incidents", Addresses.Alerts),
+        Page("document", "Runbook.Title", Routes.Runbook),
+        Page("now", "Board.Wallboard", Addresses.With(Addresses.Overview, (OverviewQuery.WallboardField, "true"))),
+        Page("lock", "Waits.Title", Addresses.With(Addresses.Locks, ("view", "waits"))),
+        Page("replication", "Regions.Title", Addresses.Regions()),
+        Page("events", "Events.Routing", Addresses.EventsView(EventViews.Routing)),
+        Page("events", "Events.Statistics", Addresses.EventsView(EventViews.Statistics)),
+        Page("clients", "Account.Title", Routes.OwnAccount),
+        .. from region in Regions
+           from node in region.Live.Store.Topology?.Nodes ?? []
+           select new PaletteEntry(Text["Palette.Node"], node.Role, node.Id, Addresses.Node(node.Id), region.Id),
+        .. others.All.Select(region => new PaletteEntry(Text["Search.Region"], "replication", region.Id!, Addresses.Regions(region.Id))),
+        .. Systems.Select(system =>
+            new PaletteEntry(Text["Search.System"], "data", system.Name, Addresses.With(Addresses.Systems, (SystemPlaces.OpenField, system.Name)))),
     ];
+
+    private PaletteEntry Page(string icon, string title, string address) => new(Text["Palette.Page"], icon, Text[title], address);
 }

@@ -57,6 +57,9 @@ internal sealed record MenuPage(MenuGroup Group, string Path, string? View, stri
            select new MenuPage(page.Group, type.GetCustomAttribute<RouteAttribute>()!.Template, page.View, page.Icon, page.Title, page.AllRegions, page.Under),
     ];
 
+    /// <summary>The pages of the overview's six panels. The menu links to them from every page.</summary>
+    public static IReadOnlyList<MenuPage> Pinned { get; } = [.. SystemFacets.All.Select(facet => All.Single(page => page.View is null && page.Facet == facet))];
+
     public string Address => Addresses.With(Path, ("view", View));
 
     /// <summary>The address of the tab that leads to it.</summary>

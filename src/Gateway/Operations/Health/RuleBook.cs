@@ -81,7 +81,7 @@ internal sealed partial record Threshold(string Measure, string Comparison, doub
         from sample in facts.Samples
         where Holds(sample.Value) && series.Matches(sample.Series)
         let detail = FormattableString.Invariant($"{sample.Value:0.###} {Comparison} {Limit}")
-        select new Finding($"{rule} {sample.Series.Text}", $"{rule}: {sample.Series.Text} is {detail}.", sample.Value, detail);
+        select new Finding($"{rule} {sample.Series.Text}", ThresholdWords.Of(rule, this, sample.Series, sample.Value), sample.Value, detail);
 
     public bool Holds(double value) => Comparison switch
     {

@@ -84,7 +84,7 @@ public partial class ConflictsPage
         }
 
         var hasLog = ShowsOwn && Store.Regions is not null && (Shown.IsOpen || Store.Topology is not { HasQuorum: false });
-        var log = hasLog ? await ReadLogAsync(cursor) : new Page<ConflictView>([], null);
+        var log = hasLog ? await ReadOpenFirstAsync(cursor) : new Page<ConflictView>([], null);
         var found = cursor is null ? await ReadUnloggedAsync() : [];
         var logged = log.Items.Where(each => each.Status == ConflictStatuses.Open).Select(each => each.Id).ToHashSet();
         return new Page<ConflictRow>(
@@ -123,10 +123,21 @@ public partial class ConflictsPage
         return rows.FindAll(row => (row.ConflictId is null ? row.Name : row.Name.Split('/', 2)[^1]).StartsWith(Prefix ?? "", StringComparison.Ordinal));
     }
 
-    /// <summary>Every region has the ledger: a conflict is named with a region only while they do not agree.</summary>
-    private async Task<Page<ConflictView>> ReadLogAsync(string? cursor)
+    /// <summary>The log is in the order of time, so open conflicts can be beyond its first page. The table ignores them when they appear again.</summary>
+    private async Task<Page<ConflictView>> ReadOpenFirstAsync(string? cursor)
     {
-        var page = await Filter.ReadAsync(Client.In(Shown.Listed), PageSize, cursor);
+        var page = await ReadLogAsync(Filter, cursor);
+        var open = cursor is null && page.NextCursor is not null && string.IsNullOrEmpty(Status)
+            ? (await ReadLogAsync(Filter with { Status = ConflictStatuses.Open }, null)).Items
+            : [];
+        var conflicts = open.Concat(page.Items).DistinctBy(conflict => (conflict.Id, conflict.Status)).GroupBy(conflict => conflict.Id);
+        return page with { Items = [.. conflicts.OrderBy(same => same.All(each => each.Status != ConflictStatuses.Open)).SelectMany(same => same)] };
+    }
+
+    /// <summary>Every region has the ledger: a conflict is named with a region only while they do not agree.</summary>
+    private async Task<Page<ConflictView>> ReadLogAsync(ConflictFilter filter, string? cursor)
+    {
+        var page = await filter.ReadAsync(Client.In(Shown.Listed), PageSize, cursor);
         var answered = Store.Regions!.Regions.Count - (page.Missing?.Count ?? 0);
         return !Shown.IsOpen ? page : page with
         {

@@ -18,6 +18,9 @@ public partial class DocumentsPage
     [SupplyParameterFromQuery(Name = CollectionField)]
     private string? Collection { get; set; }
 
+    [Inject]
+    private OtherRegions Regions { get; set; } = default!;
+
     [SupplyParameterFromQuery(Name = KeyField)]
     private string? DocumentKey { get; set; }
 
@@ -49,8 +52,12 @@ public partial class DocumentsPage
     private async Task<Page<CollectionView>> ReadCollectionsAsync(string? cursor)
     {
         var page = await Client.In(Shown.Listed).ListCollectionsAsync(limit: 1000, cursor: cursor);
-        return page.NextCursor is not null ? page : page with { Items = [.. page.Items, .. (await Client.In(Shown.Listed).ListCollectionsAsync("_")).Items] };
+        var system = page.NextCursor is null ? (await Client.In(Shown.Listed).ListCollectionsAsync("_")).Items : [];
+        return page with { Items = [.. page.Once(collection => collection.Name, Regions.All.Length).Items, .. system] };
     }
+
+    /// <summary>A collection that every region has opens in the gateway's own region.</summary>
+    private string AddressOf(CollectionView row) => ShownRegion.Keep(Addresses.CollectionOf(row.Name), row.Region ?? Regions.All.FirstOrDefault()?.Id);
 
     private async Task<Page<DocumentView>> ReadDocumentsAsync(TableRead read, CancellationToken cancellation)
     {

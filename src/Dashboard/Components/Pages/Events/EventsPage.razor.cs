@@ -103,5 +103,5 @@ public partial class EventsPage(Func<ILiveFeed> own, Func<string, ILiveFeed> fee
     private void Go(string? pattern) => Navigation.NavigateTo(Addresses.EventsView(View, pattern?.Trim()), replace: false);
 
     private static string Short(BusEventView item) =>
-        item.Payload.GetRawText() is var json && json.Length > MaxShown ? json[..MaxShown] + "…" : json;
+        item.Payload.Display() is var json && json.Length > MaxShown ? json[..MaxShown] + "…" : json;
 }

@@ -1,0 +1,70 @@
+using Microsoft.Extensions.DependencyInjection;
+using Quorate.Dashboard.Components.Layout;
+using Quorate.Dashboard.Live;
+using Quorate.Dashboard.Model;
+using Quorate.Dashboard.Resources;
+using Quorate.Dashboard.Tests.Fakes;
+
+namespace Quorate.Dashboard.Tests.Layout;
+
+public class NavigationTests : ConsoleContext
+{
+    [Fact]
+    public void Menu_OnEveryPage_LinksToTheSixPanelsByName() => Assert.All(MenuPage.All.Select(page => page.Address).Append("/runbook"), address =>
+    {
+        var menu = Render<NavMenu>(parameters => parameters.Add(each => each.Address, address));
+
+        Assert.Equal(
+            ["Topology /topology", "Leaders /leaders", "Locks /locks", "Queues /queues", "Lag /replication", "Conflicts /conflicts"],
+            Query(menu, "[data-testid^=go-]").Select(link => $"{link.TextContent.Trim()} {link.GetAttribute("href")}"));
+    });
+
+    [Theory]
+    [InlineData("channel", "Channels", "/alerts?view=channels")]
+    [InlineData("runbook", "Runbook", "/runbook")]
+    [InlineData("lag", "Lag", "/replication")]
+    public void Search_FindsPagesAndTheirViews(string query, string label, string address)
+    {
+        var palette = Open<CommandPalette>("/");
+        Press(palette, "command-palette-open");
+        Type(palette, "palette-input", query);
+        Eventually(palette, () => Assert.Equal(label, Find(palette, "palette-item").QuerySelector(".label")!.TextContent));
+
+        Press(palette, "palette-item");
+
+        Eventually(palette, () => Assert.Equal(address, Address));
+    }
+
+    [Fact]
+    public async Task Search_FindsChannelsLedgerAccountsAndKafkaGroups_WithTheExactNameFirst()
+    {
+        Gateway.List<AlertChannelView>(Routes.AlertChannels, () => [new("acme-ops", "chat", "a", "warning"), new("other", "chat", "acme", "warning")]);
+        Gateway.List(Routes.LedgerAccounts, () => new[] { new { name = "acme" } });
+        var group = new { name = "acme-billing", type = "group", state = "ok", system = "bus", reads = "orders", parts = Array.Empty<int>() };
+        Gateway.List(Routes.SystemRows(SystemFacets.Lag), () => new[] { group, group with { reads = "refunds" } });
+        var kafka = new SystemView("bus", "kafka", "", "live", null, [], [], false, new Dictionary<string, int>(), new Dictionary<string, int>(), 0);
+
+        var found = await SearchAsync("acme", kafka);
+
+        Assert.Equal(
+            [
+                ("ledger account", Addresses.LedgerAccount("acme")), ("channel", "/alerts?view=channels"),
+                ("consumer group", TopicPlaces.Group("bus", "acme-billing")),
+            ],
+            found.Entries.Select(entry => (entry.Kind, entry.Address)));
+        Assert.Equal((false, false), (found.IsComplete, found.HasMore));
+    }
+
+    [Fact]
+    public async Task Search_WithManyMatches_KeepsTheExactName_AndReportsTheRest()
+    {
+        Gateway.List(Routes.Locks, () => Enumerable.Range(0, 9).Select(number => Examples.Lock($"a{number}/job")).Append(Examples.Lock("job")));
+
+        var found = await SearchAsync("job");
+
+        Assert.Equal(("job", 5, true), (found.Entries[0].Label, found.Entries.Count, found.HasMore));
+    }
+
+    private Task<SearchResult> SearchAsync(string query, params SystemView[] systems) =>
+        new GatewaySearch(Gateway.Client(), null, Live.Store, Services.GetRequiredService<CurrentUser>(), new Text(), query, default).FindAsync(systems, []);
+}
