@@ -102,7 +102,7 @@ public partial class CommandPalette(LiveState live, QuorateClient own, ShownRegi
     [
         .. MenuPage.Offered(live.Store.Topology).Select(page => Page(page.Icon, page.Title, page.Address)),
         .. AlertViews.Select(view => Page("warning", $"Alerts.View.{view}", Addresses.With(Addresses.Alerts, ("view", view)))),
-        Page("warning", "Search.Incidents", Addresses.Alerts),
+        Page("warning", "Search.Incidents", Addresses.With(Addresses.Alerts, ("view", "incidents"))),
         Page("document", "Runbook.Title", Routes.Runbook),
         Page("now", "Board.Wallboard", Addresses.With(Addresses.Overview, (OverviewQuery.WallboardField, "true"))),
         Page("lock", "Waits.Title", Addresses.With(Addresses.Locks, ("view", "waits"))),
