@@ -49,7 +49,9 @@ internal sealed partial class GatewaySearch
     private IEnumerable<Task<SearchResult>> Administration(IReadOnlyList<RegionScope> regions)
     {
         yield return ListAsync(AccessAreas.Cluster, "Search.Incident", "warning", () => own.ListIncidentsAsync(search: query, limit: Limit, cancellation: stop),
-            each => (each.Group.Message, ShownRegion.Keep(Routes.IncidentPage(each.Id), regions.Count > 0 ? each.Region : null)));
+            each => (text.Sentence(each.Group), ShownRegion.Keep(Routes.IncidentPage(each.Id), regions.Count > 0 ? each.Region : null)));
+        yield return WholeAsync(AccessAreas.Cluster, "Search.View", "now", () => own.ListSavedViewsAsync(stop),
+            each => (each.Name, ViewPlaces.Overview(each.Name)));
         yield return WholeAsync(AccessAreas.Cluster, "Search.Channel", "events", () => own.ListAlertChannelsAsync(stop),
             each => (each.Name, Alerts("channels", null)));
         yield return WholeAsync(AccessAreas.Access, "Search.Account", "clients", () => own.ListAccountsAsync(MaxPage, cancellation: stop),

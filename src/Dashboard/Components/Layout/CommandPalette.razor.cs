@@ -11,7 +11,7 @@ public partial class CommandPalette(LiveState live, QuorateClient own, ShownRegi
 
     private static readonly DialogOptions Look = new() { NoHeader = true, CloseOnEscapeKey = true, MaxWidth = MaxWidth.Small, FullWidth = true, Position = DialogPosition.TopCenter };
 
-    private static readonly string[] AlertViews = ["rules", "silences", "channels", "history"];
+    private static readonly string[] AlertViews = ["incidents", "rules", "silences", "channels", "history"];
 
     private bool _open;
     private bool _answered;
@@ -102,7 +102,6 @@ public partial class CommandPalette(LiveState live, QuorateClient own, ShownRegi
     [
         .. MenuPage.Offered(live.Store.Topology).Select(page => Page(page.Icon, page.Title, page.Address)),
         .. AlertViews.Select(view => Page("warning", $"Alerts.View.{view}", Addresses.With(Addresses.Alerts, ("view", view)))),
-        Page("warning", "Search.Incidents", Addresses.With(Addresses.Alerts, ("view", "incidents"))),
         Page("document", "Runbook.Title", Routes.Runbook),
         Page("now", "Board.Wallboard", Addresses.With(Addresses.Overview, (OverviewQuery.WallboardField, "true"))),
         Page("lock", "Waits.Title", Addresses.With(Addresses.Locks, ("view", "waits"))),
