@@ -110,6 +110,7 @@ public sealed class IncidentTests : IDisposable
         await client.AcknowledgeIncidentAsync(id);
         var noted = await client.AddIncidentNoteAsync(id, "Starting both nodes.");
         Assert.Equal((IncidentStates.Open, "admin", false), (noted.Incident.State, noted.Incident.AcknowledgedBy, noted.Incident.IsReplicated));
+        Assert.Contains((await client.ListAlertsAsync()).Items, alert => alert is { Rule: ProblemKinds.NoQuorum, AcknowledgedBy: "admin" });
         Assert.Contains((await client.GetIncidentTimelineAsync(id)).Entries, entry => entry is { OperationId: "stopNode", Actor: "admin" });
 
         first.UseLongTimeout();

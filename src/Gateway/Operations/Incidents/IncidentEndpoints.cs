@@ -47,7 +47,8 @@ internal static class IncidentEndpoints
         incidents.MapOperation(HttpMethods.Get, One, GetIncident, Finding);
         incidents.MapOperation(HttpMethods.Get, One + "/timeline", GetIncidentTimeline, Finding);
         incidents.MapOperation(HttpMethods.Get, One + "/report", ExportIncident, Finding).Produces<Stream>(StatusCodes.Status200OK, Markdown);
-        incidents.MapOperation(HttpMethods.Post, One + "/acknowledge", AcknowledgeIncident, Finding).WithMetadata(ReasonHeader.Doc, new ChangesBesideTheLog());
+        incidents.MapOperation(HttpMethods.Post, One + "/acknowledge", AcknowledgeIncident, [.. Finding, ApiProblems.LimitReached])
+            .WithMetadata(ReasonHeader.Doc, new ChangesBesideTheLog());
         incidents.MapOperation(HttpMethods.Post, One + "/notes", AddIncidentNote, [.. Finding, ApiProblems.LimitReached, ApiProblems.IdempotencyKeyReused])
             .WithMetadata(WriteHeaders.IdempotencyKeyDoc, new ChangesBesideTheLog());
     }
@@ -85,10 +86,11 @@ internal static class IncidentEndpoints
     }
 
     /// <summary>Acknowledges an incident and its firing alerts, recording that the caller is handling them. Works without a quorum.</summary>
-    private static async Task<Ok<IncidentDetails>> AcknowledgeIncident(SegmentName id, TimeProvider time, HttpContext context)
+    private static async Task<Ok<IncidentDetails>> AcknowledgeIncident(SegmentName id, IncidentTracker tracker, TimeProvider time, HttpContext context)
     {
         var acknowledgement = new IncidentAcknowledgement(time.GetUtcNow(), AlertRequests.NameOf(context), ReasonHeader.Read(context.Request.Headers));
-        var (incident, _) = await FindAsync(id, context) ?? throw Missing();
+        var (incident, details) = await FindAsync(id, context) ?? throw Missing();
+        tracker.Acknowledge(details.Alerts, acknowledgement.By);
         return Store(incident with { Acknowledgements = [acknowledgement] }, context);
     }
 

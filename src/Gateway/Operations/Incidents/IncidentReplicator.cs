@@ -20,7 +20,7 @@ internal sealed class IncidentReplicator(IncidentStore store, RegionSet regions,
         while (true)
         {
             await Task.Delay(Interval, time.OnSharedTicks(), stoppingToken);
-            if (regions.First.Cluster is { HasCaughtUp: true } cluster)
+            if (regions.First.Cluster is { IsReplaying: false } cluster)
             {
                 await ExchangeAsync(cluster, stoppingToken);
                 store.Save();

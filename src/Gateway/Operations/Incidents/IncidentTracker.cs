@@ -23,6 +23,20 @@ internal sealed class IncidentTracker(IncidentStore store, RegionSet regions, IS
         ? alert with { Problem = problem with { Since = alert.Problem.Since } }
         : alert;
 
+    /// <summary>Acknowledges those of the alerts that still fire. The alerts' ledger replicates that when it can.</summary>
+    public void Acknowledge(IEnumerable<AlertView> alerts, string by)
+    {
+        foreach (var alert in alerts.Where(alert => alert.ResolvedAt is null && alert.AcknowledgedBy != by))
+        {
+            if (regions.Find(alert.Problem.Region!) is { } region)
+            {
+                Service<AlertLedger>(region).Pending.Acknowledge(alert, by);
+            }
+        }
+
+        Observe();
+    }
+
     public string IncidentOf(AlertView alert, IReadOnlyList<AlertView> group)
     {
         if (store.Find(alert.Id) is null)
@@ -55,14 +69,8 @@ internal sealed class IncidentTracker(IncidentStore store, RegionSet regions, IS
     {
         lock (_gate)
         {
-            // A mirror that is replaying the log has the alerts of the past.
-            var alerts = (
-                from region in regions.Served
-                let ledger = Service<AlertLedger>(region)
-                let isCurrent = region.Cluster.HasCaughtUp
-                from record in ledger.Read()
-                where isCurrent || ledger.IsUnsaved(record.Key)
-                select record.Value.Value.View).DistinctBy(alert => alert.Id).ToDictionary(alert => alert.Id);
+            var alerts = regions.Served.SelectMany(region => Service<AlertLedger>(region).Read().Values, (_, record) => record.Value.View)
+                .DistinctBy(alert => alert.Id).ToDictionary(alert => alert.Id);
 
             // Only changes are recorded, so that gateways which see an alert differently do not overwrite each other in turn.
             Record(alerts.Values.Where(alert => alert.State != AlertStates.Pending && Differs(alert, _seen.GetValueOrDefault(alert.Id))));
@@ -123,7 +131,7 @@ internal sealed class IncidentTracker(IncidentStore store, RegionSet regions, IS
         {
             var missing = Open().SelectMany(incident => incident.Firing()).DistinctBy(alert => alert.Id)
                 .Where(alert => _seen.GetValueOrDefault(alert.Id)?.State is null or AlertStates.Resolved)
-                .Where(alert => (regions.Find(alert.Problem.Region!) ?? regions.First).Cluster is { HasCaughtUp: true, Leader: not null }).ToList();
+                .Where(alert => (regions.Find(alert.Problem.Region!) ?? regions.First).Cluster is { IsReplaying: false, Leader: not null }).ToList();
             _missing = missing.ToDictionary(alert => alert.Id, alert => _missing.GetValueOrDefault(alert.Id) + 1);
             Record(missing.Where(alert => _missing[alert.Id] >= MissingRounds)
                 .Select(alert => alert with { State = AlertStates.Resolved, ResolvedAt = time.GetUtcNow() }));
