@@ -78,7 +78,7 @@ public sealed record PastQuery(string Path, string? Range, TimeWindow Window, Da
         {
             Moment = moment,
             SystemName = parts[0] is Addresses.JobQueues or TopicPlaces.TopicPath or TopicPlaces.GroupPath or KeyPlaces.ServerPage
-                ? SystemPlaces.Chosen(address)
+                ? ObjectAddresses.Parameter(address, SystemPlaces.SystemField)
                 : null,
             Subject = parts[0] == KeyPlaces.ServerPage && query.GetValueOrDefault(KeyPlaces.ServerField).ToString() is { Length: > 0 } server
                 ? (KeyPlaces.ServerField, server)
