@@ -20,6 +20,9 @@ public partial class OpenAlerts
 
     private bool HasFew => _alerts.Values.Sum(alerts => alerts.Count) <= FewAlerts;
 
+    /// <summary>While a region replays its log, the absence of alerts means nothing.</summary>
+    private bool IsLoading => Scopes.Any(scope => scope.Live.Store.Topology?.Loading is not null);
+
     /// <summary>The regions whose alerts may be outdated.</summary>
     private IEnumerable<RegionScope> Unknown =>
         Scopes.Where(scope => _failures.ContainsKey(scope.Id ?? "") || scope.Live.Freshness(Topics.Topology).Kind == FreshnessKind.Stale);
