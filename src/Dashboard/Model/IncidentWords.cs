@@ -15,7 +15,12 @@ internal static class IncidentWords
 
     public static string Kind(this Text text, IncidentEntry entry) => text.Word("IncidentEntry", entry.Kind);
 
-    /// <summary>The gateway words an operator action in English. Other languages put the operation before that text.</summary>
-    public static string Message(this Text text, IncidentEntry entry) => entry is { Kind: IncidentEntryKinds.Action, OperationId: { } operation }
-        && text.Language != Text.English ? $"{AuditWords.Of(operation, text)} · {text.Details(entry.Event)}" : text.Details(entry.Event);
+    /// <summary>The message of an audited action begins with the operation's id, which is replaced by words.</summary>
+    public static string Message(this Text text, IncidentEntry entry)
+    {
+        var message = text.Details(entry.Event);
+        return entry.OperationId is { } operation && message.StartsWith(operation + " ", StringComparison.Ordinal)
+            ? AuditWords.Of(operation, text) + message[operation.Length..]
+            : message;
+    }
 }
