@@ -12,9 +12,11 @@ public sealed class LoadingTests(Chromium browser)
         using var directory = new TempDirectory();
         using var silentNode = new TcpListener(IPAddress.Loopback, 0);
         silentNode.Start();
+        var secret = Path.Combine(directory.Path, "secret");
+        await File.WriteAllTextAsync(secret, Guid.NewGuid().ToString());
         await using var gateway = GatewayProcess.Start(
             directory.Path, "--urls", "http://127.0.0.1:0", "--data", Path.Combine(directory.Path, "data"), "--Auth:Mode", "None",
-            "--Cluster:Members", $"n1={silentNode.LocalEndpoint}", "--Cluster:Secret", Guid.NewGuid().ToString());
+            "--Cluster:Members", $"n1={silentNode.LocalEndpoint}", "--Cluster:SecretFile", secret);
         var address = new Uri(await gateway.ConsoleAddressAsync(), "/");
         using var http = new HttpClient { BaseAddress = address };
         await new Client.QuorateClient(http).SilenceAsync(new(ProblemKinds.NodeAway, 3_600_000));
