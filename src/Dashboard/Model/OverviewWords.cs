@@ -79,6 +79,7 @@ internal static class OverviewWords
     {
         (SystemStates.Alerting or SystemStates.Pending, { } kind) => text.Word("RowProblem", kind),
         (not SystemStates.Unknown, _) when row.Type == ConsortiumRowNames.Consensus => text.Word("ConsensusState", row.State),
+        (SystemStates.Ok, _) when row.Severity == RowSeverities.Critical => text["Systems.RejectsWrites"],
         (SystemStates.Stopped, _) when row.System == SystemView.Own => text["Follower.disconnected"],
         (SystemStates.Conflict, _) when row.System == SystemView.Own => text.Word("Conflict.Status", ConflictStatuses.Open),
         var (state, _) when ConflictStatuses.All.Contains(state) => text.Word("Conflict.Status", state),
