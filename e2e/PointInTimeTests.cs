@@ -38,9 +38,8 @@ public sealed class PointInTimeTests(Chromium browser)
         await Expect(tab.TestId("system-row-panel")).ToHaveCountAsync(0);
 
         await tab.TestId("nav-queues").First.ClickAsync();
-        await Expect(tab.TestId("past-row")).ToContainTextAsync("mails");
+        await Expect(tab.Row("past-row", "mails")).ToBeVisibleAsync();
         await Expect(tab.TestId("picture-taken")).ToBeVisibleAsync();
-        await tab.TestId("nav-data").ClickAsync();
         await tab.TestId("nav-kv").ClickAsync();
         await Expect(tab.TestId("past-unavailable")).ToBeVisibleAsync();
         await tab.TestId("moment-leave").ClickAsync();
