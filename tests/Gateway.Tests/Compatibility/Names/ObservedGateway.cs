@@ -64,6 +64,7 @@ public sealed class ObservedGateway : IAsyncLifetime
         Http = _gateway.Browser();
         Http.DefaultRequestHeaders.Authorization = new("Bearer", _gateway.Token);
         await UseAsync(_gateway.Api(_gateway.Token));
+        await FailRunAsync(new Quorate.Client.QuorateClient(Http));
         var keyFile = Path.Combine(DataDirectory, "anchor.key");
         await File.WriteAllTextAsync(keyFile, new string('1', 64));
         _byzantine = await CompatibilityGateway.StartAsync(
@@ -116,6 +117,13 @@ public sealed class ObservedGateway : IAsyncLifetime
         Assert.Equal(MotionStatuses.Passed, (await client.VoteOnMotionAsync(motion.Id, new(Member: "m3"))).Status);
     }
 
+    private static async Task FailRunAsync(Quorate.Client.QuorateClient client)
+    {
+        await client.StartRunAsync("orders", new("first"));
+        var task = await client.TakeTaskAsync("orders", new("worker-1", 600_000));
+        await client.FailTaskAsync("orders", new(task!.FencingToken, "No stock.", Retry: false));
+    }
+
     private async Task UseAsync(ApiClient api)
     {
         (await _gateway.Api(_provider.Sign("api", _provider.Claims)).GetAsync(Routes.Identity)).Ok();
@@ -127,6 +135,7 @@ public sealed class ObservedGateway : IAsyncLifetime
             await api.PutAsync("/api/v1/cache/page:1", """{"value":1,"comment":"is ignored and counted"}"""),
             await api.PutAsync(
                 Routes.AlertRule("pins-a-lock"), """{"severity":"info","advice":"None.","expression":"quorate_lock_held_seconds{lock=\"cron\"} > 60"}"""),
+            await api.PostAsync("/api/v1/elections/scheduler/campaign", """{"candidate":"worker-1"}"""),
             await api.PostAsync("/api/v1/collections", """{"name":"orders"}"""),
             await api.PutAsync("/api/v1/procedures/answer", """{"source":"function run() { return 42; }"}"""),
             await api.PostAsync("/api/v1/procedures/answer/call", "{}"),
