@@ -37,6 +37,7 @@ public sealed class PointInTimeTests
         var then = summary!.RecordedAt!.Value;
         await admin.In("us").ForceReleaseLockAsync("payroll");
         await gateway.RestartAsync();
+        await Eventually.HoldsAsync(() => !gateway.Cluster.IsReplaying);
 
         using var restarted = new HttpClient { BaseAddress = gateway.Address };
         var past = new QuorateClient(restarted, gateway.Token).AsOf(then);

@@ -5,13 +5,19 @@ namespace Quorate.Node.Access;
 /// <summary>While the mirror replays the log it passes through states of the past, which must not be taken for the present.</summary>
 public sealed partial class ClusterClient
 {
-    /// <summary>A mirror that finds a new leader this many entries ahead, as after a partition, replays again.</summary>
+    /// <summary>A mirror that is more than this many entries behind when it reconnects, as after a partition, replays again.</summary>
     private const long ReplayGap = 2000;
 
     private volatile bool _hasCaughtUp;
     private volatile bool _isFarBehind;
     private volatile RestorePoint? _lastRestore;
     private LogIndex? _catchUpTarget;
+
+    // The entries that the mirror lacked when it received its target.
+    private long _backlog;
+
+    // The last entry that the mirror applied while it had a leader.
+    private LogIndex _followedIndex;
 
     // The mirror was discarded: until it has caught up, every change counts as a replacement of the whole state.
     private bool _isReloading;
@@ -56,20 +62,46 @@ public sealed partial class ClusterClient
 
     private void NoteBacklog(LogIndex leaderIndex)
     {
+        (_backlog, _followedIndex) = (leaderIndex - _mirror.AppliedIndex, _mirror.AppliedIndex);
         if (_hasCaughtUp)
         {
-            _isFarBehind = leaderIndex - _mirror.AppliedIndex > (_isFarBehind ? 0 : ReplayGap);
+            _isFarBehind = _backlog > (_isFarBehind ? 0 : ReplayGap);
             _catchUpTarget = leaderIndex;
         }
     }
 
     private void NoteProgress()
     {
-        _isFarBehind = _isFarBehind && !IsAtTarget;
-        if (!_hasCaughtUp && IsAtTarget)
+        if (_leader is not null)
         {
+            _followedIndex = _mirror.AppliedIndex;
+        }
+        else if (_hasCaughtUp && _mirror.AppliedIndex - _followedIndex > ReplayGap)
+        {
+            // A log backend or a Byzantine member delivers the backlog first, and reports a leader only after it.
+            (_isFarBehind, _catchUpTarget) = (true, null);
+        }
+
+        if (IsReplaying && IsAtTarget)
+        {
+            _isFarBehind = TryExtendReplay();
             (_hasCaughtUp, _isReloading) = (true, false);
         }
+    }
+
+    /// <summary>
+    /// Other clients keep writing during a long replay. Their entries extend it only if the backlog has at least halved, so that it ends under any load.
+    /// </summary>
+    private bool TryExtendReplay()
+    {
+        var rest = _backlog / 2 > ReplayGap && _leader?.Status is { } status ? status.CommitIndex - _mirror.AppliedIndex : 0;
+        if (rest <= ReplayGap || rest > _backlog / 2)
+        {
+            return false;
+        }
+
+        (_catchUpTarget, _backlog) = (_mirror.AppliedIndex + rest, rest);
+        return true;
     }
 
     /// <summary>An entry that fails halfway, as when memory runs out, leaves a state that no node has. The mirror is then loaded again.</summary>
