@@ -62,6 +62,11 @@ public sealed class AlertTests(Databases databases) : IDisposable
         await using var second = await ClusterFixture.JoinAsync(first, settings);
         (await first.Api.PutAsync(Routes.AlertRule(ProblemKinds.NoQuorum), """{"severity":"critical","advice":"Call us.","forMs":2000}""")).Ok();
 
+        // Both gateways need the rule and a working archive. The first use of an archive migrates it, which can outlast a claim's timeout.
+        await AwaitAsync(second, Routes.AlertRules, "Call us.");
+        await Task.WhenAll(new[] { first, second }.Select(gateway => AwaitAsync(gateway, Routes.AlertHistory, "\"items\"")));
+        await Eventually.HoldsAsync(() => !second.Cluster.IsReplaying);
+
         await ActAsync("stop");
         var stopped = DateTimeOffset.UtcNow;
         await Eventually.HoldsAsync(() => new[] { first, second }.All(gateway => gateway.Service<AlertLedger>().Read().Values.Any(alert => alert.Value.Told.ContainsValue(AlertStates.Firing))));
@@ -74,6 +79,15 @@ public sealed class AlertTests(Databases databases) : IDisposable
         await AwaitAsync(first, $"{Routes.Series}?query=quorate_has_quorum&from={stopped.UtcDateTime:O}&to={without.UtcDateTime:O}", "\"max\":0");
 
         Task ActAsync(string action) => Task.WhenAll(first.Api.PostAsync(Routes.NodeFault("n1", action)), first.Api.PostAsync(Routes.NodeFault("n2", action)));
+    }
+
+    [Fact]
+    public void AlertId_WithoutALeader_IgnoresATermThatTheOutageStarted()
+    {
+        var since = new DateTimeOffset(2026, 5, 1, 12, 0, 0, TimeSpan.Zero);
+        long[] terms = [.. new[] { -900, -60, 1 }.Select(seconds => since.AddSeconds(seconds).ToUnixTimeMilliseconds())];
+
+        Assert.Equal([terms[1], terms[1], terms[2]], new[] { terms, terms[..2], terms[2..] }.Select(known => AlertKeeper.CommonTerm(known, since)));
     }
 
     [Fact]

@@ -27,7 +27,7 @@ public sealed class OutageTests : IDisposable
         var client = cluster.Token is { } token ? new QuorateClient(http, token) : new QuorateClient(http);
         (await cluster.Api.PutAsync(Routes.AlertRule(ProblemKinds.NoQuorum), """{"forMs":1000}""")).Ok();
         var ended = await client.SilenceAsync(new(ProblemKinds.DiskSlow, Hour));
-        Assert.False(ended.Unreplicated);
+        await Eventually.HoldsAsync(() => cluster.Service<AlertLedger>().ReadSilences().GetValueOrDefault(ended.Id) is { Unreplicated: false });
 
         cluster.UseProductionTimeout();
         await Task.WhenAll(nodes.Split(' ').Select(node => client.ActOnNodeAsync(node, FaultActions.Stop)));
@@ -66,6 +66,7 @@ public sealed class OutageTests : IDisposable
         await using var gateway = await ClusterFixture.JoinAsync(nodes, $"--Alerts:Channels=hook webhook {_receiver.Address}hook");
         (await gateway.Api.PostAsync(Routes.Silences, """{"rule":"node_away","forMs":3600000,"subject":"n1"}""")).Ok();
         (await gateway.Api.PutAsync(Routes.AlertRule(ProblemKinds.NodeAway), """{"forMs":1000}""")).Ok();
+        (await gateway.Api.PutAsync(Routes.AlertRule("loading"), """{"severity":"warning","advice":"Wait.","expression":"quorate_state_loading > 0"}""")).Ok();
         (await gateway.Api.PutAsync(Routes.AlertRule(ProblemKinds.NoQuorum), """{"forMs":3000,"advice":"Call us."}""")).Ok();
         (await gateway.Api.PostAsync(Routes.Silences, """{"rule":"node_away","forMs":3600000,"subject":"n2"}""")).Ok();
         await Eventually.HoldsAsync(() => Cached("rules").Contains("Call us.") && Cached("silences").Contains("\"n2\""));
@@ -77,7 +78,7 @@ public sealed class OutageTests : IDisposable
 
         // The fixture's restart ends only when there is a leader.
         var restart = gateway.RestartAsync();
-        await Eventually.HoldsAsync(() => Sent().Exists(alert => alert.Rule == ProblemKinds.NoQuorum));
+        await Eventually.HoldsAsync(() => Sent().Exists(alert => alert.Rule == ProblemKinds.NoQuorum) && Sent().Exists(alert => alert.Rule == "loading"));
         stopped.ForEach(node => node.Start());
         await restart;
 

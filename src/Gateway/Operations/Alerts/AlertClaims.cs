@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Quorate.Gateway.Archive;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Records;
@@ -17,7 +18,9 @@ internal enum Claim
 /// <summary>Without a quorum, the cluster cannot decide which gateway sends a notification. The first gateway to insert a row in the archive does.</summary>
 internal sealed class AlertClaims(ArchiveStore archive, GatewayId gateway)
 {
-    private static readonly TimeSpan ArchiveLimit = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan ArchiveLimit = TimeSpan.FromSeconds(5);
+
+    private const int MaxAttempts = 2;
 
     public async Task<Claim> ClaimAsync(AlertView alert, string channel, CancellationToken cancel)
     {
@@ -40,14 +43,21 @@ internal sealed class AlertClaims(ArchiveStore archive, GatewayId gateway)
     /// <returns>The bodies of this row and of the row that marks it as sent; empty while the database is unavailable.</returns>
     private async Task<Dictionary<string, string>> InsertAsync(RecordRow note, CancellationToken cancel)
     {
-        try
+        // Gateways claim at the same moment. If the row's partition does not exist yet, all but one fail to create it, and succeed at the next attempt.
+        var (began, left) = (Stopwatch.GetTimestamp(), ArchiveLimit);
+        for (var attempt = 0; attempt < MaxAttempts && left > TimeSpan.Zero; attempt++, left = ArchiveLimit - Stopwatch.GetElapsedTime(began))
         {
-            return await archive.UseAsync(InsertAndReadAsync, ArchiveLimit, cancel);
+            try
+            {
+                return await archive.UseAsync(InsertAndReadAsync, left, cancel);
+            }
+            catch (ArchiveException)
+            {
+                // If the last attempt fails too, the gateway sends the notification.
+            }
         }
-        catch (ArchiveException)
-        {
-            return [];
-        }
+
+        return [];
 
         async Task<Dictionary<string, string>> InsertAndReadAsync(ArchiveDatabase database, CancellationToken limit)
         {

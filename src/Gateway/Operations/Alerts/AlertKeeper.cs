@@ -35,6 +35,7 @@ internal sealed class AlertKeeper(
     ];
 
     private const int MaxOfARule = 100;
+    private const long UnstableTermMs = 10_000;
 
     // In rounds, which a gateway that is paused does not count.
     private const int HeartbeatRounds = 3;
@@ -50,11 +51,19 @@ internal sealed class AlertKeeper(
     public AlertView ViewOf(Verdict verdict)
     {
         // A term from a replay would repeat the id of an earlier alert.
-        var term = Cluster.Peek(state => Cluster.IsReplaying ? null : state.Terms.All().LastOrDefault()?.From.UnixMs);
+        var term = Cluster.Peek(state => Cluster.IsReplaying ? null
+            : Cluster.HasLeader ? state.Terms.All().LastOrDefault()?.From.UnixMs
+            : CommonTerm([.. state.Terms.All().Select(each => each.From.UnixMs)], verdict.Problem.Since));
         var epoch = (term ?? verdict.Problem.Since.UtcTicks, LastResolved.ReadCurrent(Cluster)?.Values.FirstOrDefault()?.Revision);
         return new AlertView(
             RecordRow.KeyOf($"{region.Id} {KeyOf(verdict)} {epoch}"), verdict.Rule, verdict.Fires ? AlertStates.Firing : AlertStates.Pending, verdict.Problem with { Region = region.Id }, RuleBook.SeriesOf(verdict.Problem));
     }
+
+    /// <summary>The start of the last term that all gateways know. A leader that was elected as the nodes failed may have reached only some of them.</summary>
+    /// <param name="starts">In Unix milliseconds, oldest first.</param>
+    public static long? CommonTerm(long[] starts, DateTimeOffset since) => starts.Length == 0
+        ? null
+        : starts.LastOrDefault(start => Math.Abs(start - since.ToUnixTimeMilliseconds()) > UnstableTermMs, starts[0]);
 
     public static bool IsOfProcess(string rule) => OfProcess.Contains(rule);
 

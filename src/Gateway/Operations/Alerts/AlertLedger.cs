@@ -31,7 +31,8 @@ internal sealed class AlertLedger(ClusterClient cluster, PendingAlertChanges pen
 
     public static string NameOf(string rule, string? subject) => RecordRow.KeyOf($"{rule} {subject}");
 
-    public Dictionary<string, Shared<AlertRecord>> Read() => _unsaved.UnionBy(Alerts.ReadCurrent(cluster) ?? [], alert => alert.Key)
+    /// <summary>The unsaved alerts are copied first, because an alert leaves them after the mirror has it.</summary>
+    public Dictionary<string, Shared<AlertRecord>> Read() => _unsaved.ToArray().UnionBy(Alerts.ReadCurrent(cluster) ?? [], alert => alert.Key)
         .ToDictionary(alert => alert.Key, alert => WithAcknowledgement(alert.Key, alert.Value));
 
     public bool IsUnsaved(string name) => _unsaved.ContainsKey(name);
