@@ -80,6 +80,22 @@ public sealed class DeliveryTests
         Assert.All(["@channel", "<!here", "<at", "]("], markup => Assert.DoesNotContain(markup, shown, StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("chat", "/")]
+    [InlineData("teams", "/")]
+    [InlineData("alertmanager", "/api/v2/alerts")]
+    public async Task LibraryError_IsSentAsADetail(string kind, string path)
+    {
+        using var receiver = new Receiver();
+        var now = DateTimeOffset.UtcNow;
+        var problem = new HealthProblem(ProblemKinds.SystemAway, ProblemSeverities.Critical, "shop", now, null, "Refused @all", "shop is unreachable.", "");
+
+        await Channel($"{kind} {receiver.Address}").SendAsync(
+            new Notification([new("1", problem.Kind, AlertStates.Firing, problem, null)], problem.Message, [], "Check it.", null), now, default);
+
+        Assert.Contains(Strings(JsonElement.Parse(Assert.Single(receiver.Bodies(path)))), text => text.Contains("Refused @\u200Ball", StringComparison.Ordinal));
+    }
+
     /// <summary>Checks the documented format. Teams itself is not available to tests.</summary>
     [Fact]
     public async Task Teams_ReceivesAnAdaptiveCard_WithOneParagraphPerLine()

@@ -2,7 +2,10 @@ using Quorate.Gateway.Metrics;
 
 namespace Quorate.Gateway.Health;
 
-/// <summary>Words the finding of a custom rule as a sentence. The problem's subject and detail keep the series and the comparison.</summary>
+/// <summary>
+/// Words the finding of a custom rule as a sentence. It begins with the rule's name, which mail filters match. The problem's subject and detail keep the
+/// series and the comparison.
+/// </summary>
 internal static class ThresholdWords
 {
     public static string Of(string rule, Threshold threshold, SeriesSelector series, double value)
@@ -28,7 +31,7 @@ internal static class ThresholdWords
             "==" => "equal to",
             _ => "different from",
         };
-        return $"{fact}, {relation} the threshold of {Number(threshold.Limit)} (rule {rule}).";
+        return $"{rule}: {fact}, {relation} the threshold of {Number(threshold.Limit)}.";
 
         string Label(string name) => series.Labels.GetValueOrDefault(name, "");
 

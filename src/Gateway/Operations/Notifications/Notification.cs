@@ -14,12 +14,23 @@ internal sealed record Notification(IReadOnlyList<AlertView> Alerts, string Head
         : $"{RecordRow.KeyOf(string.Join(' ', Alerts.Select(alert => alert.Id).Order(StringComparer.Ordinal)))}-{Alerts[0].State}";
 
     /// <summary>The lines after the headline. Names can contain line breaks, which must not start a line of their own.</summary>
-    public IEnumerable<string> Body => Details.Select(line => $"• {line}").Append(Advice).OfType<string>().Select(line => line.ReplaceLineEndings(" "));
+    public IEnumerable<string> Body => Details.Select(line => $"• {line}").Append(Error).Append(Advice).OfType<string>()
+        .Select(line => line.ReplaceLineEndings(" "));
 
     public string Title => Headline.ReplaceLineEndings(" ");
 
     /// <summary>The URL of the incident's page; null for a test message.</summary>
     public string? Incident => Alerts[0].Group?.IncidentUrl;
+
+    private string? Error => Alerts[0] is { State: AlertStates.Firing } first && ErrorOf(first.Group?.Cause ?? first.Problem) is { } error
+        ? $"Detail: {error}"
+        : null;
+
+    /// <summary>The error that a library or a server reported, which the problem's message omits. Null if the problem's detail is something else.</summary>
+    public static string? ErrorOf(HealthProblem problem) => problem.Kind is ProblemKinds.SystemAway or ProblemKinds.NoQuorum or ProblemKinds.ArchiveBehind
+        or ProblemKinds.ChannelFailing or ProblemKinds.LogUntrimmed or ProblemKinds.AnchoringFailed
+        ? problem.Detail
+        : null;
 
     /// <summary>The incident's link follows the headline, because chats fold long messages.</summary>
     /// <param name="escape">Applied to all lines except the links.</param>
