@@ -10,6 +10,6 @@ internal sealed record ApplicationFacts(IReadOnlyList<ElectionState> Vacant, IRe
 {
     public static readonly ApplicationFacts None = new([], []);
 
-    public static ApplicationFacts Read(ClusterClient cluster, DateTimeOffset now) =>
-        new([.. ElectionMeter.All(cluster).Where(election => election.Leader is null)], FailedRunMeter.Read(cluster, now));
+    public static ApplicationFacts Read(ElectionMeter elections, FailedRunMeter runs) =>
+        new([.. elections.All().Where(election => election.Leader is null)], runs.Read());
 }

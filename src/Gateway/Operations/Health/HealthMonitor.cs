@@ -7,6 +7,7 @@ using Quorate.Gateway.Backups;
 using Quorate.Gateway.Blobs;
 using Quorate.Gateway.Cache;
 using Quorate.Gateway.Cluster;
+using Quorate.Gateway.Elections;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Metrics;
@@ -35,6 +36,8 @@ internal sealed class HealthMonitor(
     OwnCertificates certificates,
     SystemSet systems,
     TaskQueueMonitor taskQueues,
+    ElectionMeter elections,
+    FailedRunMeter failedRuns,
     ActiveRules rules,
     TimeProvider time,
     IConsortium? consortium = null) : BackgroundService
@@ -102,6 +105,7 @@ internal sealed class HealthMonitor(
             else
             {
                 Scan();
+                _applications = ApplicationFacts.Read(elections, failedRuns);
             }
 
             // The mirror can be discarded while it is read.
@@ -136,7 +140,6 @@ internal sealed class HealthMonitor(
 
         _queues = _depths.Earlier is { } earlier ? _queues.ConvertAll(queue => queue with { Grows = queue.Ready > earlier.GetValueOrDefault(queue.Name) }) : _queues;
         _locks = cluster.Peek(state => state.Locks.Waiters) == 0 ? [] : Scan<LockState, LockFacts>((state, after) => state.Locks.Range("", after), item => item.Name, Of);
-        _applications = ApplicationFacts.Read(cluster, now);
         var ended = time.GetTimestamp();
         _scanAt = ended + ((ended - began) * Share);
     }

@@ -10,7 +10,7 @@ internal static class ElectionFeature
         .AddRoutes(ElectionEndpoints.Map)
         .AddResults(ElectionProblems.Of, ElectionViews.OutcomeOf)
         .AddOperations<ElectionOperations>()
-        .AddInstruments<ElectionMeter>()
+        .AddSingleton<ElectionMeter>().AddSingleton<IInstruments>(provider => provider.GetRequiredService<ElectionMeter>())
         .AddTopic<ElectionTopic>()
         .AddNotices(ElectionTopic.Tell)
         .AddClients(state => state.Elections.Range("").SelectMany(item => item.Candidates.Select(candidate =>

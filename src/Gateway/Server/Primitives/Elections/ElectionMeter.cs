@@ -5,12 +5,20 @@ using Quorate.Gateway.Metrics;
 namespace Quorate.Gateway.Elections;
 
 /// <summary>Whether each client election has a leader.</summary>
-internal sealed class ElectionMeter(ClusterClient cluster) : IObjectInstruments
+internal sealed class ElectionMeter(ClusterClient cluster, TimeProvider time) : IObjectInstruments
 {
     public const string HasLeader = "quorate_election_has_leader";
 
     private const string Label = "election";
     private const int MaxTracked = 100;
+
+    private readonly ThrottledScan<List<ElectionState>> _scan = new(
+        () =>
+        [
+            .. ObjectMetric.Scan(cluster, (state, after) => state.Elections.Range("", after), item => item.Name)
+                .OrderByDescending(item => item.Past is [.., var last] ? last.To.UnixMs : 0),
+        ],
+        time);
 
     /// <summary>The elections whose last term ended most recently are tracked, so that a new vacancy has a series.</summary>
     public IEnumerable<ObjectMetric> Metrics =>
@@ -19,12 +27,11 @@ internal sealed class ElectionMeter(ClusterClient cluster) : IObjectInstruments
             HasLeader,
             "1 if a client election has a leader, otherwise 0.",
             [Label],
-            () => All(cluster).OrderByDescending(item => item.Past is [.., var last] ? last.To.UnixMs : 0).Take(MaxTracked).Select(Measure),
-            _ => All(cluster).Select(Measure)),
+            () => All().Take(MaxTracked).Select(Measure),
+            _ => All().Select(Measure)),
     ];
 
-    public static IEnumerable<ElectionState> All(ClusterClient cluster) =>
-        ObjectMetric.Scan(cluster, (state, after) => state.Elections.Range("", after), item => item.Name);
+    public IEnumerable<ElectionState> All() => _scan.Read();
 
     public void Register(GatedMeter meter) => Metrics.Single().Register(meter);
 

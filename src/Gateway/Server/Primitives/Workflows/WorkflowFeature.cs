@@ -18,7 +18,7 @@ internal static class WorkflowFeature
         .AddSingleton<TaskQueueMonitor>()
         .AddSingleton<IStateFollower>(provider => provider.GetRequiredService<TaskQueueMonitor>())
         .AddInstruments<TaskQueueMeter>()
-        .AddInstruments<FailedRunMeter>()
+        .AddSingleton<FailedRunMeter>().AddSingleton<IInstruments>(provider => provider.GetRequiredService<FailedRunMeter>())
         .AddTopic<WorkflowTopic>()
         .AddTopic<ProposalTopic>();
 
