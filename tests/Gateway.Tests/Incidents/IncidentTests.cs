@@ -1,11 +1,14 @@
 using System.Net;
 using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
 using Quorate.Client;
+using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Gateway.Archive;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Incidents;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Permissions;
+using Quorate.Node.Access;
 
 namespace Quorate.Gateway.Tests.Incidents;
 
@@ -33,13 +36,8 @@ public sealed class IncidentTests : IDisposable
             $"--Alerts:Channels={string.Join('\n', kinds.Select(kind => $"{kind} {kind} {_receiver.Address}{kind} info"))}");
         var (admin, developer, stranger) = (Client(cluster), await ClientAsync(cluster, "developer:mine"), await ClientAsync(cluster, "developer:other"));
         (await cluster.Api.PutAsync(Routes.Key("secret/config"), """{"value":1}""")).Ok();
-        foreach (var queue in (string[])["mine", "secret"])
-        {
-            await cluster.Api.PutAsync(Routes.Queue(queue), """{"maxDeliveries":1}""");
-            await cluster.Api.PostAsync($"{Routes.Queue(queue)}/messages", """{"messages":[{"body":1}]}""");
-            var receipt = (await cluster.Api.PostAsync($"{Routes.Queue(queue)}/dequeue", "{}"))["messages"][0].GetProperty("receipt");
-            (await cluster.Api.PostAsync($"{Routes.Queue(queue)}/nack", $$"""{"receipts":["{{receipt}}"]}""")).Ok();
-        }
+        await AddDeadLetterAsync(cluster, "mine");
+        await AddDeadLetterAsync(cluster, "secret");
 
         await Eventually.HoldsAsync(() => Posted(ProblemKinds.DeadLetters).Count == 2);
         var id = Assert.Single(Posted(ProblemKinds.DeadLetters).Select(alert => alert.Group!.IncidentId).Distinct())!;
@@ -77,6 +75,7 @@ public sealed class IncidentTests : IDisposable
         Assert.All(Posted(ProblemKinds.DeadLetters), alert => Assert.Equal(id, alert.Group!.IncidentId));
         await Eventually.HoldsAsync(async () => await cluster.Service<IncidentArchive>().FindAsync(id, default) is { Notes.Count: 1 });
         await cluster.RestartAsync();
+        await Eventually.HoldsAsync(() => !cluster.Cluster.IsReplaying);
 
         admin = Client(cluster);
         var details = await admin.GetIncidentAsync(id);
@@ -155,6 +154,67 @@ public sealed class IncidentTests : IDisposable
         (await cluster.Api.GetAsync(Routes.IncidentReport("f5"))).Ok();
         (await cluster.Api.GetAsync(Routes.Incident("f6"))).Problem(HttpStatusCode.NotFound, ErrorCodes.IncidentNotFound);
         (await cluster.Api.GetAsync($"{Routes.Incidents}?cursor=YQ")).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "cursor");
+    }
+
+    [Fact]
+    public async Task RestrictedViewer_SeesOnlyTheAcknowledgementsOfItsAlerts_AndADamagedFileIsSkipped()
+    {
+        await using var cluster = await ClusterFixture.StartAsync("--Cluster:Embedded:Nodes=1", "--Archive:Enabled=false");
+        var mine = IncidentModelTests.Alert("a1", ProblemKinds.DeadLetters, "mine") with { AcknowledgedBy = "ann" };
+        var other = IncidentModelTests.Alert("a2", ProblemKinds.DeadLetters, "secret") with { AcknowledgedBy = "sam" };
+        var at = mine.Problem.Since;
+        var incident = new Incident("a1", [new(mine), new(other)]) { Acknowledgements = [new(at, "ann", null), new(at.AddSeconds(1), "sam", null)] };
+        var rights = new Rights("dev", [], [new(AccessAreas.Queues, AccessLevels.Read, "mine")]);
+
+        var details = cluster.Service<IncidentViews>().Of(new(incident, IsReplicated: true), rights)!;
+        var timeline = await cluster.Service<IncidentTimelines>().ReadAsync(incident, details, rights, default);
+
+        Assert.Equal("ann", details.Incident.AcknowledgedBy);
+        Assert.Equal(["ann"], timeline.Entries.Select(entry => entry.Actor).OfType<string>());
+
+        await cluster.Service<IncidentTracker>().StopAsync(default);
+        var saved = JsonSerializer.Serialize(new StoredIncident(incident, IsReplicated: false), ContractJson.Options);
+        await File.WriteAllTextAsync(
+            Path.Combine(cluster.Service<ClusterOptions>().DataDirectory, "incidents.json"), $$$"""[null,{},{"incident":{"id":"b","alerts":[]}},{{{saved}}}]""");
+        await cluster.Cluster.ExecuteAsync(new GatewayRecordPut("incident/b", "{}"u8.ToArray(), -1), WriteOptions.None, default);
+        await Eventually.HoldsAsync(() => cluster.Cluster.Peek(state => state.GatewayRecords.Get("incident/b")) is null);
+        Assert.Equal("a1", Assert.Single(ActivatorUtilities.CreateInstance<IncidentStore>(cluster.Service<IServiceProvider>()).All).Incident.Id);
+    }
+
+    [Fact]
+    public async Task Timeline_OfABusyPeriod_HasTheNearestKeyWritesThatTheViewerMayRead()
+    {
+        await using var cluster = await ClusterFixture.StartAsync("--Cluster:Embedded:Nodes=1", "--Archive:IntervalMs=100");
+        var (region, start) = (cluster.Service<RegionSet>().First.Id, DateTimeOffset.UtcNow.AddHours(-2));
+        var alert = IncidentModelTests.Alert("a1", ProblemKinds.DeadLetters, "mine") with { State = AlertStates.Resolved, ResolvedAt = start.AddMinutes(10) };
+        var incident = new Incident("a1", [new(alert with { Problem = alert.Problem with { Since = start } })]);
+        cluster.Service<ArchiveIntake>().Add(Enumerable.Range(-500, 1000).SelectMany(second => ArchiveIntake.RowsOf(
+            region,
+            new(0, start.AddSeconds(second), TopicAt(second), ProblemSeverities.Info, second == -140 ? "mine" : "k", ""),
+            isMark: false)));
+        await Eventually.HoldsAsync(async () => (await ReadAsync(Rights.All)) is { Truncated: true } read && read.Entries.Any(entry => SecondOf(entry) == 490));
+
+        var all = (await ReadAsync(Rights.All)).Entries.Where(entry => entry.Relation == IncidentRelations.Nearby).ToLookup(IncidentEntries.IsKeyWrite);
+        var limited = await ReadAsync(new("dev", [], [new(AccessAreas.Data, AccessLevels.Read, "mine")]));
+
+        Assert.Equal(Enumerable.Range(-25, 51).Except([-10]), all[true].Select(SecondOf));
+        Assert.Equal([-110, -10, 90, 390, 490], all[false].Select(SecondOf));
+        Assert.Equal(-140, SecondOf(Assert.Single(limited.Entries, IncidentEntries.IsKeyWrite)));
+
+        static string TopicAt(int second) => (second + 1000) % 100 == 90 ? "system.queue.changed" : IncidentEntries.KeyTopic;
+
+        int SecondOf(IncidentEntry entry) => (int)Math.Round((entry.Event.At - start).TotalSeconds);
+
+        Task<IncidentTimeline> ReadAsync(Rights rights) =>
+            cluster.Service<IncidentTimelines>().ReadAsync(incident, cluster.Service<IncidentViews>().Of(new(incident, true), rights)!, rights, default);
+    }
+
+    internal static async Task AddDeadLetterAsync(ClusterFixture cluster, string queue)
+    {
+        await cluster.Api.PutAsync(Routes.Queue(queue), """{"maxDeliveries":1}""");
+        await cluster.Api.PostAsync($"{Routes.Queue(queue)}/messages", """{"messages":[{"body":1}]}""");
+        var receipt = (await cluster.Api.PostAsync($"{Routes.Queue(queue)}/dequeue", "{}"))["messages"][0].GetProperty("receipt");
+        (await cluster.Api.PostAsync($"{Routes.Queue(queue)}/nack", $$"""{"receipts":["{{receipt}}"]}""")).Ok();
     }
 
     private QuorateClient Client(ClusterFixture cluster, string? token = null)

@@ -50,7 +50,7 @@ public sealed class SeparateRegionsTests
         using var http = new HttpClient { BaseAddress = first.Address };
         var client = new QuorateClient(http);
         await client.PutKeyAsync("a", JsonElement.Parse("1"));
-        await using (await StartAsync("us", us, "eu", eu, "a shared secret"))
+        await using (var second = await StartAsync("us", us, "eu", eu, "a shared secret"))
         {
             await client.In("us").PutKeyAsync("b", JsonElement.Parse($"\"{new string('x', 100_000)}\""));
             (await first.Api.GetAsync(Routes.Key("b"))).Problem(HttpStatusCode.NotFound, ErrorCodes.KeyNotFound);
@@ -63,6 +63,14 @@ public sealed class SeparateRegionsTests
             await using var messages = feed.Subscribe([Topics.Kv], cancellation: patience.Token).GetAsyncEnumerator(patience.Token);
             Assert.True(await messages.MoveNextAsync());
             Assert.Equal("b", messages.Current.Payload.Deserialize<KvPayload>(ContractJson.Options)!.Items.Single().Key);
+
+            // The link in a notification names no region. A region that responds slowly is left out of the list.
+            await Incidents.IncidentTests.AddDeadLetterAsync(second, "mail");
+            IReadOnlyList<IncidentView> incidents = [];
+            await Eventually.HoldsAsync(async () => (incidents = (await client.ListIncidentsAsync(search: "mail")).Items).Count > 0);
+            await Eventually.HoldsAsync(async () => (await first.Api.GetAsync(Routes.Incident(incidents[0].Id))).Status == HttpStatusCode.OK);
+            Assert.Single((await client.In(incidents[0].Region).AddIncidentNoteAsync(incidents[0].Id, "Looking.")).Notes);
+            Assert.Contains("Looking.", await client.In("us").GetIncidentReportAsync(incidents[0].Id), StringComparison.Ordinal);
         }
 
         var problem = (await first.Api.GetAsync(Routes.Locks + "?region=us")).Problem(HttpStatusCode.ServiceUnavailable, ErrorCodes.RegionUnavailable);

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Quorate.Gateway.Health;
 
 namespace Quorate.Gateway.Incidents;
@@ -34,6 +35,11 @@ internal sealed record Incident(string Id, IReadOnlyList<IncidentAlert> Alerts)
     public static IReadOnlyList<ProblemGroup> GroupsOf(IEnumerable<AlertView> alerts) => ProblemGrouping.Group(
         alerts.OrderByDescending(alert => alert.ResolvedAt ?? DateTimeOffset.MaxValue).Select(alert => alert.Problem)
             .DistinctBy(problem => (problem.Region, problem.Kind, problem.Subject)));
+
+    /// <summary>Whether an incident from a file or from another gateway has everything that a gateway relies on.</summary>
+    public static bool IsIntact([NotNullWhen(true)] Incident? incident) =>
+        incident is { Id: not null, Alerts.Count: > 0, Acknowledgements: not null, Notes: not null, Peaks: not null }
+        && incident.Alerts.All(alert => alert is { View: { Id: not null, Problem.Kind: not null } });
 
     public IEnumerable<AlertView> Views() => Alerts.Select(alert => alert.View);
 

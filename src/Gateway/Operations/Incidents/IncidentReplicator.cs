@@ -28,18 +28,34 @@ internal sealed class IncidentReplicator(IncidentStore store, RegionSet regions,
         }
     }
 
+    /// <returns>Null if the record is corrupt. In Byzantine mode, any member can write one.</returns>
+    private static Incident? Parse(ReadOnlySpan<byte> json)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize<Incident>(json, ContractJson.Options) is var incident && Incident.IsIntact(incident) ? incident : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
     private async Task ExchangeAsync(ClusterClient cluster, CancellationToken cancel)
     {
         var records = cluster.Peek(state => state.GatewayRecords.Range(Prefix).ToList()).ToDictionary(record => record.Name[Prefix.Length..]);
         foreach (var (_, record) in records.Where(each => _merged.GetValueOrDefault(each.Key) != each.Value.Revision))
         {
-            store.Merge(JsonSerializer.Deserialize<Incident>(record.Value.Span, ContractJson.Options)!, isReplicated: true);
+            if (Parse(record.Value.Span) is { } incident)
+            {
+                store.Merge(incident, isReplicated: true);
+            }
         }
 
         _merged = records.ToDictionary(each => each.Key, each => each.Value.Revision);
         var bytes = records.Values.Sum(record => record.Value.Length);
 
-        // These incidents were evicted, or were merged into an incident with another id.
+        // These incidents are corrupt, were evicted, or were merged into an incident with another id.
         foreach (var (id, record) in records.Where(each => store.Find(each.Key) is not { } kept || (kept.Incident.Id != each.Key && kept.IsReplicated)))
         {
             bytes -= await Records.TryPutAsync(cluster, id, null, record.Revision, cancel) == true ? record.Value.Length : 0;

@@ -139,7 +139,13 @@ internal sealed partial class IncidentStore
     {
         try
         {
-            return File.Exists(_file) ? JsonSerializer.Deserialize<List<StoredIncident>>(File.ReadAllBytes(_file), ContractJson.Options) ?? [] : [];
+            var all = File.Exists(_file) ? JsonSerializer.Deserialize<List<StoredIncident>>(File.ReadAllBytes(_file), ContractJson.Options) ?? [] : [];
+            if (all.RemoveAll(stored => !Incident.IsIntact(stored?.Incident)) > 0)
+            {
+                FileFailed(_logger, _file, "Some incidents are corrupt and were skipped.");
+            }
+
+            return all;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException)
         {

@@ -19,7 +19,8 @@ internal sealed class IncidentTimelines(NearbyEntries nearby, IncidentStore stor
     {
         var (view, now, withActions) = (details.Incident, time.GetUtcNow(), rights.Reads(AccessAreas.Audit, null));
         var (from, to) = (view.Start - Before, view.End is { } end && end + After < now ? end + After : now);
-        var (archived, truncated, failure) = await nearby.ReadArchiveAsync(from, view.Start, to, withActions, cancel);
+        var (rows, truncated, failure) = await nearby.ReadArchiveAsync(from, view.Start, to, withActions, cancel);
+        var archived = NearbyEntries.Parse(rows, view.Start, MaxKeyWrites + 1, entry => IncidentEntries.IsVisible(entry, rights));
 
         // Incidents have their alerts even without a quorum. The archive adds the alerts of older incidents.
         var others = store.All.SelectMany(stored => stored.Incident.Views()).Where(alert => !incident.Has(alert.Id)).DistinctBy(alert => alert.Id).ToList();
@@ -36,7 +37,7 @@ internal sealed class IncidentTimelines(NearbyEntries nearby, IncidentStore stor
         return new IncidentTimeline(
             from,
             to,
-            [.. kept.Concat(OwnEntries(incident, details)).OrderBy(entry => entry.Event.At)],
+            [.. kept.Concat(OwnEntries(incident, details, rights)).OrderBy(entry => entry.Event.At)],
             truncated || distinct[true].Count() > MaxKeyWrites || distinct[false].Count() > MaxNearby,
             HidesActions: !withActions,
             failure);
@@ -44,11 +45,11 @@ internal sealed class IncidentTimelines(NearbyEntries nearby, IncidentStore stor
         TimeSpan Distance(DateTimeOffset at) => at - view.Start < to - at ? (at - view.Start).Duration() : to - at;
     }
 
-    private static IEnumerable<IncidentEntry> OwnEntries(Incident incident, IncidentDetails details)
+    private static IEnumerable<IncidentEntry> OwnEntries(Incident incident, IncidentDetails details, Rights rights)
     {
         var view = details.Incident;
         var alerts = incident.Views().IntersectBy(details.Alerts.Select(alert => alert.Id), alert => alert.Id).SelectMany(IncidentEntries.Of);
-        var acknowledgements = incident.Acknowledgements.Select(each => ByAccount(
+        var acknowledgements = IncidentViews.AcknowledgementsOf(incident, details.Alerts, rights).Select(each => ByAccount(
             IncidentEntryKinds.Acknowledgement, each.At, each.By, $"Acknowledged{(each.Reason is null || view.IsRestricted ? "." : $": {each.Reason}")}"));
         var notes = details.Notes.Select(note => ByAccount(IncidentEntryKinds.Note, note.At, note.By, note.Text));
         return alerts.Concat(acknowledgements).Concat(notes).Select(entry => entry with { Relation = IncidentRelations.Incident });

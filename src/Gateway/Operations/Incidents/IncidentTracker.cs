@@ -125,13 +125,17 @@ internal sealed class IncidentTracker(IncidentStore store, RegionSet regions, IS
         }
     }
 
+    /// <summary>Whether this gateway can tell that an alert of the region has ended. It cannot for a region that only other gateways serve.</summary>
+    private bool IsCurrent(string? id) => (regions.Served.FirstOrDefault(region => region.Id == id) ?? (regions.Options.All.Contains(id) ? null : regions.First))
+        is { Cluster: { IsReplaying: false, HasLeader: true } };
+
     private void EndMissingAlerts()
     {
         lock (_gate)
         {
             var missing = Open().SelectMany(incident => incident.Firing()).DistinctBy(alert => alert.Id)
                 .Where(alert => _seen.GetValueOrDefault(alert.Id)?.State is null or AlertStates.Resolved)
-                .Where(alert => (regions.Find(alert.Problem.Region!) ?? regions.First).Cluster is { IsReplaying: false, Leader: not null }).ToList();
+                .Where(alert => IsCurrent(alert.Problem.Region)).ToList();
             _missing = missing.ToDictionary(alert => alert.Id, alert => _missing.GetValueOrDefault(alert.Id) + 1);
             Record(missing.Where(alert => _missing[alert.Id] >= MissingRounds)
                 .Select(alert => alert with { State = AlertStates.Resolved, ResolvedAt = time.GetUtcNow() }));

@@ -16,6 +16,11 @@ internal sealed class IncidentViews(IncidentTracker tracker, RegionSet regions)
     public static IEnumerable<IncidentView> Sorted(IEnumerable<IncidentView> incidents) =>
         incidents.OrderByDescending(incident => PositionOf(incident).Rank).ThenByDescending(incident => incident.Id, StringComparer.Ordinal);
 
+    /// <summary>A caller that may read only some alerts sees its own acknowledgements, and those of the accounts that acknowledged these alerts.</summary>
+    public static IEnumerable<IncidentAcknowledgement> AcknowledgementsOf(Incident incident, IReadOnlyList<AlertView> visible, Rights rights) =>
+        incident.Acknowledgements.Where(each =>
+            visible.Count == incident.Alerts.Count || each.By == rights.View.Account || visible.Any(alert => alert.AcknowledgedBy == each.By));
+
     /// <returns>Null if the caller may read none of its alerts.</returns>
     public IncidentDetails? Of(StoredIncident stored, Rights rights)
     {
@@ -33,7 +38,7 @@ internal sealed class IncidentViews(IncidentTracker tracker, RegionSet regions)
 
         // A note can name any object of the incident.
         var notes = incident.Notes.Where(note => !isRestricted || note.By == rights.View.Account).ToList();
-        var acknowledgement = incident.Acknowledgements is [.., var last] ? last : null;
+        var acknowledgement = AcknowledgementsOf(incident, alerts, rights).LastOrDefault();
         var view = new IncidentView(
             incident.Id,
             end is null ? IncidentStates.Open : IncidentStates.Resolved,

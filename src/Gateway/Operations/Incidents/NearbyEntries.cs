@@ -14,7 +14,21 @@ internal sealed class NearbyEntries(ArchiveStore archive, RegionSet regions, Reg
 
     private const int RecentActions = 200;
 
+    /// <summary>A user's text cannot contain this, because its quotes are escaped.</summary>
+    private const string KeyTopicJson = $"\"topic\":\"{IncidentEntries.KeyTopic}\"";
+
     private static readonly TimeSpan ArchiveTimeout = TimeSpan.FromSeconds(5);
+
+    /// <summary>Most records of a busy period are key writes, of which a timeline keeps few. Only the visible ones nearest to the start are parsed.</summary>
+    public static IEnumerable<IncidentEntry> Parse(List<RecordRow> rows, DateTimeOffset start, int maxKeyWrites, Func<IncidentEntry, bool> isVisible)
+    {
+        var startMs = start.ToUnixTimeMilliseconds();
+        var byKind = rows.DistinctBy(row => (row.Kind, row.Region, row.At, row.Key)).ToLookup(row => row.Kind == ActivityRecorder.KeyWriteKind || row.Body.Contains(KeyTopicJson, StringComparison.Ordinal));
+        return byKind[true].OrderBy(row => (Math.Abs(row.At - startMs), row.At)).GroupBy(row => row.Kind)
+            .SelectMany(writes => Visible(writes).Take(maxKeyWrites)).Concat(Visible(byKind[false]));
+
+        IEnumerable<IncidentEntry> Visible(IEnumerable<RecordRow> some) => some.Select(EntryOf).OfType<IncidentEntry>().Where(isVisible);
+    }
 
     /// <summary>What this gateway has itself. The archive receives it some seconds later, and a shared archive receives nothing without a quorum.</summary>
     public IEnumerable<IncidentEntry> ReadRecent(DateTimeOffset from, DateTimeOffset to, bool withActions)
@@ -37,7 +51,7 @@ internal sealed class NearbyEntries(ArchiveStore archive, RegionSet regions, Reg
             .Select(each => IncidentEntries.Of(each, first)).OfType<IncidentEntry>());
     }
 
-    public async Task<(List<IncidentEntry> Entries, bool Truncated, string? Failure)> ReadArchiveAsync(
+    public async Task<(List<RecordRow> Rows, bool Truncated, string? Failure)> ReadArchiveAsync(
         DateTimeOffset from, DateTimeOffset start, DateTimeOffset to, bool withActions, CancellationToken cancel)
     {
         string[] kinds = [RecordKinds.Mark, RecordKinds.Change, ActivityRecorder.Kind, ActivityRecorder.KeyWriteKind];
@@ -49,7 +63,7 @@ internal sealed class NearbyEntries(ArchiveStore archive, RegionSet regions, Reg
             var (rows, truncated) = await archive.ReadAsync(
                 (database, limit) => ReadSlicesAsync(database, queries, start.ToUnixTimeMilliseconds(), limit), cancel)
                 .WaitAsync(ArchiveTimeout, cancel);
-            return ([.. rows.Select(EntryOf).OfType<IncidentEntry>()], truncated, null);
+            return (rows, truncated, null);
         }
         catch (Exception error) when (error is RefusedRequestException or TimeoutException)
         {
@@ -63,11 +77,17 @@ internal sealed class NearbyEntries(ArchiveStore archive, RegionSet regions, Reg
         var (rows, truncated) = (new List<RecordRow>(), false);
         foreach (var query in queries)
         {
-            var before = await database.RecordsAsync(query with { To = start - 1, NewestFirst = true }, cancel);
-            var after = await database.RecordsAsync(query with { From = start }, cancel);
-            var last = after.Count < Slice ? [] : await database.RecordsAsync(query with { From = after[^1].At, NewestFirst = true }, cancel);
-            rows.AddRange([.. before, .. after, .. last]);
-            truncated |= before.Count == Slice || last.Count == Slice;
+            // Most kinds have few records in the period, and need only this query.
+            var last = await database.RecordsAsync(query with { NewestFirst = true }, cancel);
+            rows.AddRange(last);
+            if (last.Count == Slice && last[^1] is var oldest)
+            {
+                var earlier = query with { To = Math.Min(start - 1, oldest.At), NewestFirst = true, After = (oldest.At, oldest.Key) };
+                var before = await database.RecordsAsync(earlier, cancel);
+                var after = oldest.At < start ? [] : await database.RecordsAsync(query with { From = start, To = oldest.At }, cancel);
+                rows.AddRange([.. before, .. after]);
+                truncated |= before.Count == Slice || after.Count == Slice;
+            }
         }
 
         return (rows, truncated);

@@ -19,7 +19,7 @@ internal sealed class EmbeddedRoster
     private static readonly string[] Taken =
     [
         "keys", "followers", "audit", "archive", "timeline.jsonl", "timeline.1.jsonl", "admin-token", "curlrc", "access.json", "gateway-id",
-        "last-settings.json", "channels.json", "leaders-seen.json", "alert-state", FoundersFile,
+        "last-settings.json", "channels.json", "leaders-seen.json", "alert-state", "incidents.json", "views.json", FoundersFile,
     ];
 
     private readonly string _directory;
