@@ -44,8 +44,8 @@ public sealed class IncidentScaleTests(Chromium browser, ITestOutputHelper outpu
         {
             foreach (var day in (long[])[(end / DayMs) - 1, end / DayMs])
             {
-                await postgres.QueryAsync(
-                    $"CREATE TABLE IF NOT EXISTS records_{(day + 1) * DayMs / 1000} PARTITION OF records FOR VALUES FROM ({day * DayMs}) TO ({(day + 1) * DayMs})");
+                var (from, to) = (day * DayMs, (day + 1) * DayMs);
+                await postgres.QueryAsync($"CREATE TABLE IF NOT EXISTS records_{to / 1000} PARTITION OF records FOR VALUES FROM ({from}) TO ({to})");
             }
 
             await postgres.QueryAsync(InsertUntil(end, "(to_json(to_timestamp(at / 1000.0)) #>> '{}')") + "; ANALYZE");
@@ -57,7 +57,8 @@ public sealed class IncidentScaleTests(Chromium browser, ITestOutputHelper outpu
     private static string InsertUntil(long end, string time) => $$"""
         WITH RECURSIVE n (at) AS (SELECT {{end - (86 * 999_999L)}} UNION ALL SELECT at + 86 FROM n WHERE at < {{end}})
         INSERT INTO records SELECT 'changes', 'local', at, 'k',
-            '{"id":0,"at":"' || {{time}} || '","topic":"system.key.changed","severity":"info","subject":"k' || at || '","message":"The key was written."}' FROM n
+            '{"id":0,"at":"' || {{time}} || '","topic":"system.key.changed","severity":"info","subject":"k' || at || '","message":"The key was written."}'
+        FROM n
         """;
 
     private static double Median(IEnumerable<double> values) => values.Order().ToArray() is var sorted ? sorted[sorted.Length / 2] : 0;
@@ -77,7 +78,8 @@ public sealed class IncidentScaleTests(Chromium browser, ITestOutputHelper outpu
         Assert.True((await client.GetIncidentTimelineAsync(incident!.Id)) is { Truncated: true, Entries.Count: > 50 });
 
         var series = $"{Routes.Series}?query={Uri.EscapeDataString((await client.GetIncidentAsync(incident.Id)).Alerts[0].Series!)}";
-        Func<string>[] paths = [() => Routes.Overview, () => Routes.Incident(incident.Id), () => Routes.IncidentTimeline(incident.Id), () => series, OverviewNow];
+        Func<string>[] paths =
+            [() => Routes.Overview, () => Routes.Incident(incident.Id), () => Routes.IncidentTimeline(incident.Id), () => series, OverviewNow];
         foreach (var path in paths)
         {
             var times = new List<double>();

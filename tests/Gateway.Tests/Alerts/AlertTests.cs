@@ -85,7 +85,8 @@ public sealed class AlertTests(Databases databases) : IDisposable
     public void AlertId_WithoutALeader_IgnoresATermThatTheOutageStarted()
     {
         var since = new DateTimeOffset(2026, 5, 1, 12, 0, 0, TimeSpan.Zero);
-        long[] terms = [.. new[] { -900, -60, 1 }.Select(seconds => since.AddSeconds(seconds).ToUnixTimeMilliseconds())];
+        var ms = since.ToUnixTimeMilliseconds();
+        long[] terms = [ms - 900_000, ms - 60_000, ms + 1000];
 
         Assert.Equal([terms[1], terms[1], terms[2]], new[] { terms, terms[..2], terms[2..] }.Select(known => AlertKeeper.CommonTerm(known, since)));
     }

@@ -93,7 +93,8 @@ public sealed class DeliveryTests
         await Channel($"{kind} {receiver.Address}").SendAsync(
             new Notification([new("1", problem.Kind, AlertStates.Firing, problem, null)], problem.Message, [], "Check it.", null), now, default);
 
-        Assert.Contains(Strings(JsonElement.Parse(Assert.Single(receiver.Bodies(path)))), text => text.Contains("Refused @\u200Ball", StringComparison.Ordinal));
+        var body = JsonElement.Parse(Assert.Single(receiver.Bodies(path)));
+        Assert.Contains(Strings(body), text => text.Contains("Refused @\u200Ball", StringComparison.Ordinal));
     }
 
     /// <summary>Checks the documented format. Teams itself is not available to tests.</summary>

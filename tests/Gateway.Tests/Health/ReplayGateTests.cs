@@ -5,7 +5,7 @@ using Quorate.Node.Hosting;
 namespace Quorate.Gateway.Tests.Health;
 
 /// <summary>When a mirror counts as replaying. The test supplies the leader's reports and entries itself.</summary>
-public sealed class ReplayGateTests : IAsyncLifetime
+public sealed class ReplayGateTests : IAsyncLifetime, IAsyncDisposable
 {
     private ClusterClient _client = null!;
 
@@ -20,6 +20,8 @@ public sealed class ReplayGateTests : IAsyncLifetime
     }
 
     public Task DisposeAsync() => _client.DisposeAsync().AsTask();
+
+    ValueTask IAsyncDisposable.DisposeAsync() => _client.DisposeAsync();
 
     [Theory]
     [InlineData(10, false)]

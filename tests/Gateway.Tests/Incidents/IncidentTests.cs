@@ -175,7 +175,8 @@ public sealed class IncidentTests : IDisposable
         await cluster.Service<IncidentTracker>().StopAsync(default);
         var saved = JsonSerializer.Serialize(new StoredIncident(incident, IsReplicated: false), ContractJson.Options);
         await File.WriteAllTextAsync(
-            Path.Combine(cluster.Service<ClusterOptions>().DataDirectory, "incidents.json"), $$$"""[null,{},{"incident":{"id":"b","alerts":[]}},{{{saved}}}]""");
+            Path.Combine(cluster.Service<ClusterOptions>().DataDirectory, "incidents.json"),
+            $$$"""[null,{},{"incident":{"id":"b","alerts":[]}},{{{saved}}}]""");
         await cluster.Cluster.ExecuteAsync(new GatewayRecordPut("incident/b", "{}"u8.ToArray(), -1), WriteOptions.None, default);
         await Eventually.HoldsAsync(() => cluster.Cluster.Peek(state => state.GatewayRecords.Get("incident/b")) is null);
         Assert.Equal("a1", Assert.Single(ActivatorUtilities.CreateInstance<IncidentStore>(cluster.Service<IServiceProvider>()).All).Incident.Id);

@@ -126,8 +126,9 @@ internal sealed class IncidentTracker(IncidentStore store, RegionSet regions, IS
     }
 
     /// <summary>Whether this gateway can tell that an alert of the region has ended. It cannot for a region that only other gateways serve.</summary>
-    private bool IsCurrent(string? id) => (regions.Served.FirstOrDefault(region => region.Id == id) ?? (regions.Options.All.Contains(id) ? null : regions.First))
-        is { Cluster: { IsReplaying: false, HasLeader: true } };
+    private bool IsCurrent(string? id) =>
+        (regions.Served.FirstOrDefault(region => region.Id == id) ?? (regions.Options.All.Contains(id) ? null : regions.First))
+            is { Cluster: { IsReplaying: false, HasLeader: true } };
 
     private void EndMissingAlerts()
     {

@@ -23,7 +23,8 @@ internal sealed class NearbyEntries(ArchiveStore archive, RegionSet regions, Reg
     public static IEnumerable<IncidentEntry> Parse(List<RecordRow> rows, DateTimeOffset start, int maxKeyWrites, Func<IncidentEntry, bool> isVisible)
     {
         var startMs = start.ToUnixTimeMilliseconds();
-        var byKind = rows.DistinctBy(row => (row.Kind, row.Region, row.At, row.Key)).ToLookup(row => row.Kind == ActivityRecorder.KeyWriteKind || row.Body.Contains(KeyTopicJson, StringComparison.Ordinal));
+        var byKind = rows.DistinctBy(row => (row.Kind, row.Region, row.At, row.Key))
+            .ToLookup(row => row.Kind == ActivityRecorder.KeyWriteKind || row.Body.Contains(KeyTopicJson, StringComparison.Ordinal));
         return byKind[true].OrderBy(row => (Math.Abs(row.At - startMs), row.At)).GroupBy(row => row.Kind)
             .SelectMany(writes => Visible(writes).Take(maxKeyWrites)).Concat(Visible(byKind[false]));
 
