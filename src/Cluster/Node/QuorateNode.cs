@@ -12,6 +12,9 @@ namespace Quorate.Node;
 /// </summary>
 public sealed partial class QuorateNode : IDisposable
 {
+    /// <summary>Half of the time that Docker allows for a stop.</summary>
+    private static readonly TimeSpan StopSnapshotLimit = TimeSpan.FromSeconds(5);
+
     private readonly NodeOptions _options;
     private readonly ILogger _logger;
     private readonly LatencyWindow _fsync = new();
@@ -69,6 +72,9 @@ public sealed partial class QuorateNode : IDisposable
     /// <summary>Serves the connections of clients. To be set before <see cref="Start"/>.</summary>
     public Action<ClientConnection>? ClientConnected { get; set; }
 
+    /// <summary>Whether the connection on which this node sends to a peer is open.</summary>
+    public bool IsConnectedTo(NodeId peer) => _transport?.IsConnectedTo(peer) ?? false;
+
     /// <summary>Opens the data directory, recovers, listens and takes part, as soon as it is certain in which cluster.</summary>
     /// <exception cref="StorageException">The data directory cannot be used.</exception>
     /// <exception cref="TransportException">The address cannot be listened on.</exception>
@@ -90,6 +96,18 @@ public sealed partial class QuorateNode : IDisposable
                 StopParts();
                 throw;
             }
+        }
+    }
+
+    /// <summary>
+    /// Prepares a clean stop: takes a snapshot if that shortens the next start. The node continues to serve. The task completes within 5 seconds and
+    /// never fails. <see cref="Stop"/> abandons an unfinished snapshot, and the log still has its entries.
+    /// </summary>
+    public async Task SnapshotBeforeStopAsync()
+    {
+        if (_host is { } host)
+        {
+            await host.SnapshotBeforeStopAsync().WaitAsync(StopSnapshotLimit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

@@ -30,7 +30,7 @@ internal static class ClusterServices
         services.TryAddSingleton(TimeProvider.System);
         if (cluster.EmbeddedNodes > 0)
         {
-            services.AddSingleton<EmbeddedCluster>();
+            services.AddSingleton<EmbeddedCluster>().AddHostedService<ShutdownSnapshots>();
             services.AddSingleton(provider => provider.GetRequiredService<EmbeddedCluster>().CreateLinks());
         }
         else

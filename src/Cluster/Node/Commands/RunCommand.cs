@@ -40,6 +40,7 @@ internal static class RunCommand
             return NodeCommandLine.Complain(ExitCode.Fault, $"node {node.Id} has stopped: {reason}");
         }
 
+        node.SnapshotBeforeStopAsync().GetAwaiter().GetResult();
         HandLeadershipOver(node);
         return ExitCode.Fine;
 

@@ -43,6 +43,9 @@ internal sealed class Applier : IDisposable
     private long _quota;
     private int _format = 1;
 
+    // Queued or being applied. Until they are done, only the applier's own thread works.
+    private int _largeBatches;
+
     /// <param name="wantedChanged">Called on the applier's thread when the wanted members changed.</param>
     public Applier(
         string name,
@@ -79,6 +82,8 @@ internal sealed class Applier : IDisposable
 
     public StateHashAt? Mark => _marks.Latest;
 
+    private bool MayWorkInline => !_stopping && Volatile.Read(ref _largeBatches) == 0;
+
     public void Start()
     {
         _thread = new Thread(Run) { Name = $"apply-{_name}", IsBackground = true };
@@ -97,11 +102,34 @@ internal sealed class Applier : IDisposable
     /// <summary>Queues entries. Few are left for the caller's next <see cref="Work"/>.</summary>
     public void Apply(IReadOnlyList<Entry> entries)
     {
-        _work.Add(() => ApplyEntries(entries));
-        if (entries.Count > FewEntries)
+        if (entries.Count <= FewEntries)
         {
-            _work.Wake();
+            _work.Add(() => ApplyEntries(entries));
+            return;
         }
+
+        Interlocked.Increment(ref _largeBatches);
+        _work.Post(() =>
+        {
+            ApplyEntries(entries);
+            Interlocked.Decrement(ref _largeBatches);
+        });
+    }
+
+    /// <summary>Begins a snapshot after the queued work, if a condition holds then. The task never completes if the applier stops first.</summary>
+    public Task BeginSnapshotAsync(Func<bool> condition)
+    {
+        var begun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _work.Post(() =>
+        {
+            if (condition())
+            {
+                _snapshotter.Take(Freeze(), _membership);
+            }
+
+            begun.SetResult();
+        });
+        return begun.Task;
     }
 
     /// <summary>Queues something that has to come after what is queued already. Left for the caller's next <see cref="Work"/>.</summary>
@@ -119,16 +147,18 @@ internal sealed class Applier : IDisposable
     /// <summary>Does what is queued, unless another thread is at it; what takes long is left to the applier's own thread.</summary>
     public void Work()
     {
-        for (var pieces = 0; !_work.IsEmpty && !_stopping && !_turn.IsHeldByCurrentThread && _turn.TryEnter();)
+        for (var pieces = 0; !_work.IsEmpty && MayWorkInline && !_turn.IsHeldByCurrentThread && _turn.TryEnter();)
         {
             try
             {
-                while (pieces++ < FewPieces && TryRunNext())
+                while (pieces++ < FewPieces && MayWorkInline && TryRunNext())
                 {
                 }
             }
             catch (Exception error)
             {
+                // The state may contain half an entry, and must not reach a snapshot.
+                _stopping = true;
                 _failed(error);
                 return;
             }
@@ -214,16 +244,7 @@ internal sealed class Applier : IDisposable
             _wantedChanged(_wanted, Read(state => state.Nodes.Cluster));
             while (!_stopping)
             {
-                lock (_turn)
-                {
-                    while (!_stopping && TryRunNext())
-                    {
-                    }
-
-                    // Also without another entry: while the log is full none comes.
-                    TakeSnapshotIfDue([]);
-                }
-
+                WorkOnOwnThread();
                 _work.Wait(IdleWait);
             }
         }
@@ -231,6 +252,30 @@ internal sealed class Applier : IDisposable
         {
             // A state machine that cannot apply a committed entry must not serve anybody.
             _failed(error);
+        }
+    }
+
+    private void WorkOnOwnThread()
+    {
+        lock (_turn)
+        {
+            try
+            {
+                while (!_stopping && TryRunNext())
+                {
+                }
+
+                // Also without another entry: none comes while the node is idle or its log is full.
+                if (!_stopping)
+                {
+                    TakeSnapshotIfDue([]);
+                }
+            }
+            catch
+            {
+                _stopping = true;
+                throw;
+            }
         }
     }
 

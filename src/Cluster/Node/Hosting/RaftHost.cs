@@ -216,6 +216,20 @@ public sealed partial class RaftHost : IEngineWorld, IStateReader, IDisposable
 
     public void Unsubscribe(ILogSubscriber subscriber) => _applier.Unsubscribe(subscriber);
 
+    /// <summary>Completes a snapshot in progress, and takes another if that shortens the next start. The caller must bound the wait.</summary>
+    internal async Task SnapshotBeforeStopAsync()
+    {
+        if (_failure is not null)
+        {
+            return;
+        }
+
+        _snapshotter.Expedite();
+        await _snapshotter.Written;
+        await _applier.BeginSnapshotAsync(() => _snapshotter.ShortensRestart);
+        await _snapshotter.Written;
+    }
+
     /// <summary>Stops the threads. What was not durable is lost, as in a crash; the log stays open.</summary>
     public void Dispose()
     {

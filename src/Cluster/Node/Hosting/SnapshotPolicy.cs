@@ -12,6 +12,9 @@ public sealed record SnapshotPolicy
     /// <summary>A restart replays this much log in a few seconds. Up to this bound, a medium state waits for the whole size of its snapshot.</summary>
     private const long QuickReplayBytes = 64 << 20;
 
+    /// <summary>A byte of log takes several times as long to replay as a byte of snapshot takes to load.</summary>
+    private const int EarlyShare = 16;
+
     /// <summary>The memory that an entry takes beyond its <see cref="Entry.Size"/>.</summary>
     private const int EntryOverhead = 72;
 
@@ -48,6 +51,10 @@ public sealed record SnapshotPolicy
     /// <param name="snapshotBytes">The size of the last snapshot; 0 if there is none.</param>
     public bool IsDueAfter(int entries, long bytes, long snapshotBytes) =>
         (entries >= EveryEntries || bytes >= EveryBytes) && bytes + ((long)entries * EntryOverhead) >= ProportionalBytes(snapshotBytes);
+
+    /// <summary>Whether an idle or stopping node takes a snapshot before it is due, because this much log would noticeably lengthen its next start.</summary>
+    internal static bool ShortensRestart(int entries, long bytes, long snapshotBytes) =>
+        bytes + ((long)entries * EntryOverhead) >= Math.Max(LeastBytes, snapshotBytes / EarlyShare);
 
     /// <summary>The bytes of log after which a snapshot is due, however few entries they are.</summary>
     internal long IntervalBytes(long snapshotBytes) => Math.Max(EveryBytes, ProportionalBytes(snapshotBytes));

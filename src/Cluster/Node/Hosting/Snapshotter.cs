@@ -7,7 +7,7 @@ namespace Quorate.Node.Hosting;
 /// <summary>What the applier asks of whoever takes snapshots.</summary>
 internal interface ISnapshotTaker
 {
-    /// <summary>Counts applied entries, perhaps none. True when enough came since the last snapshot and none is being written.</summary>
+    /// <summary>Counts applied entries, perhaps none. True when a snapshot is due and none is being written.</summary>
     bool IsDue(IReadOnlyList<Entry> applied);
 
     /// <summary>Whether this much log fills the interval between two snapshots of the present state.</summary>
@@ -37,12 +37,23 @@ internal sealed class Snapshotter(
     private const long IdleMs = 100;
 
     private readonly FaultNews _news = new();
+    private readonly IdleDetector _idle = new(Environment.TickCount64);
     private Thread? _writer;
+    private volatile Task _written = Task.CompletedTask;
     private volatile bool _stopping;
+    private volatile bool _isUrgent;
     private int _entries;
     private long _bytes;
     private long _notBefore;
     private long _appliedAt;
+
+    /// <summary>Completes when the newest snapshot is durable, has failed or was abandoned.</summary>
+    public Task Written => _written;
+
+    /// <summary>Whether a snapshot that is not due could begin now, and would shorten the next start.</summary>
+    public bool ShortensRestart => CanBegin && SnapshotPolicy.ShortensRestart(_entries, Volatile.Read(ref _bytes), store.LatestBytes) && hasRoom();
+
+    private bool CanBegin => Environment.TickCount64 >= Volatile.Read(ref _notBefore) && _written.IsCompleted;
 
     public bool IsDue(IReadOnlyList<Entry> applied)
     {
@@ -59,7 +70,8 @@ internal sealed class Snapshotter(
             Volatile.Write(ref _appliedAt, Environment.TickCount64);
         }
 
-        return IsNextDue && Environment.TickCount64 >= Volatile.Read(ref _notBefore) && _writer is not { IsAlive: true };
+        var isIdle = _idle.Observe(bytes, Environment.TickCount64);
+        return (IsNextDue && CanBegin) || (isIdle && ShortensRestart && !isSending());
     }
 
     public bool IsDueAfter(int entries, long bytes) => policy.IsDueAfter(entries, bytes, store.LatestBytes);
@@ -72,13 +84,28 @@ internal sealed class Snapshotter(
 
     public void Take(FrozenState state, Membership membership)
     {
-        var isLate = IsLate;
+        var hasPriority = IsLate || _isUrgent;
         _entries = 0;
         _bytes = 0;
-        var meta = state.MetaWith(membership);
-        _writer = new Thread(() => Write(state, meta, isLate)) { Name = $"snapshot-{name}", IsBackground = true };
+        if (store.Latest?.Index >= state.AppliedIndex)
+        {
+            // The leader's snapshot has replaced the counted entries.
+            return;
+        }
+
+        var (meta, written) = (state.MetaWith(membership), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        _written = written.Task;
+        _writer = new Thread(() =>
+        {
+            Write(state, meta, hasPriority);
+            written.SetResult();
+        })
+        { Name = $"snapshot-{name}", IsBackground = true };
         _writer.Start();
     }
+
+    /// <summary>From now on, snapshots are written without rests, because the node is about to stop.</summary>
+    public void Expedite() => _isUrgent = true;
 
     /// <summary>Gives a snapshot up that is being written.</summary>
     public void Stop()
@@ -87,9 +114,9 @@ internal sealed class Snapshotter(
         _writer?.Join();
     }
 
-    private void Write(FrozenState state, SnapshotMeta meta, bool isLate)
+    private void Write(FrozenState state, SnapshotMeta meta, bool hasPriority)
     {
-        if (!isLate)
+        if (!hasPriority)
         {
             BackgroundWork.StepBack();
         }
@@ -141,7 +168,7 @@ internal sealed class Snapshotter(
             }
 
             // The log in memory grows until the snapshot is done: when the next one is due already there is no time to rest.
-            if (!IsNextDue && Environment.TickCount64 - Volatile.Read(ref _appliedAt) < IdleMs)
+            if (!_isUrgent && !IsNextDue && Environment.TickCount64 - Volatile.Read(ref _appliedAt) < IdleMs)
             {
                 Thread.Sleep(RestPerWork * Stopwatch.GetElapsedTime(began));
             }

@@ -59,6 +59,8 @@ internal sealed class PeerConnection
 
     public NodeId Peer { get; }
 
+    public bool IsConnected => Volatile.Read(ref _connected);
+
     /// <summary>Where it is connected, or where it was tried last.</summary>
     public EndPoint Address { get; private set; }
 

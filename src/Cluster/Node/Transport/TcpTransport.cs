@@ -68,6 +68,8 @@ public sealed partial class TcpTransport : IDisposable
         }
     }
 
+    public bool IsConnectedTo(NodeId peer) => Volatile.Read(ref _outbound).TryGetValue(peer, out var link) && link.IsConnected;
+
     /// <summary>Queues a message for <c>message.To</c> until <see cref="Flush"/>. Returns at once and never throws; false: dropped (no connection, queue full, unknown peer).</summary>
     public bool TrySend(Message message) =>
         Volatile.Read(ref _outbound).TryGetValue(message.To.Name, out var link) && link.TrySend(message);
