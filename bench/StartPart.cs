@@ -9,8 +9,6 @@ namespace Quorate.Bench;
 /// <summary>The cost of starting, idling and restarting, for each version.</summary>
 internal sealed class StartPart(IReadOnlyList<Workspace> versions, BenchOptions options)
 {
-    private const int RestartValueBytes = 100;
-
     public async Task<Section> StartAsync(CancellationToken cancel)
     {
         var table = new VersionTable();
@@ -39,11 +37,13 @@ internal sealed class StartPart(IReadOnlyList<Workspace> versions, BenchOptions 
             await Task.Delay(period, cancel);
             for (var round = 0; round < options.Rounds; round++)
             {
-                var before = servers.ToDictionary(server => server, server => Usage.CpuSecondsOf(server.Processes));
+                var before = await Task.WhenAll(servers.Select(server => server.UsageAsync(cancel)));
                 await Task.Delay(period, cancel);
-                foreach (var server in servers)
+                foreach (var (server, earlier) in servers.Zip(before))
                 {
-                    table.Add("Idle CPU", "% of a core", server.Name, 100 * (Usage.CpuSecondsOf(server.Processes) - before[server]) / period.TotalSeconds);
+                    var used = await server.UsageAsync(cancel) - earlier;
+                    table.Add("Idle CPU", "% of a core", server.Name, 100 * used.CpuSeconds / period.TotalSeconds);
+                    table.Add("Idle, time in the JIT compiler", "% of a core", server.Name, 100 * used.CompilingSeconds / period.TotalSeconds);
                 }
             }
         }
@@ -58,34 +58,25 @@ internal sealed class StartPart(IReadOnlyList<Workspace> versions, BenchOptions 
     public async Task<Section> RestartAsync(CancellationToken cancel)
     {
         var (table, keys) = (new VersionTable(), options.Quick ? 100_000 : 1_000_000);
+        using (var workspace = new Workspace(versions[0].Repository, versions[0].Root, "restart"))
+        {
+            await using var etcd = new EtcdCluster(workspace) { Keys = new KeyRing(keys) };
+            await Restart.MeasureAsync(etcd, table, cancel);
+        }
+
         foreach (var version in versions)
         {
             await using var cluster = new QuorateCluster(version, "restart-") { GatewaySettings = GatewayProcess.SignIn, Keys = new KeyRing(keys) };
-            await cluster.StartAsync(cancel);
-            await Memory.FillAsync(cluster, Workload.Batches with { Written = Workload.Value[..RestartValueBytes] }, cancel);
-            for (var round = 0; round < options.Rounds; round++)
-            {
-                await cluster.DisposeAsync();
-                var began = Stopwatch.GetTimestamp();
-                await cluster.StartAsync(cancel);
-                var (key, expected) = cluster.Keys.Latest;
-                if (await cluster.VersionAsync(key, cancel) != expected)
-                {
-                    throw new BenchException($"{key} is missing after a restart");
-                }
-
-                var memory = Memory.Look(cluster).ToLookup(process => process.HoldsData, process => process.ResidentMb);
-                var cpu = cluster.Processes.ToLookup(process => process.HoldsData, process => Usage.CpuSecondsOf([process]));
-                table.Add("Restart, time until the last key is readable", "s", cluster.Name, Stopwatch.GetElapsedTime(began).TotalSeconds);
-                table.Add("Restart, CPU of a node", "s", cluster.Name, cpu[true].Average());
-                table.Add("Restart, CPU of the gateway", "s", cluster.Name, cpu[false].Single());
-                table.Add("Restart, memory of a node", "MB", cluster.Name, memory[true].Average());
-                table.Add("Restart, memory of the gateway", "MB", cluster.Name, memory[false].Single());
-            }
+            await Restart.MeasureAsync(cluster, table, cancel);
         }
 
-        var note = $"All processes are killed and restarted with {Numbers.Show(keys)} keys of {RestartValueBytes} bytes.";
-        return Report(table, "Restart", note, version => new QuorateCluster(version).Name);
+        var note = $"One restart of each kind, with {Numbers.Show(keys)} keys of {Restart.ValueBytes} bytes, until the last key is readable. "
+            + "The SIGKILL immediately follows the last write.";
+        var section = Report(table, "Restart", note, version => new QuorateCluster(version).Name);
+        var ours = new QuorateCluster(versions[0]).Name;
+        var withEtcd = Restart.TimeRows
+            .Select(row => new Comparison(row, ours, "s", table.Of(row, "etcd"), table.Of(row, ours), LowerIsBetter: true, Target: null));
+        return section with { Rows = [.. withEtcd, .. section.Rows] };
     }
 
     private Section Report(VersionTable table, string title, string note, Func<Workspace, string> name) =>

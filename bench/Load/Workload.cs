@@ -25,6 +25,6 @@ internal sealed record Workload(string Name, string Unit, int Operations, bool I
 
     public static readonly Workload Batches = new("Batches of 100 puts", "puts/s", BatchSize, IsWrite: true);
 
-    /// <summary>The value that a write to Quorate stores.</summary>
+    /// <summary>The value that a write to Quorate, or a batch to etcd, stores.</summary>
     public string Written { get; init; } = Value;
 }

@@ -21,18 +21,18 @@ internal sealed class EtcdApi(Uri address) : IDisposable
     public Uri Address { get; } = address;
 
     /// <summary>PutRequest { key = 1, value = 2 }.</summary>
-    public static byte[] Put(string key) => PutMessage(key).ToGrpcFrame();
+    public static byte[] Put(string key) => PutMessage(key, Workload.Value).ToGrpcFrame();
 
     /// <summary>RangeRequest { key = 1 }; "serializable" is left false, so the read is linearizable.</summary>
     public static byte[] Range(string key) => new ProtobufWriter().Text(1, key).ToGrpcFrame();
 
     /// <summary>TxnRequest { success = 2: RequestOp { request_put = 2 } } with a batch of puts of one key, and no condition.</summary>
-    public static byte[] BatchTxn(string key)
+    public static byte[] BatchTxn(string key, string value)
     {
         var txn = new ProtobufWriter();
         for (var i = 0; i < Workload.BatchSize; i++)
         {
-            txn.Message(2, new ProtobufWriter().Message(2, PutMessage(key)));
+            txn.Message(2, new ProtobufWriter().Message(2, PutMessage(key, value)));
         }
 
         return txn.ToGrpcFrame();
@@ -87,7 +87,7 @@ internal sealed class EtcdApi(Uri address) : IDisposable
 
     public void Dispose() => _http.Dispose();
 
-    private static ProtobufWriter PutMessage(string key) => new ProtobufWriter().Text(1, key).Text(2, Workload.Value);
+    private static ProtobufWriter PutMessage(string key, string value) => new ProtobufWriter().Text(1, key).Text(2, value);
 
     private static string? Header(HttpResponseHeaders headers, string name) => headers.TryGetValues(name, out var values) ? values.First() : null;
 }

@@ -26,7 +26,7 @@ internal sealed class EtcdCluster : IPeer, IFailoverPeer
 
     public IReadOnlyList<PeerProcess> Processes => [.. _members.Select(member => new PeerProcess(member.Name, member.Process!.Id, true))];
 
-    public KeyRing Keys { get; } = new();
+    public KeyRing Keys { get; init; } = new();
 
     public async Task StartAsync(CancellationToken cancel)
     {

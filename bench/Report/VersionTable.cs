@@ -29,6 +29,6 @@ internal sealed class VersionTable
         string[] Row(string what, string unit) => [$"{what}, {unit}", .. systems.Select(system => Numbers.ShowWithRange(Of(what, system)))];
     }
 
-    private Figures Of(string what, string? system) =>
+    public Figures Of(string what, string? system) =>
         Figures.Median(_values.Where(item => item.What == what && item.System == system).Select(item => item.Value));
 }

@@ -20,7 +20,7 @@ internal sealed class EtcdKeyClient : Http2Client
     {
         (_workload, _keys) = (workload, keys);
         (var path, _body) =
-            workload.Operations > 1 ? (EtcdApi.TxnPath, EtcdApi.BatchTxn(KeyRing.Placeholder))
+            workload.Operations > 1 ? (EtcdApi.TxnPath, EtcdApi.BatchTxn(KeyRing.Placeholder, workload.Written))
             : workload.IsWrite ? (EtcdApi.PutPath, EtcdApi.Put(KeyRing.Placeholder))
             : (EtcdApi.RangePath, EtcdApi.Range(KeyRing.Placeholder));
         _headers = Headers(member.ToString(), path, "application/grpc", ("te", "trailers"));
