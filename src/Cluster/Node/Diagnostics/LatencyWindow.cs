@@ -38,12 +38,10 @@ public sealed class LatencyWindow
                 return known.Figures;
             }
 
-            foreach (var (at, ticks) in _samples.AsSpan(0, (int)Math.Min(_count, Capacity)))
+            // From the newest backwards, so that an idle node reads one sample.
+            for (var i = _count - 1; i >= Math.Max(_count - Capacity, 0) && Stopwatch.GetElapsedTime(_samples[i % Capacity].At, now) <= Window; i--)
             {
-                if (Stopwatch.GetElapsedTime(at, now) <= Window)
-                {
-                    recent.Add(ticks);
-                }
+                recent.Add(_samples[i % Capacity].Ticks);
             }
         }
 

@@ -105,12 +105,27 @@ internal abstract class ArchiveDatabase : IAsyncDisposable
         return await InsertAsync("records", records.ConvertAll(row => (object[])[row.Kind, row.Region, row.At, row.Key, row.Body]), Keep, cancel);
     }
 
-    private static IEnumerable<PointRow> PointsOf(long series, IEnumerable<BatchSeries> parts) =>
-        from tier in PointRow.Tiers
-        from sample in parts.SelectMany(part => part.Times.Zip(part.Values, (at, value) => (At: at, Value: value)))
-        let point = new PointRow(tier.Step, series, sample.At / tier.Step * tier.Step, sample.Value, sample.Value, sample.Value, 1, sample.Value, sample.At)
-        group point by (point.Step, point.At) into step
-        select step.Aggregate((earlier, later) => earlier.Merge(later));
+    private static List<PointRow> PointsOf(long series, IEnumerable<BatchSeries> parts)
+    {
+        var (points, byTime) = (new List<PointRow>(), new Dictionary<long, PointRow>());
+        foreach (var (step, _) in PointRow.Tiers)
+        {
+            foreach (var part in parts)
+            {
+                for (var i = 0; i < Math.Min(part.Times.Count, part.Values.Count); i++)
+                {
+                    var (at, value) = (part.Times[i], part.Values[i]);
+                    var point = new PointRow(step, series, at / step * step, value, value, value, 1, value, at);
+                    byTime[point.At] = byTime.TryGetValue(point.At, out var earlier) ? earlier.Merge(point) : point;
+                }
+            }
+
+            points.AddRange(byTime.Values);
+            byTime.Clear();
+        }
+
+        return points;
+    }
 
     /// <summary>Holds the row until the transaction ends.</summary>
     private async Task<bool> AdvanceAsync(PositionRow to, CancellationToken cancel) => await ExecuteAsync(

@@ -230,7 +230,7 @@ public sealed class ClusterMonitor(
                 return LinkStates.Cut;
             }
 
-            var connected = sender.Links.Any(link => link.Peer == to && link.ConnectedSince is not null);
+            var connected = sender.IsConnectedTo(to);
             return connected && receiver.IsRunning ? LinkStates.Up : LinkStates.Down;
         }
 

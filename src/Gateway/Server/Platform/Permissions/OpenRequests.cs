@@ -58,14 +58,21 @@ internal sealed class OpenRequests : IRequestEnd, IDisposable
     /// <summary>Not under the lock: the directory locks the mirror, and tells of changes while that is locked.</summary>
     private void Judge(Predicate<Request> isDue)
     {
-        List<KeyValuePair<HttpContext, Request>> due;
+        var due = new List<Due>();
         lock (_gate)
         {
-            due = [.. _open.Where(each => isDue(each.Value))];
-            due.ForEach(each => _open[each.Key] = each.Value with { IsJudged = true });
+            foreach (var (context, request) in _open)
+            {
+                if (isDue(request))
+                {
+                    due.Add(new Due(context, request));
+                }
+            }
+
+            due.ForEach(each => _open[each.Context] = each.Request with { IsJudged = true });
         }
 
-        foreach (var (context, request) in due.Where(each => !MayGoOn(each.Value)))
+        foreach (var (context, request) in due.FindAll(each => !MayGoOn(each.Request)))
         {
             lock (_gate)
             {
@@ -80,6 +87,8 @@ internal sealed class OpenRequests : IRequestEnd, IDisposable
 
     private bool MayGoOn(Request request) =>
         request.IsStream ? _directory.IsAsBefore(request.Admitted.Caller) : request.Admitted.ChangesAccess || _directory.HasLostNothing(request.Admitted.Caller);
+
+    private sealed record Due(HttpContext Context, Request Request);
 
     private readonly record struct Request(Admitted Admitted, bool IsStream, bool IsJudged = false);
 }

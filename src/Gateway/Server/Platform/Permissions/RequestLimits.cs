@@ -9,7 +9,7 @@ namespace Quorate.Gateway.Permissions;
 /// How much one account may ask of this gateway, and how often somebody at one address may fail to say who he is. Only failures count there: whoever has a good token is not shut out by
 /// others at his address. Passwords can be guessed, and are not looked at any more then.
 /// </summary>
-internal sealed class RequestLimits(IConfiguration configuration) : IDisposable
+internal sealed class RequestLimits(IConfiguration configuration)
 {
     /// <summary>Whoever has an address of IPv6 has all of its network.</summary>
     private const int NetworkBytes = 8;
@@ -20,16 +20,20 @@ internal sealed class RequestLimits(IConfiguration configuration) : IDisposable
     /// <summary>Requests of one address for what everybody may have, such as the files of the console, of which a page takes some dozens. No more than an account may.</summary>
     private const int VisitsPerSecond = 1000;
 
-    private readonly PartitionedRateLimiter<HttpContext> _visits = PerAddress(Math.Min(VisitsPerSecond, GatewayConfiguration.RequestsPerSecond(configuration)), seconds: 1);
-    private readonly PartitionedRateLimiter<HttpContext> _failures = PerAddress(GatewayConfiguration.FailuresPerMinute(configuration));
-    private readonly PartitionedRateLimiter<HttpContext> _steps = PerAddress(int.CreateSaturating((long)GatewayConfiguration.FailuresPerMinute(configuration) + StepsPerMinute));
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
-    private readonly PartitionedRateLimiter<string> _requests = PerAccount(_ => new TokenBucketRateLimiter(Bucket(GatewayConfiguration.RequestsPerSecond(configuration), TimeSpan.FromSeconds(1))));
+    private readonly TokenBuckets<IPAddress> _visits = new(Math.Min(VisitsPerSecond, GatewayConfiguration.RequestsPerSecond(configuration)), Second);
+    private readonly TokenBuckets<IPAddress> _failures = new(GatewayConfiguration.FailuresPerMinute(configuration), Minute);
+    private readonly TokenBuckets<IPAddress> _steps =
+        new(int.CreateSaturating((long)GatewayConfiguration.FailuresPerMinute(configuration) + StepsPerMinute), Minute);
+
+    private readonly TokenBuckets<string> _requests = new(GatewayConfiguration.RequestsPerSecond(configuration), Second);
 
     /// <returns>What to answer when his account has asked too much; null when it has not.</returns>
     public ProblemResult? Asked(Caller caller)
     {
-        using var lease = _requests.AttemptAcquire(caller.Owner.Suffix);
+        using var lease = _requests.Acquire(caller.Owner.Suffix);
         return lease.IsAcquired ? null : Refusal(lease, "Your account has exceeded its request rate limit.");
     }
 
@@ -46,35 +50,17 @@ internal sealed class RequestLimits(IConfiguration configuration) : IDisposable
     public ProblemResult? Visits(HttpContext context) => Count(_visits, context, "Too many requests came from your address.");
 
     /// <returns>What to answer when the next failure at this address would be one too many; null when it would not.</returns>
-    public ProblemResult? HasFailed(HttpContext context) => _failures.GetStatistics(context)?.CurrentAvailablePermits == 0 ? Failed(context) : null;
-
-    public void Dispose()
-    {
-        _visits.Dispose();
-        _failures.Dispose();
-        _steps.Dispose();
-        _requests.Dispose();
-    }
+    public ProblemResult? HasFailed(HttpContext context) => _failures.IsEmpty(Place(context)) ? Failed(context) : null;
 
     private static ProblemResult? Count(
-        PartitionedRateLimiter<HttpContext> limiter, HttpContext context, string detail = "Too many sign-in attempts came from your address.")
+        TokenBuckets<IPAddress> buckets, HttpContext context, string detail = "Too many sign-in attempts came from your address.")
     {
-        using var lease = limiter.AttemptAcquire(context);
+        using var lease = buckets.Acquire(Place(context));
         return lease.IsAcquired ? null : Refusal(lease, detail);
     }
 
-    private static PartitionedRateLimiter<HttpContext> PerAddress(int tokens, int seconds = 60) =>
-        PartitionedRateLimiter.Create<HttpContext, IPAddress>(context => RateLimitPartition.GetTokenBucketLimiter(Place(context), _ => Bucket(tokens, TimeSpan.FromSeconds(seconds))));
-
-    private static PartitionedRateLimiter<string> PerAccount(Func<string, RateLimiter> bucket) =>
-        PartitionedRateLimiter.Create<string, string>(account => RateLimitPartition.Get(account, bucket));
-
     private static ProblemResult Refusal(RateLimitLease lease, string detail) =>
         new(ApiProblems.Overloaded, detail) { RetryAfterMs = lease.TryGetMetadata(MetadataName.RetryAfter, out var wait) ? Math.Max((int)wait.TotalMilliseconds, 1) : 1000 };
-
-    /// <summary>One timer fills the buckets of all partitions.</summary>
-    private static TokenBucketRateLimiterOptions Bucket(int tokens, TimeSpan period) =>
-        new() { TokenLimit = tokens, TokensPerPeriod = tokens, ReplenishmentPeriod = period, QueueLimit = 0, AutoReplenishment = false };
 
     private static IPAddress Place(HttpContext context) => context.Connection.RemoteIpAddress switch
     {

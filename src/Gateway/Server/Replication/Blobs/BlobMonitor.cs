@@ -84,6 +84,13 @@ internal sealed class BlobMonitor(BlobRegions regions, BlobArrivals arrivals, Bl
 
     private BlobStatus Compose(RegionBlobs region, ClusterState state)
     {
+        var (fetched, corrupt) = arrivals.Counts(region.Id);
+        var items = state.Blobs.Arriving > 0 || state.Blobs.Uploads.Any() || transfers.Active.Any() ? TransfersOf(region, state) : [];
+        return new BlobStatus(time.GetUtcNow(), state.Blobs.Count, state.Blobs.Bytes, items, NodesOf(region), state.Blobs.Arriving, fetched, corrupt);
+    }
+
+    private BlobTransfer[] TransfersOf(RegionBlobs region, ClusterState state)
+    {
         var here = transfers.Active.Where(transfer => transfer.Region == region.Id).ToList();
         var uploads = state.Blobs.Uploads.Select(upload =>
         {
@@ -99,9 +106,7 @@ internal sealed class BlobMonitor(BlobRegions regions, BlobArrivals arrivals, Bl
             return new BlobTransfer(
                 arrival.Id, BlobTransferKinds.Arrival, arrival.Content.Size, arrival.Received, active?.BytesPerSecond, Times.Of(arrival.StartedAt), active is null, arrival.Region);
         });
-        var (fetched, corrupt) = arrivals.Counts(region.Id);
-        return new BlobStatus(
-            time.GetUtcNow(), state.Blobs.Count, state.Blobs.Bytes, [.. uploads.Concat(downloads).Concat(arriving).OrderBy(transfer => transfer.StartedAt)], NodesOf(region), state.Blobs.Arriving, fetched, corrupt);
+        return [.. uploads.Concat(downloads).Concat(arriving).OrderBy(transfer => transfer.StartedAt)];
     }
 
     private static bool Differs(BlobStatus before, BlobStatus now) =>
