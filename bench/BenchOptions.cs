@@ -17,7 +17,7 @@ internal sealed record BenchOptions(
     /// <summary>The parts that share one <see cref="Peers.Lineup"/>.</summary>
     public static readonly string[] LineupParts = ["writes", "latency", "memory", "reads", "locks", "batch", "cli", "failover", "subscribers", "contention"];
 
-    private static readonly string[] DefaultParts = ["limits", "start", "idle", "restart", .. LineupParts];
+    private static readonly string[] DefaultParts = ["limits", "start", "idle", "restart", "push", .. LineupParts];
 
     private static readonly string[] OtherParts =
     [

@@ -38,6 +38,7 @@ internal sealed class BenchRun(BenchOptions options, string repository)
         await PartAsync("start", "Start", () => start.StartAsync(cancel), cancel);
         await PartAsync("idle", "Idle", () => start.IdleAsync(cancel), cancel);
         await PartAsync("restart", "Restart", () => start.RestartAsync(cancel), cancel);
+        await PartAsync("push", PushPart.Title, () => PushPart.MeasureAsync(workspace, options, cancel), cancel);
         if (BenchOptions.LineupParts.Any(options.Includes))
         {
             await CompareAsync(versions, cancel);

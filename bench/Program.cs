@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using Quorate.Bench;
 using Quorate.Bench.Peers;
 using Quorate.Bench.Peers.RaftLibrary;
+using Quorate.Bench.Push;
 using Quorate.Bench.Report;
 
 const int Fault = 1;
@@ -27,6 +28,12 @@ if (args is [LibraryNode.Verb, ..])
 if (args is [RedisProxy.Verb, var url, var redis])
 {
     await RedisProxy.RunAsync(url, redis, stop.Token);
+    return 0;
+}
+
+if (args is [BareHub.Verb, var hubUrl])
+{
+    await BareHub.RunAsync(hubUrl, stop.Token);
     return 0;
 }
 

@@ -12,18 +12,33 @@ internal static class StartupHook
 
     public static UnixDomainSocketEndPoint AddressOf(int process) => new($"\0quorate-bench-{process}");
 
-    public static void Initialize() => new Thread(Serve) { IsBackground = true, Name = "bench counters" }.Start();
+    /// <summary>Reports one long: the bytes that survive a full collection.</summary>
+    public static UnixDomainSocketEndPoint HeapAddressOf(int process) => new($"\0quorate-bench-heap-{process}");
 
-    private static void Serve()
+    public static void Initialize()
+    {
+        new Thread(() => Serve(AddressOf(Environment.ProcessId), Counters)) { IsBackground = true, Name = "bench counters" }.Start();
+        new Thread(() => Serve(HeapAddressOf(Environment.ProcessId), LiveHeap)) { IsBackground = true, Name = "bench heap" }.Start();
+    }
+
+    private static byte[] Counters() =>
+        [.. BitConverter.GetBytes((double)GC.GetTotalAllocatedBytes()), .. BitConverter.GetBytes(JitInfo.GetCompilationTime().TotalSeconds)];
+
+    private static byte[] LiveHeap()
+    {
+        GC.Collect();
+        return BitConverter.GetBytes(GC.GetTotalMemory(forceFullCollection: false));
+    }
+
+    private static void Serve(UnixDomainSocketEndPoint address, Func<byte[]> report)
     {
         using var listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        listener.Bind(AddressOf(Environment.ProcessId));
+        listener.Bind(address);
         listener.Listen();
         while (true)
         {
             using var caller = listener.Accept();
-            double allocated = GC.GetTotalAllocatedBytes();
-            caller.Send([.. BitConverter.GetBytes(allocated), .. BitConverter.GetBytes(JitInfo.GetCompilationTime().TotalSeconds)]);
+            caller.Send(report());
         }
     }
 }
