@@ -1,5 +1,3 @@
-using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Microsoft.Extensions.Options;
 using Quorate.Node.Transport;
 
 namespace Quorate.Gateway.Hosting;
@@ -37,6 +35,5 @@ internal static class ConnectionLimit
 
         // A WebSocket of the console brings its own connection to the gateway, with two ends here.
         services.GetRequiredService<BoundedConnections>().Most = free * 3 / 4;
-        services.GetRequiredService<IOptions<KestrelServerOptions>>().Value.Limits.MaxConcurrentUpgradedConnections = free / 4;
     }
 }
