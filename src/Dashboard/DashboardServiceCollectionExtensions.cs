@@ -44,7 +44,16 @@ public static class DashboardServiceCollectionExtensions
         {
             var options = circuit.GetRequiredService<IOptions<DashboardOptions>>().Value;
             return new LiveFeed(
-                new LiveFeedOptions { GatewayUrl = options.GatewayUrl, Region = region, AccessToken = () => options.AccessToken(circuit) }, circuit.GetRequiredService<TimeProvider>());
+                new LiveFeedOptions
+                {
+                    GatewayUrl = options.GatewayUrl,
+                    Region = region,
+                    AccessToken = () => options.AccessToken(circuit),
+                    // Pages use a message of locks or elections only as the signal to read again.
+                    MaxWaiters = 0,
+                    MaxHolders = 0,
+                },
+                circuit.GetRequiredService<TimeProvider>());
         }
 
         static Func<string?> Region(IServiceProvider circuit) => () => ShownRegion.FilterOf(circuit.GetRequiredService<NavigationManager>().Uri);

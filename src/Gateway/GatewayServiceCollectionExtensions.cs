@@ -24,7 +24,7 @@ public static class GatewayServiceCollectionExtensions
         services.AddRoutes(WatchEndpoints.Map);
         services.AddPrometheus();
         builder.AddOtlp();
-        services.AddSignalR().AddJsonProtocol(options => Contracts.ContractJson.Configure(options.PayloadSerializerOptions))
+        services.AddSignalR().AddJsonProtocol(options => StreamJson.Configure(options.PayloadSerializerOptions))
             .AddHubOptions<LiveHub>(_ => { });
 
         // A hub call can carry the same value as a request body.

@@ -173,7 +173,7 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
     private static string HeaderText(string text) =>
         text.All(c => c is >= ' ' and <= '~' and not '%') ? text : Uri.EscapeDataString(text);
 
-    private static string WithQuery(string path, params ReadOnlySpan<(string Name, string? Value)> parameters)
+    internal static string WithQuery(string path, params ReadOnlySpan<(string Name, string? Value)> parameters)
     {
         var result = new StringBuilder(path);
         var separator = path.Contains('?') ? '&' : '?';

@@ -63,7 +63,8 @@ internal sealed class FakeGateway : HttpMessageHandler
         var asked = $"{request.Method} {request.RequestUri!.PathAndQuery}";
         _requests.Enqueue(new Request(asked, body, request.Headers.ToDictionary(header => header.Key, header => string.Join(",", header.Value))));
 
-        return _answers.TryGetValue(asked, out var answer) ? answer()
+        // The answer for a complete lock or election also serves a request for its bounded form.
+        return _answers.TryGetValue(asked, out var answer) || _answers.TryGetValue(asked.Split("?maxWaiters=")[0], out answer) ? answer()
             : request.Method == HttpMethod.Get && _lists.TryGetValue(request.RequestUri.AbsolutePath, out var list) ? new HttpResponseMessage(HttpStatusCode.OK)
             {
                 Content = JsonContent.Create(list(request.RequestUri.Query), options: ContractJson.Options),

@@ -46,7 +46,7 @@ public class FilterTests : ConsoleContext
 
         var page = Open<ElectionsPage>("/elections?election=a&region=us");
 
-        Eventually(page, () => Assert.Contains(Gateway.Requests, request => request.Asked == "GET /api/v1/elections/a?region=us"));
+        Eventually(page, () => Assert.Contains(Gateway.Requests, request => request.Asked == "GET /api/v1/elections/a?maxWaiters=100&region=us"));
         Assert.All(
             Gateway.Requests.Where(request => request.Asked.Contains("/elections?", StringComparison.Ordinal)),
             request => Assert.EndsWith("region=all", request.Asked, StringComparison.Ordinal));

@@ -57,11 +57,11 @@ public sealed class IncidentTests : IDisposable
         await admin.AcknowledgeIncidentAsync(id, "secret reason");
 
         var topics = cluster.Service<IncidentTopics>();
-        using var live = (IDisposable)topics.Open(Topics.Incidents, "", new Rights("dev", [], [new(AccessAreas.Queues, AccessLevels.Read, "mine")]));
+        var live = topics.Open(Topics.Incidents, "", new Rights("dev", [], [new(AccessAreas.Queues, AccessLevels.Read, "mine")]));
         object[] limited =
         [
             await developer.ListIncidentsAsync(), await developer.GetIncidentAsync(id), await developer.GetIncidentTimelineAsync(id),
-            await developer.GetIncidentReportAsync(id), ((ITopic)live).Snapshot().Payload,
+            await developer.GetIncidentReportAsync(id), live.Snapshot().Payload,
         ];
         Assert.All(limited.Select(each => JsonSerializer.Serialize(each)), text => Assert.True(text.Contains("mine") && !text.Contains("secret"), text));
         Assert.Equal(ErrorCodes.IncidentNotFound, (await Assert.ThrowsAsync<QuorateException>(() => stranger.GetIncidentAsync(id))).Code);

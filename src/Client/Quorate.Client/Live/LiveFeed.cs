@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net.WebSockets;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
@@ -152,9 +153,12 @@ public sealed class LiveFeed(LiveFeedOptions options, TimeProvider time) : ILive
     {
         // Another region may be behind a link that carries requests and no sockets.
         var region = options.Region();
-        var (hub, ways) = region is null
-            ? (Routes.Hub, HttpTransportType.WebSockets)
-            : ($"{Routes.Hub}?region={Uri.EscapeDataString(region)}", HttpTransportType.WebSockets | HttpTransportType.LongPolling);
+        var ways = region is null ? HttpTransportType.WebSockets : HttpTransportType.WebSockets | HttpTransportType.LongPolling;
+        var hub = QuorateClient.WithQuery(
+            Routes.Hub,
+            ("region", region),
+            ("maxWaiters", options.MaxWaiters?.ToString(CultureInfo.InvariantCulture)),
+            ("maxHolders", options.MaxHolders?.ToString(CultureInfo.InvariantCulture)));
         return new HubConnectionBuilder()
             .WithUrl(Routes.At(options.GatewayUrl(), hub), ways, http =>
             {

@@ -15,4 +15,29 @@ public sealed class LiveFeedOptions
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     public ReconnectDelay Delay { get; init; } = new();
+
+    /// <summary>
+    /// The number of waiters that <c>locks</c> lists for each lock, and of candidates that <c>elections</c> lists for each election. Null lists all.
+    /// <see cref="LockView.WaiterCount"/> and <see cref="ElectionView.WaitingCount"/> have the totals.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is negative.</exception>
+    public int? MaxWaiters
+    {
+        get;
+        init => field = NotNegative(value, nameof(MaxWaiters));
+    }
+
+    /// <summary>The number of holders that <c>locks</c> lists for each lock. Null lists all. <see cref="LockView.HolderCount"/> has the total.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is negative.</exception>
+    public int? MaxHolders
+    {
+        get;
+        init => field = NotNegative(value, nameof(MaxHolders));
+    }
+
+    private static int? NotNegative(int? value, string name)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(value ?? 0, name);
+        return value;
+    }
 }

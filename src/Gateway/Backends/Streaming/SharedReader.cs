@@ -1,4 +1,5 @@
 using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Http;
 
 namespace Quorate.Gateway.Streaming;
 
@@ -110,4 +111,8 @@ internal sealed class SharedReader(SystemTopics topics, string topic, Dictionary
 
 /// <summary>All records from one position to the next. Viewers share it and must not change it.</summary>
 internal sealed record TailBatch(
-    Dictionary<int, long> From, Dictionary<int, long> Next, (RawRecord Raw, SystemRecord View)[] Records, List<OffsetJump> Jumps, string? Warning, int Bytes);
+    Dictionary<int, long> From, Dictionary<int, long> Next, (RawRecord Raw, SystemRecord View)[] Records, List<OffsetJump> Jumps, string? Warning, int Bytes)
+{
+    /// <summary>What a viewer sends if it has no filter and begins at <see cref="From"/>.</summary>
+    public SharedRecords Views { get; } = new([.. Records.Select(each => each.View)]);
+}

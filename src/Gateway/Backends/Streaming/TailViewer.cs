@@ -122,9 +122,9 @@ internal sealed class TailViewer(SystemTopics topics, string topic, TailOptions 
             _position[partition] = Math.Max(_position.At(partition), Math.Min(next, _search.LimitOf(partition)));
         }
 
-        return MessageOf(records, missed, batch.Warning);
+        return MessageOf(records.SequenceEqual(batch.Views, ReferenceEqualityComparer.Instance) ? batch.Views : records, missed, batch.Warning);
     }
 
-    private TailMessage MessageOf(List<SystemRecord> records, List<MissedRecords> missed, string? warning) =>
+    private TailMessage MessageOf(IReadOnlyList<SystemRecord> records, List<MissedRecords> missed, string? warning) =>
         new(records, Positions.Format(_position), missed, warning) { Progress = _search.ProgressAt(_position) };
 }

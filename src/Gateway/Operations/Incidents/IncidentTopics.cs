@@ -6,6 +6,14 @@ namespace Quorate.Gateway.Incidents;
 /// <summary>The topic <c>incidents</c>. Each subscriber has an instance, because an incident's summary depends on the alerts that it may read.</summary>
 internal sealed class IncidentTopics(IncidentStore store, IncidentViews views, ChangeFeed feed) : IRestrictedTopicFamily
 {
+    /// <summary>One handler serves all subscribers. An event copies all of its handlers whenever one is removed.</summary>
+    private readonly Lazy<Action> _listener = new(() =>
+    {
+        Action beat = feed.Changed.Beat;
+        store.Changed += beat;
+        return beat;
+    });
+
     public string Prefix => Topics.Incidents;
 
     public bool Accepts(string parameter) => parameter.Length == 0;
@@ -14,12 +22,11 @@ internal sealed class IncidentTopics(IncidentStore store, IncidentViews views, C
 
     public ITopic Open(string name, string parameter, Rights rights)
     {
-        var topic = new IncidentTopic(store, views, rights, feed);
-        store.Changed += topic.Notify;
-        return topic;
+        _ = _listener.Value;
+        return new IncidentTopic(store, views, rights);
     }
 
-    private sealed class IncidentTopic(IncidentStore store, IncidentViews views, Rights rights, ChangeFeed feed) : ITopic, IDisposable
+    private sealed class IncidentTopic(IncidentStore store, IncidentViews views, Rights rights) : ITopic
     {
         public string Name => Topics.Incidents;
 
@@ -31,9 +38,5 @@ internal sealed class IncidentTopics(IncidentStore store, IncidentViews views, C
             IsDelta: false);
 
         public TopicRead? Since(long version) => version == Version ? null : Snapshot() with { IsDelta = true };
-
-        public void Notify() => feed.Changed.Beat();
-
-        public void Dispose() => store.Changed -= Notify;
     }
 }

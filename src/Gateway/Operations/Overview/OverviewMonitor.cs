@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Quorate.Gateway.Cluster;
 using Quorate.Gateway.Evaluation;
 using Quorate.Gateway.Hosting;
@@ -38,18 +39,18 @@ internal sealed partial class OverviewMonitor(
     private long? _readAt;
     private volatile VersionedReading _current = new(0, OverviewReading.Pending(IdsOf(regions), time.GetUtcNow()));
 
-    /// <summary>Raised after each reading. A handler counts as a viewer.</summary>
-    private event Action? Read;
+    /// <summary>Called after each reading. An event would copy all handlers whenever one is removed.</summary>
+    private readonly ConcurrentDictionary<Action, bool> _viewers = new();
 
     public VersionedReading Current => _current;
 
     public void AddViewer(Action notify)
     {
-        Read += notify;
+        _viewers[notify] = true;
         _viewerArrived.Beat();
     }
 
-    public void RemoveViewer(Action notify) => Read -= notify;
+    public void RemoveViewer(Action notify) => _viewers.TryRemove(notify, out _);
 
     /// <summary>Returns a current reading. Concurrent callers share it.</summary>
     public async Task<OverviewReading> ReadAsync()
@@ -67,7 +68,7 @@ internal sealed partial class OverviewMonitor(
 
         // The first reading loads much code. Without a viewer, it yields to the first requests.
         var arrival = _viewerArrived.Next;
-        if (Read is null)
+        if (_viewers.IsEmpty)
         {
             await arrival.WaitAsync(WatchedInterval, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -99,7 +100,7 @@ internal sealed partial class OverviewMonitor(
         while (!stop.IsCancellationRequested)
         {
             var arrival = _viewerArrived.Next;
-            var isWatched = Read is not null;
+            var isWatched = !_viewers.IsEmpty;
             try
             {
                 var (latest, leading) = (isWatched ? Version() : version, Leaders());
@@ -153,7 +154,10 @@ internal sealed partial class OverviewMonitor(
         var reading = new OverviewReading(time.GetUtcNow(), IdsOf(regions), facets, await problems, _conflictLogs, hasData);
         reading.History = history.Add(reading.SnapshotFor(Rights.All));
         _current = new(Math.Max(_current.Version + 1, reading.At.ToUnixTimeMilliseconds()), reading);
-        Read?.Invoke();
+        foreach (var (notify, _) in _viewers)
+        {
+            notify();
+        }
     }
 
     /// <summary>A region in another process lists only some problems of each kind. Placeholders represent the rest, so that counts are true.</summary>

@@ -22,7 +22,12 @@ public sealed record ElectionView(
     IReadOnlyList<ElectionCandidate> Waiting,
     long FencingToken,
     IReadOnlyList<ElectionTerm> Terms,
-    int TermCount) : RegionalItem;
+    int TermCount) : RegionalItem
+{
+    /// <summary>The number of waiting candidates, including those that are not listed. Present only if the request sets <c>maxWaiters</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? WaitingCount { get; init; }
+}
 
 /// <param name="Value">The value that the leader publishes; null if there is none.</param>
 /// <param name="FencingToken">

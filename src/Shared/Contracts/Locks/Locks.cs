@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts;
 
 public static partial class Routes
@@ -36,7 +38,16 @@ public sealed record LockView(
     long FencingToken,
     int? Permits = null,
     int? Available = null,
-    LockHistoryView? History = null) : RegionalItem;
+    LockHistoryView? History = null) : RegionalItem
+{
+    /// <summary>The number of holders, including those that are not listed. Present only if the request sets <c>maxHolders</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? HolderCount { get; init; }
+
+    /// <summary>The number of waiters, including those that are not listed. Present only if the request sets <c>maxWaiters</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? WaiterCount { get; init; }
+}
 
 /// <param name="Mode">One of <see cref="LockModes"/>.</param>
 /// <param name="FencingToken">Log index of the entry that granted the lock; strictly increasing per lock.</param>

@@ -98,6 +98,9 @@ public sealed partial class MisspellingTests(ClusterFixture cluster)
         [
             "interval", "region", "cursor", "position", "waitMs", "format", "width", "list", "blobs", "follower", "missingChunks", "forMs", "record", "local",
 
+            // These only shorten the lists within a lock or election.
+            "maxWaiters", "maxHolders",
+
             // This selects only the jobs of an attached system.
             "errorGroup",
 

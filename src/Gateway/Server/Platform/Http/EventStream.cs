@@ -89,7 +89,7 @@ internal sealed class EventStream<T>(IAsyncEnumerable<StreamEvent<T>> events) : 
         body.Write("data: "u8);
         using (var writer = new Utf8JsonWriter(body))
         {
-            JsonSerializer.Serialize(writer, item.Data, ContractJson.Options);
+            JsonSerializer.Serialize(writer, item.Data, StreamJson.Events);
         }
 
         body.Write("\n\n"u8);

@@ -43,4 +43,14 @@ public sealed record TopicRead(long Version, object Payload, bool IsDelta, long?
 
     /// <summary>Why changes were missed.</summary>
     internal string Reason { get; init; } = "the subscriber was disconnected or too slow";
+
+    /// <summary>Where the delta of an <see cref="ISelectiveTopic"/> begins; null if other subscribers cannot use the read.</summary>
+    internal TopicPosition? From { get; init; }
+
+    /// <summary>The number of the gateway's last local event at the time of the read.</summary>
+    internal long LastLocal { get; init; }
 }
+
+/// <summary>Where a delta begins.</summary>
+/// <param name="Local">The number of its first local event; 0 if it has none.</param>
+internal readonly record struct TopicPosition(long Version, long Local = 0);

@@ -5,7 +5,7 @@ namespace Quorate.Gateway.Live;
 /// It remembers only which names changed when; values are read when somebody asks, which is what coalesces a thousand writes of one
 /// key into one message.
 /// </summary>
-public abstract class KeyedTopic<TItem, TView>(string name, ClusterClient cluster) : INamedTopic, IStateFollower, IReplicatedTopic
+public abstract class KeyedTopic<TItem, TView>(string name, ClusterClient cluster) : INamedTopic, IStateFollower, IReplicatedTopic, IBoundedTopic
     where TItem : class
 {
     /// <summary>Changes remembered.</summary>
@@ -47,15 +47,18 @@ public abstract class KeyedTopic<TItem, TView>(string name, ClusterClient cluste
         }
     }
 
-    public TopicRead Snapshot() => Snapshot(Whole);
+    public TopicRead Snapshot() => Snapshot(Whole, ListLimits.None);
 
-    public TopicRead? Since(long version) => Since(version, Whole);
+    public TopicRead? Since(long version) => Since(version, Whole, ListLimits.None);
 
-    public virtual ITopic Within(IReadOnlyList<string> prefixes) => new Part(this, [.. prefixes]);
+    public virtual ITopic Within(IReadOnlyList<string> prefixes) => new Part(this, [.. prefixes], ListLimits.None);
 
-    private TopicRead Snapshot(string[] prefixes) => cluster.Peek(state => new TopicRead(_version, Everything(state, prefixes), IsDelta: false));
+    ITopic IBoundedTopic.Within(IReadOnlyList<string> prefixes, ListLimits limits) => new Part(this, prefixes is [""] ? Whole : [.. prefixes], limits);
 
-    private TopicRead? Since(long version, string[] prefixes) => cluster.Peek(state =>
+    private TopicRead Snapshot(string[] prefixes, ListLimits limits) =>
+        cluster.Peek(state => new TopicRead(_version, Everything(state, prefixes, limits), IsDelta: false));
+
+    private TopicRead? Since(long version, string[] prefixes, ListLimits limits) => cluster.Peek(state =>
     {
         if (version == _version)
         {
@@ -64,14 +67,14 @@ public abstract class KeyedTopic<TItem, TView>(string name, ClusterClient cluste
 
         if (version < _since || version > _version)
         {
-            return new TopicRead(_version, Everything(state, prefixes), IsDelta: false, Missed: 0);
+            return new TopicRead(_version, Everything(state, prefixes, limits), IsDelta: false, Missed: 0);
         }
 
         var passed = _changes.After(version).Where(key => Array.Exists(prefixes, prefix => key.StartsWith(prefix, StringComparison.Ordinal))).ToArray();
         var keys = passed.Distinct(StringComparer.Ordinal).ToArray();
         return keys.Length > MaxDelta
-            ? new TopicRead(_version, Everything(state, prefixes), IsDelta: false, Missed: passed.Length)
-            : new TopicRead(_version, Some(state, keys, prefixes), IsDelta: true);
+            ? new TopicRead(_version, Everything(state, prefixes, limits), IsDelta: false, Missed: passed.Length)
+            : new TopicRead(_version, Some(state, keys, prefixes, limits), IsDelta: true);
     });
 
     /// <summary>Which name an event concerns; null when it does not concern this topic.</summary>
@@ -92,21 +95,27 @@ public abstract class KeyedTopic<TItem, TView>(string name, ClusterClient cluste
     /// <param name="total">How many there are for who gets a part, as far as a snapshot shows them; null: all.</param>
     protected abstract object Payload(IReadOnlyList<TView> items, IReadOnlyList<string> gone, long? total, ClusterState state);
 
-    private object Everything(ClusterState state, string[] prefixes) =>
-        Payload([.. Shown(state, prefixes).Select(item => FirstViewOf(item, state))], [], Total(state, prefixes), state);
+    /// <summary>As a subscriber with limits receives an item, in snapshots and deltas.</summary>
+    private protected virtual TView BoundedViewOf(TItem item, ClusterState state, ListLimits limits) => ViewOf(item, state);
+
+    private object Everything(ClusterState state, string[] prefixes, ListLimits limits) => Payload(
+        [.. Shown(state, prefixes).Select(item => limits == ListLimits.None ? FirstViewOf(item, state) : BoundedViewOf(item, state, limits))],
+        [],
+        Total(state, prefixes),
+        state);
 
     private IEnumerable<TItem> Shown(ClusterState state, string[] prefixes) => prefixes.SelectMany(prefix => All(state, prefix)).Take(MaxItems);
 
     private long? Total(ClusterState state, string[] prefixes) => prefixes == Whole ? null : Shown(state, prefixes).Count();
 
-    private object Some(ClusterState state, string[] keys, string[] prefixes)
+    private object Some(ClusterState state, string[] keys, string[] prefixes, ListLimits limits)
     {
         var (found, gone) = (new List<TView>(keys.Length), new List<string>());
         foreach (var key in keys)
         {
             if (Find(state, key) is { } item)
             {
-                found.Add(ViewOf(item, state));
+                found.Add(limits == ListLimits.None ? ViewOf(item, state) : BoundedViewOf(item, state, limits));
             }
             else
             {
@@ -117,14 +126,14 @@ public abstract class KeyedTopic<TItem, TView>(string name, ClusterClient cluste
         return Payload(found, gone, Total(state, prefixes), state);
     }
 
-    private sealed class Part(KeyedTopic<TItem, TView> whole, string[] prefixes) : ITopic, IReplicatedTopic
+    private sealed class Part(KeyedTopic<TItem, TView> whole, string[] prefixes, ListLimits limits) : ITopic, IReplicatedTopic
     {
         public string Name => whole.Name;
 
         public long Version => whole.Version;
 
-        public TopicRead Snapshot() => whole.Snapshot(prefixes);
+        public TopicRead Snapshot() => whole.Snapshot(prefixes, limits);
 
-        public TopicRead? Since(long version) => whole.Since(version, prefixes);
+        public TopicRead? Since(long version) => whole.Since(version, prefixes, limits);
     }
 }

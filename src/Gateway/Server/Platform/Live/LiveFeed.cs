@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Text.Json;
 using Quorate.Gateway.Permissions;
 using Quorate.Node.Hosting;
 
@@ -9,74 +8,74 @@ namespace Quorate.Gateway.Live;
 public sealed class LiveFeed(ChangeFeed feed, LiveTopics all)
 {
     /// <summary>Changes within this time travel together.</summary>
-    private static readonly TimeSpan Coalesce = TimeSpan.FromMilliseconds(100);
+    private readonly SharedDelay _coalesce = new(TimeSpan.FromMilliseconds(100));
+
+    internal SharedReads Reads { get; init; } = new(TimeProvider.System);
 
     /// <summary>For each topic first a snapshot, or what was missed since a version, then deltas. Nothing is buffered: a slow reader gets larger steps.</summary>
     /// <param name="names">Topics that exist, each once.</param>
     /// <param name="resumeFrom">Per topic the last version seen.</param>
     /// <param name="rights">Of the subscriber, who gets the part of each topic that he may read.</param>
+    /// <param name="format">Null: complete lists, in the JSON of the REST API.</param>
     internal async IAsyncEnumerable<LiveMessage> FollowAsync(
-        List<string> names, IDictionary<string, long> resumeFrom, Rights rights, [EnumeratorCancellation] CancellationToken cancel = default)
+        List<string> names,
+        IDictionary<string, long> resumeFrom,
+        Rights rights,
+        FeedFormat? format = null,
+        [EnumeratorCancellation] CancellationToken cancel = default)
     {
-        var seen = new Dictionary<string, long>(resumeFrom.Where(pair => names.Contains(pair.Key)));
-        var topics = names.ConvertAll(name => all.Open(name, rights));
         var changed = new Pulse();
-        var watched = new List<VersionWatcher.Seen>();
+        var cursors = new List<TopicCursor>(names.Count);
         try
         {
-            topics.ForEach(topic => (topic as ISelectiveTopic)?.WakeThrough(changed));
-            await all.CatchUpAsync(topics, seen, cancel);
+            foreach (var name in names)
+            {
+                cursors.Add(new TopicCursor(feed, all, Reads, name, rights, format ?? new(ContractJson.Options, ListLimits.None), changed)
+                {
+                    Version = resumeFrom.TryGetValue(name, out var version) ? version : null,
+                });
+            }
+
+            await all.CatchUpAsync(cursors.Select(cursor => cursor.Topic), resumeFrom.AsReadOnly(), cancel);
             while (true)
             {
+                cancel.ThrowIfCancellationRequested();
                 var next = changed.Next;
                 var wasLoading = all.IsLoading;
-                Unwatch();
-                watched.AddRange(topics.Where(topic => topic is not ISelectiveTopic).Select(topic => feed.Versions.Add(topic, changed)));
                 var more = false;
-                foreach (var topic in topics)
+                foreach (var cursor in cursors)
                 {
-                    var read = seen.TryGetValue(topic.Name, out var version) ? all.Since(topic, version) : topic.Snapshot();
-                    if (read is null || ((wasLoading || all.IsLoading) && ShowsMirror(topic, read)))
+                    if (cursor.Next(wasLoading) is not { Read: var read } step)
                     {
                         continue;
                     }
 
                     if (read.Missed is { } missed)
                     {
-                        yield return Message(topic, read.Version, LiveKinds.Missed, new Missed(missed, read.Reason));
+                        var payload = JsonSerializer.SerializeToElement(new Missed(missed, read.Reason), ContractJson.Options);
+                        yield return new LiveMessage(cursor.Topic.Name, read.Version, LiveKinds.Missed, DateTimeOffset.UtcNow, payload);
                     }
 
-                    yield return Message(topic, read.Version, read.IsDelta ? LiveKinds.Delta : LiveKinds.Snapshot, rights.NarrowPayload(read.Payload));
-                    seen[topic.Name] = read.Version;
+                    var kind = read.IsDelta ? LiveKinds.Delta : LiveKinds.Snapshot;
                     more |= read.HasMore;
+                    yield return new LiveMessage(cursor.Topic.Name, read.Version, kind, DateTimeOffset.UtcNow, step.Payload);
                 }
 
                 if (!more)
                 {
                     // A read that was withheld during loading is repeated without a further change.
                     await (wasLoading || all.IsLoading ? Task.CompletedTask : next).WaitAsync(cancel);
-                    await Task.Delay(Coalesce, cancel);
+                    await _coalesce.Begin();
                 }
             }
         }
         finally
         {
-            Unwatch();
-            topics.ForEach(topic => (topic as ISelectiveTopic)?.WakeThrough(null));
-            topics.ForEach(topic => (topic as IDisposable)?.Dispose());
-        }
-
-        void Unwatch()
-        {
-            watched.ForEach(version => feed.Versions.Remove(version, changed));
-            watched.Clear();
+            cursors.ForEach(cursor => cursor.Dispose());
         }
     }
-
-    /// <summary>Such a read is withheld during a replay. The deltas of a key watch or of the event bus are log entries, not the present state.</summary>
-    private static bool ShowsMirror(ITopic topic, TopicRead read) =>
-        topic.Name is Topics.Cache or Topics.Blobs || (topic is IReplicatedTopic && !(topic is ISelectiveTopic && read.IsDelta));
-
-    private static LiveMessage Message(ITopic topic, long version, string kind, object payload) => new(
-        topic.Name, version, kind, DateTimeOffset.UtcNow, JsonSerializer.SerializeToElement(payload, payload.GetType(), ContractJson.Options));
 }
+
+/// <summary>How a subscriber receives payloads.</summary>
+/// <param name="Json">Those of the transport, which decide which characters are escaped.</param>
+internal sealed record FeedFormat(JsonSerializerOptions Json, ListLimits Limits);

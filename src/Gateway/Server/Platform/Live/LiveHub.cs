@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.SignalR;
 using Quorate.Core.StateMachine.Audit;
 using Quorate.Gateway.Hosting;
+using Quorate.Gateway.Http;
 using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Live;
@@ -52,7 +53,8 @@ public sealed partial class LiveHub(RegionSet regions, RegionServices services, 
             throw Refusal(caller!, ErrorCodes.Forbidden, string.Join(',', topics), "Your account has no permission to read any of these topics.");
         }
 
-        var messages = own.GetRequiredService<LiveFeed>().FollowAsync(names, resumeFrom ?? new Dictionary<string, long>(), rights, cancel);
+        var format = new FeedFormat(StreamJson.HubPayloads, ReadLimits());
+        var messages = own.GetRequiredService<LiveFeed>().FollowAsync(names, resumeFrom ?? new Dictionary<string, long>(), rights, format, cancel);
         return FollowAsync(messages, caller, gateway.GetRequiredService<AccessDirectory>());
     }
 
@@ -103,6 +105,18 @@ public sealed partial class LiveHub(RegionSet regions, RegionServices services, 
         return caller is not null && gateway.GetRequiredService<RequestLimits>().Asked(caller) is not null
             ? throw Refusal(caller, ErrorCodes.Overloaded, "", "Your account has exceeded its request rate limit.")
             : (caller, request.Rights(), services.Of(regions.Require(request.Request.Query[RegionSet.Parameter])));
+    }
+
+    private ListLimits ReadLimits()
+    {
+        try
+        {
+            return ListLimits.Of(Context.GetHttpContext()!);
+        }
+        catch (InvalidArgumentException error)
+        {
+            throw new HubException(error.Message);
+        }
     }
 
     private HubException Refusal(Caller caller, string code, string topics, string message)

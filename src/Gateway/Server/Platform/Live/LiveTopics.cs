@@ -41,6 +41,25 @@ public sealed class LiveTopics(ChangeFeed feed, IEnumerable<ITopicFamily> famili
         _ => PartsOf(rights, name).Count > 0,
     };
 
+    /// <summary>
+    /// Equal for two subscribers of a topic only if their permissions give them the same payloads. By default it contains all of their grants. A topic that is
+    /// listed here with less must not be narrowed by <see cref="Visibility.NarrowPayload"/>.
+    /// </summary>
+    internal static string PermissionsKey(Rights rights, string name)
+    {
+        var grants = rights.View.Grants.Select(Rights.Text).Order(StringComparer.Ordinal);
+        IEnumerable<string> parts = name switch
+        {
+            _ when name.StartsWith(Topics.KvWatch, StringComparison.Ordinal) => [],
+            Topics.Locks or Topics.Queues or Topics.Kv or Topics.Workflows => PartsOf(rights, name),
+
+            // An account with limited access still reads its own notes.
+            Topics.Incidents => grants.Prepend(rights.View.Account ?? ""),
+            _ => grants,
+        };
+        return string.Concat(parts.Select(part => string.Create(CultureInfo.InvariantCulture, $"{part.Length}:{part}")));
+    }
+
     /// <summary>While the mirror replays the log, <see cref="LiveFeed"/> withholds reads.</summary>
     internal bool IsLoading => cluster.IsReplaying;
 
@@ -48,27 +67,26 @@ public sealed class LiveTopics(ChangeFeed feed, IEnumerable<ITopicFamily> famili
 
     /// <summary>A topic for one subscriber, who disposes of it if it can be disposed of.</summary>
     /// <exception cref="ArgumentException">There is none of that name.</exception>
-    internal ITopic Open(string name, Rights rights) =>
+    internal ITopic Open(string name, Rights rights, ListLimits limits) =>
         !Exists(name) ? throw new ArgumentException($"There is no topic '{name}'.", nameof(name))
         : FamilyOf(name) is IRestrictedTopicFamily restricted ? restricted.Open(name, name[restricted.Prefix.Length..], rights)
         : FamilyOf(name) is { } family ? family.Open(name, name[family.Prefix.Length..])
+        : feed.Find(name) is IBoundedTopic bounded && limits != ListLimits.None ? bounded.Within(PartsOf(rights, name), limits)
         : feed.Find(name) is INamedTopic named && PartsOf(rights, name) is [not "", ..] parts ? named.Within(parts)
         : feed.Find(name)!;
 
     /// <summary>As <see cref="ITopic.Since"/>, but no delta is built on a version from before a restore: the subscriber may hold undone values.</summary>
     internal TopicRead? Since(ITopic topic, long version)
     {
-        if (topic is not IReplicatedTopic replicated)
-        {
-            return topic.Since(version);
-        }
-
         // Cluster properties are checked after the read, because the mirror may be replaced meanwhile.
         var read = topic.Since(version);
-        return cluster.LastRestore is { } restore && version < replicated.VersionAt(restore) && version != topic.Version
+        return PrecedesRestore(topic, version) && version != topic.Version
             ? topic.Snapshot() with { Missed = 0, Reason = "the cluster was restored" }
             : read;
     }
+
+    internal bool PrecedesRestore(ITopic topic, long version) =>
+        topic is IReplicatedTopic replicated && cluster.LastRestore is { } restore && version < replicated.VersionAt(restore);
 
     /// <summary>
     /// A subscriber may come from another gateway that was further than this one is: then what it saw is known to the cluster, and this

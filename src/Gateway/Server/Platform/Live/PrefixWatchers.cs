@@ -7,6 +7,12 @@ internal interface ISelectiveTopic : ITopic
 {
     /// <summary>Sets what the topic beats when it has something to read. Call it before the first read, and with null after the last.</summary>
     void WakeThrough(Pulse? subscriber);
+
+    /// <summary>Where the next delta begins for a subscriber that has a version. It skips the changes that do not concern the topic.</summary>
+    TopicPosition PositionAfter(long version);
+
+    /// <summary>Replaces a read: the subscriber receives a delta that another instance of the topic has read from the same position.</summary>
+    void Accept(TopicRead read);
 }
 
 /// <summary>
@@ -16,7 +22,7 @@ internal interface ISelectiveTopic : ITopic
 /// <remarks>
 /// A watcher that has read everything is <i>idle</i>. The first matching change wakes it and records the position before that change. The watcher resumes
 /// from there, so it never scans the changes that it slept through, and it does not matter whether they are still retained.
-/// Call all members except <see cref="Wake"/> and <see cref="Replace"/> with the mirror locked.
+/// Call <see cref="Note"/> and <see cref="Add"/> with the mirror locked.
 /// </remarks>
 /// <param name="progressInterval">An idle watcher that is this far behind is woken, so that its client learns a position from which it can resume.</param>
 internal sealed class PrefixWatchers(long progressInterval)
@@ -27,12 +33,14 @@ internal sealed class PrefixWatchers(long progressInterval)
     private const int MaxProgressAtOnce = 200;
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, HashSet<Watcher>> _idle = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, IdleWatchers> _idle = new(StringComparer.Ordinal);
 
     // For each length, the number of prefixes in _idle.
     private readonly Dictionary<int, int> _lengths = [];
-    private readonly SortedSet<Watcher> _byVersion = new(Comparer<Watcher>.Create((a, b) => (a.Version, a.Id).CompareTo((b.Version, b.Id))));
-    private long _lastId;
+
+    // The idle watchers that await a progress message. Those of one prefix usually have the same version, so the tree stays small.
+    private readonly SortedDictionary<long, LinkedList<Watcher>> _byVersion = [];
+    private long _oldestVersion = long.MaxValue;
     private long _position;
     private long _progressAt;
 
@@ -101,15 +109,30 @@ internal sealed class PrefixWatchers(long progressInterval)
         lock (_gate)
         {
             Remove(watcher);
-            (watcher.Version, watcher.ResumeAt, watcher.Id, _position) = (version, null, ++_lastId, position);
+            _position = position;
             if (!_idle.TryGetValue(watcher.Prefix, out var watchers))
             {
-                _idle[watcher.Prefix] = watchers = [];
+                _idle[watcher.Prefix] = watchers = new IdleWatchers(position);
                 CountLength(watcher.Prefix, 1);
             }
 
-            watchers.Add(watcher);
-            _byVersion.Add(watcher);
+            Insert(watcher, version, watchers);
+        }
+    }
+
+    /// <summary>Makes a watcher idle whose client has received <paramref name="version"/>, unless its prefix may have changed since.</summary>
+    public bool TryAdd(Watcher watcher, long version)
+    {
+        lock (_gate)
+        {
+            Remove(watcher);
+            if (!_idle.TryGetValue(watcher.Prefix, out var watchers) || watchers.Since > version)
+            {
+                return false;
+            }
+
+            Insert(watcher, version, watchers);
+            return true;
         }
     }
 
@@ -127,9 +150,33 @@ internal sealed class PrefixWatchers(long progressInterval)
         return subscriber is null ? null : new Watcher(prefix, subscriber);
     }
 
+    private void Insert(Watcher watcher, long version, IdleWatchers watchers)
+    {
+        (watcher.Version, watcher.ResumeAt, _oldestVersion) = (version, null, Math.Min(_oldestVersion, version));
+        watchers.Add(watcher);
+        if (!_byVersion.TryGetValue(version, out var peers))
+        {
+            _byVersion[version] = peers = [];
+        }
+
+        watcher.Place = peers.AddLast(watcher);
+    }
+
+    private void CancelProgress(Watcher watcher)
+    {
+        if (watcher.Place is { List: { } peers } place)
+        {
+            peers.Remove(place);
+            if (peers.Count == 0)
+            {
+                _byVersion.Remove(watcher.Version);
+            }
+        }
+    }
+
     private void Remove(Watcher watcher)
     {
-        _byVersion.Remove(watcher);
+        CancelProgress(watcher);
         if (_idle.TryGetValue(watcher.Prefix, out var watchers) && watchers.Remove(watcher) && watchers.Count == 0)
         {
             _idle.Remove(watcher.Prefix);
@@ -157,7 +204,7 @@ internal sealed class PrefixWatchers(long progressInterval)
         CountLength(prefix, -1);
         foreach (var watcher in watchers!)
         {
-            _byVersion.Remove(watcher);
+            CancelProgress(watcher);
             watcher.ResumeAt = resumeAt;
             watcher.Subscriber.Beat();
         }
@@ -165,11 +212,17 @@ internal sealed class PrefixWatchers(long progressInterval)
 
     private void SendProgress()
     {
-        while (_byVersion.Min is { } oldest && _position - oldest.Version >= progressInterval && Environment.TickCount64 is var now && _progressAt < now)
+        // _oldestVersion is a lower bound, so most changes need no look at the tree.
+        while (_byVersion.Count > 0 && _position - _oldestVersion >= progressInterval && Environment.TickCount64 is var now && _progressAt < now)
         {
-            _progressAt = Math.Max(_progressAt, now - (MaxProgressAtOnce * MsPerProgress)) + MsPerProgress;
-            _byVersion.Remove(oldest);
-            oldest.Subscriber.Beat();
+            var oldest = _byVersion.First().Value.First!.Value;
+            _oldestVersion = oldest.Version;
+            if (_position - oldest.Version >= progressInterval)
+            {
+                _progressAt = Math.Max(_progressAt, now - (MaxProgressAtOnce * MsPerProgress)) + MsPerProgress;
+                CancelProgress(oldest);
+                oldest.Subscriber.Beat();
+            }
         }
     }
 
@@ -181,6 +234,13 @@ internal sealed class PrefixWatchers(long progressInterval)
         }
     }
 
+    /// <summary>The idle watchers of one prefix.</summary>
+    /// <param name="since">The prefix has not changed after this position.</param>
+    private sealed class IdleWatchers(long since) : HashSet<Watcher>
+    {
+        public long Since => since;
+    }
+
     /// <summary>One subscription to a prefix. Only <see cref="PrefixWatchers"/> sets its properties.</summary>
     public sealed class Watcher(string prefix, Pulse subscriber)
     {
@@ -188,7 +248,7 @@ internal sealed class PrefixWatchers(long progressInterval)
 
         public Pulse Subscriber => subscriber;
 
-        public long Id { get; set; }
+        public LinkedListNode<Watcher>? Place { get; set; }
 
         /// <summary>The version that the client had when the watcher became idle.</summary>
         public long Version { get; set; } = -1;

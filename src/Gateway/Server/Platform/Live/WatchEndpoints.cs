@@ -21,7 +21,8 @@ internal static class WatchEndpoints
             .Needs(AccessAreas.Cluster);
         watches.MapOperation(HttpMethods.Get, Routes.WatchKeys, WatchKeys, ApiProblems.InvalidArgument).WithMetadata(new LivePayloadDoc(typeof(KvWatchPayload))).Needs(AccessAreas.Keys);
         watches.MapOperation(HttpMethods.Get, Routes.WatchEvents, WatchEvents, ApiProblems.InvalidArgument).WithMetadata(PatternDoc, new LivePayloadDoc(typeof(BusPayload))).NeedsPartOf(AccessAreas.Events);
-        watches.MapOperation(HttpMethods.Get, Routes.WatchLocks, WatchLocks, ApiProblems.InvalidArgument).WithMetadata(new LivePayloadDoc(typeof(LocksPayload))).NeedsPartOf(AccessAreas.Locks);
+        watches.MapOperation(HttpMethods.Get, Routes.WatchLocks, WatchLocks, ApiProblems.InvalidArgument)
+            .WithMetadata([new LivePayloadDoc(typeof(LocksPayload)), .. ListLimits.LockDocs]).NeedsPartOf(AccessAreas.Locks);
         watches.MapOperation(HttpMethods.Get, Routes.WatchCluster, WatchCluster, ApiProblems.InvalidArgument).WithMetadata(new LivePayloadDoc(typeof(Topology)));
     }
 
@@ -42,13 +43,15 @@ internal static class WatchEndpoints
     }
 
     /// <summary>Watches all locks. Streams the current holders and waiters, then each lock that changes, as server-sent events.</summary>
-    private static EventStream<LiveMessage> WatchLocks(ResumePoint after, LiveFeed feed, HttpContext context) => Follow(context, feed, Topics.Locks, after);
+    private static EventStream<LiveMessage> WatchLocks(ResumePoint after, LiveFeed feed, HttpContext context) =>
+        Follow(context, feed, Topics.Locks, after, new FeedFormat(ContractJson.Options, ListLimits.Of(context)));
 
     /// <summary>Watches the cluster's nodes and leader. Streams the complete topology with each update, as server-sent events.</summary>
     private static EventStream<LiveMessage> WatchCluster(ResumePoint after, LiveFeed feed, HttpContext context) => Follow(context, feed, Topics.Topology, after);
 
-    private static EventStream<LiveMessage> Follow(HttpContext context, LiveFeed feed, string topic, ResumePoint after) => new(
-        feed.FollowAsync([topic], after.Version is { } version ? new Dictionary<string, long> { [topic] = version } : [], context.Rights()).Select(EventOf));
+    private static EventStream<LiveMessage> Follow(HttpContext context, LiveFeed feed, string topic, ResumePoint after, FeedFormat? format = null) => new(
+        feed.FollowAsync([topic], after.Version is { } version ? new Dictionary<string, long> { [topic] = version } : [], context.Rights(), format)
+            .Select(EventOf));
 
     /// <summary>After word of what was missed comes a snapshot. Only with that is a client as far as the version says.</summary>
     private static StreamEvent<LiveMessage> EventOf(LiveMessage message) => new(message.Kind == LiveKinds.Missed ? null : message.Version, message);

@@ -14,7 +14,7 @@ internal static class ElectionEndpoints
         elections.MapQuery("", ListElections);
 
         var named = elections.MapGroup("/{name}");
-        named.MapQuery("", GetElection, ElectionProblems.ElectionNotFound);
+        named.MapQuery("", GetElection, ElectionProblems.ElectionNotFound).WithMetadata(ListLimits.ElectionDoc);
         named.MapCommand(HttpMethods.Post, "/campaign", Campaign);
         named.MapCommand(HttpMethods.Post, "/renew", RenewTerm);
         named.MapCommand(HttpMethods.Post, "/proclaim", Proclaim);
@@ -29,10 +29,14 @@ internal static class ElectionEndpoints
     }
 
     /// <summary>Returns an election's leader, waiting candidates and past terms.</summary>
-    private static Query<ElectionView> GetElection(SegmentName name) => Query.Of(
-        state => state.Elections.Get(name.Value),
-        (found, calendar) => ElectionViews.Of(found, int.MaxValue, calendar),
-        new ProblemResult(ElectionProblems.ElectionNotFound, $"The election '{name.Value}' has never had a candidate, or is no longer retained."));
+    private static Query<ElectionView> GetElection(SegmentName name, HttpContext context)
+    {
+        var limits = ListLimits.Of(context);
+        return Query.Of(
+            state => state.Elections.Get(name.Value),
+            (found, calendar) => ElectionViews.Of(found, int.MaxValue, calendar, limits.Waiters),
+            new ProblemResult(ElectionProblems.ElectionNotFound, $"The election '{name.Value}' has never had a candidate, or is no longer retained."));
+    }
 
     /// <summary>
     /// Enters a candidate in a leader election. Candidates become leader in arrival order. Campaigning again renews the candidacy and keeps its position.

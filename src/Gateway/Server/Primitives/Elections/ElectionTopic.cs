@@ -15,6 +15,9 @@ internal sealed class ElectionTopic(ClusterClient cluster) : KeyedTopic<Election
 
     protected override ElectionView ViewOf(ElectionState item, ClusterState state) => ElectionViews.Listed(item, state.Calendar);
 
+    private protected override ElectionView BoundedViewOf(ElectionState item, ClusterState state, ListLimits limits) =>
+        ElectionViews.Of(item, ElectionViews.ListedTerms, state.Calendar, limits.Waiters);
+
     protected override object Payload(IReadOnlyList<ElectionView> items, IReadOnlyList<string> gone, long? total, ClusterState state) =>
         new ElectionsPayload(items, gone, total ?? state.Elections.Count);
 

@@ -7,18 +7,21 @@ namespace Quorate.Gateway.Elections;
 internal static class ElectionViews
 {
     /// <summary>Past terms of an election in lists and live messages.</summary>
-    private const int ListedTerms = 5;
+    public const int ListedTerms = 5;
 
     /// <summary>As lists and live messages show an election: with its newest past terms.</summary>
     public static ElectionView Listed(ElectionState state, LeaseCalendar calendar) => Of(state, ListedTerms, calendar);
 
-    public static ElectionView Of(ElectionState state, int terms, LeaseCalendar calendar) => new(
+    public static ElectionView Of(ElectionState state, int terms, LeaseCalendar calendar, int? maxWaiters = null) => new(
         state.Name,
         state.Leader is { } leader ? Of(leader, calendar) : null,
-        [.. state.Waiting.Select((candidate, index) => Of(candidate, index + 1, calendar))],
+        [.. state.Waiting.Take(maxWaiters ?? int.MaxValue).Select((candidate, index) => Of(candidate, index + 1, calendar))],
         state.NewestToken,
         [.. state.Past.Reverse().Take(terms).Select(Of)],
-        state.Past.Count);
+        state.Past.Count)
+    {
+        WaitingCount = maxWaiters is null ? null : state.Waiting.Count,
+    };
 
     public static Outcome? OutcomeOf(CommandResult result, LeaseCalendar calendar) => result switch
     {

@@ -45,11 +45,7 @@ public sealed class BusTopic : ITopic, IReplicatedTopic, ISelectiveTopic, IDispo
     {
         (var local, _local) = _bus.LocalAfter(_local, _pattern);
         var read = _cluster.Peek(state => Idle(Since(version, local, state), version, state));
-        if (read is { IsDelta: true, Payload: BusPayload { Events.Count: var count } })
-        {
-            _bus.Deliver(count);
-        }
-
+        CountDeliveries(read);
         return read;
     }
 
@@ -60,6 +56,35 @@ public sealed class BusTopic : ITopic, IReplicatedTopic, ISelectiveTopic, IDispo
     // A pattern such as order.# also matches the topic order, so the prefix omits the last separator.
     void ISelectiveTopic.WakeThrough(Pulse? subscriber) =>
         _watcher = _bus.Watchers.Replace(_watcher, _pattern.Split('*', '#')[0].TrimEnd(TopicPattern.Separator), subscriber);
+
+    TopicPosition ISelectiveTopic.PositionAfter(long version)
+    {
+        var (local, last) = _bus.LocalAfter(_local, _pattern);
+        _local = local.Count == 0 ? last : _local;
+        return PositionOf(version, local);
+    }
+
+    void ISelectiveTopic.Accept(TopicRead read)
+    {
+        // A read without local events may be older or newer than this subscriber's last look at them.
+        _local = read.From is { Local: > 0 } ? read.LastLocal : _local;
+        CountDeliveries(read);
+        if (_watcher is not null && !read.HasMore && (!_bus.Watchers.TryAdd(_watcher, read.Version) || _bus.LastLocal != _local))
+        {
+            _watcher.Subscriber.Beat();
+        }
+    }
+
+    private TopicPosition PositionOf(long version, IReadOnlyList<LocalEvent> local) =>
+        new(_watcher is null ? version : _bus.Watchers.UnchangedUntil(_watcher, version), local is [var first, ..] ? first.Number : 0);
+
+    private void CountDeliveries(TopicRead? read)
+    {
+        if (read is { IsDelta: true, Payload: BusPayload { Events.Count: var count } })
+        {
+            _bus.Deliver(count);
+        }
+    }
 
     /// <summary>Waits for the next matching event, unless there is more to read.</summary>
     private TopicRead? Idle(TopicRead? read, long version, ClusterState state)
@@ -85,7 +110,8 @@ public sealed class BusTopic : ITopic, IReplicatedTopic, ISelectiveTopic, IDispo
             return All(state, missed: 0);
         }
 
-        var from = _watcher is null ? version : _bus.Watchers.UnchangedUntil(_watcher, version);
+        var position = PositionOf(version, local);
+        var from = position.Version;
         if (from < events.FirstSequence - 1)
         {
             return All(state, missed: events.FirstSequence - 1 - from);
@@ -112,6 +138,8 @@ public sealed class BusTopic : ITopic, IReplicatedTopic, ISelectiveTopic, IDispo
             ? new TopicRead(reached, new BusPayload([.. found.Select(EventViews.Of), .. local.Select(EventViews.Of)]), IsDelta: true)
             {
                 HasMore = reached < events.LastSequence,
+                From = position,
+                LastLocal = _local,
             }
             : null;
     }

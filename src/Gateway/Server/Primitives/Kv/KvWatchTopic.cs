@@ -31,8 +31,8 @@ public sealed class KvWatchTopic(string name, string prefix, ClusterClient clust
     public TopicRead? Since(long version) => cluster.Peek(state =>
     {
         var applied = state.AppliedIndex.Value;
-        var step = _watch.Next(state, _watcher is null ? version : Watchers!.UnchangedUntil(_watcher, version))
-            ?? (applied - version >= KvWatch.Quiet ? new KvWatchStep(applied, []) : null);
+        var from = UnchangedUntil(version);
+        var step = _watch.Next(state, from) ?? (applied - version >= KvWatch.Quiet ? new KvWatchStep(applied, []) : null);
         var hasMore = step?.Version < applied || step is { HasMore: true };
         if (!hasMore)
         {
@@ -42,12 +42,24 @@ public sealed class KvWatchTopic(string name, string prefix, ClusterClient clust
         return step switch
         {
             null => null,
-            { Changes: { } changes } => new TopicRead(step.Version, Delta(changes, state.Calendar), IsDelta: true) { HasMore = hasMore },
+            { Changes: { } changes } => new TopicRead(step.Version, Delta(changes, state.Calendar), IsDelta: true) { HasMore = hasMore, From = new(from) },
             _ => new TopicRead(step.Version, All(state), IsDelta: false, Missed: 0),
         };
     });
 
     void ISelectiveTopic.WakeThrough(Pulse? subscriber) => _watcher = Watchers?.Replace(_watcher, prefix, subscriber);
+
+    TopicPosition ISelectiveTopic.PositionAfter(long version) => new(UnchangedUntil(version));
+
+    void ISelectiveTopic.Accept(TopicRead read)
+    {
+        if (_watcher is not null && !read.HasMore && !Watchers!.TryAdd(_watcher, read.Version))
+        {
+            _watcher.Subscriber.Beat();
+        }
+    }
+
+    private long UnchangedUntil(long version) => _watcher is null ? version : Watchers!.UnchangedUntil(_watcher, version);
 
     private void Idle(long version, ClusterState state)
     {

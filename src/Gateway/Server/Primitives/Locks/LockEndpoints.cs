@@ -1,4 +1,5 @@
 using Quorate.Core.StateMachine.Locks;
+using Quorate.Gateway.Live;
 using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Locks;
@@ -20,7 +21,7 @@ internal static class LockEndpoints
         locks.MapCommand(HttpMethods.Post, Routes.ReleaseLocks, ReleaseLocks).NeedsPartOf(AccessAreas.Locks);
 
         var named = locks.MapGroup(Routes.Locks + "/{name}");
-        named.MapQuery("", GetLock, LockProblems.LockNotFound);
+        named.MapQuery("", GetLock, LockProblems.LockNotFound).WithMetadata([.. ListLimits.LockDocs]);
         named.MapQuery("/history", GetLockHistory, LockProblems.LockNotFound);
         named.MapCommand(HttpMethods.Delete, "", ForceReleaseLock, LockProblems.LockNotFound).Needs(AccessAreas.Locks, AccessLevels.Manage)
             .WithMetadata(new RevisionOf((state, name, _) => state.Locks.Get(name)?.NewestToken, (state, name) => state.Locks.Get(name)?.Holds.Max(hold => (long?)hold.Token)));
@@ -44,11 +45,15 @@ internal static class LockEndpoints
     }
 
     /// <summary>Returns a lock's holders, waiters and recent history.</summary>
-    private static Query<LockView> GetLock(SegmentName name) => Query.Of(
-        state => state.Locks.Get(name.Value) is { IsIdle: false } found
-            ? LockViews.Of(found, state.Calendar) with { History = LockViews.Of(name.Value, found, state.Locks.History(name.Value)) }
-            : null,
-        new CommandResult.LockNotFound());
+    private static Query<LockView> GetLock(SegmentName name, HttpContext context)
+    {
+        var limits = ListLimits.Of(context);
+        return Query.Of(
+            state => state.Locks.Get(name.Value) is { IsIdle: false } found
+                ? LockViews.Bounded(found, state.Calendar, limits) with { History = LockViews.Of(name.Value, found, state.Locks.History(name.Value)) }
+                : null,
+            new CommandResult.LockNotFound());
+    }
 
     /// <summary>Returns a lock's recent history, even if the lock is no longer held.</summary>
     private static Query<LockHistoryView> GetLockHistory(SegmentName name) => Query.Of(

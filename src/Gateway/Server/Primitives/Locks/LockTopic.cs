@@ -14,6 +14,8 @@ internal sealed class LockTopic(ClusterClient cluster) : KeyedTopic<LockState, L
 
     protected override LockView ViewOf(LockState item, ClusterState state) => LockViews.Of(item, state.Calendar);
 
+    private protected override LockView BoundedViewOf(LockState item, ClusterState state, ListLimits limits) => LockViews.Bounded(item, state.Calendar, limits);
+
     protected override object Payload(IReadOnlyList<LockView> items, IReadOnlyList<string> gone, long? total, ClusterState state) => new LocksPayload(items, gone, total ?? state.Locks.Count);
 
     /// <summary>What operators are told.</summary>

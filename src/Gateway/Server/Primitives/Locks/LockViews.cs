@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Quorate.Core.StateMachine.Locks;
+using Quorate.Gateway.Live;
 
 namespace Quorate.Gateway.Locks;
 
@@ -50,14 +51,20 @@ internal static class LockViews
         hold.Count,
         Permits(hold.Permits));
 
-    public static LockView Of(LockState state, LeaseCalendar calendar) => new(
+    public static LockView Of(LockState state, LeaseCalendar calendar) => Bounded(state, calendar, ListLimits.None);
+
+    public static LockView Bounded(LockState state, LeaseCalendar calendar, ListLimits limits) => new(
         state.Name,
         Mode(state.Permits > 0 ? LockMode.Semaphore : state.Holds is [var first, ..] ? first.Mode : LockMode.Exclusive),
-        [.. state.Holds.Select(hold => Of(hold, calendar))],
-        [.. state.Waits.Select((wait, index) => Of(wait, index + 1, calendar))],
+        [.. state.Holds.Take(limits.Holders ?? int.MaxValue).Select(hold => Of(hold, calendar))],
+        [.. state.Waits.Take(limits.Waiters ?? int.MaxValue).Select((wait, index) => Of(wait, index + 1, calendar))],
         state.NewestToken,
         Permits(state.Permits),
-        state.Permits == 0 ? null : state.Permits - state.Holds.Sum(hold => hold.Permits));
+        state.Permits == 0 ? null : state.Permits - state.Holds.Sum(hold => hold.Permits))
+    {
+        HolderCount = limits.Holders is null ? null : state.Holds.Count,
+        WaiterCount = limits.Waiters is null ? null : state.Waits.Count,
+    };
 
     public static LockHolder Of(LockHold hold, LeaseCalendar calendar) => new(
         hold.Owner,
