@@ -23,6 +23,7 @@ public sealed class NavigationTests(Chromium browser)
         (await gateway.Http.PutAsync(Routes.LedgerAccount("acme"), new StringContent("{}", null, "application/json"))).EnsureSuccessStatusCode();
         await Deadlines.EventuallyAsync(
             async () => (await gateway.Client.In("all").ListCollectionsAsync("acme")).Items.Count == 3, "every region has the collection");
+        await Deadlines.EventuallyAsync(async () => (await gateway.Client.ListChangesAsync(kind: "key")).Items.Count > 0, "the archive has the change");
 
         foreach (var look in Look.WantsPictures ? [Look.Light, Look.Dark, Look.Phone] : (Look[])[Look.Phone])
         {
@@ -44,7 +45,11 @@ public sealed class NavigationTests(Chromium browser)
 
             await tab.TestId("command-palette-open").ClickAsync();
             await tab.TestId("palette-input").FillAsync("acme");
-            await Expect(tab.TestId("palette-item")).ToContainTextAsync(["ledger account", "collection", "document"]);
+            foreach (var kind in (string[])["ledger account", "collection", "document"])
+            {
+                await Expect(tab.TestId("palette-item").Filter(new() { HasText = kind })).ToHaveCountAsync(1);
+            }
+
             await tab.ShootAsync($"navigation-search-{look.Name}");
             await tab.TestId("palette-item").Filter(new() { HasText = "ledger account" }).ClickAsync();
             await tab.ExpectUrlAsync("/ledger/detail?account=acme");

@@ -139,6 +139,13 @@ public sealed class ScreenshotTests(Chromium browser)
         await gateway.Client.In("us").ActOnNodeAsync("n2", "stop");
         await Expect(tab.TestId("problem-row").First).ToContainTextAsync("n1 and n2");
         await KeepAsync(tab, "overview");
+
+        IncidentView? incident = null;
+        await Deadlines.EventuallyAsync(
+            async () => (incident = (await gateway.Client.ListIncidentsAsync(search: "quorum")).Items.FirstOrDefault()) is not null, "the incident is open");
+        await tab.GoAsync(Routes.IncidentPage(incident!.Id));
+        await Expect(tab.TestId("overview-panel")).ToHaveCountAsync(6);
+        await KeepAsync(tab, "incident");
     }
 
     /// <param name="part">The part of the page to show; null for the whole window.</param>

@@ -57,6 +57,9 @@ public sealed class NginxTests(Chromium browser, NginxTests.Proxied proxied) : I
             Assert.Empty(await tab.Page.EvaluateAsync<string[]>(Escaping));
         }
 
+        await tab.GoAsync($"{proxied.Url}/procedures/edit");
+        await Expect(tab.Page.Locator(".view-line span[class^=mtk]:not(.mtk1)").First).ToBeVisibleAsync();
+
         // A navigation that the circuit starts, and a link that it rendered.
         await tab.MarkAsync();
         await tab.Page.Keyboard.PressAsync("Control+k");

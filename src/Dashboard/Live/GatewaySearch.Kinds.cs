@@ -70,6 +70,8 @@ internal sealed partial class GatewaySearch
         {
             yield return WholeAsync(AccessAreas.Cluster, "Search.Motion", "election", () => own.ListMotionsAsync(cancellation: stop),
                 each => (each.Summary, Addresses.Motions));
+            yield return WholeAsync(AccessAreas.Cluster, "Search.Policy", "shield", () => own.ListPoliciesAsync(stop),
+                each => ($"{ConsensusWords.Area(each.Area, text)} {each.Prefix}".TrimEnd(), Addresses.Motions));
             yield return WholeAsync(AccessAreas.Links, "Search.Link", "transfer", () => own.ListClusterLinksAsync(cancellation: stop),
                 each => (each.Name, Addresses.With(Addresses.ClusterLinks, ("link", each.Name))));
         }
@@ -77,10 +79,42 @@ internal sealed partial class GatewaySearch
         static string Alerts(string view, string? region) => Addresses.With(Addresses.Alerts, ("view", view), (RegionTabs.Field, region));
     }
 
+    private Task<SearchResult>[] Events() =>
+    [
+        WholeAsync<EventTopicCount>(AccessAreas.Events, "Search.EventTopic", "events", async () => new((await own.GetEventStatisticsAsync(stop)).Topics, null),
+            each => (each.Topic, Addresses.EventsView(null, each.Topic))),
+        WholeAsync<EventRule>(AccessAreas.Events, "Search.EventRule", "events", async () => new((await own.GetEventRoutingAsync(stop)).Rules, null),
+            each => (each.Pattern, Addresses.EventsView(EventViews.Routing))),
+    ];
+
+    private Task<SearchResult> SettingsAsync() => WholeAsync<SettingView>(
+        AccessAreas.Cluster, "Search.Setting", "admin", async () => new((await own.GetSettingsAsync(stop)).Items, null),
+        each => (each.Key, Filtered("/settings", each.Key)));
+
+    /// <summary>Scans one page of each system that allows browsing. If the scan is incomplete, an entry continues it in the key browser.</summary>
+    private IEnumerable<Task<SearchResult>> ExternalKeys() => store.Systems
+        .Where(system => system.Capabilities?.Contains(SystemCapabilities.Keys) is true && user.May(Permission.Read(AccessAreas.Systems, system.Name)))
+        .Select(async system =>
+        {
+            var (prefix, isPartial) = (EscapedNames.Escape(query), false);
+            var found = await ListAsync(
+                null, "Palette.Key", "key", ScanAsync, each => ($"{system.Name} / {each.Name}", KeyPlaces.Keys(system.Name, each.Name)));
+            var browser = Addresses.With(Addresses.Systems + "/keys", (SystemPlaces.SystemField, system.Name), ("prefix", prefix));
+            return isPartial ? found with { Entries = [.. found.Entries, new(text["Search.Scan"], "search", $"{system.Name} / {query}…", browser)] } : found;
+
+            async Task<Page<SystemKey>> ScanAsync()
+            {
+                var page = await own.ListSystemKeysAsync(system.Name, prefix, limit: Limit, cancellation: stop);
+                isPartial = page.NextCursor is not null || page.Skipped is not null;
+                return new([.. page.Keys.Where(key => !key.IsNameCut)], null);
+            }
+        });
+
     /// <summary>Every region has these objects, so each is listed once.</summary>
-    private IEnumerable<Task<SearchResult>> Replicated()
+    /// <param name="home">The gateway's own region, whose copies are preferred.</param>
+    private IEnumerable<Task<SearchResult>> Replicated(string? home)
     {
-        yield return DocumentsAsync();
+        yield return DocumentsAsync(home);
         if (store.Topology is not ({ Consortium: not null } or { Engine: not null }))
         {
             yield return EntriesAsync(AccessAreas.Blobs, () => _client.ListBlobsAsync(limit: Limit, search: query, cancellation: stop),
@@ -95,7 +129,7 @@ internal sealed partial class GatewaySearch
     }
 
     /// <summary>Finds collections by name, and documents by the prefix of their key or of <c>collection/key</c>.</summary>
-    private async Task<SearchResult> DocumentsAsync()
+    private async Task<SearchResult> DocumentsAsync(string? home)
     {
         List<CollectionView> all = [];
         var collections = await ListAsync(
@@ -112,7 +146,7 @@ internal sealed partial class GatewaySearch
         async Task<Page<CollectionView>> ReadAsync()
         {
             var page = await _client.ListCollectionsAsync(limit: MaxPage, cancellation: stop);
-            all = [.. page.Items.DistinctBy(each => each.Name)];
+            all = [.. page.Items.OrderBy(each => each.Region != home).DistinctBy(each => each.Name)];
             return Matching(page with { Items = all }, each => each.Name);
         }
     }

@@ -22,23 +22,41 @@ internal sealed partial class GatewaySearch(
     /// <summary>More are read than shown, so that the closest names can be chosen.</summary>
     private const int Limit = 25;
 
+    /// <summary>A frozen system or a region without a quorum delays the other results for this long at most.</summary>
+    private static readonly TimeSpan SlowAfter = TimeSpan.FromSeconds(2);
+
     private readonly QuorateClient _client = own.In(listed);
 
     /// <param name="systems">The attached systems.</param>
     /// <param name="regions">All regions, while all are shown.</param>
-    public async Task<SearchResult> FindAsync(IEnumerable<SystemView> systems, IReadOnlyList<RegionScope> regions)
+    /// <param name="onSlow">Receives the results so far if a list is slow.</param>
+    public async Task<SearchResult> FindAsync(IEnumerable<SystemView> systems, IReadOnlyList<RegionScope> regions, Action<SearchResult>? onSlow = null)
     {
         if (query.Length == 0)
         {
             return new([]);
         }
 
-        var result = await SearchResult.JoinAsync([.. Primitives(), .. systems.SelectMany(Rows), .. Administration(regions), .. Replicated()]);
+        var home = regions.Count > 0 ? regions[0].Id : null;
+        Task<SearchResult>[] searches =
+            [.. Primitives(), .. systems.SelectMany(Rows), .. Administration(regions), .. Replicated(home), .. ExternalKeys(), .. Events(), SettingsAsync()];
+        var all = RankAsync(searches);
+        if (await Task.WhenAny(all, Task.Delay(SlowAfter, stop)) != all)
+        {
+            onSlow?.Invoke(await RankAsync(searches.Where(search => search.IsCompletedSuccessfully)));
+        }
+
+        return await all;
+    }
+
+    public static string Filtered(string path, string name) => Addresses.With(path, ("filter", name));
+
+    private async Task<SearchResult> RankAsync(IEnumerable<Task<SearchResult>> searches)
+    {
+        var result = await SearchResult.JoinAsync(searches);
         var entries = result.Entries.DistinctBy(entry => (entry.Label, entry.Address, entry.Region)).OrderBy(entry => PaletteSearch.Rank(entry.Label, query));
         return result with { Entries = [.. entries] };
     }
-
-    private static string Filtered(string path, string name) => Addresses.With(path, ("filter", name));
 
     /// <summary>Searches a list that the gateway filters.</summary>
     /// <param name="area">One of <see cref="AccessAreas"/>; null if any account may call. A list is skipped without it, because denials are audited.</param>

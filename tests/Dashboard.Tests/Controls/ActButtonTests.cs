@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.DependencyInjection;
+using Quorate.Dashboard.Components.Controls;
 using Quorate.Dashboard.Components.Pages;
 using Quorate.Dashboard.Live;
 using Quorate.Dashboard.Tests.Hosting;
@@ -21,6 +22,22 @@ public partial class ActButtonTests : ConsoleContext
         Assert.Equal(
             (denied, denied),
             (button.HasAttribute("disabled"), button.GetAttribute("title")?.StartsWith("Requires the permission", StringComparison.Ordinal) == true));
+    }
+
+    [Fact]
+    public void Button_RenderedAgain_KeepsItsHandlerUntilAnAttributeChanges()
+    {
+        var clicked = "";
+        var button = Render<ConsoleButton>(parameters => parameters.AddChildContent("one").Add(each => each.OnClick, () => clicked = "one"));
+        var handler = button.Find("button").GetAttribute("blazor:onclick");
+
+        button.Render(parameters => parameters.AddChildContent("two").Add(each => each.OnClick, () => clicked = "two"));
+        button.Find("button").Click();
+
+        Assert.NotNull(handler);
+        Assert.Equal((handler, "two", "two"), (button.Find("button").GetAttribute("blazor:onclick"), button.Find("button").TextContent, clicked));
+        button.Render(parameters => parameters.Add(each => each.Disabled, true).AddUnmatched("title", "why"));
+        Assert.Equal("two", button.Find("button[disabled][title=why]").TextContent);
     }
 
     /// <summary>The compiler asks each of these buttons for its permission; this finds who acts without one.</summary>

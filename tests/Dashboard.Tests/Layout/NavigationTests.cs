@@ -65,6 +65,30 @@ public class NavigationTests : ConsoleContext
         Assert.Equal(("job", 5, true), (found.Entries[0].Label, found.Entries.Count, found.HasMore));
     }
 
+    [Fact]
+    public void Search_FindsSettingsRoutingRulesAndRedisKeys_AndOffersToFinishAScan()
+    {
+        Gateway.Answer("GET", Routes.Settings, new { version = "1", items = new SettingView[] { new("Archive:Acme", "1", "default", null, false) } });
+        Gateway.Answer("GET", Routes.EventRouting, new EventRoutingView(1, [new("acme.#", EventRuleActions.Drop)]));
+        var firstPage = new SystemKeyPage([new("acme:1", "string", 1, 1, null)], [], "7", 9, 99);
+        Gateway.Answer("GET", Routes.OfSystem("cache", "keys") + "?prefix=acme&limit=25", firstPage);
+        var redis = new { name = "cache", kind = "redis", freshness = "live", gaps = Array.Empty<string>(), capabilities = new[] { SystemCapabilities.Keys } };
+        Feed.Snapshot(Topics.Systems, new { items = new[] { redis } });
+        var palette = Open<CommandPalette>("/");
+        Eventually(palette, () => Assert.NotEmpty(Live.Store.Systems));
+
+        Press(palette, "command-palette-open");
+        Type(palette, "palette-input", "acme");
+
+        Eventually(palette, () => Assert.Equal(
+            ["Archive:Acme", "acme.#", "cache / acme:1", "cache / acme…"], Labels(palette).Order(StringComparer.Ordinal)));
+        Press(palette, "palette-item", item => item.TextContent.Contains("scan all keys", StringComparison.Ordinal));
+        Eventually(palette, () => Assert.Equal("/systems/keys?system=cache&prefix=acme", Address));
+    }
+
+    private static IEnumerable<string> Labels(IRenderedComponent<CommandPalette> palette) =>
+        All(palette, "palette-item").Select(item => item.QuerySelector(".label")!.TextContent);
+
     private Task<SearchResult> SearchAsync(string query, params SystemView[] systems) =>
         new GatewaySearch(Gateway.Client(), null, Live.Store, Services.GetRequiredService<CurrentUser>(), new Text(), query, default).FindAsync(systems, []);
 }

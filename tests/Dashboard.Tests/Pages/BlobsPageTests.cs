@@ -127,8 +127,13 @@ public class BlobsPageTests : ConsoleContext
         var page = Open<BlobsPage>("/blobs");
 
         Eventually(page, () => Assert.Equal(["http://localhost/api/v1/blobs/a"], All(page, "blob-download").Select(link => link.GetAttribute("href"))));
-        Eventually(page, () => Assert.Equal(["7", "1"], All(page, "blobs-total").Take(2).Select(tile => tile.QuerySelector(".figure")!.TextContent)));
-        Eventually(page, () => Assert.Equal(["eu", "us"], All(page, "blob-node").Select(row => RegionOf(row))));
+        foreach (var (region, total) in new[] { ("eu", "7"), ("us", "1") })
+        {
+            Press(page, "region-tab", tab => tab.GetAttribute("data-key") == region);
+            Eventually(page, () => Assert.Equal([total], All(page, "blobs-total").Select(tile => tile.QuerySelector(".figure")!.TextContent)));
+            Eventually(page, () => Assert.Equal([region], All(page, "blob-node").Select(row => RegionOf(row))));
+        }
+
         Assert.False(Find(page, "blob-upload-open").HasAttribute("disabled"));
     }
 

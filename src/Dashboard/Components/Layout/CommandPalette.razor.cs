@@ -15,6 +15,7 @@ public partial class CommandPalette(LiveState live, QuorateClient own, ShownRegi
 
     private bool _open;
     private bool _answered;
+    private bool _isSlow;
     private bool _isIncomplete;
     private bool _hasMore;
     private string _query = "";
@@ -39,19 +40,20 @@ public partial class CommandPalette(LiveState live, QuorateClient own, ShownRegi
     private void Open()
     {
         _search?.Cancel();
-        (_open, _query, _active, _answered) = (true, "", 0, false);
+        (_open, _query, _active, _answered, _isSlow) = (true, "", 0, false, false);
         _results = PaletteSearch.Find(Entries(), "");
     }
 
-    private async Task SearchAsync(string? query)
+    /// <summary>The field waits for this handler, so it does not wait for the gateway.</summary>
+    private void Search(string? query)
     {
         _query = query ?? "";
-        (_active, _answered) = (0, false);
+        (_active, _answered, _isSlow) = (0, false, false);
         _results = PaletteSearch.Find(Entries(), _query);
         // At once: while waiting for it, the next keystroke would come in between and both would go on with the newest query.
         _search?.Cancel();
         _search = new CancellationTokenSource();
-        await AddFromGatewayAsync(_query, _search.Token);
+        _ = AddFromGatewayAsync(_query, _search.Token);
     }
 
     private async Task AddFromGatewayAsync(string query, CancellationToken cancellation)
@@ -59,14 +61,25 @@ public partial class CommandPalette(LiveState live, QuorateClient own, ShownRegi
         try
         {
             await Task.Delay(Pause, cancellation);
-            var found = await new GatewaySearch(own, shown.Listed, live.Store, User, Text, query.Trim(), cancellation).FindAsync(Systems, others.All);
-            cancellation.ThrowIfCancellationRequested();
-            (_answered, _isIncomplete, _hasMore) = (true, !found.IsComplete, found.HasMore);
-            _results = [.. _results, .. found.Entries];
+            var search = new GatewaySearch(own, shown.Listed, live.Store, User, Text, query.Trim(), cancellation);
+            Add(await search.FindAsync(Systems, others.All, early => Add(early, isFinal: false)), isFinal: true);
         }
         catch (OperationCanceledException)
         {
             // A newer query has replaced this one.
+        }
+        catch (Exception exception)
+        {
+            await DispatchExceptionAsync(exception);
+        }
+
+        // Late results are appended, so that the marked entry stays in its place.
+        void Add(SearchResult found, bool isFinal)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            (_answered, _isSlow, _isIncomplete, _hasMore) = (isFinal, !isFinal, !found.IsComplete, found.HasMore);
+            _results = [.. _results.Union(found.Entries)];
+            StateHasChanged();
         }
     }
 
@@ -94,6 +107,7 @@ public partial class CommandPalette(LiveState live, QuorateClient own, ShownRegi
 
     private void Go(PaletteEntry entry)
     {
+        _search?.Cancel();
         _open = false;
         navigation.NavigateTo(ShownRegion.Keep(entry.Address, entry.Region));
     }
@@ -112,6 +126,9 @@ public partial class CommandPalette(LiveState live, QuorateClient own, ShownRegi
         .. from region in Regions
            from node in region.Live.Store.Topology?.Nodes ?? []
            select new PaletteEntry(Text["Palette.Node"], node.Role, node.Id, Addresses.Node(node.Id), region.Id),
+        .. from region in Regions
+           from replica in region.Live.Store.Sync?.Followers ?? []
+           select new PaletteEntry(Text["Search.Replica"], "replication", replica.Id, GatewaySearch.Filtered(Addresses.Replication, replica.Id), region.Id),
         .. others.All.Select(region => new PaletteEntry(Text["Search.Region"], "replication", region.Id!, Addresses.Regions(region.Id))),
         .. Systems.Select(system =>
             new PaletteEntry(Text["Search.System"], "data", system.Name, Addresses.With(Addresses.Systems, (SystemPlaces.OpenField, system.Name)))),

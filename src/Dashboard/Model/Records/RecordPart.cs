@@ -20,7 +20,7 @@ public sealed record RecordPart(string? Content, bool IsBinary, DecodedData? Dec
         : Indented() is null ? "text" : "json";
 
     /// <summary>The whole part in one line: the decoded JSON, the text, or the bytes in hexadecimal.</summary>
-    internal string? Plain => Decoded?.Json?.GetRawText() ?? (IsBinary && Content is not null ? "0x" + Convert.ToHexString(Bytes()) : Content);
+    internal string? Plain => Decoded?.Json?.Display() ?? (IsBinary && Content is not null ? "0x" + Convert.ToHexString(Bytes()) : Content);
 
     internal static RecordPart Of(JsonElement? value, string? encoding, DecodedData? decoded) => new(
         encoding is null || value is not { } given ? null : encoding == RecordEncodings.Json ? given.GetRawText() : given.GetString(),

@@ -32,7 +32,8 @@ internal static partial class HealthRules
         from member in view.Members
         where member is { IsConnected: false } or { InjectedFault: NodeHealths.Stopped }
         let health = member.InjectedFault == NodeHealths.Stopped ? NodeHealths.Stopped : NodeHealths.Unreachable
-        select new Finding(member.Name, $"{Named(member)} is {health}, so its votes are missing.", Detail: health);
+        let cause = health == NodeHealths.Stopped ? "stopped" : "not responding"
+        select new Finding(member.Name, $"{Named(member)} is down ({cause}), so its votes are missing.", Detail: health);
 
     private static IEnumerable<Finding> AnchoringFailures(HealthFacts facts) =>
         facts.Topology.Consortium?.Anchoring?.Failure is { } cause ? [new(null, "New blocks are not anchored.", Detail: cause)] : [];

@@ -194,8 +194,8 @@ internal static partial class HealthRules
         from node in facts.Topology.Nodes
         let words = node.Health switch
         {
-            NodeHealths.Unreachable => "is unreachable",
-            NodeHealths.Stopped => "is stopped",
+            NodeHealths.Unreachable => "is down (not responding)",
+            NodeHealths.Stopped => "is down (stopped)",
             NodeHealths.Isolated when facts.Topology.HasQuorum => "is partitioned from the leader",
             _ => null,
         }
