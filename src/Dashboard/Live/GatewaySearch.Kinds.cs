@@ -1,5 +1,3 @@
-using Quorate.Dashboard.Components.Controls;
-
 namespace Quorate.Dashboard.Live;
 
 /// <summary>The kinds of objects that the search finds, and where each one opens.</summary>
@@ -76,7 +74,7 @@ internal sealed partial class GatewaySearch
                 each => (each.Name, Addresses.With(Addresses.ClusterLinks, ("link", each.Name))));
         }
 
-        static string Alerts(string view, string? region) => Addresses.With(Addresses.Alerts, ("view", view), (RegionTabs.Field, region));
+        static string Alerts(string view, string? region) => Addresses.With(Addresses.Alerts, ("view", view), (Addresses.TabField, region));
     }
 
     private Task<SearchResult>[] Events() =>

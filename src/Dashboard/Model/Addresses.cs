@@ -37,6 +37,9 @@ public static class Addresses
     public const string Systems = "/systems";
     public const string Faults = "/faults";
 
+    /// <summary>The parameter that names the region whose tab is open.</summary>
+    internal const string TabField = "tab";
+
     /// <summary>What happened to somebody, or to a thing.</summary>
     public static string TimelineOf(string? who = null, string? subject = null) => With(Timeline, ("object", subject), ("who", who));
 
