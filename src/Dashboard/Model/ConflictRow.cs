@@ -13,8 +13,8 @@ public sealed record ConflictRow(ConflictView? Logged, SystemConflict? Found) : 
 
     public IReadOnlyList<string> Parties => Logged?.Regions ?? Found!.Claims;
 
-    /// <summary>The region whose version won, even if it was overwritten later.</summary>
-    internal string? Winner => Logged is null ? null : Logged.Winner ?? OverwrittenWinner(Logged)?.Region;
+    /// <summary>The region whose version won, even if it was overwritten later. An open conflict has no winner yet.</summary>
+    internal string? Winner => Logged is null or { Status: ConflictStatuses.Open } ? null : Logged.Winner ?? OverwrittenWinner(Logged)?.Region;
 
     public DateTimeOffset? DetectedAt => Logged?.DetectedAt ?? Found!.DetectedAt;
 
