@@ -77,8 +77,8 @@ public sealed class EditorTests(SharedGateway shared, Chromium browser)
         await tab.TestId("system-add").ClickAsync();
         await tab.TestId("system-name").FillAsync("drafted");
         await tab.TestId("system-connection").FillAsync("hunter2");
-        await tab.Page.Keyboard.PressAsync("Escape");
-        await Expect(tab.Dialog).ToHaveCountAsync(0);
+        await LeaveAsync(tab, "system-connection");
+        await tab.Page.GoBackAsync();
         await tab.TestId("system-add").ClickAsync();
         await Expect(tab.TestId("system-connection")).ToHaveValueAsync("hunter2");
 
