@@ -80,6 +80,7 @@ public sealed class FilterTests(Chromium browser)
         await tab.ShootAsync("filter-object");
         await tab.TestId("nav-now").ClickAsync();
         await Expect(tab.Page.Locator("[data-testid=problem-row][data-kind=no_quorum]")).ToBeVisibleAsync();
+        await Expect(tab.Page.Locator("[data-testid=problem-row][data-kind=system_degraded]")).ToHaveCountAsync(1);
         await tab.ShootAsync("filter-none");
 
         foreach (var (look, path) in new[] { (Look.Light, "/?region=eu"), (Look.Dark, "/locks?region=eu"), (Look.Phone, "/?system=cache") })

@@ -28,6 +28,18 @@ public sealed class SavedViewTests(SignInGateway shared, Chromium browser) : ICl
         await Expect(Locks(tab)).ToContainTextAsync("orders/1");
         await CheckAsync(tab, "view-overview");
 
+        await tab.TestId("go-locks").ClickAsync();
+        await Expect(tab.TestId("lock-row")).ToHaveTextAsync(["orders/1"]);
+        await CheckAsync(tab, "view-locks");
+        await tab.TestId("saved-view-leave").ClickAsync();
+        await Expect(tab.Row("lock-row", "payroll/1")).ToBeVisibleAsync();
+        await tab.GoAsync("/kv?saved=orders");
+        await tab.TestId("nav-now").ClickAsync();
+        await tab.TestId("view-chooser").GetByRole(AriaRole.Button).ClickAsync();
+        await tab.TestId("view-none").ClickAsync();
+        await Expect(Locks(tab).Filter(new() { HasText = "payroll/1" })).ToBeVisibleAsync();
+
+        await tab.GoAsync("/?view=orders");
         await tab.TestId("wallboard-open").ClickAsync();
         await Expect(tab.TestId("wallboard-exit")).ToBeVisibleAsync();
         await _gateway.Client.PutSavedViewAsync("orders", new(Prefixes: ["payroll/"]));

@@ -29,4 +29,17 @@ public sealed partial class QuorateClient
             WithQuery(Routes.Overview, ("view", string.IsNullOrEmpty(name) ? throw new ArgumentException("The name is empty.", nameof(name)) : name),
                 ("system", system), ("at", Text(at))),
             cancellation);
+
+    /// <summary>As <see cref="ListSystemRowsAsync"/>, within a saved view. A null view selects all.</summary>
+    internal Task<Page<T>> ListViewRowsAsync<T>(
+        string? view, string? system, int limit, string? cursor = null, string? search = null, string? sort = null, int? offset = null,
+        CancellationToken cancellation = default)
+        where T : SystemRow => GetAsync<Page<T>>(
+            WithQuery(Routes.SystemRows(SystemFacets.Of(typeof(T))), ("system", system), ("search", search), ("sort", sort), ("offset", Text(offset)),
+                ("limit", Text(limit)), ("cursor", cursor), ("view", view)),
+            cancellation);
+
+    /// <summary>As <see cref="GetFacetSummaryAsync"/>, within a saved view. A null view selects all.</summary>
+    internal Task<FacetSummary> GetViewSummaryAsync(string? view, string facet, string? system) =>
+        GetAsync<FacetSummary>(WithQuery(Routes.FacetSummary, ("facet", facet), ("system", system), ("view", view)), CancellationToken.None);
 }

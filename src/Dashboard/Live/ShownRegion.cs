@@ -65,8 +65,9 @@ public sealed class ShownRegion(NavigationManager navigation, IOptions<Dashboard
         : Keep(address, region);
 
     /// <summary>The address of a page in the region that is shown.</summary>
-    /// <remarks>It also has the point in time that is shown.</remarks>
-    public string Keep(string address) => PastLinks.Keep(Keep(address, Id), navigation.Uri);
+    /// <remarks>It also has the point in time and the saved view that are shown.</remarks>
+    public string Keep(string address) =>
+        ViewPlaces.Carry(PastLinks.Keep(Keep(address, Id), navigation.Uri), address, "/" + navigation.ToBaseRelativePath(navigation.Uri));
 
     /// <summary>An address with a region, unless it names one itself.</summary>
     public static string Keep(string address, string? region) => region is null || Of(address) is not null ? address : QueryHelpers.AddQueryString(address, Field, region);

@@ -33,7 +33,8 @@ public sealed record OverviewQuery(string? Region, string? System, bool IsWallbo
     }
 
     /// <summary>The page that lists a facet, with the overview's filters.</summary>
-    public string List(string facet) => Filtered(Addresses.With(PageOf(facet), (PastQuery.AtField, Moment)), Region, System);
+    public string List(string facet) =>
+        Filtered(Addresses.With(PageOf(facet), (PastQuery.AtField, Moment), (ViewPlaces.CarriedField, View)), Region, System);
 
     /// <summary>The archived charts of a facet.</summary>
     public string Chart(string facet) => Addresses.With(

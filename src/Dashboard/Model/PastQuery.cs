@@ -27,6 +27,9 @@ public sealed record PastQuery(string Path, string? Range, TimeWindow Window, Da
     /// <summary>The time in the address. Unlike <see cref="At"/>, it is also set on a page that can show only the present.</summary>
     internal DateTimeOffset? Moment { get; init; }
 
+    /// <summary>Whether the page shows evaluated rows, which the archive records and a saved view limits.</summary>
+    internal bool HasRows { get; init; }
+
     /// <summary>The external system that the page is about.</summary>
     internal string? SystemName { get; init; }
 
@@ -67,16 +70,18 @@ public sealed record PastQuery(string Path, string? Range, TimeWindow Window, Da
 
         // The other views of these pages, such as the wait graph, need live data. The overview's parameter names a saved view.
         var isList = parts[0] == Addresses.Overview || query.GetValueOrDefault("view").ToString() is "" or "nodes" or "locks" or "list" or "followers";
+        var hasRows = Pictured.Contains(parts[0]) && isList;
         return new PastQuery(
             Path: parts[0],
             Range: Ranges.Keys.FirstOrDefault(range => range == query.GetValueOrDefault(RangeField)),
             Window: TimeWindow.Of(address),
-            At: Pictured.Contains(parts[0]) && isList ? moment : null,
+            At: hasRows ? moment : null,
             Compares: query.ContainsKey(CompareField),
             Queue: query.GetValueOrDefault("queue"),
             Filter: query.GetValueOrDefault("filter").ToString())
         {
             Moment = moment,
+            HasRows = hasRows,
             SystemName = parts[0] is Addresses.JobQueues or TopicPlaces.TopicPath or TopicPlaces.GroupPath or KeyPlaces.ServerPage
                 ? ObjectAddresses.Parameter(address, SystemPlaces.SystemField)
                 : null,

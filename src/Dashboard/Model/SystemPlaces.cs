@@ -38,6 +38,10 @@ public static class SystemPlaces
     public static bool ShowsOnlyOwn(string address, FacetSummary summary) =>
         Chosen(address) is { } system ? system == SystemView.Own : summary.Systems.All(each => each.Name == SystemView.Own);
 
+    /// <summary>Whether a list has all of the cluster's own objects and no others, so that the live feed can supply its headline.</summary>
+    internal static bool MatchesFeed(string address, FacetSummary summary) =>
+        ShowsOnlyOwn(address, summary) && Parameter(address, ViewPlaces.CarriedField) is null;
+
     /// <summary>The id of the row whose panel is open.</summary>
     public static string? Opened(string address) => Parameter(address, OpenField);
 

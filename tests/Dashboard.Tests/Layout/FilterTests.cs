@@ -27,6 +27,11 @@ public class FilterTests : ConsoleContext
     [InlineData("/queues/topic?system=bus&topic=t&systems=bus", "/queues", "/queues?system=bus")]
     [InlineData("/queues/topic?system=bus&topic=t", "/queues", "/queues")]
     [InlineData("/locks?lock=a", "/locks?lock=a&system=bus", "/locks?lock=a&system=bus")]
+    [InlineData("/?view=team", "/locks", "/locks?saved=team")]
+    [InlineData("/?view=team", "/?view=other", "/?view=other")]
+    [InlineData("/locks?saved=team", "/locks?view=waits", "/locks?view=waits&saved=team")]
+    [InlineData("/kv?saved=team", "/", "/?view=team")]
+    [InlineData("/locks?saved=team", "/views", "/views")]
     public void Link_KeepsTheFilters_WithoutAReload(string from, string link, string expected)
     {
         ShowRegions();
@@ -78,6 +83,42 @@ public class FilterTests : ConsoleContext
 
         Feed.Snapshot(Topics.Problems, Problems(ProblemKinds.SystemAway, "bus", ProblemSeverities.Critical));
         Eventually(layout, () => Assert.Empty(All(layout, "outside-filter")));
+    }
+
+    [Theory]
+    [InlineData("/locks?saved=team", "true")]
+    [InlineData("/locks?saved=team&view=waits", "false")]
+    [InlineData("/locks?saved=team&past=hour", "false")]
+    [InlineData("/kv?saved=team", "false")]
+    public void SavedView_SaysWhetherItLimitsThePage(string address, string applies) =>
+        Assert.Equal(applies, Find(Frame(address), "saved-view").GetAttribute("data-applies"));
+
+    [Fact]
+    public void SavedView_ShowsTheCriticalProblemsOutsideIt_OnAList()
+    {
+        var problem = Problems(ProblemKinds.QueueFull, "payroll", ProblemSeverities.Critical).Items[0];
+        var overview = new OverviewView(
+            Examples.Now, Examples.Now, RowSeverities.Healthy, false, [], [], new(0, 0, 0), new(0, 0, 0, 0), new(0, 0), new(0, 0, 0, null), new(0, null), new(0, 0));
+        Gateway.Answer("GET", $"{Routes.Overview}?view=team", overview with
+        {
+            Outside = [new("key", problem.Severity, problem.Since, problem.Message, 1, [problem], 0, [], [])],
+        });
+
+        Assert.Contains("It failed.", Find(Frame("/locks?saved=team"), "outside-filter").TextContent);
+    }
+
+    [Theory]
+    [InlineData("/locks?system=bus&at=2026-03-01T14:03:00Z", true)]
+    [InlineData("/?system=bus&past=hour", true)]
+    [InlineData("/locks?system=bus", false)]
+    public void PresentHealth_IsLabelled_AboveThePast(string address, bool isLabelled)
+    {
+        var layout = Frame(address);
+
+        Feed.Snapshot(Topics.Problems, Problems(ProblemKinds.SystemAway, "cache", ProblemSeverities.Critical));
+
+        Assert.Equal(isLabelled, Find(layout, "outside-filter").TextContent.Contains("Now: 1 critical", StringComparison.Ordinal));
+        Assert.Equal(isLabelled, All(layout, "sentence-now").Count == 1);
     }
 
     [Theory]

@@ -16,7 +16,7 @@ public class HistoryPagesTests : ConsoleContext
 
         var page = Open<ChangesPage>("/changes?kind=key");
 
-        Assert.Matches("12:00:00.*Connection refused", Find(page, "archive-missing").TextContent);
+        Assert.Matches("(?s)12:00:00.*Connection refused", Find(page, "archive-missing").TextContent);
         Assert.Contains("The key k was written.", Line(Find(page, "change-row")).TextContent);
         Assert.Contains(Gateway.Requests, request => request.Asked.EndsWith("kind=key", StringComparison.Ordinal));
     }

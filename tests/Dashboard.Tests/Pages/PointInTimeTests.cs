@@ -30,6 +30,14 @@ public sealed class PointInTimeTests : ConsoleContext
     }
 
     [Fact]
+    public void DetailPage_LinksToItsArchivedRow()
+    {
+        var notice = Render<PresentNotice>(parameters => parameters.Add(each => each.Address, "/queues/detail?queue=mails&" + At));
+
+        Assert.Equal("/queues?filter=mails&" + At, Find(notice, "moment-list").GetAttribute("href"));
+    }
+
+    [Fact]
     public void Scrubber_ReadsTheChosenTime_AndShowsNoPanelsInAGap()
     {
         foreach (var time in (string[])["14%3A10%3A00", "14%3A01%3A30"])

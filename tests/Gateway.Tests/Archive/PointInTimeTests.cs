@@ -22,8 +22,11 @@ public sealed class PointInTimeTests
         using var http = new HttpClient { BaseAddress = gateway.Address };
         var admin = new QuorateClient(http, gateway.Token);
         await admin.PutRoleAsync("orders", [new AccessGrant(AccessAreas.Locks, AccessLevels.Read, "orders/")]);
-        await admin.PutAccountAsync("clerk", ["orders"]);
-        var token = (await admin.IssueTokenAsync("clerk")).Token;
+        await admin.PutRoleAsync("history", [new AccessGrant(AccessAreas.Cluster, AccessLevels.Read)]);
+        await admin.PutAccountAsync("clerk", ["orders", "history"]);
+        await admin.PutAccountAsync("worker", ["orders"]);
+        var (token, limited) = ((await admin.IssueTokenAsync("clerk")).Token, (await admin.IssueTokenAsync("worker")).Token);
+        await admin.PutSavedViewAsync("orders", new(Prefixes: ["orders/", "lock:orders/"]));
         await admin.AcquireLockAsync("orders/1", new AcquireLockRequest("worker", TtlMs: 900_000));
         await admin.In("us").AcquireLockAsync("payroll", new AcquireLockRequest("worker", TtlMs: 900_000));
 
@@ -51,7 +54,13 @@ public sealed class PointInTimeTests
 
         var clerk = new QuorateClient(restarted, token).In("all").AsOf(then);
         Assert.Equal("quorate/orders/1", Assert.Single((await clerk.ListSystemRowsAsync<SystemLock>()).Items).Id);
-        Assert.True(await clerk.GetFacetSummaryAsync(SystemFacets.Members) is { Total: 0, Systems: [], Topologies: null });
+        var denied = await Assert.ThrowsAsync<QuorateException>(() => new QuorateClient(restarted, limited).AsOf(then).ListSystemRowsAsync<SystemLock>());
+        Assert.Equal(ErrorCodes.Forbidden, denied.Code);
+
+        var inView = (await past.GetSavedViewOverviewAsync("orders")).Locks;
+        Assert.Equal(2, inView.Held);
+        Assert.Equal(["lock:orders/2", "orders/1"], inView.Rows.Select(row => row.Name).Order());
+        Assert.Equal(2, (await past.In("all").GetViewSummaryAsync("orders", SystemFacets.Locks, system: null)).Total);
     }
 
     [Fact]

@@ -4,6 +4,19 @@ public sealed class ProblemGroupingTests
 {
     private static readonly DateTimeOffset Now = new(2026, 5, 1, 12, 0, 0, TimeSpan.Zero);
 
+    [Theory]
+    [InlineData(SystemCauses.OutOfMemory)]
+    [InlineData(SystemCauses.NoSpace)]
+    public void FullSystem_IsOneGroup(string cause)
+    {
+        var members = Problem(ProblemKinds.SystemDegraded, "cache", "eu", 2) with { Cause = cause };
+        var writes = members with { Subject = "cache/writes", Severity = ProblemSeverities.Critical };
+
+        var groups = ProblemGrouping.Group([members, writes, members with { Subject = "other" }]);
+
+        Assert.Equal(["cache/writes cache", "other"], groups.Select(group => string.Join(' ', group.All.Select(problem => problem.Subject))));
+    }
+
     [Fact]
     public void LostQuorum_NamesItsNodes_AndFoldsOnlyItsOwnConsequences()
     {

@@ -1,6 +1,9 @@
 using System.Net;
 using System.Text.Json;
 using Quorate.Client;
+using Quorate.Gateway.Evaluation;
+using Quorate.Gateway.Overview;
+using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Tests.Access;
 
 namespace Quorate.Gateway.Tests.Views;
@@ -37,6 +40,9 @@ public sealed class SavedViewTests(PermissionCluster cluster)
         Assert.Equal(["crew/b", "team/a"], whole.Locks.Rows.Select(row => row.Name).Order());
         Assert.Equal(("eu", new AppliedView("team", false)), (Assert.Single(whole.Sources).Region, whole.View));
         Assert.Equal("team/a", Assert.Single(part.Locks.Rows).Name);
+        Assert.Equal(["crew/b", "team/a"], await LocksAsync(admin));
+        Assert.Equal(["team/a"], await LocksAsync(developer));
+        Assert.All((await admin.In("all").ListViewRowsAsync<SystemMember>("team", null, 100)).Items, row => Assert.Equal("eu", row.Region));
         Assert.True(await developer.GetSavedViewAsync("team") is { IsRestricted: true, Prefixes: ["team/"] });
         Assert.DoesNotContain("crew", await cluster.SnapshotAsync(token, $"{Topics.Overview}:all/all/team"));
         using var manager = await cluster.WithAsync(AccessAreas.Cluster, AccessLevels.Manage, "");
@@ -46,7 +52,23 @@ public sealed class SavedViewTests(PermissionCluster cluster)
 
         Assert.DoesNotContain((await admin.ListSavedViewsAsync()).Items, view => view.Name == "team");
         (await Admin.GetAsync($"{Routes.Overview}?view=team")).Problem(HttpStatusCode.NotFound, ErrorCodes.ViewNotFound);
+        (await Admin.GetAsync($"{Routes.SystemRows(SystemFacets.Locks)}?view=team")).Problem(HttpStatusCode.NotFound, ErrorCodes.ViewNotFound);
         Assert.Contains("\"isMissing\":true", await cluster.SnapshotAsync(token, $"{Topics.Overview}:all/all/team"));
+
+        static async Task<IEnumerable<string>> LocksAsync(QuorateClient caller) =>
+            (await caller.In("all").ListViewRowsAsync<SystemLock>("team", null, 100)).Items.Select(row => row.Name);
+    }
+
+    [Fact]
+    public void Overview_WithoutAccessToTheCluster_OmitsCustomAlertsOnItsMetrics()
+    {
+        var alert = new HealthProblem(ProblemKinds.Custom, ProblemSeverities.Critical, "big quorate_state_bytes", DateTimeOffset.UnixEpoch, 1, null, "", "");
+        var facets = SystemFacets.All.Select(facet => new FacetState(facet, [], [], [], [])).ToList();
+        var reading = new OverviewReading(DateTimeOffset.UnixEpoch, [null], facets, [alert], [], hasData: true);
+        var queues = new AccessGrant(AccessAreas.Queues, AccessLevels.Read);
+
+        Assert.Empty(reading.SnapshotFor(new Rights(null, [], [queues])).Problems);
+        Assert.Single(reading.SnapshotFor(new Rights(null, [], [queues, new(AccessAreas.Cluster, AccessLevels.Read)])).Problems);
     }
 
     [Fact]

@@ -40,7 +40,7 @@ public partial class MainLayout(
 
     private static bool IsList(string address) => MenuPage.At(address) is { AllRegions: true } && !ObjectAddresses.IsDetail(address);
 
-    /// <summary>Links keep the filters and the point in time, and stay under the sub-path.</summary>
+    /// <summary>Links keep the filters, the saved view and the point in time, and stay under the sub-path.</summary>
     private ValueTask KeepFilters(LocationChangingContext moving)
     {
         var (requested, url) = (moving.TargetLocation, navigation.UrlOf(moving.TargetLocation));
@@ -54,7 +54,7 @@ public partial class MainLayout(
 
         var page = "/" + navigation.ToBaseRelativePath(url);
         var filtered = SystemPlaces.Carry(region.Carry(requested, IsList(page)), page.Split('?', '#')[0], Address);
-        var target = navigation.Rebase(PastLinks.Keep(filtered, Address));
+        var target = navigation.Rebase(PastLinks.Keep(ViewPlaces.Carry(filtered, page, Address), Address));
         if (target != requested)
         {
             // The new target passes through this handler again, unchanged.

@@ -119,7 +119,7 @@ public partial class FacetTable<TRow>
     private async Task<Page<TRow>> ReadAsync(TableRead read, CancellationToken cancellation)
     {
         var page = await Client.In(Shown.Listed)
-            .ListSystemRowsAsync<TRow>(Filter, read.Limit, read.Cursor, read.Search, FieldOf(read.Sort), read.Offset, cancellation: cancellation);
+            .ListViewRowsAsync<TRow>(Navigation.SavedView(), Filter, read.Limit, read.Cursor, read.Search, FieldOf(read.Sort), read.Offset, cancellation);
         var missing = page.Missing?.Where(each => each is { System: SystemView.Own, Reason: UnknownReasons.Unreachable }).ToList();
         await OnFirstRows.InvokeAsync(read is { Offset: 0, Cursor: null, Search: null or "" } && read.Sort == FirstSort ? page : null);
         return page with { Missing = missing is { Count: > 0 } ? missing : null };

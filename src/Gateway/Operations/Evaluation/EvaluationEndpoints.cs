@@ -8,6 +8,7 @@ using Quorate.Gateway.Queues;
 using Quorate.Gateway.Records;
 using Quorate.Gateway.Regions;
 using Quorate.Gateway.Systems;
+using Quorate.Gateway.Views;
 
 namespace Quorate.Gateway.Evaluation;
 
@@ -20,7 +21,10 @@ internal static class EvaluationEndpoints
     private static readonly ParameterDoc IdDoc = new("id", ParameterLocation.Query, "Returns only the row with this id.");
 
     private static readonly ParameterDoc AtDoc = new("at", ParameterLocation.Query,
-        "Returns the rows as they were archived at most 2 minutes before this time, such as 2026-05-01T12:30:00Z. Default: now.");
+        "Returns the rows as they were archived at most 2 minutes before this time, such as 2026-05-01T12:30:00Z. Needs read access to the "
+        + "cluster. Default: now.");
+
+    private static readonly ParameterDoc ViewDoc = new("view", ParameterLocation.Query, "Returns only what this saved view selects.");
 
     private static readonly ParameterDoc FacetDoc = new("facet", ParameterLocation.Query,
         $"{ClosedSet.Describe(SystemFacets.All)}: the list to summarize. Default `{SystemFacets.Members}`.");
@@ -42,8 +46,8 @@ internal static class EvaluationEndpoints
         // A caller who may read only the cluster's own objects uses the same lists.
         void Map(string path, Delegate handler, ParameterDoc parameter, params string[] ownAreas) => systems
             .MapOperation(HttpMethods.Get, path, handler,
-                ApiProblems.InvalidArgument, SystemProblems.NotFound, RecordReader.Unavailable, HistoryEndpoints.NotArchived)
-            .WithMetadata(SystemDoc, parameter, AtDoc, new MergesRegions())
+                ApiProblems.InvalidArgument, SystemProblems.NotFound, RecordReader.Unavailable, HistoryEndpoints.NotArchived, SavedViewStore.NotFound)
+            .WithMetadata(SystemDoc, parameter, AtDoc, ViewDoc, new MergesRegions())
             .NeedsPartOfAny(AccessAreas.Systems, ownAreas);
     }
 
@@ -122,6 +126,12 @@ internal static class EvaluationEndpoints
         var system = QueryFilters.Text(context, SystemDoc.Name);
         var evaluator = context.RequestServices.GetRequiredService<StateEvaluator>();
         var at = QueryFilters.Time(context, AtDoc.Name);
+        if (at is not null)
+        {
+            context.Rights().Require(AccessAreas.Cluster, AccessLevels.Read, null);
+        }
+
+        var view = QueryFilters.Text(context, ViewDoc.Name) is { } name ? context.RequestServices.GetRequiredService<SavedViewStore>().Get(name) : null;
         var state = await ReadRegionAsync(RegionOf(context), isWatched: context.Request.Headers[RemoteRegionReader.IdleHeader] != bool.TrueString);
 
         // An external system is not located in a region, so it can be named together with any region.
@@ -130,7 +140,7 @@ internal static class EvaluationEndpoints
         // A caller without any access to systems must not learn which names exist.
         var isHidden = system is not (null or SystemView.Own) && context.Rights().PartsOf(AccessAreas.Systems, AccessLevels.Read).Count == 0;
         return Has(state, system) && !isHidden
-            ? state.Narrow(context.Rights(), system)
+            ? state.Narrow(context.Rights(), system).Within(view)
             : throw new RefusedRequestException(new ProblemResult(SystemProblems.NotFound, $"There is no system '{system}'."));
 
         Task<FacetState> ReadRegionAsync(string? region, bool isWatched) => at is { } moment

@@ -1,5 +1,6 @@
 using Quorate.Gateway.Health;
 using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Views;
 
 namespace Quorate.Gateway.Evaluation;
 
@@ -78,6 +79,19 @@ internal sealed record FacetState(
     {
         RecordedAt = RecordedAt,
         Topologies = rights.Reads(AccessAreas.Cluster, null) ? Topologies : null,
+    };
+
+    /// <summary>Keeps what a saved view selects. Every region has the document conflicts, whichever region's copy is listed.</summary>
+    /// <param name="view">Null selects everything.</param>
+    public FacetState Within(ViewScope? view) => view is null ? this : this with
+    {
+        Rows = [.. Rows.Where(row => view.Includes(row.System, row is SystemConflict { System: SystemView.Own } ? null : row.Region) && view.Matches(row))],
+        Unknown =
+        [
+            .. Unknown.Where(scope => view.Includes(scope.System, scope.Region)
+                || Systems.Any(each => Hides(scope, each.Name) && view.Includes(each.Name, scope.Region))),
+        ],
+        Problems = [.. Problems.Where(view.Includes)],
     };
 
     public FacetSummary Summary() => new(

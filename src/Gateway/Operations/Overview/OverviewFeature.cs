@@ -36,7 +36,7 @@ internal static class OverviewFeature
 
     private static void Map(IEndpointRouteBuilder routes) => routes
         .MapOperation(HttpMethods.Get, Routes.Overview, GetOverview,
-            ApiProblems.InvalidArgument, SystemProblems.NotFound, RecordReader.Unavailable, HistoryEndpoints.NotArchived, SavedViewEndpoints.NotFound)
+            ApiProblems.InvalidArgument, SystemProblems.NotFound, RecordReader.Unavailable, HistoryEndpoints.NotArchived, SavedViewStore.NotFound)
         .WithTags("Cluster").NeedsPartOfAny(AccessAreas.Cluster, [.. LiveTopics.OverviewAreas])
         .WithMetadata(SystemDoc, AtDoc, ViewDoc, new MergesRegions());
 
@@ -60,7 +60,7 @@ internal static class OverviewFeature
         }
         else if (at.Year is > 2000 and < 3000 && await history.ReadAsync(at, context.RequestAborted) is var (snapshot, samples))
         {
-            view = scoped.Past(snapshot.Redact(rights), samples, rights, filter, saved);
+            view = await scoped.PastAsync(snapshot, samples, at, rights, filter, saved, context.RequestAborted);
         }
         else
         {

@@ -43,6 +43,10 @@ internal sealed partial class OverviewReading(
         ?? facet.Unknown.Where(scope => scope is { System: SystemView.Own, Reason: UnknownReasons.Unreachable } && scope.Region == source.Region)
             .Select(scope => scope with { System = source.System }).FirstOrDefault();
 
+    /// <summary>A custom rule can be about any metric. Without access to the cluster, a caller sees only the alerts that its lists report too.</summary>
+    private static bool IsVisible(HealthProblem problem, Rights rights) =>
+        rights.Sees(problem) && (problem is not { Kind: ProblemKinds.Custom, Facet: null } || rights.Reads(AccessAreas.Cluster, null));
+
     private OverviewSnapshot Summarize(Rights rights)
     {
         var none = new Dictionary<string, FacetTotals>();
@@ -65,7 +69,7 @@ internal sealed partial class OverviewReading(
                            each, source, rows[each.Facet][(source.System, source.Region)], firing[each.Facet][source.System], rights)),
                    },
             ],
-            [.. problems.Where(problem => rights.Sees(problem)).Select(problem => new CountedProblem(problem))])
+            [.. problems.Where(problem => IsVisible(problem, rights)).Select(problem => new CountedProblem(problem))])
         {
             IsNew = !hasData && facets.All(facet => facet.Unknown.All(scope => scope.System != SystemView.Own))
                 && !facets.Any(facet => facet.Facet == SystemFacets.Queues && facet.Rows.Any(row => row.System == SystemView.Own)),

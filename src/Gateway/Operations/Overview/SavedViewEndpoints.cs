@@ -15,8 +15,6 @@ internal static class SavedViewEndpoints
     private const int MaxEntries = 16;
     private const int MaxPrefixBytes = 128;
 
-    public static readonly ProblemKind NotFound = new(ErrorCodes.ViewNotFound, StatusCodes.Status404NotFound, "There is no such saved view");
-
     private static readonly ProblemKind InUse = new(ErrorCodes.ViewInUse, StatusCodes.Status409Conflict, "A notification channel uses the saved view");
 
     /// <summary>Registers what the process has once.</summary>
@@ -30,17 +28,13 @@ internal static class SavedViewEndpoints
 
     public static bool IsName(string name) => NodeOptions.IsName(name, 64);
 
-    /// <exception cref="RefusedRequestException">There is no such view.</exception>
-    public static ViewScope Get(this SavedViewStore views, string name) =>
-        views.Find(name) ?? throw new RefusedRequestException(new ProblemResult(NotFound, $"There is no saved view '{name}'."));
-
     private static void Map(IEndpointRouteBuilder routes)
     {
         var views = routes.MapGroup("")
             .WithTag("Views", "Saved views: named sets of regions, systems and name prefixes, for overviews and notification channels.")
             .Needs(AccessAreas.Cluster, byName: false);
         views.MapOperation(HttpMethods.Get, Routes.SavedViews, ListSavedViews);
-        views.MapOperation(HttpMethods.Get, Routes.SavedViews + "/{name}", GetSavedView, ApiProblems.InvalidArgument, NotFound);
+        views.MapOperation(HttpMethods.Get, Routes.SavedViews + "/{name}", GetSavedView, ApiProblems.InvalidArgument, SavedViewStore.NotFound);
 
         var managed = views.MapGroup("").Needs(AccessAreas.Cluster, AccessLevels.Manage, byName: false);
         managed.MapCommand(HttpMethods.Put, Routes.SavedViews + "/{name}", PutSavedView, ApiProblems.LimitReached);

@@ -1,10 +1,11 @@
+using Quorate.Gateway.Evaluation;
 using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Views;
 
 namespace Quorate.Gateway.Overview;
 
 /// <summary>The overview within a saved view and the caller's permissions. A view only removes from what the permissions leave.</summary>
-internal sealed class ScopedOverviews(SavedViewStore views, SavedViewHistory history)
+internal sealed class ScopedOverviews(SavedViewStore views, SavedViewHistory history, RowHistory rows)
 {
     /// <summary>A wallboard must keep showing problems after its view was deleted, so a missing view is reported and selects everything.</summary>
     /// <param name="name">The saved view; null for none.</param>
@@ -16,43 +17,68 @@ internal sealed class ScopedOverviews(SavedViewStore views, SavedViewHistory his
         return name is null ? overview : overview with { IsEmpty = false, IsNew = false, View = new(name, IsMissing: view is null) };
     }
 
-    /// <param name="snapshot">Contains only what the caller may read.</param>
+    /// <param name="snapshot">The snapshot that was valid at <paramref name="at"/>, not filtered by permissions.</param>
     /// <param name="name">The saved view; null for none.</param>
-    public OverviewView Past(OverviewSnapshot snapshot, IEnumerable<OverviewSample> samples, Rights rights, OverviewFilter filter, string? name)
+    public async Task<OverviewView> PastAsync(
+        OverviewSnapshot snapshot,
+        IEnumerable<OverviewSample> samples,
+        DateTimeOffset at,
+        Rights rights,
+        OverviewFilter filter,
+        string? name,
+        CancellationToken cancel)
     {
         var view = name is null ? null : views.Get(name);
         if (view is { HasPrefixes: true })
         {
-            snapshot = snapshot with { Sources = [.. snapshot.Sources.Select(source => WithoutTotals(source, view))] };
+            snapshot = await RecountAsync(snapshot, at, view, cancel);
             samples = SavedViewHistory.Narrow(samples, history.Of(view));
         }
 
-        return OverviewComposer.Compose(snapshot, samples, filter with { View = view }, rights) with { View = name is null ? null : new(name, false) };
+        var overview = OverviewComposer.Compose(snapshot.Redact(rights), samples, filter with { View = view }, rights);
+        return name is null ? overview : overview with { IsEmpty = false, IsNew = false, View = new(name, IsMissing: false) };
     }
 
-    /// <summary>Charts, and whether the cluster has any data, need read access to the cluster. So does the health of its nodes.</summary>
+    /// <summary>Everything that comes from history needs read access to the cluster. So do its health, and whether it has any data.</summary>
     private static OverviewView WithoutCluster(OverviewView overview) => overview with
     {
         IsEmpty = false,
         IsNew = false,
-        Sources = [.. overview.Sources.Select(source => source.System == SystemView.Own ? source with { Severity = RowSeverities.Unknown } : source)],
+        Sources =
+        [
+            .. overview.Sources.Select(source => source with
+            {
+                Severity = source.System == SystemView.Own ? RowSeverities.Unknown : source.Severity,
+                Terms = [],
+            }),
+        ],
+        Leaders = overview.Leaders with { IsRestricted = true, Changes = 0 },
         Locks = overview.Locks with { IsRestricted = true, Trend = null },
         Queues = overview.Queues with { IsRestricted = true, Trend = null, GrowthPerSecond = null },
         Conflicts = overview.Conflicts with { IsRestricted = true, Trend = null },
         Lag = overview.Lag with { IsRestricted = true, Trend = null },
     };
 
-    /// <summary>An archived snapshot has totals and the worst rows. Only the rows can be narrowed by name.</summary>
-    private static SourceSummary WithoutTotals(SourceSummary source, ViewScope view) => source with
+    /// <summary>A snapshot's totals cannot be narrowed by name, so they are counted again from the rows that were archived with it.</summary>
+    private async Task<OverviewSnapshot> RecountAsync(OverviewSnapshot snapshot, DateTimeOffset at, ViewScope view, CancellationToken cancel)
     {
-        Facets = source.Facets.ToDictionary(
-            facet => facet.Key,
-            facet => facet.Key is SystemFacets.Members or SystemFacets.Leaders ? facet.Value : FacetTotals.Hidden with
+        var totals = snapshot.Sources.Select(source => source.Facets.ToDictionary()).ToList();
+        foreach (var facet in (string[])[SystemFacets.Locks, SystemFacets.Queues, SystemFacets.Lag, SystemFacets.Conflicts])
+        {
+            var state = await rows.ReadAsync(facet, region: null, at, cancel);
+            foreach (var (source, facets) in snapshot.Sources.Zip(totals))
             {
-                Severity = RowSeverities.Unknown,
-                Unknown = facet.Value.Unknown
-                    ?? new(source.System, source.Region, UnknownReasons.Partial, "The archived overview has no totals by name prefix.", null),
-                Rows = [.. facet.Value.Rows.Where(row => view.Matches(facet.Key, row))],
-            }),
-    };
+                // The merged rows have one copy of each document conflict, which stands for every region's.
+                var isShared = facet == SystemFacets.Conflicts && source.System == SystemView.Own;
+                var selected = state.Rows.Where(row => row.System == source.System && (isShared || row.Region == source.Region) && view.Matches(row));
+
+                // A region whose rows are missing or capped lacks those of its external systems too.
+                var unknown = facets[facet].Unknown ?? state.Unknown.FirstOrDefault(scope => scope.Region == source.Region
+                    && (scope.System == source.System || scope is { System: SystemView.Own, Reason: UnknownReasons.Partial }));
+                facets[facet] = FacetSummarizer.Summarize(facet, selected, unknown is null ? null : unknown with { System = source.System });
+            }
+        }
+
+        return snapshot with { Sources = [.. snapshot.Sources.Zip(totals, (source, facets) => source with { Facets = facets })] };
+    }
 }

@@ -11,6 +11,8 @@ internal sealed class SavedViewStore(RegionSet regions)
 {
     private const string Prefix = "view/";
 
+    public static readonly ProblemKind NotFound = new(ErrorCodes.ViewNotFound, StatusCodes.Status404NotFound, "There is no such saved view");
+
     private static readonly SharedRecords<SavedView> Records = new(Prefix);
 
     private readonly string _cache = Path.Combine(regions.First.Options.DataDirectory, "views.json");
@@ -43,6 +45,9 @@ internal sealed class SavedViewStore(RegionSet regions)
     public static GatewayRecordPut Put(string name, SavedView? view) => Records.Put(name, view);
 
     public ViewScope? Find(string name) => All.GetValueOrDefault(name);
+
+    /// <exception cref="RefusedRequestException">There is no such view.</exception>
+    public ViewScope Get(string name) => Find(name) ?? throw new RefusedRequestException(new ProblemResult(NotFound, $"There is no saved view '{name}'."));
 
     private static bool IsSame(SavedView left, SavedView right) =>
         left.Regions.SequenceEqual(right.Regions) && left.Systems.SequenceEqual(right.Systems) && left.Prefixes.SequenceEqual(right.Prefixes);

@@ -5,7 +5,7 @@ namespace Quorate.Contracts;
 /// <summary>Problems that an operator handles together: one cause with its consequences, or many objects with the same problem.</summary>
 /// <param name="Key">Identifies the group while its members change.</param>
 /// <param name="Members">The problems of the group's own kind, worst first. Never empty.</param>
-/// <param name="Consequences">The problems that a member explains, and the further problems of a member's queue.</param>
+/// <param name="Consequences">The problems that a member explains, and the further problems of a member's queue or full server.</param>
 internal sealed record ProblemGroup(string Key, IReadOnlyList<HealthProblem> Members, IReadOnlyList<HealthProblem> Consequences)
 {
     private const int NamedNodes = 5;
@@ -83,9 +83,9 @@ internal static class ProblemGrouping
         }
 
         var byCause = all.ToLookup(problem => roots.Find(root => Explains(root, problem)));
-        var leads = byCause[null].Where(problem => QueueOf(problem) is not null).GroupBy(QueueOf)
+        var leads = byCause[null].Where(problem => ObjectOf(problem) is not null).GroupBy(ObjectOf)
             .ToDictionary(same => same.Key!, same => same.MinBy(problem => (Order(problem.Severity), Array.IndexOf(OfQueues, problem.Kind)))!);
-        var byLead = byCause[null].ToLookup(problem => QueueOf(problem) is { } queue && leads[queue].Kind != problem.Kind ? leads[queue] : null);
+        var byLead = byCause[null].ToLookup(problem => ObjectOf(problem) is { } id && KeyOf(leads[id]) != KeyOf(problem) ? leads[id] : null);
         var groups =
             from problem in byLead[null]
             group problem by KeyOf(problem) into same
@@ -121,6 +121,12 @@ internal static class ProblemGrouping
         ProblemKinds.Custom => $"{problem.Kind}/{problem.Severity}/{problem.Subject?.Split(' ')[0]}",
         _ => $"{problem.Kind}/{problem.Severity}",
     };
+
+    /// <summary>Problems of one object share a group. A system that is out of space both rejects writes and has unhealthy members.</summary>
+    private static string? ObjectOf(HealthProblem problem) =>
+        problem is { Kind: ProblemKinds.SystemDegraded, Cause: SystemCauses.OutOfMemory or SystemCauses.NoSpace, Value: not null }
+            ? $"{problem.Region}/{problem.Cause}/{SystemOf(problem)}"
+            : QueueOf(problem);
 
     /// <summary>Identifies the queue of a problem. A problem without a value is a placeholder for other queues.</summary>
     private static string? QueueOf(HealthProblem problem) => problem is { Subject: { } name, Value: not null } && Array.IndexOf(OfQueues, problem.Kind) >= 0

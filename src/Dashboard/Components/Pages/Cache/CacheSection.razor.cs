@@ -34,7 +34,7 @@ public partial class CacheSection
     {
         RedisStates.Up when redis.Pending > 0 => Text["Cache.RedisCatchesUp", redis.Address, Format.Number(redis.Pending)],
         RedisStates.Up => Text["Cache.RedisUp", redis.Address],
-        RedisStates.Down => Text["Cache.RedisDown", redis.Address, Clock.Second(redis.Since), redis.Failure],
+        RedisStates.Down => Text["Cache.RedisDown", redis.Address, Clock.Second(redis.Since)],
         RedisStates.Connecting => Text["Cache.RedisConnecting", redis.Address],
         _ => Text["Cache.RedisOff"],
     };

@@ -48,6 +48,9 @@ public partial class ConflictsPage
     /// <summary>The archive has the rows of open conflicts, but no conflict log.</summary>
     private bool IsPast => Client.PointInTime is not null;
 
+    /// <summary>A saved view selects rows, and only open conflicts are rows.</summary>
+    private bool ShowsLog => !IsPast && Navigation.SavedView() is null;
+
     private bool HasExternal => (Summary?.Systems ?? Store.Systems).Any(system => system.Name != SystemView.Own);
 
     private object Version => (_changes, Store.Regions?.Stamp(Scope.Id), Summary?.Total, Summary?.Severity, Summary?.Unknown.Count);
@@ -77,10 +80,11 @@ public partial class ConflictsPage
     /// <summary>The first page begins with the conflicts that the conflict log cannot supply.</summary>
     private async Task<Page<ConflictRow>> ReadAsync(string? cursor)
     {
-        if (IsPast)
+        if (!ShowsLog)
         {
-            var past = await Client.In(Shown.Listed).ListSystemRowsAsync<SystemConflict>(SystemPlaces.Chosen(Navigation.Uri), PageSize, cursor);
-            return new Page<ConflictRow>([.. past.Items.Select(row => new ConflictRow(null, row))], past.NextCursor);
+            var open = await Client.In(Shown.Listed)
+                .ListViewRowsAsync<SystemConflict>(Navigation.SavedView(), SystemPlaces.Chosen(Navigation.Uri), PageSize, cursor);
+            return new Page<ConflictRow>([.. open.Items.Select(row => new ConflictRow(null, row))], open.NextCursor);
         }
 
         var hasLog = ShowsOwn && Store.Regions is not null && (Shown.IsOpen || Store.Topology is not { HasQuorum: false });

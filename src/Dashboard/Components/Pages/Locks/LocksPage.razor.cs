@@ -62,7 +62,8 @@ public partial class LocksPage
                 : Text["Facet.locks.Well"];
         }
 
-        var page = await Client.In(Shown.Listed).ListSystemRowsAsync<SystemLock>(SystemPlaces.Chosen(Navigation.Uri), limit: 1, sort: "-waiters");
+        var page = await Client.In(Shown.Listed)
+            .ListViewRowsAsync<SystemLock>(Navigation.SavedView(), SystemPlaces.Chosen(Navigation.Uri), limit: 1, sort: "-waiters");
         return page.Items is [{ Waiters: long waiters and > 0 } most] ? Text.Count("Locks.Awaited", waiters, most.Name) : null;
     }
 }

@@ -35,7 +35,7 @@ public partial class BoardPanel
 
     private (string Figure, string? Tone, string Notes) Summarize(OverviewView view)
     {
-        var period = Text.Duration(view.At - view.From);
+        var changes = view.Leaders.IsRestricted ? null : Text.Count("Board.Changes", view.Leaders.Changes, Text.Duration(view.At - view.From));
         var vacant = view.Problems.Where(group => group.Items[0].Kind == ProblemKinds.ElectionVacant).Sum(group => group.Count);
         return Panel switch
         {
@@ -47,12 +47,12 @@ public partial class BoardPanel
                 ? Summary(Text["Consensus.HaltedShort"], "critical", Text["Overview.WritesStopped"])
                 : Summary(Text["Consensus.RotatingShort"], null, Text["Consensus.RotatingNote"]),
             OverviewLeaders { Leaderless: > 0 } leaders => Summary(
-                Text["Board.Leaderless", Format.Number(leaders.Leaderless)], "critical", Text.Count("Board.Changes", leaders.Changes, period)),
+                Text["Board.Leaderless", Format.Number(leaders.Leaderless)], "critical", changes),
             OverviewLeaders { Led: > 0 } leaders => Summary(
                 Text["Board.Led", Format.Number(leaders.Led), Format.Number(leaders.Partitions)],
                 vacant > 0 ? "warning" : null,
                 vacant > 0 ? Text.Count("Board.Vacant", vacant) : null,
-                Text.Count("Board.Changes", leaders.Changes, period)),
+                changes),
             OverviewLocks { Held: { } held } locks =>
                 Summary(Text["Board.Held", Format.Number(held)], null, Text["Board.Waiting", Format.Number(locks.Waiting)]),
             OverviewQueues { Depth: { } depth } queues => Summary(

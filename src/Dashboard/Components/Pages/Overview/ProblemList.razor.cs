@@ -31,6 +31,11 @@ public partial class ProblemList
         ? problem.Detail
         : null;
 
+    /// <summary>The label of what a row can unfold; null if it has nothing more.</summary>
+    private string? FoldOf(ProblemGroupView group) => group.RelatedCount > 0 ? Text.Count("Board.Related", group.RelatedCount)
+        : group.Count > 1 ? Text["Board.Alerts", Format.Number(group.Count)]
+        : ErrorOf(group.Items[0]) is null ? null : Text["Detail.Show"];
+
     private string Age(DateTimeOffset since) => Text.Duration(View!.At > since ? View.At - since : TimeSpan.Zero);
 
     private string ActionOf(ProblemGroupView group) => (ProblemPlaces.PageOf(group.Items[0].Kind), group.Count > 1 || Query.At is not null) switch

@@ -35,7 +35,8 @@ public partial class QueuesPage(Ticker ticker)
 
     private async Task<string?> HeadlineAsync(FacetSummary summary)
     {
-        var page = await Client.In(Shown.Listed).ListSystemRowsAsync<SystemQueue>(SystemPlaces.Chosen(Navigation.Uri), limit: 1, sort: "-ready");
+        var page = await Client.In(Shown.Listed)
+            .ListViewRowsAsync<SystemQueue>(Navigation.SavedView(), SystemPlaces.Chosen(Navigation.Uri), limit: 1, sort: "-ready");
         return page.Items is not [var deepest] ? null : Ready(deepest) switch
         {
             null => null,

@@ -46,7 +46,7 @@ public partial class ReplicationPage
 
     private string? Headline(FacetSummary summary)
     {
-        var isLive = Client.PointInTime is null && (SystemPlaces.ShowsOnlyOwn(Navigation.Uri, summary) || ShowsRegions);
+        var isLive = Client.PointInTime is null && (SystemPlaces.MatchesFeed(Navigation.Uri, summary) || ShowsRegions);
         var stores = isLive ? Others.Current(Topics.Lag) : null;
         return stores is null ? summary.Total == 0 ? null : Text["Facet.lag.Well"]
             : IsConsortium ? Text["Consensus.AllCurrent"]

@@ -36,6 +36,10 @@ public partial class TopologyPage(OtherRegions others, ShownRegion shown)
         : ShowsAll ? others.All.Select(each => each.Live.Store.Topology).OfType<Topology>()
         : Store.Topology is { } own ? [own] : [];
 
+    /// <summary>The clusters that have a graph. In a saved view, the rows show which regions it selects.</summary>
+    private IEnumerable<Topology> Graphs => Clusters.Where(cluster => cluster.Nodes.Count > 1
+        && (Navigation.SavedView() is null || _rows.Any(row => row.Node?.Region == cluster.Nodes[0].Region)));
+
     private string Shown => TopologyViews.Parse(ViewName);
 
     private IEnumerable<Choice> Views =>
@@ -60,7 +64,8 @@ public partial class TopologyPage(OtherRegions others, ShownRegion shown)
     private async Task ReadRowsAsync()
     {
         IReadOnlyList<SystemMember> rows = [];
-        await Failures.OfAsync(async () => rows = (await Client.In(shown.Listed).ListSystemRowsAsync<SystemMember>(SystemView.Own, MaxNodes)).Items, Text);
+        await Failures.OfAsync(
+            async () => rows = (await Client.In(shown.Listed).ListViewRowsAsync<SystemMember>(Navigation.SavedView(), SystemView.Own, MaxNodes)).Items, Text);
         _rows = rows;
     }
 
@@ -78,7 +83,7 @@ public partial class TopologyPage(OtherRegions others, ShownRegion shown)
             : null;
 
     private string? Headline(FacetSummary summary) =>
-        !IsPast && SystemPlaces.ShowsOnlyOwn(Navigation.Uri, summary) ? others.Current(Topics.Topology) is { } stores ? Headlines.Nodes(stores, Text) : null
+        !IsPast && SystemPlaces.MatchesFeed(Navigation.Uri, summary) ? others.Current(Topics.Topology) is { } stores ? Headlines.Nodes(stores, Text) : null
         : summary.Total == 0 ? null
         : summary.Severity == RowSeverities.Healthy ? Text.Count("Scope.Healthy", summary.Total)
         : Text["Facet.members.Well"];
