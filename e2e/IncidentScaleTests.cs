@@ -39,7 +39,10 @@ public sealed class IncidentScaleTests(Chromium browser, ITestOutputHelper outpu
     {
         await using var postgres = new LocalPostgres();
         await postgres.StartAsync();
-        await using var gateway = await Gateway.StartAsync("--Archive:Enabled", "true", "--ConnectionStrings:Archive", postgres.Connection());
+        using var directory = new TempDirectory();
+        var connection = Path.Combine(directory.Path, "archive");
+        await File.WriteAllTextAsync(connection, postgres.Connection());
+        await using var gateway = await Gateway.StartAsync("--Archive:Enabled", "true", "--ConnectionStrings:ArchiveFile", connection);
         await MeasureAsync(gateway, async end =>
         {
             foreach (var day in (long[])[(end / DayMs) - 1, end / DayMs])
