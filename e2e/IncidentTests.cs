@@ -24,7 +24,7 @@ public sealed class IncidentTests : IDisposable
     }
 
     [BrowserFact]
-    public async Task LostQuorum_namesItsNodes_isAcknowledged_andEndsWhenTheyStart()
+    public async Task LostQuorum_namesItsNodes_isAcknowledgedAndSilenced_andRecoversWhenOneStarts()
     {
         await using var gateway = await StartAsync();
         await gateway.PutAsync("config/limit", 5);
@@ -32,40 +32,40 @@ public sealed class IncidentTests : IDisposable
 
         await using var tab = await FollowLinkAsync(gateway, ProblemKinds.NoQuorum, "n1 and n2 are down");
         await Expect(tab.TestId("node-start-n1")).ToBeVisibleAsync();
-        await InspectAsync(tab, "incident-quorum");
+        await Axe.InspectAsync(tab, "incident-quorum");
         await tab.TestId("incident-acknowledge").ClickAsync();
         await tab.ConfirmAsync();
         await Expect(tab.TestId("incident-acknowledged")).ToBeVisibleAsync();
+        await tab.TestId("incident-silence").ClickAsync();
+        await tab.ConfirmAsync();
+        Assert.Contains((await gateway.Client.ListSilencesAsync()).Items, silence => silence.Rule == ProblemKinds.NoQuorum);
         await tab.TestId("incident-note-text").FillAsync("The rack lost power.");
         await tab.TestId("incident-note-add").ClickAsync();
         await Expect(tab.TestId("incident-note")).ToContainTextAsync("The rack lost power.");
 
         await RepairAsync(tab, "node-start-n1");
 
-        await Expect(tab.Row("incident-object", ProblemKinds.NoQuorum)).ToHaveAttributeAsync("data-state", AlertStates.Resolved);
+        await Expect(tab.TestId("headline")).ToContainTextAsync("Resolved:");
+        await Expect(tab.Row("incident-object", "n1")).ToHaveAttributeAsync("data-state", AlertStates.Resolved);
+        await Expect(tab.Row("incident-figure", "leader")).ToHaveTextAsync(new Regex("^n[13]$"));
+        await tab.ShootAsync("incident-quorum-restored", fullPage: true);
         await Expect(tab.TestId("incident-entry").Filter(new() { HasText = "config/limit" }).First).ToContainTextAsync("Near in time");
         var download = await tab.Page.RunAndWaitForDownloadAsync(() => tab.TestId("incident-export").ClickAsync());
         Assert.Contains("The rack lost power", await File.ReadAllTextAsync((await download.PathAsync())!), StringComparison.Ordinal);
     }
 
     [BrowserFact]
-    public async Task StuckLockHolder_isNamed_andReleased_amongManyOtherAlerts()
+    public async Task StuckLockHolder_isNamed_andReleased()
     {
         await using var gateway = await StartAsync();
         var client = gateway.Client;
         await client.UpdateAlertRuleAsync(ProblemKinds.LockAwaited, new(ForMs: 0, Expression: "lock.times_the_usual_hold_or_wait >= 0"));
-        await client.UpdateAlertRuleAsync(ProblemKinds.QueueUnattended, new(ForMs: 0));
-        await gateway.WriteManyAsync(30, async (writer, number) =>
-        {
-            await writer.PutQueueAsync($"idle/{number:00}", new QueueConfiguration());
-            await writer.EnqueueAsync($"idle/{number:00}", [new NewQueueMessage(JsonSerializer.SerializeToElement(number))]);
-        });
         await client.AcquireLockAsync("orders", new AcquireLockRequest("worker-1", TtlMs: 600_000));
         var waiting = client.AcquireLockAsync("orders", new AcquireLockRequest("worker-2", TtlMs: 600_000, WaitMs: 300_000));
 
         await using var tab = await FollowLinkAsync(gateway, ProblemKinds.LockAwaited, "held by worker-1");
         await Expect(tab.TestId("lock-force-release")).ToBeVisibleAsync();
-        await InspectAsync(tab, "incident-lock");
+        await Axe.InspectAsync(tab, "incident-lock");
         await RepairAsync(tab, "lock-force-release", type: "orders");
 
         await waiting;
@@ -74,14 +74,10 @@ public sealed class IncidentTests : IDisposable
         await Expect(tab.TestId("lock-force-release")).ToHaveCountAsync(0);
         await Expect(tab.TestId("incident-timeline")).ToContainTextAsync("worker-1 is gone");
 
-        await tab.GoAsync("/alerts");
-        await Expect(tab.Rows("incident-row").Filter(new() { HasText = "30 queues" })).ToBeVisibleAsync();
-        await Expect(tab.Row("alert-group", ProblemKinds.QueueUnattended)).ToContainTextAsync("30 queues");
-        await Expect(tab.TestId("nav-alerts-badge")).ToHaveTextAsync(new Regex(@"^\d$"));
-        await InspectAsync(tab, "alerts-grouped");
-        await tab.TestId("alerts-search").FillAsync("idle/2");
-        await Expect(tab.TestId("alerts-object")).ToHaveCountAsync(10);
-        await InspectAsync(tab, "alerts-search");
+        var fired = tab.Page.Locator("[data-testid=incident-entry][data-relation=incident]").First.GetByTestId("incident-entry-time");
+        await fired.ClickAsync();
+        await Expect(tab.TestId("scrubber-time")).ToHaveTextAsync((await fired.InnerTextAsync()).Trim());
+        await tab.ShootAsync("incident-lock-resolved", fullPage: true);
     }
 
     [BullMqFact]
@@ -98,7 +94,7 @@ public sealed class IncidentTests : IDisposable
 
         await using var tab = await FollowLinkAsync(gateway, ProblemKinds.JobsFailed, "2 failed jobs");
         await Expect(tab.TestId("incident-job-error")).ToContainTextAsync("SMTP 421 busy");
-        await InspectAsync(tab, "incident-jobs");
+        await Axe.InspectAsync(tab, "incident-jobs");
         await RepairAsync(tab, "jobs-retry-jobs");
 
         await Expect(tab.TestId("jobs-operation")).ToContainTextAsync("2 jobs retried");
@@ -118,7 +114,7 @@ public sealed class IncidentTests : IDisposable
 
         await using var tab = await FollowLinkAsync(gateway, ProblemKinds.ReaderStuck, "'billing' in events has stopped");
         await Expect(tab.TestId("act-reset-offsets")).ToBeVisibleAsync();
-        await InspectAsync(tab, "incident-kafka");
+        await Axe.InspectAsync(tab, "incident-kafka");
         await RepairAsync(tab, "act-reset-offsets");
 
         await Expect(tab.Row("incident-figure", "lag")).ToHaveTextAsync(new Regex(@"^0\b"));
@@ -133,21 +129,10 @@ public sealed class IncidentTests : IDisposable
     private static async Task RepairAsync(Tab tab, string button, string? type = null)
     {
         await tab.TestId("incident-repairs").GetByTestId(button).ClickAsync();
-        await tab.ConfirmAsync(type, reason: type is null ? "the cause is fixed" : "worker-1 is gone");
-    }
 
-    /// <summary>Checks that axe has no finding of any impact, and that the page fits a phone.</summary>
-    private static async Task InspectAsync(Tab tab, string name)
-    {
-        foreach (var look in (Look[])[Look.Phone, Look.Dark, Look.Light])
-        {
-            await tab.Page.SetViewportSizeAsync(look.Width, look.Height);
-            await tab.Page.EmulateMediaAsync(new() { ColorScheme = look.Scheme });
-            await tab.ShootAsync($"{name}-{look.Name}", fullPage: true);
-            await tab.ExpectFitsAsync(name);
-            var findings = look == Look.Phone ? [] : await Axe.ViolationsAsync(tab, look == Look.Dark ? ["color-contrast"] : null);
-            Assert.True(findings.Length == 0, $"{name}, {look.Name}:\n{string.Join('\n', findings)}");
-        }
+        // The dialog moves the focus after it has opened, which would redirect text that is being entered.
+        await Expect(tab.Dialog.Locator(":focus")).ToHaveCountAsync(1);
+        await tab.ConfirmAsync(type, reason: type is null ? "the cause is fixed" : "worker-1 is gone");
     }
 
     private async Task<Gateway> StartAsync(params string[] arguments)

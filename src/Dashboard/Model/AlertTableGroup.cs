@@ -6,19 +6,32 @@ namespace Quorate.Dashboard.Model;
 /// <param name="Alerts">Cause first. Never empty.</param>
 internal sealed record AlertTableGroup(string State, ProblemGroupView View, IReadOnlyList<AlertView> Alerts)
 {
+    /// <summary>The gateway raises at most this many alerts of one rule in a region.</summary>
+    public const int AlertsPerRule = 20;
+
     public string Key => $"{State}/{View.Key}";
+
+    /// <summary>Null unless all alerts are silenced.</summary>
+    public DateTimeOffset? SilencedUntil => Alerts.Any(alert => alert.SilencedUntil is null) ? null : Alerts.Min(alert => alert.SilencedUntil);
 
     /// <param name="unlisted">Placeholders for the firing problems that have no alert.</param>
     public static IReadOnlyList<AlertTableGroup> Of(IReadOnlyList<AlertView> alerts, IEnumerable<HealthProblem> unlisted) =>
         [.. InState(AlertStates.Firing, alerts, unlisted), .. InState(AlertStates.Pending, alerts, [])];
 
-    /// <summary>Keeps the alerts that contain every word of a search.</summary>
+    /// <summary>Keeps the alerts that contain every word of a search, or all alerts if only the group's sentence does.</summary>
     /// <returns>Null if no alert matches.</returns>
     public AlertTableGroup? Matching(string? search, Text text)
     {
         var words = search?.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? [];
-        var found = Alerts.Where(alert => words.All(word => Searched(alert).Contains(word, StringComparison.OrdinalIgnoreCase))).ToList();
-        return found.Count == 0 ? null : this with { Alerts = found };
+        if (words.Length == 0)
+        {
+            return this;
+        }
+
+        var found = Alerts.Where(alert => Matches(Searched(alert))).ToList();
+        return found.Count > 0 ? this with { Alerts = found } : Matches(text.Sentence(View)) ? this : null;
+
+        bool Matches(string searched) => words.All(word => searched.Contains(word, StringComparison.OrdinalIgnoreCase));
 
         string Searched(AlertView alert) => string.Join(
             '\n', alert.Rule, alert.Problem.Subject, alert.Problem.Region, alert.Problem.Severity, alert.AcknowledgedBy, text.Of(alert.Problem));

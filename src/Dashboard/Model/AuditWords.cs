@@ -8,6 +8,8 @@ internal static class AuditWords
     /// <summary>In Byzantine mode, any member can name any account, so the name includes the member that signed the entry.</summary>
     public static string ActorOf(AuditEntry entry) => entry.Member is { } member ? $"{member}::{entry.Account}" : entry.Account;
 
+    public static bool IsError(string result) => Errors.Contains(result);
+
     /// <summary><c>DeleteKey</c> becomes <c>delete key</c>.</summary>
     public static string Of(string operationId) =>
         string.Concat(operationId.Select(letter => char.IsUpper(letter) ? $" {char.ToLowerInvariant(letter)}" : $"{letter}")).TrimStart();

@@ -5,7 +5,11 @@ internal static class IncidentPlaces
     public const string List = Addresses.Alerts + "?view=incidents";
 
     /// <summary>The query for the chart of an alert's object. The series of a lock's alert covers all locks, so it is narrowed to that lock.</summary>
-    public static string? SeriesOf(AlertView alert) => alert.Problem is { Kind: ProblemKinds.LockAwaited, Subject: { } name }
-        ? PastQuery.Selector("quorate_lock_waiting_requests", ("lock", name))
-        : alert.Series;
+    public static string? SeriesOf(AlertView alert) => alert.Problem switch
+    {
+        { Kind: ProblemKinds.LockAwaited, Subject: { } name } => PastQuery.Selector("quorate_lock_waiting_requests", ("lock", name)),
+        { Subject: { } id } problem when alert.Series is null && ProblemPlaces.IsOfServer(problem) => ServerCharts.Selector(
+            problem.Cause == SystemCauses.TooManyClients ? "quorate_system_server_clients" : "quorate_system_server_memory_bytes", id.Split('/')[0], null),
+        _ => alert.Series,
+    };
 }

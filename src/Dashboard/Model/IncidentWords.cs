@@ -3,11 +3,13 @@ namespace Quorate.Dashboard.Model;
 /// <summary>The sentences of incidents and their timelines in the user's language.</summary>
 internal static class IncidentWords
 {
-    /// <summary>A group as the overview describes it.</summary>
+    /// <summary>A group as the overview describes it. A sentence that names one of several objects is followed by the number of the others.</summary>
     public static string Sentence(this Text text, ProblemGroupView group)
     {
         var (lead, sentence) = text.Describe(group);
-        return lead is null ? sentence : $"{lead} {sentence}";
+        var kind = group.Items[0].Kind;
+        var others = group.Count > 1 && text.Word("Board.Group", kind) == kind ? text.Count("Incident.SameProblem", group.Count - 1) : null;
+        return string.Join(' ', new[] { lead, sentence, others }.OfType<string>());
     }
 
     /// <summary>Only an entry that is known to belong to the incident is presented as part of it.</summary>
@@ -15,12 +17,20 @@ internal static class IncidentWords
 
     public static string Kind(this Text text, IncidentEntry entry) => text.Word("IncidentEntry", entry.Kind);
 
-    /// <summary>The message of an audited action begins with the operation's id, which is replaced by words.</summary>
+    /// <summary>Rewords an audited action, whose message has the form <c>operationId resource: result (reason)</c>.</summary>
     public static string Message(this Text text, IncidentEntry entry)
     {
-        var message = text.Details(entry.Event);
-        return entry.OperationId is { } operation && message.StartsWith(operation + " ", StringComparison.Ordinal)
-            ? AuditWords.Of(operation, text) + message[operation.Length..]
-            : message;
+        if (entry is not { OperationId: { } operation, Result: { } result, Event: { Subject: { } resource, Message: var message } }
+            || !message.StartsWith($"{operation} {resource}: {result}", StringComparison.Ordinal))
+        {
+            return text.Details(entry.Event);
+        }
+
+        var reason = Format.Name(message[$"{operation} {resource}: {result}".Length..].TrimStart());
+        var action = resource.Split('/') is ["systems", _, "actions", var name, .. var target]
+            ? $"{text.Word("Act", name)}: {Format.Name(Uri.UnescapeDataString(string.Join('/', target)))}"
+            : $"{AuditWords.Past(operation, result, text)}: {Format.Name(Uri.UnescapeDataString(resource))}";
+        var error = AuditWords.IsError(result) ? $" · {result}" : null;
+        return $"{char.ToUpperInvariant(action[0])}{action[1..]}{error} {reason}".TrimEnd();
     }
 }

@@ -75,6 +75,10 @@ public class AlertingTests : ConsoleContext
         Eventually(page, () => Assert.Equal(
             [ProblemKinds.QueueUnattended, ProblemKinds.DeadLetters], All(page, "alert").Select(row => row.GetAttribute("data-key"))));
         Find(page, "alerts-hidden");
+
+        Navigate("/alerts?filter=no+consumer");
+
+        Eventually(page, () => Assert.Equal(20, All(page, "alert").Count));
     }
 
     [Fact]

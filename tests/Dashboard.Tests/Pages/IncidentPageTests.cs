@@ -1,5 +1,6 @@
 using Quorate.Dashboard.Components.Pages;
 using Quorate.Dashboard.Model;
+using Quorate.Dashboard.Resources;
 using Quorate.Dashboard.Tests.Fakes;
 
 namespace Quorate.Dashboard.Tests.Pages;
@@ -41,6 +42,72 @@ public class IncidentPageTests : ConsoleContext
 
         Eventually(page, () => Assert.Contains(All(page, "incident-figure"), figure => figure.GetAttribute("data-key") == "dead" && figure.TextContent == "3"));
         Assert.Equal(isResolved ? 0 : 1, All(page, "queue-redrive").Count);
+    }
+
+    [Fact]
+    public void Cause_ThatIsResolved_IsNotPresentedAsCurrent()
+    {
+        var (quorum, node) = (IncidentExamples.Alert(ProblemKinds.NoQuorum, null), IncidentExamples.Alert(ProblemKinds.NodeAway, "n2"));
+        var details = IncidentExamples.Of(quorum) with { Alerts = [quorum with { State = AlertStates.Resolved, ResolvedAt = Examples.Now }, node] };
+        Gateway.Answer("GET", Routes.Incident(Id), details);
+
+        var page = Show();
+
+        Assert.Contains("Still firing: n2", Find(page, "incident-advice").TextContent, StringComparison.Ordinal);
+        Assert.StartsWith("Resolved:", Find(page, "headline").TextContent, StringComparison.Ordinal);
+        Assert.DoesNotContain("Critical", Find(page, "incident-state").TextContent, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Timeline_FoldsABurstOfAlerts_UntilItIsOpened()
+    {
+        IncidentEntry[] entries =
+        [
+            .. Enumerable.Range(1, 5).Select(number => IncidentExamples.Entry(IncidentEntryKinds.Configuration, IncidentRelations.Nearby, $"Key {number}")),
+            .. Enumerable.Range(1, 20).Select(number => IncidentExamples.Entry(IncidentEntryKinds.Alert, IncidentRelations.Nearby, $"Queue {number}")),
+            IncidentExamples.Entry(IncidentEntryKinds.Alert, IncidentRelations.Incident, "The alert fired."),
+        ];
+        Gateway.Answer("GET", Routes.IncidentTimeline(Id), new IncidentTimeline(Examples.Now.AddMinutes(-13), Examples.Now, entries, false, false, null));
+        var page = OpenIncident(DeadLetters);
+        Eventually(page, () => Assert.Equal(7, All(page, "incident-entry").Count));
+
+        Press(page, "incident-entries-more");
+
+        Eventually(page, () => Assert.Equal(26, All(page, "incident-entry").Count));
+    }
+
+    [Theory]
+    [InlineData("stopNode", "lab/nodes/n2/stop", "done", "", "Stopped node: lab/nodes/n2/stop")]
+    [InlineData("putAccount", "access/accounts/bob", "access_written", " (new hire)", "Put account: access/accounts/bob (new hire)")]
+    [InlineData("redriveQueue", "queues/a%2Fb/redrive", ErrorCodes.NoQuorum, "", "Tried to redrive queue: queues/a/b/redrive · no_quorum")]
+    [InlineData("actOnSystem", "systems/shop/actions/retry-jobs/bull%3Amail", "done", " (fixed)", "Retry: bull:mail (fixed)")]
+    public void Action_IsDescribedInWords(string operation, string resource, string result, string reason, string expected)
+    {
+        var entry = IncidentExamples.Entry(IncidentEntryKinds.Action, IncidentRelations.Nearby, $"{operation} {resource}: {result}{reason}");
+
+        Assert.Equal(expected, new Text().Message(entry with { Event = entry.Event with { Subject = resource }, OperationId = operation, Result = result }));
+    }
+
+    [Fact]
+    public void Objects_KeepTheirPlaces_WhileTheirValuesChange()
+    {
+        var (orders, late) = (IncidentExamples.Alert(ProblemKinds.DeadLetters, "orders"), IncidentExamples.Alert(ProblemKinds.DeadLetters, "late"));
+        var before = IncidentExamples.Of(DeadLetters) with { Alerts = [DeadLetters, orders] };
+
+        Assert.Equal([DeadLetters, orders, late], (before with { Alerts = [late, orders, DeadLetters] }).InOrderOf(before).Alerts);
+    }
+
+    [Fact]
+    public void Silence_CoversAWholeRule_OnlyIfThatRuleHasReachedItsLimit()
+    {
+        AlertView[] alerts =
+        [
+            .. Enumerable.Range(1, 20).Select(number => IncidentExamples.Alert(ProblemKinds.QueueUnattended, $"q{number}")),
+            DeadLetters,
+            IncidentExamples.Alert(ProblemKinds.DeadLetters, "orders") with { State = AlertStates.Resolved },
+        ];
+
+        Assert.Equal([new(ProblemKinds.QueueUnattended), new(ProblemKinds.DeadLetters, "mail")], SilenceTarget.Of(alerts));
     }
 
     [Fact]

@@ -2,8 +2,6 @@ namespace Quorate.Dashboard.Components.Pages;
 
 public partial class OpenAlerts
 {
-    private const int AlertsPerRule = 20;
-
     /// <summary>Up to this number of alerts, groups and charts are open from the start.</summary>
     private const int FewAlerts = 3;
 
@@ -62,7 +60,7 @@ public partial class OpenAlerts
         from alert in _alerts.GetValueOrDefault(scope.Id ?? "", [])
         where alert.State == AlertStates.Firing
         group alert.Problem by (alert.Problem.Kind, alert.Problem.Severity) into listed
-        where listed.Count() >= AlertsPerRule
+        where listed.Count() >= AlertTableGroup.AlertsPerRule
         let total = scope.Live.Store.Problems?.Counts.Where(count => (count.Kind, count.Severity) == listed.Key).Sum(count => count.Count) ?? 0
         from placeholder in Enumerable.Repeat(listed.Last() with { Value = null }, (int)Math.Max(0, total - listed.Count()))
         select placeholder;

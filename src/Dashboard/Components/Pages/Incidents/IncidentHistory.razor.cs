@@ -3,7 +3,7 @@ namespace Quorate.Dashboard.Components.Pages;
 /// <summary>Reads the timeline separately from the incident, so that a slow archive does not delay the cause and the repairs.</summary>
 public partial class IncidentHistory
 {
-    private const int ChartsPerStep = 4;
+    private const int ChartsPerStep = 3;
     private const int MaxMarks = 60;
 
     private static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(1);
@@ -14,6 +14,7 @@ public partial class IncidentHistory
 
     private IncidentTimeline? _timeline;
     private IReadOnlyList<ChartMark> _marks = [];
+    private ElementReference _moment;
     private Throttle? _reading;
     private object? _version;
     private DateTimeOffset _readAt;
@@ -24,12 +25,19 @@ public partial class IncidentHistory
     [Parameter, EditorRequired]
     public required IncidentDetails Details { get; set; }
 
-    private List<(string? Region, string Query)> Charts =>
+    [Parameter]
+    public bool ShowsRegions { get; set; }
+
+    /// <summary>Shown below the charts.</summary>
+    [Parameter]
+    public RenderFragment? ChildContent { get; set; }
+
+    private List<(HealthProblem Problem, string Query)> Charts =>
     [
         .. (from alert in Details.Alerts
             let query = IncidentPlaces.SeriesOf(alert)
             where query is not null
-            select (alert.Problem.Region, query)).Distinct(),
+            select (alert.Problem, query)).DistinctBy(chart => (chart.Problem.Region, chart.query)),
     ];
 
     public void Dispose()
@@ -37,6 +45,9 @@ public partial class IncidentHistory
         _reading?.Dispose();
         GC.SuppressFinalize(this);
     }
+
+    /// <summary>The overview at the end of a resolved incident shows no fault, so the scrubber starts in its middle.</summary>
+    protected override void OnInitialized() => _at = Details.Incident.Start + ((Details.Incident.End - Details.Incident.Start) / 2);
 
     protected override void OnParametersSet()
     {
@@ -50,6 +61,10 @@ public partial class IncidentHistory
         }
     }
 
+    /// <summary>A query without labels covers several objects, which its legend names.</summary>
+    private static string CaptionOf(HealthProblem problem, string query) =>
+        string.Join(" · ", new[] { query.Contains('{', StringComparison.Ordinal) ? problem.Subject : null, problem.Region }.OfType<string>());
+
     private void Read()
     {
         _readAt = Clock.Now;
@@ -61,6 +76,13 @@ public partial class IncidentHistory
         _failure = await Failures.OfAsync(async () => _timeline = await Client.GetIncidentTimelineAsync(Details.Incident.Id, stop), Text);
         Mark();
         StateHasChanged();
+    }
+
+    /// <summary>The focus scrolls the overview into sight.</summary>
+    private async Task ShowAsync(DateTimeOffset at)
+    {
+        Choose(at);
+        await _moment.FocusAsync();
     }
 
     private void Choose(DateTimeOffset at)

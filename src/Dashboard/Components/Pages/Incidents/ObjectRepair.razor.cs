@@ -64,6 +64,16 @@ public partial class ObjectRepair
         }
     }
 
+    /// <summary>The action on an external system that the row offers first; null if it offers none.</summary>
+    private string? SystemRepairOf(SystemRow row) => (row, _system?.Kind) switch
+    {
+        (SystemQueue { Jobs: { } jobs }, _) when jobs.CountOf(JobStates.Failed) > 0 => SystemActions.RetryJobs,
+        (SystemQueue { Jobs.IsPaused: true }, _) => SystemActions.ResumeQueue,
+        (SystemLock, "redis") => SystemActions.ReleaseLock,
+        (SystemLag { Reads: not "" }, "kafka") => SystemActions.ResetOffsets,
+        _ => null,
+    };
+
     private (string Id, string Term, string Value)[] FiguresOf(SystemRow row) => row switch
     {
         { State: SystemStates.Unknown } => [],
@@ -79,7 +89,7 @@ public partial class ObjectRepair
             [("holder", Text["Lock.Holder"], Format.Name(string.Join(", ", held.Holders))), ("waiters", Text["Lock.Waiters"], Format.Number(held.Waiters))],
         SystemLag lag =>
             [("lag", Text["Systems.Behind"], RowWords.Behind(lag, Text)), ("members", Text["Systems.Connected"], Format.Number((long?)lag.Members))],
-        SystemLeader leader => [("leader", Text["Systems.Leader"], RowWords.Leader(leader.Leader, Text))],
+        SystemLeader { Leader: not null } leader => [("leader", Text["Systems.Leader"], RowWords.Leader(leader.Leader, Text))],
         _ => [],
     };
 }

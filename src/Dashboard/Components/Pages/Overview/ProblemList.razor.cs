@@ -26,7 +26,7 @@ public partial class ProblemList
     private string Headline => View is null ? Text["Problems.Unknown"] : IsStale ? Text["Problems.Stale"] : Text.Headline(View);
 
     /// <summary>The error that a library or an operating system reported; null if the problem's detail is a name.</summary>
-    private static string? ErrorOf(HealthProblem problem) => problem.Kind is ProblemKinds.SystemAway or ProblemKinds.RedisAway or ProblemKinds.NoQuorum
+    internal static string? ErrorOf(HealthProblem problem) => problem.Kind is ProblemKinds.SystemAway or ProblemKinds.RedisAway or ProblemKinds.NoQuorum
         or ProblemKinds.ArchiveBehind or ProblemKinds.ChannelFailing or ProblemKinds.LogUntrimmed or ProblemKinds.AnchoringFailed or ProblemKinds.RegionAway
         ? problem.Detail
         : null;
