@@ -28,7 +28,7 @@ internal static class IncidentLayout
         var runs = new List<List<IncidentEntry>>();
         foreach (var entry in entries)
         {
-            if (entry.Kind == IncidentEntryKinds.Alert && runs is [.., [var first, ..] last] && KeyOf(first) == KeyOf(entry))
+            if (entry.Kind == IncidentEntryKinds.Alert && runs is [.., [{ Kind: IncidentEntryKinds.Alert } first, ..] last] && KeyOf(first) == KeyOf(entry))
             {
                 last.Add(entry);
             }

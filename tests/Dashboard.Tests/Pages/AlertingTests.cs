@@ -78,7 +78,7 @@ public class AlertingTests : ConsoleContext
 
         Navigate("/alerts?filter=no+consumer");
 
-        Eventually(page, () => Assert.Equal(20, All(page, "alert").Count));
+        Eventually(page, () => Assert.Equal(21, All(page, "alert").Count));
     }
 
     [Fact]
