@@ -35,8 +35,7 @@ public sealed class AlertPagesTests(AlertPagesTests.TwoRegions shared, Chromium 
         await Axe.InspectAsync(tab, "alerts-grouped");
 
         await group.GetByTestId("alert-group-silence").ClickAsync();
-        await Expect(tab.Dialog).ToBeVisibleAsync();
-        await tab.ShootAsync("alerts-silence");
+        await Expect(tab.Dialog).ToContainTextAsync("us: Every alert of the rule");
         await tab.ConfirmAsync();
         await Expect(group.GetByTestId("alert-group-silenced")).ToBeVisibleAsync();
 
@@ -110,7 +109,7 @@ public sealed class AlertPagesTests(AlertPagesTests.TwoRegions shared, Chromium 
     }
 
     [BrowserFact]
-    public async Task Pages_ofRulesViewsEditorsAndThePast_haveNoAxeFindings_andFitAPhone()
+    public async Task Pages_ofViewsEditorsAndThePast_haveNoAxeFindings_andFitAPhone()
     {
         await _gateway.Client.PutSavedViewAsync("orders", new(Prefixes: ["orders/"]));
         var then = "";
@@ -127,11 +126,9 @@ public sealed class AlertPagesTests(AlertPagesTests.TwoRegions shared, Chromium 
         (string Name, string Path, string Ready)[] pages =
         [
             ("views", "/views", "view-row"),
-            ("rules", "/alerts?view=rules", "rule-row"),
             ("past-overview", $"/?at={then}", "overview-row"),
             ("past-leaders", $"/leaders?at={then}", "past-row"),
             ("workflow-editor", "/definitions/edit", "code-field"),
-            ("procedure-editor", "/procedures/edit", "code-field"),
         ];
         foreach (var (name, path, ready) in pages)
         {

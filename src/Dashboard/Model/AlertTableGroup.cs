@@ -6,7 +6,7 @@ namespace Quorate.Dashboard.Model;
 /// <param name="Alerts">Cause first. Never empty.</param>
 internal sealed record AlertTableGroup(string State, ProblemGroupView View, IReadOnlyList<AlertView> Alerts)
 {
-    /// <summary>The gateway raises at most this many alerts of one rule in a region.</summary>
+    /// <summary>The gateway raises this many alerts of one rule in a region. More follow only for acknowledged or silenced ones.</summary>
     public const int AlertsPerRule = 20;
 
     public string Key => $"{State}/{View.Key}";
