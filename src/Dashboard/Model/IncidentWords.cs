@@ -20,13 +20,15 @@ internal static class IncidentWords
     /// <summary>Rewords an audited action, whose message has the form <c>operationId resource: result (reason)</c>.</summary>
     public static string Message(this Text text, IncidentEntry entry)
     {
-        if (entry is not { OperationId: { } operation, Result: { } result, Event: { Subject: { } resource, Message: var message } }
-            || !message.StartsWith($"{operation} {resource}: {result}", StringComparison.Ordinal))
+        if (entry.Event is not { Kind: "audit", Subject: { } resource }
+            || entry.Event.Message.Split($" {resource}: ", 2) is not [{ Length: > 0 } operation, var outcome]
+            || !operation.All(char.IsAsciiLetterOrDigit))
         {
             return text.Details(entry.Event);
         }
 
-        var reason = Format.Name(message[$"{operation} {resource}: {result}".Length..].TrimStart());
+        var result = outcome.Split(' ')[0];
+        var reason = Format.Name(outcome[result.Length..].TrimStart());
         var action = resource.Split('/') is ["systems", _, "actions", var name, .. var target]
             ? $"{text.Word("Act", name)}: {Format.Name(Uri.UnescapeDataString(string.Join('/', target)))}"
             : $"{AuditWords.Past(operation, result, text)}: {Format.Name(Uri.UnescapeDataString(resource))}";

@@ -85,7 +85,7 @@ public class IncidentPageTests : ConsoleContext
     {
         var entry = IncidentExamples.Entry(IncidentEntryKinds.Action, IncidentRelations.Nearby, $"{operation} {resource}: {result}{reason}");
 
-        Assert.Equal(expected, new Text().Message(entry with { Event = entry.Event with { Subject = resource }, OperationId = operation, Result = result }));
+        Assert.Equal(expected, new Text().Message(entry with { Event = entry.Event with { Topic = "system.audit.act", Subject = resource } }));
     }
 
     [Fact]
