@@ -64,6 +64,19 @@ public sealed class RetainedBytesTests
         Assert.Same(ArrayOf(replica.Log[^1].Data), ArrayOf(replica.State.Kv.Get("large")!.Value));
     }
 
+    [Theory]
+    [InlineData(256, 200, true)]
+    [InlineData(256, 600, false)]
+    [InlineData(600, 200, false)]
+    public void Decode_Put_SharesItsEntryOnlyIfBothAreSmall(int valueLength, int reasonLength, bool isShared)
+    {
+        var entry = CommandCodec.Encode(new CommandEnvelope(default, new KvPut("k", null, null, new byte[valueLength]), Reason: new string('x', reasonLength)));
+
+        var put = Assert.IsType<KvPut>(CommandCodec.Decode(entry, out _).Command);
+
+        Assert.Equal(isShared, ReferenceEquals(entry, ArrayOf(put.Value)));
+    }
+
     [Fact]
     public void Snapshot_CommandThatASessionRemembers_DoesNotShareTheReadBuffer()
     {

@@ -18,7 +18,7 @@ public ref struct ByteReader(ReadOnlyMemory<byte> source)
     private readonly ReadOnlyMemory<byte> _source = source;
     private readonly ReadOnlySpan<byte> _span = source.Span;
 
-    /// <summary>Whether the source is never overwritten, which allows <see cref="OwnedBytes"/> to avoid a copy.</summary>
+    /// <summary>Whether the source is never overwritten, which allows <see cref="OwnedBytes()"/> to avoid a copy.</summary>
     public bool IsSourceImmutable { get; init; }
 
     public int Position { get; private set; }
@@ -64,10 +64,15 @@ public ref struct ByteReader(ReadOnlyMemory<byte> source)
     }
 
     /// <summary>Bytes that may be retained: they keep little more memory alive than their own length. Every value in a command is read with this.</summary>
-    public ReadOnlyMemory<byte> OwnedBytes()
+    public ReadOnlyMemory<byte> OwnedBytes() => OwnedBytes(copiedLength: 0);
+
+    /// <summary>As <see cref="OwnedBytes()"/>, for a table that copies short values anyway. Such a value may keep a small source alive.</summary>
+    /// <param name="copiedLength">The longest value that the table copies.</param>
+    internal ReadOnlyMemory<byte> OwnedBytes(int copiedLength)
     {
         var slice = Bytes();
-        return IsSourceImmutable && MemoryMarshal.TryGetArray(slice, out var segment) && segment.Array!.Length - slice.Length <= slice.Length / SlackDivisor
+        var slack = slice.Length <= copiedLength ? copiedLength : slice.Length / SlackDivisor;
+        return IsSourceImmutable && MemoryMarshal.TryGetArray(slice, out var segment) && segment.Array!.Length - slice.Length <= slack
             ? slice
             : slice.ToArray();
     }

@@ -99,7 +99,7 @@ public sealed partial class ClusterState
         _recorder = _recorder?.Target == events ? _recorder : new Recorder(this, events);
         var context = new ApplyContext(entry.Index.Value, Time, Lease, over, Reason: null, _recorder, Formats.Version);
         ExpireDue(context);
-        CommandResult result = new CommandResult.Done();
+        CommandResult? result = null;
         switch (entry.Kind)
         {
             case EntryKind.Command:
@@ -122,7 +122,7 @@ public sealed partial class ClusterState
         KeepQuota(context);
         AppliedIndex = entry.Index;
         AppliedTerm = entry.Term;
-        return result;
+        return result ?? new CommandResult.Done();
     }
 
     /// <summary>The answer that is kept for a write with a number or a key, as a retry would get it; null when none is.</summary>

@@ -40,5 +40,6 @@ internal static class KvFormat
 
     private static KvPut ReadPutUntil(ref ByteReader reader) => ReadPut(ref reader) with { ExpiresAtMs = reader.Int64() };
 
-    private static KvPut ReadPut(ref ByteReader reader) => new(reader.String(), reader.OptionalInt64(), reader.OptionalInt64(), reader.OwnedBytes());
+    private static KvPut ReadPut(ref ByteReader reader) =>
+        new(reader.String(), reader.OptionalInt64(), reader.OptionalInt64(), reader.OwnedBytes(KvRecord.MaxInlineBytes));
 }
