@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Reflection;
 using System.Runtime.InteropServices;
 using Quorate.Node.Clients;
+using Quorate.Node.Hosting;
 using Quorate.Node.Transport;
 
 namespace Quorate.Node.Commands;
@@ -34,6 +35,7 @@ internal static class RunCommand
         using var probes = settings.Probes is { } address ? Probes.Serve(address, node) : null;
         node.Start();
         Introduce(settings, node);
+        using var idleMemory = new IdleMemory(maxPause: TimeSpan.FromMilliseconds(settings.Node.ElectionTimeoutMinMs / 2));
 
         if (end.Task.GetAwaiter().GetResult() is { } reason)
         {

@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using System.Text;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
+using Quorate.Node.Hosting;
 
 namespace Quorate.Gateway.Hosting;
 
@@ -12,12 +13,21 @@ internal static class GatewayProcess
 
     private static readonly TimeSpan FirstLeaderWait = TimeSpan.FromSeconds(5);
 
+    /// <summary>The nodes inside a gateway pause together, so a pause starts no election.</summary>
+    private static readonly TimeSpan MaxIdlePause = TimeSpan.FromSeconds(1);
+
     public static async Task<int> RunAsync(string[] args, Func<string[], WebApplication> build)
     {
         if (CommandLine.AsksForHelp(args))
         {
             Console.Out.WriteLine(CommandLine.Help);
             return 0;
+        }
+
+        if (IdleMemory.SettingError is { } invalid)
+        {
+            Console.Error.WriteLine(invalid);
+            return ConfigurationError;
         }
 
         try
@@ -30,6 +40,7 @@ internal static class GatewayProcess
                 app.Configuration,
                 app.Services.GetService<ISignInLinks>()?.MakeLink(),
                 app.Services.GetService<IConsortium>()?.View));
+            using var idleMemory = new IdleMemory(MaxIdlePause);
             await app.WaitForShutdownAsync();
             return 0;
         }
