@@ -75,7 +75,7 @@ internal sealed class BenchRun(BenchOptions options, string repository)
         var (throughput, parts, waiting) = (new ThroughputPart(lineup, options), new Parts(lineup, options), new WaitingPart(lineup.AllInOnes, options));
         await PartAsync("writes", "Writes", () => throughput.WritesAsync(cancel), cancel);
         await PartAsync("latency", "Latency at a fixed arrival rate", () => parts.LatencyAsync(cancel), cancel);
-        await PartAsync("memory", "Memory", () => Task.FromResult(parts.MemoryUse()), cancel);
+        await PartAsync("memory", "Memory", () => parts.MemoryUseAsync(cancel), cancel);
         await PartAsync("reads", "Linearizable reads", () => throughput.ReadsAsync(cancel), cancel);
         await PartAsync("locks", "Locks", () => throughput.LocksAsync(cancel), cancel);
         await PartAsync("batch", "Batches", () => throughput.BatchesAsync(cancel), cancel);

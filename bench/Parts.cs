@@ -10,6 +10,7 @@ internal sealed class Parts(Lineup lineup, BenchOptions options)
 {
     private const int PacedWrites = 2000;
     private const int PacedConnections = 64;
+    private const int IdleSeconds = 22;
 
     public static Section Limits(PhysicalLimits limits) => new("Physical limits", [], [], new Table(
         ["What", "Figure"],
@@ -40,18 +41,37 @@ internal sealed class Parts(Lineup lineup, BenchOptions options)
             [name, Numbers.Show(ms.Values.Count), Numbers.Show(ms.Typical), Numbers.Show(ms.Percentile(0.99)), Numbers.Show(ms.Percentile(0.999))];
     }
 
-    public Section MemoryUse()
+    /// <summary>Reads each system at the end of a round of writes, because a system that waits for its turn may already have released memory.</summary>
+    public async Task<Section> MemoryUseAsync(CancellationToken cancel)
     {
         var (etcd, cluster) = (lineup.Etcd, lineup.Clusters[0]);
-        var memory = lineup.All.ToDictionary(peer => peer, Memory.Look);
+        var busy = new Dictionary<IPeer, IReadOnlyList<ProcessMemory>>();
+        foreach (var peer in lineup.All)
+        {
+            var connected = await peer.ConnectAsync(Workload.Writes, PacedConnections, cancel);
+            LoadClient.Use(connected, clients => EventLoop.Run(clients, TimeSpan.FromSeconds(options.Seconds), cancel));
+            busy[peer] = Memory.Look(peer);
+        }
+
+        await Task.Delay(TimeSpan.FromSeconds(IdleSeconds), cancel);
+        var idle = lineup.All.ToDictionary(peer => peer, Memory.Look);
         var what = $"Memory of a node at {Numbers.Show(cluster.Keys.Count)} keys";
         return new Section(
             "Memory",
-            [new Comparison(what, cluster.Name, "MB", PerNode(memory[etcd]), PerNode(memory[cluster]), true, Targets.Memory)],
-            ["Resident memory after the preceding parts. It includes etcd's mapped database file. The last column excludes mapped files."],
+            [
+                new Comparison(what, cluster.Name, "MB", PerNode(busy[etcd]), PerNode(busy[cluster]), true, Targets.Memory),
+                new Comparison($"{what}, idle", cluster.Name, "MB", PerNode(idle[etcd]), PerNode(idle[cluster]), true, Targets.Memory),
+            ],
+            [
+                $"Resident memory at the end of {options.Seconds} s of further writes, and after at least {IdleSeconds} s without requests. "
+                    + "It includes etcd's mapped database file. Anonymous memory excludes mapped files.",
+            ],
             new Table(
-                ["System", "Process", "Resident, MB", "Of it anonymous, MB"],
-                [.. memory.SelectMany(peer => peer.Value.Select(process => (string[])[peer.Key.Name, process.Name, Numbers.Show(process.ResidentMb), Numbers.Show(process.AnonymousMb)]))]));
+                ["System", "Process", "Resident, MB", "Of it anonymous, MB", "Idle: resident, MB", "Idle: anonymous, MB"],
+                [.. lineup.All.SelectMany(peer => busy[peer].Zip(idle[peer], (loaded, rested) => Row(peer, loaded, rested)))]));
+
+        static string[] Row(IPeer peer, ProcessMemory busy, ProcessMemory idle) =>
+            [peer.Name, busy.Name, Numbers.Show(busy.ResidentMb), Numbers.Show(busy.AnonymousMb), Numbers.Show(idle.ResidentMb), Numbers.Show(idle.AnonymousMb)];
 
         static Figures PerNode(IEnumerable<ProcessMemory> processes) =>
             Figures.Mean(processes.Where(process => process.HoldsData).Select(process => process.ResidentMb));
