@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Quorate.Core.Clocks;
 using Quorate.Core.Raft;
 
@@ -11,15 +10,59 @@ public sealed class RaftLogTests
     private readonly RaftLog _log = new(new SnapshotMeta(LogIndex.Zero, Term.Zero, HlcTimestamp.Zero, default, Membership.Empty), []);
 
     [Fact]
-    public void Slice_OfALongLog_ReturnsEachEntryAsItWasAppended()
+    public void Range_OfALongLog_ReturnsEachEntryAsItWasAppended()
     {
         var entries = Fill(term: 1, from: 1);
 
-        var read = _log.Slice(new LogIndex(1), Count, long.MaxValue);
-
-        Assert.Equal(entries.Select(Comparable), read.Select(Comparable));
+        Assert.Equal(entries, _log.Range(new LogIndex(1), new LogIndex(Count)));
         Assert.Equal(entries.Sum(entry => (long)entry.Size), _log.Bytes);
-        Assert.InRange(read.Skip(Count / 2).Select(ArrayOf).Distinct().Count(), 2, 30);
+    }
+
+    [Theory]
+    [InlineData(700, 900, 700)]
+    [InlineData(900, 700, 700)]
+    [InlineData(Count, Count, Count)]
+    public void Evict_KeepsEntriesThatAreNotBothCommittedAndSaved(int committed, int saved, int evicted)
+    {
+        var entries = Fill(term: 1, from: 1);
+        Save(saved);
+
+        _log.Evict(new LogIndex(committed), maxBytes: 0);
+
+        Assert.Equal(evicted, _log.Evicted.Value);
+        Assert.Equal(entries[evicted..], _log.Range(_log.Evicted.Next, _log.LastIndex));
+        AssertHeaders(entries);
+    }
+
+    [Fact]
+    public void Evict_BeyondTheLimit_KeepsHalfOfIt()
+    {
+        Fill(term: 1, from: 1);
+        Save(Count);
+
+        _log.Evict(_log.LastIndex, _log.Bytes);
+        Assert.Equal(LogIndex.Zero, _log.Evicted);
+
+        _log.Evict(_log.LastIndex, maxBytes: 600_000);
+        Assert.InRange(_log.BytesOf(_log.Evicted.Next, _log.LastIndex), 297_000, 300_000);
+    }
+
+    [Theory]
+    [InlineData(256)]
+    [InlineData(700)]
+    [InlineData(800)]
+    public void TruncateAndCompact_AfterAnEviction_KeepTheOtherEntries(int compacted)
+    {
+        var entries = Fill(term: 1, from: 1)[..999];
+        Save(Count);
+        _log.Evict(new LogIndex(700), maxBytes: 0);
+
+        _log.Truncate(new LogIndex(1000));
+        entries.AddRange(Fill(term: 2, from: 1000));
+        _log.Compact(_log.Snapshot with { Index = new LogIndex(compacted), Term = new Term(1) });
+
+        Assert.Equal(entries[Math.Max(compacted, 700)..], _log.Range(_log.Evicted.Next, _log.LastIndex));
+        AssertHeaders(entries[compacted..]);
     }
 
     [Fact]
@@ -36,7 +79,17 @@ public sealed class RaftLogTests
 
     private static (Entry Header, string Data) Comparable(Entry entry) => (entry with { Data = default }, Convert.ToBase64String(entry.Data.Span));
 
-    private static byte[]? ArrayOf(Entry entry) => MemoryMarshal.TryGetArray(entry.Data, out var segment) ? segment.Array : null;
+    private void Save(int index)
+    {
+        _log.TakeUnsaved();
+        _log.MarkSaved(new LogIndex(index), new Term(1));
+    }
+
+    private void AssertHeaders(List<Entry> entries)
+    {
+        Assert.All(entries, entry => Assert.Equal(new EntryHeader(entry.Term, entry.Time, entry.Lease, entry.Size), _log[entry.Index]));
+        Assert.Equal(entries.Sum(entry => (long)entry.Size), _log.Bytes);
+    }
 
     private List<Entry> Fill(int term, int from)
     {

@@ -13,6 +13,8 @@ internal sealed class VirtualSnapshots
     private readonly List<Snapshot> _kept = [];
     private (SnapshotMeta Meta, List<byte> Bytes)? _incoming;
 
+    public SnapshotMeta? Latest => _kept.Count > 0 ? _kept[^1].Meta : null;
+
     /// <summary>Up to here the log may be compacted: the older kept snapshot covers it. 0 until there are two.</summary>
     public LogIndex CompactableIndex => _kept.Count >= SnapshotStore.Kept ? _kept[^SnapshotStore.Kept].Meta.Index : LogIndex.Zero;
 

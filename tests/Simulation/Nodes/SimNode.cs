@@ -34,6 +34,7 @@ internal sealed class SimNode
                 MaxAppendEntries = swarm.MaxAppendEntries,
                 MaxInflightAppends = swarm.MaxInflightAppends,
                 SnapshotChunkBytes = swarm.ChunkBytes,
+                CachedLogBytes = swarm.CachedLogBytes,
                 LeaseReads = swarm.LeaseReads,
                 Rules = new WrongSafetyRules(swarm.Mutation),
             },

@@ -48,7 +48,8 @@ internal sealed partial class SimProcess : IEngineWorld, IElectionJitter
         _engine = new RaftEngine(new RaftNode(node.Options.Raft, restored, this), this);
         _flusher = new SimFlusher(world, node, this, _log);
         _snapshotter = new SimSnapshotter(world, node, this, OnSnapshotTaken);
-        _applier = new Applier(node.Id.Value, state, restored.Snapshot.Membership, _snapshotter, (_, _) => { }, _ => { });
+        var recent = new RecentEntries(_snapshotter, _log, node.Options.Raft.CachedLogBytes);
+        _applier = new Applier(node.Id.Value, state, restored.Snapshot.Membership, _snapshotter, (_, _) => { }, _ => { }, recent: recent);
         world.Check.Restored(node, restored, state);
         Subscribe(new AppliedWatch(world, node), restored.Snapshot.Index);
 
@@ -171,6 +172,16 @@ internal sealed partial class SimProcess : IEngineWorld, IElectionJitter
     }
 
     (long NextOffset, bool Complete) IEngineWorld.StoreChunk(SnapshotChunk chunk) => _node.Snapshots.ReceiveChunk(chunk);
+
+    IReadOnlyList<Entry>? IEngineWorld.ReadEntries(LogIndex first, LogIndex last)
+    {
+        var entries = _log.Read(first, last);
+        SimulationFailure.Unless(
+            entries is not null || first <= _node.Snapshots.CompactableIndex, Invariant.Durability, $"{Id} evicted {first} to {last}, which its disk lacks");
+        return entries;
+    }
+
+    SnapshotMeta? IEngineWorld.LatestSnapshot => _node.Snapshots.Latest;
 
     private ClusterState Mutated(ClusterState state)
     {

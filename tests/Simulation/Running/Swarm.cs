@@ -57,6 +57,9 @@ internal sealed record Swarm
 
     public int KeepEntries { get; init; }
 
+    /// <summary>See <see cref="Core.Raft.RaftConfig.CachedLogBytes"/>.</summary>
+    public long CachedLogBytes { get; init; } = long.MaxValue;
+
     public int ChunkBytes { get; init; }
 
     public int MaxAppendEntries { get; init; }
@@ -104,6 +107,7 @@ internal sealed record Swarm
             HealsCoreOnly = random.Chance(0.5),
             Faults = FaultRates.Draw(random),
             Mutation = mutation,
+            CachedLogBytes = mutation == Mutation.None ? random.Pick([0, 1_000, 20_000, long.MaxValue]) : long.MaxValue,
         };
         return Favour(swarm);
     }

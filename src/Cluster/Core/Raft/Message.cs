@@ -19,7 +19,14 @@ public sealed record VoteResponse(GroupId Group, NodeId From, NodeId To, Term Te
 public sealed record AppendRequest(
     GroupId Group, NodeId From, NodeId To, Term Term,
     LogIndex PreviousIndex, Term PreviousTerm, LogIndex Commit, IReadOnlyList<Entry> Entries)
-    : Message(Group, From, To, Term);
+    : Message(Group, From, To, Term)
+{
+    /// <summary>
+    /// The number of entries between <see cref="PreviousIndex"/> and <see cref="Entries"/> that are not in memory. The host reads them from its disk and
+    /// inserts them just before sending. Never on the wire.
+    /// </summary>
+    public int EvictedCount { get; init; }
+}
 
 /// <summary>Answers an append.</summary>
 /// <param name="Accepted">Whether the previous entry matched.</param>

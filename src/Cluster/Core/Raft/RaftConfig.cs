@@ -41,11 +41,17 @@ public sealed record RaftConfig
     public long MaxUncommittedBytes { get; init; } = 64 << 20;
 
     /// <summary>
-    /// Bytes of the log in memory. Beyond it a leader refuses proposals, and a follower takes no new entries, until a snapshot lets the
+    /// Bytes of the log since the last compaction. Beyond it a leader refuses proposals, and a follower takes no new entries, until a snapshot lets the
     /// log be shortened; at least twice <see cref="MaxInflightBytes"/>. Should be several times what the host lets come between two
     /// snapshots, or they would be what writes wait for.
     /// </summary>
     public long MaxLogBytes { get; init; } = 128 << 20;
+
+    /// <summary>
+    /// Bytes of entries that stay in memory after they are durable and handed out to be applied. Older ones are evicted, and the host reads them from its
+    /// disk for a follower that needs them; see <see cref="AppendRequest.EvictedCount"/>. By default nothing is evicted.
+    /// </summary>
+    public long CachedLogBytes { get; init; } = long.MaxValue;
 
     /// <summary>Committed entries handed out in one <see cref="Ready"/>.</summary>
     public int MaxCommittedEntries { get; init; } = 4096;
@@ -77,6 +83,7 @@ public sealed record RaftConfig
         Require(MaxAppendEntries >= 1, $"{nameof(MaxAppendEntries)} must be at least 1");
         Require(MaxInflightAppends >= 1, $"{nameof(MaxInflightAppends)} must be at least 1");
         Require(MaxLogBytes >= 2L * MaxInflightBytes, $"{nameof(MaxLogBytes)} must be at least twice {nameof(MaxInflightBytes)}");
+        Require(CachedLogBytes >= 0, $"{nameof(CachedLogBytes)} must not be negative");
         Require(MaxCommittedEntries >= 1, $"{nameof(MaxCommittedEntries)} must be at least 1");
         Require(SnapshotChunkBytes >= 1, $"{nameof(SnapshotChunkBytes)} must be at least 1");
         Require(LeaseDriftPercent is >= 1 and <= 90, $"{nameof(LeaseDriftPercent)} must be 1 to 90");

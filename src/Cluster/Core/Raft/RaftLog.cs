@@ -1,28 +1,29 @@
+using System.Runtime.InteropServices;
+
 namespace Quorate.Core.Raft;
 
 /// <summary>
-/// The log since the last compaction, in memory, with marks for what has been handed out to be saved and what is durable.
+/// The log since the last compaction, with marks for what has been handed out to be saved and what is durable. Of an evicted entry, only the header is
+/// in memory.
 /// <code>
-///   compacted | Snapshot.Index ....... Saved ....... Handed ....... Last
-///             |   in memory, durable  |  being saved |  to be saved |
+///   compacted | Snapshot.Index ..... Evicted ..... Saved ....... Handed ....... Last
+///             |        only on disk  |   durable   |  being saved |  to be saved |
 /// </code>
 /// </summary>
 /// <remarks>
-/// Invariants: 1. entry i stands at position i − Snapshot.Index − 1; 2. terms never go back along the log; 3. times strictly
-/// increase, and lease times never go back; 4. Snapshot.Index ≤ Saved ≤ Handed ≤ Last.
+/// Invariants: 1. the header of entry i is at position i − Snapshot.Index − 1; 2. terms never go back along the log; 3. times strictly
+/// increase, and lease times never go back; 4. Snapshot.Index ≤ Evicted ≤ Saved ≤ Handed ≤ Last; 5. evicted entries are committed.
 /// </remarks>
 internal sealed class RaftLog
 {
-    /// <summary>Long enough for the large object heap, where the garbage collector does not copy it.</summary>
-    private const int SlabBytes = 512 << 10;
+    /// <summary>A list that a backlog or a restart has enlarged beyond this shrinks again.</summary>
+    private const int KeptCapacity = 64 << 10;
 
-    /// <summary>Longer data is on that heap already.</summary>
-    private const int MaxCopiedBytes = 84_000;
+    private readonly EntryHeaders _headers = new();
 
-    private readonly List<StoredEntry> _entries = [];
-
-    // The unused end of the newest slab. A slab is never overwritten, and is collected with its last entry.
-    private Memory<byte> _free;
+    // The entries after Evicted.
+    private readonly List<Entry> _cached = [];
+    private long _cachedBytes;
 
     public RaftLog(SnapshotMeta snapshot, IReadOnlyList<Entry> entries)
     {
@@ -44,20 +45,23 @@ internal sealed class RaftLog
     /// <summary>Everything up to here has been handed out to be saved.</summary>
     public LogIndex Handed { get; private set; }
 
-    public LogIndex LastIndex => Snapshot.Index + _entries.Count;
+    public LogIndex LastIndex => Snapshot.Index + _headers.Count;
 
-    public Term LastTerm => _entries.Count > 0 ? _entries[^1].Term : Snapshot.Term;
+    /// <summary>The entries up to here are not in memory.</summary>
+    public LogIndex Evicted => LastIndex - _cached.Count;
 
-    public HlcTimestamp LastTime => _entries.Count > 0 ? _entries[^1].Time : Snapshot.Time;
+    public Term LastTerm => _headers.Count > 0 ? _headers[^1].Term : Snapshot.Term;
 
-    public LeaseTime LastLease => _entries.Count > 0 ? _entries[^1].Lease : Snapshot.Lease;
+    public HlcTimestamp LastTime => _headers.Count > 0 ? _headers[^1].Time : Snapshot.Time;
+
+    public LeaseTime LastLease => _headers.Count > 0 ? _headers[^1].Lease : Snapshot.Lease;
 
     public LogIndex FirstIndex => Snapshot.Index.Next;
 
-    /// <summary>What the entries in memory count for, as <see cref="Entry.Size"/>.</summary>
+    /// <summary>What all entries count for, as <see cref="Entry.Size"/>.</summary>
     public long Bytes { get; private set; }
 
-    public StoredEntry this[LogIndex index] => _entries[(int)(index - FirstIndex)];
+    public EntryHeader this[LogIndex index] => _headers[(int)(index - FirstIndex)];
 
     /// <summary>The term of an entry, or null when it is compacted away or not there yet.</summary>
     public Term? TermAt(LogIndex index)
@@ -83,14 +87,19 @@ internal sealed class RaftLog
             throw new InvalidOperationException($"entry {entry.Index} of term {entry.Term} does not follow {LastIndex} of term {LastTerm}");
         }
 
-        _entries.Add(new StoredEntry(entry, Keep(entry.Data)));
+        _headers.Add(entry);
+        _cached.Add(entry);
+        _cachedBytes += entry.Size;
         Bytes += entry.Size;
     }
 
     /// <summary>Forgets the entry at <paramref name="from"/> and all after it.</summary>
     public void Truncate(LogIndex from)
     {
-        Remove((int)(from - FirstIndex), (int)(LastIndex - from) + 1);
+        var count = (int)(LastIndex - from) + 1;
+        Bytes -= BytesOf(from, LastIndex);
+        Uncache(_cached.Count - count, count);
+        _headers.RemoveLast(count);
         Handed = LogIndex.Min(Handed, from.Previous);
         Saved = LogIndex.Min(Saved, from.Previous);
     }
@@ -107,24 +116,50 @@ internal sealed class RaftLog
         return index;
     }
 
-    /// <summary>Entries from <paramref name="from"/>, at least one, as many as both limits allow.</summary>
-    public IReadOnlyList<Entry> Slice(LogIndex from, int maxEntries, long maxBytes)
+    /// <summary>The last entry of a batch that begins at <paramref name="first"/>: at least one entry, and as many as both limits allow.</summary>
+    public LogIndex EndOfBatch(LogIndex first, int maxEntries, long maxBytes)
     {
-        var start = (int)(from - FirstIndex);
-        var count = 0;
-        long bytes = 0;
-        while (start + count < _entries.Count && count < maxEntries)
+        var (last, limit) = (first, LogIndex.Min(LastIndex, first.Previous + maxEntries));
+        for (long bytes = this[first].Size; last < limit && (bytes += this[last.Next].Size) <= maxBytes;)
         {
-            bytes += _entries[start + count].Size;
-            if (count > 0 && bytes > maxBytes)
-            {
-                break;
-            }
-
-            count++;
+            last = last.Next;
         }
 
-        return Range(start, count);
+        return last;
+    }
+
+    /// <summary>The sum of <see cref="Entry.Size"/> over a range, which may be empty.</summary>
+    public long BytesOf(LogIndex first, LogIndex last)
+    {
+        var bytes = 0L;
+        for (var index = first; index <= last; index = index.Next)
+        {
+            bytes += this[index].Size;
+        }
+
+        return bytes;
+    }
+
+    /// <summary>A range of entries that are not evicted. It may be empty.</summary>
+    public Entry[] Range(LogIndex first, LogIndex last) =>
+        last < first ? [] : CollectionsMarshal.AsSpan(_cached).Slice((int)(first - Evicted.Next), (int)(last - first) + 1).ToArray();
+
+    /// <summary>If the entries in memory exceed <paramref name="maxBytes"/>, evicts the oldest durable ones until half of that remains.</summary>
+    /// <param name="upTo">Must be committed. Later entries stay in memory.</param>
+    public void Evict(LogIndex upTo, long maxBytes)
+    {
+        if (_cachedBytes <= maxBytes)
+        {
+            return;
+        }
+
+        var (count, evictable) = (0, LogIndex.Min(upTo, Saved) - Evicted);
+        for (var bytes = _cachedBytes; count < evictable && bytes > maxBytes / 2; count++)
+        {
+            bytes -= _cached[count].Size;
+        }
+
+        Uncache(0, count);
     }
 
     /// <summary>What has not been handed out to be saved yet.</summary>
@@ -135,7 +170,7 @@ internal sealed class RaftLog
             return [];
         }
 
-        var entries = Range((int)(Handed - Snapshot.Index), (int)(LastIndex - Handed));
+        var entries = Range(Handed.Next, LastIndex);
         Handed = LastIndex;
         return entries;
     }
@@ -157,50 +192,37 @@ internal sealed class RaftLog
             return;
         }
 
-        Remove(0, (int)(snapshot.Index - Snapshot.Index));
+        RemoveThrough(snapshot.Index);
         Snapshot = snapshot;
     }
 
     /// <summary>Replaces the whole log by a snapshot received from the leader.</summary>
     public void Reset(SnapshotMeta snapshot)
     {
-        Remove(0, _entries.Count);
+        RemoveThrough(LastIndex);
         Snapshot = snapshot;
         Saved = Handed = snapshot.Index;
     }
 
-    private Entry[] Range(int start, int count)
+    private void RemoveThrough(LogIndex last)
     {
-        var entries = count == 0 ? [] : new Entry[count];
-        for (var i = 0; i < count; i++)
-        {
-            entries[i] = _entries[start + i].ToEntry();
-        }
-
-        return entries;
+        var count = (int)(last - Snapshot.Index);
+        Bytes -= BytesOf(FirstIndex, last);
+        Uncache(0, (int)Math.Max(last - Evicted, 0));
+        _headers.RemoveFirst(count);
     }
 
-    /// <summary>Copies the data into a slab, unless the log is shorter than one.</summary>
-    private ReadOnlyMemory<byte> Keep(ReadOnlyMemory<byte> data)
-    {
-        if (data.IsEmpty || data.Length > MaxCopiedBytes || Bytes < SlabBytes)
-        {
-            return data;
-        }
-
-        var free = _free.Length >= data.Length ? _free : GC.AllocateUninitializedArray<byte>(SlabBytes);
-        data.CopyTo(free);
-        _free = free[data.Length..];
-        return free[..data.Length];
-    }
-
-    private void Remove(int start, int count)
+    private void Uncache(int start, int count)
     {
         for (var i = start; i < start + count; i++)
         {
-            Bytes -= _entries[i].Size;
+            _cachedBytes -= _cached[i].Size;
         }
 
-        _entries.RemoveRange(start, count);
+        _cached.RemoveRange(start, count);
+        if (_cached.Capacity > KeptCapacity && _cached.Count < _cached.Capacity / 4)
+        {
+            _cached.TrimExcess();
+        }
     }
 }

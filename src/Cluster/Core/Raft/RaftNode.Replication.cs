@@ -3,6 +3,9 @@ namespace Quorate.Core.Raft;
 /// <summary>Log replication: Raft §5.3, with pipelined appends and the fast backtracking sketched at its end.</summary>
 public sealed partial class RaftNode
 {
+    /// <summary>Evicted entries are read on the thread that also sends heartbeats, so the window for them is only this many full appends.</summary>
+    private const int MaxEvictedAppends = 4;
+
     // Sorted, so that messages leave in the same order on every run.
     private readonly SortedList<NodeId, Progress> _progress = [];
 
@@ -78,7 +81,7 @@ public sealed partial class RaftNode
             // The news of a commit travels with the next append; when none comes, by itself, at most a tick later.
             if (progress.State == ProgressState.Replicate && progress.CommitSent < LogIndex.Min(CommitIndex, progress.Match))
             {
-                SendAppend(progress, []);
+                SendEmptyAppend(progress);
             }
         }
     }
@@ -128,7 +131,9 @@ public sealed partial class RaftNode
     };
 
     private bool WindowFull(Progress progress) =>
-        progress.InflightAppends >= _config.MaxInflightAppends || progress.InflightBytes >= _config.MaxInflightBytes;
+        progress.InflightAppends >= _config.MaxInflightAppends
+        || progress.InflightBytes >= _config.MaxInflightBytes
+        || (progress.Next <= _log.Evicted && progress.InflightBytes >= (long)MaxEvictedAppends * _config.MaxAppendBytes);
 
     private void SendAppends()
     {
@@ -142,15 +147,17 @@ public sealed partial class RaftNode
                     break;
                 }
 
-                var entries = progress.Next <= _log.LastIndex
-                    ? _log.Slice(progress.Next, _config.MaxAppendEntries, _config.MaxAppendBytes)
-                    : [];
-                SendAppend(progress, entries);
+                var last = progress.Next <= _log.LastIndex
+                    ? _log.EndOfBatch(progress.Next, _config.MaxAppendEntries, _config.MaxAppendBytes)
+                    : progress.Next.Previous;
+                SendAppend(progress, last);
             }
         }
     }
 
-    private void SendAppend(Progress progress, IReadOnlyList<Entry> entries)
+    private void SendEmptyAppend(Progress progress) => SendAppend(progress, progress.Next.Previous);
+
+    private void SendAppend(Progress progress, LogIndex last)
     {
         var previous = progress.Next.Previous;
         if (_log.TermAt(previous) is not { } previousTerm)
@@ -159,21 +166,19 @@ public sealed partial class RaftNode
             return;
         }
 
-        _sendAtOnce.Add(new AppendRequest(_config.Group, Id, progress.Id, Term, previous, previousTerm, CommitIndex, entries));
+        var lastEvicted = LogIndex.Max(previous, LogIndex.Min(last, _log.Evicted));
+        _sendAtOnce.Add(new AppendRequest(_config.Group, Id, progress.Id, Term, previous, previousTerm, CommitIndex, _log.Range(lastEvicted.Next, last))
+        {
+            EvictedCount = (int)(lastEvicted - previous),
+        });
         progress.CommitSent = CommitIndex;
         if (progress.State == ProgressState.Probe)
         {
             progress.ProbeSent = true;
         }
-        else if (entries.Count > 0)
+        else if (last > previous)
         {
-            var bytes = 0;
-            foreach (var entry in entries)
-            {
-                bytes += entry.Size;
-            }
-
-            progress.Sent(entries[^1].Index, bytes);
+            progress.Sent(last, (int)_log.BytesOf(previous.Next, last));
         }
     }
 
@@ -303,7 +308,7 @@ public sealed partial class RaftNode
                 break;
             case ProgressState.Replicate when progress.Match < _log.LastIndex && progress.Next > progress.Match.Next:
                 // Answers are outstanding; if the appends were lost, this one is rejected and the probe begins.
-                SendAppend(progress, []);
+                SendEmptyAppend(progress);
                 break;
             case ProgressState.Snapshot when progress.SnapshotWait >= _config.ElectionTicksMin:
                 progress.SnapshotWait = -1;

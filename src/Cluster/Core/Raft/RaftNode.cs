@@ -76,8 +76,11 @@ public sealed partial class RaftNode
 
     public SnapshotMeta Snapshot => _log.Snapshot;
 
-    /// <summary>The term of an entry of this node's log; null when it is compacted away or not there. For whoever checks the log from outside.</summary>
-    internal Term? TermAt(LogIndex index) => _log.TermAt(index);
+    /// <summary>The entries up to here are not in memory; see <see cref="RaftConfig.CachedLogBytes"/>.</summary>
+    public LogIndex EvictedIndex => _log.Evicted;
+
+    /// <summary>The term of an entry of this node's log; null when it is compacted away or not there.</summary>
+    public Term? TermAt(LogIndex index) => _log.TermAt(index);
 
     /// <summary>Ticks since a leader was last heard from; 0 on the leader, -1 when there never was one.</summary>
     public int TicksSinceLeader => Role == RaftRole.Leader ? 0 : _ticksSinceLeader;
@@ -189,6 +192,7 @@ public sealed partial class RaftNode
             Reads = Take(_reads),
         };
         _snapshotToSave = null;
+        _log.Evict(_handedCommit, _config.CachedLogBytes);
         return ready;
     }
 
@@ -204,16 +208,10 @@ public sealed partial class RaftNode
         }
     }
 
-    private IReadOnlyList<Entry> TakeCommitted()
+    private Entry[] TakeCommitted()
     {
-        if (_handedCommit == CommitIndex)
-        {
-            return [];
-        }
-
-        var count = (int)Math.Min(CommitIndex - _handedCommit, _config.MaxCommittedEntries);
-        var entries = _log.Slice(_handedCommit.Next, count, long.MaxValue);
-        _handedCommit += entries.Count;
+        var entries = _log.Range(_handedCommit.Next, LogIndex.Min(CommitIndex, _handedCommit + _config.MaxCommittedEntries));
+        _handedCommit += entries.Length;
         return entries;
     }
 

@@ -186,10 +186,13 @@ internal sealed class ClientSession : IProposalSender
     /// <summary>One subscription. A later one is another object, so that late calls of this one do nothing.</summary>
     private sealed class Tap(ClientSession session, long epoch) : ILogSubscriber
     {
+        public bool IsBehind { get; private set; }
+
         public void OnEntries(IReadOnlyList<Entry> entries)
         {
             if (!session._output.Entries(epoch, entries))
             {
+                IsBehind = true;
                 session._host.Unsubscribe(this);
             }
         }

@@ -54,7 +54,8 @@ internal sealed class Applier : IDisposable
         ISnapshotTaker snapshotter,
         Action<IReadOnlyList<RegisteredNode>, ClusterId> wantedChanged,
         Action<Exception> failed,
-        StartupReplay? replay = null)
+        StartupReplay? replay = null,
+        RecentEntries? recent = null)
     {
         _replay = replay;
         _wantedChanged = wantedChanged;
@@ -62,7 +63,7 @@ internal sealed class Applier : IDisposable
         _state = state;
         _membership = membership;
         _snapshotter = snapshotter;
-        _recent = new RecentEntries(snapshotter);
+        _recent = recent ?? new RecentEntries(snapshotter);
         _failed = failed;
         _wanted = [.. state.Nodes.All()];
         Publish();

@@ -2,7 +2,7 @@ namespace Quorate.Node.Hosting;
 
 /// <summary>
 /// How a node uses the memory that it has. A state within its quota fits twice, which is what a snapshot from the leader takes while it replaces
-/// what there was, beside the log since the last snapshot.
+/// what there was, beside the log since the last snapshot, which a restart loads.
 /// </summary>
 /// <param name="Bytes">Memory that the node may use altogether.</param>
 public sealed record MemoryPlan(long Bytes)
@@ -10,8 +10,11 @@ public sealed record MemoryPlan(long Bytes)
     /// <summary>Smallest quota that can be set: less would be full with what a cluster keeps of itself.</summary>
     public const long LeastQuota = 1 << 20;
 
-    /// <summary>The log in memory holds this many snapshot intervals.</summary>
+    /// <summary>The log holds this many snapshot intervals.</summary>
     internal const int IntervalsInLog = 4;
+
+    /// <summary>Small enough that the garbage collector finds an entry dead before it reaches the oldest generation.</summary>
+    private const int CachedLogBytes = 1 << 20;
 
     private const int LogPart = 6;
     private const int LeastLog = 16 << 20;
@@ -20,7 +23,7 @@ public sealed record MemoryPlan(long Bytes)
     /// <summary>The replicated state that the node can hold.</summary>
     public long Quota => Math.Max(Bytes / 10 * 3, LeastQuota);
 
-    /// <summary>The most log in memory while the state is small. With a large state it grows to a sixth of the memory.</summary>
+    /// <summary>The most log while the state is small. With a large state it grows to a sixth of the memory.</summary>
     private int Log => (int)Math.Clamp(Bytes / LogPart, LeastLog, MostLog);
 
     /// <summary>The memory there is: the limit of the container, or of the garbage collector's heap, where there is one.</summary>
@@ -30,6 +33,7 @@ public sealed record MemoryPlan(long Bytes)
     internal RaftConfig Fit(RaftConfig raft) => raft with
     {
         MaxLogBytes = Math.Min(raft.MaxLogBytes, Log),
+        CachedLogBytes = Math.Min(raft.CachedLogBytes, CachedLogBytes),
         MaxUncommittedBytes = Math.Min(raft.MaxUncommittedBytes, Log / 2),
         MaxInflightBytes = Math.Min(raft.MaxInflightBytes, Log / 8),
     };

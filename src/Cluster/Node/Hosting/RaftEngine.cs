@@ -24,6 +24,13 @@ public interface IEngineWorld
     /// <summary>Stores a chunk of a snapshot from the leader. Answers how far the snapshot has come.</summary>
     (long NextOffset, bool Complete) StoreChunk(SnapshotChunk chunk);
 
+    /// <summary>Reads durable entries that Raft has evicted. Needed only if <see cref="RaftConfig.CachedLogBytes"/> is set.</summary>
+    /// <returns>Null if they were compacted, or cannot be read for now.</returns>
+    IReadOnlyList<Entry>? ReadEntries(LogIndex first, LogIndex last) => null;
+
+    /// <summary>The newest snapshot that the store holds; null if there is none.</summary>
+    SnapshotMeta? LatestSnapshot => null;
+
     /// <summary>Whether the disk has room for more than votes.</summary>
     bool HasRoom { get; }
 
@@ -198,10 +205,7 @@ public sealed class RaftEngine(RaftNode node, IEngineWorld world)
         _savesOutstanding--;
         _hardStatesOutstanding -= job.HardState is null ? 0 : 1;
         _diskProgressAtUs = _tickedAtUs;
-        foreach (var message in job.SendWhenDurable)
-        {
-            world.Send(message);
-        }
+        Send(job.SendWhenDurable);
 
         if (job.Last is { } last)
         {
@@ -247,13 +251,41 @@ public sealed class RaftEngine(RaftNode node, IEngineWorld world)
         return rest;
     }
 
+    private void Send(IReadOnlyList<Message> messages)
+    {
+        for (var i = 0; i < messages.Count; i++)
+        {
+            if (messages[i] is AppendRequest { EvictedCount: > 0 } append)
+            {
+                SendWithEvicted(append);
+            }
+            else
+            {
+                world.Send(messages[i]);
+            }
+        }
+    }
+
+    /// <summary>An append whose entries cannot be read is dropped like a lost message, and Raft repeats it.</summary>
+    private void SendWithEvicted(AppendRequest append)
+    {
+        var last = append.PreviousIndex + append.EvictedCount;
+
+        // If the term of the last entry matches, so do all entries before it (Raft §5.3).
+        if (world.ReadEntries(append.PreviousIndex.Next, last) is { } evicted && evicted[^1].Term == node.TermAt(last))
+        {
+            world.Send(append with { Entries = [.. evicted, .. append.Entries], EvictedCount = 0 });
+        }
+        else if (world.LatestSnapshot is { } snapshot && snapshot.Index > append.PreviousIndex)
+        {
+            // Raft keeps some entries before a snapshot, which the disk may have deleted. The follower then needs the snapshot.
+            node.Compact(snapshot);
+        }
+    }
+
     private void Carry(Ready ready)
     {
-        foreach (var message in ready.SendAtOnce)
-        {
-            world.Send(message);
-        }
-
+        Send(ready.SendAtOnce);
         _hardStatesOutstanding += ready.HardState is null ? 0 : 1;
         var afterSave = ready.MustSave || _savesOutstanding > 0 ? SendHeartbeatResponses(ready.SendAfterSave) : ready.SendAfterSave;
         if (ready.MustSave || (afterSave.Count > 0 && _savesOutstanding > 0))
@@ -263,10 +295,7 @@ public sealed class RaftEngine(RaftNode node, IEngineWorld world)
         }
         else
         {
-            foreach (var message in afterSave)
-            {
-                world.Send(message);
-            }
+            Send(afterSave);
         }
 
         if (ready.Snapshot is { } snapshot)

@@ -86,7 +86,8 @@ public sealed partial class RaftHost : IEngineWorld, IStateReader, IDisposable
             _snapshotter,
             (wanted, cluster) => WantedChanged?.Invoke(wanted, cluster),
             Fail,
-            StartupReplay.Of(restored.Entries));
+            StartupReplay.Of(restored.Entries),
+            new RecentEntries(_snapshotter, log, options.Raft.CachedLogBytes));
         _loop = new Thread(Run) { Name = $"raft-{name}", IsBackground = true, Priority = ThreadPriority.AboveNormal };
         _membership = _engine.Node.Membership;
         _status = MakeStatus();
@@ -268,6 +269,10 @@ public sealed partial class RaftHost : IEngineWorld, IStateReader, IDisposable
             _engine.Node.SnapshotUnavailable(chunk.To);
         }
     }
+
+    IReadOnlyList<Entry>? IEngineWorld.ReadEntries(LogIndex first, LogIndex last) => _log.Read(first, last);
+
+    SnapshotMeta? IEngineWorld.LatestSnapshot => _snapshots.Latest;
 
     void IEngineWorld.Save(SaveJob job) => _flusher.Post(job);
 

@@ -25,6 +25,8 @@ public sealed partial class WriteAheadLog
 
         public List<Segment> Segments { get; } = [];
 
+        public WalIndex Index { get; } = new();
+
         public long NextBatch { get; private set; } = 1;
 
         public RecoveredLog Run()
@@ -81,6 +83,10 @@ public sealed partial class WriteAheadLog
                 }
 
                 highest = LogIndex.Max(highest, Apply(path, record));
+                if (record.Type == WalRecordType.Entry)
+                {
+                    Index.Add(_last, path, header.Salt, record.Offset, record.End);
+                }
             }
 
             NextBatch = scan.NextBatch;
@@ -118,6 +124,7 @@ public sealed partial class WriteAheadLog
                         _snapshot = EntryCodec.ReadSnapshotMeta(ref reader);
                         reader.End();
                         _entries.Clear();
+                        Index.Clear();
                         return _last = _snapshot.Index;
                     case var _ when EntryCodec.PeekIndex(reader) is var index && index < options.LoadFrom:
                         Overwrite(index);

@@ -59,6 +59,7 @@ public sealed partial class WriteAheadLog
         while (_sealed.Count > 0 && _sealed[0].HighestIndex <= upTo)
         {
             var segment = _sealed[0];
+            _index.RemoveSegment(segment.Path);
             try
             {
                 // Each deletion durable before the next: a later segment gone while an earlier one is left would look like a missing one.
@@ -98,6 +99,7 @@ public sealed partial class WriteAheadLog
         var recovered = recovery.Run();
         _flushed = _pending = new WalState(recovered.HardState, recovered.InstalledSnapshot, recovered.LastIndex, LogIndex.Zero);
         _nextBatch = recovery.NextBatch;
+        _index = recovery.Index;
         _sealed.AddRange(recovery.Segments);
         if (recovered.Torn is { } torn)
         {

@@ -18,7 +18,7 @@ namespace Quorate.Node.Storage;
 /// <item>Damage anywhere before the last batch is found at start and never passed over.</item>
 /// <item>After an error of write or fsync nothing is accepted any more. A full disk is not such an error.</item>
 /// </list>
-/// Not thread-safe: one thread owns it. Only the properties may be read from others.
+/// Not thread-safe: one thread owns it. Only the properties and <see cref="Read"/> may be used from others.
 /// </summary>
 public sealed partial class WriteAheadLog : IDisposable
 {
@@ -98,12 +98,16 @@ public sealed partial class WriteAheadLog : IDisposable
         if (installedSnapshot is not null)
         {
             _batch.Add(installedSnapshot);
+            _collected.Clear();
+            _isSnapshotCollected = true;
             _pending = _pending with { Snapshot = installedSnapshot, LastIndex = installedSnapshot.Index, HighestIndex = LogIndex.Max(_pending.HighestIndex, installedSnapshot.Index) };
         }
 
         for (var i = 0; i < entries.Count; i++)
         {
+            var start = _batch.Length;
             _batch.Add(entries[i]);
+            _collected.Add((entries[i].Index, start, _batch.Length));
         }
 
         if (entries.Count > 0)
@@ -134,6 +138,7 @@ public sealed partial class WriteAheadLog : IDisposable
         var bytes = _batch.Seal(_nextBatch, _active.Salt);
         WriteToActive(bytes, _active.End);
         SyncActive();
+        IndexCollected(_active.End);
         _active.End += bytes.Length;
         _active.HighestIndex = LogIndex.Max(_active.HighestIndex, _pending.HighestIndex);
         _pending = _pending with { HighestIndex = LogIndex.Zero };
