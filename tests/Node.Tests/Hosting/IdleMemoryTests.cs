@@ -4,6 +4,8 @@ namespace Quorate.Node.Tests.Hosting;
 
 public sealed class IdleMemoryTests
 {
+    private const long IdleBytes = 2 << 20;
+
     /// <summary>One character for each interval. Work: a burst (B), a quarter of one (q) or none. Collections: in the background (b) or releasing (R).</summary>
     [Theory]
     [InlineData("..........", "..........")]
@@ -22,10 +24,10 @@ public sealed class IdleMemoryTests
     private static string Run(string work, int markMs, long liveMiB)
     {
         var heap = new FakeHeap(TimeSpan.FromMilliseconds(markMs), liveMiB << 20);
-        using var memory = new IdleMemory(heap, maxPause: TimeSpan.FromMilliseconds(125));
+        using var memory = new IdleMemory(heap, IdleBytes, maxPause: TimeSpan.FromMilliseconds(125));
         return string.Concat(work.Select(interval =>
         {
-            heap.AllocatedBytes += interval switch { 'B' => IdleMemory.BurstBytes, 'q' => IdleMemory.BurstBytes / 4, _ => IdleMemory.IdleBytes - 1 };
+            heap.AllocatedBytes += interval switch { 'B' => IdleMemory.BurstBytes, 'q' => IdleMemory.BurstBytes / 4, _ => IdleBytes - 1 };
             heap.Collection = '.';
             memory.OnInterval();
             return heap.Collection;

@@ -35,7 +35,7 @@ internal static class RunCommand
         using var probes = settings.Probes is { } address ? Probes.Serve(address, node) : null;
         node.Start();
         Introduce(settings, node);
-        using var idleMemory = new IdleMemory(maxPause: TimeSpan.FromMilliseconds(settings.Node.ElectionTimeoutMinMs / 2));
+        using var idleMemory = new IdleMemory(idleBytesPerSecond: 1 << 20, maxPause: TimeSpan.FromMilliseconds(settings.Node.ElectionTimeoutMinMs / 2));
 
         if (end.Task.GetAwaiter().GetResult() is { } reason)
         {

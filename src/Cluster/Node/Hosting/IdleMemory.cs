@@ -14,9 +14,6 @@ public sealed class IdleMemory : IDisposable
 {
     internal const long BurstBytes = 64 << 20;
 
-    /// <summary>An interval with fewer allocated bytes is idle.</summary>
-    internal const long IdleBytes = 2 << 20;
-
     private const string Variable = "QUORATE_RELEASE_IDLE_MEMORY";
     private const int IntervalMs = 2000;
     private const int IdleIntervals = 4;
@@ -30,15 +27,17 @@ public sealed class IdleMemory : IDisposable
 
     private readonly Lock _gate = new();
     private readonly IHeap _heap;
+    private readonly long _idleBytes;
     private readonly TimeSpan _maxPause;
     private readonly Timer? _timer;
     private long _allocated;
     private long _burst;
     private int _idleIntervals;
 
+    /// <param name="idleBytesPerSecond">The process is idle while it allocates less than this.</param>
     /// <param name="maxPause">The longest estimated pause of all threads that the process accepts.</param>
-    public IdleMemory(TimeSpan maxPause)
-        : this(new RuntimeHeap(), maxPause)
+    public IdleMemory(long idleBytesPerSecond, TimeSpan maxPause)
+        : this(new RuntimeHeap(), idleBytesPerSecond * IntervalMs / 1000, maxPause)
     {
         if (Setting is not "false")
         {
@@ -47,7 +46,8 @@ public sealed class IdleMemory : IDisposable
         }
     }
 
-    internal IdleMemory(IHeap heap, TimeSpan maxPause) => (_heap, _maxPause, _allocated) = (heap, maxPause, heap.AllocatedBytes);
+    internal IdleMemory(IHeap heap, long idleBytes, TimeSpan maxPause) =>
+        (_heap, _idleBytes, _maxPause, _allocated) = (heap, idleBytes, maxPause, heap.AllocatedBytes);
 
     internal interface IHeap
     {
@@ -73,7 +73,7 @@ public sealed class IdleMemory : IDisposable
         {
             var before = _allocated;
             _allocated = _heap.AllocatedBytes;
-            if (_allocated - before >= IdleBytes)
+            if (_allocated - before >= _idleBytes)
             {
                 (_burst, _idleIntervals) = (_burst + _allocated - before, 0);
             }

@@ -11,6 +11,9 @@ internal static class GatewayProcess
 {
     public const int ConfigurationError = 2;
 
+    /// <summary>Twice what the periodic work of a gateway allocates.</summary>
+    private const long IdleBytesPerSecond = 4 << 20;
+
     private static readonly TimeSpan FirstLeaderWait = TimeSpan.FromSeconds(5);
 
     /// <summary>The nodes inside a gateway pause together, so a pause starts no election.</summary>
@@ -40,7 +43,7 @@ internal static class GatewayProcess
                 app.Configuration,
                 app.Services.GetService<ISignInLinks>()?.MakeLink(),
                 app.Services.GetService<IConsortium>()?.View));
-            using var idleMemory = new IdleMemory(MaxIdlePause);
+            using var idleMemory = new IdleMemory(IdleBytesPerSecond, MaxIdlePause);
             await app.WaitForShutdownAsync();
             return 0;
         }
