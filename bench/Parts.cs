@@ -71,7 +71,9 @@ internal sealed class Parts(Lineup lineup, BenchOptions options)
                 [.. lineup.All.SelectMany(peer => busy[peer].Zip(idle[peer], (loaded, rested) => Row(peer, loaded, rested)))]));
 
         static string[] Row(IPeer peer, ProcessMemory busy, ProcessMemory idle) =>
-            [peer.Name, busy.Name, Numbers.Show(busy.ResidentMb), Numbers.Show(busy.AnonymousMb), Numbers.Show(idle.ResidentMb), Numbers.Show(idle.AnonymousMb)];
+        [
+            peer.Name, busy.Name, Numbers.Show(busy.ResidentMb), Numbers.Show(busy.AnonymousMb), Numbers.Show(idle.ResidentMb), Numbers.Show(idle.AnonymousMb),
+        ];
 
         static Figures PerNode(IEnumerable<ProcessMemory> processes) =>
             Figures.Mean(processes.Where(process => process.HoldsData).Select(process => process.ResidentMb));

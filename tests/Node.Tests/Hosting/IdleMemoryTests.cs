@@ -6,7 +6,7 @@ public sealed class IdleMemoryTests
 {
     private const long IdleBytes = 2 << 20;
 
-    /// <summary>One character for each interval. Work: a burst (B), a quarter of one (q) or none. Collections: in the background (b) or releasing (R).</summary>
+    /// <summary>One character per interval. Work: a burst (B) or a quarter of one (q). Collections: only in the background (b), or releasing (R).</summary>
     [Theory]
     [InlineData("..........", "..........")]
     [InlineData("B.........", "....R.....")]

@@ -18,7 +18,7 @@ public sealed partial class WriteAheadLog
     /// <summary>The last entry that <see cref="Read"/> can return; zero if there is none.</summary>
     internal LogIndex ReadableIndex => _index.LastIndex;
 
-    /// <summary>Reads a range of entries, as they were after one flush. A later flush can overwrite them, so the caller must check the term of the last one.</summary>
+    /// <summary>Reads a range of entries. A later flush can overwrite them, so the caller must check the term of the last one.</summary>
     /// <returns>Null if an entry is not flushed or was compacted, or if the process cannot open another file now.</returns>
     /// <exception cref="StorageException">A segment is corrupt, missing or unreadable.</exception>
     internal List<Entry>? Read(LogIndex first, LogIndex last)
