@@ -17,7 +17,7 @@ internal sealed record BenchOptions(
     /// <summary>The parts that share one <see cref="Peers.Lineup"/>.</summary>
     public static readonly string[] LineupParts = ["writes", "latency", "memory", "reads", "locks", "batch", "cli", "failover", "subscribers", "contention"];
 
-    private static readonly string[] DefaultParts = ["limits", "start", "idle", "restart", "push", .. LineupParts];
+    private static readonly string[] DefaultParts = ["limits", "start", "console", "idle", "restart", "push", .. LineupParts];
 
     private static readonly string[] OtherParts =
     [
@@ -32,7 +32,7 @@ internal sealed record BenchOptions(
 
         Usage: bench/compare.sh [options]
 
-          --quick               2 rounds of 1 s, 3 failovers, and a restart with 100,000 keys
+          --quick               2 rounds of 1 s, 3 failovers, 25 console tabs, and a restart with 100,000 keys
           --only A,B            the parts to run
                                 default: {string.Join(' ', DefaultParts)}
                                 others: {string.Join(' ', OtherParts)}
@@ -108,7 +108,7 @@ internal sealed record BenchOptions(
 
         var scratch = Path.Combine(repository, "artifacts", "bench");
         return new BenchOptions(
-            quick, only, rounds ?? (quick ? 2 : 3), seconds ?? (quick ? 1 : 2), quick ? 3 : 9, cli,
+            quick, only, rounds ?? (quick ? 2 : 3), seconds ?? (quick ? 1 : 2), quick ? 3 : 5, cli,
             Path.GetFullPath(data ?? scratch), earlier, Path.GetFullPath(output ?? scratch));
     }
 

@@ -6,20 +6,21 @@ using Quorate.Bench.Report;
 namespace Quorate.Bench;
 
 /// <summary>One run: all clusters up side by side, one part after the other, everything ended and removed afterwards.</summary>
-internal sealed class BenchRun(BenchOptions options, string repository)
+/// <param name="save">Receives the unfinished report after each part.</param>
+internal sealed class BenchRun(BenchOptions options, string repository, Action<BenchReport> save)
 {
     private static readonly TimeSpan LimitDuration = TimeSpan.FromSeconds(3);
 
     private readonly List<Section> _sections = [];
     private readonly Stopwatch _running = Stopwatch.StartNew();
+    private readonly DateTimeOffset _startedAt = DateTimeOffset.UtcNow;
+    private readonly Machine _machine = Machine.Look(Directory.CreateDirectory(options.DataRoot).FullName);
     private PhysicalLimits? _limits;
 
     public async Task<BenchReport> RunAsync(CancellationToken cancel)
     {
-        Directory.CreateDirectory(options.DataRoot);
-        var at = DateTimeOffset.UtcNow;
-        var machine = Machine.Look(options.DataRoot);
-        foreach (var warning in machine.Warnings)
+        Progress.Say(_machine.Sentence.TrimEnd(','));
+        foreach (var warning in _machine.Warnings)
         {
             Progress.Say($"Warning: {warning}");
         }
@@ -36,12 +37,13 @@ internal sealed class BenchRun(BenchOptions options, string repository)
         Workspace[] versions = earlier is null ? [workspace] : [workspace, earlier];
         var start = new StartPart(versions, options);
         await PartAsync("start", "Start", () => start.StartAsync(cancel), cancel);
+        await PartAsync("console", ConsolePart.Title, () => ConsolePart.MeasureAsync(versions, options, cancel), cancel);
         await PartAsync("idle", "Idle", () => start.IdleAsync(cancel), cancel);
         await PartAsync("restart", "Restart", () => start.RestartAsync(cancel), cancel);
         await PartAsync("push", PushPart.Title, () => PushPart.MeasureAsync(workspace, options, cancel), cancel);
         if (BenchOptions.LineupParts.Any(options.Includes))
         {
-            await CompareAsync(versions, cancel);
+            await TryAsync("Comparison with etcd", () => CompareAsync(versions, cancel), cancel);
         }
 
         await PartAsync("queues", "Queues", () => QueuesAsync(workspace, cancel), cancel);
@@ -63,10 +65,11 @@ internal sealed class BenchRun(BenchOptions options, string repository)
         await PartAsync("blobs", BlobPart.Title, () => BlobPart.MeasureAsync(workspace, options, cancel), cancel);
         await PartAsync("regions", RegionPart.Title, () => RegionPart.MeasureAsync(workspace, options, cancel), cancel);
         await PartAsync("flood", "Memory under a flood", () => FloodAsync(workspace, cancel), cancel);
-
-        var settings = $"{options.Rounds} × {options.Seconds} s per figure, {_running.Elapsed.TotalMinutes:0} minutes in all";
-        return new BenchReport(at, settings, machine, _sections);
+        return Report("in all");
     }
+
+    private BenchReport Report(string extent) =>
+        new(_startedAt, $"{options.Rounds} × {options.Seconds} s per figure, {_running.Elapsed.TotalMinutes:0} minutes {extent}", _machine, _sections);
 
     private async Task CompareAsync(Workspace[] versions, CancellationToken cancel)
     {
@@ -119,23 +122,28 @@ internal sealed class BenchRun(BenchOptions options, string repository)
         return await Parts.FloodAsync(allInOne, cluster, options, cancel);
     }
 
-    /// <summary>A part that fails, for whatever reason, says so in the report; what the others found in many minutes is not lost.</summary>
     private async Task PartAsync(string name, string title, Func<Task<Section>> measure, CancellationToken cancel)
     {
-        if (!options.Includes(name))
+        if (options.Includes(name))
         {
-            return;
+            Progress.Say($"{title} (at {_running.Elapsed:mm\\:ss})");
+            await TryAsync(title, async () => _sections.Add(await measure()), cancel);
         }
+    }
 
-        Progress.Say($"{title} (at {_running.Elapsed:mm\\:ss})");
+    /// <summary>Records a failure in the report, so that the other parts still run, and saves the report.</summary>
+    private async Task TryAsync(string title, Func<Task> run, CancellationToken cancel)
+    {
         try
         {
-            _sections.Add(await measure());
+            await run();
         }
         catch (Exception error) when (!cancel.IsCancellationRequested)
         {
             Progress.Say($"  failed: {error.Message}");
             _sections.Add(new Section(title, [], [$"**Not measured:** {error.Message}"]) { Failed = true });
         }
+
+        save(Report("so far (**unfinished**)"));
     }
 }

@@ -50,14 +50,9 @@ catch (BenchException error)
 
 try
 {
-    var report = await new BenchRun(options, Repository.Root).RunAsync(stop.Token);
-    Directory.CreateDirectory(options.OutputDirectory);
-    var name = report.At.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
-    var text = MarkdownReport.Write(report, $"{name}.svg");
-    var path = Path.Combine(options.OutputDirectory, $"{name}.md");
-    await File.WriteAllTextAsync(path, text);
-    await File.WriteAllTextAsync(Path.ChangeExtension(path, ".svg"), SvgChart.Draw(report));
-    Console.WriteLine(text);
+    var report = await new BenchRun(options, Repository.Root, each => Save(each)).RunAsync(stop.Token);
+    var path = Save(report);
+    Console.WriteLine(await File.ReadAllTextAsync(path));
     Console.WriteLine($"Written to {path}");
     return report.Valid ? 0 : Fault;
 }
@@ -65,6 +60,16 @@ catch (Exception error) when (error is BenchException or OperationCanceledExcept
 {
     Console.Error.WriteLine(error is BenchException ? error.Message : "Stopped; everything that was started has been ended.");
     return Fault;
+}
+
+string Save(BenchReport report)
+{
+    Directory.CreateDirectory(options.OutputDirectory);
+    var name = report.At.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+    var path = Path.Combine(options.OutputDirectory, $"{name}.md");
+    File.WriteAllText(path, MarkdownReport.Write(report, $"{name}.svg"));
+    File.WriteAllText(Path.ChangeExtension(path, ".svg"), SvgChart.Draw(report));
+    return path;
 }
 
 void Stop(PosixSignalContext signal)

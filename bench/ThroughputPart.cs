@@ -18,11 +18,25 @@ internal sealed class ThroughputPart(Lineup lineup, BenchOptions options)
 
     public Task<Section> WritesAsync(CancellationToken cancel) => KeysAsync(Workload.Writes, Targets.Writes, [Many, 1], cancel);
 
-    public Task<Section> ReadsAsync(CancellationToken cancel) => KeysAsync(Workload.Reads, Targets.Reads, [Many], cancel);
+    public async Task<Section> ReadsAsync(CancellationToken cancel)
+    {
+        await lineup.Etcd.ReleaseBuffersAsync(cancel);
+        return WithEtcdNote(await KeysAsync(Workload.Reads, Targets.Reads, [Many], cancel));
+    }
 
     public Task<Section> BatchesAsync(CancellationToken cancel) => KeysAsync(Workload.Batches, Targets.Batches, [Many], cancel);
 
-    public Task<Section> LocksAsync(CancellationToken cancel) => MeasureAsync(
+    public async Task<Section> LocksAsync(CancellationToken cancel)
+    {
+        await lineup.Etcd.ReleaseBuffersAsync(cancel);
+        return WithEtcdNote(await MeasureLocksAsync(cancel));
+    }
+
+    private static Section WithEtcdNote(Section section) => Machine.EtcdVersion() is var version && version.StartsWith("etcd 3.4.", StringComparison.Ordinal)
+        ? section with { Notes = [$"{version} copies its read buffers for each read and each conditional transaction. etcd 3.5 lets reads share one copy."] }
+        : section;
+
+    private Task<Section> MeasureLocksAsync(CancellationToken cancel) => MeasureAsync(
         "Lock acquire and release", "pairs/s", Targets.Locks, [Many],
         [
             PrimitiveParts.EtcdLocks(lineup.Etcd),

@@ -47,7 +47,7 @@ internal sealed class Cycles(IReadOnlyList<Contender> contenders, int rounds, in
     private const int WarmUpConnections = 64;
 
     /// <summary>A warm-up ends this many round lengths after its minimum, steady or not.</summary>
-    private const int MostWarmUpRounds = 15;
+    private const int MostWarmUpRounds = 5;
 
     /// <summary>The rate is steady when it grows by less than this share, and the JIT compiler runs for less than this share of the time.</summary>
     private const double SteadyShare = 0.05;

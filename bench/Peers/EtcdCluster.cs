@@ -8,7 +8,12 @@ namespace Quorate.Bench.Peers;
 /// <summary>Three etcd processes with default settings. Load goes straight to the leader, the shortest way there is.</summary>
 internal sealed class EtcdCluster : IPeer, IFailoverPeer
 {
+    private const int BufferReleases = 3;
+
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(60);
+
+    /// <summary>etcd commits its backend every 100 ms.</summary>
+    private static readonly TimeSpan BackendCommit = TimeSpan.FromMilliseconds(300);
 
     private readonly Workspace _workspace;
     private readonly Member[] _members;
@@ -45,6 +50,20 @@ internal sealed class EtcdCluster : IPeer, IFailoverPeer
     {
         var leader = IPEndPoint.Parse((await LeadingAsync(cancel)).Api.Address.Authority);
         return [.. Enumerable.Range(0, connections).Select(_ => new EtcdKeyClient(leader, workload, Keys))];
+    }
+
+    /// <summary>
+    /// Shrinks the read buffers that earlier writes have enlarged. etcd 3.4 copies them at full capacity for each read transaction, and frees a buffer only
+    /// at a commit that did not use it. A lease grant causes such a commit, unless writes to keys are still pending.
+    /// </summary>
+    public async Task ReleaseBuffersAsync(CancellationToken cancel)
+    {
+        var leader = await LeaderApiAsync(cancel);
+        for (var i = 0; i < BufferReleases; i++)
+        {
+            await leader.GrantLeaseAsync(TimeSpan.FromHours(1), cancel);
+            await Task.Delay(BackendCommit, cancel);
+        }
     }
 
     public async Task<Usage> UsageAsync(CancellationToken cancel)

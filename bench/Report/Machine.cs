@@ -42,7 +42,8 @@ internal sealed record Machine(string Sentence, IReadOnlyList<string> Warnings)
         .OrderBy(mount => mount[1].Length)
         .LastOrDefault()?[2] ?? "an unknown file system";
 
-    private static string EtcdVersion()
+    /// <summary>Of the first <c>etcd</c> in the path, such as <c>etcd 3.4.23</c>.</summary>
+    public static string EtcdVersion()
     {
         using var process = Process.Start(new ProcessStartInfo("etcd", ["--version"]) { RedirectStandardOutput = true })
             ?? throw new BenchException("etcd did not start");
