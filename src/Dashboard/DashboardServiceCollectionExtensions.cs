@@ -35,10 +35,13 @@ public static class DashboardServiceCollectionExtensions
 
         services.AddSingleton<GatewayHttp>();
         services.AddScoped(provider => provider.GetRequiredService<GatewayHttp>().CreateClient(provider, Region(provider)));
-        services.AddScoped<Func<ILiveFeed>>(provider => () => Feed(provider, Region(provider)));
-        services.AddScoped<Func<string, ILiveFeed>>(provider => region => Feed(provider, () => region));
+        services.AddScoped<Func<ILiveFeed>>(provider => () => OfTab(provider, Region(provider)));
+        services.AddScoped<Func<string, ILiveFeed>>(provider => region => OfTab(provider, () => region));
         services.AddScoped(provider => provider.GetRequiredService<Func<ILiveFeed>>()());
         return services.AddCircuitState();
+
+        static TabFeed OfTab(IServiceProvider circuit, Func<string?> region) =>
+            new(Feed(circuit, region), circuit.GetRequiredService<BrowserTab>(), circuit.GetRequiredService<TimeProvider>());
 
         static LiveFeed Feed(IServiceProvider circuit, Func<string?> region)
         {
@@ -71,6 +74,7 @@ public static class DashboardServiceCollectionExtensions
         .AddScoped<Ticker>()
         .AddScoped<Text>()
         .AddScoped<Browser>()
+        .AddScoped<BrowserTab>()
         .AddScoped<Curl>()
         .AddScoped<Clock>()
         .AddScoped<KeyDeletion>()

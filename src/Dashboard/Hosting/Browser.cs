@@ -49,6 +49,10 @@ public sealed class Browser(IJSRuntime script) : IAsyncDisposable
     /// <param name="scope">The name of its <see cref="Components.Controls.DraftScope"/>.</param>
     public void DropDrafts(string scope) => _ = InvokeAsync<bool>("dropDrafts", scope).AsTask();
 
+    /// <summary>Makes the browser call the receiver's <c>SetHiddenAsync</c> when the page is hidden or shown.</summary>
+    internal async Task WatchVisibilityAsync<T>(DotNetObjectReference<T> receiver)
+        where T : class => await (await ImportAsync()).InvokeVoidAsync("watchVisibility", receiver);
+
     public async ValueTask DisposeAsync()
     {
         if (_module is { IsCompletedSuccessfully: true })

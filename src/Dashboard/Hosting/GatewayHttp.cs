@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
 namespace Quorate.Dashboard.Hosting;
@@ -12,7 +13,9 @@ internal sealed class GatewayHttp(IOptions<DashboardOptions> options) : IDisposa
 
     /// <param name="region">Where requests go that name no region themselves; null: to the gateway's own.</param>
     public QuorateClient CreateClient(IServiceProvider circuit, Func<string?> region) => new(
-        new HttpClient(new LateAddressHandler(options.Value.GatewayUrl, region, _handler), disposeHandler: false)
+        new HttpClient(
+            new LateAddressHandler(options.Value.GatewayUrl, region, new ReadTracker(circuit.GetRequiredService<BrowserTab>(), _handler)),
+            disposeHandler: false)
         {
             BaseAddress = LateAddressHandler.Placeholder,
             Timeout = Timeout,
@@ -21,4 +24,26 @@ internal sealed class GatewayHttp(IOptions<DashboardOptions> options) : IDisposa
         options.Value.AccessToken(circuit));
 
     public void Dispose() => _handler.Dispose();
+
+    /// <summary>A tab that is shown again is not current until its reads have ended.</summary>
+    private sealed class ReadTracker(BrowserTab tab, HttpMessageHandler inner) : DelegatingHandler(inner)
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            if (request.Method == HttpMethod.Get)
+            {
+                tab.Track(ended.Task);
+            }
+
+            try
+            {
+                return await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
+            }
+            finally
+            {
+                ended.SetResult();
+            }
+        }
+    }
 }

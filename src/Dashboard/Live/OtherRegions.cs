@@ -36,6 +36,9 @@ public sealed class OtherRegions(
     /// <summary>The firing problems of the regions that the filter excludes.</summary>
     internal IReadOnlyList<HealthProblem> ExcludedProblems => RegionProblems.Join(_excluded.Select(each => (each.Id, each.Live.Store.Problems)))?.Items ?? [];
 
+    /// <summary>Changes whenever <see cref="Problems"/> or <see cref="ExcludedProblems"/> does.</summary>
+    internal long ProblemsVersion => Owned.Append(own.Live).Sum(live => live.Store.State(Topics.Problems).Version);
+
     /// <summary>The region of the open object; null if that is the region of the page.</summary>
     internal RegionScope? Located
     {

@@ -6,8 +6,10 @@ import './editors.js';
 import './links.js';
 import './passkeys.js';
 import { checkSizes, onReconnected, watchTyping } from './typing.js';
+import { setConnected } from './visibility.js';
 
 export { dropDrafts } from './drafts.js';
+export { watchVisibility } from './visibility.js';
 
 const aYear = 60 * 60 * 24 * 365;
 
@@ -79,10 +81,14 @@ function startCircuit() {
       reconnectionOptions: { maxRetries: Infinity, retryIntervalMilliseconds: attempt => attempt < 20 ? 1000 : 5000 },
       configureSignalR: builder => builder.withServerTimeout(silenceMs).withKeepAliveInterval(silenceMs / 2),
       reconnectionHandler: {
-        onConnectionDown: (...reasons) => Blazor.defaultReconnectionHandler.onConnectionDown(...reasons),
+        onConnectionDown: (...reasons) => {
+          setConnected(false);
+          Blazor.defaultReconnectionHandler.onConnectionDown(...reasons);
+        },
         onConnectionUp: () => {
           Blazor.defaultReconnectionHandler.onConnectionUp();
           onReconnected();
+          setConnected(true);
         },
       },
     },

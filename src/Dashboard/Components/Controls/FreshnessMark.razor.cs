@@ -6,6 +6,8 @@ public partial class FreshnessMark
     /// <summary>Data younger than this is called current; counting its seconds would only flicker.</summary>
     public static readonly TimeSpan Current = TimeSpan.FromSeconds(5);
 
+    private volatile bool _wasLive;
+
     [CascadingParameter]
     private RegionScope Scope { get; set; } = default!;
 
@@ -38,6 +40,7 @@ public partial class FreshnessMark
     protected override string Say(DateTimeOffset now)
     {
         var freshness = Live.Freshness(Topic);
+        _wasLive = freshness.Kind == FreshnessKind.Live;
         if (freshness.ChangedAt is not { } at)
         {
             return Text["Freshness.Waiting"];
@@ -60,5 +63,12 @@ public partial class FreshnessMark
         return details.Count == 0 ? state : $"{state} · {string.Join(Text["Quorum.Comma"], details)}";
     }
 
-    private void OnLiveChanged(LiveBatch batch) => OnTicked();
+    /// <summary>The index of a live topic changes up to 10 times per second. The ticker is enough to follow it.</summary>
+    private void OnLiveChanged(LiveBatch batch)
+    {
+        if (batch.Topics.IsEmpty || batch.Reset.Contains(Topic) || !_wasLive)
+        {
+            OnTicked();
+        }
+    }
 }

@@ -9,6 +9,8 @@ public partial class NavMenu(ShownRegion shown, OtherRegions others)
 
     protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Problems, Topics.Topology, Topics.Lag];
 
+    protected override object? RenderKey => (others.ProblemsVersion, Store.Topology?.Voters, Healthy, Store.Topology?.HasQuorum);
+
     private MenuGroup? Current => MenuPage.At(Address)?.Group;
 
     private int Healthy => Store.Topology is { } topology ? topology.Consortium?.VotingMembers().Count ?? VoterGroups.Counting(topology).Count : 0;

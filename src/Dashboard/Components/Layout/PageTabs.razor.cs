@@ -9,6 +9,8 @@ public partial class PageTabs(ShownRegion shown, OtherRegions others)
 
     protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Problems, Topics.Lag, Topics.Topology];
 
+    protected override object? RenderKey => (others.ProblemsVersion, Store.Topology?.Consortium is null, Store.Topology?.Consortium?.Stake is null);
+
     private MenuPage? Current { get; set; }
 
     private ILookup<string, MenuPage> Tabs => MenuPage.Offered(Store.Topology).Where(page => page.Group == Current?.Group).ToLookup(page => page.Tab);

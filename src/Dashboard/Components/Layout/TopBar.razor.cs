@@ -13,6 +13,9 @@ public partial class TopBar(Clock clock, ShownRegion region, OtherRegions others
 
     protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Topology, Topics.Lag, Topics.Problems, Topics.Systems];
 
+    /// <summary>The time picker links to the current second.</summary>
+    protected override object? RenderKey => (Sentence, IsStale, Store.Topology?.Environment, clock.Now.ToUnixTimeSeconds());
+
     private QuorumSentence Sentence =>
         (region.IsOpen ? QuorumSentence.Of(Store.Topology, Store.Regions, Text) : QuorumSentence.Of(Store.Topology, Text, clock))
             .With(others.Problems, Text).WithOtherRegions(Store.Regions, region.Id, Text).WithSystems(Systems, others.Problems, Text)

@@ -7,10 +7,18 @@ public partial class ClusterActivity(OtherRegions others)
 {
     private const int MaxEvents = 7;
 
+    /// <summary>A point of a chart covers at least 3 samples, which arrive about 1 s apart.</summary>
+    private static readonly TimeSpan ChartInterval = TimeSpan.FromSeconds(2.5);
+
+    private DateTimeOffset _chartedAt;
     private IReadOnlyList<ChartMark> _marks = [];
     private IReadOnlyList<ChartOf> _charts = [];
 
     protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Topology, Topics.Lag, Topics.Leaders, Topics.Metrics, Topics.Events];
+
+    protected override object? RenderKey => Store.Topology is { Consortium: null } topology
+        ? (_charts, Store.Samples, Store.Events, Store.Regions, RegionRow.Of(topology, regions: null, sample: null)[0], Live.IsLive)
+        : null;
 
     [Parameter]
     public TimeWindow Window { get; set; }
@@ -20,7 +28,8 @@ public partial class ClusterActivity(OtherRegions others)
 
     protected override Task OnLiveAsync(LiveBatch batch)
     {
-        if (batch.Topics.Contains(Topics.Metrics) || batch.Topics.Contains(Topics.Leaders))
+        if (batch.Reset.Contains(Topics.Metrics) || batch.Topics.Contains(Topics.Leaders)
+            || Store.Samples.LastOrDefault()?.At - _chartedAt >= ChartInterval)
         {
             ReadCharts();
         }
@@ -31,6 +40,7 @@ public partial class ClusterActivity(OtherRegions others)
     /// <summary>The charts are the costly part of the page: they get new lines only with new samples.</summary>
     private void ReadCharts()
     {
+        _chartedAt = Store.Samples.LastOrDefault()?.At ?? default;
         _marks = ChartMarks.Of(Store, Text);
         var step = Resampling.StepOf(Window.Of(Store.Samples));
         _charts =

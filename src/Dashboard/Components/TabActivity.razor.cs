@@ -1,0 +1,80 @@
+using Microsoft.AspNetCore.Components.Routing;
+using Microsoft.JSInterop;
+
+namespace Quorate.Dashboard.Components;
+
+/// <summary>Reports to <see cref="BrowserTab"/> whether the tab is hidden, and whether its page needs the topics of lists.</summary>
+public sealed partial class TabActivity(BrowserTab tab, Browser browser, CurrentUser user, NavigationManager navigation, TimeProvider time) : IDisposable
+{
+    /// <summary>A user who only passes through the overview keeps the subscription.</summary>
+    internal static readonly TimeSpan Dwell = TimeSpan.FromSeconds(3);
+
+    /// <summary>Components start their reads within this time of a message, because they coalesce and throttle changes.</summary>
+    private static readonly TimeSpan Reaction = TimeSpan.FromMilliseconds(400);
+
+    private DotNetObjectReference<TabActivity>? _reference;
+    private bool _isOutdated;
+    private int _visit;
+
+    private bool IsHidden => tab.Hidden.IsSet;
+
+    /// <summary>An account that cannot read the cluster may have no other topics than the lists.</summary>
+    private bool NeedsLists =>
+        navigation.ToBaseRelativePath(navigation.Uri).Split('?', '#')[0].Length > 0 || user.Identity is null || !LimitedAccess.ReadsCluster(user);
+
+    /// <summary>Called by <c>visibility.js</c>.</summary>
+    [JSInvokable]
+    public async Task SetHiddenAsync(bool isHidden)
+    {
+        tab.Hidden.Set(isHidden);
+        var (_, changes) = tab.Hidden.Read();
+        _isOutdated |= isHidden;
+        StateHasChanged();
+        if (_isOutdated && !isHidden)
+        {
+            // First the snapshots of the feeds, then the requests that they and the ticker cause.
+            await tab.WhenReadsEndAsync();
+            await Task.Delay(Reaction, time, CancellationToken.None);
+            await tab.WhenReadsEndAsync();
+            _isOutdated &= changes.IsCancellationRequested;
+            StateHasChanged();
+        }
+    }
+
+    public void Dispose()
+    {
+        navigation.LocationChanged -= OnMoved;
+        user.Changed -= Reconsider;
+        _reference?.Dispose();
+    }
+
+    protected override async Task OnAfterRenderAsync(bool firstRender)
+    {
+        if (firstRender)
+        {
+            navigation.LocationChanged += OnMoved;
+            user.Changed += Reconsider;
+            Reconsider();
+            await browser.WatchVisibilityAsync(_reference = DotNetObjectReference.Create(this));
+        }
+    }
+
+    private void OnMoved(object? sender, LocationChangedEventArgs moved) => Reconsider();
+
+    private void Reconsider() => _ = InvokeAsync(async () =>
+    {
+        if (NeedsLists)
+        {
+            _visit++;
+            tab.OmitsLists.Set(false);
+            return;
+        }
+
+        var visit = _visit;
+        await Task.Delay(Dwell, time);
+        if (visit == _visit)
+        {
+            tab.OmitsLists.Set(true);
+        }
+    });
+}
