@@ -28,8 +28,8 @@ public sealed record ProblemsView(DateTimeOffset At, IReadOnlyList<HealthProblem
 public sealed record ProblemCount([property: JsonConverter(typeof(ProblemKindConverter))] string Kind, string Severity, long Count)
 {
     /// <summary>
-    /// One of <c>jobs_unattended</c>, <c>jobs_growing</c>, <c>jobs_behind</c>, <c>jobs_failed</c>, <c>jobs_paused</c>, <c>election_vacant</c>, <c>runs_failed</c>:
-    /// the rule that found the problems, if it differs from <c>kind</c>; otherwise absent.
+    /// One of <c>jobs_unattended</c>, <c>jobs_growing</c>, <c>jobs_behind</c>, <c>jobs_failed</c>, <c>jobs_paused</c>, <c>election_vacant</c>,
+    /// <c>runs_failed</c>: the rule that found the problems, if it differs from <c>kind</c>; otherwise absent.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Cause
@@ -57,8 +57,9 @@ public sealed record HealthProblem(
     public string? Facet { get; init; }
 
     /// <summary>
-    /// One of <see cref="SystemCauses"/>, <c>jobs_unattended</c>, <c>jobs_growing</c>, <c>jobs_behind</c>, <c>jobs_failed</c>, <c>jobs_paused</c>, <c>election_vacant</c>, <c>runs_failed</c>:
-    /// the cause of an external system's problem, or the rule if it differs from <c>kind</c>. Absent if it is not known.
+    /// One of <see cref="SystemCauses"/>, <c>jobs_unattended</c>, <c>jobs_growing</c>, <c>jobs_behind</c>, <c>jobs_failed</c>, <c>jobs_paused</c>,
+    /// <c>election_vacant</c>, <c>runs_failed</c>: the cause of an external system's problem, or the rule if it differs from <c>kind</c>.
+    /// Absent if it is not known.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Cause

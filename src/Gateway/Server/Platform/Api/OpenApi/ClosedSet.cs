@@ -28,6 +28,6 @@ internal static partial class ClosedSet
 
     public static List<JsonNode> Enum(IEnumerable<string> words) => [.. words.Select(word => (JsonNode)word)];
 
-    [GeneratedRegex("^One of `(?<word>[^`]+)`((, | or | and )`(?<word>[^`]+)`)*")]
+    [GeneratedRegex(@"^One of `(?<word>[^`]+)`((,|\s+or|\s+and)\s+`(?<word>[^`]+)`)*")]
     private static partial Regex Beginning();
 }
