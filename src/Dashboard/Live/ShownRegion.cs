@@ -47,7 +47,9 @@ public sealed class ShownRegion(NavigationManager navigation, IOptions<Dashboard
 
     /// <summary>Sets the filter without changing the region that the address names.</summary>
     internal static string WithFilter(string address, string? filter) =>
-        ObjectAddresses.Set(address, FilterField, null) is var plain && FilterOf(plain) == filter ? plain : ObjectAddresses.Set(address, FilterField, filter ?? All);
+        ObjectAddresses.Set(address, FilterField, null) is var plain && FilterOf(plain) == filter
+            ? plain
+            : ObjectAddresses.Set(address, FilterField, filter ?? All);
 
     /// <summary>Gives the target of a link the current filter. An object without a region is in the region of the current page or panel.</summary>
     /// <param name="isList">Whether the target's page can show all regions.</param>

@@ -98,7 +98,8 @@ public class FilterTests : ConsoleContext
     {
         var problem = Problems(ProblemKinds.QueueFull, "payroll", ProblemSeverities.Critical).Items[0];
         var overview = new OverviewView(
-            Examples.Now, Examples.Now, RowSeverities.Healthy, false, [], [], new(0, 0, 0), new(0, 0, 0, 0), new(0, 0), new(0, 0, 0, null), new(0, null), new(0, 0));
+            Examples.Now, Examples.Now, RowSeverities.Healthy, false, [], [],
+            new(0, 0, 0), new(0, 0, 0, 0), new(0, 0), new(0, 0, 0, null), new(0, null), new(0, 0));
         Gateway.Answer("GET", $"{Routes.Overview}?view=team", overview with
         {
             Outside = [new("key", problem.Severity, problem.Since, problem.Message, 1, [problem], 0, [], [])],

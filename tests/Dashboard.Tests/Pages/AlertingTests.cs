@@ -60,7 +60,9 @@ public class AlertingTests : ConsoleContext
             IncidentExamples.Alert(ProblemKinds.DiskFull, "n1"),
         ];
         var problems = new ProblemsView(
-            Now, [.. alerts.Where(alert => alert.State == AlertStates.Firing).Select(alert => alert.Problem)], [new(ProblemKinds.QueueUnattended, "warning", 262)]);
+            Now,
+            [.. alerts.Where(alert => alert.State == AlertStates.Firing).Select(alert => alert.Problem)],
+            [new(ProblemKinds.QueueUnattended, "warning", 262)]);
         Gateway.List(Routes.Alerts, () => alerts);
         Feed.Snapshot(Topics.Problems, problems);
         var page = Open<AlertsPage>("/alerts");

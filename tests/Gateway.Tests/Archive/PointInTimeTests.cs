@@ -83,7 +83,8 @@ public sealed class PointInTimeTests
         int[] moments = [-1, 0, 59, 69, 71, 106, 107, 130];
         Assert.Equal([null, 0, 0, 60, null, null, 107, null], await Task.WhenAll(moments.Select(FindAsync)));
         var old = client.AsOf(start.AddSeconds(30));
-        Assert.True(Assert.Single((await old.ListSystemRowsAsync<SystemLock>()).Items) is { Name: "checkout", Holders: ["worker"], State: SystemStates.Unknown });
+        Assert.True(
+            Assert.Single((await old.ListSystemRowsAsync<SystemLock>()).Items) is { Name: "checkout", Holders: ["worker"], State: SystemStates.Unknown });
         Assert.True(await old.GetFacetSummaryAsync(SystemFacets.Locks) is { Severity: RowSeverities.Unknown, Unknown: [{ Reason: UnknownReasons.Partial }] });
 
         var locks = Routes.SystemRows(SystemFacets.Locks);

@@ -36,7 +36,11 @@ internal sealed record ArchivedFacet(FacetState State, Topology? Topology)
         };
         var located = rows.Select(row => row with { System = row.System is "" ? SystemView.Own : row.System, Region = region });
         var scope = new UnknownScope(
-            SystemView.Own, region, UnknownReasons.Partial, "The archive has only basic values for that time: no states, and no external rows but job queues.", past.At);
+            SystemView.Own,
+            region,
+            UnknownReasons.Partial,
+            "The archive has only basic values for that time: no states, and no external rows but job queues.",
+            past.At);
         return new(new FacetState(facet, [.. located.OrderBy(FacetState.KeyOf, StringComparer.Ordinal)], [scope], [], []), past.Topology);
     }
 

@@ -61,7 +61,8 @@ internal sealed class RecordingLog(ArchiveIntake intake, ArchiveStore archive, R
         {
             var moment = at.ToUnixTimeMilliseconds();
             var earlier = new RecordQuery(SamplesKind, regions.First.Id, moment - (long)MaxSnapshotAge.TotalMilliseconds, moment);
-            foreach (var snapshot in (await database.RecordsAsync(earlier with { NewestFirst = true, Limit = MaxCandidates }, limit)).DistinctBy(row => row.Key))
+            var candidates = await database.RecordsAsync(earlier with { NewestFirst = true, Limit = MaxCandidates }, limit);
+            foreach (var snapshot in candidates.DistinctBy(row => row.Key))
             {
                 if (moment <= snapshot.At + RoundingMs || moment <= await ValidUntilAsync(database, snapshot, limit))
                 {

@@ -62,7 +62,8 @@ internal static class ProblemGrouping
     private static readonly string[] OfQueues =
     [
         ProblemKinds.QueueAbandoned, ProblemKinds.QueueUnattended, ProblemKinds.QueueFull, ProblemKinds.QueueBehind, ProblemKinds.QueueGrowing,
-        ProblemKinds.DeadLetters, ProblemKinds.JobsPaused, ProblemKinds.JobsUnattended, ProblemKinds.JobsBehind, ProblemKinds.JobsGrowing, ProblemKinds.JobsFailed,
+        ProblemKinds.DeadLetters, ProblemKinds.JobsPaused, ProblemKinds.JobsUnattended, ProblemKinds.JobsBehind, ProblemKinds.JobsGrowing,
+        ProblemKinds.JobsFailed,
     ];
 
     /// <summary>A quorum loss is detected after a delay, and a queue's problem dates from its consumer's last request.</summary>

@@ -29,7 +29,8 @@ public partial class QueuesPage(Ticker ticker)
 
     private static long? Dead(SystemQueue row) => row.Queue?.Dead ?? row.Jobs?.Failed;
 
-    private int? Consumers(SystemQueue row) => Current(row) is { } queue ? QueueStory.ActiveConsumers(queue, Client.PointInTime ?? ticker.Now) : row.Jobs?.Workers;
+    private int? Consumers(SystemQueue row) =>
+        Current(row) is { } queue ? QueueStory.ActiveConsumers(queue, Client.PointInTime ?? ticker.Now) : row.Jobs?.Workers;
 
     private Series Line(QueueView queue) => new(Text["Queue.Ready"], "ready", "", value => Format.Number(value), new QueueTrail(queue, ticker.Now).Depths);
 
