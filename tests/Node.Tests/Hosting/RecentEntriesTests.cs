@@ -79,6 +79,22 @@ public sealed class RecentEntriesTests : IDisposable
         Assert.InRange(_subscriber.Received.Count, 20, 30);
     }
 
+    [Fact]
+    public void A_resume_from_disk_is_left_to_the_thread_of_the_applier()
+    {
+        using var applier = new Applier("n1", new ClusterState(), Membership.Empty, new FakeSnapshotTaker(), (_, _) => { }, _ => { }, recent: _recent);
+        _log.Save(Entries(1, 200));
+        applier.Apply(Entries(1, 200));
+        applier.Work();
+
+        applier.Subscribe(_subscriber, new LogIndex(3));
+        applier.Work();
+
+        Assert.Empty(_subscriber.Received);
+        Assert.True(applier.TryRunNext());
+        AssertSame(Entries(4, 200), _subscriber.Received);
+    }
+
     [MethodImpl(MethodImplOptions.NoInlining)]
     private WeakReference SaveAndAdd(long from, long to)
     {

@@ -10,7 +10,7 @@ namespace Quorate.Node.Hosting;
 /// Applies committed entries to the replicated state, passes them on to subscribers, and takes snapshots: on the thread that found them
 /// committed while they are few, on a thread of its own when they are many.
 /// </summary>
-internal sealed class Applier : IDisposable
+internal sealed partial class Applier : IDisposable
 {
     /// <summary>Entries at once, and pieces of work, that the thread of somebody else may be kept busy with.</summary>
     private const int FewEntries = 256;
@@ -43,8 +43,8 @@ internal sealed class Applier : IDisposable
     private long _quota;
     private int _format = 1;
 
-    // Queued or being applied. Until they are done, only the applier's own thread works.
-    private int _largeBatches;
+    // Large batches and reads from disk that are queued or in progress. Until they are done, only the applier's own thread works.
+    private int _slowPieces;
 
     /// <param name="wantedChanged">Called on the applier's thread when the wanted members changed.</param>
     public Applier(
@@ -83,7 +83,7 @@ internal sealed class Applier : IDisposable
 
     public StateHashAt? Mark => _marks.Latest;
 
-    private bool MayWorkInline => !_stopping && Volatile.Read(ref _largeBatches) == 0;
+    private bool MayWorkInline => !_stopping && Volatile.Read(ref _slowPieces) == 0;
 
     public void Start()
     {
@@ -109,12 +109,7 @@ internal sealed class Applier : IDisposable
             return;
         }
 
-        Interlocked.Increment(ref _largeBatches);
-        _work.Post(() =>
-        {
-            ApplyEntries(entries);
-            Interlocked.Decrement(ref _largeBatches);
-        });
+        PostSlow(() => ApplyEntries(entries));
     }
 
     /// <summary>Begins a snapshot after the queued work, if a condition holds then. The task never completes if the applier stops first.</summary>
@@ -193,26 +188,6 @@ internal sealed class Applier : IDisposable
         _subscribers.ForEach(subscriber => subscriber.OnState(frozen));
         EndReplayIfOver();
     });
-
-    /// <summary>Lets a subscriber follow the log from the entry after <paramref name="after"/> on.</summary>
-    public void Subscribe(ILogSubscriber subscriber, LogIndex after) => _work.Post(() =>
-    {
-        Remove(subscriber);
-        if (after < AppliedIndex && !_recent.TryResume(subscriber, after))
-        {
-            if (_replay is not null)
-            {
-                _replay.Waiting.Add(subscriber);
-                return;
-            }
-
-            subscriber.OnState(Freeze());
-        }
-
-        _subscribers.Add(subscriber);
-    });
-
-    public void Unsubscribe(ILogSubscriber subscriber) => _work.Post(() => Remove(subscriber));
 
     public void Dispose()
     {
@@ -311,10 +286,15 @@ internal sealed class Applier : IDisposable
         TakeSnapshotIfDue(entries);
     }
 
-    private void Remove(ILogSubscriber subscriber)
+    /// <summary>Keeps work from the threads that call <see cref="Work"/>, which flush the log and receive heartbeat responses.</summary>
+    private void PostSlow(Action work)
     {
-        _subscribers.Remove(subscriber);
-        _replay?.Waiting.Remove(subscriber);
+        Interlocked.Increment(ref _slowPieces);
+        _work.Post(() =>
+        {
+            work();
+            Interlocked.Decrement(ref _slowPieces);
+        });
     }
 
     private void EndReplayIfOver()

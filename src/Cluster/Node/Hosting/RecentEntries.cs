@@ -23,6 +23,10 @@ internal sealed class RecentEntries(ISnapshotTaker snapshotter, WriteAheadLog? l
     private int _count;
     private long _bytes;
     private long _bytesInMemory;
+    private long _lastEvictedIndex;
+
+    /// <summary>Whether a resume after this index may read the write-ahead log. Any thread can call this.</summary>
+    public bool MayReadDisk(LogIndex after) => after.Value < Volatile.Read(ref _lastEvictedIndex);
 
     public void Add(IReadOnlyList<Entry> entries)
     {
@@ -48,6 +52,7 @@ internal sealed class RecentEntries(ISnapshotTaker snapshotter, WriteAheadLog? l
         // A node can apply an entry before its own disk has it.
         while (log is not null && _bytesInMemory > cachedBytes && _chunks[_evicted].Last <= log.ReadableIndex)
         {
+            Volatile.Write(ref _lastEvictedIndex, _chunks[_evicted].Last.Value);
             EvictOldest();
         }
     }
