@@ -76,12 +76,12 @@ internal sealed class BenchRun(BenchOptions options, string repository, Action<B
         await using var lineup = new Lineup(versions);
         await lineup.StartAsync(cancel);
         var (throughput, parts, waiting) = (new ThroughputPart(lineup, options), new Parts(lineup, options), new WaitingPart(lineup.AllInOnes, options));
-        await PartAsync("writes", "Writes", () => throughput.WritesAsync(cancel), cancel);
-        await PartAsync("latency", "Latency at a fixed arrival rate", () => parts.LatencyAsync(cancel), cancel);
+        await PartAsync("writes", "Writes", () => lineup.KeepBusyAsync(() => throughput.WritesAsync(cancel), cancel), cancel);
+        await PartAsync("latency", "Latency at a fixed arrival rate", () => lineup.KeepBusyAsync(() => parts.LatencyAsync(cancel), cancel), cancel);
         await PartAsync("memory", "Memory", () => parts.MemoryUseAsync(cancel), cancel);
         await PartAsync("reads", "Linearizable reads", () => throughput.ReadsAsync(cancel), cancel);
-        await PartAsync("locks", "Locks", () => throughput.LocksAsync(cancel), cancel);
-        await PartAsync("batch", "Batches", () => throughput.BatchesAsync(cancel), cancel);
+        await PartAsync("locks", "Locks", () => lineup.KeepBusyAsync(() => throughput.LocksAsync(cancel), cancel), cancel);
+        await PartAsync("batch", "Batches", () => lineup.KeepBusyAsync(() => throughput.BatchesAsync(cancel), cancel), cancel);
         await PartAsync("cli", CliPart.Title, () => CliPart.MeasureAsync(lineup, versions, options, cancel), cancel);
         await PartAsync("failover", "Failover", () => parts.FailoverAsync(cancel), cancel);
         await PartAsync("subscribers", "Live subscribers", () => waiting.SubscribersAsync(cancel), cancel);

@@ -72,6 +72,17 @@ internal sealed class GatewayProcess : IDisposable
         }
     }
 
+    /// <summary>Writes 4 KiB each second until it is cancelled, so that no node becomes idle. It ignores rejected writes.</summary>
+    public async Task KeepBusyAsync(CancellationToken stop)
+    {
+        var json = Encoding.UTF8.GetBytes($$"""{"value":"{{new string('x', 4096)}}"}""");
+        while (true)
+        {
+            using var response = await _http1.PutAsync(new Uri(Routes.Key("busy"), UriKind.Relative), Body(json), stop);
+            await Task.Delay(TimeSpan.FromSeconds(1), stop);
+        }
+    }
+
     /// <summary>Creates a queue with default settings.</summary>
     public async Task CreateQueueAsync(string name, CancellationToken cancel)
     {

@@ -35,6 +35,22 @@ internal sealed class Lineup(IReadOnlyList<Workspace> versions) : IAsyncDisposab
         }
     }
 
+    /// <summary>Runs a part whose systems take turns to write. Otherwise a waiting node would take a snapshot during the next rounds.</summary>
+    public async Task<T> KeepBusyAsync<T>(Func<Task<T>> measure, CancellationToken cancel)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        var writing = Task.WhenAll(Gateways.Select(peer => peer.Gateway.KeepBusyAsync(stop.Token)));
+        try
+        {
+            return await measure();
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await writing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         foreach (var peer in All)
