@@ -1,8 +1,8 @@
 using System.Diagnostics;
-using System.Globalization;
 using Quorate.Bench.Load;
 using Quorate.Bench.Measure;
 using Quorate.Bench.Peers;
+using Quorate.Bench.Push;
 using Quorate.Bench.Report;
 
 namespace Quorate.Bench;
@@ -74,9 +74,9 @@ internal static class ConsolePart
         async Task<Sample> SampleAsync()
         {
             var (before, rendered, began) = (await server.UsageAsync(cancel), browser.Tabs.Sum(tab => tab.Renders), Stopwatch.GetTimestamp());
-            var compiling = CompilerThreads(server.Gateway.Id);
+            var compiling = ProcessProbe.CompilerThreads(server.Gateway.Id);
             await Task.Delay(period, cancel);
-            var compiled = CompilerThreads(server.Gateway.Id).Sum(thread => thread.Value - compiling.GetValueOrDefault(thread.Key));
+            var compiled = ProcessProbe.CompilerSecondsSince(server.Gateway.Id, compiling);
             var (used, seconds) = (await server.UsageAsync(cancel) - before, Stopwatch.GetElapsedTime(began).TotalSeconds);
             workload.EnsureRuns();
             browser.Tabs.ForEach(tab => tab.EnsureRuns());
@@ -85,29 +85,6 @@ internal static class ConsolePart
                 100 * (used.CpuSeconds - compiled) / seconds, Memory.Look(server).Sum(process => process.ResidentMb),
                 used.AllocatedBytes / 1000 / seconds, (browser.Tabs.Sum(tab => tab.Renders) - rendered) / seconds);
         }
-    }
-
-    /// <summary>The CPU seconds of the runtime's background compiler, by thread. It works for minutes after a start, whatever the number of tabs.</summary>
-    private static Dictionary<string, double> CompilerThreads(int process)
-    {
-        var threads = new Dictionary<string, double>();
-        foreach (var thread in Directory.GetDirectories($"/proc/{process}/task"))
-        {
-            try
-            {
-                // Fields 14 and 15 are the user and system time, in hundredths of a second.
-                if (File.ReadAllText($"{thread}/stat").Split("(.NET Tiered Com) ") is [_, var rest])
-                {
-                    threads[thread] = rest.Split(' ')[11..13].Sum(ticks => long.Parse(ticks, CultureInfo.InvariantCulture)) / 100.0;
-                }
-            }
-            catch (IOException)
-            {
-                // The thread has ended.
-            }
-        }
-
-        return threads;
     }
 
     /// <summary>Of the whole gateway. Allocations and renders are per second.</summary>

@@ -48,7 +48,7 @@ internal static class PushPart
             [
                 "Each subscriber is one WebSocket with a `kv:` subscription, and must receive each of its changes exactly once. A change has 256 bytes.",
                 "The figures are those of the gateway process, with sign-in; its nodes are separate processes. "
-                + "They include the requests that make the changes, and all background work. "
+                + "They include the requests that make the changes, and all background work except the runtime's compiler. "
                 + "The heap is measured after a full collection. Growth is the figure at 10,000 divided by that at 1,000: "
                 + "linear cost gives 10 for a total, and 1 for a figure per delivery or subscriber.",
             ],

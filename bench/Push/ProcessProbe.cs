@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Quorate.Bench.Peers;
@@ -29,6 +30,33 @@ internal static partial class ProcessProbe
     public static double CpuMs(PeerProcess process) => GetCpuClock(process.Id, out var clock) == 0 && GetTime(clock, out var time) == 0
         ? (time.Seconds * 1e3) + (time.Nanoseconds / 1e6)
         : throw new BenchException($"the {process.Name} has ended");
+
+    /// <summary>The CPU seconds of the runtime's background compiler, by thread. It works for minutes after a start, whatever the load.</summary>
+    public static Dictionary<string, double> CompilerThreads(int process)
+    {
+        var threads = new Dictionary<string, double>();
+        foreach (var thread in Directory.GetDirectories($"/proc/{process}/task"))
+        {
+            try
+            {
+                if (File.ReadAllText($"{thread}/comm").StartsWith(".NET Tiered Com", StringComparison.Ordinal))
+                {
+                    // The first field is the CPU time in nanoseconds.
+                    threads[thread] = long.Parse(File.ReadAllText($"{thread}/schedstat").Split(' ')[0], CultureInfo.InvariantCulture) / 1e9;
+                }
+            }
+            catch (IOException)
+            {
+                // The thread has ended.
+            }
+        }
+
+        return threads;
+    }
+
+    /// <param name="before">An earlier result of <see cref="CompilerThreads"/>.</param>
+    public static double CompilerSecondsSince(int process, Dictionary<string, double> before) =>
+        CompilerThreads(process).Sum(thread => thread.Value - before.GetValueOrDefault(thread.Key));
 
     public static int OpenFiles(PeerProcess process) => Directory.GetFileSystemEntries($"/proc/{process.Id}/fd").Length;
 

@@ -129,12 +129,13 @@ internal sealed class PushRun(PushServer server, int count, int id, int seconds,
     private Task EachAsync(Func<int, CancellationToken, Task> act, CancellationToken cancel) =>
         Parallel.ForAsync(0, count, new ParallelOptions { MaxDegreeOfParallelism = Concurrency, CancellationToken = cancel }, (i, stop) => new(act(i, stop)));
 
-    /// <summary>The server's CPU time and allocations during one phase.</summary>
+    /// <summary>The server's CPU time without its background compiler, and its allocations, during one phase.</summary>
     private async Task<(double Ms, double Bytes)> CostAsync(Func<CancellationToken, Task> phase, CancellationToken cancel)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(Limit);
-        var (before, cpu) = (await Usage.OfDotNetAsync([server.Process], cancel), ProcessProbe.CpuMs(server.Process));
+        var before = await Usage.OfDotNetAsync([server.Process], cancel);
+        var (compiling, cpu) = (ProcessProbe.CompilerThreads(server.Process.Id), ProcessProbe.CpuMs(server.Process));
         try
         {
             await phase(limit.Token);
@@ -144,6 +145,8 @@ internal sealed class PushRun(PushServer server, int count, int id, int seconds,
             throw new BenchException($"not all {count} subscribers of the {server.Process.Name} received their message within {Limit.TotalSeconds:0} s");
         }
 
-        return (ProcessProbe.CpuMs(server.Process) - cpu, (await Usage.OfDotNetAsync([server.Process], cancel) - before).AllocatedBytes);
+        var compiledMs = 1000 * ProcessProbe.CompilerSecondsSince(server.Process.Id, compiling);
+        var ms = Math.Max(0, ProcessProbe.CpuMs(server.Process) - cpu - compiledMs);
+        return (ms, (await Usage.OfDotNetAsync([server.Process], cancel) - before).AllocatedBytes);
     }
 }
