@@ -17,6 +17,9 @@ internal static class ConsolePart
     /// <summary>More than a tab renders to pause and to remove its cover.</summary>
     private const int CatchUpRenders = 30;
 
+    /// <summary>A gateway whose load has ended compacts its heap once, within this time. That is not a cost of hidden tabs.</summary>
+    private static readonly TimeSpan CompactionWait = TimeSpan.FromSeconds(16);
+
     public static async Task<Section> MeasureAsync(IReadOnlyList<Workspace> versions, BenchOptions options, CancellationToken cancel)
     {
         var (table, tabs) = (new VersionTable(), options.Quick ? 25 : 100);
@@ -30,7 +33,7 @@ internal static class ConsolePart
 
         var note = $"{tabs} simulated tabs show the overview while {SteadyWorkload.WritesPerSecond} writes per second change keys, locks and queues. "
             + $"The cost of a tab is the increase over the same gateway without tabs (for memory: with {WarmUpTabs}), divided by the number of added tabs. "
-            + "CPU time excludes the runtime's background compiler.";
+            + "CPU time excludes the runtime's background compiler. It is understated if the visible tabs and the compiler saturate the machine.";
         return table.ToSection(Title, note, new AllInOne(versions[0]).Name, versions.Skip(1).Select(version => new AllInOne(version).Name).FirstOrDefault());
     }
 
@@ -52,7 +55,11 @@ internal static class ConsolePart
 
         await Task.WhenAll(browser.Tabs.Select(tab => tab.SetHiddenAsync(true, cancel)));
         await Task.Delay(period / 4, cancel);
-        var hidden = await SampleAsync();
+
+        // Memory is read before the compaction, because its baseline was not compacted either.
+        var hiddenMb = Memory.Look(server).Sum(process => process.ResidentMb);
+        await Task.Delay(CompactionWait, cancel);
+        var hidden = (await SampleAsync()) with { ResidentMb = hiddenMb };
         var shown = browser.Tabs[0].Renders;
         await browser.Tabs[0].SetHiddenAsync(false, cancel);
         await Wait.UntilAsync("a tab that is shown again updates", period * 4, _ => Task.FromResult(browser.Tabs[0].Renders > shown + CatchUpRenders), cancel);
@@ -62,6 +69,7 @@ internal static class ConsolePart
         await Task.Delay(period / 4, cancel);
         var without = await SampleAsync();
         table.Add("Gateway without tabs, CPU", "% of a core", server.Name, without.CpuPercent);
+        table.Add($"Gateway with {tabs} visible tabs, CPU with the compiler", "% of a core", server.Name, visible.CpuPercent + visible.CompilerPercent);
         table.Add($"Gateway with {WarmUpTabs} tabs, resident memory", "MB", server.Name, residentMb);
         foreach (var (state, sample) in ((string, Sample)[])[("Visible", visible), ("Hidden", hidden)])
         {
@@ -82,11 +90,11 @@ internal static class ConsolePart
             browser.Tabs.ForEach(tab => tab.EnsureRuns());
             Progress.Say($"  {browser.Tabs.Count} tabs: {used.CpuSeconds:0.00} CPU seconds in {seconds:0.0} s, {compiled:0.00} of them for compiling");
             return new(
-                100 * (used.CpuSeconds - compiled) / seconds, Memory.Look(server).Sum(process => process.ResidentMb),
+                100 * (used.CpuSeconds - compiled) / seconds, 100 * compiled / seconds, Memory.Look(server).Sum(process => process.ResidentMb),
                 used.AllocatedBytes / 1000 / seconds, (browser.Tabs.Sum(tab => tab.Renders) - rendered) / seconds);
         }
     }
 
     /// <summary>Of the whole gateway. Allocations and renders are per second.</summary>
-    private sealed record Sample(double CpuPercent, double ResidentMb, double AllocatedKb, double Renders);
+    private sealed record Sample(double CpuPercent, double CompilerPercent, double ResidentMb, double AllocatedKb, double Renders);
 }
