@@ -35,7 +35,9 @@ public sealed class PointInTimeTests
         {
             await admin.GetOverviewAsync();
             summary = await TryAsync(admin.In("all").AsOf(DateTimeOffset.UtcNow).GetFacetSummaryAsync(SystemFacets.Locks));
-            return summary is { Total: 3, Unknown: [] };
+
+            // A snapshot's overview is read before its rows, so it can still lack a source that the rows have.
+            return summary is { Total: 3, Unknown: [], RecordedAt: { } at } && (await admin.AsOf(at).GetOverviewAsync()).Locks.Unknown.Count == 0;
         });
         var then = summary!.RecordedAt!.Value;
         await admin.In("us").ForceReleaseLockAsync("payroll");

@@ -77,7 +77,9 @@ public sealed class IncidentTests : IDisposable
         await cluster.RestartAsync();
         await Eventually.HoldsAsync(() => !cluster.Cluster.IsReplaying);
 
+        // The first use of the archive migrates it, which can outlast the timeline's timeout.
         admin = Client(cluster);
+        await Eventually.HoldsAsync(async () => (await admin.GetIncidentTimelineAsync(id)).ArchiveFailure is null);
         var details = await admin.GetIncidentAsync(id);
         var timeline = (await admin.GetIncidentTimelineAsync(id)).Entries;
         var report = await admin.GetIncidentReportAsync(id);
@@ -100,6 +102,8 @@ public sealed class IncidentTests : IDisposable
             (await first.Api.PutAsync(Routes.AlertRule(rule), """{"forMs":2000}""")).Ok();
         }
 
+        // This test causes up to two elections. After a third, the alert on lost leaders would join the incident and keep it open for 10 minutes.
+        await client.UpdateAlertRuleAsync(ProblemKinds.LeadersLost, new(Enabled: false));
         first.UseProductionTimeout();
         await ActAsync("stop");
         await Eventually.HoldsAsync(() => Posted(ProblemKinds.NoQuorum).Exists(alert => alert.State == AlertStates.Firing) && first.Cluster.Leader is null);
