@@ -129,9 +129,7 @@ public sealed class IncidentTests : IDisposable
     private static async Task RepairAsync(Tab tab, string button, string? type = null)
     {
         await tab.TestId("incident-repairs").GetByTestId(button).ClickAsync();
-
-        // The dialog moves the focus after it has opened, which would redirect text that is being entered.
-        await Expect(tab.Dialog.Locator(":focus")).ToHaveCountAsync(1);
+        await tab.ExpectDialogFocusedAsync();
         await tab.ConfirmAsync(type, reason: type is null ? "the cause is fixed" : "worker-1 is gone");
     }
 

@@ -16,10 +16,10 @@ public class SharedGateway : IAsyncLifetime
     private protected virtual Task<Gateway> StartAsync() => Gateway.StartAsync(Gateway.StableLeader);
 }
 
-/// <summary>With the default settings, so sign-in is required.</summary>
+/// <summary>With the default authentication, so sign-in is required.</summary>
 public sealed class SignInGateway : SharedGateway
 {
-    private protected override Task<Gateway> StartAsync() => Gateway.StartAsDeliveredAsync();
+    private protected override Task<Gateway> StartAsync() => Gateway.StartAsDeliveredAsync(Gateway.StableLeader);
 }
 
 /// <summary>With an archive that is written five times a second.</summary>

@@ -66,6 +66,9 @@ internal sealed partial class Tab : IAsyncDisposable
     public async Task ExpectNotReloadedAsync() =>
         Assert.True(await Page.EvaluateAsync<bool>("window.notReloaded === true"), "The page was reloaded.");
 
+    /// <summary>A dialog moves the focus after it has opened, which would redirect text that is being entered.</summary>
+    public Task ExpectDialogFocusedAsync() => Expect(Dialog.Locator(":focus")).ToHaveCountAsync(1);
+
     /// <summary>Fills in the confirmation dialog and waits until it has closed.</summary>
     public async Task ConfirmAsync(string? type = null, string? reason = null)
     {
