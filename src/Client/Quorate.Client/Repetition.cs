@@ -36,7 +36,9 @@ internal readonly record struct Repetition(bool IsSafe, bool NeedsKey, bool IsRe
             return new(IsSafe: true, NeedsKey: records is ProduceRequest, IsRenewal: false, BrokerWait + WaitOf((records as IWaitingRequest)?.WaitMs));
         }
 
-        var isSafe = request.Content is null or JsonContent && !Acts.Any(IsBelow);
+        // A second acknowledgement would also cover the alerts that began in between.
+        var acknowledgesIncident = IsBelow(Routes.Incidents) && url.Segments[^1] == "acknowledge";
+        var isSafe = request.Content is null or JsonContent && !Acts.Any(IsBelow) && !acknowledgesIncident;
         var isRenewal = isPost && Renewals.Contains(url.Segments[^1].Split(':')[^1]) && !IsBelow(Routes.Events);
 
         // Permits that are taken twice are wasted, and the limit holds.
