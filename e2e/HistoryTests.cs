@@ -13,7 +13,9 @@ public sealed class HistoryTests(ArchivingGateway shared, Chromium browser) : IC
         await client.AcquireLockAsync("orders/settle", new AcquireLockRequest("worker-211", TtlMs: 300_000));
         await using var tab = await browser.OpenAsync(_gateway, "/locks");
         await Deadlines.EventuallyAsync(
-            async () => (await (await _gateway.Http.GetAsync($"{Routes.SystemRows(SystemFacets.Locks)}?at={DateTime.UtcNow.AddSeconds(-1):O}")).Content.ReadAsStringAsync()).Contains("worker-211"), "the lock is archived");
+            async () => (await (await _gateway.Http.GetAsync($"{Routes.SystemRows(SystemFacets.Locks)}?at={DateTime.UtcNow.AddSeconds(-1):O}"))
+                .Content.ReadAsStringAsync()).Contains("worker-211"),
+            "the lock is archived");
         await client.AnnotateAsync("checkout deployed");
         await client.ForceReleaseLockAsync("orders/settle");
         await Deadlines.EventuallyAsync(async () => (await client.ListChangesAsync(kind: "lock")).Items.Count == 1, "the archive has it");

@@ -58,7 +58,9 @@ public abstract class ConsoleContext : BunitContext, IAsyncLifetime
         Services.AddScoped<Func<ILiveFeed>>(_ => () => Bus);
         Services.AddScoped<Func<string, ILiveFeed>>(_ => region => FeedOf(region));
         Services.AddScoped(provider => new QuorateClient(new HttpClient(
-            new Dashboard.Hosting.LateAddressHandler(() => new Uri("http://gateway.test"), () => ShownRegion.FilterOf(provider.GetRequiredService<NavigationManager>().Uri), Gateway)) { BaseAddress = Dashboard.Hosting.LateAddressHandler.Placeholder }));
+            new Dashboard.Hosting.LateAddressHandler(
+                () => new Uri("http://gateway.test"), () => ShownRegion.FilterOf(provider.GetRequiredService<NavigationManager>().Uri), Gateway))
+        { BaseAddress = Dashboard.Hosting.LateAddressHandler.Placeholder }));
         Services.AddCircuitState();
         Services.AddSingleton(new Owner(this));
         SetRendererInfo(new RendererInfo("Server", true));
