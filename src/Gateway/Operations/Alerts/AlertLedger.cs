@@ -24,10 +24,10 @@ internal sealed class AlertLedger(ClusterClient cluster, PendingAlertChanges pen
     private readonly ConcurrentDictionary<string, Shared<AlertRecord>> _unsaved = [];
     private readonly LocalCopy<SilenceView[]> _knownSilences = files.Open<SilenceView[]>("silences", []);
     private readonly LocalCopy<string[]> _notified = files.Open<string[]>("notified", []);
+    private readonly Func<ClusterClient, Dictionary<string, Shared<SilenceView>>?> _changedSilences = Silences.Watch();
+    private readonly Func<ClusterClient, Dictionary<string, Shared<AlertRecord>>?> _changedAlerts = Alerts.Watch();
 
     public PendingAlertChanges Pending => pending;
-
-    private bool CanReplicate => cluster is { HasLeader: true, IsReplaying: false };
 
     public static string NameOf(string rule, string? subject) => RecordRow.KeyOf($"{rule} {subject}");
 
@@ -96,7 +96,7 @@ internal sealed class AlertLedger(ClusterClient cluster, PendingAlertChanges pen
     {
         foreach (var (id, change) in pending.Silences)
         {
-            if (CanReplicate && await ReplicateAsync(id, change, cancel))
+            if (cluster.IsCurrent() && await ReplicateAsync(id, change, cancel))
             {
                 Cache();
                 pending.Remove(id, change);
@@ -105,7 +105,7 @@ internal sealed class AlertLedger(ClusterClient cluster, PendingAlertChanges pen
 
         foreach (var (name, change) in pending.Acknowledgements)
         {
-            if (CanReplicate && !IsUnsaved(name) && await ReplicateAsync(name, change, cancel))
+            if (cluster.IsCurrent() && !IsUnsaved(name) && await ReplicateAsync(name, change, cancel))
             {
                 pending.Remove(name, change);
             }
@@ -130,11 +130,8 @@ internal sealed class AlertLedger(ClusterClient cluster, PendingAlertChanges pen
 
     private void Cache()
     {
-        if (Silences.ReadCurrent(cluster) is { } silences && Alerts.ReadCurrent(cluster) is { } alerts)
-        {
-            _knownSilences.Update(_ => [.. silences.Values.Select(silence => silence.Value)]);
-            _notified.Update(_ => Notified(alerts));
-        }
+        _knownSilences.Update(known => _changedSilences(cluster) is { } silences ? [.. silences.Values.Select(silence => silence.Value)] : known);
+        _notified.Update(known => _changedAlerts(cluster) is { } alerts ? Notified(alerts) : known);
     }
 
     /// <returns>True if the change is stored or obsolete.</returns>

@@ -1,3 +1,4 @@
+using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Alerts;
@@ -11,7 +12,7 @@ internal static class OutageWrite
     {
         try
         {
-            return IsAvailable(cluster) && await cluster.ReadAsync(_ => true, cancel);
+            return cluster.IsCurrent() && await cluster.ReadAsync(_ => true, cancel);
         }
         catch (NoQuorumException)
         {
@@ -34,7 +35,7 @@ internal static class OutageWrite
             var needsLog = headers.Options is not { Fence: null, Session: null, Answered: null };
             try
             {
-                if (needsLog || (!mustQueue && IsAvailable(cluster)))
+                if (needsLog || (!mustQueue && cluster.IsCurrent()))
                 {
                     return await cluster.ExecuteAsync(command, headers, context);
                 }
@@ -54,6 +55,4 @@ internal static class OutageWrite
             return new CommandResult.Done();
         }
     }
-
-    private static bool IsAvailable(ClusterClient cluster) => cluster is { HasLeader: true, IsReplaying: false };
 }

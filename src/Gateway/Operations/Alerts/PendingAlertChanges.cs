@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Quorate.Gateway.Health;
+using Quorate.Gateway.Hosting;
 
 namespace Quorate.Gateway.Alerts;
 

@@ -1,3 +1,4 @@
+using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Timeline;
 
 namespace Quorate.Gateway.Health;
@@ -6,6 +7,7 @@ namespace Quorate.Gateway.Health;
 internal sealed class ActiveRules(ClusterClient cluster, AlertFiles files)
 {
     private readonly LocalCopy<Dictionary<string, PutAlertRuleRequest>> _known = files.Open("rules", new Dictionary<string, PutAlertRuleRequest>());
+    private readonly Func<ClusterClient, Dictionary<string, Shared<PutAlertRuleRequest>>?> _changed = RuleBook.Written.Watch();
 
     /// <summary>Most severe first.</summary>
     public List<HealthRule> Read() => !cluster.IsReplaying ? RuleBook.Read(cluster) :
@@ -15,11 +17,5 @@ internal sealed class ActiveRules(ClusterClient cluster, AlertFiles files)
     ];
 
     /// <summary>Stores the current rules for the next replay.</summary>
-    public void Cache()
-    {
-        if (RuleBook.Written.ReadCurrent(cluster) is { } written)
-        {
-            _known.Update(_ => written.ToDictionary(rule => rule.Key, rule => rule.Value.Value));
-        }
-    }
+    public void Cache() => _known.Update(known => _changed(cluster)?.ToDictionary(rule => rule.Key, rule => rule.Value.Value) ?? known);
 }

@@ -39,9 +39,45 @@ internal sealed record Incident(string Id, IReadOnlyList<IncidentAlert> Alerts)
     /// <summary>Whether an incident from a file or from another gateway has everything that a gateway relies on.</summary>
     public static bool IsIntact([NotNullWhen(true)] Incident? incident) =>
         incident is { Id: not null, Alerts.Count: > 0, Acknowledgements: not null, Notes: not null, Peaks: not null }
-        && incident.Alerts.All(alert => alert is { View: { Id: not null, Problem.Kind: not null } });
+        && incident.Alerts.All(alert => alert is
+        {
+            View: { Id: not null, Rule: not null, Problem: { Kind: not null, Severity: not null, Message: not null, Advice: not null, Region: not null } },
+        })
+        && incident.Acknowledgements.All(each => each is { By: not null })
+        && incident.Notes.All(note => note is { Id: not null, By: not null, Text: not null })
+        && incident.Peaks.All(peak => peak is { Group: not null });
+
+    public static (string? Region, string Rule, string? Subject) KeyOf(AlertView alert) => (alert.Problem.Region, alert.Rule, alert.Problem.Subject);
 
     public IEnumerable<AlertView> Views() => Alerts.Select(alert => alert.View);
+
+    /// <summary>
+    /// The alerts as users see them. A gateway that restarts raises a problem again under a new id, until it has the replicated alert. Alerts of one problem
+    /// that overlap in time are therefore one occurrence, from the first start to the last end.
+    /// </summary>
+    public List<AlertView> Occurrences()
+    {
+        var (all, latest) = (new List<AlertView>(), new Dictionary<(string?, string, string?), int>());
+        foreach (var alert in Views().OrderBy(alert => alert.Problem.Since))
+        {
+            if (latest.TryGetValue(KeyOf(alert), out var index) && all[index] is var first && !(first.ResolvedAt <= alert.Problem.Since))
+            {
+                var (kept, other) = first.ResolvedAt is null || first.ResolvedAt >= alert.ResolvedAt ? (first, alert) : (alert, first);
+                all[index] = kept with
+                {
+                    Problem = kept.Problem with { Since = first.Problem.Since },
+                    AcknowledgedBy = kept.AcknowledgedBy ?? (other.State == kept.State ? other.AcknowledgedBy : null),
+                };
+            }
+            else
+            {
+                latest[KeyOf(alert)] = all.Count;
+                all.Add(alert);
+            }
+        }
+
+        return all;
+    }
 
     public IEnumerable<AlertView> Firing() => Views().Where(alert => alert.ResolvedAt is null);
 

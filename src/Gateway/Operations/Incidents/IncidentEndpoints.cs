@@ -89,8 +89,8 @@ internal static class IncidentEndpoints
     private static async Task<Ok<IncidentDetails>> AcknowledgeIncident(SegmentName id, IncidentTracker tracker, TimeProvider time, HttpContext context)
     {
         var acknowledgement = new IncidentAcknowledgement(time.GetUtcNow(), AlertRequests.NameOf(context), ReasonHeader.Read(context.Request.Headers));
-        var (incident, details) = await FindAsync(id, context) ?? throw Missing();
-        tracker.Acknowledge(details.Alerts, acknowledgement.By);
+        var (incident, _) = await FindAsync(id, context) ?? throw Missing();
+        tracker.Acknowledge(incident.Views().Where(alert => context.Rights().Sees(alert.Problem)), acknowledgement.By);
         return Store(incident with { Acknowledgements = [acknowledgement] }, context);
     }
 

@@ -3,7 +3,8 @@ using Quorate.Gateway.Hosting;
 namespace Quorate.Gateway.Incidents;
 
 /// <summary>Exchanges incidents with other gateways through the replicated state of the process's first region.</summary>
-internal sealed class IncidentReplicator(IncidentStore store, RegionSet regions, TimeProvider time) : BackgroundService
+internal sealed partial class IncidentReplicator(IncidentStore store, RegionSet regions, TimeProvider time, ILogger<IncidentReplicator> logger)
+    : BackgroundService
 {
     private const string Prefix = "incident/";
 
@@ -12,6 +13,9 @@ internal sealed class IncidentReplicator(IncidentStore store, RegionSet regions,
 
     private static readonly SharedRecords<Incident> Records = new(Prefix);
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    /// <summary>The records that this gateway cannot parse. A later version may have written them, so it neither replaces nor deletes them.</summary>
+    private readonly HashSet<string> _unreadable = [];
 
     private Dictionary<string, long> _merged = [];
 
@@ -28,7 +32,7 @@ internal sealed class IncidentReplicator(IncidentStore store, RegionSet regions,
         }
     }
 
-    /// <returns>Null if the record is corrupt. In Byzantine mode, any member can write one.</returns>
+    /// <returns>Null if the record has another format or is corrupt. In Byzantine mode, any member can write one.</returns>
     private static Incident? Parse(ReadOnlySpan<byte> json)
     {
         try
@@ -44,25 +48,32 @@ internal sealed class IncidentReplicator(IncidentStore store, RegionSet regions,
     private async Task ExchangeAsync(ClusterClient cluster, CancellationToken cancel)
     {
         var records = cluster.Peek(state => state.GatewayRecords.Range(Prefix).ToList()).ToDictionary(record => record.Name[Prefix.Length..]);
-        foreach (var (_, record) in records.Where(each => _merged.GetValueOrDefault(each.Key) != each.Value.Revision))
+        _unreadable.IntersectWith(records.Keys);
+        foreach (var (id, record) in records.Where(each => _merged.GetValueOrDefault(each.Key) != each.Value.Revision))
         {
             if (Parse(record.Value.Span) is { } incident)
             {
+                _unreadable.Remove(id);
                 store.Merge(incident, isReplicated: true);
+            }
+            else if (_unreadable.Add(id))
+            {
+                IncidentUnreadable(logger, id);
             }
         }
 
         _merged = records.ToDictionary(each => each.Key, each => each.Value.Revision);
+        records = records.Where(each => !_unreadable.Contains(each.Key)).ToDictionary();
         var bytes = records.Values.Sum(record => record.Value.Length);
 
-        // These incidents are corrupt, were evicted, or were merged into an incident with another id.
+        // These incidents were evicted, or were merged into an incident with another id.
         foreach (var (id, record) in records.Where(each => store.Find(each.Key) is not { } kept || (kept.Incident.Id != each.Key && kept.IsReplicated)))
         {
             bytes -= await Records.TryPutAsync(cluster, id, null, record.Revision, cancel) == true ? record.Value.Length : 0;
         }
 
         foreach (var incident in store.All.Where(stored => !stored.IsReplicated).Select(stored => stored.Incident)
-            .OrderBy(incident => incident.End() is not null))
+            .Where(incident => !_unreadable.Contains(incident.Id)).OrderBy(incident => incident.End() is not null))
         {
             var record = records.GetValueOrDefault(incident.Id);
             var growth = IncidentStore.JsonOf(incident).Length - (record?.Value.Length ?? 0);
@@ -73,4 +84,8 @@ internal sealed class IncidentReplicator(IncidentStore store, RegionSet regions,
             }
         }
     }
+
+    [LoggerMessage(
+        3386, LogLevel.Warning, "The replicated incident {Id} is corrupt or was written by a later version. It is kept, but this gateway cannot read it.")]
+    private static partial void IncidentUnreadable(ILogger logger, string id);
 }

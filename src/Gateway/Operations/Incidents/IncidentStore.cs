@@ -1,5 +1,5 @@
+using System.Runtime.CompilerServices;
 using Quorate.Gateway.Hosting;
-using Quorate.Node.Storage;
 
 namespace Quorate.Gateway.Incidents;
 
@@ -21,24 +21,30 @@ internal sealed partial class IncidentStore
     /// <summary>The time that other gateways and the archive have to receive a change before the incident can be evicted.</summary>
     private static readonly TimeSpan MinStay = TimeSpan.FromMinutes(5);
 
+    /// <summary>Incidents are immutable, so each version is serialized once.</summary>
+    private static readonly ConditionalWeakTable<Incident, byte[]> Serialized = new();
+
     private readonly Lock _gate = new();
-    private readonly string _file;
+    private readonly LocalCopy<List<StoredIncident>> _file;
     private readonly IncidentArchive _archive;
     private readonly TimeProvider _time;
-    private readonly ILogger _logger;
     private volatile List<StoredIncident> _all;
-    private List<StoredIncident> _saved;
     private long _version;
-    private bool _hasFailed;
 
     public IncidentStore(RegionSet regions, IncidentArchive archive, TimeProvider time, ILogger<IncidentStore> logger)
     {
-        (_file, _archive, _time, _logger) = (Path.Combine(regions.First.Options.DataDirectory, "incidents.json"), archive, time, logger);
-        _all = _saved = Load();
+        var path = Path.Combine(regions.First.Options.DataDirectory, "incidents.json");
+        (_file, _archive, _time) = (new(path, [], error => FileFailed(logger, path, error.Message)), archive, time);
+        _all = _file.Value.FindAll(stored => Incident.IsIntact(stored?.Incident));
+        if (_all.Count < _file.Value.Count)
+        {
+            FileFailed(logger, path, "Some incidents are corrupt and were skipped.");
+        }
+
         _version = time.GetUtcNow().ToUnixTimeMilliseconds();
 
         // A crash loses the archive's last batch.
-        _saved.ForEach(stored => archive.Add(stored.Incident));
+        _all.ForEach(stored => archive.Add(stored.Incident));
     }
 
     public event Action? Changed;
@@ -48,7 +54,7 @@ internal sealed partial class IncidentStore
     /// <summary>The version of the live topic.</summary>
     public long Version => Interlocked.Read(ref _version);
 
-    public static byte[] JsonOf(Incident incident) => JsonSerializer.SerializeToUtf8Bytes(incident, ContractJson.Options);
+    public static byte[] JsonOf(Incident incident) => Serialized.GetValue(incident, each => JsonSerializer.SerializeToUtf8Bytes(each, ContractJson.Options));
 
     /// <param name="id">The id of an incident or of one of its alerts.</param>
     public StoredIncident? Find(string id) => _all.Find(stored => stored.Incident.Id == id) ?? _all.FindLast(stored => stored.Incident.Has(id));
@@ -88,30 +94,7 @@ internal sealed partial class IncidentStore
     }
 
     /// <summary>Writes the file if it is out of date. After a failure, the incidents stay in memory and are still replicated.</summary>
-    public void Save()
-    {
-        lock (_gate)
-        {
-            try
-            {
-                if (_saved != _all)
-                {
-                    DurableFile.CreateDirectory(Path.GetDirectoryName(_file)!);
-                    DurableFile.Replace(_file, JsonSerializer.SerializeToUtf8Bytes(_all, ContractJson.Options));
-                    (_saved, _hasFailed) = (_all, false);
-                }
-            }
-            catch (Exception error) when (error is IOException or UnauthorizedAccessException or DataDirectoryException)
-            {
-                if (!_hasFailed)
-                {
-                    FileFailed(_logger, _file, error.Message);
-                }
-
-                _hasFailed = true;
-            }
-        }
-    }
+    public void Save() => _file.Update(_ => _all);
 
     private List<StoredIncident> Evict(List<StoredIncident> all)
     {
@@ -133,25 +116,6 @@ internal sealed partial class IncidentStore
         }
 
         return all;
-    }
-
-    private List<StoredIncident> Load()
-    {
-        try
-        {
-            var all = File.Exists(_file) ? JsonSerializer.Deserialize<List<StoredIncident>>(File.ReadAllBytes(_file), ContractJson.Options) ?? [] : [];
-            if (all.RemoveAll(stored => !Incident.IsIntact(stored?.Incident)) > 0)
-            {
-                FileFailed(_logger, _file, "Some incidents are corrupt and were skipped.");
-            }
-
-            return all;
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException)
-        {
-            FileFailed(_logger, _file, error.Message);
-            return [];
-        }
     }
 
     [LoggerMessage(3385, LogLevel.Warning, "The incidents in {File} cannot be read or written: {Problem} Free disk space, or check the file's owner.")]

@@ -16,10 +16,10 @@ internal sealed class IncidentTracker(IncidentStore store, RegionSet regions, IS
     private readonly Lock _gate = new();
     private Dictionary<string, AlertView> _seen = [];
     private Dictionary<string, int> _missing = [];
-    private volatile Dictionary<string, HealthProblem> _current = [];
+    private volatile Dictionary<(string? Region, string Rule, string? Subject), HealthProblem> _current = [];
 
     /// <summary>Gives a firing alert the current values of its problem.</summary>
-    public AlertView Refresh(AlertView alert) => alert.ResolvedAt is null && _current.TryGetValue(alert.Id, out var problem)
+    public AlertView Refresh(AlertView alert) => alert.ResolvedAt is null && _current.TryGetValue(Incident.KeyOf(alert), out var problem)
         ? alert with { Problem = problem with { Since = alert.Problem.Since } }
         : alert;
 
@@ -115,9 +115,9 @@ internal sealed class IncidentTracker(IncidentStore store, RegionSet regions, IS
 
         var current = firing.Join(
             verdicts,
-            alert => (alert.Problem.Region, alert.Rule, alert.Problem.Subject),
+            Incident.KeyOf,
             verdict => (verdict.Problem.Region, verdict.Rule, verdict.Problem.Subject),
-            (alert, verdict) => (alert.Id, verdict.Problem)).DistinctBy(each => each.Id).ToDictionary();
+            (alert, verdict) => (Key: Incident.KeyOf(alert), verdict.Problem)).DistinctBy(each => each.Key).ToDictionary();
         if (current.Count != _current.Count || current.Except(_current).Any())
         {
             _current = current;
@@ -128,7 +128,7 @@ internal sealed class IncidentTracker(IncidentStore store, RegionSet regions, IS
     /// <summary>Whether this gateway can tell that an alert of the region has ended. It cannot for a region that only other gateways serve.</summary>
     private bool IsCurrent(string? id) =>
         (regions.Served.FirstOrDefault(region => region.Id == id) ?? (regions.Options.All.Contains(id) ? null : regions.First))
-            is { Cluster: { IsReplaying: false, HasLeader: true } };
+            ?.Cluster.IsCurrent() == true;
 
     private void EndMissingAlerts()
     {

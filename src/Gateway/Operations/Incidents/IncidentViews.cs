@@ -19,20 +19,20 @@ internal sealed class IncidentViews(IncidentTracker tracker, RegionSet regions)
     /// <summary>A caller that may read only some alerts sees its own acknowledgements, and those of the accounts that acknowledged these alerts.</summary>
     public static IEnumerable<IncidentAcknowledgement> AcknowledgementsOf(Incident incident, IReadOnlyList<AlertView> visible, Rights rights) =>
         incident.Acknowledgements.Where(each =>
-            visible.Count == incident.Alerts.Count || each.By == rights.View.Account || visible.Any(alert => alert.AcknowledgedBy == each.By));
+            !IsRestricted(incident, rights) || each.By == rights.View.Account || visible.Any(alert => alert.AcknowledgedBy == each.By));
 
     /// <returns>Null if the caller may read none of its alerts.</returns>
     public IncidentDetails? Of(StoredIncident stored, Rights rights)
     {
         var incident = stored.Incident;
-        var alerts = incident.Views().Where(alert => rights.Sees(alert.Problem)).Select(tracker.Refresh).ToList();
+        var alerts = incident.Occurrences().Where(alert => rights.Sees(alert.Problem)).Select(tracker.Refresh).ToList();
         if (alerts.Count == 0)
         {
             return null;
         }
 
         var groups = Incident.GroupsOf(alerts);
-        var (group, isRestricted, end) = (groups[0], alerts.Count < incident.Alerts.Count, incident.End());
+        var (group, isRestricted, end) = (FiringFirst(groups[0], alerts), IsRestricted(incident, rights), incident.End());
         var order = groups.SelectMany(each => each.All).Select(KeyOf).Index().DistinctBy(each => each.Item).ToDictionary(each => each.Item, each => each.Index);
         var peak = isRestricted || !rights.SeesProblem(group.Cause.Kind, null) ? 0 : incident.Peaks.FirstOrDefault(each => each.Group == group.Key)?.Count ?? 0;
 
@@ -59,6 +59,15 @@ internal sealed class IncidentViews(IncidentTracker tracker, RegionSet regions)
         };
         return new IncidentDetails(view, [.. alerts.OrderBy(alert => order.GetValueOrDefault(KeyOf(alert.Problem), int.MaxValue))], notes, incident.Truncated);
     }
+
+    /// <summary>The first member names the incident, so it must not be an object that has recovered while another has not.</summary>
+    private static ProblemGroup FiringFirst(ProblemGroup group, List<AlertView> alerts)
+    {
+        var firing = alerts.Where(alert => alert.ResolvedAt is null).Select(alert => KeyOf(alert.Problem)).ToHashSet();
+        return group with { Members = [.. group.Members.OrderBy(problem => !firing.Contains(KeyOf(problem)))] };
+    }
+
+    private static bool IsRestricted(Incident incident, Rights rights) => incident.Views().Any(alert => !rights.Sees(alert.Problem));
 
     private static (string? Region, string Kind, string? Subject) KeyOf(HealthProblem problem) => (problem.Region, problem.Kind, problem.Subject);
 

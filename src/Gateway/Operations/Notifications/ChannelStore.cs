@@ -12,12 +12,14 @@ internal sealed record StoredChannel(string Kind, string Host, string Severity, 
 /// The channels that were added through the API. They are stored in the process's first region and serve all its regions. A gateway that starts without
 /// a quorum cannot load them, and has to report exactly that outage. So it also caches them, still encrypted, in <c>channels.json</c>.
 /// </summary>
-internal sealed class ChannelStore(AlertChannels channels, RegionSet regions, IDataProtectionProvider protection)
+internal sealed partial class ChannelStore(AlertChannels channels, RegionSet regions, IDataProtectionProvider protection, ILogger<ChannelStore> logger)
 {
     private static readonly SharedRecords<StoredChannel> Records = new("channel/");
 
     private readonly IDataProtector _protector = protection.CreateProtector("channels");
-    private readonly string _cache = Path.Combine(regions.First.Options.DataDirectory, "channels.json");
+    private readonly LocalCopy<Dictionary<string, StoredChannel>> _cache =
+        OpenCache(Path.Combine(regions.First.Options.DataDirectory, "channels.json"), logger);
+
     private readonly Lock _gate = new();
     private Dictionary<string, (StoredChannel Stored, AlertChannel Channel)>? _open;
 
@@ -33,14 +35,9 @@ internal sealed class ChannelStore(AlertChannels channels, RegionSet regions, ID
     {
         lock (_gate)
         {
-            var known = _open?.ToDictionary(each => each.Key, each => each.Value.Stored) ?? ReadCache();
             var hasState = !Cluster.IsReplaying && Cluster.Peek(state => state.Formats.Version) > 1;
-            var stored = hasState ? Records.Read(Cluster).ToDictionary(each => each.Key, each => each.Value.Value) : known;
-            if (stored.Count != known.Count || stored.Except(known).Any())
-            {
-                WriteCache(stored);
-            }
-
+            var stored = hasState ? Records.Read(Cluster).ToDictionary(each => each.Key, each => each.Value.Value) : _cache.Value;
+            _cache.Update(known => stored.Count != known.Count || stored.Except(known).Any() ? stored : known);
             _open = stored.ToDictionary(
                 each => each.Key,
                 each => _open is not null && _open.TryGetValue(each.Key, out var open) && open.Stored == each.Value && !IsRepaired(open.Stored, open.Channel)
@@ -84,28 +81,14 @@ internal sealed class ChannelStore(AlertChannels channels, RegionSet regions, ID
         }
     }
 
-    private Dictionary<string, StoredChannel> ReadCache()
-    {
-        try
-        {
-            return File.Exists(_cache) ? JsonSerializer.Deserialize<Dictionary<string, StoredChannel>>(File.ReadAllBytes(_cache)) ?? [] : [];
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException)
-        {
-            return [];
-        }
-    }
+    /// <summary>The file has the default JSON names, because version 0.2.0 must read it after a downgrade.</summary>
+    private static LocalCopy<Dictionary<string, StoredChannel>> OpenCache(string file, ILogger logger) => new(
+        file,
+        [],
+        error => ChannelsNotCached(logger, file, error.Message),
+        stored => stored.Values.All(channel => channel is { Kind: not null, Host: not null, Severity: not null, Address: not null }),
+        JsonSerializerOptions.Default);
 
-    private void WriteCache(Dictionary<string, StoredChannel> stored)
-    {
-        try
-        {
-            File.WriteAllBytes(_cache + ".new", JsonSerializer.SerializeToUtf8Bytes(stored));
-            File.Move(_cache + ".new", _cache, overwrite: true);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            // Only a start without a quorum needs the cache.
-        }
-    }
+    [LoggerMessage(3388, LogLevel.Warning, "Cannot cache channels in {File}: {Problem} If this gateway starts without a quorum, it may not notify them.")]
+    private static partial void ChannelsNotCached(ILogger logger, string file, string problem);
 }

@@ -7,18 +7,16 @@ namespace Quorate.Gateway.Views;
 /// The saved views. Like channels, they are stored in the process's first region and serve all its regions. A gateway that starts without a quorum needs
 /// them to route the alerts about that outage, so it caches them in <c>views.json</c>.
 /// </summary>
-internal sealed class SavedViewStore(RegionSet regions)
+internal sealed partial class SavedViewStore(RegionSet regions, ILogger<SavedViewStore> logger)
 {
-    private const string Prefix = "view/";
-
     public static readonly ProblemKind NotFound = new(ErrorCodes.ViewNotFound, StatusCodes.Status404NotFound, "There is no such saved view");
 
-    private static readonly SharedRecords<SavedView> Records = new(Prefix);
+    private static readonly SharedRecords<SavedView> Records = new("view/");
 
-    private readonly string _cache = Path.Combine(regions.First.Options.DataDirectory, "views.json");
+    private readonly LocalCopy<SavedView[]> _cache = OpenCache(Path.Combine(regions.First.Options.DataDirectory, "views.json"), logger);
+    private readonly Func<ClusterClient, Dictionary<string, Shared<SavedView>>?> _changed = Records.Watch();
     private readonly Lock _gate = new();
-    private Dictionary<string, ViewScope>? _scopes;
-    private List<GatewayRecord>? _loaded;
+    private (SavedView[]? Views, Dictionary<string, ViewScope> Scopes) _loaded = (null, []);
 
     public ClusterClient Cluster => regions.First.Cluster;
 
@@ -29,14 +27,13 @@ internal sealed class SavedViewStore(RegionSet regions)
         {
             lock (_gate)
             {
-                _scopes ??= ReadCache().ToDictionary(view => view.Name, view => new ViewScope(view));
-                if (!Cluster.IsReplaying && Cluster.Peek(state => state.GatewayRecords.Range(Prefix).ToList()) is var records
-                    && _loaded?.SequenceEqual(records) != true)
+                _cache.Update(known => _changed(Cluster) is { } stored ? [.. stored.Values.Select(view => view.Value)] : known);
+                if (_cache.Value != _loaded.Views)
                 {
-                    (_loaded, _scopes) = (records, Load(_scopes));
+                    _loaded = (_cache.Value, _cache.Value.DistinctBy(view => view.Name).ToDictionary(view => view.Name, ScopeOf));
                 }
 
-                return _scopes;
+                return _loaded.Scopes;
             }
         }
     }
@@ -52,41 +49,15 @@ internal sealed class SavedViewStore(RegionSet regions)
     private static bool IsSame(SavedView left, SavedView right) =>
         left.Regions.SequenceEqual(right.Regions) && left.Systems.SequenceEqual(right.Systems) && left.Prefixes.SequenceEqual(right.Prefixes);
 
-    private Dictionary<string, ViewScope> Load(Dictionary<string, ViewScope> known)
-    {
-        var scopes = Records.Read(Cluster).ToDictionary(
-            each => each.Key,
-            each => known.GetValueOrDefault(each.Key) is { } kept && IsSame(kept.Definition, each.Value.Value) ? kept : new ViewScope(each.Value.Value));
-        if (scopes.Count != known.Count || scopes.Except(known).Any())
-        {
-            WriteCache([.. scopes.Values.Select(scope => scope.Definition)]);
-        }
+    private static LocalCopy<SavedView[]> OpenCache(string file, ILogger logger) => new(
+        file,
+        [],
+        error => ViewsNotCached(logger, file, error.Message),
+        views => Array.TrueForAll(views, view => view is { Name: not null, Regions: not null, Systems: not null, Prefixes: not null }));
 
-        return scopes;
-    }
+    [LoggerMessage(
+        3387, LogLevel.Warning, "Cannot cache saved views in {File}: {Problem} If this gateway starts without a quorum, its views may be missing or stale.")]
+    private static partial void ViewsNotCached(ILogger logger, string file, string problem);
 
-    private List<SavedView> ReadCache()
-    {
-        try
-        {
-            return File.Exists(_cache) ? JsonSerializer.Deserialize<List<SavedView>>(File.ReadAllBytes(_cache)) ?? [] : [];
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException)
-        {
-            return [];
-        }
-    }
-
-    private void WriteCache(List<SavedView> views)
-    {
-        try
-        {
-            File.WriteAllBytes(_cache + ".new", JsonSerializer.SerializeToUtf8Bytes(views));
-            File.Move(_cache + ".new", _cache, overwrite: true);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            // Only a start without a quorum needs the cache.
-        }
-    }
+    private ViewScope ScopeOf(SavedView view) => _loaded.Scopes.GetValueOrDefault(view.Name) is { } kept && IsSame(kept.Definition, view) ? kept : new(view);
 }

@@ -29,6 +29,9 @@ internal static class ReplayGate
     /// <param name="kind">One of <see cref="ProblemKinds"/>.</param>
     public static bool NeedsMirror(string kind) => !HasPrefix(kind, ObservedProblems);
 
+    /// <summary>Whether the mirror follows a leader. Only then does a missing record prove anything, and only then can a change be replicated.</summary>
+    public static bool IsCurrent(this ClusterClient cluster) => cluster is { HasLeader: true, IsReplaying: false };
+
     /// <summary>The progress of the replay; null while the mirror is current.</summary>
     public static StateLoading? Loading(this ClusterClient cluster) =>
         cluster.Peek(state => cluster.IsReplaying ? new StateLoading(state.AppliedIndex.Value, cluster.ReplayTarget?.Value) : null);

@@ -7,12 +7,26 @@ internal sealed class SharedRecords<T>(string prefix)
     where T : class
 {
     /// <summary>From this gateway's copy of the state, by name.</summary>
-    public Dictionary<string, Shared<T>> Read(ClusterClient cluster) => cluster.Peek(state => state.GatewayRecords.Range(prefix).ToList())
-        .ToDictionary(record => record.Name[prefix.Length..], record => new Shared<T>(JsonSerializer.Deserialize<T>(record.Value.Span, ContractJson.Options)!, record.Revision));
+    public Dictionary<string, Shared<T>> Read(ClusterClient cluster) => Parse(Range(cluster));
 
     /// <summary>As <see cref="Read"/>, but null while the mirror replays the log.</summary>
-    public Dictionary<string, Shared<T>>? ReadCurrent(ClusterClient cluster) =>
-        !cluster.IsReplaying && Read(cluster) is var records && !cluster.IsReplaying ? records : null;
+    public Dictionary<string, Shared<T>>? ReadCurrent(ClusterClient cluster) => CurrentRange(cluster) is { } records ? Parse(records) : null;
+
+    /// <summary>The function is like <see cref="ReadCurrent"/>, but also returns null if nothing has changed since its last result. Not thread-safe.</summary>
+    public Func<ClusterClient, Dictionary<string, Shared<T>>?> Watch()
+    {
+        List<GatewayRecord>? seen = null;
+        return cluster =>
+        {
+            if (CurrentRange(cluster) is not { } records || seen?.SequenceEqual(records) == true)
+            {
+                return null;
+            }
+
+            (var parsed, seen) = (Parse(records), records);
+            return parsed;
+        };
+    }
 
     /// <param name="value">Null deletes it.</param>
     /// <param name="expected">As in <see cref="GatewayRecordPut"/>.</param>
@@ -23,8 +37,7 @@ internal sealed class SharedRecords<T>(string prefix)
     {
         try
         {
-            var isAvailable = cluster is { HasLeader: true, IsReplaying: false };
-            return (!isAvailable ? null : await cluster.ExecuteAsync(Put(name, value, expected), WriteOptions.None, cancel)) switch
+            return (!cluster.IsCurrent() ? null : await cluster.ExecuteAsync(Put(name, value, expected), WriteOptions.None, cancel)) switch
             {
                 CommandResult.Done => true,
                 GatewayRecordRefused { IsFull: false } => false,
@@ -36,6 +49,15 @@ internal sealed class SharedRecords<T>(string prefix)
             return null;
         }
     }
+
+    private List<GatewayRecord> Range(ClusterClient cluster) => cluster.Peek(state => state.GatewayRecords.Range(prefix).ToList());
+
+    private List<GatewayRecord>? CurrentRange(ClusterClient cluster) =>
+        !cluster.IsReplaying && Range(cluster) is var records && !cluster.IsReplaying ? records : null;
+
+    private Dictionary<string, Shared<T>> Parse(List<GatewayRecord> records) => records.ToDictionary(
+        record => record.Name[prefix.Length..],
+        record => new Shared<T>(JsonSerializer.Deserialize<T>(record.Value.Span, ContractJson.Options)!, record.Revision));
 }
 
 /// <param name="Revision">0: the cluster does not have it.</param>

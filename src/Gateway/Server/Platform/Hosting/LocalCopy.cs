@@ -1,0 +1,82 @@
+using Quorate.Node.Storage;
+
+namespace Quorate.Gateway.Hosting;
+
+/// <summary>An immutable value that is also stored in a file. If the disk fails, the value in memory still applies.</summary>
+internal sealed class LocalCopy<T>
+    where T : class
+{
+    private const int RetryMs = 1000;
+
+    private readonly Lock _gate = new();
+    private readonly string _file;
+    private readonly Action<Exception> _report;
+    private readonly JsonSerializerOptions _json;
+    private volatile T _value;
+    private byte[] _written;
+
+    /// <summary>Null unless the last write failed.</summary>
+    private long? _retryAt;
+
+    /// <param name="report">Receives a failed read, and the first of consecutive failed writes.</param>
+    /// <param name="isIntact">Checks what the file contains. A value that fails is reported and replaced by <paramref name="empty"/>.</param>
+    public LocalCopy(string file, T empty, Action<Exception> report, Predicate<T>? isIntact = null, JsonSerializerOptions? json = null)
+    {
+        (_file, _report, _value, _json) = (file, report, empty, json ?? ContractJson.Options);
+        try
+        {
+            if (File.Exists(file))
+            {
+                _value = JsonSerializer.Deserialize<T>(File.ReadAllBytes(file), _json) is { } read && isIntact?.Invoke(read) != false
+                    ? read
+                    : throw new JsonException("The file is corrupt.");
+            }
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException)
+        {
+            report(error);
+        }
+
+        _written = JsonSerializer.SerializeToUtf8Bytes(_value, _json);
+    }
+
+    public T Value => _value;
+
+    /// <summary>Replaces the value atomically, and writes the file if its content changes. Also retries a failed write.</summary>
+    /// <param name="change">Returns its argument if nothing has changed, which avoids serializing the value.</param>
+    public void Update(Func<T, T> change)
+    {
+        lock (_gate)
+        {
+            var before = _value;
+            _value = change(before);
+            if (!ReferenceEquals(before, _value) || Environment.TickCount64 >= _retryAt)
+            {
+                Write();
+            }
+        }
+    }
+
+    private void Write()
+    {
+        try
+        {
+            var json = JsonSerializer.SerializeToUtf8Bytes(_value, _json);
+            if (_retryAt is not null || !json.AsSpan().SequenceEqual(_written))
+            {
+                DurableFile.CreateDirectory(Path.GetDirectoryName(_file)!);
+                DurableFile.Replace(_file, json);
+                (_written, _retryAt) = (json, null);
+            }
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or DataDirectoryException)
+        {
+            if (_retryAt is null)
+            {
+                _report(error);
+            }
+
+            _retryAt = Environment.TickCount64 + RetryMs;
+        }
+    }
+}
