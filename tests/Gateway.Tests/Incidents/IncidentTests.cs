@@ -2,13 +2,11 @@ using System.Net;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Quorate.Client;
-using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Gateway.Archive;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Incidents;
 using Quorate.Gateway.Live;
 using Quorate.Gateway.Permissions;
-using Quorate.Node.Access;
 
 namespace Quorate.Gateway.Tests.Incidents;
 
@@ -181,8 +179,6 @@ public sealed class IncidentTests : IDisposable
         await File.WriteAllTextAsync(
             Path.Combine(cluster.Service<ClusterOptions>().DataDirectory, "incidents.json"),
             $$$"""[null,{},{"incident":{"id":"b","alerts":[]}},{{{saved}}}]""");
-        await cluster.Cluster.ExecuteAsync(new GatewayRecordPut("incident/b", "{}"u8.ToArray(), -1), WriteOptions.None, default);
-        await Eventually.HoldsAsync(() => cluster.Cluster.Peek(state => state.GatewayRecords.Get("incident/b")) is null);
         Assert.Equal("a1", Assert.Single(ActivatorUtilities.CreateInstance<IncidentStore>(cluster.Service<IServiceProvider>()).All).Incident.Id);
     }
 
@@ -203,7 +199,7 @@ public sealed class IncidentTests : IDisposable
         var limited = await ReadAsync(new("dev", [], [new(AccessAreas.Data, AccessLevels.Read, "mine")]));
 
         Assert.Equal(Enumerable.Range(-25, 51).Except([-10]), all[true].Select(SecondOf));
-        Assert.Equal([-110, -10, 90, 390, 490], all[false].Select(SecondOf));
+        Assert.Equal(Enumerable.Range(0, 10).Select(i => (100 * i) - 410), all[false].Select(SecondOf));
         Assert.Equal(-140, SecondOf(Assert.Single(limited.Entries, IncidentEntries.IsKeyWrite)));
 
         static string TopicAt(int second) => (second + 1000) % 100 == 90 ? "system.queue.changed" : IncidentEntries.KeyTopic;

@@ -23,7 +23,9 @@ internal sealed class ArchiveIntake(ArchiveOptions options) : IRecordWriter
 
     /// <summary>An entry in the list of changes, and perhaps a mark across the charts.</summary>
     public static IEnumerable<RecordRow> RowsOf(string region, EventView change, bool isMark) =>
-        from kind in isMark ? [RecordKinds.Change, RecordKinds.Mark] : (string[])[RecordKinds.Change]
+        from kind in isMark ? [RecordKinds.Change, RecordKinds.Mark]
+            : change.Kind == "key" ? [RecordKinds.Change]
+            : (string[])[RecordKinds.Change, RecordKinds.Notice]
         select RecordRow.Of(kind, region, change.At, ChangeKeys.Of(change), change with { Id = change.At.ToUnixTimeMilliseconds() });
 
     /// <summary>Says in the archive itself what it lacks.</summary>

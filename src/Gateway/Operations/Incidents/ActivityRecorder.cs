@@ -19,6 +19,9 @@ internal sealed class ActivityRecorder(Region region, SystemSet systems, ResultV
     /// <summary>A kind of its own, so that applications' writes cannot hide the rest.</summary>
     public const string KeyWriteKind = "key-writers";
 
+    /// <summary>The relation of the first entry of a minute that exceeded the allowance. A timeline that finds it reports that it is truncated.</summary>
+    public const string Omitted = "omitted";
+
     private const int MaxRecent = 200;
     private const int NamedPartitions = 3;
 
@@ -109,13 +112,12 @@ internal sealed class ActivityRecorder(Region region, SystemSet systems, ResultV
         {
             if (change.Events[i] is CommandAudited command && AuditContext.Split(command.Encoded) is var (who, resource)
                 && (IsOneOf(who.Span, KeyWrites) ? _keyWrites : IsOneOf(who.Span, Actions) ? _actions : null) is { } allowance
-                && allowance.Admits(change.Times[i].UnixMs, who.Span, resource.Span, isRepeatable: allowance == _actions))
+                && allowance.Admit(change.Times[i].UnixMs, who.Span, resource.Span, isRepeatable: allowance == _actions) is { } relation)
             {
                 var (context, result) = (command.Context, results.WordOf(command.Result, change.State.Calendar));
                 var actor = AuditContexts.ActorOf(command.Member, context.Account);
-                Add(
-                    IncidentEntries.OfAction(Times.Of(change.Times[i]), region.Id, actor, context.Operation, context.Resource, result, command.Reason),
-                    RecordRow.KeyOf(command.Index));
+                var entry = IncidentEntries.OfAction(Times.Of(change.Times[i]), region.Id, actor, context.Operation, context.Resource, result, command.Reason);
+                Add(entry with { Relation = relation }, RecordRow.KeyOf(command.Index));
             }
         }
     }
@@ -144,27 +146,36 @@ internal sealed class ActivityRecorder(Region region, SystemSet systems, ResultV
         private readonly HashSet<(int Account, int Resource)> _named = [];
         private long _minute;
         private int _count;
+        private bool _isExceeded;
 
         /// <param name="who">Begins with the length and the name of the account.</param>
         /// <param name="isRepeatable">Whether an account's further writes to one resource in the same minute are recorded.</param>
-        public bool Admits(long unixMs, ReadOnlySpan<byte> who, ReadOnlySpan<byte> resource, bool isRepeatable)
+        /// <returns>The relation of the entry to record; null if nothing is recorded.</returns>
+        public string? Admit(long unixMs, ReadOnlySpan<byte> who, ReadOnlySpan<byte> resource, bool isRepeatable)
         {
             if (unixMs / 60_000 is var minute && minute != _minute)
             {
-                (_minute, _count) = (minute, 0);
+                (_minute, _count, _isExceeded) = (minute, 0, false);
                 _byAccount.Clear();
                 _named.Clear();
             }
 
             var account = HashOf(who[..Math.Min(who.Length, 1 + who[0])]);
             var used = _byAccount.GetValueOrDefault(account);
-            if (_count == Total || used == PerAccount || !(isRepeatable || _named.Add((account, HashOf(resource)))))
+            var isFull = _count == Total || used == PerAccount;
+            if ((isFull && _isExceeded) || !(isRepeatable || _named.Add((account, HashOf(resource)))))
             {
-                return false;
+                return null;
+            }
+
+            if (isFull)
+            {
+                _isExceeded = true;
+                return Omitted;
             }
 
             (_count, _byAccount[account]) = (_count + 1, used + 1);
-            return true;
+            return IncidentRelations.Nearby;
         }
 
         private static int HashOf(ReadOnlySpan<byte> bytes)

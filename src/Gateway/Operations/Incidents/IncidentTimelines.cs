@@ -23,32 +23,39 @@ internal sealed class IncidentTimelines(NearbyEntries nearby, IncidentStore stor
         var archived = NearbyEntries.Parse(rows, view.Start, MaxKeyWrites + 1, entry => IncidentEntries.IsVisible(entry, rights));
 
         // Incidents have their alerts even without a quorum. The archive adds the alerts of older incidents.
-        var others = store.All.SelectMany(stored => stored.Incident.Views()).Where(alert => !incident.Has(alert.Id)).DistinctBy(alert => alert.Id).ToList();
+        var others = store.All.SelectMany(stored => stored.Incident.Occurrences()).Where(alert => !incident.Has(alert.Id))
+            .DistinctBy(alert => alert.Id).ToList();
         var known = others.Concat(incident.Views()).ToLookup(alert => (alert.Problem.Region, (string?)alert.Problem.Kind, alert.Problem.Subject));
         var found = archived.Where(entry => entry.Kind != IncidentEntryKinds.Alert || !known[(entry.Event.Region, entry.Event.Who, entry.Event.Subject)]
                 .Any(alert => entry.Event.At >= alert.Problem.Since - Skew && !(entry.Event.At > alert.ResolvedAt + Skew)))
             .Concat(others.Where(alert => alert.Problem.Since <= to && !(alert.ResolvedAt < from)).SelectMany(IncidentEntries.Of))
             .Concat(nearby.ReadRecent(from, to, withActions))
-            .Where(entry => entry.Event.At >= from && entry.Event.At <= to && IncidentEntries.IsVisible(entry, rights));
+            .Where(entry => entry.Event.At >= from && entry.Event.At <= to && IncidentEntries.IsVisible(entry, rights))
+            .ToLookup(entry => entry.Relation == ActivityRecorder.Omitted);
 
-        var distinct = WithActors(Distinct(found)).ToLookup(IncidentEntries.IsKeyWrite);
-        var kept = distinct[true].OrderBy(entry => (entry.Actor is null, (entry.Event.At - view.Start).Duration())).Take(MaxKeyWrites)
-            .Concat(distinct[false].OrderBy(entry => (entry.Kind == IncidentEntryKinds.Event, Distance(entry.Event.At))).Take(MaxNearby));
+        var distinct = WithActors(Distinct(found[false])).ToLookup(IncidentEntries.IsKeyWrite);
+        var kept = InTurns(distinct[true], entry => entry.Actor, entry => (entry.Event.At - view.Start).Duration()).Take(MaxKeyWrites)
+            .Concat(InTurns(distinct[false], entry => entry.Kind, entry => Distance(entry.Event.At)).Take(MaxNearby));
         return new IncidentTimeline(
             from,
             to,
             [.. kept.Concat(OwnEntries(incident, details, rights)).OrderBy(entry => entry.Event.At)],
-            truncated || distinct[true].Count() > MaxKeyWrites || distinct[false].Count() > MaxNearby,
+            truncated || found.Contains(true) || distinct[true].Count() > MaxKeyWrites || distinct[false].Count() > MaxNearby,
             HidesActions: !withActions,
             failure);
 
         TimeSpan Distance(DateTimeOffset at) => at - view.Start < to - at ? (at - view.Start).Duration() : to - at;
     }
 
+    /// <summary>Returns the nearest entry of each group, then the second nearest, and so on. A cap then cuts only the groups with the most entries.</summary>
+    private static IEnumerable<IncidentEntry> InTurns(
+        IEnumerable<IncidentEntry> entries, Func<IncidentEntry, string?> groupOf, Func<IncidentEntry, TimeSpan> distanceOf) =>
+        entries.OrderBy(distanceOf).GroupBy(groupOf).SelectMany(group => group.Index()).OrderBy(each => each.Index).Select(each => each.Item);
+
     private static IEnumerable<IncidentEntry> OwnEntries(Incident incident, IncidentDetails details, Rights rights)
     {
         var view = details.Incident;
-        var alerts = incident.Views().IntersectBy(details.Alerts.Select(alert => alert.Id), alert => alert.Id).SelectMany(IncidentEntries.Of);
+        var alerts = incident.Occurrences().IntersectBy(details.Alerts.Select(alert => alert.Id), alert => alert.Id).SelectMany(IncidentEntries.Of);
         var acknowledgements = IncidentViews.AcknowledgementsOf(incident, details.Alerts, rights).Select(each => ByAccount(
             IncidentEntryKinds.Acknowledgement, each.At, each.By, $"Acknowledged{(each.Reason is null || view.IsRestricted ? "." : $": {each.Reason}")}"));
         var notes = details.Notes.Select(note => ByAccount(IncidentEntryKinds.Note, note.At, note.By, note.Text));

@@ -12,6 +12,9 @@ internal sealed class NearbyEntries(ArchiveStore archive, RegionSet regions, Reg
     /// <summary>The records of one kind and region that are read before the start, after the start and before the end.</summary>
     private const int Slice = 150;
 
+    /// <summary>Covers the time before the start, even if three accounts use all of their allowance.</summary>
+    private const int KeyWriterSlice = 600;
+
     private const int RecentActions = 200;
 
     /// <summary>A user's text cannot contain this, because its quotes are escaped.</summary>
@@ -19,14 +22,13 @@ internal sealed class NearbyEntries(ArchiveStore archive, RegionSet regions, Reg
 
     private static readonly TimeSpan ArchiveTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>Most records of a busy period are key writes, of which a timeline keeps few. Only the visible ones nearest to the start are parsed.</summary>
+    /// <summary>Most changes of a busy period are key writes, of which a timeline keeps few. Only the visible ones nearest to the start are parsed.</summary>
     public static IEnumerable<IncidentEntry> Parse(List<RecordRow> rows, DateTimeOffset start, int maxKeyWrites, Func<IncidentEntry, bool> isVisible)
     {
         var startMs = start.ToUnixTimeMilliseconds();
         var byKind = rows.DistinctBy(row => (row.Kind, row.Region, row.At, row.Key))
-            .ToLookup(row => row.Kind == ActivityRecorder.KeyWriteKind || row.Body.Contains(KeyTopicJson, StringComparison.Ordinal));
-        return byKind[true].OrderBy(row => (Math.Abs(row.At - startMs), row.At)).GroupBy(row => row.Kind)
-            .SelectMany(writes => Visible(writes).Take(maxKeyWrites)).Concat(Visible(byKind[false]));
+            .ToLookup(row => row.Kind == RecordKinds.Change && row.Body.Contains(KeyTopicJson, StringComparison.Ordinal));
+        return Visible(byKind[true].OrderBy(row => (Math.Abs(row.At - startMs), row.At))).Take(maxKeyWrites).Concat(Visible(byKind[false]));
 
         IEnumerable<IncidentEntry> Visible(IEnumerable<RecordRow> some) => some.Select(EntryOf).OfType<IncidentEntry>().Where(isVisible);
     }
@@ -55,10 +57,13 @@ internal sealed class NearbyEntries(ArchiveStore archive, RegionSet regions, Reg
     public async Task<(List<RecordRow> Rows, bool Truncated, string? Failure)> ReadArchiveAsync(
         DateTimeOffset from, DateTimeOffset start, DateTimeOffset to, bool withActions, CancellationToken cancel)
     {
-        string[] kinds = [RecordKinds.Mark, RecordKinds.Change, ActivityRecorder.Kind, ActivityRecorder.KeyWriteKind];
+        string[] kinds = [RecordKinds.Mark, RecordKinds.Notice, RecordKinds.Change, ActivityRecorder.Kind, ActivityRecorder.KeyWriteKind];
         var queries = regions.Served.SelectMany(_ => withActions ? kinds : kinds[..^1], (region, kind) => (Kind: kind, Region: region.Id))
             .Concat(withActions ? [(RecordKinds.Audit, regions.First.Id)] : [])
-            .Select(each => new RecordQuery(each.Kind, each.Region, from.ToUnixTimeMilliseconds(), to.ToUnixTimeMilliseconds()) { Limit = Slice }).ToList();
+            .Select(each => new RecordQuery(each.Kind, each.Region, from.ToUnixTimeMilliseconds(), to.ToUnixTimeMilliseconds())
+            {
+                Limit = each.Kind == ActivityRecorder.KeyWriteKind ? KeyWriterSlice : Slice,
+            }).ToList();
         try
         {
             var (rows, truncated) = await archive.ReadAsync(
@@ -81,13 +86,13 @@ internal sealed class NearbyEntries(ArchiveStore archive, RegionSet regions, Reg
             // Most kinds have few records in the period, and need only this query.
             var last = await database.RecordsAsync(query with { NewestFirst = true }, cancel);
             rows.AddRange(last);
-            if (last.Count == Slice && last[^1] is var oldest)
+            if (last.Count == query.Limit && last[^1] is var oldest)
             {
                 var earlier = query with { To = Math.Min(start - 1, oldest.At), NewestFirst = true, After = (oldest.At, oldest.Key) };
                 var before = await database.RecordsAsync(earlier, cancel);
                 var after = oldest.At < start ? [] : await database.RecordsAsync(query with { From = start, To = oldest.At }, cancel);
                 rows.AddRange([.. before, .. after]);
-                truncated |= before.Count == Slice || after.Count == Slice;
+                truncated |= before.Count == query.Limit || after.Count == query.Limit;
             }
         }
 
@@ -97,7 +102,7 @@ internal sealed class NearbyEntries(ArchiveStore archive, RegionSet regions, Reg
     private static IncidentEntry? EntryOf(RecordRow row) => row.Kind switch
     {
         RecordKinds.Audit => IncidentEntries.Of(row.Read<AuditEntry>(), row.Region),
-        RecordKinds.Mark or RecordKinds.Change => IncidentEntries.Of(row.Read<EventView>(), row.Region),
+        RecordKinds.Mark or RecordKinds.Notice or RecordKinds.Change => IncidentEntries.Of(row.Read<EventView>(), row.Region),
         _ => row.Read<IncidentEntry>(),
     };
 }

@@ -15,6 +15,9 @@ internal sealed class OverviewHistory(ArchiveIntake intake, ArchiveStore archive
     /// <summary>As for the history snapshots of locks and queues: one minute by default, and never more.</summary>
     private const int ArchiveIntervalsPerSnapshot = 12;
 
+    /// <summary>The objects that have a problem can change all the time, so such a change waits longer than others for its snapshot.</summary>
+    private const int ArchiveIntervalsPerObjectChange = 3;
+
     private static readonly TimeSpan SampleInterval = TimeSpan.FromSeconds(5);
 
     /// <summary>A longer time between two readings means that the process was suspended.</summary>
@@ -26,6 +29,7 @@ internal sealed class OverviewHistory(ArchiveIntake intake, ArchiveStore archive
     private DateTimeOffset _readAt;
     private DateTimeOffset _archivedAt;
     private HashSet<string> _archivedHealth = [];
+    private HashSet<(string?, string, string?)> _archivedObjects = [];
     private Task _archiving = Task.CompletedTask;
 
     /// <returns>The samples of the last hour, ending with this snapshot's.</returns>
@@ -85,6 +89,9 @@ internal sealed class OverviewHistory(ArchiveIntake intake, ArchiveStore archive
            select (source.System, source.Region, members.Unknown?.Reason, members.Amount, source.Facets[SystemFacets.Leaders].Amount).ToString(),
     ];
 
+    private static IEnumerable<(string?, string, string?)> ObjectsOf(OverviewSnapshot snapshot) =>
+        snapshot.Problems.Select(each => (each.Problem.Region, each.Problem.Kind, each.Problem.Subject));
+
     private async Task<List<OverviewSample>> ReadSamplesAsync(DateTimeOffset before, CancellationToken cancel)
     {
         var range = new RecordRange(RecordingLog.SamplesKind, regions.First.Id, before - OverviewTrends.Longest - RecordingLog.MaxSnapshotAge, before);
@@ -103,7 +110,8 @@ internal sealed class OverviewHistory(ArchiveIntake intake, ArchiveStore archive
         var (health, age) = (HealthOf(snapshot), (snapshot.At - _archivedAt).Duration());
         var isDue = !recording.IsRecording(snapshot.At) || !sample.IsContinuous
             || age.TotalSeconds >= Math.Min(60, intake.Options.Interval.TotalSeconds * ArchiveIntervalsPerSnapshot)
-            || (age >= intake.Options.Interval && !health.SetEquals(_archivedHealth));
+            || (age >= intake.Options.Interval && !health.SetEquals(_archivedHealth))
+            || (age >= intake.Options.Interval * ArchiveIntervalsPerObjectChange && !_archivedObjects.SetEquals(ObjectsOf(snapshot)));
         if (isChange || isDue)
         {
             _unarchived.Add(sample);
@@ -117,7 +125,7 @@ internal sealed class OverviewHistory(ArchiveIntake intake, ArchiveStore archive
 
             // A starting gateway knows nothing yet, so it archives its next reading too.
             var isStarting = !sample.IsContinuous;
-            (_archivedAt, _archivedHealth) = (isStarting ? default : snapshot.At, health);
+            (_archivedAt, _archivedHealth, _archivedObjects) = (isStarting ? default : snapshot.At, health, [.. ObjectsOf(snapshot)]);
         }
     }
 

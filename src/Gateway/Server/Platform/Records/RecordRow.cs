@@ -17,6 +17,9 @@ internal static class RecordKinds
     public const string Overview = "overview";
     public const string Rows = "rows";
 
+    /// <summary>A copy of each change that is neither a mark nor a key write, so that a reader need not scan the key writes to find it.</summary>
+    public const string Notice = "notices";
+
     /// <summary>Who may send a notification while there is no quorum to decide it.</summary>
     public const string Claim = "claims";
 }
