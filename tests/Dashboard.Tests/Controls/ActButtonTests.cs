@@ -25,6 +25,17 @@ public partial class ActButtonTests : ConsoleContext
     }
 
     [Fact]
+    public async Task Action_AtAGatewayThatStartedWithoutAQuorum_NamesThatReason_AndNoPermission()
+    {
+        Gateway.Answer("GET", Routes.Identity, new IdentityView("ada", [], [new(AccessAreas.Cluster, AccessLevels.Read)]) { IsProvisional = true });
+        await Services.GetRequiredService<CurrentUser>().StartAsync();
+
+        var button = Render<ActButton>(parameters => parameters.Add(each => each.Needs, Dashboard.Model.Permission.Write(AccessAreas.Cluster)));
+
+        Assert.Contains("use a gateway that kept running", button.Find("button[disabled]").GetAttribute("title"));
+    }
+
+    [Fact]
     public void Button_RenderedAgain_KeepsItsHandlerUntilAnAttributeChanges()
     {
         var clicked = "";

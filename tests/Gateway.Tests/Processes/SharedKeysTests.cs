@@ -145,7 +145,9 @@ public sealed class SharedKeysTests : IAsyncLifetime
         Assert.False((await browser.GetAsync(new Uri(gateway.Address, Routes.Identity))).IsSuccessStatusCode);
         await SendAsync(browser, gateway, Routes.SignInPassword, ("name", "ada"), ("password", Password));
         var identity = (await browser.GetFromJsonAsync<IdentityView>(new Uri(gateway.Address, Routes.Identity), ContractJson.Options))!;
-        Assert.Equal(("ada", false), (identity.Account, identity.ChoosesCredentials));
+        Assert.Equal(("ada", false, true), (identity.Account, identity.ChoosesCredentials, identity.IsProvisional));
+        using var silence = await browser.PostAsJsonAsync(new Uri(gateway.Address, Routes.Silences), new SilenceRequest(ProblemKinds.NoQuorum, 60_000));
+        Assert.Contains("use a gateway that kept running", await silence.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         Assert.InRange(identity.PermissionsAsOf!.Value, _began, DateTimeOffset.UtcNow);
         Assert.Contains("since it started", await (await browser.DeleteAsync(new Uri(gateway.Address, $"{Routes.Account("ada")}/password"))).Content.ReadAsStringAsync(), StringComparison.Ordinal);
 

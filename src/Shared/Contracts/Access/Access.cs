@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 
 namespace Quorate.Contracts;
 
@@ -240,4 +241,9 @@ public sealed record DeletedResponse(string Name, bool Existed);
 /// <param name="PermissionsAsOf">Set only while the gateway cannot reach a leader: permissions granted or revoked after this time are not reflected.</param>
 public sealed record IdentityView(
     string? Account, IReadOnlyList<string> Roles, IReadOnlyList<AccessGrant> Grants, string? Proof = null, IReadOnlyList<PasskeyView>? Passkeys = null, bool HasPassword = false, bool ChoosesCredentials = false,
-    DateTimeOffset? BreakGlassUntil = null, DateTimeOffset? PermissionsAsOf = null);
+    DateTimeOffset? BreakGlassUntil = null, DateTimeOffset? PermissionsAsOf = null)
+{
+    /// <summary>True while the gateway has not caught up with a leader since it started. The grants then only allow reading the cluster's health.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsProvisional { get; init; }
+}

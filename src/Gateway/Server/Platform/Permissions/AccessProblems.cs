@@ -16,7 +16,8 @@ internal static class AccessProblems
 
     public static ProblemResult NotKnownYet => new(
         ApiProblems.NoQuorum,
-        "This gateway has not caught up with a leader since it started, so its permissions may be stale. Only cluster health can be read until it has.")
+        "This gateway has not caught up with a leader since it started, so it cannot check whether your access was revoked. "
+            + "Only cluster health can be read until it has. Retry later, restore the quorum if it is lost, or use a gateway that kept running.")
     { RetryAfterMs = ApiProblems.NoQuorumRetryMs };
 
     public static ProblemResult MemberNotReady => new(

@@ -66,6 +66,7 @@ internal static class AccessEndpoints
         ChoosesCredentials = caller.ChoosesCredentials,
         BreakGlassUntil = caller.BreakGlassUntil,
         PermissionsAsOf = directory.AsOf,
+        IsProvisional = caller.IsRecalled,
     }));
 
     /// <summary>Lists accounts with their permissions and credentials, ordered by name.</summary>
