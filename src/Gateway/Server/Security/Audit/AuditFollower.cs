@@ -64,7 +64,8 @@ internal sealed class AuditFollower : IDisposable
             }
         }
 
-        _heard = new Position(cluster, index);
+        // The position stays before a gap until its note is passed on, so that a restart finds the gap again.
+        _heard = new Position(cluster, _missingFrom is { } gap ? Math.Min(index, gap - 1) : index);
     }
 
     private void Pass(Seen seen)

@@ -35,6 +35,7 @@ internal sealed partial class AuditRecorder : BackgroundService
     private readonly IReadOnlyDictionary<string, long>[] _before;
 
     private readonly List<AuditFollower> _followers;
+    private readonly AuditPosition _position;
     private readonly ResultViews _results;
     private readonly IRecordWriter _archive;
     private readonly string _region;
@@ -62,7 +63,8 @@ internal sealed partial class AuditRecorder : BackgroundService
 
         // Earlier versions had refusals among the writes.
         _before[Refusals] = _before[Refusals].Count > 0 ? _before[Refusals] : _before[Writes];
-        var heard = _before.Aggregate(Merge);
+        _position = new(directory, Logs);
+        var heard = _before.Aggregate(_position.Load(), Merge);
         _followers = [.. regions.Served.Select(region => new AuditFollower(region.Cluster, regions.Options.AreOff ? null : region.Id, heard, Take))];
     }
 
@@ -184,6 +186,7 @@ internal sealed partial class AuditRecorder : BackgroundService
             var isNoted = _time.GetUtcNow() - _noted < Idle;
             _taken.Heard = heard;
             Write(_taken, isNoted);
+            _position.Save(heard);
             (_isBehind, _noted) = (false, isNoted ? _noted : _time.GetUtcNow());
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
