@@ -70,7 +70,8 @@ public abstract partial class Lease : IAsyncDisposable
     }
 
     /// <summary>How long it is certainly held without a further renewal; zero when it is not.</summary>
-    public TimeSpan Remaining => IsHeld ? _clock.GetElapsedTime(_clock.GetTimestamp(), Volatile.Read(ref _deadline)) : TimeSpan.Zero;
+    public TimeSpan Remaining =>
+        IsHeld && _clock.GetElapsedTime(_clock.GetTimestamp(), Volatile.Read(ref _deadline)) is { Ticks: > 0 } left ? left : TimeSpan.Zero;
 
     /// <summary>Call it right before each step that may only happen while it is held.</summary>
     /// <exception cref="LockLostException">It is not certainly held.</exception>
