@@ -9,13 +9,11 @@ public sealed partial class QuorateClient
 
     /// <summary>A client that requests a receipt for each write, in Byzantine mode.</summary>
     /// <param name="onReceipt">Receives the receipt's id for <see cref="GetReceiptAsync"/>, before the write returns or throws its refusal.</param>
-    public QuorateClient WithReceipts(Action<string> onReceipt) =>
-        new(http, accessToken) { _fence = _fence, _region = _region, _onReceipt = onReceipt, _overrides = _overrides, PointInTime = PointInTime };
+    public QuorateClient WithReceipts(Action<string> onReceipt) => Copy(copy => copy._onReceipt = onReceipt);
 
     /// <summary>A client whose writes become votes when a policy or an owner denies them, in Byzantine mode.</summary>
     /// <remarks>Such a write throws <see cref="QuorateException"/> with <c>agreement_required</c>, unless its vote completes the motion.</remarks>
-    public QuorateClient WithOverride() =>
-        new(http, accessToken) { _fence = _fence, _region = _region, _onReceipt = _onReceipt, _overrides = true, PointInTime = PointInTime };
+    public QuorateClient WithOverride() => Copy(copy => copy._overrides = true);
 
     /// <summary>Fetches a receipt. <c>quorate verify</c> reads its JSON.</summary>
     /// <param name="id">From <see cref="WithReceipts"/>, or the revision of any write.</param>

@@ -3,7 +3,7 @@ namespace Quorate.Client;
 public sealed partial class QuorateClient
 {
     /// <summary>The point in time that this client reads; null for the present.</summary>
-    public DateTimeOffset? PointInTime { get; private init; }
+    public DateTimeOffset? PointInTime { get; private set; }
 
     /// <summary>
     /// A client for which <see cref="ListSystemRowsAsync"/>, <see cref="GetFacetSummaryAsync"/> and <see cref="GetOverviewAsync"/> return archived data.
@@ -11,8 +11,7 @@ public sealed partial class QuorateClient
     /// </summary>
     /// <remarks>Every other request throws <see cref="InvalidOperationException"/> and is not sent.</remarks>
     /// <param name="time">Null for the present.</param>
-    public QuorateClient AsOf(DateTimeOffset? time) =>
-        new(http, accessToken) { _fence = _fence, _region = _region, _onReceipt = _onReceipt, _overrides = _overrides, PointInTime = time };
+    public QuorateClient AsOf(DateTimeOffset? time) => Copy(copy => copy.PointInTime = time);
 
     private static Uri Archived(HttpRequestMessage request, DateTimeOffset time)
     {

@@ -6,8 +6,7 @@ public sealed partial class QuorateClient
 
     /// <summary>A client whose requests go to another region's cluster, reached through the same gateway; null: to the gateway's own.</summary>
     /// <remarks>Requests throw <see cref="QuorateException"/> with <c>region_not_found</c> when the gateway does not reach that region.</remarks>
-    public QuorateClient In(string? region) =>
-        new(http, accessToken) { _fence = _fence, _region = region, _onReceipt = _onReceipt, _overrides = _overrides, PointInTime = PointInTime };
+    public QuorateClient In(string? region) => Copy(copy => copy._region = region);
 
     /// <summary>The regions that the gateway knows and the links between them; no regions when there is only one.</summary>
     public Task<RegionsView> GetRegionsAsync(CancellationToken cancellation = default) => GetAsync<RegionsView>(Routes.Regions, cancellation);

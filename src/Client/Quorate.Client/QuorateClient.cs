@@ -27,8 +27,15 @@ public sealed partial class QuorateClient(HttpClient http, string? accessToken =
 
     /// <summary>A client whose writes happen only while the lock is held with the token: each is checked in the step that writes.</summary>
     /// <remarks>A write that comes too late throws <see cref="QuorateException"/> with <c>stale_token</c>.</remarks>
-    public QuorateClient With(LockFence fence) =>
-        new(http, accessToken) { _fence = fence, _region = _region, _onReceipt = _onReceipt, _overrides = _overrides, PointInTime = PointInTime };
+    public QuorateClient With(LockFence fence) => Copy(copy => copy._fence = fence);
+
+    /// <summary>A client with the same settings, except for one. A client never changes after it is returned.</summary>
+    private QuorateClient Copy(Action<QuorateClient> change)
+    {
+        var copy = (QuorateClient)MemberwiseClone();
+        change(copy);
+        return copy;
+    }
 
     private Task<T> GetAsync<T>(string path, CancellationToken cancellation) =>
         SendAsync<T>(Request(HttpMethod.Get, path), cancellation);
