@@ -67,9 +67,7 @@ internal static class DataEndpoints
     /// <c>allow=delete</c>.
     /// </summary>
     private static async Task<Answer<DeletedResponse>> DeleteSystemValue(SegmentName name, SegmentName key, ISystemData data, HttpContext context) =>
-        context.Request.Query.ContainsKey("expected")
-            ? throw new InvalidArgumentException("expected", "'expected' is not supported, because this deletion is unconditional. Use compare-and-swap.")
-            : new(await data.DeleteAsync(WriteOf(name, key, context)));
+        new(await data.DeleteAsync(WriteOf(name, key, context)));
 
     /// <summary>
     /// Writes a string key of an attached Redis only if it has the expected value (compare-and-swap). The system's connection string must include

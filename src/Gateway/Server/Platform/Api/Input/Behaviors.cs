@@ -25,13 +25,6 @@ internal static class Behaviors
         ("ifValue", NearMisses.StemsOf("min max initial")),
     ];
 
-    /// <summary>All members of an operation that no single member identifies, and the names that ask for a behavior there.</summary>
-    private static readonly (string[] Known, HashSet<string> Stems)[] Exact =
-    [
-        (["value", "encoding", "ttlMs"], NearMisses.StemsOf("version revision")),
-        (["owner", "ttlMs"], NearMisses.StemsOf("waitMs mode shared permits force steal autoRenew atLeast")),
-    ];
-
     /// <summary>For an operation without a body, such as a deletion.</summary>
     private static readonly HashSet<string> WithoutBody = NearMisses.StemsOf("rev revision version duration forMs");
 
@@ -42,8 +35,7 @@ internal static class Behaviors
         return Anywhere.Contains(stem)
             || ((Lifetimes.Contains(stem) || Sessions.Contains(stem)) && !StartsNoLifetime(known))
             || (known.Length == 0 && WithoutBody.Contains(stem))
-            || Array.Exists(Specific, row => known.Contains(row.Known) && row.Stems.Contains(stem))
-            || Array.Exists(Exact, row => row.Stems.Contains(stem) && known.Length == row.Known.Length && !known.Except(row.Known).Any());
+            || Array.Exists(Specific, row => known.Contains(row.Known) && row.Stems.Contains(stem));
     }
 
     /// <summary>

@@ -26,6 +26,7 @@ internal sealed class InputCheck : IJsonBodyCheck
     private readonly string[] _parameters;
     private readonly OtherInput[] _headers;
     private readonly Lazy<ObjectSchema> _body;
+    private readonly string _operation;
     private readonly Action<HttpContext, InputPart, IReadOnlyList<string>> _report;
 
     /// <param name="schemaOf">The schema of the body's type. Called at the first request, when all routes are known.</param>
@@ -33,7 +34,7 @@ internal sealed class InputCheck : IJsonBodyCheck
     {
         var docs = endpoint.Metadata.OfType<ParameterDoc>().ToLookup(doc => doc.In, doc => doc.Name);
         var type = endpoint.Metadata.OfType<IAcceptsMetadata>().LastOrDefault(body => body.ContentTypes.Contains(Answer.Json))?.RequestType;
-        var operation = endpoint.Metadata.OfType<IEndpointNameMetadata>().LastOrDefault()?.EndpointName ?? "";
+        _operation = endpoint.Metadata.OfType<IEndpointNameMetadata>().LastOrDefault()?.EndpointName ?? "";
         var meter = endpoint.ApplicationServices.GetService<IgnoredInputMeter>();
         _parameters = [.. docs[ParameterLocation.Query]];
         _headers = [.. docs[ParameterLocation.Header].Intersect(WriteHeaderNames).Select(name => new OtherInput(name, $"the header '{name}'"))];
@@ -41,7 +42,7 @@ internal sealed class InputCheck : IJsonBodyCheck
         _report = (context, part, names) =>
         {
             IgnoredInputWarning.Add(context.Response, part, names);
-            meter?.Add(operation, part, names.Count);
+            meter?.Add(_operation, part, names.Count);
         };
     }
 
@@ -130,7 +131,7 @@ internal sealed class InputCheck : IJsonBodyCheck
             // A list that is never paged returns all its items, which is what a client that pages through every list wants.
             var isPaging = name == PageQuery.LimitField && _body.Value.ResponseNames.Contains(nameof(Page<>.NextCursor));
             var writes = !HttpMethods.IsGet(context.Request.Method) && !HttpMethods.IsHead(context.Request.Method);
-            var explained = isPaging ? null : InputRule.ExplainParameter(name, value.ToString(), scope, writes);
+            var explained = isPaging ? null : InputRule.ExplainParameter(name, value.ToString(), scope, writes, new(_operation));
             if ((explained ?? (PrefersStrict(context.Request) ? StrictReason : null)) is { } reason)
             {
                 throw Reject(InputPart.Query, name, reason, _parameters);
@@ -154,7 +155,7 @@ internal sealed class InputCheck : IJsonBodyCheck
         {
             var (variant, given) = member.Object;
             if (seen.Add((member.Schema, variant, given, member.Name, member.Value, member.WasReturned, member.MarksOmittedContent))
-                && (InputRule.ExplainMember(member, others) ?? strictReason) is { } reason)
+                && (InputRule.ExplainMember(member, others, new(_operation)) ?? strictReason) is { } reason)
             {
                 throw Reject(InputPart.Body, member.Parent + member.Name, reason, variant?.Names ?? member.Schema.Names);
             }

@@ -6,7 +6,8 @@ namespace Quorate.Gateway.Api.Input;
 /// 1. A value that asks for nothing is ignored.
 /// 2. A member of an object that the gateway returned is ignored (<see cref="ReturnedObjects"/>).
 /// 3. A name that stands for a known one is rejected (<see cref="NearMisses.Suggest"/>).
-/// 4. A name that asks for a condition, a filter, a preview or another behavior is rejected (<see cref="NearMisses"/>, <see cref="Behaviors"/>).
+/// 4. A name that asks for a condition, a filter, a preview or another behavior is rejected (<see cref="NearMisses"/>, <see cref="Behaviors"/>,
+///    <see cref="UnsupportedOptions"/>).
 /// 5. Anything else is ignored.
 /// Each method returns the sentence that tells the caller why the name is rejected, or null if the name is ignored.
 /// </remarks>
@@ -15,16 +16,17 @@ internal static class InputRule
     private const string Unsupported = "It is not supported here, and ignoring it could change the result.";
     private const string Truncated = "The object comes from a list that omitted its large content. Read the object itself, and send that.";
 
-    public static string? ExplainParameter(string name, string value, InputScope scope, bool writes)
+    public static string? ExplainParameter(string name, string value, InputScope scope, bool writes, UnsupportedOptions options)
     {
         // A bare '?dryRun' is a flag, whereas a bare '?prefix=' narrows nothing.
         var isSet = value == "" ? NearMisses.IsPreview(name) : value != "false";
+        var level = isSet && value != "0" ? InputValue.Other : InputValue.Zero;
         return value == "false" && NearMisses.IsOffByDefault(name) ? null
-            : Explain(name, isSet, scope) ?? (writes && isSet && value != "0" && Behaviors.IsAskedFor(name, scope.Names) ? Unsupported : null);
+            : Explain(name, isSet, scope) ?? (writes && Asks(name, level, scope.Names, options) ? Unsupported : null);
     }
 
     /// <param name="others">The operation's query parameters and headers.</param>
-    public static string? ExplainMember(in UnknownMember member, OtherInput[] others)
+    public static string? ExplainMember(in UnknownMember member, OtherInput[] others, UnsupportedOptions options)
     {
         var (name, schema, variant, isSet) = (member.Name, member.Schema, member.Object.Variant, member.Value > InputValue.False);
         if (member.Value == InputValue.Null || (!isSet && NearMisses.IsOffByDefault(name)))
@@ -37,7 +39,7 @@ internal static class InputRule
             return Truncated;
         }
 
-        var asks = member.Value == InputValue.Other && Behaviors.IsAskedFor(name, variant?.Names ?? schema.Names);
+        var asks = Asks(name, member.Value, variant?.Names ?? schema.Names, options);
         if ((member.WasReturned || (schema.ResponseNames.Contains(name) && !asks)) && !NearMisses.IsPreview(name))
         {
             return null;
@@ -51,6 +53,9 @@ internal static class InputRule
         };
         return (variant is null ? Explain(name, isSet, scope) : Explain(name, isSet, scope, variant)) ?? (asks ? Unsupported : null);
     }
+
+    private static bool Asks(string name, InputValue value, string[] known, UnsupportedOptions options) =>
+        (value == InputValue.Other && Behaviors.IsAskedFor(name, known)) || options.Contains(name, value);
 
     private static string? Explain(string name, bool isSet, InputScope all, ObjectVariant variant)
     {

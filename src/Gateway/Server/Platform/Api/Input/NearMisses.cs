@@ -143,7 +143,6 @@ internal static partial class NearMisses
     private static bool Restricts(string name, string stem, InputScope scope) =>
         Previews.Contains(stem) || Restrictions.Contains(stem) || name.Equals("ids", StringComparison.OrdinalIgnoreCase) || ConditionName().IsMatch(name)
         || (scope.Selects && Filters.Contains(stem))
-        || (stem == "expected" && scope.Names.Contains("encoding") && scope.Names.Contains("ttlMs") && !scope.Names.Contains("preview"))
         || (name is "linked" or "pendingId" && scope.Names.Contains("pending"))
         || (LifetimeStems.Contains(stem) && StoresValue(scope.Names));
 
