@@ -12,7 +12,8 @@ internal static class SystemDataCommands
     private static readonly Argument<string> Channel = Word("channel", "The channel.");
     private static readonly Argument<string> Value = Word("value", "The value, exactly as written. Default: standard input.", isOptional: true);
     private static readonly Option<bool> Base64 = Flag<bool>("--base64", "Values are bytes in base64.");
-    private static readonly Option<TimeSpan?> Ttl = Duration("--ttl", "Delete the key after this time. Default: the key does not expire.");
+    private static readonly Option<TimeSpan?> Ttl = Duration("--ttl", "Delete the key after this time. Default: keep its remaining TTL.");
+    private static readonly Option<bool> NoTtl = Flag<bool>("--no-ttl", "Remove the key's TTL.");
     private static readonly Option<string> Expected = Flag<string>("--expected", "The value that the key must have.");
     private static readonly Option<bool> IfAbsent = Flag<bool>("--if-absent", "The key must not exist.");
     private static readonly Option<uint?> Count = Flag<uint?>("--count", "Stop after this many messages. Default: run until interrupted.");
@@ -23,11 +24,11 @@ internal static class SystemDataCommands
     public static Command AddTo(Command system)
     {
         system.Subcommands.Add(new Command("get", "Prints the value of a string key.") { Name, Key, Base64 }.Runs(GetAsync));
-        system.Subcommands.Add(new Command("set", "Writes a string key.") { Name, Key, Value, Ttl, Base64 }.Runs(SetAsync));
+        system.Subcommands.Add(new Command("set", "Writes a string key.") { Name, Key, Value, Ttl, NoTtl, Base64 }.Runs(SetAsync));
         system.Subcommands.Add(new Command("delete", "Deletes a string key.") { Name, Key }.Runs(DeleteAsync));
         system.Subcommands.Add(new Command("cas", "Writes a string key only if it has the expected value (compare-and-swap).")
         {
-            Name, Key, Value, Expected, IfAbsent, Ttl, Base64,
+            Name, Key, Value, Expected, IfAbsent, Ttl, NoTtl, Base64,
         }.Runs(SwapAsync));
         system.Subcommands.Add(new Command("publish", "Publishes a message, and prints the number of receivers.") { Name, Channel, Value, Base64 }
             .Runs(PublishAsync));
@@ -49,7 +50,8 @@ internal static class SystemDataCommands
 
     private static async Task SetAsync(Call call)
     {
-        var request = new SetSystemValueRequest(await ValueAsync(call), EncodingOf(call), MsOf(call.Get(Ttl)));
+        var keepsTtl = KeepsTtl(call);
+        var request = new SetSystemValueRequest(await ValueAsync(call), EncodingOf(call), MsOf(call.Get(Ttl)), keepsTtl);
         call.Print(await call.Client.SetSystemValueAsync(call.Get(Name), call.Get(Key), request, null, call.Reason, call.Stop), "OK");
     }
 
@@ -66,7 +68,8 @@ internal static class SystemDataCommands
             throw new ExitException(Exit.Usage, "Specify either --expected or --if-absent.");
         }
 
-        var request = new SwapSystemValueRequest(JsonOf(call.Get(Expected)), await ValueAsync(call), EncodingOf(call), EncodingOf(call), MsOf(call.Get(Ttl)));
+        var (keepsTtl, encoding) = (KeepsTtl(call), EncodingOf(call));
+        var request = new SwapSystemValueRequest(JsonOf(call.Get(Expected)), await ValueAsync(call), encoding, encoding, MsOf(call.Get(Ttl)), keepsTtl);
         call.Print(await call.Client.SwapSystemValueAsync(call.Get(Name), call.Get(Key), request, null, call.Reason, call.Stop), "OK");
     }
 
@@ -115,6 +118,8 @@ internal static class SystemDataCommands
     private static void Print(Call call, SystemLockGrant grant) => call.Print(grant, grant.FencingToken.ToString(CultureInfo.InvariantCulture));
 
     private static string EncodingOf(Call call) => call.Get(Base64) ? RecordEncodings.Base64 : RecordEncodings.Text;
+
+    private static bool KeepsTtl(Call call) => !call.Resets(NoTtl, Ttl) && !call.Has(Ttl);
 
     private static long? MsOf(TimeSpan? duration) => (long?)duration?.TotalMilliseconds;
 

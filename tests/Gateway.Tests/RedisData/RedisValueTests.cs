@@ -85,6 +85,7 @@ public sealed class RedisValueTests(GuardedFixture gateways) : RedisDataTestBase
             ("locks/k/acquire", "{}", "owner"), ("locks/k/acquire", """{"owner":"a","ttlMs":86400001}""", "ttlMs"),
             ("locks/k/acquire", """{"owner":"a","waitMs":500}""", "waitMs"), ("locks/k/acquire", """{"owner":"a","mode":"shared"}""", "mode"),
             ("locks/k/acquire", """{"owner":"a","permits":3}""", "permits"),
+            ("values/k/cas", """{"expected":null,"value":"v","ttlMs":5,"keepTtl":true}""", "keepTtl"),
             ("locks/k/release", """{"owner":"a"}""", "fencingToken"), ("records/s/ack", """{"receipt":"5f1c~0:7~0:9~billing"}""", "receipt"),
             ("records/s", """{"records":[{"value":"v"},{"value":"v","headers":{"value":"w"}}]}""", "records[1].headers"),
             ("records/s", """{"records":[{"value":"v","partition":1}]}""", "records[0].partition"),
@@ -158,11 +159,12 @@ public sealed class RedisValueTests(GuardedFixture gateways) : RedisDataTestBase
         await hub.InvokeAsync("SwapValue", Name, "app:k", new { expected = large, value = "b" });
         await FailsAsync(ErrorCodes.ValueMismatch, hub.InvokeAsync("SwapValue", Name, "app:k", new { expected = "a", value = "c" }));
         await FailsAsync("'ttl'", hub.InvokeAsync("SetValue", Name, "app:k", new { value = "c", ttl = 5 }));
+        await hub.InvokeAsync("SetValue", Name, "app:k", await hub.InvokeAsync<JsonElement>("GetValue", Name, "app:k"));
         Assert.True((await hub.InvokeAsync<DeletedResponse>("DeleteValue", Name, "app:k")).Existed);
         Assert.Null(await hub.InvokeAsync<SystemValue?>("GetValue", Name, "app:k"));
         var grant = await hub.InvokeAsync<SystemLockGrant>("AcquireLock", Name, "app:l", new { owner = "a", ttlMs = 600_000 });
-        await hub.InvokeAsync("RenewLock", Name, "app:l", new { owner = "a", grant.FencingToken, ttlMs = 600_000 });
-        await hub.InvokeAsync("ReleaseLock", Name, "app:l", new { owner = "a", grant.FencingToken });
+        await hub.InvokeAsync("RenewLock", Name, "app:l", grant);
+        await hub.InvokeAsync("ReleaseLock", Name, "app:l", grant);
         var events = Own(hub.StreamAsync<SystemChannelEvent>("SubscribeToChannel", Name, "app:c", Deadline).GetAsyncEnumerator());
         await events.MoveNextAsync();
         await hub.InvokeAsync("PublishToChannel", Name, "app:c", new { value = new { id = 7 } });
@@ -176,6 +178,24 @@ public sealed class RedisValueTests(GuardedFixture gateways) : RedisDataTestBase
             && entry.Resource == $"systems/{Name}/locks/app%3Al/release");
 
         static async Task FailsAsync(string phrase, Task call) => Assert.Contains(phrase, (await Assert.ThrowsAsync<HubException>(() => call)).Message);
+    }
+
+    [RedisFact]
+    public async Task CommandLine_ChangingAValue_KeepsItsExpiry()
+    {
+        var redis = await StartAsync();
+        await redis.SayAsync("SET kept a EX 600", "SET dropped a EX 600");
+        using var shell = new Shell(Gateways.Plain);
+
+        (await shell.RunAsync($"""
+            quorate system set {Name} kept b
+            quorate system cas {Name} kept c --expected b
+            quorate system set {Name} dropped b --no-ttl
+            quorate system set {Name} new a
+            """)).Succeeded();
+
+        Assert.True(await Client.GetSystemValueAsync(Name, "kept") is { TtlMs: > 0 and <= 600_000 } kept && kept.Value.GetString() == "c");
+        Assert.Equal(("-1", "-1"), (await redis.SayAsync("PTTL dropped"), await redis.SayAsync("PTTL new")));
     }
 
     [RedisFact]

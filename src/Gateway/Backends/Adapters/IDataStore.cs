@@ -3,6 +3,9 @@ namespace Quorate.Gateway.Adapters;
 /// <summary>The string values, channels and locks of a system. Calls can overlap. A lifetime is in milliseconds.</summary>
 internal interface IDataStore
 {
+    /// <summary>The lifetime of a value that keeps the expiry of its key.</summary>
+    const long KeepTtl = -1;
+
     /// <returns>Null if the key does not exist. A larger value is cut after one byte more than <paramref name="maxBytes"/>.</returns>
     Task<(byte[] Value, long? TtlMs)?> GetAsync(string key, long maxBytes);
 

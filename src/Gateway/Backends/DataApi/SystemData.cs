@@ -36,7 +36,7 @@ internal sealed class SystemData(SystemSet systems, IOptions<GatewayOptions> opt
     public Task<SystemValueWritten> SetAsync(DataCall call, SetSystemValueRequest request)
     {
         var store = Require(call, SystemCapabilities.Set);
-        var (value, ttlMs) = (BytesOf(request.Value, request.Encoding), Durations.Require("ttlMs", request.TtlMs, 1, MaxValueTtlMs));
+        var (value, ttlMs) = (BytesOf(request.Value, request.Encoding), ValueTtlOf(request.TtlMs, request.KeepTtl));
         return WriteAsync(call, request, async () =>
         {
             await store.SetAsync(call.Name, value, ttlMs);
@@ -53,7 +53,7 @@ internal sealed class SystemData(SystemSet systems, IOptions<GatewayOptions> opt
     public Task<SystemValueWritten> SwapAsync(DataCall call, SwapSystemValueRequest request)
     {
         var store = Require(call, SystemCapabilities.CompareAndSwap);
-        var (value, ttlMs) = (BytesOf(request.Value, request.Encoding), Durations.Require("ttlMs", request.TtlMs, 1, MaxValueTtlMs));
+        var (value, ttlMs) = (BytesOf(request.Value, request.Encoding), ValueTtlOf(request.TtlMs, request.KeepTtl));
         var expected = request.Expected.ValueKind == JsonValueKind.Undefined
             ? throw new InvalidArgumentException("expected", "'expected' is required. Send null if the key must not exist.")
             : RecordFormat.BytesOf(request.Expected, RecordFormat.RequireEncoding(request.ExpectedEncoding, "expectedEncoding"), "expected");
@@ -115,6 +115,10 @@ internal sealed class SystemData(SystemSet systems, IOptions<GatewayOptions> opt
     private static byte[] BytesOf(JsonElement value, string? encoding) =>
         RecordFormat.BytesOf(value.ValueKind == JsonValueKind.Undefined ? null : value, RecordFormat.RequireEncoding(encoding, nameof(encoding)), nameof(value))
         ?? throw new InvalidArgumentException(nameof(value), "'value' is required and must not be null.");
+
+    private static long? ValueTtlOf(long? ttlMs, bool? keepTtl) => keepTtl != true ? Durations.Require(nameof(ttlMs), ttlMs, 1, MaxValueTtlMs)
+        : ttlMs is null ? IDataStore.KeepTtl
+        : throw new InvalidArgumentException(nameof(keepTtl), "'keepTtl' cannot be combined with 'ttlMs'.");
 
     private static long LockTtlOf(long? ttlMs) => Durations.Require(nameof(ttlMs), ttlMs, 1, MaxLockTtlMs) ?? DefaultLockTtlMs;
 

@@ -12,17 +12,19 @@ public sealed record SystemValue(string Key, JsonElement Value, string Encoding,
 /// <param name="Value">A string is stored as text, and any other value as JSON. It must not be null.</param>
 /// <param name="Encoding">One of <see cref="RecordEncodings"/>. Default: text for a string, and otherwise JSON.</param>
 /// <param name="TtlMs">Milliseconds until the key expires. Default: the key does not expire, even if it did before.</param>
+/// <param name="KeepTtl">Keeps the key's current expiry. It cannot be combined with <c>ttlMs</c>.</param>
 /// <example>{ "value": "text", "ttlMs": 60000 }</example>
-public sealed record SetSystemValueRequest(JsonElement Value, string? Encoding = null, long? TtlMs = null);
+public sealed record SetSystemValueRequest(JsonElement Value, string? Encoding = null, long? TtlMs = null, bool? KeepTtl = null);
 
 /// <param name="Expected">The current value; null if the key must not exist. A JSON object or array is compared as JSON, and all else as bytes.</param>
 /// <param name="Value">A string is stored as text, and any other value as JSON. It must not be null.</param>
 /// <param name="ExpectedEncoding">One of <see cref="RecordEncodings"/>. Default: text for a string, and otherwise JSON.</param>
 /// <param name="Encoding">One of <see cref="RecordEncodings"/>. Default: text for a string, and otherwise JSON.</param>
 /// <param name="TtlMs">Milliseconds until the key expires. Default: the key does not expire, even if it did before.</param>
+/// <param name="KeepTtl">Keeps the key's current expiry. It cannot be combined with <c>ttlMs</c>.</param>
 /// <example>{ "expected": "old", "value": "new" }</example>
 public sealed record SwapSystemValueRequest(
-    JsonElement Expected, JsonElement Value, string? ExpectedEncoding = null, string? Encoding = null, long? TtlMs = null);
+    JsonElement Expected, JsonElement Value, string? ExpectedEncoding = null, string? Encoding = null, long? TtlMs = null, bool? KeepTtl = null);
 
 /// <param name="Key">The key that was written.</param>
 public sealed record SystemValueWritten(string Key);

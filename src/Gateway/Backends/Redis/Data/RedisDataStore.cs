@@ -13,17 +13,22 @@ internal sealed class RedisDataStore(RedisDataPath path) : IDataStore
     /// <summary>ARGV: the last byte to read.</summary>
     private const string Get = "local ttl = redis.call('PTTL', KEYS[1]) return ttl ~= -2 and {redis.call('GETRANGE', KEYS[1], 0, ARGV[1]), ttl}";
 
-    /// <summary>ARGV: the arguments of SET after the key.</summary>
-    private const string Set = "redis.call('STRLEN', KEYS[1]) redis.call('SET', KEYS[1], unpack(ARGV)) return 1";
+    /// <summary>ARGV: the value, and its TTL. The TTL 0 removes the expiry, and a negative one keeps it, also where SET lacks KEEPTTL.</summary>
+    private const string Write = """
+
+        local ttl = tonumber(ARGV[2])
+        if ttl < 0 then ttl = redis.call('PTTL', KEYS[1]) elseif ttl == 0 then ttl = -1 end
+        if ttl < 0 then redis.call('SET', KEYS[1], ARGV[1]) else redis.call('SET', KEYS[1], ARGV[1], 'PX', string.format('%.0f', math.max(ttl, 1))) end
+        return 1
+        """;
+
+    private const string Set = "redis.call('STRLEN', KEYS[1])" + Write;
 
     private const string Delete = "redis.call('STRLEN', KEYS[1]) return redis.call('DEL', KEYS[1])";
 
-    /// <summary>ARGV: 1 if the key must exist, its expected value, and the arguments of SET after the key.</summary>
-    private const string Swap = """
-        if redis.call('STRLEN', KEYS[1]) ~= #ARGV[2] or redis.call('GET', KEYS[1]) ~= (ARGV[1] == '1' and ARGV[2]) then return 0 end
-        redis.call('SET', KEYS[1], unpack(ARGV, 3))
-        return 1
-        """;
+    /// <summary>ARGV: those of <see cref="Write"/>, 1 if the key must exist, and its expected value.</summary>
+    private const string Swap =
+        "if redis.call('STRLEN', KEYS[1]) ~= #ARGV[4] or redis.call('GET', KEYS[1]) ~= (ARGV[3] == '1' and ARGV[4]) then return 0 end" + Write;
 
     /// <summary>The channel is passed as a key, so that a cluster receives all its messages at one server, in order.</summary>
     private const string Publish = "return redis.call('PUBLISH', KEYS[1], ARGV[1])";
@@ -46,12 +51,12 @@ internal sealed class RedisDataStore(RedisDataPath path) : IDataStore
             ? ((byte[])found[0]!, (long)found[1] is >= 0 and var ttlMs ? ttlMs : null)
             : null;
 
-    public Task SetAsync(string key, byte[] value, long? ttlMs) => WriteAsync(SystemCapabilities.Set, Set, key, SetArguments(value, ttlMs));
+    public Task SetAsync(string key, byte[] value, long? ttlMs) => WriteAsync(SystemCapabilities.Set, Set, key, [value, ttlMs ?? 0]);
 
     public async Task<bool> DeleteAsync(string key) => (long)await WriteAsync(SystemCapabilities.Delete, Delete, key, []) == 1;
 
     public async Task<bool> SwapAsync(string key, byte[]? expected, byte[] value, long? ttlMs) => (long)await WriteAsync(
-        SystemCapabilities.CompareAndSwap, Swap, key, [expected is null ? 0 : 1, expected ?? [], .. SetArguments(value, ttlMs)]) == 1;
+        SystemCapabilities.CompareAndSwap, Swap, key, [value, ttlMs ?? 0, expected is null ? 0 : 1, expected ?? []]) == 1;
 
     public async Task<long> PublishAsync(string channel, byte[] message) =>
         Array.Exists(ServerChannels, prefix => channel.StartsWith(prefix, StringComparison.Ordinal))
@@ -72,8 +77,6 @@ internal sealed class RedisDataStore(RedisDataPath path) : IDataStore
     /// <exception cref="RefusedRequestException">The key holds fencing tokens.</exception>
     public static string RequireUnreserved(string key) =>
         key.StartsWith(TokenKey, StringComparison.Ordinal) ? throw Plan.Refuse($"The key '{key}' is reserved for the fencing tokens of locks.") : key;
-
-    private static RedisValue[] SetArguments(byte[] value, long? ttlMs) => ttlMs is { } ms ? [value, "PX", ms] : [value];
 
     private static int SlotOf(int tag) => RedisClusterNode.SlotOf($"{tag}");
 

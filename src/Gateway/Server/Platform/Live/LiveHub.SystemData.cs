@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.SignalR;
 using Quorate.Core.StateMachine.Audit;
 using Quorate.Gateway.Permissions;
@@ -8,9 +9,10 @@ namespace Quorate.Gateway.Live;
 // These methods take the bodies of the REST routes, and are audited under the same operations. An error's message contains its code.
 public sealed partial class LiveHub
 {
-    /// <summary>The hub cannot warn of an ignored member, so it rejects one.</summary>
+    /// <summary>The hub cannot warn of an ignored member, so it rejects one, unless it comes from a returned value or grant.</summary>
     private static readonly JsonSerializerOptions Strict = new(ContractJson.Options)
     {
+        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { SkipReturnedMembers } },
         UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
         AllowDuplicateProperties = false,
     };
@@ -53,6 +55,20 @@ public sealed partial class LiveHub
     /// <summary>Releases a lock in an attached Redis. The request is a <see cref="ReleaseSystemLockRequest"/>.</summary>
     public Task<SystemLockReleased> ReleaseLock(string system, string name, JsonElement? request) =>
         CallAsync("releaseSystemLock", [system, "locks", name, "release"], (data, call) => data.ReleaseAsync(call, Parse<ReleaseSystemLockRequest>(request)));
+
+    private static void SkipReturnedMembers(JsonTypeInfo request)
+    {
+        string[] returned = request.Type.Name switch
+        {
+            nameof(SetSystemValueRequest) or nameof(SwapSystemValueRequest) => ["key"],
+            nameof(RenewSystemLockRequest) => ["name"],
+            nameof(ReleaseSystemLockRequest) => ["name", "ttlMs"],
+            _ => [],
+        };
+
+        // The serializer skips a property that has no setter.
+        Array.ForEach(returned, name => request.Properties.Add(request.CreateJsonPropertyInfo(typeof(JsonElement), name)));
+    }
 
     private static T Parse<T>(JsonElement? request)
     {
