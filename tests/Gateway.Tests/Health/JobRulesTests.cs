@@ -23,6 +23,7 @@ public sealed class JobRulesTests
 
     private readonly JobTrends _trends = new();
     private readonly HealthJudge _judge = new();
+    private readonly Dictionary<(string Rule, string? Subject), DateTimeOffset> _known = [];
     private DateTimeOffset _now = Start;
 
     [Fact]
@@ -105,6 +106,38 @@ public sealed class JobRulesTests
         Assert.Equal(ProblemKinds.JobsFailed, Assert.Single(Poll(60, _ => Celery with { Ready = 5 }, state: SystemStates.Unknown)).Kind);
     }
 
+    [Fact]
+    public void Restart_KeepsAnAlertOnWaitingJobs_UntilTheyDecrease()
+    {
+        _known[(ProblemKinds.JobsBehind, "shop/bull:a/b")] = Start.AddMinutes(-3);
+
+        Assert.Equal(ProblemKinds.JobsBehind, Assert.Single(Poll(1, _ => Celery with { Ready = 5 })).Kind);
+        Assert.Empty(Poll(2, _ => Celery with { Ready = 4 }));
+    }
+
+    [Theory]
+    [InlineData(true, 0, true)]
+    [InlineData(true, 5, false)]
+    [InlineData(false, 0, false)]
+    public void Restart_KeepsAnAlertOnAStalledGroup_UntilItProgresses(bool isKnown, long progress, bool isKept)
+    {
+        var (lag, none) = (new LagJudge(), new Dictionary<string, int>());
+        var view = new SystemView("shop", "kafka", "shop:9092", SystemFreshness.Live, Start, [], [], true, none, none, 0);
+        _known[(ProblemKinds.ReaderStuck, isKnown ? Group(0).Id : "other")] = Start.AddMinutes(-3);
+        lag.Judge([Group(0)], Start);
+        var rows = lag.Judge([Group(progress)], Start.AddSeconds(5)).ToLookup(_ => SystemFacets.Lag, row => (SystemRow)row);
+
+        var problems = _judge.Judge(Facts with
+        {
+            Rules = [.. HealthRules.All.Where(rule => rule.Kind == ProblemKinds.ReaderStuck)], Systems = [new SystemPicture(view, rows)], Known = _known,
+        }).Items;
+
+        Assert.Equal(isKept, problems.Any(problem => problem.Message.Contains("has stalled", StringComparison.Ordinal)));
+
+        static SystemLag Group(long position) =>
+            new("billing", "group", SystemStates.Ok, "orders", "records", 1, [new(0, position, 100, Start.AddMinutes(-4))]) { System = "shop" };
+    }
+
     /// <returns>The problems after the last poll.</returns>
     private IReadOnlyList<HealthProblem> Poll(int times, Func<int, JobQueueView> read, TimeSpan? oldest = null, string state = SystemStates.Ok)
     {
@@ -115,7 +148,7 @@ public sealed class JobRulesTests
             SystemRow[] rows = [new SystemQueue("bull:a/b", jobs.Library, state, jobs.Ready, _now - oldest) { System = "shop", Jobs = jobs }];
             var view = new SystemView("shop", "redis", "redis://shop", SystemFreshness.Live, _now, [], [], true, none, none, 0);
             var queues = _trends.Observe([new SystemPicture(view, rows.ToLookup(_ => SystemFacets.Queues))]);
-            problems = _judge.Judge(Facts with { Now = _now, JobQueues = queues }).Items;
+            problems = _judge.Judge(Facts with { Now = _now, JobQueues = queues, Known = _known }).Items;
         }
 
         return problems;

@@ -133,6 +133,7 @@ public sealed class SharedKeysTests : IAsyncLifetime
 
         Assert.Equal(HttpStatusCode.OK, await AskAsync(Routes.Cluster, tokens["ada"]));
         Assert.Equal(HttpStatusCode.ServiceUnavailable, await AskAsync(Routes.Audit, tokens["ada"]));
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, await AskAsync(Routes.Incident("unknown"), tokens["ada"]));
         Assert.Contains("since it started", await (await http.GetAsync(Routes.Proposals)).Content.ReadAsStringAsync(), StringComparison.Ordinal);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, (await http.DeleteAsync(Routes.Lock("l"))).StatusCode);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, await AskAsync(Routes.Cluster, tokens["idle"]));

@@ -15,18 +15,23 @@ internal static partial class HealthRules
         let paused = queue.Jobs.IsPaused == true ? " is paused and" : ""
         select new Finding(queue.Row.Id, $"{NameOf(queue)}{paused} keeps growing: it has {ReadyOf(queue)}.", queue.Jobs.Ready);
 
-    /// <summary>Without enqueue times, the wait is the time since the ready jobs last decreased. This also covers libraries that record no workers.</summary>
+    /// <summary>
+    /// Without enqueue times, the wait is the time since the ready jobs last decreased. This also covers libraries that record no workers. A gateway keeps
+    /// an alert from before its start until the jobs decrease.
+    /// </summary>
     private static IEnumerable<Finding> JobsBehind(HealthFacts facts) =>
         from queue in facts.JobQueues
         where queue.Jobs is { Ready: > 0, IsPaused: not true, Workers: not 0 }
-        let wait = queue.ReadAt - (queue.Row.OldestAt ?? queue.FellAt)
+        let alertedAt = facts.Known.GetValueOrDefault((ProblemKinds.JobsBehind, queue.Row.Id), queue.FellAt)
+        let isKept = queue is { Row.OldestAt: null, IsFirstWait: true } && alertedAt < queue.FellAt
+        let wait = queue.ReadAt - (queue.Row.OldestAt ?? (isKept ? alertedAt : queue.FellAt))
         let evidence = queue.Row.OldestAt is null ? "Their number has not decreased for" : "The oldest has waited"
         let workers = queue.Jobs.Workers is null ? " The number of workers is not available." : ""
         select new Finding(
             queue.Row.Id,
             $"{NameOf(queue)} has {ReadyOf(queue)}. {evidence} {Many((long)wait.TotalMinutes, "minute")}.{workers}",
             queue.Jobs.Ready,
-            Measure: wait.TotalSeconds);
+            Measure: isKept ? double.MaxValue : wait.TotalSeconds);
 
     private static IEnumerable<Finding> FailedJobs(HealthFacts facts) =>
         from queue in facts.JobQueues

@@ -65,14 +65,17 @@ internal static partial class HealthRules
         let claims = string.Join("; ", conflict.Claims)
         select new Finding(conflict.Id, $"Conflict on '{conflict.Name}' in {conflict.System}: {conflict.Type.Replace('_', ' ')} ({claims}).", Detail: claims);
 
+    /// <summary>A gateway that has just started needs some time to detect a stall. Until it sees progress, it keeps the known alerts.</summary>
     private static IEnumerable<Finding> StuckReaders(HealthFacts facts) =>
         from reader in RowsOf<SystemLag>(facts)
-        let isStuck = reader.State is SystemStates.Stopped or SystemStates.Stalled
+        let isKept = reader is { State: SystemStates.CatchingUp, CaughtUpInSeconds: null } && facts.Known.ContainsKey((ProblemKinds.ReaderStuck, reader.Id))
+        let state = isKept ? SystemStates.Stalled : reader.State
+        let isStuck = state is SystemStates.Stopped or SystemStates.Stalled
         where isStuck || reader.Lost > 0
         let unit = reader.Unit[..^1]
         select new Finding(
             reader.Id,
-            $"'{reader.Name}' in {reader.System} {(isStuck ? $"has {reader.State} and " : "")}is {Many(reader.Behind, unit)} behind '{reader.Reads}'."
+            $"'{reader.Name}' in {reader.System} {(isStuck ? $"has {state} and " : "")}is {Many(reader.Behind, unit)} behind '{reader.Reads}'."
                 + (reader.Lost is { } lost ? $" It lost up to {Many(lost, unit)}, deleted unread." : "")
                 + (reader.Caveats?.Contains(SystemCaveats.NoCommit) == true ? " Partitions without a commit count from their start." : ""),
             reader.Behind + (reader.Lost ?? 0))

@@ -12,6 +12,9 @@ internal sealed record JobQueueFacts(SystemQueue Row, JobQueueView Jobs, DateTim
     /// <summary>The ready jobs one to two minutes ago; null if unknown.</summary>
     public long? Earlier { get; init; }
 
+    /// <summary>Whether the jobs have waited ever since the queue was first seen, so that the wait may be much longer.</summary>
+    public bool IsFirstWait { get; init; }
+
     /// <summary>Null if it is not known yet.</summary>
     public bool? Grows => Earlier is null ? null : Jobs.Ready > Earlier;
 }
@@ -38,7 +41,7 @@ internal sealed class JobTrends
     {
         if (last is null)
         {
-            return new(row, jobs, at, at) { Recent = (jobs.Ready, at) };
+            return new(row, jobs, at, at) { Recent = (jobs.Ready, at), IsFirstWait = true };
         }
 
         if (at == last.ReadAt || row.State == SystemStates.Unknown)
@@ -47,7 +50,7 @@ internal sealed class JobTrends
         }
 
         var keepsWaiting = last.Jobs is { Ready: > 0, IsPaused: not true } && jobs.Ready >= last.Jobs.Ready;
-        var next = last with { Row = row, Jobs = jobs, ReadAt = at, FellAt = keepsWaiting ? last.FellAt : at };
+        var next = last with { Row = row, Jobs = jobs, ReadAt = at, FellAt = keepsWaiting ? last.FellAt : at, IsFirstWait = last.IsFirstWait && keepsWaiting };
         return (at - last.Recent.At).Duration() < Step ? next : next with { Earlier = last.Recent.Ready, Recent = (jobs.Ready, at) };
     }
 }

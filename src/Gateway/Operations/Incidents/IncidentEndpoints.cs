@@ -63,7 +63,7 @@ internal static class IncidentEndpoints
     /// <summary>Returns an incident with its cause, alerts and notes. The id of any of its alerts is accepted too.</summary>
     private static async Task<Ok<IncidentDetails>> GetIncident(SegmentName id, IncidentList list, AlertOrigin origin, HttpContext context)
     {
-        var details = (await FindAsync(id, context))?.Details ?? await list.FindRemoteAsync(context) ?? throw Missing();
+        var details = (await FindAsync(id, context))?.Details ?? await list.FindRemoteAsync(context) ?? throw Missing(context);
         return TypedResults.Ok(WithRunbooks(details, origin, context));
     }
 
@@ -72,14 +72,14 @@ internal static class IncidentEndpoints
     /// </summary>
     private static async Task<Ok<IncidentTimeline>> GetIncidentTimeline(SegmentName id, IncidentTimelines timelines, HttpContext context)
     {
-        var (incident, details) = await FindAsync(id, context) ?? throw Missing();
+        var (incident, details) = await FindAsync(id, context) ?? throw Missing(context);
         return TypedResults.Ok(await timelines.ReadAsync(incident, details, context.Rights(), context.RequestAborted));
     }
 
     /// <summary>Exports an incident as a Markdown report with its cause, affected objects, timeline and notes.</summary>
     private static async Task<IResult> ExportIncident(SegmentName id, IncidentTimelines timelines, AlertOrigin origin, HttpContext context)
     {
-        var (incident, details) = await FindAsync(id, context) ?? throw Missing();
+        var (incident, details) = await FindAsync(id, context) ?? throw Missing(context);
         var timeline = await timelines.ReadAsync(incident, details, context.Rights(), context.RequestAborted);
         var report = IncidentReport.Of(details, timeline, origin.Environment, origin.IncidentUrlOf(incident.Id, context.Request));
         return TypedResults.File(Encoding.UTF8.GetBytes(report), $"{Markdown}; charset=utf-8", $"quorate-incident-{incident.Id}.md");
@@ -89,7 +89,7 @@ internal static class IncidentEndpoints
     private static async Task<Ok<IncidentDetails>> AcknowledgeIncident(SegmentName id, IncidentTracker tracker, TimeProvider time, HttpContext context)
     {
         var acknowledgement = new IncidentAcknowledgement(time.GetUtcNow(), AlertRequests.NameOf(context), ReasonHeader.Read(context.Request.Headers));
-        var (incident, _) = await FindAsync(id, context) ?? throw Missing();
+        var (incident, _) = await FindAsync(id, context) ?? throw Missing(context);
         tracker.Acknowledge(incident.Views().Where(alert => context.Rights().Sees(alert.Problem)), acknowledgement.By);
         return Store(incident with { Acknowledgements = [acknowledgement] }, context);
     }
@@ -99,7 +99,7 @@ internal static class IncidentEndpoints
     {
         AlertRequests.Require("text", !string.IsNullOrWhiteSpace(request.Text), "is required");
         Names.RequireText("text", request.Text, MaxNoteBytes);
-        var (incident, _) = await FindAsync(id, context) ?? throw Missing();
+        var (incident, _) = await FindAsync(id, context) ?? throw Missing(context);
         var (account, key) = (AlertRequests.NameOf(context), context.Request.Headers[Headers.IdempotencyKey].ToString());
         var note = new IncidentNote(
             RecordRow.KeyOf($"{account} {(key.Length > 0 ? key : Guid.NewGuid().ToString())}"), time.GetUtcNow(), account, request.Text);
@@ -132,12 +132,14 @@ internal static class IncidentEndpoints
         var (services, store) = (context.RequestServices, context.RequestServices.GetRequiredService<IncidentStore>());
         var stored = store.Merge(incident);
         store.Save();
-        var details = services.GetRequiredService<IncidentViews>().Of(stored, context.Rights()) ?? throw Missing();
+        var details = services.GetRequiredService<IncidentViews>().Of(stored, context.Rights()) ?? throw Missing(context);
         return TypedResults.Ok(WithRunbooks(details, services.GetRequiredService<AlertOrigin>(), context));
     }
 
     private static IncidentDetails WithRunbooks(IncidentDetails details, AlertOrigin origin, HttpContext context) =>
         details with { Alerts = [.. details.Alerts.Select(alert => alert with { Runbook = origin.RunbookOf(alert.Problem.Kind, context.Request) })] };
 
-    private static RefusedRequestException Missing() => new(new ProblemResult(NotFound, "No incident has this id, or it has expired."));
+    /// <summary>At a gateway that has only its cached accounts, a caller may read few alerts. The incident may well exist.</summary>
+    private static RefusedRequestException Missing(HttpContext context) => new(
+        context.Caller() is { IsRecalled: true } ? AccessProblems.NotKnownYet : new ProblemResult(NotFound, "No incident has this id, or it has expired."));
 }
