@@ -120,6 +120,32 @@ public sealed class IncidentTests : IDisposable
         await Expect(tab.Row("incident-figure", "lag")).ToHaveTextAsync(new Regex(@"^0\b"));
     }
 
+    [BrowserFact(RedisServer.Program)]
+    public async Task StuckRedisGroup_namesItsConsumer_andItsEntriesAreClaimedAndAcknowledged()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync("XGROUP CREATE mail/out senders 0 MKSTREAM", "XADD mail/out 1000-0 to you", "XREADGROUP GROUP senders w1 STREAMS mail/out >");
+        await using var gateway = await StartAsync("--Systems:shop", $"redis://{redis.Address}?allow=claim-entries,ack-entries");
+
+        // The built-in rule fires only after the group has stood still for 30 seconds.
+        await gateway.Client.UpdateAlertRuleAsync(
+            "unread", new(Severity: ProblemSeverities.Warning, Advice: "Check the senders.", ForMs: 0, Expression: "quorate_system_lag > 0"));
+
+        await using var tab = await FollowLinkAsync(gateway, "unread", "senders");
+        await Expect(tab.TestId("incident-next-step")).ToContainTextAsync("The consumer w1");
+        await Axe.InspectAsync(tab, "incident-stream");
+        await tab.TestId("act-claim-entries-oldest").ClickAsync();
+        await tab.ExpectDialogFocusedAsync();
+        await tab.TestId("stream-claim-to").FillAsync("w2");
+        await Expect(tab.TestId("act-preview")).ToContainTextAsync("w2");
+        await tab.ConfirmAsync(reason: "w1 is gone");
+        await Expect(tab.TestId("incident-next-step")).ToContainTextAsync("The consumer w2");
+
+        await RepairAsync(tab, "act-ack-entries-oldest");
+
+        await Expect(tab.Row("incident-figure", "pending")).ToHaveTextAsync("0");
+    }
+
     public void Dispose()
     {
         _pager.Dispose();

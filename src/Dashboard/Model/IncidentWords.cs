@@ -17,22 +17,26 @@ internal static class IncidentWords
 
     public static string Kind(this Text text, IncidentEntry entry) => text.Word("IncidentEntry", entry.Kind);
 
-    /// <summary>Rewords an audited action, whose message has the form <c>operationId resource: result (reason)</c>.</summary>
-    public static string Message(this Text text, IncidentEntry entry)
+    /// <summary>
+    /// Rewords an audited action, whose message is <c>operationId resource: result (reason)</c>. The resource is also the event's subject, and the
+    /// operation and the result have no spaces. The parts stay separate, so that a name cannot pass for an error or a reason.
+    /// </summary>
+    public static (string Sentence, string? Error, string? Reason) Message(this Text text, IncidentEntry entry)
     {
-        if (entry.Event is not { Kind: "audit", Subject: { } resource }
-            || entry.Event.Message.Split($" {resource}: ", 2) is not [{ Length: > 0 } operation, var outcome]
-            || !operation.All(char.IsAsciiLetterOrDigit))
+        if (entry.Event is not { Topic: "system.audit.act", Subject: { } resource }
+            || entry.Event.Message.Split(' ', 2) is not [{ Length: > 0 } operation, var rest]
+            || !rest.StartsWith($"{resource}: ", StringComparison.Ordinal))
         {
-            return text.Details(entry.Event);
+            return (text.Details(entry.Event), null, null);
         }
 
-        var result = outcome.Split(' ')[0];
-        var reason = Format.Name(outcome[result.Length..].TrimStart());
+        var outcome = rest[(resource.Length + 2)..].Split(' ', 2);
         var action = resource.Split('/') is ["systems", _, "actions", var name, .. var target]
             ? $"{text.Word("Act", name)}: {Format.Name(Uri.UnescapeDataString(string.Join('/', target)))}"
-            : $"{AuditWords.Past(operation, result, text)}: {Format.Name(Uri.UnescapeDataString(resource))}";
-        var error = AuditWords.IsError(result) ? $" · {result}" : null;
-        return $"{char.ToUpperInvariant(action[0])}{action[1..]}{error} {reason}".TrimEnd();
+            : $"{AuditWords.Past(operation, outcome[0], text)}: {Format.Name(Uri.UnescapeDataString(resource))}";
+        return (
+            $"{char.ToUpperInvariant(action[0])}{action[1..]}",
+            AuditWords.IsError(outcome[0]) ? outcome[0] : null,
+            outcome is [_, ['(', .. var reason, ')']] ? reason : null);
     }
 }

@@ -8,6 +8,9 @@ public sealed record RepairTarget(string Facet, string Id)
     /// <summary>The name of the row of a cluster's replicated log.</summary>
     private const string Log = "log";
 
+    /// <summary>What a read replica reads.</summary>
+    private const string Documents = "documents";
+
     public string System => Id.Split('/')[0];
 
     /// <returns>Null if the problem concerns no single row.</returns>
@@ -15,8 +18,10 @@ public sealed record RepairTarget(string Facet, string Id)
     {
         (ProblemKinds.NoQuorum or ProblemKinds.NoSpareVoter or ProblemKinds.LeadersLost, _) => Own(SystemFacets.Leaders, Log),
         (_, null) => null,
-        (ProblemKinds.Custom, var subject) => RuleCondition.Parse($"{subject.Split(' ', 2)[^1]} > 0") is { } series ? Of(series) : null,
+        (ProblemKinds.Custom, var subject) => SeriesOf(subject) is { } series ? Of(series) : null,
         (ProblemKinds.ReaderStuck or ProblemKinds.ReaderBehind, var id) => new(SystemFacets.Lag, id),
+        (ProblemKinds.FollowerAway or ProblemKinds.FollowerBehind, var name) => Own(SystemFacets.Lag, $"{name}/{Documents}"),
+        (ProblemKinds.DoubleSigning or ProblemKinds.StateDiverged or ProblemKinds.MemberMissingVotes, var name) => Own(SystemFacets.Members, name),
         var (kind, id) when ProblemKinds.IsOfJobs(kind) => new(SystemFacets.Queues, id),
         var (kind, name) => ProblemPlaces.PageOf(kind) switch
         {
@@ -26,6 +31,17 @@ public sealed record RepairTarget(string Facet, string Id)
             _ => null,
         },
     };
+
+    /// <summary>The workflow whose failed or stuck runs a problem counts: empty for all workflows, and null for any other problem.</summary>
+    internal static string? WorkflowOf(HealthProblem problem) => problem switch
+    {
+        { Kind: ProblemKinds.RunsFailed or ProblemKinds.RunsStuck } => problem.Subject ?? "",
+        { Kind: ProblemKinds.Custom, Subject: { } subject } when SeriesOf(subject) is { Metric: "quorate_workflow_failed_runs" } series => series["workflow"],
+        _ => null,
+    };
+
+    /// <summary>The subject of a custom alert is the rule's name, which has no spaces, followed by the series.</summary>
+    private static RuleCondition? SeriesOf(string subject) => RuleCondition.Parse($"{subject.Split(' ', 2)[^1]} > 0");
 
     private static RepairTarget? Of(RuleCondition series) => (series["system"], series["reader"], series["source"]) switch
     {

@@ -76,16 +76,53 @@ public class IncidentPageTests : ConsoleContext
         Eventually(page, () => Assert.Equal(26, All(page, "incident-entry").Count));
     }
 
-    [Theory]
-    [InlineData("stopNode", "lab/nodes/n2/stop", "done", "", "Stopped node: lab/nodes/n2/stop")]
-    [InlineData("putAccount", "access/accounts/bob", "access_written", " (new hire)", "Put account: access/accounts/bob (new hire)")]
-    [InlineData("redriveQueue", "queues/a%2Fb/redrive", ErrorCodes.NoQuorum, "", "Tried to redrive queue: queues/a/b/redrive · no_quorum")]
-    [InlineData("actOnSystem", "systems/shop/actions/retry-jobs/bull%3Amail", "done", " (fixed)", "Retry: bull:mail (fixed)")]
-    public void Action_IsDescribedInWords(string operation, string resource, string result, string reason, string expected)
+    [Fact]
+    public void Timeline_FoldsABurstOfWrites_ButNotTheWriteOfAnotherActor()
     {
-        var entry = IncidentExamples.Entry(IncidentEntryKinds.Action, IncidentRelations.Nearby, $"{operation} {resource}: {result}{reason}");
+        IncidentEntry[] entries = [.. Writes(30, "app"), .. Writes(1, "bob"), .. Writes(30, "app")];
+        Gateway.Answer("GET", Routes.IncidentTimeline(Id), new IncidentTimeline(Examples.Now.AddMinutes(-13), Examples.Now, entries, false, false, null));
 
-        Assert.Equal(expected, new Text().Message(entry with { Event = entry.Event with { Topic = "system.audit.act", Subject = resource } }));
+        var page = OpenIncident(DeadLetters);
+
+        Eventually(page, () => Assert.Equal(["app", "bob", "app"], All(page, "incident-actor").Select(actor => actor.TextContent)));
+        Assert.Equal("29 more of this kind", Find(page, "incident-entries-more").TextContent.Trim());
+
+        static IEnumerable<IncidentEntry> Writes(int count, string actor) =>
+            Enumerable.Repeat(IncidentExamples.Entry(IncidentEntryKinds.Configuration, IncidentRelations.Nearby, "A key was written.", actor), count);
+    }
+
+    [Theory]
+    [InlineData("stopNode", "lab/nodes/n2/stop", "done", null, "Stopped node: lab/nodes/n2/stop")]
+    [InlineData("putAccount", "access/accounts/bob", "access_written", "new hire", "Put account: access/accounts/bob")]
+    [InlineData("redriveQueue", "queues/a%2Fb/redrive", ErrorCodes.NoQuorum, null, "Tried to redrive queue: queues/a/b/redrive")]
+    [InlineData("actOnSystem", "systems/shop/actions/retry-jobs/bull%3Amail", "done", "fixed", "Retry: bull:mail")]
+    [InlineData("putKey", "kv/a: no_quorum (approved)", "done", null, "Put key: kv/a: no_quorum (approved)")]
+    [InlineData("putKey", "kv/a", "done", "x) kv/a: no_quorum (y", "Put key: kv/a")]
+    public void Action_IsDescribedInWords_ApartFromItsErrorAndReason(string operation, string resource, string result, string? reason, string expected)
+    {
+        var message = $"{operation} {resource}: {result}{(reason is null ? "" : $" ({reason})")}";
+        var entry = IncidentExamples.Entry(IncidentEntryKinds.Action, IncidentRelations.Nearby, message);
+
+        Assert.Equal(
+            (expected, result == ErrorCodes.NoQuorum ? result : null, reason),
+            new Text().Message(entry with { Event = entry.Event with { Topic = "system.audit.act", Subject = resource } }));
+    }
+
+    [Fact]
+    public void CustomAlert_TakesNoComparisonFromALabel()
+    {
+        var problem = IncidentExamples.Alert(ProblemKinds.Custom, """deep quorate_queue_messages{queue="a\"} < 7 {0}"}""").Problem with { Detail = "5 > 0" };
+
+        Assert.Matches("""\(a"} < 7 \{0}\)当前为 5.*> 0.*deep""", new Text { Language = Text.Chinese }.Of(problem));
+        Assert.Equal("""quorate/a"} < 7 {0}""", RepairTarget.Of(problem)?.Id);
+    }
+
+    [Fact]
+    public void Objects_ThatStillFire_ComeFirstWhenThePageOpens()
+    {
+        var resolved = IncidentExamples.Alert(ProblemKinds.DeadLetters, "orders") with { State = AlertStates.Resolved };
+
+        Assert.Equal([DeadLetters, resolved], (IncidentExamples.Of(DeadLetters) with { Alerts = [resolved, DeadLetters] }).InOrderOf(null).Alerts);
     }
 
     [Fact]
@@ -136,6 +173,8 @@ public class IncidentPageTests : ConsoleContext
     [InlineData(ProblemKinds.NoQuorum, null, "leaders quorate/log")]
     [InlineData(ProblemKinds.NodeAway, "n1", "members quorate/n1")]
     [InlineData(ProblemKinds.LockAwaited, "orders/7", "locks quorate/orders/7")]
+    [InlineData(ProblemKinds.FollowerAway, "f1", "lag quorate/f1/documents")]
+    [InlineData(ProblemKinds.MemberMissingVotes, "m2", "members quorate/m2")]
     [InlineData(ProblemKinds.JobsFailed, "shop/bull:mail", "queues shop/bull:mail")]
     [InlineData(ProblemKinds.Custom, "deep quorate_queue_messages{queue=\"a b\",state=\"dead\"}", "queues quorate/a b")]
     [InlineData(ProblemKinds.Custom, "slow quorate_system_lag{reader=\"billing\",source=\"a/b\",system=\"events\"}", "lag events/billing/a%2Fb")]

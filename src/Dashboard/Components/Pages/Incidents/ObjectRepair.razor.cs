@@ -3,7 +3,10 @@ namespace Quorate.Dashboard.Components.Pages;
 /// <summary>Reads the evaluated row of an affected object, which needs no quorum. <c>Name</c> is the id of the row.</summary>
 public partial class ObjectRepair
 {
+    private const int MaxPendingEntries = 100;
+
     private static readonly string[] NodeRepairs = [FaultActions.Start, FaultActions.Heal];
+    private static readonly string[] PendingRepairs = [SystemActions.ClaimEntries, SystemActions.AckEntries];
 
     /// <summary>Counting errors reads the failed jobs, so it is repeated less often than the row is read.</summary>
     private static readonly TimeSpan CountInterval = TimeSpan.FromSeconds(30);
@@ -19,10 +22,16 @@ public partial class ObjectRepair
     [Parameter, EditorRequired]
     public required RepairTarget Target { get; set; }
 
+    /// <summary>The problem kinds of the object's firing alerts.</summary>
     [Parameter]
-    public bool IsFiring { get; set; }
+    public IReadOnlyList<string> Firing { get; set; } = [];
 
     protected override IReadOnlyCollection<string> Follows { get; } = [];
+
+    private bool IsFiring => Firing.Count > 0;
+
+    /// <summary>A purge loses messages, so it is offered only for the problems whose advice names it.</summary>
+    private bool AdvisesPurge => Firing.Any(kind => kind is ProblemKinds.QueueFull or ProblemKinds.QueueAbandoned or ProblemKinds.QueueUnattended);
 
     protected override async Task<SystemRow> ReadAsync()
     {
@@ -45,6 +54,8 @@ public partial class ObjectRepair
         return row!;
     }
 
+    private static SystemActionRequest OldestPending(SystemLag lag) => new(Count: MaxPendingEntries) { Group = EscapedNames.Escape(lag.Name) };
+
     private async Task<SystemRow?> RowAsync<TRow>()
         where TRow : SystemRow => (await Client.ListSystemRowsAsync<TRow>(Target.System, id: Name)).Items.FirstOrDefault();
 
@@ -64,15 +75,34 @@ public partial class ObjectRepair
         }
     }
 
-    /// <summary>The action on an external system that the row offers first; null if it offers none.</summary>
-    private string? SystemRepairOf(SystemRow row) => (row, _system?.Kind) switch
+    /// <summary>The actions on an external system that the row offers.</summary>
+    private IEnumerable<string> SystemRepairsOf(SystemRow row) => (row, _system?.Kind) switch
     {
-        (SystemQueue { Jobs: { } jobs }, _) when jobs.CountOf(JobStates.Failed) > 0 => SystemActions.RetryJobs,
-        (SystemQueue { Jobs.IsPaused: true }, _) => SystemActions.ResumeQueue,
-        (SystemLock, "redis") => SystemActions.ReleaseLock,
-        (SystemLag { Reads: not "" }, "kafka") => SystemActions.ResetOffsets,
+        (SystemQueue { Jobs: { } jobs }, _) => new[]
+        {
+            jobs.IsPaused == true ? SystemActions.ResumeQueue : null,
+            jobs.CountOf(JobStates.Failed) > 0 ? SystemActions.RetryJobs : null,
+        }.OfType<string>(),
+        (SystemLock, "redis") => [SystemActions.ReleaseLock],
+        (SystemLag { Pending: > 0 }, "redis") => PendingRepairs,
+        (SystemLag { Reads: not "" }, "kafka") => [SystemActions.ResetOffsets],
+        _ => [],
+    };
+
+    /// <summary>Where a consumer group is blocked, with a link to that place; null if the row does not show it.</summary>
+    private (string Why, string Address, string Words)? NextStepOf(SystemLag lag) => (_system?.Kind, lag) switch
+    {
+        ("redis", { Pending: > 0, Consumers: [var first, ..] }) => InStream(lag, Text["Incident.MostPending", first.Name, Format.Number(first.Pending)]),
+        ("redis", { Pending: 0, Members: 0, Behind: > 0 }) => InStream(lag, Text["Incident.NonePending"]),
+        ("kafka", { State: SystemStates.Stopped or SystemStates.Stalled }) when LagWords.Blocking(lag) is { } part => (
+            Text["Topic.Blocked", lag.Reads, Format.Id(part.Partition), Format.Id(part.Position)],
+            TopicPlaces.Group(lag.System, lag.Name, next: GroupPartition.IdOf(lag.Reads, part.Partition)),
+            Text["Topic.ShowNext"]),
         _ => null,
     };
+
+    private (string, string, string) InStream(SystemLag lag, string why) =>
+        (why, KeyPlaces.Stream(lag.System, EscapedNames.Escape(lag.Reads), EscapedNames.Escape(lag.Name)), Text["Stream.Open"]);
 
     private (string Id, string Term, string Value)[] FiguresOf(SystemRow row) => row switch
     {
@@ -88,7 +118,11 @@ public partial class ObjectRepair
         SystemLock held =>
             [("holder", Text["Lock.Holder"], Format.Name(string.Join(", ", held.Holders))), ("waiters", Text["Lock.Waiters"], Format.Number(held.Waiters))],
         SystemLag lag =>
-            [("lag", Text["Systems.Behind"], RowWords.Behind(lag, Text)), ("members", Text["Systems.Connected"], Format.Number((long?)lag.Members))],
+        [
+            ("lag", Text["Systems.Behind"], RowWords.Behind(lag, Text)),
+            .. lag.Pending is { } pending ? [("pending", Text["Group.Pending"], Format.Number(pending))] : Array.Empty<(string, string, string)>(),
+            ("members", Text["Systems.Connected"], Format.Number((long?)lag.Members)),
+        ],
         SystemLeader { Leader: not null } leader => [("leader", Text["Systems.Leader"], RowWords.Leader(leader.Leader, Text))],
         _ => [],
     };

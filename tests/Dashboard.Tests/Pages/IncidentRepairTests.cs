@@ -1,0 +1,135 @@
+using Quorate.Dashboard.Components.Pages;
+using Quorate.Dashboard.Model;
+using Quorate.Dashboard.Tests.Fakes;
+
+namespace Quorate.Dashboard.Tests.Pages;
+
+/// <summary>Which repairs an incident offers for each kind of object.</summary>
+public class IncidentRepairTests : ConsoleContext
+{
+    private static readonly SystemLag Senders = new("senders", "group", SystemStates.Stopped, "mail/out", "records", 0, [new(0, 5, 35)])
+    {
+        System = "shop",
+        Pending = 7,
+        Consumers = [new("w1", 7, null)],
+    };
+
+    [Fact]
+    public void StreamGroup_WithPendingEntries_OffersToClaimAndAcknowledgeThem()
+    {
+        Attach("redis", SystemActions.ClaimEntries, SystemActions.AckEntries);
+        var path = Routes.OfSystem("shop", "previews", SystemActions.AckEntries, "mail/out");
+        Gateway.Answer("POST", path, new SystemPreview("p1", [new("1000-0", "w1", null)]));
+        var page = Show(ProblemKinds.ReaderStuck, Senders.Id, Senders);
+        Eventually(page, () => Assert.Equal(["act-claim-entries-oldest", "act-ack-entries-oldest"], Repairs(page)));
+
+        Press(page, "act-ack-entries-oldest");
+
+        Find(page, "act-preview");
+        Assert.Contains("\"group\":\"senders\"", Gateway.Requests.First(request => request.Asked == $"POST {path}").Body, StringComparison.Ordinal);
+        Assert.StartsWith("The consumer w1 has", Find(page, "incident-next-step").TextContent, StringComparison.Ordinal);
+        Assert.Empty(All(page, "incident-repair-off"));
+    }
+
+    [Fact]
+    public void StreamGroup_OfAReadOnlySystem_NamesEveryOptionThatItLacks()
+    {
+        Attach("redis");
+
+        var page = Show(ProblemKinds.ReaderStuck, Senders.Id, Senders);
+
+        Assert.Contains("allow=claim-entries,ack-entries", Find(page, "incident-repair-off").TextContent, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void StreamGroup_WithoutPendingEntries_ExplainsWhyItHasNoRepair()
+    {
+        Attach("redis");
+
+        var page = Show(ProblemKinds.ReaderStuck, Senders.Id, Senders with { Pending = 0, Consumers = [] });
+
+        Assert.Contains("Start a consumer", Find(page, "incident-next-step").TextContent, StringComparison.Ordinal);
+        Assert.Empty(Repairs(page));
+        Assert.Empty(All(page, "incident-repair-off"));
+    }
+
+    [Fact]
+    public void KafkaGroup_ThatHasStalled_LinksToTheRecordThatBlocksIt()
+    {
+        Attach("kafka", SystemActions.ResetOffsets);
+        var billing = new SystemLag("billing", "group", SystemStates.Stalled, "orders", "records", 1, [new(0, 9, 9), new(1, 5, 20)]) { System = "shop" };
+
+        var page = Show(ProblemKinds.ReaderStuck, billing.Id, billing);
+
+        Assert.Equal(TopicPlaces.Group("shop", "billing", next: "orders:1"), First(page, "[data-testid=incident-next-step] a").GetAttribute("href"));
+        Assert.Equal(["act-reset-offsets"], Repairs(page));
+    }
+
+    [Theory]
+    [InlineData(ProblemKinds.QueueFull, true)]
+    [InlineData(ProblemKinds.QueueAbandoned, true)]
+    [InlineData(ProblemKinds.QueueUnattended, true)]
+    [InlineData(ProblemKinds.QueueBehind, false)]
+    [InlineData(ProblemKinds.DeadLetters, false)]
+    public void Queue_OffersAPurge_OnlyIfItsAdviceDoes(string kind, bool isOffered)
+    {
+        var queue = Examples.Queue("mail") with { Ready = 9, Dead = 3 };
+
+        var page = Show(kind, "mail", new SystemQueue("mail", "queue", SystemStates.Ok, 9, null) { System = SystemView.Own, Queue = queue });
+
+        Find(page, "queue-redrive");
+        Assert.Equal(isOffered, Repairs(page).Contains("queue-purge"));
+    }
+
+    [Theory]
+    [InlineData(SystemActions.Replay, 1)]
+    [InlineData(SystemActions.Publish, 0)]
+    public void Topic_OfACustomRule_OffersAReplay_IfItsSystemAllowsIt(string allowed, int offered)
+    {
+        Attach("kafka", allowed);
+        var topic = new SystemQueue("dlq", "topic", SystemStates.Alerting, 4, null) { System = "shop" };
+
+        var page = Show(ProblemKinds.Custom, """dead quorate_system_depth{source="dlq",system="shop"}""", topic);
+
+        Find(page, "incident-figure");
+        Assert.Equal(offered, All(page, "act-replay").Count);
+    }
+
+    [Fact]
+    public void HeldDeletions_AreAppliedOrRejectedInPlace()
+    {
+        Gateway.List(Routes.RegionDeletionGuards("eu"), () => new[] { new DeletionGuardView("eu", "carts", Examples.Now, 3, 4, ["us"]) });
+
+        var page = Show(ProblemKinds.DeletionsHeld, "eu");
+
+        Eventually(page, () => Assert.Equal((1, 1), (All(page, "brake-release").Count, All(page, "brake-refuse").Count)));
+    }
+
+    [Theory]
+    [InlineData(ProblemKinds.RunsFailed, "billing", "billing")]
+    [InlineData(ProblemKinds.RunsStuck, null, "")]
+    [InlineData(ProblemKinds.Custom, "failing quorate_workflow_failed_runs{workflow=\"billing\"}", "billing")]
+    [InlineData(ProblemKinds.Custom, "keys quorate_keys", null)]
+    public void Problem_NamesTheWorkflowOfItsRuns(string kind, string? subject, string? expected) =>
+        Assert.Equal(expected, RepairTarget.WorkflowOf(IncidentExamples.Alert(kind, subject).Problem));
+
+    private static List<string> Repairs(IRenderedComponent<AffectedObjects> page) =>
+        [.. Query(page, "[data-testid=incident-repairs] > button").Select(button => button.GetAttribute("data-testid")!)];
+
+    private void Attach(string kind, params string[] allow) =>
+        Gateway.List(Routes.Systems, () => new[] { KafkaExamples.Kafka(allow) with { Name = "shop", Kind = kind } });
+
+    private IRenderedComponent<AffectedObjects> Show<TRow>(string kind, string subject, TRow row)
+        where TRow : SystemRow
+    {
+        Gateway.List(Routes.SystemRows(SystemFacets.Of(typeof(TRow))), () => new[] { row });
+        return Show(kind, subject);
+    }
+
+    private IRenderedComponent<AffectedObjects> Show(string kind, string subject) => Framed<AffectedObjects>(builder =>
+    {
+        builder.OpenComponent<AffectedObjects>(0);
+        builder.AddComponentParameter(1, nameof(AffectedObjects.Alerts), new[] { IncidentExamples.Alert(kind, subject) });
+        builder.CloseComponent();
+    });
+}
