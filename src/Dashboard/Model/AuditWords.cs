@@ -44,6 +44,7 @@ internal static class AuditWords
         "hold" => "held",
         "keep" => "kept",
         "leave" => "left",
+        "redrive" => "redrove",
         "run" => "ran",
         "send" => "sent",
         "take" => "took",

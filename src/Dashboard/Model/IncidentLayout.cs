@@ -43,7 +43,7 @@ internal static class IncidentLayout
         foreach (var entry in entries)
         {
             if (entry.Kind is IncidentEntryKinds.Alert or IncidentEntryKinds.Configuration or IncidentEntryKinds.Event
-                && runs is [.., [var first, ..] last] && KeyOf(first).Equals(KeyOf(entry)))
+                && runs is [.., [var first, ..] last] && KeyOf(first) == KeyOf(entry))
             {
                 last.Add(entry);
             }
@@ -56,7 +56,7 @@ internal static class IncidentLayout
         return runs;
 
         // An alert's event has the kind of its problem in Who.
-        static object KeyOf(IncidentEntry entry) => (
+        static (string, string, string, string?, string?, string?) KeyOf(IncidentEntry entry) => (
             entry.Kind, entry.Relation, entry.Event.Topic, entry.Event.Region, entry.OperationId,
             entry.Kind == IncidentEntryKinds.Alert ? entry.Event.Who : entry.Actor);
     }

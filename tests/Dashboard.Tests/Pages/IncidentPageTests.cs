@@ -96,6 +96,7 @@ public class IncidentPageTests : ConsoleContext
     [InlineData("putAccount", "access/accounts/bob", "access_written", "new hire", "Put account: access/accounts/bob")]
     [InlineData("redriveQueue", "queues/a%2Fb/redrive", ErrorCodes.NoQuorum, null, "Tried to redrive queue: queues/a/b/redrive")]
     [InlineData("actOnSystem", "systems/shop/actions/retry-jobs/bull%3Amail", "done", "fixed", "Retry: bull:mail")]
+    [InlineData("redriveQueue", "queues/a/redrive", "done", null, "Redrove queue: queues/a/redrive")]
     [InlineData("putKey", "kv/a: no_quorum (approved)", "done", null, "Put key: kv/a: no_quorum (approved)")]
     [InlineData("putKey", "kv/a", "done", "x) kv/a: no_quorum (y", "Put key: kv/a")]
     public void Action_IsDescribedInWords_ApartFromItsErrorAndReason(string operation, string resource, string result, string? reason, string expected)
@@ -106,6 +107,18 @@ public class IncidentPageTests : ConsoleContext
         Assert.Equal(
             (expected, result == ErrorCodes.NoQuorum ? result : null, reason),
             new Text().Message(entry with { Event = entry.Event with { Topic = "system.audit.act", Subject = resource } }));
+    }
+
+    [Fact]
+    public void Page_WithoutAnArchive_ExplainsWhatIsMissing_InsteadOfOfferingARetry()
+    {
+        Gateway.Answer("GET", Routes.IncidentTimeline(Id), new IncidentTimeline(Examples.Now.AddMinutes(-13), Examples.Now, [], false, false, "No history."));
+        Gateway.Answer("GET", Routes.Archive, new ArchiveStatus("none", null, null, 0, 0));
+
+        var page = OpenIncident(DeadLetters with { Series = "quorate_queue_messages" });
+
+        First(page, "[data-testid=incident-notice][data-key=no-archive]");
+        Assert.Empty(Query(page, "[data-testid=incident-charts], [data-testid=scrubber]"));
     }
 
     [Fact]

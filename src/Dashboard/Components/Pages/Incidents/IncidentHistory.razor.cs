@@ -21,6 +21,7 @@ public partial class IncidentHistory
     private DateTimeOffset? _at;
     private int _shownCharts = ChartsPerStep;
     private string? _failure;
+    private bool _isArchiveOff;
 
     [Parameter, EditorRequired]
     public required IncidentDetails Details { get; set; }
@@ -74,6 +75,12 @@ public partial class IncidentHistory
     private async Task ReadAsync(CancellationToken stop)
     {
         _failure = await Failures.OfAsync(async () => _timeline = await Client.GetIncidentTimelineAsync(Details.Incident.Id, stop), Text);
+        if (_timeline?.ArchiveFailure is not null && !_isArchiveOff)
+        {
+            // A disabled archive is a setting, not an error that a retry could fix.
+            await Failures.OfAsync(async () => _isArchiveOff = (await Client.GetArchiveAsync(stop)).Database == "none", Text);
+        }
+
         Mark();
         StateHasChanged();
     }
@@ -82,7 +89,10 @@ public partial class IncidentHistory
     private async Task ShowAsync(DateTimeOffset at)
     {
         Choose(at);
-        await _moment.FocusAsync();
+        if (!_isArchiveOff)
+        {
+            await _moment.FocusAsync();
+        }
     }
 
     private void Choose(DateTimeOffset at)
@@ -91,10 +101,11 @@ public partial class IncidentHistory
         Mark();
     }
 
-    /// <summary>The incident's own entries take precedence. A nearby entry is labelled as such on a chart too.</summary>
+    /// <summary>The incident's own entries take precedence, and a burst has one mark. A nearby entry is labelled as such on a chart too.</summary>
     private void Mark()
     {
-        var entries = (_timeline?.Entries ?? []).OrderBy(entry => (entry.IsNearby(), entry.Kind == IncidentEntryKinds.Event)).Take(MaxMarks);
+        var entries = IncidentLayout.Runs(_timeline?.Entries ?? []).SelectMany(run => IncidentLayout.IsBurst(run) ? run.Take(1) : run)
+            .OrderBy(entry => (entry.IsNearby(), entry.Kind == IncidentEntryKinds.Event)).Take(MaxMarks);
         _marks =
         [
             .. entries.Select(entry => new ChartMark(entry.Event.At, entry.IsNearby() ? Text["Incident.NearbyMark", Text.Kind(entry)] : Text.Kind(entry))),
