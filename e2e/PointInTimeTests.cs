@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Quorate.Client;
 
 namespace Quorate.EndToEnd;
@@ -21,12 +22,15 @@ public sealed class PointInTimeTests(Chromium browser)
         var us = gateway.Client.In("us");
         await us.AcquireLockAsync("checkout", new AcquireLockRequest("worker-211", TtlMs: 600_000));
         await us.PutQueueAsync("mails", new QueueConfiguration());
-        var then = await RecordedAsync(gateway, view => view is { Locks.Held: 2, Queues.Queues: 1, Topology.Up: 7 });
+        var waiting = us.AcquireLockAsync("checkout", new AcquireLockRequest("worker-212", TtlMs: 600_000, WaitMs: 600_000));
+        var then = await RecordedAsync(gateway, view => view is { Locks: { Held: 2, Waiting: 1 }, Queues.Queues: 1, Topology.Up: 7 });
         await us.ForceReleaseLockAsync("checkout");
+        await waiting;
+        (await gateway.Http.DeleteAsync($"{Routes.Queue("mails")}?region=us")).EnsureSuccessStatusCode().Dispose();
 
         await using var tab = await browser.OpenAsync(gateway, $"/locks?at={then.UtcDateTime:O}");
         await Expect(tab.Rows("lock-row")).ToContainTextAsync("worker-211");
-        await Expect(tab.Rows("lock-row").GetByTestId("row-state")).ToHaveAttributeAsync("data-state", SystemStates.Ok);
+        await Expect(tab.Rows("lock-row").GetByTestId("row-state")).ToHaveAttributeAsync("data-state", new Regex("contended|pending|alerting"));
         await Expect(tab.TestId("past-row")).ToHaveCountAsync(2);
         await Expect(tab.TestId("of-region")).ToHaveCountAsync(0);
         await tab.TestId("lock-row").ClickAsync();
@@ -37,9 +41,18 @@ public sealed class PointInTimeTests(Chromium browser)
         await tab.TestId("panel-close").ClickAsync();
         await Expect(tab.TestId("system-row-panel")).ToHaveCountAsync(0);
 
+        await tab.TestId("view-waits").ClickAsync();
+        await Expect(tab.TestId("past-waits")).ToContainTextAsync("worker-212");
+        await SavedViewTests.CheckAsync(tab, "past-waits");
+
         await tab.TestId("nav-queues").First.ClickAsync();
         await Expect(tab.Row("past-row", "mails")).ToBeVisibleAsync();
         await Expect(tab.TestId("picture-taken")).ToBeVisibleAsync();
+        await tab.Row("past-row", "mails").ClickAsync();
+        await Expect(tab.TestId("past-object").GetByTestId("row-state")).ToHaveAttributeAsync("data-state", SystemStates.Ok);
+        await Expect(tab.TestId("archive-chart")).ToHaveCountAsync(4);
+        await Expect(tab.TestId("skeleton")).ToHaveCountAsync(0);
+        await SavedViewTests.CheckAsync(tab, "past-queue");
         await tab.TestId("nav-kv").ClickAsync();
         await Expect(tab.TestId("past-unavailable")).ToBeVisibleAsync();
         await tab.TestId("moment-leave").ClickAsync();

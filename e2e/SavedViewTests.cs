@@ -48,6 +48,10 @@ public sealed class SavedViewTests(SignInGateway shared, Chromium browser) : ICl
         await _gateway.Client.DeleteSavedViewAsync("orders");
         await Expect(tab.TestId("view-missing")).ToBeVisibleAsync();
         await tab.ShootAsync("view-wallboard-missing");
+        await tab.GoAsync("/alerts?saved=orders");
+        await Expect(tab.TestId("outside-unknown")).ToContainTextAsync(ErrorCodes.ViewNotFound);
+        await Expect(tab.TestId("skeleton")).ToHaveCountAsync(0);
+        await CheckAsync(tab, "view-alerts-missing");
     }
 
     [BrowserFact]
@@ -73,7 +77,7 @@ public sealed class SavedViewTests(SignInGateway shared, Chromium browser) : ICl
 
     private static ILocator Locks(Tab tab) => tab.Page.Locator("[data-testid=overview-panel][data-key=locks]").GetByTestId("overview-row");
 
-    private static async Task CheckAsync(Tab tab, string name)
+    internal static async Task CheckAsync(Tab tab, string name)
     {
         Assert.Empty(await Axe.ViolationsAsync(tab));
         foreach (var look in Look.WantsPictures ? [Look.Dark, Look.Phone, Look.Light] : Array.Empty<Look>())

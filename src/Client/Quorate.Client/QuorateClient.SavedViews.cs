@@ -39,6 +39,10 @@ public sealed partial class QuorateClient
                 ("limit", Text(limit)), ("cursor", cursor), ("view", view)),
             cancellation);
 
+    /// <summary>Reads one page of a list within a saved view. A null view selects all.</summary>
+    internal Task<Page<T>> ListInViewAsync<T>(string? view, string path, (string, string?)[] query) =>
+        GetAsync<Page<T>>(WithQuery(path, [.. query, ("view", view)]), CancellationToken.None);
+
     /// <summary>As <see cref="GetFacetSummaryAsync"/>, within a saved view. A null view selects all.</summary>
     internal Task<FacetSummary> GetViewSummaryAsync(string? view, string facet, string? system) =>
         GetAsync<FacetSummary>(WithQuery(Routes.FacetSummary, ("facet", facet), ("system", system), ("view", view)), CancellationToken.None);

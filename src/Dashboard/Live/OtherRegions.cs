@@ -36,6 +36,17 @@ public sealed class OtherRegions(
     /// <summary>The firing problems of the regions that the filter excludes.</summary>
     internal IReadOnlyList<HealthProblem> ExcludedProblems => RegionProblems.Join(_excluded.Select(each => (each.Id, each.Live.Store.Problems)))?.Items ?? [];
 
+    /// <summary>The regions that the filter excludes and whose problems do not arrive.</summary>
+    internal IReadOnlyList<string> UnknownExcluded =>
+    [
+        .. from each in _excluded
+           let freshness = each.Live.Freshness(Topics.Problems).Kind
+           let seen = own.Live.Store.Regions?.Regions.FirstOrDefault(region => region.Id == each.Id)
+           where freshness == FreshnessKind.Stale
+               || (freshness == FreshnessKind.Waiting && (each.Live.Feed.Error is not null || seen is { Local: false, Quorum: null }))
+           select each.Id,
+    ];
+
     /// <summary>Changes whenever <see cref="Problems"/> or <see cref="ExcludedProblems"/> does.</summary>
     internal long ProblemsVersion => Owned.Append(own.Live).Sum(live => live.Store.State(Topics.Problems).Version);
 

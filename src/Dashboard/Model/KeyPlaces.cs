@@ -6,6 +6,7 @@ namespace Quorate.Dashboard.Model;
 internal static class KeyPlaces
 {
     public const string ServerPage = Addresses.Systems + "/server";
+    public const string StreamPage = Addresses.Systems + "/stream";
     public const string ServerField = "server";
 
     private const int MaxTargetBytes = 512;
@@ -17,7 +18,7 @@ internal static class KeyPlaces
     public static string Server(string system, string? server = null) => Addresses.With(ServerPage, (SystemPlaces.SystemField, system), (ServerField, server));
 
     public static string Stream(string system, string stream, string? group = null) =>
-        Addresses.With(Addresses.Systems + "/stream", (SystemPlaces.SystemField, system), ("stream", stream), ("group", group));
+        Addresses.With(StreamPage, (SystemPlaces.SystemField, system), ("stream", stream), ("group", group));
 
     /// <summary>The target of an action on a key. The path carries only the beginning of a long name, and the body carries all of it.</summary>
     public static string TargetOf(string key) =>

@@ -47,6 +47,8 @@ public sealed record OverviewQuery(string? Region, string? System, bool IsWallbo
     public string Row(string facet, OverviewRow row) => (facet, row.System) switch
     {
         (SystemFacets.Conflicts, SystemView.Own) when At is not null => List(facet),
+        (SystemFacets.Queues, _) when At is not null && (row.System == SystemView.Own || JobWords.IsLibrary(row.Type)) =>
+            ObjectAddresses.Set((this with { At = null }).Row(facet, row), PastQuery.AtField, Moment),
         _ when At is not null => Filtered(Addresses.With(PageOf(facet), (PastQuery.AtField, Moment), (SystemPlaces.OpenField, row.Id)), row.Region),
         (SystemFacets.Members, SystemView.Own) => Filtered(Addresses.Node(row.Name), row.Region),
         (SystemFacets.Locks, SystemView.Own) => Filtered(Addresses.Lock(row.Name), row.Region),

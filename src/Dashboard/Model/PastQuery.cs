@@ -24,11 +24,19 @@ public sealed record PastQuery(string Path, string? Range, TimeWindow Window, Da
     public static readonly IReadOnlyList<string> Pictured =
         [Addresses.Overview, Addresses.Topology, Addresses.Leaders, Addresses.Locks, Addresses.Queues, Addresses.Conflicts, Addresses.Replication];
 
+    private static readonly string[] StreamMetrics = ["quorate_system_depth", "quorate_system_lag", "quorate_system_lag_seconds"];
+
     /// <summary>The time in the address. Unlike <see cref="At"/>, it is also set on a page that can show only the present.</summary>
     internal DateTimeOffset? Moment { get; init; }
 
     /// <summary>Whether the page shows evaluated rows, which the archive records and a saved view limits.</summary>
     internal bool HasRows { get; init; }
+
+    /// <summary>Whether the page is the wait-for graph, which the archived locks contain.</summary>
+    internal bool HasWaits { get; init; }
+
+    /// <summary>The object of a detail page, if the archive records its rows.</summary>
+    internal DetailTarget? Detail { get; init; }
 
     /// <summary>The external system that the page is about.</summary>
     internal string? SystemName { get; init; }
@@ -53,6 +61,8 @@ public sealed record PastQuery(string Path, string? Range, TimeWindow Window, Da
         KeyPlaces.ServerPage => [.. ServerCharts.Metrics.Select(name => ServerCharts.Selector(name, SystemName ?? "", Subject?.Value))],
         TopicPlaces.TopicPath or TopicPlaces.GroupPath when Subject is { } subject =>
             [.. LagCharts.MetricsOf(subject.Name).Select(name => Selector(name, subject, ("system", SystemName ?? "")))],
+        KeyPlaces.StreamPage when Detail is { } stream =>
+            [.. StreamMetrics.Select(name => Selector(name, (LagCharts.Source, stream.Name), ("system", stream.System)))],
         Addresses.Conflicts => ["sync_conflicts_open"],
         Addresses.Cache => ["quorate_cache_reads_total", "quorate_cache_bytes"],
         _ => [],
@@ -68,20 +78,24 @@ public sealed record PastQuery(string Path, string? Range, TimeWindow Window, Da
         DateTimeOffset? moment =
             DateTimeOffset.TryParse(TimeIn(address), CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at) && IsSane(at) ? at : null;
 
-        // The other views of these pages, such as the wait graph, need live data. The overview's parameter names a saved view.
+        // The other views of these pages, such as the node charts, need live data. The overview's parameter names a saved view.
         var isList = parts[0] == Addresses.Overview || query.GetValueOrDefault("view").ToString() is "" or "nodes" or "locks" or "list" or "followers";
         var hasRows = Pictured.Contains(parts[0]) && isList;
+        var hasWaits = parts[0] == Addresses.Locks && query.GetValueOrDefault("view") == "waits";
+        var detail = DetailTarget.Of(address);
         return new PastQuery(
             Path: parts[0],
             Range: Ranges.Keys.FirstOrDefault(range => range == query.GetValueOrDefault(RangeField)),
             Window: TimeWindow.Of(address),
-            At: hasRows ? moment : null,
+            At: hasRows || hasWaits || detail is not null ? moment : null,
             Compares: query.ContainsKey(CompareField),
             Queue: query.GetValueOrDefault("queue"),
             Filter: query.GetValueOrDefault("filter").ToString())
         {
             Moment = moment,
             HasRows = hasRows,
+            HasWaits = hasWaits,
+            Detail = detail,
             SystemName = parts[0] is Addresses.JobQueues or TopicPlaces.TopicPath or TopicPlaces.GroupPath or KeyPlaces.ServerPage
                 ? ObjectAddresses.Parameter(address, SystemPlaces.SystemField)
                 : null,
@@ -92,10 +106,7 @@ public sealed record PastQuery(string Path, string? Range, TimeWindow Window, Da
     }
 
     /// <summary>The unparsed time in an address; null if it has none.</summary>
-    internal static string? TimeIn(string address) =>
-        QueryHelpers.ParseQuery(address.Split('#')[0].Split('?', 2).ElementAtOrDefault(1)).GetValueOrDefault(AtField).FirstOrDefault() is { Length: > 0 } time
-            ? time
-            : null;
+    internal static string? TimeIn(string address) => ObjectAddresses.Parameter(address, AtField);
 
     /// <summary>The series of a metric that have these labels.</summary>
     public static string Selector(string name, params (string Name, string Value)[] labels) =>

@@ -18,9 +18,12 @@ internal static class ViewPlaces
     /// <summary>The saved view of the open list; null for none.</summary>
     public static string? SavedView(this NavigationManager navigation) => ObjectAddresses.Parameter(navigation.Uri, CarriedField);
 
-    /// <summary>Whether the page is one of the six lists, which a saved view limits.</summary>
-    public static bool Limits(string address) => PastQuery.Of(address) is { HasRows: true } and ({ At: not null } or { Range: null }) and var page
-        && page.Path != Addresses.Overview;
+    /// <summary>Whether a saved view limits the page: one of the six lists, the overview, or a list of alerts or incidents.</summary>
+    public static bool Limits(string address) =>
+        ListsAlerts(address) || PastQuery.Of(address) is { HasRows: true } and ({ At: not null } or { Range: null });
+
+    public static bool ListsAlerts(string address) =>
+        address.Split('?', '#')[0] == Addresses.Alerts && ObjectAddresses.Parameter(address, "view") is not ("rules" or "silences" or "channels");
 
     /// <summary>Gives the target of a link the current view, unless it has its own or is the page that manages views.</summary>
     /// <param name="page">The target from the root on.</param>

@@ -90,6 +90,11 @@ public class FilterTests : ConsoleContext
     [InlineData("/locks?saved=team&view=waits", "false")]
     [InlineData("/locks?saved=team&past=hour", "false")]
     [InlineData("/kv?saved=team", "false")]
+    [InlineData("/alerts?saved=team", "true")]
+    [InlineData("/alerts?saved=team&view=history", "true")]
+    [InlineData("/alerts?saved=team&view=rules", "false")]
+    [InlineData("/?view=team&at=2026-03-01T14:03:00Z", "true")]
+    [InlineData("/queues/detail?queue=a&saved=team&at=2026-03-01T14:03:00Z", "false")]
     public void SavedView_SaysWhetherItLimitsThePage(string address, string applies) =>
         Assert.Equal(applies, Find(Frame(address), "saved-view").GetAttribute("data-applies"));
 
@@ -105,7 +110,43 @@ public class FilterTests : ConsoleContext
             Outside = [new("key", problem.Severity, problem.Since, problem.Message, 1, [problem], 0, [], [])],
         });
 
-        Assert.Contains("It failed.", Find(Frame("/locks?saved=team"), "outside-filter").TextContent);
+        var layout = Frame("/locks?saved=team");
+        Assert.Contains("It failed.", Find(layout, "outside-filter").TextContent);
+
+        Gateway.Refuse("GET", $"{Routes.Overview}?view=team", FakeGateway.Problem(404, ErrorCodes.ViewNotFound));
+        Eventually(layout, () => Assert.Contains(ErrorCodes.ViewNotFound, Find(layout, "outside-unknown").TextContent));
+        Assert.Single(All(layout, "outside-filter"));
+
+        Gateway.Answer("GET", $"{Routes.Overview}?view=team", overview);
+        Eventually(layout, () => Assert.Empty(Query(layout, "[data-testid^=outside-]")));
+    }
+
+    [Fact]
+    public void RegionFilter_ReportsARegionWhoseProblemsDoNotArrive()
+    {
+        ShowRegions();
+        var layout = Frame("/locks?region=eu");
+        Feed.Snapshot(Topics.Problems, Examples.Problems());
+
+        FeedOf("us").Lose(TimeSpan.FromSeconds(3));
+
+        Eventually(layout, () =>
+        {
+            Feed.Snapshot(Topics.Lag, RegionExamples.Lag(RegionExamples.Three()));
+            Assert.Contains("are unknown. No updates arrive from us.", Find(layout, "outside-unknown").TextContent);
+        });
+    }
+
+    [Fact]
+    public void SavedView_OnAlerts_ReportsThatARuleHasReachedItsLimit()
+    {
+        var layout = Frame("/alerts?saved=team");
+
+        Feed.Snapshot(Topics.Problems, Examples.Problems((ProblemKinds.DeadLetters, 21)));
+        Find(layout, "view-alert-limit");
+
+        Feed.Snapshot(Topics.Problems, Examples.Problems((ProblemKinds.DeadLetters, 20)));
+        Eventually(layout, () => Assert.Empty(All(layout, "view-alert-limit")));
     }
 
     [Theory]

@@ -19,7 +19,7 @@ public sealed class PointInTimeTests : ConsoleContext
 
     [Theory]
     [InlineData("/kv?" + At, "It shows the present, not")]
-    [InlineData("/locks?view=waits&" + At, "It shows the present, not")]
+    [InlineData("/topology?view=charts&" + At, "It shows the present, not")]
     [InlineData("/locks?at=yesterday", "is not a time")]
     public void Page_ThatShowsThePresent_SaysSo(string address, string words)
     {
@@ -30,11 +30,11 @@ public sealed class PointInTimeTests : ConsoleContext
     }
 
     [Fact]
-    public void DetailPage_LinksToItsArchivedRow()
+    public void DetailPage_WithoutAPast_LinksToItsArchivedList()
     {
-        var notice = Render<PresentNotice>(parameters => parameters.Add(each => each.Address, "/queues/detail?queue=mails&" + At));
+        var notice = Render<PresentNotice>(parameters => parameters.Add(each => each.Address, "/conflicts/detail?conflict=7&" + At));
 
-        Assert.Equal("/queues?filter=mails&" + At, Find(notice, "moment-list").GetAttribute("href"));
+        Assert.Equal("/conflicts?" + At, Find(notice, "moment-list").GetAttribute("href"));
     }
 
     [Fact]

@@ -41,6 +41,7 @@ public sealed class ViewChannelTests : IDisposable
         var overview = await client.GetSavedViewOverviewAsync("team");
         Assert.Equal("orders/mail", overview.Problems.SelectMany(group => group.Items).Single(each => each.Kind == ProblemKinds.QueueUnattended).Subject);
         Assert.Contains("billing/", (await cluster.Api.GetAsync($"{Routes.Overview}?view=team"))["outside"].GetRawText());
+        Assert.Contains("billing/", (await cluster.Api.GetAsync($"{Routes.Alerts}?view=team")).Ok().Text);
 
         await client.PutAccountAsync("olga", ["operator"]);
         using var olga = new ApiClient(cluster.Address, token: (await client.IssueTokenAsync("olga")).Token);

@@ -35,6 +35,18 @@ public sealed class ViewScopeTests
         Assert.Equal(isSelected, view.Includes(new HealthProblem(kind, ProblemSeverities.Warning, subject, Now, 1, null, "", "") { Region = region }));
     }
 
+    [Theory]
+    [InlineData("orders/a", ProblemSeverities.Warning, AlertStates.Resolved, true)]
+    [InlineData("billing", ProblemSeverities.Warning, AlertStates.Firing, false)]
+    [InlineData("billing", ProblemSeverities.Critical, AlertStates.Firing, true)]
+    [InlineData("billing", ProblemSeverities.Critical, AlertStates.Resolved, false)]
+    public void Alert_OutsideTheView_IsListedOnlyWhileItIsCritical(string queue, string severity, string state, bool isListed)
+    {
+        var problem = new HealthProblem(ProblemKinds.DeadLetters, severity, queue, Now, 1, null, "", "");
+
+        Assert.Equal(isListed, new ViewScope(new("orders", [], [], ["orders/"])).Lists(new AlertView("id", problem.Kind, state, problem, null)));
+    }
+
     [Fact]
     public void Chart_HasTheViewsTotals_AndAGapBeforeItsFirstSample()
     {

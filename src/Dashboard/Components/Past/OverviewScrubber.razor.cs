@@ -7,9 +7,6 @@ public partial class OverviewScrubber
     /// <summary>Until a time is chosen, the panels follow a growing range in steps of this length.</summary>
     private static readonly TimeSpan FollowStep = TimeSpan.FromSeconds(10);
 
-    private static readonly string[] Facets =
-        [SystemFacets.Members, SystemFacets.Leaders, SystemFacets.Locks, SystemFacets.Queues, SystemFacets.Conflicts, SystemFacets.Lag];
-
     private Throttle? _reading;
     private (DateTimeOffset At, string? Region, string? System) _requested;
     private DateTimeOffset? _given;

@@ -70,7 +70,7 @@ public partial class FacetTable<TRow>
 
     private string? Filter => SystemPlaces.Chosen(Navigation.Uri);
 
-    /// <summary>The panels of the cluster's own objects need live data, so the past opens every row in the common panel.</summary>
+    /// <summary>The panels of the cluster's own objects need live data, so the past opens them in the common panel.</summary>
     private string? Open => SystemPlaces.Opened(Navigation.Uri) ?? (IsPast && OwnField is not null
         && QueryHelpers.ParseQuery(new Uri(Navigation.Uri).Query).TryGetValue(OwnField, out var name) ? $"{SystemView.Own}/{name}" : null);
 
@@ -113,7 +113,7 @@ public partial class FacetTable<TRow>
 
     private string AddressOf(TRow row) =>
         IsNative(row) && OwnField is not null ? Navigation.With((OwnField, row.Name), (SystemPlaces.OpenField, null))
-        : (IsPast ? null : SystemPlaces.OfOwn(row)) ?? Navigation.With((SystemPlaces.OpenField, row.Id), (OwnField ?? "own", null));
+        : (IsPast && row is not SystemQueue ? null : SystemPlaces.OfOwn(row)) ?? Navigation.With((SystemPlaces.OpenField, row.Id), (OwnField ?? "own", null));
 
     /// <summary>The page's notices name every unknown source. The table reports only the regions that do not respond.</summary>
     private async Task<Page<TRow>> ReadAsync(TableRead read, CancellationToken cancellation)

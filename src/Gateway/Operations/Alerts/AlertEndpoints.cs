@@ -8,6 +8,7 @@ using Quorate.Gateway.Notifications;
 using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Records;
 using Quorate.Gateway.Timeline;
+using Quorate.Gateway.Views;
 using static Quorate.Gateway.Alerts.AlertRequests;
 
 namespace Quorate.Gateway.Alerts;
@@ -31,8 +32,11 @@ internal static class AlertEndpoints
         var alerts = routes.MapGroup("")
             .WithTag("Alerts", "Alerts, alert rules, silences and notification channels.")
             .Needs(AccessAreas.Cluster, byName: false);
-        alerts.MapOperation(HttpMethods.Get, Routes.Alerts, ListAlerts);
-        alerts.MapOperation(HttpMethods.Get, Routes.AlertHistory, ListAlertHistory, ApiProblems.InvalidArgument, RecordReader.Unavailable);
+        alerts.MapOperation(HttpMethods.Get, Routes.Alerts, ListAlerts, ApiProblems.InvalidArgument, SavedViewStore.NotFound)
+            .WithMetadata(ViewParameter.OfAlertsDoc);
+        alerts.MapOperation(HttpMethods.Get, Routes.AlertHistory, ListAlertHistory,
+                ApiProblems.InvalidArgument, RecordReader.Unavailable, SavedViewStore.NotFound)
+            .WithMetadata(ViewParameter.Doc);
         alerts.MapCommand(HttpMethods.Post, Routes.Alerts + "/{id}/acknowledge", AcknowledgeAlert, AlertNotFound, ApiProblems.LimitReached);
         alerts.MapOperation(HttpMethods.Get, Routes.Silences, ListSilences);
 
@@ -53,11 +57,11 @@ internal static class AlertEndpoints
         AlertLedger ledger, AlertKeeper keeper, HealthMonitor health, AlertOrigin origin, TimeProvider time, HttpContext context)
     {
         var (now, verdicts) = (time.GetUtcNow(), health.Verdicts.ToLookup(verdict => (verdict.Rule, verdict.Problem.Subject)));
-        var silenced = ledger.Silenced(now);
+        var (silenced, view) = (ledger.Silenced(now), ViewParameter.Of(context));
         var pending = health.Verdicts.Where(verdict => !verdict.Fires && now - verdict.Problem.Since >= AlertKeeper.Noteworthy)
             .GroupBy(verdict => verdict.Rule).SelectMany(rule => rule.Take(Visibility.ShownOfAKind)).Select(keeper.ViewOf);
         var alerts = from alert in ledger.Read().Values.Select(alert => alert.Value.View).Where(alert => alert.State != AlertStates.Resolved).UnionBy(pending, alert => (alert.Rule, alert.Problem.Subject))
-                     where context.Rights().Sees(alert.Problem)
+                     where context.Rights().Sees(alert.Problem) && view?.Lists(alert) != false
                      orderby alert.State == AlertStates.Pending, TimelineQuery.Rank(alert.Problem.Severity) descending, alert.Problem.Since
                      let current = verdicts[(alert.Rule, alert.Problem.Subject)].FirstOrDefault()?.Problem ?? alert.Problem
                      select alert with
@@ -73,8 +77,12 @@ internal static class AlertEndpoints
     private static async Task<Ok<Page<AlertView>>> ListAlertHistory(
         PageQuery page, RangeQuery range, ArchiveStore archive, Region region, AlertOrigin origin, HttpContext context)
     {
+        var view = ViewParameter.Of(context);
         var found = await archive.PageAsync<AlertView>(
-            new(RecordKinds.Alert, region.Id, range.From, range.To), page, alert => context.Rights().Sees(alert.Problem), context.RequestAborted);
+            new(RecordKinds.Alert, region.Id, range.From, range.To),
+            page,
+            alert => context.Rights().Sees(alert.Problem) && view?.Includes(alert.Problem) != false,
+            context.RequestAborted);
         return TypedResults.Ok(found with { Items = [.. found.Items.Select(alert => WithRunbook(alert, origin, context))] });
     }
 

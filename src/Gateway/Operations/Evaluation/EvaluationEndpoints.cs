@@ -24,8 +24,6 @@ internal static class EvaluationEndpoints
         "Returns the rows as they were archived at most 2 minutes before this time, such as 2026-05-01T12:30:00Z. Needs read access to the "
         + "cluster. Default: now.");
 
-    private static readonly ParameterDoc ViewDoc = new("view", ParameterLocation.Query, "Returns only what this saved view selects.");
-
     private static readonly ParameterDoc FacetDoc = new("facet", ParameterLocation.Query,
         $"{ClosedSet.Describe(SystemFacets.All)}: the list to summarize. Default `{SystemFacets.Members}`.");
 
@@ -47,7 +45,7 @@ internal static class EvaluationEndpoints
         void Map(string path, Delegate handler, ParameterDoc parameter, params string[] ownAreas) => systems
             .MapOperation(HttpMethods.Get, path, handler,
                 ApiProblems.InvalidArgument, SystemProblems.NotFound, RecordReader.Unavailable, HistoryEndpoints.NotArchived, SavedViewStore.NotFound)
-            .WithMetadata(SystemDoc, parameter, AtDoc, ViewDoc, new MergesRegions())
+            .WithMetadata(SystemDoc, parameter, AtDoc, ViewParameter.Doc, new MergesRegions())
             .NeedsPartOfAny(AccessAreas.Systems, ownAreas);
     }
 
@@ -131,7 +129,7 @@ internal static class EvaluationEndpoints
             context.Rights().Require(AccessAreas.Cluster, AccessLevels.Read, null);
         }
 
-        var view = QueryFilters.Text(context, ViewDoc.Name) is { } name ? context.RequestServices.GetRequiredService<SavedViewStore>().Get(name) : null;
+        var view = ViewParameter.Of(context);
         var state = await ReadRegionAsync(RegionOf(context), isWatched: context.Request.Headers[RemoteRegionReader.IdleHeader] != bool.TrueString);
 
         // An external system is not located in a region, so it can be named together with any region.

@@ -8,6 +8,7 @@ using Quorate.Gateway.Notifications;
 using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Records;
 using Quorate.Gateway.Regions;
+using Quorate.Gateway.Views;
 
 namespace Quorate.Gateway.Incidents;
 
@@ -40,7 +41,8 @@ internal static class IncidentEndpoints
         var incidents = routes.MapGroup("")
             .WithTag("Incidents", "Groups of related alerts, with their timeline, notes and report.")
             .Needs(AccessAreas.Cluster, byName: false).WithMetadata(new MergesRegions());
-        incidents.MapOperation(HttpMethods.Get, Routes.Incidents, ListIncidents, ApiProblems.InvalidArgument).WithMetadata(
+        incidents.MapOperation(HttpMethods.Get, Routes.Incidents, ListIncidents, ApiProblems.InvalidArgument, SavedViewStore.NotFound).WithMetadata(
+            ViewParameter.OfAlertsDoc,
             new ParameterDoc(IncidentList.StateField, ParameterLocation.Query, $"{ClosedSet.Describe(IncidentList.States)}; default: both."),
             new ParameterDoc(IncidentList.SearchField, ParameterLocation.Query,
                 "Returns only incidents whose id, or the rule, subject or message of one of whose alerts, contains this string (case-insensitive)."));

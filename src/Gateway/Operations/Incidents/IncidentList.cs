@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http.Extensions;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Regions;
+using Quorate.Gateway.Views;
 
 namespace Quorate.Gateway.Incidents;
 
@@ -21,7 +22,7 @@ internal sealed class IncidentList(IncidentStore store, IncidentArchive archive,
     public async Task<Page<IncidentView>> ReadAsync(PageQuery page, HttpContext context)
     {
         var (state, search, region) = (QueryFilters.Word(context, StateField, States), QueryFilters.Text(context, SearchField), RegionOf(context));
-        var (after, rights, recent) = (PositionOf(page.Cursor), context.Rights(), store.All);
+        var (after, rights, recent, scope) = (PositionOf(page.Cursor), context.Rights(), store.All, ViewParameter.Of(context));
         var remote = Task.WhenAll(RemoteRegions(context).Select(each => ReadRemotePageAsync(each, context)));
         var archived = state == IncidentStates.Open || !archive.IsEnabled ? new([], null) : await ReadArchiveAsync();
         Page<IncidentView>[] parts = [new([.. recent.Select(Match).OfType<IncidentView>()], null), archived, .. await remote];
@@ -42,6 +43,7 @@ internal sealed class IncidentList(IncidentStore store, IncidentArchive archive,
             && (state is null || view.State == state)
             && (after is null || Follows(view, after))
             && (region is null || alerts.Any(alert => alert.Problem.Region == region))
+            && (scope is null || alerts.Any(scope.Lists))
             && (search is null || alerts.SelectMany(alert => new[] { alert.Rule, alert.Problem.Subject, alert.Problem.Message }).Append(view.Id)
                 .Any(text => text?.Contains(search, StringComparison.OrdinalIgnoreCase) == true))
                 ? view
@@ -133,7 +135,9 @@ internal sealed class IncidentList(IncidentStore store, IncidentArchive archive,
     {
         var request = new DefaultHttpContext().Request;
         (request.Method, request.Protocol, request.Path) = (HttpMethods.Get, "HTTP/2", context.Request.Path);
-        var query = context.Request.Query.Where(each => !each.Key.Equals(RegionSet.Parameter, StringComparison.OrdinalIgnoreCase));
+
+        // Another process has its own saved views.
+        var query = context.Request.Query.ExceptBy([RegionSet.Parameter, ViewParameter.Name], each => each.Key, StringComparer.OrdinalIgnoreCase);
         request.QueryString = new QueryBuilder(query) { { RegionSet.Parameter, region } }.ToQueryString();
         var answer = await elsewhere.AskAsync(region, request, RemoteTimeout, context.RequestAborted, CallerElsewhere.Of(context));
         return answer.Status switch

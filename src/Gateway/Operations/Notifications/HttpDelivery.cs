@@ -65,7 +65,7 @@ internal static partial class HttpDelivery
         {
             ["summary"] = Inert(alert.Problem.Message),
             ["description"] = Inert(alert.Problem.Advice),
-            ["detail"] = Notification.ErrorOf(alert.Problem) is { } error ? Inert(error) : null,
+            ["detail"] = ProblemErrors.Of(alert.Problem) is { } error ? Inert(error) : null,
             ["group"] = alert.Group is { Size: > 1 } group ? Inert(group.Summary) : null,
             ["incident_url"] = alert.Group?.IncidentUrl,
             ["runbook_url"] = alert.Runbook,

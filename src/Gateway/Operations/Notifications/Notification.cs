@@ -22,14 +22,8 @@ internal sealed record Notification(IReadOnlyList<AlertView> Alerts, string Head
     /// <summary>The URL of the incident's page; null for a test message.</summary>
     public string? Incident => Alerts[0].Group?.IncidentUrl;
 
-    private string? Error => Alerts[0] is { State: AlertStates.Firing } first && ErrorOf(first.Group?.Cause ?? first.Problem) is { } error
+    private string? Error => Alerts[0] is { State: AlertStates.Firing } first && ProblemErrors.Of(first.Group?.Cause ?? first.Problem) is { } error
         ? $"Detail: {error}"
-        : null;
-
-    /// <summary>The error that a library or a server reported, which the problem's message omits. Null if the problem's detail is something else.</summary>
-    public static string? ErrorOf(HealthProblem problem) => problem.Kind is ProblemKinds.SystemAway or ProblemKinds.NoQuorum or ProblemKinds.ArchiveBehind
-        or ProblemKinds.ChannelFailing or ProblemKinds.LogUntrimmed or ProblemKinds.AnchoringFailed
-        ? problem.Detail
         : null;
 
     /// <summary>The incident's link follows the headline, because chats fold long messages.</summary>

@@ -21,8 +21,6 @@ internal static class OverviewFeature
     private static readonly ParameterDoc AtDoc = new("at", ParameterLocation.Query,
         "Returns the overview as it was archived at most 2 minutes before this time, such as 2026-05-01T12:30:00Z. Default: now.");
 
-    private static readonly ParameterDoc ViewDoc = new("view", ParameterLocation.Query, "Returns only what this saved view selects.");
-
     /// <summary>Registers what the process has once.</summary>
     public static IServiceCollection AddOverview(this IServiceCollection services) => services
         .AddSingleton<OverviewHistory>()
@@ -38,17 +36,17 @@ internal static class OverviewFeature
         .MapOperation(HttpMethods.Get, Routes.Overview, GetOverview,
             ApiProblems.InvalidArgument, SystemProblems.NotFound, RecordReader.Unavailable, HistoryEndpoints.NotArchived, SavedViewStore.NotFound)
         .WithTags("Cluster").NeedsPartOfAny(AccessAreas.Cluster, [.. LiveTopics.OverviewAreas])
-        .WithMetadata(SystemDoc, AtDoc, ViewDoc, new MergesRegions());
+        .WithMetadata(SystemDoc, AtDoc, ViewParameter.Doc, new MergesRegions());
 
     /// <summary>
     /// Returns the overview: problems grouped by cause, and the topology, leaders, locks, queue depth, conflicts and lag. Covers all regions unless
     /// <c>region</c> names one. Works without a quorum.
     /// </summary>
     private static async Task<Results<Ok<OverviewView>, ProblemResult>> GetOverview(
-        OverviewMonitor monitor, OverviewHistory history, SavedViewStore views, ScopedOverviews scoped, HttpContext context)
+        OverviewMonitor monitor, OverviewHistory history, ScopedOverviews scoped, HttpContext context)
     {
         var (rights, filter) = (context.Rights(), FilterOf(QueryFilters.Text(context, RegionSet.Parameter), QueryFilters.Text(context, SystemDoc.Name)));
-        var saved = QueryFilters.Text(context, ViewDoc.Name) is { } name ? views.Get(name).Definition.Name : null;
+        var saved = ViewParameter.Of(context)?.Definition.Name;
         OverviewView view;
         if (QueryFilters.Time(context, AtDoc.Name) is not { } at)
         {

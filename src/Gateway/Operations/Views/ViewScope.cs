@@ -35,6 +35,9 @@ internal sealed class ViewScope(SavedView definition)
         return Includes(system, isShared ? null : problem.Region) && (!HasPrefixes || isShared || MatchesName(problem, target));
     }
 
+    /// <summary>Whether the view's lists have an alert. They never omit a critical alert that is not resolved.</summary>
+    public bool Lists(AlertView alert) => alert is { State: not AlertStates.Resolved, Problem.Severity: ProblemSeverities.Critical } || Includes(alert.Problem);
+
     /// <summary>Applies only the prefixes.</summary>
     public bool Matches(SystemRow row) => Matches(SystemFacets.Of(row.GetType()), row.System, row.Name, (row as SystemLag)?.Reads);
 

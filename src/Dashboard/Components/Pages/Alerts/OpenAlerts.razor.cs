@@ -46,7 +46,10 @@ public partial class OpenAlerts
         var region = scope.Id ?? "";
         var failure = await Failures.OfAsync(
             async () => _alerts[region] =
-                [.. (await scope.Client.ListAlertsAsync()).Items.Select(alert => alert with { Problem = alert.Problem with { Region = scope.Id } })],
+            [
+                .. (await scope.Client.AlertsWithinAsync(Navigation.SavedView())).Items
+                    .Select(alert => alert with { Problem = alert.Problem with { Region = scope.Id } }),
+            ],
             Text);
         _failures.Remove(region);
         if (failure is not null)
@@ -60,7 +63,7 @@ public partial class OpenAlerts
         from alert in _alerts.GetValueOrDefault(scope.Id ?? "", [])
         where alert.State == AlertStates.Firing
         group alert.Problem by (alert.Problem.Kind, alert.Problem.Severity) into listed
-        where listed.Count() >= AlertTableGroup.AlertsPerRule
+        where listed.Count() >= AlertTableGroup.AlertsPerRule && (Navigation.SavedView() is null || listed.Key.Severity == ProblemSeverities.Critical)
         let total = scope.Live.Store.Problems?.Counts.Where(count => (count.Kind, count.Severity) == listed.Key).Sum(count => count.Count) ?? 0
         from placeholder in Enumerable.Repeat(listed.Last() with { Value = null }, (int)Math.Max(0, total - listed.Count()))
         select placeholder;

@@ -5,6 +5,10 @@ public partial class BoardPanel
     /// <summary>With more sources, the pictures of topology and leaders need the whole panel.</summary>
     private const int MaxSourcesWithRows = 3;
 
+    /// <summary>The six panels, in the order in which they are shown.</summary>
+    internal static readonly string[] Facets =
+        [SystemFacets.Members, SystemFacets.Leaders, SystemFacets.Locks, SystemFacets.Queues, SystemFacets.Conflicts, SystemFacets.Lag];
+
     /// <summary>One of <see cref="SystemFacets"/>.</summary>
     [Parameter, EditorRequired]
     public required string Facet { get; set; }

@@ -25,16 +25,10 @@ public partial class ProblemList
 
     private string Headline => View is null ? Text["Problems.Unknown"] : IsStale ? Text["Problems.Stale"] : Text.Headline(View);
 
-    /// <summary>The error that a library or an operating system reported; null if the problem's detail is a name.</summary>
-    internal static string? ErrorOf(HealthProblem problem) => problem.Kind is ProblemKinds.SystemAway or ProblemKinds.RedisAway or ProblemKinds.NoQuorum
-        or ProblemKinds.ArchiveBehind or ProblemKinds.ChannelFailing or ProblemKinds.LogUntrimmed or ProblemKinds.AnchoringFailed or ProblemKinds.RegionAway
-        ? problem.Detail
-        : null;
-
     /// <summary>The label of what a row can unfold; null if it has nothing more.</summary>
     private string? FoldOf(ProblemGroupView group) => group.RelatedCount > 0 ? Text.Count("Board.Related", group.RelatedCount)
         : group.Count > 1 ? Text["Board.Alerts", Format.Number(group.Count)]
-        : ErrorOf(group.Items[0]) is null ? null : Text["Detail.Show"];
+        : ProblemErrors.Of(group.Items[0]) is null ? null : Text["Detail.Show"];
 
     private string Age(DateTimeOffset since) => Text.Duration(View!.At > since ? View.At - since : TimeSpan.Zero);
 

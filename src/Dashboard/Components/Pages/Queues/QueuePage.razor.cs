@@ -15,6 +15,7 @@ public partial class QueuePage(Ticker ticker)
     private bool _known;
     private bool _reading;
     private string? _shown;
+    private string? _failure;
     private IReadOnlyList<Series> _depths = [];
     private IReadOnlyList<Series> _rates = [];
     private IReadOnlyList<ChartMark> _marks = [];
@@ -54,7 +55,7 @@ public partial class QueuePage(Ticker ticker)
     private async Task SeedAsync(string name)
     {
         _charts.Seed([]);
-        (_view, _row, _known) = (null, null, false);
+        (_view, _row, _known, _failure) = (null, null, false, null);
         await ReadAsync();
         try
         {
@@ -107,6 +108,7 @@ public partial class QueuePage(Ticker ticker)
         catch (Exception exception) when (Failures.IsExpected(exception))
         {
             // What was read stands; the banner says what is wrong.
+            _failure = Failures.Describe(exception, Text);
         }
         finally
         {
