@@ -31,12 +31,16 @@ internal sealed class ScopedOverviews(SavedViewStore views, SavedViewHistory his
         var view = name is null ? null : views.Get(name);
         if (view is { HasPrefixes: true })
         {
-            snapshot = await RecountAsync(snapshot, at, view, cancel);
+            snapshot = await RecountAsync(snapshot, at, (_, _) => true, view.Matches, cancel);
             samples = SavedViewHistory.Narrow(samples, history.Of(view));
         }
 
-        var overview = OverviewComposer.Compose(snapshot.Redact(rights), samples, filter with { View = view }, rights);
+        snapshot = await RecountAsync(snapshot.Redact(rights), at, IsPartlyVisible, row => rights.Sees(row) && view?.Matches(row) != false, cancel);
+        var overview = OverviewComposer.Compose(snapshot, samples, filter with { View = view }, rights);
         return name is null ? overview : overview with { IsEmpty = false, IsNew = false, View = new(name, IsMissing: false) };
+
+        bool IsPartlyVisible(SourceSummary source, string facet) =>
+            !source.IsWhollyVisibleTo(rights, facet) && SourceSummary.AreaOf(facet) is { } area && rights.PartsOf(area, AccessLevels.Read).Count > 0;
     }
 
     /// <summary>Everything that comes from history needs read access to the cluster. So do its health, and whether it has any data.</summary>
@@ -60,17 +64,21 @@ internal sealed class ScopedOverviews(SavedViewStore views, SavedViewHistory his
     };
 
     /// <summary>A snapshot's totals cannot be narrowed by name, so they are counted again from the rows that were archived with it.</summary>
-    private async Task<OverviewSnapshot> RecountAsync(OverviewSnapshot snapshot, DateTimeOffset at, ViewScope view, CancellationToken cancel)
+    /// <param name="isNarrowed">Selects the facets of each source that are counted again.</param>
+    private async Task<OverviewSnapshot> RecountAsync(
+        OverviewSnapshot snapshot, DateTimeOffset at, Func<SourceSummary, string, bool> isNarrowed, Func<SystemRow, bool> matches, CancellationToken cancel)
     {
         var totals = snapshot.Sources.Select(source => source.Facets.ToDictionary()).ToList();
         foreach (var facet in (string[])[SystemFacets.Locks, SystemFacets.Queues, SystemFacets.Lag, SystemFacets.Conflicts])
         {
-            var state = await rows.ReadAsync(facet, region: null, at, cancel);
-            foreach (var (source, facets) in snapshot.Sources.Zip(totals))
+            FacetState? state = null;
+            foreach (var (source, facets) in snapshot.Sources.Zip(totals).Where(each => isNarrowed(each.First, facet)))
             {
+                state ??= await rows.ReadAsync(facet, region: null, at, cancel);
+
                 // The merged rows have one copy of each document conflict, which stands for every region's.
                 var isShared = facet == SystemFacets.Conflicts && source.System == SystemView.Own;
-                var selected = state.Rows.Where(row => row.System == source.System && (isShared || row.Region == source.Region) && view.Matches(row));
+                var selected = state.Rows.Where(row => row.System == source.System && (isShared || row.Region == source.Region) && matches(row));
 
                 // A region whose rows are missing or capped lacks those of its external systems too.
                 var unknown = facets[facet].Unknown ?? state.Unknown.FirstOrDefault(scope => scope.Region == source.Region
