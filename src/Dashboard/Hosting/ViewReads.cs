@@ -3,13 +3,13 @@ namespace Quorate.Dashboard.Hosting;
 /// <summary>Reads alerts and incidents within a saved view. A null view selects all.</summary>
 internal static class ViewReads
 {
-    public static Task<Page<AlertView>> AlertsWithinAsync(this QuorateClient client, string? view) =>
+    public static Task<Page<AlertView>> ListAlertsWithinAsync(this QuorateClient client, string? view) =>
         ReadAsync<AlertView>(client, view, Routes.Alerts);
 
-    public static Task<Page<AlertView>> AlertHistoryWithinAsync(this QuorateClient client, string? view, string? cursor) =>
+    public static Task<Page<AlertView>> ListAlertHistoryWithinAsync(this QuorateClient client, string? view, string? cursor) =>
         ReadAsync<AlertView>(client, view, Routes.AlertHistory, ("cursor", cursor));
 
-    public static Task<Page<IncidentView>> IncidentsWithinAsync(this QuorateClient client, string? view, string? state, string? search, string? cursor) =>
+    public static Task<Page<IncidentView>> ListIncidentsWithinAsync(this QuorateClient client, string? view, string? state, string? search, string? cursor) =>
         ReadAsync<IncidentView>(client, view, Routes.Incidents, ("state", state), ("search", search), ("cursor", cursor));
 
     /// <summary>A view that was deleted, or that the process of another region lacks, must not hide the alerts.</summary>

@@ -47,7 +47,7 @@ public partial class OpenAlerts
         var failure = await Failures.OfAsync(
             async () => _alerts[region] =
             [
-                .. (await scope.Client.AlertsWithinAsync(Navigation.SavedView())).Items
+                .. (await scope.Client.ListAlertsWithinAsync(Navigation.SavedView())).Items
                     .Select(alert => alert with { Problem = alert.Problem with { Region = scope.Id } }),
             ],
             Text);
