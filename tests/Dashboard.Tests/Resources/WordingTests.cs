@@ -42,4 +42,17 @@ public class WordingTests
 
         Assert.True(found.Count == 0, $"Write \"{term}\" in:\n{string.Join('\n', found)}");
     }
+
+    [Theory]
+    [InlineData("从副本", "只读副本")]
+    [InlineData("消费者组", "消费组")]
+    [InlineData("二进制对象|大对象", "Blob")]
+    [InlineData("通知通道", "通知渠道")]
+    public void Chinese_HasOneWordForEachTerm(string variant, string term)
+    {
+        var found = Directory.EnumerateFiles(Path.Combine(TextTests.Source, "Resources"), "*.zh.resx").SelectMany(File.ReadLines)
+            .Where(line => Regex.IsMatch(line, variant)).ToList();
+
+        Assert.True(found.Count == 0, $"Write \"{term}\" in:\n{string.Join('\n', found)}");
+    }
 }
