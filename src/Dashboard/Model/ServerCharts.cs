@@ -32,7 +32,9 @@ internal sealed class ServerCharts
     {
         foreach (var point in archived.Lines.SelectMany(line => line.Points))
         {
-            foreach (var later in Enumerable.Range(0, (int)Math.Clamp(archived.StepSeconds / StepSeconds, 1, Steps)))
+            // The archive's step need not be a multiple of the chart's.
+            var covered = StepOf(point.At.AddSeconds(archived.StepSeconds)) - StepOf(point.At);
+            foreach (var later in Enumerable.Range(0, (int)Math.Clamp(covered, 1, Steps)))
             {
                 _values.TryAdd((metric, StepOf(point.At) + later), point.Mean);
             }
