@@ -2,15 +2,25 @@ namespace Quorate.Dashboard.Model;
 
 /// <param name="Kind">The name of its kind, in the user's language.</param>
 /// <param name="Region">Where it is, while all regions are shown.</param>
-public sealed record PaletteEntry(string Kind, string Icon, string Label, string Address, string? Region = null);
+public sealed record PaletteEntry(string Kind, string Icon, string Label, string Address, string? Region = null)
+{
+    /// <summary>Other words for a page, separated by commas.</summary>
+    internal string? Synonyms { get; init; }
+}
 
 public static class PaletteSearch
 {
     public const int MaxResults = 12;
 
-    /// <summary>The best entries that contain every word of the query.</summary>
+    /// <summary>A shorter query must be a whole synonym, because it would match too many.</summary>
+    private const int MinSynonymPrefix = 4;
+
+    /// <summary>The best entries that contain every word of the query, or have a synonym that begins with it.</summary>
     public static IReadOnlyList<PaletteEntry> Find(IEnumerable<PaletteEntry> entries, string query) =>
-        [.. entries.Where(entry => Matches(entry.Label, query)).OrderBy(entry => Rank(entry.Label, query)).Take(MaxResults)];
+    [
+        .. entries.Where(entry => Matches(entry.Label, query) || HasSynonym(entry, query.Trim()))
+            .OrderBy(entry => Matches(entry.Label, query) ? Rank(entry.Label, query) : int.MaxValue).Take(MaxResults),
+    ];
 
     internal static bool Matches(string name, string query) =>
         query.Split(' ', StringSplitOptions.RemoveEmptyEntries).All(word => name.Contains(word, StringComparison.OrdinalIgnoreCase));
@@ -20,4 +30,7 @@ public static class PaletteSearch
         : name.Equals(typed, StringComparison.OrdinalIgnoreCase) ? 0
         : name.StartsWith(typed, StringComparison.OrdinalIgnoreCase) ? 1
         : 2;
+
+    private static bool HasSynonym(PaletteEntry entry, string query) => (entry.Synonyms?.Split(',', StringSplitOptions.TrimEntries) ?? [])
+        .Any(word => query.Length >= Math.Min(word.Length, MinSynonymPrefix) && word.StartsWith(query, StringComparison.OrdinalIgnoreCase));
 }

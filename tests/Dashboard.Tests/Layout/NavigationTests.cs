@@ -23,6 +23,10 @@ public class NavigationTests : ConsoleContext
     [InlineData("channel", "Channels", "/alerts?view=channels")]
     [InlineData("runbook", "Runbook", "/runbook")]
     [InlineData("lag", "Lag", "/replication")]
+    [InlineData("replication", "Lag", "/replication")]
+    [InlineData("notification", "Channels", "/alerts?view=channels")]
+    [InlineData("token", "Access", "/access")]
+    [InlineData("kafka", "Systems", "/systems")]
     public void Search_FindsPagesAndTheirViews(string query, string label, string address)
     {
         var palette = Open<CommandPalette>("/");

@@ -26,6 +26,20 @@ public class SettingsPageTests : ConsoleContext
     }
 
     [Fact]
+    public void Page_WithAFilter_ListsOnlyMatchingSettings()
+    {
+        Gateway.Answer("GET", Routes.Settings, new SettingsView("1.2.3",
+            [new("Cluster:HeartbeatMs", "75", SettingSources.Default, null, false), new("Gateway:Tls", null, SettingSources.Default, null, false)]));
+
+        var page = Open<SettingsPage>("/settings?filter=Gateway%3ATls");
+        Eventually(page, () => Assert.Equal("Gateway:Tls", Assert.Single(All(page, "setting-row")).TextContent.Trim()));
+
+        Navigate("/settings?filter=absent");
+        Press(page, "clear-filter");
+        Eventually(page, () => Assert.Equal(2, All(page, "setting-row").Count));
+    }
+
+    [Fact]
     public void Page_UnknownKey_IsShownWithItsSuggestion()
     {
         Gateway.Answer("GET", Routes.Settings, new SettingsView("1.2.3", [])

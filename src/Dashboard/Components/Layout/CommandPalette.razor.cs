@@ -134,5 +134,6 @@ public partial class CommandPalette(LiveState live, QuorateClient own, ShownRegi
             new PaletteEntry(Text["Search.System"], "data", system.Name, Addresses.With(Addresses.Systems, (SystemPlaces.OpenField, system.Name)))),
     ];
 
-    private PaletteEntry Page(string icon, string title, string address) => new(Text["Palette.Page"], icon, Text[title], address);
+    private PaletteEntry Page(string icon, string title, string address) =>
+        new(Text["Palette.Page"], icon, Text[title], address) { Synonyms = Text.Word("Synonyms", title) is var words && words != title ? words : null };
 }
