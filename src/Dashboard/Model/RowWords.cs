@@ -33,6 +33,7 @@ internal static class RowWords
             : member.Node?.Health == NodeHealths.Stopped ? MemberStandings.Stopped
             : MemberStandings.Unreachable),
         SystemMember { Node: { } node } => text.Word("Health", node.Health),
+        SystemMember { State: SystemStates.Ok } => text.Word("Health", NodeHealths.Healthy),
         SystemLag { Follower: { } replica } => text[$"Follower.{replica.State}"],
         SystemLag { System: SystemView.Own, State: SystemStates.Stopped } => text["Follower.disconnected"],
         SystemLock { State: SystemStates.Ok } held => held.Holders.Count > 0 ? text["Lock.State.held"] : text["Lock.State.free"],

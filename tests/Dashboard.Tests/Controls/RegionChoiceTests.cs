@@ -45,6 +45,39 @@ public class RegionChoiceTests : ConsoleContext
     }
 
     [Fact]
+    public void Collection_CreatedInAChosenRegion_IsWrittenAndOpenedThere()
+    {
+        ShowRegions();
+        Gateway.Answer("POST", Routes.Collections + "?region=us", new { name = "carts" });
+        var page = Open<DocumentsPage>("/documents");
+
+        Press(page, "collection-create");
+        Type(page, "collection-name", "carts");
+        Choose(page, "form-region", "us");
+        Submit(page, "confirm-dialog");
+
+        Eventually(page, () => Assert.Equal("/documents?collection=carts&region=us", Address));
+    }
+
+    [Fact]
+    public void CreateDialogs_Submit_WithTheVerbThatOpenedThem()
+    {
+        Repeats<LimitsPage>("/limits", "limit-create");
+        Repeats<LedgerPage>("/ledger", "ledger-account-create");
+        Repeats<LedgerMetersPage>("/meters", "ledger-meter-create");
+        Repeats<RolesPage>("/roles", "role-add");
+        Repeats<SystemsPage>("/systems", "system-add");
+
+        void Repeats<TPage>(string address, string button)
+            where TPage : Microsoft.AspNetCore.Components.IComponent
+        {
+            var page = Open<TPage>(address);
+            Press(page, button);
+            Eventually(page, () => Assert.Equal(Find(page, button).TextContent.Trim(), Find(page, "confirm-submit").TextContent.Trim()));
+        }
+    }
+
+    [Fact]
     public void Key_CreatedInAChosenRegion_IsWrittenAndOpenedThere()
     {
         ShowRegions();

@@ -11,9 +11,6 @@ public partial class DocumentsPage
     private CollectionView? _shown;
     private string? _created;
     private int _creations;
-    private string? _name;
-    private string? _region;
-    private string _strategy = ConflictStrategies.LastWriterWins;
 
     [SupplyParameterFromQuery(Name = CollectionField)]
     private string? Collection { get; set; }
@@ -30,9 +27,6 @@ public partial class DocumentsPage
     protected override IReadOnlyCollection<string> Follows { get; } = [Topics.Lag];
 
     private bool PanelIsOpen => DocumentKey is not null || Create;
-
-    /// <summary>Where a collection is created or dropped.</summary>
-    private string? Region => Scope.Id ?? (Shown.IsOpen ? _region : null);
 
     private bool IsSystem => Collection?.StartsWith('_') == true;
 
