@@ -67,12 +67,10 @@ public sealed class KafkaConnection : IDisposable
             (_lastError, _hasResponded) = (null, true);
             return metadata;
         }
-        catch (KafkaException error) when (_address.User is null && !_hasResponded && _lastError?.Reason.Contains("Disconnected") != false
-            && error.Error.Code is ErrorCode.Local_Transport or ErrorCode.Local_TimedOut)
+        catch (KafkaException error) when (!_hasResponded && error.Error.Code is ErrorCode.Local_Transport or ErrorCode.Local_TimedOut
+            && KafkaAdvice.ForSilence(_address, _lastError?.Reason) is { } advice)
         {
-            // A SASL listener closes the connection without an error.
-            const string Advice = "The broker closed the connection or did not respond. If it requires SASL, add user:password@. For TLS, use kafkas://.";
-            throw new KafkaException(new Error(error.Error.Code, $"{Advice} {(_lastError ?? error.Error).Reason}"), error);
+            throw new KafkaException(new Error(error.Error.Code, $"{advice} {(_lastError ?? error.Error).Reason}"), error);
         }
         catch (KafkaException error) when (_lastError is { } cause)
         {
@@ -171,6 +169,7 @@ public sealed class KafkaConnection : IDisposable
 
     private void Note(Error error) => _lastError = error.Code == ErrorCode.Local_AllBrokersDown ? _lastError
         : error.Reason.StartsWith(NoToken, StringComparison.Ordinal) ? new(error.Code, TokenAdvice + TokenFailure(error.Reason[NoToken.Length..]))
+        : KafkaAdvice.ForCertificate(error.Reason) is { } advice ? new(error.Code, advice, error.IsFatal)
         : error;
 
     /// <summary>The reason contains the response of the token endpoint, which can repeat the credentials.</summary>
