@@ -1,6 +1,7 @@
 using Quorate.Client;
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Api.Binding;
+using Quorate.Gateway.Api.Problems;
 using static Quorate.Gateway.Tests.Hosting.GuardedFixture;
 
 namespace Quorate.Gateway.Tests.Systems;
@@ -125,6 +126,26 @@ public sealed class KeyBrowserTests(GuardedFixture gateways)
     [InlineData(@"a\*", "ab", false)]
     [InlineData("a.c", "abc", false)]
     public void Pattern_MatchesLikeRedis(string glob, string name, bool matches) => Assert.Equal(matches, new KeyPattern(glob).Matches(name));
+
+    [Theory]
+    [InlineData(@"a\*b", "a*b", true)]
+    [InlineData("ab?d", "ab", false)]
+    [InlineData("a[bc]", "a", false)]
+    [InlineData("a**", "a", false)]
+    public void Pattern_KnowsItsLiteralHead(string glob, string head, bool isLiteral)
+    {
+        var pattern = KeyPattern.Require(glob);
+
+        Assert.Equal((head, isLiteral), (pattern.Head, pattern.IsLiteral));
+    }
+
+    [Theory]
+    [InlineData("a[b")]
+    [InlineData("a[]")]
+    [InlineData(@"a\")]
+    [InlineData("*a*b*c*d*e*")]
+    public void Pattern_OfARequest_IsValidated(string glob) =>
+        Assert.Contains("'pattern'", Assert.Throws<InvalidArgumentException>(() => KeyPattern.Require(glob)).Message);
 
     private static async Task<(List<SystemKey> Keys, List<(string, long)> Folders)> ScanAsync(
         QuorateClient client, Fronted system, string? prefix = null, string? pattern = null, string? type = null, string? delimiter = null, int limit = 1000)

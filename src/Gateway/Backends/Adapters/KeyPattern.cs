@@ -1,21 +1,32 @@
-using System.Text;
 using System.Text.RegularExpressions;
 
 namespace Quorate.Gateway.Adapters;
 
 /// <summary>A glob in Redis's syntax: <c>*</c>, <c>?</c>, <c>[a-z]</c>, <c>[^a]</c>, and a backslash before a literal character.</summary>
 /// <remarks>Each character of a pattern or name stands for one byte.</remarks>
-internal sealed partial class KeyPattern
+internal sealed partial class KeyPattern(string glob)
 {
     private const string Field = "pattern";
 
     /// <summary>Redis matches by backtracking, so each further asterisk multiplies the time for which a pattern can block the server.</summary>
     private const int MaxAsterisks = 5;
 
-    private readonly Lazy<Regex> _regex;
+    private static readonly char[] AnyByte = [.. Enumerable.Range(0, 256).Select(code => (char)code)];
 
+    public string Glob { get; } = glob;
+
+    /// <summary>For each position, the bytes that it accepts; null for <c>*</c>.</summary>
+    public string?[] Tokens { get; } = Parse(glob);
+
+    /// <summary>The characters before the first wildcard.</summary>
+    public string Head => field ??= string.Concat(Tokens.TakeWhile(token => token is { Length: 1 }));
+
+    /// <summary>Whether the pattern matches only the name <see cref="Head"/>.</summary>
+    public bool IsLiteral => Head.Length == Tokens.Length;
+
+    /// <summary>Validates the pattern of a request.</summary>
     /// <exception cref="InvalidArgumentException">The pattern is not valid.</exception>
-    public KeyPattern(string glob)
+    public static KeyPattern Require(string glob)
     {
         var tokens = Token().Matches(glob).Select(match => match.Value).ToList();
         if (tokens.Exists(token => token is "[" or @"\"))
@@ -23,54 +34,73 @@ internal sealed partial class KeyPattern
             throw new InvalidArgumentException(Field, @"'pattern' has an empty or unclosed '[', or ends with '\'. Write \[ or \\ for the character itself.");
         }
 
-        if (tokens.Count(token => token[0] == '*') > MaxAsterisks)
-        {
-            throw new InvalidArgumentException(Field, $"'pattern' must have at most {MaxAsterisks} asterisks.");
-        }
-
-        var literals = tokens.TakeWhile(token => token[0] is not ('*' or '?' or '[')).ToList();
-        (Glob, Head, IsLiteral) = (glob, string.Concat(literals.Select(token => token[^1])), literals.Count == tokens.Count);
-        _regex = new(() => new($@"\A{string.Concat(tokens.Select(Translate))}\z", RegexOptions.NonBacktracking | RegexOptions.Singleline));
+        return tokens.Count(token => token[0] == '*') <= MaxAsterisks ? new(glob)
+            : throw new InvalidArgumentException(Field, $"'pattern' must have at most {MaxAsterisks} asterisks.");
     }
-
-    public string Glob { get; }
-
-    /// <summary>The characters before the first wildcard.</summary>
-    public string Head { get; }
-
-    /// <summary>Whether the pattern matches only the name <see cref="Head"/>.</summary>
-    public bool IsLiteral { get; }
 
     /// <summary>The glob of all names with a prefix.</summary>
     public static string Starting(string prefix) => Special().Replace(prefix, @"\$0") + "*";
 
-    public bool Matches(string name) => _regex.Value.IsMatch(name);
-
-    private static string Translate(string token) => token switch
+    /// <summary>Only the last <c>*</c> is ever extended, so the time is at most the product of both lengths.</summary>
+    public bool Matches(string name)
     {
-        ['*', ..] => ".*",
-        "?" => ".",
-        "[^]" => ".",
-        ['[', '^', .. var set, _] => $"[^{TranslateSet(set)}]",
-        ['[', .. var set, _] => $"[{TranslateSet(set)}]",
-        _ => Literal(token[^1]),
-    };
-
-    private static string TranslateSet(string set)
-    {
-        var ranges = new StringBuilder();
-        for (var i = 0; i < set.Length; i++)
+        var (token, at, star, starAt) = (0, 0, -1, 0);
+        while (at < name.Length)
         {
-            var isRange = set[i] != '\\' && i + 2 < set.Length && set[i + 1] == '-';
-            var first = set[i] == '\\' && i + 1 < set.Length ? set[++i] : set[i];
-            var last = isRange ? set[i += 2] : first;
-            ranges.Append(Literal(first < last ? first : last)).Append('-').Append(Literal(first < last ? last : first));
+            if (token < Tokens.Length && Tokens[token] is null)
+            {
+                (star, starAt) = (token++, at);
+            }
+            else if (token < Tokens.Length && Tokens[token]!.Contains(name[at]))
+            {
+                (token, at) = (token + 1, at + 1);
+            }
+            else if (star >= 0)
+            {
+                (token, at) = (star + 1, ++starAt);
+            }
+            else
+            {
+                return false;
+            }
         }
 
-        return ranges.ToString();
+        return Tokens.Skip(token).All(rest => rest is null);
     }
 
-    private static string Literal(char character) => $@"\u{(int)character:x4}";
+    private static string?[] Parse(string glob)
+    {
+        var (tokens, at) = (new List<string?>(), 0);
+        while (at < glob.Length)
+        {
+            var letter = glob[at++];
+            tokens.Add(letter switch
+            {
+                '*' => null,
+                '?' => new string(AnyByte),
+                '[' => ReadClass(),
+                '\\' when at < glob.Length => $"{glob[at++]}",
+                _ => $"{letter}",
+            });
+        }
+
+        return [.. tokens];
+
+        string ReadClass()
+        {
+            var (listed, isNegated) = (new HashSet<char>(), at < glob.Length && glob[at] == '^');
+            for (at += isNegated ? 1 : 0; at < glob.Length && glob[at] != ']'; at++)
+            {
+                var isEscaped = glob[at] == '\\' && at + 1 < glob.Length;
+                var first = glob[isEscaped ? ++at : at];
+                var last = !isEscaped && at + 2 < glob.Length && glob[at + 1] == '-' ? glob[at += 2] : first;
+                listed.UnionWith(AnyByte[Math.Min(first, last)..(Math.Max(first, last) + 1)]);
+            }
+
+            at++;
+            return string.Concat(AnyByte.Where(each => listed.Contains(each) != isNegated));
+        }
+    }
 
     [GeneratedRegex(@"\*+|\[(?:\\.|[^\]\\])+\]|\\.|.", RegexOptions.Singleline)]
     private static partial Regex Token();

@@ -69,7 +69,7 @@ internal static class KeyEndpoints
         var readable = Array.ConvertAll(parts, part => KeyListing.ByteString(part == text ? prefix : Encoding.UTF8.GetBytes(part)));
         var listing = new KeyListing(KeyListing.ByteString(prefix), readable, page)
         {
-            Pattern = NameIn(context, "pattern") is { } glob ? new(KeyListing.ByteString(glob)) : null,
+            Pattern = NameIn(context, "pattern") is { } glob ? KeyPattern.Require(KeyListing.ByteString(glob)) : null,
             Type = QueryFilters.Word(context, "type", [.. SystemKeyTypes.All]),
             Delimiter = NameIn(context, "delimiter") is [_, ..] delimiter ? KeyListing.ByteString(delimiter) : null,
             Hidden = HiddenPrefixes(watch, context),

@@ -1,3 +1,4 @@
+using Quorate.Gateway.Adapters;
 using StackExchange.Redis;
 
 namespace Quorate.Gateway.Redis;
@@ -70,7 +71,7 @@ internal sealed class JobWalk(JobStore store, IReadOnlyList<JobSet> sets, string
         }
         else
         {
-            object[] filter = match is null || set.Kind == JobSetKind.Hash ? [] : ["MATCH", $"*{JobData.Escape(match)}*"];
+            object[] filter = match is null || set.Kind == JobSetKind.Hash ? [] : ["MATCH", "*" + KeyPattern.Starting(match)];
             object[] scan = [set.Kind == JobSetKind.Hash ? "HSCAN" : "ZSCAN", set.Key, $"{_cursor}", "COUNT", _batch, .. filter];
             (entries, _cursor) = ScanOf(set, (await store.ReadAsync([scan]))[0]);
         }

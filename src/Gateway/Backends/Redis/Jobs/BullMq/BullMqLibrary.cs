@@ -1,3 +1,5 @@
+using Quorate.Gateway.Adapters;
+
 namespace Quorate.Gateway.Redis;
 
 /// <summary>BullMQ 5 and 6. A queue is found by its hash <c>meta</c>, whatever its prefix, because a queue's name contains no colon.</summary>
@@ -11,7 +13,7 @@ internal sealed class BullMqLibrary(JobStore store, string[] prefixes) : BullFam
     public string Title => "BullMQ";
 
     /// <summary>The known prefixes have patterns of their own, because the matches of each pattern are limited.</summary>
-    public IEnumerable<string> Patterns => ["*:meta", .. Prefixes.Select(prefix => $"{JobData.Escape(prefix)}*:meta")];
+    public IEnumerable<string> Patterns => ["*:meta", .. Prefixes.Select(prefix => KeyPattern.Starting(prefix) + ":meta")];
 
     public string Script => MoveList + BullMqScript.Text;
 
