@@ -69,19 +69,7 @@ internal sealed partial class Budget(CancellationToken stop) : IDisposable
         catch (Exception error) when (error is RedisException or RedisCommandException or KafkaException or RpcException or IOException or SocketException or TimeoutException or OperationCanceledException
             && !stop.IsCancellationRequested)
         {
-            var why = error switch
-            {
-                TimeoutException or OperationCanceledException => TimedOut,
-
-                // The messages of the Redis client are advice about its own options.
-                RedisConnectionException { FailureType: ConnectionFailureType.AuthenticationFailure } => "Authentication failed.",
-                RedisConnectionException { FailureType: ConnectionFailureType.Loading } => "LOADING The server is loading its data set.",
-                RedisConnectionException => $"{Unreachable} The connection failed.",
-                KafkaException kafka => KafkaConnection.CauseOf(kafka).Reason,
-                RpcException { Status: var status } => status.DebugException?.GetBaseException().Message ?? status.Detail,
-                _ => error.Message,
-            };
-            throw new SystemFailure(GapOf(what, why));
+            throw new SystemFailure(GapOf(what, error));
         }
         finally
         {
@@ -91,8 +79,24 @@ internal sealed partial class Budget(CancellationToken stop) : IDisposable
 
     public static SystemGap GapOf(string what, string why) => new(what, why.Length > 300 ? why[..300] + "…" : why, Denial().IsMatch(why));
 
+    public static SystemGap GapOf(string what, Exception error) => GapOf(what, error switch
+    {
+        TimeoutException or OperationCanceledException => TimedOut,
+
+        // The messages of the Redis client are advice about its own options.
+        RedisConnectionException { FailureType: ConnectionFailureType.AuthenticationFailure } => "Authentication failed.",
+        RedisConnectionException { FailureType: ConnectionFailureType.Loading } => "LOADING The server is loading its data set.",
+        RedisConnectionException or ObjectDisposedException => $"{Unreachable} The connection failed.",
+        RedisServerException => error.Message.Split(" script: ")[0],
+        KafkaException kafka => KafkaConnection.CauseOf(kafka).Reason,
+        RpcException { Status: var status } => status.DebugException?.GetBaseException().Message ?? status.Detail,
+        _ => error.Message,
+    });
+
     public void Dispose() => _requests.Dispose();
 
-    [GeneratedRegex("NOPERM|NOAUTH|WRONGPASS|authenticat|authoriz|permission denied|user name is empty", RegexOptions.IgnoreCase)]
+    /// <summary>Within a script, Redis reports a missing permission as a generic error.</summary>
+    [GeneratedRegex(
+        "NOPERM|NOAUTH|WRONGPASS|ACL failure|user executing the script|authenticat|authoriz|permission denied|user name is empty", RegexOptions.IgnoreCase)]
     private static partial Regex Denial();
 }

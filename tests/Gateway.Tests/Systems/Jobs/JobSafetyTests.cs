@@ -120,6 +120,33 @@ public sealed class JobSafetyTests(GuardedFixture gateways)
     }
 
     [RedisFact]
+    public async Task Publishing_IsRefusedForLibraryChannels_ButNotForChannelsNamedLikeTheirKeys()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await redis.SayAsync(
+            [.. FailedJob, "SADD _kombu.binding.news \x06\x16\x06\u0016bcast.1", "SADD _kombu.binding.celery celery\x06\x16\x06\u0016celery"]);
+        await using var system = await Fronted.AddAsync(gateways, $"redis://{redis.Address}?allow=pubsub");
+        await system.RowAsync<SystemQueue>("celery:bcast.1", _ => true);
+        await redis.SayAsync("SET bull:video:id 1", "SADD rq:queues rq:queue:mail", "SADD {hangfire}:queues default");
+        var message = new PublishToChannelRequest(System.Text.Json.JsonSerializer.SerializeToElement("x"));
+
+        string[] owned =
+        [
+            "bull:video:progress", "rq:pubsub:worker-1", "{hangfire}:JobFetchChannel", "/0.celery.pidbox", "/3.celeryev/task.sent", "/0.news",
+            "celery-task-meta-7",
+        ];
+        foreach (var channel in owned)
+        {
+            await GuardedFixture.RefusedAsync(ErrorCodes.ActionRefused, gateways.Admin.PublishToChannelAsync(system.Name, channel, message));
+        }
+
+        foreach (var channel in new[] { "news", "celery", "bull:mail:updates", "/0.other" })
+        {
+            Assert.Equal(0, (await gateways.Admin.PublishToChannelAsync(system.Name, channel, message)).Receivers);
+        }
+    }
+
+    [RedisFact]
     public async Task Sidekiq_CountsALargeSharedSetByQueue_UnderACustomPrefix()
     {
         await using var redis = await RedisServer.StartAsync();

@@ -38,11 +38,15 @@ internal sealed class RedisDataPath : ISystemEvents, IDisposable
     /// <summary>Runs a script that writes no key.</summary>
     /// <param name="what">The operation's name in errors.</param>
     public Task<RedisResult> RunAsync(string what, string script, string key, params RedisValue[] arguments) =>
-        EvaluateAsync(what, script, key, arguments, writes: false, secondKey: null);
+        EvaluateAsync(what, script, key, arguments, changes: null, secondKey: null);
 
     /// <summary>Runs a script that writes a key, unless the key belongs to a job library.</summary>
     public Task<RedisResult> WriteAsync(string what, string script, string key, RedisValue[] arguments, Func<RedisSession, string>? secondKey = null) =>
-        EvaluateAsync(what, script, key, arguments, writes: true, secondKey);
+        EvaluateAsync(what, script, key, arguments, NameKind.Key, secondKey);
+
+    /// <summary>Runs a script that publishes to a channel, unless the channel belongs to a job library.</summary>
+    public Task<RedisResult> PublishAsync(string script, string channel, byte[] message) =>
+        EvaluateAsync("publish", script, channel, [message], NameKind.Channel, secondKey: null);
 
     /// <summary>Whether an exception is a failure of the server, the connection or a deadline.</summary>
     public static bool IsFailure(Exception error) => error is RedisException or RedisCommandException
@@ -62,19 +66,8 @@ internal sealed class RedisDataPath : ISystemEvents, IDisposable
             Suspect();
         }
 
-        var gap = Budget.GapOf(what, error switch
-        {
-            _ when Stopping.IsCancellationRequested => "The system was changed or removed, or the gateway is stopping.",
-            TimeoutException or OperationCanceledException => Budget.TimedOut,
-
-            // The messages of the client library are advice about its own options.
-            RedisConnectionException or ObjectDisposedException => $"{Budget.Unreachable} The connection failed.",
-            _ => error.Message.Split(" script: ")[0],
-        });
-
-        // Within a script, Redis reports a missing permission as a generic error.
-        var isDenied = gap.Why.Contains("ACL failure", StringComparison.Ordinal) || gap.Why.Contains("user executing the script", StringComparison.Ordinal);
-        return new(gap with { IsDenied = gap.IsDenied || isDenied })
+        var gap = Stopping.IsCancellationRequested ? new(what, "The system was changed or removed, or the gateway is stopping.") : Budget.GapOf(what, error);
+        return new(gap)
         {
             MayBeApplied = session is not null && error is not (RedisServerException or RedisCommandException
                 or RedisConnectionException { FailureType: ConnectionFailureType.UnableToResolvePhysicalConnection }),
@@ -88,7 +81,7 @@ internal sealed class RedisDataPath : ISystemEvents, IDisposable
     }
 
     private async Task<RedisResult> EvaluateAsync(
-        string what, string script, string key, RedisValue[] arguments, bool writes, Func<RedisSession, string>? secondKey)
+        string what, string script, string key, RedisValue[] arguments, NameKind? changes, Func<RedisSession, string>? secondKey)
     {
         var weight = (long)MinWeight;
         foreach (var argument in arguments)
@@ -105,9 +98,9 @@ internal sealed class RedisDataPath : ISystemEvents, IDisposable
             }
 
             var session = await _commands.ConnectAsync();
-            if (writes)
+            if (changes is { } kind)
             {
-                await _guard.RequireUnownedAsync(key, session.Database).WaitAsync(RedisLink.Deadline, Stopping);
+                await _guard.RequireUnownedAsync(key, kind, session.Database).WaitAsync(RedisLink.Deadline, Stopping);
             }
 
             RedisKey[] keys = secondKey is null ? [key] : [key, secondKey(session)];

@@ -61,7 +61,7 @@ internal sealed class RedisDataStore(RedisDataPath path) : IDataStore
     public async Task<long> PublishAsync(string channel, byte[] message) =>
         Array.Exists(ServerChannels, prefix => channel.StartsWith(prefix, StringComparison.Ordinal))
             ? throw Plan.Refuse($"The channel '{channel}' is reserved for Redis itself.")
-            : (long)await path.RunAsync("publish", Publish, channel, message);
+            : (long)await path.PublishAsync(Publish, channel, message);
 
     public IAsyncEnumerable<SystemChannelEvent> SubscribeAsync(string channel, string encoding, CancellationToken cancel) =>
         _channels.SubscribeAsync(channel, encoding, cancel);

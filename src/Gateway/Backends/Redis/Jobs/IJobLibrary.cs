@@ -42,6 +42,9 @@ internal interface IJobLibrary
     /// <summary>Whether a key belongs to what was last recognised. Locks are included.</summary>
     bool Owns(string key);
 
+    /// <summary>Whether the library's workers or clients listen on a channel. They do not validate its messages.</summary>
+    bool OwnsChannel(string channel) => false;
+
     /// <summary>Whether a key that the library owns is a lock.</summary>
     bool IsLock(string key) => false;
 

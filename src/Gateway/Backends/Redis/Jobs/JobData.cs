@@ -103,9 +103,6 @@ internal static class JobData
         }
     }
 
-    /// <summary>Escapes a literal for a SCAN pattern.</summary>
-    public static string Escape(string literal) => string.Concat(literal.Select(each => @"*?[]\".Contains(each) ? $@"\{each}" : $"{each}"));
-
     /// <returns>Null if the key has another prefix.</returns>
     public static string? After(string key, string prefix) => key.StartsWith(prefix, StringComparison.Ordinal) ? key[prefix.Length..] : null;
 

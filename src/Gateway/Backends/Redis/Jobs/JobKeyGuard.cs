@@ -4,7 +4,13 @@ using StackExchange.Redis;
 
 namespace Quorate.Gateway.Redis;
 
-/// <summary>Refuses raw writes to the keys of job libraries, including those that no poll has seen yet.</summary>
+internal enum NameKind
+{
+    Key,
+    Channel,
+}
+
+/// <summary>Refuses raw writes to the keys and channels of job libraries, including those that no poll has seen yet.</summary>
 internal sealed class JobKeyGuard(JobQueues jobs)
 {
     private const int MaxDismissed = 10_000;
@@ -26,12 +32,12 @@ internal sealed class JobKeyGuard(JobQueues jobs)
             : throw Plan.Refuse($"'{key}' belongs to {owner.Title} and is not a lock. Deleting it could lose or overwrite jobs.");
     }
 
-    /// <summary>For data operations. Queries <paramref name="database"/>, and only if the key is named like a key of a library.</summary>
-    /// <exception cref="RefusedRequestException">The key belongs to a library.</exception>
-    public async Task RequireUnownedAsync(string key, IDatabaseAsync database)
+    /// <summary>For data operations. Queries <paramref name="database"/>, and only if the name is like that of a key of a library.</summary>
+    /// <exception cref="RefusedRequestException">The key or channel belongs to a library.</exception>
+    public async Task RequireUnownedAsync(string name, NameKind kind, IDatabaseAsync database)
     {
-        Refuse(key, jobs.OwnerOf(key));
-        foreach (var clue in jobs.CluesFor(key, isThorough: false))
+        RefuseIfOwned(name, kind);
+        foreach (var clue in jobs.CluesFor(name, isThorough: false))
         {
             if ((_dismissed.TryGetValue(clue, out var at) && Environment.TickCount64 - at < DismissedMs) || !await ExistsAsync(database, clue))
             {
@@ -39,7 +45,7 @@ internal sealed class JobKeyGuard(JobQueues jobs)
             }
 
             await jobs.FollowCluesAsync([clue]);
-            Refuse(key, jobs.OwnerOf(key));
+            RefuseIfOwned(name, kind);
             if (_dismissed.Count >= MaxDismissed)
             {
                 _dismissed.Clear();
@@ -67,6 +73,18 @@ internal sealed class JobKeyGuard(JobQueues jobs)
         if (owner is not null)
         {
             throw Plan.Refuse($"'{key}' belongs to {owner.Title}, and a raw write could corrupt its jobs. Use the actions of the job queue, or the library.");
+        }
+    }
+
+    private void RefuseIfOwned(string name, NameKind kind)
+    {
+        if (kind == NameKind.Key)
+        {
+            Refuse(name, jobs.OwnerOf(name));
+        }
+        else if (jobs.OwnerOfChannel(name) is { } owner)
+        {
+            throw Plan.Refuse($"The channel '{name}' belongs to {owner.Title}, and a raw message could stop its workers. Use the library.");
         }
     }
 

@@ -44,6 +44,9 @@ internal sealed class JobQueues : IJobKeys
         return null;
     }
 
+    public IJobLibrary? OwnerOfChannel(string channel) =>
+        _sites.SelectMany(site => site.Libraries).Concat(_templates).FirstOrDefault(library => library.OwnsChannel(channel));
+
     /// <inheritdoc cref="IJobLibrary.CluesFor"/>
     public string[] CluesFor(string key, bool isThorough) => [.. _templates.SelectMany(library => library.CluesFor(key, isThorough)).Distinct()];
 

@@ -19,6 +19,8 @@ internal sealed class JobSite(string group, JobStore store, IJobLibrary[] librar
 
     public JobStore Store => store;
 
+    public IEnumerable<IJobLibrary> Libraries => libraries;
+
     public IEnumerable<JobQueue> Queues => _installations.SelectMany(each => each.Queues);
 
     public IJobLibrary? OwnerOf(string key)

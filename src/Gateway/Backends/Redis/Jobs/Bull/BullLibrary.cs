@@ -1,3 +1,5 @@
+using Quorate.Gateway.Adapters;
+
 namespace Quorate.Gateway.Redis;
 
 /// <summary>Bull 3 and 4. A queue is found by its id counter. The sorted set <c>priority</c> repeats ids from <c>wait</c>, and is not counted.</summary>
@@ -7,7 +9,7 @@ internal sealed class BullLibrary(JobStore store, string[] prefixes) : BullFamil
 
     public string Title => "Bull";
 
-    public IEnumerable<string> Patterns => Prefixes.Select(prefix => $"{JobData.Escape(prefix)}*:id");
+    public IEnumerable<string> Patterns => Prefixes.Select(prefix => KeyPattern.Starting(prefix) + ":id");
 
     public string Script => MoveList + """
         local function delete(job, key)
@@ -62,6 +64,8 @@ internal sealed class BullLibrary(JobStore store, string[] prefixes) : BullFamil
             write('PUBLISH', base .. 'waiting@quorate', job.id)
         end
         """;
+
+    public bool OwnsChannel(string channel) => Owns(channel);
 
     protected override bool IsCandidate(string queue) => PrefixOf(queue)?.Length < queue.Length;
 

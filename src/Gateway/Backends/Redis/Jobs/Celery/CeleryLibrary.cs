@@ -1,4 +1,6 @@
 using System.IO.Enumeration;
+using System.Text.RegularExpressions;
+using Quorate.Gateway.Adapters;
 
 namespace Quorate.Gateway.Redis;
 
@@ -6,7 +8,7 @@ namespace Quorate.Gateway.Redis;
 /// Celery's Redis transport. The bindings of each exchange name its queues, and a queue has one list for each priority. A worker keeps the messages that
 /// it has received in the hash <c>unacked</c>, and holds a delayed task there until it is due. The broker records no workers, active or failed tasks.
 /// </summary>
-internal sealed class CeleryLibrary(JobStore store, string prefix) : IJobLibrary
+internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJobLibrary
 {
     private const string Separator = "\x06\x16";
     private const int Priorities = 10;
@@ -27,7 +29,7 @@ internal sealed class CeleryLibrary(JobStore store, string prefix) : IJobLibrary
 
     public string Title => "Celery";
 
-    public IEnumerable<string> Patterns => [JobData.Escape(_bindings) + "*"];
+    public IEnumerable<string> Patterns => [KeyPattern.Starting(_bindings)];
 
     public IEnumerable<string> Registries => [_bindings + "celery"];
 
@@ -69,6 +71,11 @@ internal sealed class CeleryLibrary(JobStore store, string prefix) : IJobLibrary
         && (known.Lists.Contains(key) || Fixed.Contains(name) || name.StartsWith("_kombu.", StringComparison.Ordinal)
             || name.StartsWith("celery-task", StringComparison.Ordinal) || name.Contains(".celery.pidbox", StringComparison.Ordinal));
 
+    /// <summary>Channels are shared by all databases, so the name alone identifies those for remote control, events and results.</summary>
+    public bool OwnsChannel(string channel) => OwnChannel().IsMatch(channel)
+        || (JobData.After(channel, prefix) is { } name && FanoutChannel().Match(name) is { Success: true } fanout
+            && _known.Bindings.Exists(binding => binding.Exchange == fanout.Groups[1].Value));
+
     public bool IsLock(string key) => key == prefix + "unacked_mutex";
 
     /// <summary>By default, each queue is bound to an exchange of the same name.</summary>
@@ -81,6 +88,13 @@ internal sealed class CeleryLibrary(JobStore store, string prefix) : IJobLibrary
     public Task<List<Job>> ReadAsync(IReadOnlyList<JobEntry> entries, bool withArguments) => Task.FromResult(entries.Select(JobOf).ToList());
 
     public string[] ActionsOf(string state) => state == JobStates.Ready ? [SystemActions.DeleteJobs] : [];
+
+    [GeneratedRegex(@"celery\.pidbox|/[0-9]+\.celeryev|celery-task(set)?-meta-")]
+    private static partial Regex OwnChannel();
+
+    /// <summary>The channel of a broadcast queue: the database, the exchange, and optionally a routing key.</summary>
+    [GeneratedRegex(@"^/[0-9]+\.([^/]+)")]
+    private static partial Regex FanoutChannel();
 
     private IEnumerable<string> ListsOf(string queue, string separator) =>
         Enumerable.Range(0, Priorities).Select(priority => priority == 0 ? prefix + queue : $"{prefix}{queue}{separator}{priority}");

@@ -63,6 +63,8 @@ internal sealed class HangfireLibrary(JobStore store, string prefix) : IJobLibra
 
     public bool Owns(string key) => _known is not null && key.StartsWith(prefix, StringComparison.Ordinal);
 
+    public bool OwnsChannel(string channel) => Owns(channel);
+
     public bool IsLock(string key) => key.EndsWith(":state-lock", StringComparison.Ordinal) || key.EndsWith(":lock", StringComparison.Ordinal)
         || key.StartsWith(prefix + "lock:", StringComparison.Ordinal) || key.StartsWith(prefix + "locks:", StringComparison.Ordinal);
 

@@ -75,6 +75,8 @@ internal sealed class RqLibrary(JobStore store, string prefix) : IJobLibrary
 
     public bool Owns(string key) => _known is not null && key.StartsWith(prefix, StringComparison.Ordinal);
 
+    public bool OwnsChannel(string channel) => Owns(channel);
+
     public bool IsLock(string key) => key.StartsWith(prefix + "scheduler-lock:", StringComparison.Ordinal);
 
     public IEnumerable<string> CluesFor(string key, bool isThorough) => key.StartsWith(prefix, StringComparison.Ordinal) ? Registries : [];
