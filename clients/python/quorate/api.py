@@ -531,6 +531,8 @@ class SetSystemValueRequest(TypedDict):
     encoding: NotRequired[Literal["text", "json", "base64"] | None]
     #: Milliseconds until the key expires. Default: the key does not expire, even if it did before.
     ttlMs: NotRequired[int | None]
+    #: Keeps the key's current expiry. It cannot be combined with `ttlMs`.
+    keepTtl: NotRequired[bool | None]
 
 
 class SwapSystemValueRequest(TypedDict):
@@ -542,6 +544,8 @@ class SwapSystemValueRequest(TypedDict):
     encoding: NotRequired[Literal["text", "json", "base64"] | None]
     #: Milliseconds until the key expires. Default: the key does not expire, even if it did before.
     ttlMs: NotRequired[int | None]
+    #: Keeps the key's current expiry. It cannot be combined with `ttlMs`.
+    keepTtl: NotRequired[bool | None]
 
 
 class SystemChannelMessage(TypedDict):

@@ -525,6 +525,8 @@ export interface SetSystemValueRequest {
   encoding?: "text" | "json" | "base64" | null;
   /** Milliseconds until the key expires. Default: the key does not expire, even if it did before. */
   ttlMs?: number | null;
+  /** Keeps the key's current expiry. It cannot be combined with `ttlMs`. */
+  keepTtl?: boolean | null;
 }
 
 export interface SwapSystemValueRequest {
@@ -536,6 +538,8 @@ export interface SwapSystemValueRequest {
   encoding?: "text" | "json" | "base64" | null;
   /** Milliseconds until the key expires. Default: the key does not expire, even if it did before. */
   ttlMs?: number | null;
+  /** Keeps the key's current expiry. It cannot be combined with `ttlMs`. */
+  keepTtl?: boolean | null;
 }
 
 export interface SystemChannelMessage {
