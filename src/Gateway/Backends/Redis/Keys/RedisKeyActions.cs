@@ -11,7 +11,8 @@ internal sealed class RedisKeyActions(RedisServers redis, RedisTopology topology
 {
     private const int ShownBytes = 256;
     private const string Absent = "none";
-    private const string PartlyCompared = "The key is too large to compare completely. A concurrent change that keeps its length may go unnoticed.";
+    private const string PartlyCompared =
+        "The key is too large to compare completely, or has a module's type. A concurrent change that keeps its length may go unnoticed.";
 
     public Task<Plan> PlanAsync(string action, string target, SystemActionRequest request) =>
         action is SystemActions.ClaimEntries or SystemActions.AckEntries
