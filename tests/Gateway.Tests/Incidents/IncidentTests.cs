@@ -90,6 +90,34 @@ public sealed class IncidentTests : IDisposable
         Assert.Contains("| near in time | leader |", report);
     }
 
+    [RedisFact]
+    public async Task AlertOnASystem_ThatARestartedGatewayCannotRead_KeepsFiring_UntilTheSystemIsDetachedOrTheRuleIsDisabled()
+    {
+        await using var redis = await RedisServer.StartAsync();
+        await using var cluster = await ClusterFixture.StartAsync("--Auth:Mode=Tokens", "--Cluster:Embedded:Nodes=1");
+        var admin = Client(cluster);
+        await redis.SayAsync("CONFIG SET maxmemory 1");
+        await admin.UpdateAlertRuleAsync(ProblemKinds.SystemDegraded, new(ForMs: 0));
+        await admin.PutSystemAsync("kept", $"redis://{redis.Address}");
+        await admin.PutSystemAsync("detached", $"redis://{redis.Address}");
+        await Eventually.HoldsAsync(async () => await FiringAsync("kept") && await FiringAsync("detached"));
+
+        await redis.SayAsync("CONFIG SET requirepass changed");
+        await cluster.RestartAsync();
+        await Eventually.HoldsAsync(() => cluster.Cluster.IsCurrent());
+        admin = Client(cluster);
+        await Eventually.HoldsAsync(async () => (await admin.ListSystemsAsync()).Items.Count(system => system.Freshness == SystemFreshness.Denied) == 2);
+        await admin.DeleteSystemAsync("detached");
+
+        await Eventually.HoldsAsync(async () => !await FiringAsync("detached"));
+        Assert.True(await FiringAsync("kept"));
+        await admin.UpdateAlertRuleAsync(ProblemKinds.SystemDegraded, new(Enabled: false));
+        await Eventually.HoldsAsync(async () => !await FiringAsync("kept"));
+
+        async Task<bool> FiringAsync(string system) => (await admin.ListAlertsAsync()).Items.Any(alert =>
+            alert is { Rule: ProblemKinds.SystemDegraded, State: AlertStates.Firing } && ProblemGrouping.SystemOf(alert.Problem) == system);
+    }
+
     [Fact]
     public async Task LostQuorum_HasAnIncidentWithItsCauseAndActor_WhoseNotesAreReplicatedAfterwards()
     {

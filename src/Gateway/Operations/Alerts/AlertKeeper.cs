@@ -3,6 +3,7 @@ using Quorate.Gateway.Archive;
 using Quorate.Gateway.Health;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Records;
+using Quorate.Gateway.Systems;
 using Quorate.Gateway.Views;
 
 namespace Quorate.Gateway.Alerts;
@@ -13,7 +14,7 @@ namespace Quorate.Gateway.Alerts;
 /// </summary>
 internal sealed class AlertKeeper(
     Region region, RegionSet regions, HealthMonitor health, AlertLedger ledger, AlertSender sender, ChannelRouting routing, ArchiveIntake archive,
-    GatewayId gateway, TimeProvider time) : BackgroundService
+    SystemSet systems, ActiveRules rules, GatewayId gateway, TimeProvider time) : BackgroundService
 {
     /// <summary>What ends sooner is not worth calling pending.</summary>
     public static readonly TimeSpan Noteworthy = TimeSpan.FromSeconds(10);
@@ -120,6 +121,7 @@ internal sealed class AlertKeeper(
         // What a gateway without a quorum does not see may well be there.
         _absent = open.Where(alert => Cluster.Leader is not null && !(isReplaying && IsUnknownInReplay(alert.Problem.Kind)))
             .Where(alert => !(verdicts.TryGetValue(KeyOf(alert), out var found) && (found.Fires || alert.State == AlertStates.Pending)))
+            .Where(alert => !IsOfUnreadSystem(alert))
             .ToDictionary(alert => alert.Id, alert => _absent.GetValueOrDefault(alert.Id) + 1);
         await TakeOverAsync(alerts, cancel);
         foreach (var (name, (alert, revision)) in alerts.Where(alert => alert.Value.Value.Gateway == gateway.Value))
@@ -155,6 +157,11 @@ internal sealed class AlertKeeper(
     }
 
     private static bool IsUnknownInReplay(string kind) => kind == ProblemKinds.Custom || ReplayGate.NeedsMirror(kind);
+
+    /// <summary>A gateway that has not read a system since its start cannot tell whether a problem of that system has ended.</summary>
+    private bool IsOfUnreadSystem(AlertView alert) => alert.State == AlertStates.Firing
+        && ProblemGrouping.SystemOf(alert.Problem) is { } name && systems.Find(name) is { View.ReadAt: null }
+        && rules.Read().Exists(rule => rule.Name == alert.Rule && rule.Enabled);
 
     private static (string Rule, string? Subject) KeyOf(Verdict verdict) => (verdict.Rule, verdict.Problem.Subject);
 
