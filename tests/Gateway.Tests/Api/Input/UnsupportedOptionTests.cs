@@ -28,6 +28,10 @@ public sealed class UnsupportedOptionTests(ClusterFixture cluster)
     [InlineData("POST systems/s/records/t/ack", """{"receipt":"r","position":"0:4"}""", "position")]
     [InlineData("POST systems/s/previews/delete-jobs/q", """{"all":true,"state":"failed","olderThanMs":5}""", "olderThanMs")]
     [InlineData("POST systems/s/actions/delete-jobs/q", """{"all":true,"state":"failed","limit":5}""", "limit")]
+    [InlineData("POST systems/s/previews/delete-jobs/q", """{"all":true,"state":"failed","after":"2026-01-01","before":"2026-02-01"}""", "after")]
+    [InlineData("POST systems/s/actions/delete-jobs/q", """{"all":true,"state":"failed","before":"2026-02-01","after":"2026-01-01"}""", "before")]
+    [InlineData("POST systems/s/records/t/consume", """{"group":"g","from":"0:5","to":"0:9"}""", "from")]
+    [InlineData("POST systems/s/records/t/consume", """{"group":"g","partition":1,"position":5,"end":9}""", "partition")]
     [InlineData("PUT views/v", """{"queues":["mail"]}""", "queues")]
     [InlineData("PUT views/v", """{"prefixes":["a/"],"channels":["ops"]}""", "channels")]
     [InlineData("POST incidents/1/acknowledge", """{"alerts":["a"]}""", "alerts")]
@@ -41,6 +45,7 @@ public sealed class UnsupportedOptionTests(ClusterFixture cluster)
     [InlineData("POST systems/s/records/t", """{"records":[{"value":{"id":1,"timestamp":5},"headers":{"id":"1"}}],"acks":"all"}""")]
     [InlineData("POST systems/s/records/t/consume", """{"group":"g","autoAck":false,"consumer":"worker-1"}""")]
     [InlineData("POST systems/s/records/t/ack", """{"records":[],"receipt":"r","missed":[],"group":"g"}""")]
+    [InlineData("POST systems/s/previews/publish/t", """{"value":"x","headers":{},"exclude":[]}""")]
     public async Task ReturnedObject_OrAValueThatAsksForNothing_PassesTheCheck(string request, string body) =>
         (await SendAsync(request, body)).Problem(HttpStatusCode.NotFound, ErrorCodes.SystemNotFound);
 

@@ -40,7 +40,8 @@ internal static class InputRule
         }
 
         var asks = Asks(name, member.Value, variant?.Names ?? schema.Names, options);
-        if ((member.WasReturned || (schema.ResponseNames.Contains(name) && !asks)) && !NearMisses.IsPreview(name))
+        var wasReturned = member.WasReturned && !options.Narrows(name, member.Value);
+        if ((wasReturned || (schema.ResponseNames.Contains(name) && !asks)) && !NearMisses.IsPreview(name))
         {
             return null;
         }

@@ -8,7 +8,7 @@ internal enum InputValue
     Null,
     False,
 
-    /// <summary>0 or "". It asks for no TTL, delay or session, but it is a valid condition.</summary>
+    /// <summary>0, "", {} or []. It asks for no TTL, delay or session, but it is a valid condition.</summary>
     Zero,
     Other,
 }
@@ -38,6 +38,8 @@ internal readonly record struct UnknownMember(string Parent, string Name, InputV
     {
         JsonValueKind.Null => InputValue.Null,
         JsonValueKind.False => InputValue.False,
+        JsonValueKind.Object when value.GetPropertyCount() == 0 => InputValue.Zero,
+        JsonValueKind.Array when value.GetArrayLength() == 0 => InputValue.Zero,
         _ => JsonMarshal.GetRawUtf8Value(value) is [(byte)'0'] or [(byte)'"', (byte)'"'] ? InputValue.Zero : InputValue.Other,
     };
 }

@@ -41,4 +41,11 @@ internal readonly struct UnsupportedOptions(string operation)
     /// <param name="value">Not <see cref="InputValue.Null"/>.</param>
     public bool Contains(string name, InputValue value) => Stems.TryGetValue(operation, out var stems)
         && NameSimilarity.Stem(name) is var stem && stems.Contains(stem) && (value == InputValue.Other || WithAnyValue.Contains(stem));
+
+    /// <summary>
+    /// Whether the option limits what a consume or an action affects. Two of these can resemble a returned object, as <c>before</c> and <c>after</c>
+    /// resemble a change in a preview, so they are rejected even then. A message that is published again may keep its headers.
+    /// </summary>
+    public bool Narrows(string name, InputValue value) =>
+        (operation is "consumeRecords" || (operation is "previewSystemAction" or "actOnSystem" && name != "headers")) && Contains(name, value);
 }
