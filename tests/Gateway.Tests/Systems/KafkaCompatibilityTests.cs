@@ -124,6 +124,20 @@ public sealed class KafkaCompatibilityTests(GuardedFixture gateways) : IDisposab
     }
 
     [Fact]
+    public async Task Replay_OfOnePartition_IsRejectedIfTheTopicHasOthers()
+    {
+        var (orders, _, _) = (_kafka.Create("orders"), _kafka.Create("single"), _kafka.Create("several", partitions: 2));
+        await _kafka.ProduceAsync("single", ("a", "1"));
+        await using var system = await AddAsync(_kafka, Monitor, SystemActions.Replay);
+        var request = ToOrders with { Partition = 0 };
+
+        Assert.StartsWith("'partition'", await system.PreviewFailsAsync(ErrorCodes.InvalidArgument, SystemActions.Replay, "several", request));
+        await system.ActAsync(SystemActions.Replay, "single", request);
+
+        Assert.Equal(1, orders.Partitions[0].End);
+    }
+
+    [Fact]
     public async Task Replay_OfALargeMessage_FollowsTheLimitOfTheTargetToTheByte()
     {
         var (orders, dead) = (_kafka.Create("orders"), _kafka.Create("dead"));

@@ -5,6 +5,7 @@ internal sealed record Plan(IReadOnlyList<SystemChange> Changes, Func<Task> Appl
 {
     public const int DefaultCount = 100;
     public const int MaxCount = 1000;
+    public const string ReplaysAllPartitions = "does not apply to the action replay, which reads all partitions";
 
     public static readonly ProblemKind Refused =
         new(ErrorCodes.ActionRefused, StatusCodes.Status409Conflict, "The action cannot be applied in the current state");

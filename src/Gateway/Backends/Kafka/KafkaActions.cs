@@ -15,7 +15,7 @@ internal sealed class KafkaActions(
     public Task<Plan> PlanAsync(string action, string target, SystemActionRequest request, ReplayCheckpoints checkpoints) => action switch
     {
         SystemActions.ResetOffsets => PlanResetAsync(target, Names.Require("topic", request.Topic), Names.Require("to", request.To), request.Partition),
-        SystemActions.Replay => replay.PlanAsync(target, request.To!, request.Count ?? Plan.DefaultCount, checkpoints),
+        SystemActions.Replay => replay.PlanAsync(target, request, checkpoints),
         SystemActions.Publish => PlanPublishAsync(target, request),
         _ => administration.PlanAsync(action, target, request),
     };

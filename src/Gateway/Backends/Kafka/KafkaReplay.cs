@@ -15,11 +15,14 @@ internal sealed class KafkaReplay(KafkaClient kafka, Budget budget, KafkaTopics 
 {
     public const string Group = "quorate-replay";
 
-    /// <param name="count">The number of records, which can span many more offsets.</param>
-    public async Task<Plan> PlanAsync(string topic, string to, int count, ReplayCheckpoints checkpoints)
+    /// <param name="request">Its count is a number of records, which can span many more offsets.</param>
+    public async Task<Plan> PlanAsync(string topic, SystemActionRequest request, ReplayCheckpoints checkpoints)
     {
+        var (to, count) = (request.To!, request.Count ?? Plan.DefaultCount);
         var destination = await checks.RequireDestinationAsync(to, null);
         var source = await checks.RequireSourceAsync(topic, null);
+        ActionRequests.Require(
+            request.Partition is null || source.Ranges.Keys.All(each => each.Partition.Value == request.Partition), "partition", Plan.ReplaysAllPartitions);
         List<SystemGap> skipped = [.. source.OfflineGaps, .. source.OpenTransactions];
         var (starts, slices) = (await ResumeOffsetsAsync(source.Ranges, await checkpoints.ReadAsync(topic), skipped), new List<Slice>());
         await checks.RequireCommitAsync(Group, topic);

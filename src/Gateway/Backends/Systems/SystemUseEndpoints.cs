@@ -147,7 +147,7 @@ internal static class SystemUseEndpoints
         Require(request.Count is null or (>= 1 and <= Plan.MaxCount), "count", $"must be 1 to {Plan.MaxCount}");
         Require(action != SystemActions.Publish || request.Value is not null, "value", "is required");
         Require(action != SystemActions.Replay || Names.Require("to", request.To) != target, "to", "must differ from the source of the messages");
-        Require(action != SystemActions.Replay || request.Partition is null, "partition", "does not apply to the action replay, which reads all partitions");
+        Require(action != SystemActions.Replay || request.Partition is null or 0, "partition", Plan.ReplaysAllPartitions);
         Require(action != SystemActions.Replay || request.Key is null or "", "key", "does not apply to the action replay, which does not filter messages");
         return watch.UseAsync(
             async system =>

@@ -247,7 +247,7 @@ public sealed class JobSafetyTests(GuardedFixture gateways)
             (SystemActions.DeleteJobs, new(Count: 1) { All = true, State = JobStates.Failed }, "count"),
             (SystemActions.RetryJobs, new() { ErrorGroup = "boom" }, "errorGroup"), (SystemActions.PauseQueue, First, "jobs"),
             (SystemActions.Replay, First with { To = "other" }, "jobs"),
-            (SystemActions.Replay, new(To: "other", Partition: 0), "partition"), (SystemActions.Replay, new(To: "other", Key: "k"), "key"),
+            (SystemActions.Replay, new(To: "other", Partition: 1), "partition"), (SystemActions.Replay, new(To: "other", Key: "k"), "key"),
         ];
         foreach (var (action, request, field) in cases)
         {
