@@ -63,5 +63,26 @@ public sealed class ViewChannelTests : IDisposable
         }
     }
 
+    [Fact]
+    public async Task AlertOutsideAView_IsListedOnceItsRuleBecomesCritical()
+    {
+        await using var cluster = await ClusterFixture.StartAsync("--Cluster:Embedded:Nodes=1");
+        using var http = new HttpClient { BaseAddress = cluster.Address };
+        var client = new QuorateClient(http);
+        await client.PutSavedViewAsync("team", new(Prefixes: ["orders/"]));
+        await client.PutAlertRuleAsync(ProblemKinds.QueueUnattended, new(ProblemSeverities.Warning, "Start a consumer."));
+        await client.PutQueueAsync("billing", new QueueConfiguration());
+        (await cluster.Api.PostAsync($"{Routes.Queue("billing")}/messages", """{"messages":[{"body":1}]}""")).Ok();
+        await Eventually.HoldsAsync(async () => (await client.ListAlertsAsync()).Items.Any(
+            alert => alert is { Rule: ProblemKinds.QueueUnattended, State: AlertStates.Firing }));
+        Assert.False(await IsListedAsync());
+
+        await client.PutAlertRuleAsync(ProblemKinds.QueueUnattended, new(ProblemSeverities.Critical, "Start a consumer."));
+
+        await Eventually.HoldsAsync(IsListedAsync);
+
+        async Task<bool> IsListedAsync() => (await cluster.Api.GetAsync($"{Routes.Alerts}?view=team")).Ok().Text.Contains("billing");
+    }
+
     private string Received(string path) => string.Concat(_receiver.Bodies(path));
 }

@@ -61,12 +61,13 @@ internal static class AlertEndpoints
         var pending = health.Verdicts.Where(verdict => !verdict.Fires && now - verdict.Problem.Since >= AlertKeeper.Noteworthy)
             .GroupBy(verdict => verdict.Rule).SelectMany(rule => rule.Take(Visibility.ShownOfAKind)).Select(keeper.ViewOf);
         var alerts = from alert in ledger.Read().Values.Select(alert => alert.Value.View).Where(alert => alert.State != AlertStates.Resolved).UnionBy(pending, alert => (alert.Rule, alert.Problem.Subject))
-                     where context.Rights().Sees(alert.Problem) && view?.Lists(alert) != false
+                     let found = verdicts[(alert.Rule, alert.Problem.Subject)].FirstOrDefault()?.Problem ?? alert.Problem
+                     let current = found with { Region = alert.Problem.Region }
+                     where context.Rights().Sees(alert.Problem) && view?.Lists(alert with { Problem = current }) != false
                      orderby alert.State == AlertStates.Pending, TimelineQuery.Rank(alert.Problem.Severity) descending, alert.Problem.Since
-                     let current = verdicts[(alert.Rule, alert.Problem.Subject)].FirstOrDefault()?.Problem ?? alert.Problem
                      select alert with
                      {
-                         Problem = current with { Region = alert.Problem.Region },
+                         Problem = current,
                          SilencedUntil = silenced(alert),
                          Unreplicated = ledger.HasPendingChange(alert),
                      };
