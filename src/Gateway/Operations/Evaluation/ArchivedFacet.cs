@@ -48,7 +48,7 @@ internal sealed record ArchivedFacet(FacetState State, Topology? Topology)
     public byte[] Pack(DateTimeOffset at)
     {
         var rows = State.Rows.Count <= MaxRows ? State.Rows : [.. State.Rows.OrderByDescending(FacetState.Weight)];
-        var cap = FormattableString.Invariant($"Only the worst {MaxRows:N0} of {rows.Count:N0} rows were archived.");
+        var cap = FormattableString.Invariant($"Only the worst {MaxRows:N0} rows were archived.");
         var capped = rows.Skip(MaxRows).Select(row => new UnknownScope(row.System, row.Region, UnknownReasons.Partial, cap, at)).Distinct();
         var stored = new Stored<object>(
             State.Facet,
