@@ -234,8 +234,14 @@ public sealed class IncidentTests : IDisposable
 
         int SecondOf(IncidentEntry entry) => (int)Math.Round((entry.Event.At - start).TotalSeconds);
 
-        Task<IncidentTimeline> ReadAsync(Rights rights) =>
-            cluster.Service<IncidentTimelines>().ReadAsync(incident, cluster.Service<IncidentViews>().Of(new(incident, true), rights)!, rights, default);
+        // A stalled archive exceeds the timeline's timeout, which the timeline reports.
+        async Task<IncidentTimeline> ReadAsync(Rights rights)
+        {
+            var (timelines, details) = (cluster.Service<IncidentTimelines>(), cluster.Service<IncidentViews>().Of(new(incident, true), rights)!);
+            IncidentTimeline? timeline = null;
+            await Eventually.HoldsAsync(async () => (timeline = await timelines.ReadAsync(incident, details, rights, default)).ArchiveFailure is null);
+            return timeline!;
+        }
     }
 
     internal static async Task AddDeadLetterAsync(ClusterFixture cluster, string queue)
