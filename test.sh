@@ -319,6 +319,9 @@ slowest_classes() {
     END { for (class in seconds) printf "%5.0f s  %s\n", seconds[class], class }' | sort -rn | sed -n 1,20p
 }
 
+# A node on such a disk reports disk_low, which fails the tests that expect a healthy cluster.
+is_disk_low() { df -Pk "${TMPDIR:-/tmp}" | awk 'NR == 2 { exit !($4 * 10 < $2) }'; }
+
 report() {
   say "The 20 slowest classes (the sum of their tests, without fixtures)"
   slowest_classes
@@ -328,6 +331,9 @@ report() {
   [ ! -s "$results/skips" ] || { say "Skipped tests, by reason" && sort "$results/skips" | uniq -c; }
   [ ! -s "$results/notes" ] || { say "Not checked" && cat "$results/notes"; }
   [ ! -s "$results/failures" ] || { say "Failed" && cat "$results/failures"; }
+  if [ "$failed" -gt 0 ] && is_disk_low; then
+    say "Less than 10% of the disk of ${TMPDIR:-/tmp} is free, so test clusters report disk_low. Free some space, or set TMPDIR."
+  fi
   printf '\n%d passed, %d failed, %d skipped\n' "$passed" "$failed" "$skipped"
 }
 
