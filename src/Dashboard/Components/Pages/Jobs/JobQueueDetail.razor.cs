@@ -49,7 +49,7 @@ public partial class JobQueueDetail
         }
 
         // The feed has only the systems that its own region monitors.
-        var client = ScopeOf(row).Client;
+        var client = Scope.In(row.Region).Client;
         var monitored = _system ??= (await client.ListSystemsAsync()).Items.First(system => system.Name == SystemName);
         var operations = monitored.Actions.Count == 0 ? [] : (await client.ListJobOperationsAsync(SystemName)).Items;
         if (!_isSeeded)
@@ -78,8 +78,6 @@ public partial class JobQueueDetail
         Text);
 
     /// <summary>Requests go to the region that monitors the system.</summary>
-    private RegionScope ScopeOf(SystemRow row) => row.Region is { } region ? Scope with { Client = Client.In(region), Curl = Curl.In(region) } : Scope;
-
     private IEnumerable<Choice> Tabs(JobQueueView jobs) =>
         from state in jobs.States
         let count = jobs.CountOf(state) is { } known ? $" {Format.Number(known)}" : ""
