@@ -117,11 +117,12 @@ internal sealed class AlertKeeper(
         var open = alerts.Values.Select(alert => alert.Value.View).Where(alert => alert.State != AlertStates.Resolved).ToList();
         var verdicts = findings.DistinctBy(KeyOf).ToDictionary(KeyOf);
         health.Known = open.ToDictionary(KeyOf, alert => alert.Problem.Since);
+        var unknown = IdsOnUnreadSystems(open);
 
         // What a gateway without a quorum does not see may well be there.
         _absent = open.Where(alert => Cluster.Leader is not null && !(isReplaying && IsUnknownInReplay(alert.Problem.Kind)))
             .Where(alert => !(verdicts.TryGetValue(KeyOf(alert), out var found) && (found.Fires || alert.State == AlertStates.Pending)))
-            .Where(alert => !IsOfUnreadSystem(alert))
+            .Where(alert => !unknown.Contains(alert.Id))
             .ToDictionary(alert => alert.Id, alert => _absent.GetValueOrDefault(alert.Id) + 1);
         await TakeOverAsync(alerts, cancel);
         foreach (var (name, (alert, revision)) in alerts.Where(alert => alert.Value.Value.Gateway == gateway.Value))
@@ -159,9 +160,13 @@ internal sealed class AlertKeeper(
     private static bool IsUnknownInReplay(string kind) => kind == ProblemKinds.Custom || ReplayGate.NeedsMirror(kind);
 
     /// <summary>A gateway that has not read a system since its start cannot tell whether a problem of that system has ended.</summary>
-    private bool IsOfUnreadSystem(AlertView alert) => alert.State == AlertStates.Firing
-        && ProblemGrouping.SystemOf(alert.Problem) is { } name && systems.Find(name) is { View.ReadAt: null }
-        && rules.Read().Exists(rule => rule.Name == alert.Rule && rule.Enabled);
+    private HashSet<string> IdsOnUnreadSystems(List<AlertView> open)
+    {
+        var unread = open.FindAll(alert => alert.State == AlertStates.Firing
+            && ProblemGrouping.SystemOf(alert.Problem) is { } name && systems.Find(name) is { View.ReadAt: null });
+        var enabled = unread is [] ? [] : rules.Read().FindAll(rule => rule.Enabled);
+        return [.. unread.Where(alert => enabled.Exists(rule => rule.Name == alert.Rule)).Select(alert => alert.Id)];
+    }
 
     private static (string Rule, string? Subject) KeyOf(Verdict verdict) => (verdict.Rule, verdict.Problem.Subject);
 

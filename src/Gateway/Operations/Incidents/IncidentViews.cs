@@ -18,8 +18,9 @@ internal sealed class IncidentViews(IncidentTracker tracker, RegionSet regions)
 
     /// <summary>A caller that may read only some alerts sees its own acknowledgements, and those of the accounts that acknowledged these alerts.</summary>
     public static IEnumerable<IncidentAcknowledgement> AcknowledgementsOf(Incident incident, IReadOnlyList<AlertView> visible, Rights rights) =>
-        incident.Acknowledgements.Where(each =>
-            !IsRestricted(incident, rights) || each.By == rights.View.Account || visible.Any(alert => alert.AcknowledgedBy == each.By));
+        IsRestricted(incident, rights)
+            ? incident.Acknowledgements.Where(each => each.By == rights.View.Account || visible.Any(alert => alert.AcknowledgedBy == each.By))
+            : incident.Acknowledgements;
 
     /// <returns>Null if the caller may read none of its alerts.</returns>
     public IncidentDetails? Of(StoredIncident stored, Rights rights)
