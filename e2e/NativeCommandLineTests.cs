@@ -20,6 +20,9 @@ public sealed class NativeCommandLineTests
 
             # A native command unpacks nothing.
             DOTNET_BUNDLE_EXTRACT_BASE_DIR=$PWD/client quorate lock native -- quorate kv put native 1 -o json
+            printf 'views:\n  native:\n    prefixes: [native]\n' > config.yaml
+            (export DOTNET_BUNDLE_EXTRACT_BASE_DIR=$PWD/client
+             quorate config apply config.yaml; quorate config export | quorate config diff - -o json) >&2
             [ ! -e client ]
 
             ({string.Concat(Terminal.Blocks("docs/guides/cli.md"))})

@@ -43,11 +43,10 @@ internal sealed class CallerAccess(ConfigFile file, GatewayConfig gateway)
 
         // Roles are written before accounts, so the caller has the new grants of its current roles in between.
         var changedRoles = CurrentRoles.Select(name => new ObjectId(Roles, name)).Where(file.Objects.ContainsKey);
-        var narrowed = changedRoles.Where(role => FirstLost([role.Name], CurrentRoles) is not null).ToList();
+        var narrowed = changedRoles.Where(role => FirstLostBy(role.Name) is not null).ToList();
         foreach (var role in narrowed)
         {
-            file.Errors.Add(
-                role, "grants", $"You would lose your own permission {FirstLost([role.Name], CurrentRoles)}. {Advice}");
+            file.Errors.Add(role, "grants", $"You would lose your own permission {FirstLostBy(role.Name)}. {Advice}");
         }
 
         if (narrowed is [] && HasStoredRoles && FirstLost(CurrentRoles, NewRoles) is { } lost)
@@ -57,6 +56,15 @@ internal sealed class CallerAccess(ConfigFile file, GatewayConfig gateway)
     }
 
     private static List<string> RolesOf(JsonObject account) => [.. account["roles"]!.AsArray().Select(role => (string)role!)];
+
+    private static bool Includes(IEnumerable<AccessGrant> grants, AccessGrant grant) => grants.Any(each => each.Includes(grant));
+
+    private static string? TextOf(AccessGrant? grant) =>
+        grant is null ? null : $"{grant.Area}:{grant.Level}:{grant.Prefix}".TrimEnd(':');
+
+    /// <summary>Roles are written one at a time, so a grant that moves from one role to another is missing in between.</summary>
+    private string? FirstLostBy(string role) => TextOf(GrantsOf(role).FirstOrDefault(grant =>
+        !CurrentRoles.Any(other => Includes(GrantsOf(other), grant) && Includes(NewGrantsOf(other), grant))));
 
     private string? FirstLost(IReadOnlyList<string> before, IReadOnlyList<string> after)
     {
@@ -68,8 +76,7 @@ internal sealed class CallerAccess(ConfigFile file, GatewayConfig gateway)
         }
 
         var kept = after.SelectMany(NewGrantsOf).ToList();
-        var lost = before.SelectMany(GrantsOf).FirstOrDefault(grant => !kept.Exists(each => each.Includes(grant)));
-        return lost is null ? null : $"{lost.Area}:{lost.Level}:{lost.Prefix}".TrimEnd(':');
+        return TextOf(before.SelectMany(GrantsOf).FirstOrDefault(grant => !Includes(kept, grant)));
     }
 
     private IEnumerable<AccessGrant> GrantsOf(string role) =>

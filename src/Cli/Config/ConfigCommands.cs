@@ -37,6 +37,24 @@ internal static class ConfigCommands
         {
             Call.Complain($"Not exported: the {id} {reason}.");
         }
+
+        if (gateway.Sections.Contains(ConfigSection.Systems))
+        {
+            ReportRemovedSystems(gateway);
+        }
+    }
+
+    /// <summary>Omitting the name instead could widen the view to all systems.</summary>
+    private static void ReportRemovedSystems(GatewayConfig gateway)
+    {
+        foreach (var view in gateway.Stored(ConfigSection.Views))
+        {
+            var systems = gateway.Objects[view]["systems"]!.AsArray().Select(name => (string)name!);
+            foreach (var system in systems.Where(name => !gateway.Has(new(ConfigSection.Systems, name))))
+            {
+                Call.Complain($"The {view} names the system {system}, which was removed. Another gateway will reject this view.");
+            }
+        }
     }
 
     private static async Task DiffAsync(Call call)

@@ -14,6 +14,9 @@ internal sealed partial class ConfigFile
     {
         Errors = new(source);
         text = text.Replace("\r\n", "\n").Replace('\r', '\n');
+
+        // Standard input arrives without its final line break, which is part of a block scalar.
+        text = text.EndsWith('\n') ? text : text + '\n';
         var root = Parse(text);
         var document = root is null ? null : new SchemaReader(Errors).Read(root, ConfigSchema.Root, "", root.Line);
         if (Errors.Any && FalseSpace().Match(text) is { Success: true } space)
@@ -60,6 +63,12 @@ internal sealed partial class ConfigFile
         try
         {
             Secrets[id] = SecretReferences.Expand((string)template!, environment);
+
+            // A password cannot be masked in text of another form, such as 'host:6379,password=...'.
+            if (id.Section == ConfigSection.Systems && !SystemAddress().IsMatch(ConnectionText.Parse(Secrets[id]).Address))
+            {
+                Errors.Add(id, field, "Expected a URL, such as redis://user:${PASSWORD}@host:6379?allow=get.");
+            }
         }
         catch (FormatException error)
         {
@@ -122,6 +131,9 @@ internal sealed partial class ConfigFile
     };
 
     private static int LineAt(string text, int index) => text.AsSpan(0, index).Count('\n') + 1;
+
+    [GeneratedRegex(@"^\w+://(?:.*@)?[^=@/]+(?:/[^@]*)?$", RegexOptions.Singleline)]
+    private static partial Regex SystemAddress();
 
     [GeneratedRegex(@"^ *\t", RegexOptions.Multiline)]
     private static partial Regex TabIndent();

@@ -148,6 +148,12 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
 
     private async Task ReadRulesAsync()
     {
+        // The list omits the custom rules on metrics that the caller may not read.
+        if (!caller.Grants.Any(grant => grant.Allows(AccessAreas.Data, AccessLevels.Read, null)))
+        {
+            throw new ExitException(Exit.Denied, "The section 'rules' needs the permission data:read.");
+        }
+
         foreach (var rule in (await client.ListAlertRulesAsync(stop)).Items)
         {
             var id = new ObjectId(Rules, rule.Name);

@@ -29,6 +29,11 @@ internal static partial class SecretReferences
     /// <exception cref="FormatException">A reference is malformed, or its variable is not set.</exception>
     public static string Expand(string template, Func<string, string?> environment)
     {
+        if (WithoutBraces().Matches(template).Any(match => environment(match.Value) is not null))
+        {
+            throw new FormatException("Write a reference as ${NAME}, with braces. Write a literal $ as %24.");
+        }
+
         var unset = new List<string>();
         var expanded = Reference().Replace(template, match =>
         {
@@ -94,6 +99,9 @@ internal static partial class SecretReferences
 
     [GeneratedRegex(@"\$\$\{|\$\{(?:(?<name>[A-Za-z_][A-Za-z0-9_]*)\})?")]
     private static partial Regex Reference();
+
+    [GeneratedRegex(@"(?<=\$)[A-Z][A-Z0-9_]*")]
+    private static partial Regex WithoutBraces();
 
     /// <summary>A mask that stands for a whole address, a password, or the value of a secret option.</summary>
     [GeneratedRegex(

@@ -3,6 +3,7 @@ using Quorate.Gateway.Evaluation;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Notifications;
 using Quorate.Gateway.Permissions;
+using Quorate.Gateway.Systems;
 using Quorate.Gateway.Views;
 using Quorate.Node;
 using static Quorate.Gateway.Alerts.AlertRequests;
@@ -65,6 +66,9 @@ internal static class SavedViewEndpoints
             // The view determines what the gateway sends to an external address.
             rights.Require(AccessAreas.Everything, AccessLevels.Manage, null);
         }
+
+        // Another gateway may have attached one of the systems a moment ago.
+        await context.RequestServices.GetRequiredService<SystemSet>().FollowAsync();
 
         // A view stays editable after one of its regions or systems has been removed.
         var regions = context.RequestServices.GetRequiredService<RegionSet>().Options.All;

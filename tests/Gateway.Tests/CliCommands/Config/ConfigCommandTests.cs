@@ -114,6 +114,9 @@ public sealed class ConfigCommandTests
         // Another client can encode the same password differently.
         await source.Admin.PutSystemAsync("cache", $"redis://quorate:p%40ss%2fw!rd@{redis.Address}?allow=get");
         (await source.RunAsync(secrets + "quorate config diff -", exported.Output)).Succeeded();
+
+        (await source.RunAsync("quorate config apply - --prune", "systems:")).Succeeded();
+        (await source.RunAsync("quorate config export")).Failed(0, "The view shop names the system cache, which was removed.");
     }
 
     [Fact]
@@ -187,6 +190,21 @@ public sealed class ConfigCommandTests
         Assert.Equal(["admin", "ci"], (await site.Admin.ListAccountsAsync()).Items.Select(account => account.Name));
         Assert.Single((await site.Admin.ListSavedViewsAsync()).Items);
         (await site.RunAsync(ci + "quorate config diff -", Empty)).Failed(0, "The role deployer is not in the file");
+    }
+
+    [Fact]
+    public async Task Caller_CannotMoveItsOnlyGrant_OrExportRulesThatItSeesInPart()
+    {
+        await using var site = await Site.StartAsync();
+        await site.Admin.PutRoleAsync("a", [new(AccessAreas.Everything, AccessLevels.Manage)]);
+        await site.Admin.PutRoleAsync("b", []);
+        await site.Admin.PutRoleAsync("alerts", [new(AccessAreas.Cluster, AccessLevels.Manage)]);
+        var ci = await site.SignInAsync("ci", "a", "b");
+        const string Moved = "roles:\n  a: { grants: [] }\n  b: { grants: [{ area: '*', level: manage }] }";
+
+        (await site.RunAsync(ci + "quorate config apply -", Moved)).Failed(64, "line 2, roles.a.grants: You would lose");
+        (await site.RunAsync(await site.SignInAsync("sre", "alerts") + "quorate config export rules")).Failed(77, "data:read");
+        (await site.RunAsync(await site.SignInAsync("reader", "viewer") + "quorate config export rules")).Succeeded();
     }
 
     [Fact]
@@ -267,18 +285,24 @@ public sealed class ConfigCommandTests
         public Task<Shell.Outcome> RunAsync(string script, string input = "") => _shell.RunAsync(script, input);
 
         /// <returns>A line of a script that switches to the new account.</returns>
-        public async Task<string> SignInAsync(string account, string role)
+        public async Task<string> SignInAsync(string account, params string[] roles)
         {
-            await Admin.PutAccountAsync(account, [role]);
+            await Admin.PutAccountAsync(account, roles);
             return $"export QUORATE_TOKEN={(await Admin.IssueTokenAsync(account)).Token}\n";
         }
 
         /// <summary>The audit log without the reads of connection strings, which it also records.</summary>
-        public async Task<List<string>> AuditAsync() =>
-        [
-            .. (await cluster.Api.GetAsync(Routes.Audit)).Ok()["items"].EnumerateArray().Select(entry => entry.GetRawText())
-                .Where(entry => !entry.Contains("getSystemConnection", StringComparison.Ordinal)),
-        ];
+        public async Task<List<string>> AuditAsync()
+        {
+            // Entries appear after their responses, in the order of the log. So all earlier entries precede a marker.
+            var marker = $"marker-{Guid.NewGuid():N}";
+            (await cluster.Api.PutAsync(Routes.Key(marker), """{"value":1}""")).Ok();
+            await Eventually.HoldsAsync(async () => (await Admin.ListAuditAsync(resource: $"kv/{marker}")).Items.Count > 0);
+
+            var entries = (await Admin.ListAuditAsync(limit: 1000)).Items.Where(entry =>
+                entry.OperationId != "getSystemConnection" && !entry.Resource.StartsWith("kv/marker-", StringComparison.Ordinal));
+            return [.. entries.Select(entry => $"{entry.Id} {entry.OperationId} {entry.Resource} {entry.Reason}")];
+        }
 
         public async ValueTask DisposeAsync()
         {

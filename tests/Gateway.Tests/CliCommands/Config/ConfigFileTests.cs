@@ -78,6 +78,9 @@ public sealed class ConfigFileTests
         "line 3, systems.a.connectionString: Environment variables that are not set or empty: A, EMPTY")]
     [InlineData(
         "systems:\n  a:\n    connectionString: ${P:-x}", "line 3, systems.a.connectionString: A reference must have the form")]
+    [InlineData("channels:\n  a:\n    kind: chat\n    address: https://h/$P", "line 4, channels.a.address: Write a reference as")]
+    [InlineData("systems:\n  a:\n    connectionString: h:1,password=x", "line 3, systems.a.connectionString: Expected a URL")]
+    [InlineData("systems:\n  a:\n    connectionString: redis://h,password=x", "line 3, systems.a.connectionString: Expected a")]
     public void Error_NamesItsLineAndField(string text, string expected)
     {
         var error = Assert.Throws<ExitException>(() => Read(text));
@@ -85,6 +88,12 @@ public sealed class ConfigFileTests
         Assert.Contains(expected, string.Join('\n', error.Details));
         Assert.Equal(Exit.Usage, error.Code);
     }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("\n")]
+    public void BlockScalarAtTheEnd_DoesNotDependOnTheFinalLineBreak(string ending) => Assert.Equal(
+        "Look.\n", (string?)Read($"rules:\n  a:\n    advice: |\n      Look.{ending}").Objects.Values.Single()["advice"]);
 
     [Fact]
     public void DeepNestingAndExpandingAliases_AreErrors()
