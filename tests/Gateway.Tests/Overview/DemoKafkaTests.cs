@@ -32,9 +32,21 @@ public sealed class DemoKafkaTests
         Assert.Contains(
             "simulated", (await cluster.Api.GetAsync(Routes.OfSystem(Kafka, "groups", DemoKafka.LaggingGroup))).Ok().Text);
 
+        // A user confirms a reset some time after its preview, while the workload continues.
+        var reset = new SystemActionRequest("payments", "latest");
+        var preview = await client.PreviewSystemActionAsync(Kafka, SystemActions.ResetOffsets, DemoKafka.LaggingGroup, reset);
+        var previewed = await BehindAsync();
+        await Eventually.HoldsAsync(async () => await BehindAsync() >= previewed + 18);
+        await client.ActOnSystemAsync(
+            Kafka, SystemActions.ResetOffsets, DemoKafka.LaggingGroup, reset with { Preview = preview.Id }, "Skip the backlog");
+        await Eventually.HoldsAsync(async () => await BehindAsync() < 500);
+
         using var worker = Process.GetProcessById(cluster.Service<KafkaSupervisor>().ProcessId!.Value);
         worker.Kill();
         await AwaitLiveAsync(except: first.Address);
+
+        async Task<long?> BehindAsync() =>
+            (await client.ListSystemRowsAsync<SystemLag>(Kafka)).Items.Single(row => row.Name == DemoKafka.LaggingGroup).Behind;
 
         async Task<SystemView> AwaitLiveAsync(string? except)
         {

@@ -9,7 +9,7 @@ using Quorate.Gateway.Systems;
 namespace Quorate.Gateway.Demo;
 
 /// <summary>
-/// Attaches a simulated Kafka with three topics, a group that keeps up, and a group that falls behind. The brokers run in the
+/// Attaches a simulated Kafka with three topics, a group that keeps up, and a group that has stopped. The brokers run in the
 /// Kafka worker, like all native Kafka code. The gateway's start does not wait for them.
 /// </summary>
 internal sealed partial class DemoKafka(SystemSet systems, KafkaSupervisor supervisor, ILogger<DemoKafka> logger)
@@ -98,7 +98,10 @@ internal sealed partial class DemoKafka(SystemSet systems, KafkaSupervisor super
         var address = $"kafka://{hosts}?groups={HealthyGroup},{LaggingGroup}&allow={string.Join(',', Allowed)}";
         using var client = new KafkaClient(ConnectionString.Parse(address), budget, supervisor);
         var groups = new KafkaGroups(client);
-        await ConsumeAllAsync();
+        await ConsumeAsync(groups, HealthyGroup, Orders, state, perPartition: int.MaxValue);
+
+        // This group commits only once. Each further commit would outdate a user's preview of an offset reset.
+        await ConsumeAsync(groups, LaggingGroup, Payments, state, perPartition: 1);
         await systems.AttachAsync(SystemName, address, stop, isSimulated: true);
         while (state.Hosts == hosts)
         {
@@ -106,19 +109,12 @@ internal sealed partial class DemoKafka(SystemSet systems, KafkaSupervisor super
             try
             {
                 state = await WriteAsync(brokers, RecordsAt(DateTimeOffset.UtcNow));
-                await ConsumeAllAsync();
+                await ConsumeAsync(groups, HealthyGroup, Orders, state, perPartition: int.MaxValue);
             }
             catch (SystemFailure failure)
             {
                 DemoLog.Waiting(logger, failure.Gap.Why);
             }
-        }
-
-        // A topic has four partitions, so the lagging group reads four of the six new records.
-        async Task ConsumeAllAsync()
-        {
-            await ConsumeAsync(groups, HealthyGroup, Orders, state, perPartition: int.MaxValue);
-            await ConsumeAsync(groups, LaggingGroup, Payments, state, perPartition: 1);
         }
     }
 }
