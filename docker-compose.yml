@@ -7,14 +7,17 @@ name: quorate
 
 x-peers: &peers n1=n1:7000,n2=n2:7000,n3=n3:7000
 
+# With "pull_policy: build", an updated clone does not start the images of an older one.
 x-node: &node
   build: &node-image { context: ., dockerfile: deploy/compose/Dockerfile, target: node }
+  pull_policy: build
   restart: unless-stopped
   depends_on: &prepared
     prepare: { condition: service_completed_successfully }
 
 x-gateway: &gateway
   build: { context: ., dockerfile: deploy/compose/Dockerfile, target: gateway }
+  pull_policy: build
   restart: unless-stopped
   depends_on:
     <<: *prepared
@@ -33,13 +36,16 @@ x-gateway: &gateway
     ConnectionStrings__Redis: redis:6379
     Alerts__ConsoleUrl: https://localhost:8443
     Systems__redis: "redis://redis:6379?allow=keys,tail,release-lock,replay,reset-offsets,claim-entries,ack-entries,\
-      retry-jobs,run-jobs,delete-jobs,pause-queue,resume-queue,create-key,edit-key,expire-key,delete-key"
-    Systems__kafka: kafka://kafka:9092?allow=tail,publish,replay,reset-offsets,delete-group,create-topic,add-partitions,set-retention
+      retry-jobs,run-jobs,rerun-jobs,add-job,edit-job,delete-jobs,pause-queue,resume-queue,\
+      create-key,edit-key,rename-key,expire-key,delete-key,publish"
+    Systems__kafka: "kafka://kafka:9092?allow=tail,publish,replay,reset-offsets,delete-offsets,delete-group,\
+      create-topic,add-partitions,set-retention"
 
 services:
   # Ends when it has made certificates and passwords. Every other service sees its own only.
   prepare:
     build: *node-image
+    pull_policy: build
     user: root
     healthcheck: { disable: true }
     entrypoint: [sh, -ec]
@@ -120,6 +126,7 @@ services:
   # Applies the configuration through gateway1's loopback listener, and exits.
   seed:
     build: { context: ., dockerfile: deploy/compose/Dockerfile, target: cli }
+    pull_policy: build
     depends_on:
       gateway1: { condition: service_healthy }
     network_mode: service:gateway1
@@ -132,6 +139,7 @@ services:
     volumes: ["gateway1:/gateway:ro", "./deploy/compose/quorate.yaml:/quorate.yaml:ro,z"]
   workload:
     build: { context: ., dockerfile: deploy/compose/Dockerfile, target: workload }
+    pull_policy: build
     restart: unless-stopped
     init: true
     depends_on:

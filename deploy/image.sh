@@ -8,6 +8,11 @@ case ${1:-}/${2:-}/${3:+file} in
   gateway/amd64/file | gateway/arm64/file) project=src/Gateway port=5080 ;;
   *) sed -n '2,4s/^# *//p' "$0" >&2 && exit 64 ;;
 esac
+probe='"bash","/app/probe.sh","127.0.0.1:'$port'"'
+# Another base image may have no bash.
+if grep -qiE 'Container(BaseImage|Family)' <<<"${*:4}"; then
+  probe='"dotnet","/app/quorate-node.dll","probe","http://127.0.0.1:'$port'/healthz/ready"'
+fi
 work=$(mktemp -d)
 trap 'rm -r "$work"' EXIT
 
@@ -17,7 +22,7 @@ mkdir "$work/image" && tar xf "$work/sdk.tar" -C "$work/image"
 (
   cd "$work/image"
   seconds=000000000
-  check='"Test":["CMD","dotnet","/app/quorate-node.dll","probe","http://127.0.0.1:'$port'/healthz/ready"],"Interval":5'$seconds',"Timeout":10'$seconds',"StartPeriod":120'$seconds
+  check='"Test":["CMD",'$probe'],"Interval":5'$seconds',"Timeout":10'$seconds',"StartPeriod":120'$seconds
 
   # The configuration is named by its hash.
   before=$(sed 's/.*"Config":"\([^"]*\)".*/\1/' manifest.json)

@@ -49,6 +49,7 @@ public sealed class ChartTests
         (string Values, string Named)[] cases =
         [
             ("ingress.enabled=true", "gateways.publicUrl"),
+            ("ingress.enabled=true,gateways.publicUrl=https://10.1.2.3:8443", "host name"),
             ("gateways.publicUrl=console.example.org", "publicUrl"),
             ("gateways.publicUrl=https://example.org,gateways.settings.Alerts__ConsoleUrl=https://other.example.org", "Alerts__ConsoleUrl"),
             ("gateways.extraVolumes[0].name=tls", "already in use"),
@@ -90,6 +91,21 @@ public sealed class ChartTests
             Assert.Equal(part, pod.Spec.Volumes.Single(volume => volume.Name == "ca").Secret.SecretName);
             Assert.Equal($"/{part}", pod.Spec.Containers.Single().VolumeMounts.Single(mount => mount.Name == "ca").MountPath);
         }
+    }
+
+    [HelmFact]
+    public async Task Jobs_useAnExistingAccount_andTheBackupMountsItsOwnVolumes()
+    {
+        var chart = await Chart.RenderAsync(
+            "serviceAccount.name=existing,backup.enabled=true,backup.s3=s3://b/p,backup.secret=s,backup.podAnnotations.pod=backup",
+            "backup.extraVolumes[0].name=ca,backup.extraVolumes[0].secret.secretName=storage",
+            "backup.extraVolumeMounts[0].name=ca,backup.extraVolumeMounts[0].mountPath=/storage");
+        var backup = chart.One<V1CronJob>().Spec.JobTemplate.Spec.Template;
+
+        Assert.All([backup, chart.One<V1Job>().Spec.Template], pod => Assert.Equal("existing", pod.Spec.ServiceAccountName));
+        Assert.Equal("backup", backup.Metadata.Annotations["pod"]);
+        Assert.Equal("storage", backup.Spec.Volumes.Single(volume => volume.Name == "ca").Secret.SecretName);
+        Assert.Equal("/storage", backup.Spec.Containers.Single().VolumeMounts.Single(mount => mount.Name == "ca").MountPath);
     }
 
     [HelmFact]

@@ -3,6 +3,7 @@ using System.Reflection.PortableExecutable;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -13,16 +14,24 @@ namespace Quorate.EndToEnd.Deployment;
 public sealed class ImageTests
 {
     [Theory]
-    [InlineData("node", "arm64", "800000")]
-    [InlineData("gateway", "amd64", "2000000")]
-    public async Task Image_runsAsAUser_whoOwnsData_andChecksItsHealth(string name, string architecture, string gen0Size)
+    [InlineData("node", "arm64", "800000", "dotnet")]
+    [InlineData("gateway", "amd64", "2000000", "bash")]
+    public async Task Image_runsAsAUser_whoOwnsData_andChecksItsHealth(
+        string name, string architecture, string gen0Size, string probe)
     {
         using var folder = new TempDirectory();
         var address = $"localhost:{FreePort.Next()}";
         await using var registry = await ServeEmptyImageAsync(address, architecture);
+
+        // The variable replaces the default base image. Only the argument tells the script of another one.
+        var baseImage = $"ContainerBaseImage={address}/empty:1";
+        string[] options = probe == "bash" ? [] : [$"-p:{baseImage}"];
         await LocalServer.RunAsync(
-            "env", $"DOTNET_CONTAINER_INSECURE_REGISTRIES={address}", Paths.Repository + "deploy/image.sh", name, architecture, In("image.tar"),
-            "-nodeReuse:false", $"-p:ContainerBaseImage={address}/empty:1");
+            "env",
+            [
+                $"DOTNET_CONTAINER_INSECURE_REGISTRIES={address}", baseImage, Paths.Repository + "deploy/image.sh", name, architecture,
+                In("image.tar"), "-nodeReuse:false", .. options,
+            ]);
         TarFile.ExtractToDirectory(In("image.tar"), folder.Path, overwriteFiles: false);
         var manifest = JsonNode.Parse(File.ReadAllText(In("manifest.json")))![0]!;
         var config = JsonNode.Parse(File.ReadAllText(In($"{manifest["Config"]}")))!["config"]!;
@@ -35,14 +44,18 @@ public sealed class ImageTests
         Assert.Contains($"DOTNET_GCgen0size={gen0Size}", config["Env"]!.AsArray().GetValues<string>());
         Assert.False(Directory.Exists(In("app/runtimes")), "The image has libraries for other platforms.");
         Assert.All(["app/quorate-node.dll", "app/Quorate.Core.dll"], file => Assert.Equal(architecture, PrecompiledFor(In(file))));
+
+        var check = config["Healthcheck"]!["Test"]!.AsArray().GetValues<string>().ToArray();
+        var target = Regex.Replace(check[^1], @"127\.0\.0\.1:\d+", address);
+        Assert.Equal(probe, check[1]);
+        Assert.True(File.Exists(folder.Path + check[2]), $"The image lacks {check[2]}.");
         if (architecture.Replace("amd", "x") != Paths.Architecture)
         {
             return;
         }
 
         Assert.Contains("--data", await LocalServer.RunAsync($"{config["Entrypoint"]![0]}", folder.Path + config["Entrypoint"]![1], "--help"));
-        var check = config["Healthcheck"]!["Test"]!.AsArray().GetValues<string>().ToArray();
-        Assert.Equal("well", (await LocalServer.RunAsync(check[1], folder.Path + check[2], check[3], $"http://{address}{new Uri(check[4]).AbsolutePath}")).Trim());
+        Assert.Contains("well", await LocalServer.RunAsync(probe, [folder.Path + check[2], .. check[3..^1], target]));
 
         string In(string file) => Path.Combine(folder.Path, file);
     }

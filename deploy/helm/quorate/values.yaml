@@ -86,9 +86,13 @@ backup:
   claim: ""
   # A secret with the environment of `quorate backup`: QUORATE_TOKEN, and what the storage asks for.
   secret: ""
-  # An existing service account for the job, such as one that is bound to an IAM role.
+  # An existing service account for the job, such as one that is bound to an IAM role. Default: that of the gateways.
   serviceAccount: ""
   resources: {}
+  podAnnotations: {}
+  # More volumes and their mounts, such as the CA of the storage. Name its folder in SSL_CERT_DIR, in the secret above.
+  extraVolumes: []
+  extraVolumeMounts: []
 
 # Scrapes each gateway pod. It needs the Prometheus Operator.
 podMonitor:

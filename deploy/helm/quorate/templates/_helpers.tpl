@@ -39,10 +39,11 @@
 {{- $account.name | default (empty $account.create | ternary "" (include "quorate.name" .)) }}
 {{- end }}
 
-{{/* Takes the root and "nodes" or "gateways". Kubernetes would reject these errors only after a part of the release has changed. */}}
+{{/* Takes the root and "nodes", "gateways" or "backup". Kubernetes would reject these errors midway through a release. */}}
 {{- define "quorate.checkVolumes" -}}
 {{- $values := get (first .).Values (last .) }}
 {{- $names := concat (list "tmp" "tls" "authority" "secret" "data") (eq (last .) "gateways" | ternary (list "https") list) }}
+{{- if eq (last .) "backup" }}{{ $names = list "tmp" "trust" "backups" }}{{ end }}
 {{- range $values.extraVolumes }}
 {{- if has .name $names }}{{ fail (printf "%s.extraVolumes: the name %q is already in use" (last $) .name) }}{{ end }}
 {{- $names = append $names .name }}

@@ -1,6 +1,7 @@
 {{- $backup := .Values.backup }}
 {{- if $backup.enabled }}
 {{- if eq (empty $backup.s3) (empty $backup.claim) }}{{ fail "set one of backup.s3 and backup.claim" }}{{ end }}
+{{- include "quorate.checkVolumes" (list . "backup") }}
 {{- $labels := include "quorate.labels" (list . "backup") -}}
 apiVersion: batch/v1
 kind: CronJob
@@ -18,9 +19,12 @@ spec:
       template:
         metadata:
           labels: {{ $labels }}
+          {{- with $backup.podAnnotations }}
+          annotations: {{ toJson . }}
+          {{- end }}
         spec:
           {{- include "quorate.pod" (list . .Values.gateways) | nindent 10 }}
-          {{- with $backup.serviceAccount }}
+          {{- with $backup.serviceAccount | default (include "quorate.serviceAccount" .) }}
           serviceAccountName: {{ quote . }}
           {{- end }}
           restartPolicy: Never
@@ -40,9 +44,15 @@ spec:
                 {{- if $backup.claim }}
                 - { name: backups, mountPath: /backups }
                 {{- end }}
+                {{- range $backup.extraVolumeMounts }}
+                - {{ toJson . }}
+                {{- end }}
           volumes:
             - { name: tmp, emptyDir: {} }
             - { name: trust, secret: { secretName: {{ include "quorate.secret" . }}, items: [{ key: ca.crt, path: ca.crt }] } }
+            {{- range $backup.extraVolumes }}
+            - {{ toJson . }}
+            {{- end }}
             {{- with $backup.claim }}
             - { name: backups, persistentVolumeClaim: { claimName: {{ quote . }} } }
             {{- end }}

@@ -1,6 +1,7 @@
 {{- $ingress := .Values.ingress | default dict }}
 {{- if $ingress.enabled }}
 {{- $host := (urlParse (required "ingress.enabled needs gateways.publicUrl" .Values.gateways.publicUrl)).hostname }}
+{{- if regexMatch "^[0-9.]+$|:" $host }}{{ fail "ingress.enabled needs a host name in gateways.publicUrl" }}{{ end }}
 {{- /* The gateways serve only HTTPS, a page of the console lives in one gateway, and blobs can be large. */}}
 {{- $nginx := dict
   "nginx.ingress.kubernetes.io/backend-protocol" "HTTPS"

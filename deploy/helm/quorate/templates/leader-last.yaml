@@ -17,6 +17,11 @@ spec:
       labels: {{ $labels }}
     spec:
       {{- include "quorate.pod" (list . .Values.gateways) | nindent 6 }}
+      {{- /* An account that the chart creates may not exist before the upgrade. */}}
+      {{- $account := .Values.serviceAccount | default dict }}
+      {{- if and $account.name (not $account.create) }}
+      serviceAccountName: {{ quote $account.name }}
+      {{- end }}
       restartPolicy: Never
       {{- include "quorate.certificate" (list . "--gateways=gateway") | nindent 6 }}
       containers:
