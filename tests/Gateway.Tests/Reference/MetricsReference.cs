@@ -21,7 +21,7 @@ internal static class MetricsReference
         ("Cache", ["quorate_cache_", "quorate_redis_"]),
         ("Blobs", ["quorate_blob"]),
         ("Regions and read replicas", ["sync_", "conflicts_", "quorate_follower_", "quorate_sync_"]),
-        ("External systems", ["quorate_system_"]),
+        ("Attached systems", ["quorate_system_"]),
     ];
 
     public static async Task AssertCurrentAsync(ObservedGateway gateway)

@@ -9,7 +9,7 @@ using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Systems;
 
-/// <summary>Adds, tests and removes external systems.</summary>
+/// <summary>Adds, tests and removes attached systems.</summary>
 internal static class SystemEndpoints
 {
     private const int MaxSystems = 64;
@@ -42,7 +42,7 @@ internal static class SystemEndpoints
         kept.MapCommand(HttpMethods.Delete, Routes.Systems + "/{name}", DeleteSystem);
     }
 
-    /// <summary>Tests a connection to an external system without saving it. Reports what the gateway could read and which requests were denied.</summary>
+    /// <summary>Tests a connection to an attached system without saving it. Reports what the gateway could read and which requests were denied.</summary>
     private static async Task<Ok<SystemView>> TestSystem(PutSystemRequest request, SystemSet systems) =>
         TypedResults.Ok(await TestAsync("test", request.ConnectionString, systems));
 
@@ -72,7 +72,7 @@ internal static class SystemEndpoints
     }
 
     /// <summary>
-    /// Adds or updates an external system to monitor. Tests the connection, then stores the connection string, encrypted, for all gateways of the cluster.
+    /// Adds or updates an attached system to monitor. Tests the connection, then stores the connection string, encrypted, for all gateways of the cluster.
     /// With <c>If-None-Match: *</c>, an existing system is not replaced. With <c>If-Match</c>, each <c>***</c> keeps the stored secret,
     /// unless the hosts, the TLS options or another destination of that secret have changed.
     /// </summary>
@@ -138,7 +138,7 @@ internal static class SystemEndpoints
             (ConnectionText.MaskSecrets(text), Uri.UnescapeDataString(ConnectionText.Parse(text).ToString()));
     }
 
-    /// <summary>Stops monitoring an external system that was added through the API. The external system itself is not changed.</summary>
+    /// <summary>Stops monitoring an attached system that was added through the API. The attached system itself is not changed.</summary>
     private static Execute<DeletedResponse> DeleteSystem(SegmentName name, SystemSet systems)
     {
         RequireKept(name.Value, systems);

@@ -57,7 +57,7 @@ internal static class SystemUseEndpoints
     }
 
     /// <summary>
-    /// Browses a topic, stream or list in an external system without consuming messages or committing offsets. Returns the newest messages, those from a
+    /// Browses a topic, stream or list in an attached system without consuming messages or committing offsets. Returns the newest messages, those from a
     /// position or time, or those containing a string. Each request scans at most 5,000 messages or 4 MiB, and returns the position to continue from.
     /// </summary>
     private static Task<Ok<SystemEntries>> ListSystemMessages(SegmentName name, SegmentName queue, SystemSet systems, HttpContext context) => LookAsync(systems.Require(name.Value), Inspection.Messages, queue, context);
@@ -72,7 +72,7 @@ internal static class SystemUseEndpoints
     private static Task<Ok<SystemEntries>> ListSystemClients(SegmentName name, SegmentName member, SystemSet systems, HttpContext context) => LookAsync(systems.Require(name.Value), Inspection.Clients, member, context);
 
     /// <summary>
-    /// Previews the changes that an action would make in an external system. Actions: <c>reset-offsets</c> (consumer group), <c>release-lock</c>, <c>replay</c>
+    /// Previews the changes that an action would make in an attached system. Actions: <c>reset-offsets</c> (consumer group), <c>release-lock</c>, <c>replay</c>
     /// or <c>publish</c> (topic, stream or list), and <c>failover</c> (Sentinel master name). The system's connection string must allow the action.
     /// Redis also has <c>create-key</c>, <c>edit-key</c>, <c>expire-key</c>, <c>rename-key</c> and <c>delete-key</c> (key),
     /// and <c>claim-entries</c> and <c>ack-entries</c> (stream).
@@ -96,7 +96,7 @@ internal static class SystemUseEndpoints
     }
 
     /// <summary>
-    /// Executes a previewed action in an external system and returns the changes. Fails if the previewed state has changed. Requires an <c>X-Reason</c> header,
+    /// Executes a previewed action in an attached system and returns the changes. Fails if the previewed state has changed. Requires an <c>X-Reason</c> header,
     /// and is recorded in the audit log.
     /// </summary>
     private static async Task<Ok<SystemPreview>> ActOnSystem(

@@ -39,7 +39,7 @@ internal sealed record ArchivedFacet(FacetState State, Topology? Topology)
             SystemView.Own,
             region,
             UnknownReasons.Partial,
-            "The archive has only basic values for that time: no states, and no external rows but job queues.",
+            "The archive has only basic values for that time: no states, and no rows of attached systems but job queues.",
             past.At);
         return new(new FacetState(facet, [.. located.OrderBy(FacetState.KeyOf, StringComparer.Ordinal)], [scope], [], []), past.Topology);
     }

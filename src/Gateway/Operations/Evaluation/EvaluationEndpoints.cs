@@ -53,7 +53,7 @@ internal static class EvaluationEndpoints
     }
 
     /// <summary>
-    /// Lists the monitored systems: this cluster and the external Redis, Kafka and etcd systems. Includes the age of each system's data and what could not be
+    /// Lists all systems: this cluster and the attached Redis, Kafka and etcd systems. Includes the age of each system's data and what could not be
     /// read.
     /// </summary>
     private static async Task<Ok<Page<SystemView>>> ListSystems(HttpContext context)
@@ -84,19 +84,19 @@ internal static class EvaluationEndpoints
     private static async Task<Ok<FacetSummary>> GetFacetSummary(HttpContext context) =>
         TypedResults.Ok((await ReadAsync(context, QueryFilters.Word(context, FacetDoc.Name, [.. SystemFacets.All]) ?? SystemFacets.Members)).Summary());
 
-    /// <summary>Lists the brokers, servers and members of all monitored systems.</summary>
+    /// <summary>Lists the brokers, servers and members of all systems.</summary>
     private static Task<PageAnswer<SystemMember>> ListSystemMembers(TableQuery<SystemMember, SystemsTable<SystemMember>> query, HttpContext context) =>
         ListAsync(query, context);
 
-    /// <summary>Lists the leader and in-sync replicas of each partition, shard or cluster in all monitored systems.</summary>
+    /// <summary>Lists the leader and in-sync replicas of each partition, shard or cluster in all systems.</summary>
     private static Task<PageAnswer<SystemLeader>> ListSystemLeaders(TableQuery<SystemLeader, SystemsTable<SystemLeader>> query, HttpContext context) =>
         ListAsync(query, context);
 
-    /// <summary>Lists the locks in all monitored systems, with their holders, remaining time and waiters.</summary>
+    /// <summary>Lists the locks in all systems, with their holders, remaining time and waiters.</summary>
     private static Task<PageAnswer<SystemLock>> ListSystemLocks(TableQuery<SystemLock, SystemsTable<SystemLock>> query, HttpContext context) =>
         ListAsync(query, context);
 
-    /// <summary>Lists the topics, streams, lists and queues in all monitored systems, with their depth and oldest message.</summary>
+    /// <summary>Lists the topics, streams, lists and queues in all systems, with their depth and oldest message.</summary>
     private static Task<PageAnswer<SystemQueue>> ListSystemQueues(
         TableQuery<SystemQueue, SystemsTable<SystemQueue>> query, RegionSet regions, RegionServices services, HttpContext context) => ListAsync(
         query,
@@ -105,11 +105,11 @@ internal static class EvaluationEndpoints
             ? row with { Queue = queue with { RecentDepths = services.Of(region).GetRequiredService<QueueSampler>().RecentDepths(row.Name) } }
             : row);
 
-    /// <summary>Lists the lag and status of consumer groups and replicas in all monitored systems.</summary>
+    /// <summary>Lists the lag and status of consumer groups and replicas in all systems.</summary>
     private static Task<PageAnswer<SystemLag>> ListSystemLag(TableQuery<SystemLag, SystemsTable<SystemLag>> query, HttpContext context) =>
         ListAsync(query, context);
 
-    /// <summary>Lists conflicts in all monitored systems: duplicate primaries, locks with two owners, corrupt members and open document conflicts.</summary>
+    /// <summary>Lists conflicts in all systems: duplicate primaries, locks with two owners, corrupt members and open document conflicts.</summary>
     private static Task<PageAnswer<SystemConflict>> ListSystemConflicts(TableQuery<SystemConflict, SystemsTable<SystemConflict>> query, HttpContext context) =>
         ListAsync(query, context);
 

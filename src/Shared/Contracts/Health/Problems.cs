@@ -63,7 +63,7 @@ public sealed record HealthProblem(
     public string? IncidentId { get; init; }
 
     /// <summary>
-    /// One of <see cref="SystemCauses"/>, <see cref="ProblemKindConverter"/>: the cause of an external system's problem, or the
+    /// One of <see cref="SystemCauses"/>, <see cref="ProblemKindConverter"/>: the cause of an attached system's problem, or the
     /// rule if it differs from <c>kind</c>.
     /// Absent if it is not known.
     /// </summary>

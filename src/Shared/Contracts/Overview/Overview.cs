@@ -11,9 +11,9 @@ public static partial class Routes
 /// <param name="At">When the state was evaluated.</param>
 /// <param name="From">The start of the charts and timelines: at most one hour before <paramref name="At"/>.</param>
 /// <param name="Severity">One of <see cref="RowSeverities"/>: the worst of all problems, rows and unknown sources.</param>
-/// <param name="IsEmpty">Whether there are no keys, documents, locks, queues or external systems yet.</param>
+/// <param name="IsEmpty">Whether there are no keys, documents, locks, queues or attached systems yet.</param>
 /// <param name="Problems">All firing problems in groups, most severe first.</param>
-/// <param name="Sources">Each region's cluster, then the external systems.</param>
+/// <param name="Sources">Each region's cluster, then the attached systems.</param>
 public sealed partial record OverviewView(
     DateTimeOffset At,
     DateTimeOffset From,
@@ -31,7 +31,7 @@ public sealed partial record OverviewView(
     /// <summary>The critical problems that the filter excludes, in groups. They do not count in <c>severity</c>.</summary>
     public IReadOnlyList<ProblemGroupView> Outside { get; init; } = [];
 
-    /// <summary>Whether the cluster has no keys, documents or queues yet. It can have locks and external systems.</summary>
+    /// <summary>Whether the cluster has no keys, documents or queues yet. It can have locks and attached systems.</summary>
     public bool IsNew { get; init; }
 }
 
@@ -55,7 +55,7 @@ public sealed record ProblemGroupView(
     IReadOnlyList<HealthProblem> Related,
     IReadOnlyList<string> Nodes);
 
-/// <summary>A region's cluster or an external system.</summary>
+/// <summary>A region's cluster or an attached system.</summary>
 /// <param name="System">The system's name; <c>quorate</c> for a region's cluster.</param>
 /// <param name="Region">The region; null if there is only one.</param>
 /// <param name="Kind">One of <c>quorate</c>, <c>redis</c>, <c>kafka</c>, <c>etcd</c>, <c>unknown</c>.</param>

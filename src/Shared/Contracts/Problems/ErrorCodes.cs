@@ -231,10 +231,10 @@ public static class ErrorCodes
 
     public const string SystemNotFound = "system_not_found";
 
-    /// <summary>An external system does not respond, or denied the request named in <c>detail</c>.</summary>
+    /// <summary>An attached system does not respond, or denied the request named in <c>detail</c>.</summary>
     public const string SystemUnavailable = "system_unavailable";
 
-    /// <summary>The external system's connection string does not allow the action.</summary>
+    /// <summary>The attached system's connection string does not allow the action.</summary>
     public const string ActionNotAllowed = "action_not_allowed";
 
     /// <summary>The action is not possible now, or the state has changed since the preview.</summary>

@@ -35,7 +35,7 @@ public sealed record FacetSummary(
     public IReadOnlyList<Topology>? Topologies { get; init; }
 }
 
-/// <summary>A region's cluster or an external system whose current state is not known.</summary>
+/// <summary>A region's cluster or an attached system whose current state is not known.</summary>
 /// <param name="System">The system's name; <c>quorate</c> for a region's cluster.</param>
 /// <param name="Region">The region; null if there is only one.</param>
 /// <param name="Reason">Why the state is unknown. The current reasons are <see cref="UnknownReasons"/>.</param>

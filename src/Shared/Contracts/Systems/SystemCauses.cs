@@ -1,6 +1,6 @@
 namespace Quorate.Contracts;
 
-/// <summary>The causes of an external system's problems. Each has its own advice. Later versions can add causes.</summary>
+/// <summary>The causes of an attached system's problems. Each has its own advice. Later versions can add causes.</summary>
 public static class SystemCauses
 {
     /// <summary>Redis rejects writes at <c>maxmemory</c>.</summary>

@@ -68,7 +68,7 @@ public abstract record SystemRow(string Name, string Type, string State)
     /// <summary>An id that is unique within the row's list and region.</summary>
     public virtual string Id => $"{System}/{Name}";
 
-    /// <summary>The object's region or, for an external system, the region that monitors it. Absent if there is only one region.</summary>
+    /// <summary>The object's region or, for an attached system, the region that monitors it. Absent if there is only one region.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Region { get; init; }
 
@@ -119,7 +119,7 @@ public sealed record SystemMember(string Name, string Type, string State, string
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ServerStatistics? Statistics { get; init; }
 
-    /// <summary>The details of a Quorate node; absent for external systems.</summary>
+    /// <summary>The details of a Quorate node; absent for attached systems.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public NodeView? Node { get; init; }
 }
@@ -140,7 +140,7 @@ public sealed record SystemLeader(string Name, string Type, string State, string
 /// <param name="ExpiresAt">When the lock expires; null if it does not.</param>
 public sealed record SystemLock(string Name, string Type, string State, IReadOnlyList<string> Holders, long? Waiters, DateTimeOffset? ExpiresAt) : SystemRow(Name, Type, State)
 {
-    /// <summary>The details of a Quorate lock; absent for external systems.</summary>
+    /// <summary>The details of a Quorate lock; absent for attached systems.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LockView? Lock { get; init; }
 
@@ -155,7 +155,7 @@ public sealed record SystemLock(string Name, string Type, string State, IReadOnl
 public sealed record SystemQueue(string Name, string Type, string State, long? Depth, DateTimeOffset? OldestAt, int? Partitions = null)
     : SystemRow(Name, Type, State)
 {
-    /// <summary>The details of a Quorate queue; absent for external systems.</summary>
+    /// <summary>The details of a Quorate queue; absent for attached systems.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public QueueView? Queue { get; init; }
 
@@ -272,11 +272,11 @@ public sealed record SystemPosition(int Partition, long Position, long End, Date
 /// <param name="State">One of <see cref="SystemStates"/>.</param>
 public sealed record SystemConflict(string Name, string Type, string State, IReadOnlyList<string> Claims) : SystemRow(Name, Type, State)
 {
-    /// <summary>The id of a document conflict; absent for external systems.</summary>
+    /// <summary>The id of a document conflict; absent for attached systems.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? ConflictId { get; init; }
 
-    /// <summary>When a document conflict was detected; absent for external systems.</summary>
+    /// <summary>When a document conflict was detected; absent for attached systems.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? DetectedAt { get; init; }
 }

@@ -21,7 +21,7 @@ public static partial class AccessAreas
     public const string Systems = "systems";
 }
 
-/// <summary>A monitored system and its monitoring status.</summary>
+/// <summary>A system and its monitoring status.</summary>
 /// <param name="Kind">One of <c>quorate</c>, <c>redis</c>, <c>kafka</c>, <c>etcd</c>, <c>unknown</c>.</param>
 /// <param name="Address">Its connection string, without credentials and options.</param>
 /// <param name="Freshness">One of <see cref="SystemFreshness"/>.</param>
@@ -107,7 +107,7 @@ public static class SystemFreshness
 /// <example>{ "connectionString": "etcd://127.0.0.1:9?locks=/locks/" }</example>
 public sealed record PutSystemRequest(string ConnectionString);
 
-/// <summary>Entries read from an external system.</summary>
+/// <summary>Entries read from an attached system.</summary>
 /// <param name="Type">The type of the object read, in the system's terminology, such as topic, stream or hash.</param>
 /// <param name="Scanned">The number of entries scanned to produce this result.</param>
 /// <param name="Next">The position to continue from; null at the end, or if reading cannot be continued.</param>

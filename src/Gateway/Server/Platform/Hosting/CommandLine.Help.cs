@@ -163,7 +163,7 @@ public static partial class CommandLine
           Alerts:Channels                 Notification channels. List (lines). Alerts:ChannelsFile names a file with the value.
           Alerts:ConsoleUrl               Address of the console in the links of notifications. Default: The first allowed
                                           origin, or the gateway's own address
-          Systems:<name>                  An external system to monitor: redis://, kafka:// or etcd://host:port.
+          Systems:<name>                  An attached system to monitor: redis://, kafka:// or etcd://host:port.
 
         Console and development:
           Environment:Name                Text of the environment badge in the console. Default: local

@@ -7,7 +7,7 @@ using Quorate.Node.Hosting;
 namespace Quorate.Gateway.Hosting;
 
 /// <summary>
-/// Runs the gateway as a process: one clear line and exit code 2 for what the user can mend, 1 after a fault, and 0 after Ctrl+C.
+/// Runs the gateway as a process: one clear line and exit code 2 for invalid configuration, 1 after a fault, and 0 after Ctrl+C.
 /// </summary>
 internal static class GatewayProcess
 {

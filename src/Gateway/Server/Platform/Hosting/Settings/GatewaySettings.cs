@@ -271,7 +271,7 @@ internal static class GatewaySettings
 
     public static readonly MapSetting ExternalSystems = new(
         Secrets.Systems, "name",
-        "An [external system](../operations/external-systems.md#add-a-system) to monitor: `redis://`, `kafka://` or `etcd://host:port`.");
+        "An [attached system](../operations/external-systems.md#add-a-system) to monitor: `redis://`, `kafka://` or `etcd://host:port`.");
 
     [Category("Console and development")]
     public static readonly TextSetting EnvironmentName = new(
