@@ -169,7 +169,7 @@ build_projects() {
   done
 }
 
-# The tests of e2e/ run what users deploy. It is precompiled, so each of their many processes also starts sooner.
+# Tests that start processes run what users deploy. It is precompiled, so each process also starts sooner.
 publish_programs() {
   progress "publishing the gateway and the CLI"
   export QUORATE_TEST_PROGRAMS=$PWD/artifacts/programs

@@ -9,8 +9,8 @@ internal static class Paths
     /// <summary>Ends with a separator.</summary>
     public static string Repository { get; } = Metadata("RepositoryRoot");
 
-    /// <summary>The output of <c>dotnet publish</c>, which <c>test.sh</c> provides. Without it, the tests run the build output.</summary>
-    public static string? Published => Variable("QUORATE_TEST_PROGRAMS");
+    /// <summary>Without it, the tests run the build output.</summary>
+    public static string? Published => TestPrograms.Published;
 
     public static string GatewayAssembly => Published is null ? Built("src/Gateway", "Quorate.Gateway") : $"{Published}/Quorate.Gateway.dll";
 

@@ -58,7 +58,7 @@ public sealed class CredentialTests(GuardedFixture gateways)
     [InlineData(601, null)]
     public void Link_IsGoodForTenMinutes(int seconds, string? account)
     {
-        var clock = new SetClock();
+        var clock = new SettableClock { Now = DateTimeOffset.UtcNow };
         var signIn = new SignIn(gateways.Plain.Service<AccessDirectory>(), gateways.Plain.Service<OwnToken>(), clock);
         var code = signIn.MakeLink().Split('/')[^1];
 
@@ -169,7 +169,7 @@ public sealed class CredentialTests(GuardedFixture gateways)
     [Fact]
     public void Proof_ThatOthersHavePushedOutOfMemory_IsNotTakenAgain()
     {
-        var clock = new SetClock();
+        var clock = new SettableClock { Now = DateTimeOffset.UtcNow };
         var guard = new ReplayGuard(TimeSpan.FromMinutes(5), clock);
 
         Assert.True(Enumerable.Range(0, ReplayGuard.MaxRemembered + 1).All(i => guard.Takes($"{i}", clock.Now.AddTicks(i))));

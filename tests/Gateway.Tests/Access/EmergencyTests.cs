@@ -30,7 +30,8 @@ public sealed class EmergencyTests(GuardedFixture gateways)
     [Fact]
     public async Task Emergency_EndsAfterHalfAnHourOrWithTheRole()
     {
-        var (token, clock) = (await gateways.TokenAsync("emil", AccessRoles.BreakGlass), new SetClock());
+        var token = await gateways.TokenAsync("emil", AccessRoles.BreakGlass);
+        var clock = new SettableClock { Now = DateTimeOffset.UtcNow };
         var emil = gateways.At(gateways.Plain, token);
         await emil.BreakGlassAsync("drill");
         using var directory = new AccessDirectory(gateways.Plain.Cluster, clock);

@@ -68,7 +68,7 @@ public sealed class RevocationTests(GuardedFixture gateways)
     [Fact]
     public async Task TokensAndInvitations_EndByTheWallClock()
     {
-        var clock = new SetClock();
+        var clock = new SettableClock { Now = DateTimeOffset.UtcNow };
         using var directory = new AccessDirectory(gateways.Plain.Cluster, clock);
         await gateways.Admin.PutAccountAsync("brief", []);
         var ((token, issue), (code, invite)) = (directory.Issue("brief", "", 3_600_000), directory.Invite("brief", 3_600_000));

@@ -67,7 +67,7 @@ public sealed class ApprovalTests(GuardedFixture gateways) : IAsyncLifetime
     [Fact]
     public async Task Approval_EndsAfterFifteenMinutesOfTheWallClock()
     {
-        var clock = new SetClock();
+        var clock = new SettableClock { Now = DateTimeOffset.UtcNow };
         await using var first = await ClusterFixture.StartAsync("--Auth:Mode=Tokens");
         await using var late = await ClusterFixture.JoinAsync(first, services => services.AddSingleton(provider => new ApprovalRules(provider.GetRequiredService<IConfiguration>(), clock)),
             "--Auth:Mode=Tokens", "--Approvals:Operations=forceReleaseLock");

@@ -36,7 +36,7 @@ internal sealed class Shell(ClusterFixture cluster) : IDisposable
         RedirectStandardError = true,
         Environment =
         {
-            ["CLI"] = Path.Combine(AppContext.BaseDirectory, "quorate.dll"),
+            ["CLI"] = TestPrograms.Cli,
             ["LANG"] = "de_DE.ISO-8859-1",
             ["LC_ALL"] = null,
             ["LC_MESSAGES"] = null,

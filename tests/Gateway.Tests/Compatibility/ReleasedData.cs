@@ -84,7 +84,7 @@ internal sealed class ReleasedData(string release, string dataSet = "cluster") :
     /// <summary>Runs today's <c>quorate</c> with its contexts in <paramref name="home"/>.</summary>
     public static async Task<string> RunCliAsync(string home, params string[] arguments)
     {
-        var start = new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "quorate.dll"), .. arguments])
+        var start = new ProcessStartInfo("dotnet", [TestPrograms.Cli, .. arguments])
         {
             Environment = { ["QUORATE_HOME"] = home, ["QUORATE_URL"] = null, ["QUORATE_TOKEN"] = null },
             RedirectStandardOutput = true,

@@ -54,8 +54,12 @@ public sealed class IncidentRecordTests : IDisposable
         await admin.SilenceAsync(new(ProblemKinds.JobsFailed, 3_600_000));
         await admin.AcknowledgeIncidentAsync(id);
         await FailAsync(redis, 3, 4, 5);
-        await Eventually.HoldsAsync(
-            async () => (await admin.GetIncidentAsync(id)) is { Alerts: [{ Errors: [{ Count: 5 }] }], Silences.Count: 2 });
+        await Eventually.HoldsAsync(async () =>
+        {
+            // Without a viewer, the next poll would be 30 s away.
+            await admin.ListSystemRowsAsync<SystemQueue>("shop");
+            return await admin.GetIncidentAsync(id) is { Alerts: [{ Errors: [{ Count: 5 }] }], Silences.Count: 2 };
+        });
         await Eventually.HoldsAsync(() => Paged() is ["trigger", "acknowledge"]);
         var all = new SystemActionRequest { All = true, State = JobStates.Failed };
         var preview = await admin.PreviewSystemActionAsync("shop", SystemActions.RetryJobs, Queue, all);

@@ -53,7 +53,7 @@ internal sealed class AllInOneProcess : IAsyncDisposable
             "sh",
             [
                 "-c", maxFiles is null ? "exec \"$@\"" : $"ulimit -n {maxFiles} && exec \"$@\"", "sh",
-                "dotnet", Path.Combine(AppContext.BaseDirectory, "Quorate.Gateway.dll"), "--data", directory, "--urls", "http://127.0.0.1:0", "--Auth:Mode", "None",
+                "dotnet", TestPrograms.Gateway, "--data", directory, "--urls", "http://127.0.0.1:0", "--Auth:Mode", "None",
             ])
         {
             WorkingDirectory = directory,

@@ -22,7 +22,7 @@ internal sealed class FollowerProcess : IAsyncDisposable
         var start = new ProcessStartInfo(
             "dotnet",
             [
-                Path.Combine(AppContext.BaseDirectory, "Quorate.Gateway.dll"),
+                TestPrograms.Gateway,
                 "--follow", gateway.ToString(), "--follower", id, "--data", directory, "--urls", "http://127.0.0.1:0", .. settings,
             ])
         {

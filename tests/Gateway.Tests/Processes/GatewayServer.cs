@@ -36,7 +36,7 @@ internal sealed class GatewayServer : IAsyncDisposable
     {
         var start = new ProcessStartInfo(
             "dotnet",
-            [Path.Combine(AppContext.BaseDirectory, "Quorate.Gateway.dll"), "--data", directory, "--urls", "http://127.0.0.1:0", "--Auth:Mode", "None", "--Archive:Enabled", "false", .. settings])
+            [TestPrograms.Gateway, "--data", directory, "--urls", "http://127.0.0.1:0", "--Auth:Mode", "None", "--Archive:Enabled", "false", .. settings])
         {
             WorkingDirectory = directory,
             RedirectStandardOutput = true,

@@ -32,7 +32,7 @@ public sealed class SharedKeysTests : IAsyncLifetime
             _nodes.Add(Process.Start(new ProcessStartInfo(
                 "dotnet",
                 [
-                    Path.Combine(AppContext.BaseDirectory, "quorate-node.dll"),
+                    TestPrograms.Node,
                     "--id", id, "--listen", address, "--peers", _members, "--data", Path.Combine(_directory, id), "--secret-file", SecretFile,
                 ]))!);
         }

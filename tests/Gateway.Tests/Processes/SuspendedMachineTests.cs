@@ -102,7 +102,7 @@ public sealed class SuspendedMachineTests : IAsyncLifetime
             var (id, address) = (member.Split('=')[0], member.Split('=')[1]);
             _nodes.Add(Process.Start(new ProcessStartInfo(
                 "dotnet",
-                [Path.Combine(AppContext.BaseDirectory, "quorate-node.dll"), "--id", id, "--listen", address, "--peers", members, "--data", Path.Combine(_directory, id)]))!);
+                [TestPrograms.Node, "--id", id, "--listen", address, "--peers", members, "--data", Path.Combine(_directory, id)]))!);
         }
 
         _gateway = await GatewayServer.StartAsync(_directory, "--members", members);

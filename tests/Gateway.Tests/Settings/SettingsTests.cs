@@ -35,7 +35,7 @@ public sealed class SettingsTests
     public async Task Doctor_NamesAnUnknownKey()
     {
         await using var cluster = await ClusterFixture.StartAsync("--Cluster:Embedded:Nodes=1", "--Cluster:QuotaByte=1GiB");
-        string[] arguments = [Path.Combine(AppContext.BaseDirectory, "quorate.dll"), "doctor", "--url", $"{cluster.Address}", "--output", "json"];
+        string[] arguments = [TestPrograms.Cli, "doctor", "--url", $"{cluster.Address}", "--output", "json"];
         using var doctor = Process.Start(new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true })!;
 
         var output = await doctor.StandardOutput.ReadToEndAsync().WaitAsync(TimeSpan.FromMinutes(2));

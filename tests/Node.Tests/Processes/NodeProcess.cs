@@ -37,7 +37,7 @@ internal sealed class NodeProcess : IDisposable
             UseShellExecute = false,
         };
         start.ArgumentList.Add("exec");
-        start.ArgumentList.Add(Path.Combine(AppContext.BaseDirectory, "quorate-node.dll"));
+        start.ArgumentList.Add(TestPrograms.Node);
         foreach (var argument in arguments)
         {
             start.ArgumentList.Add(argument);

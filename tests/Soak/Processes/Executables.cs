@@ -10,7 +10,7 @@ internal static class Executables
     private static string Find(string project, string name)
     {
         var framework = new DirectoryInfo(Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory));
-        var path = Environment.GetEnvironmentVariable("QUORATE_TEST_PROGRAMS") is { Length: > 0 } published
+        var path = TestPrograms.Published is { } published
             ? Path.Combine(published, name)
             : Path.Combine(Root(), project, "bin", framework.Parent!.Name, framework.Name, name);
         return File.Exists(path) ? path : throw new SoakFailure($"{path} is missing: build it first, as soak.sh does");

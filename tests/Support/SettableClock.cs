@@ -1,4 +1,4 @@
-namespace Quorate.Dashboard.Tests.Fakes;
+namespace Quorate.Testing;
 
 /// <summary>The time of day is what the test says; timers run as usual.</summary>
 internal sealed class SettableClock : TimeProvider
