@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Quorate.Byzantine.Tests;
 
+[Trait("Category", "Slow")]
 public sealed class ClusterTests
 {
     [Fact]

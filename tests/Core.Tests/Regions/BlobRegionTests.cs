@@ -12,6 +12,7 @@ using Quorate.Core.Tests.StateMachine;
 namespace Quorate.Core.Tests.Regions;
 
 /// <summary>Blobs between regions: the same everywhere once every manifest and every chunk has come, and visible nowhere before.</summary>
+[Trait("Category", "Slow")]
 public sealed class BlobRegionTests
 {
     private static readonly string[] Ids = ["ap", "eu", "us"];

@@ -8,6 +8,7 @@ using Quorate.Core.StateMachine.Regions;
 namespace Quorate.Core.Tests.Regions;
 
 /// <summary>Any regions that have seen the same changes, in any order and however often, hold the same, and no value that lost is forgotten.</summary>
+[Trait("Category", "Slow")]
 public sealed class ConvergenceProperties
 {
     private static readonly string[] Ids = ["ap", "eu", "us"];

@@ -6,6 +6,7 @@ using Quorate.Core.Tests.StateMachine.Formats;
 namespace Quorate.Core.Tests.StateMachine;
 
 /// <summary>Every command that there is, with arguments that nobody thought about: a new one takes part by being there.</summary>
+[Trait("Category", "Slow")]
 public sealed class EveryCommandTests
 {
     private const int Rounds = 6;

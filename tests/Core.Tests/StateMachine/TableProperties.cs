@@ -4,6 +4,7 @@ using Quorate.Core.StateMachine;
 namespace Quorate.Core.Tests.StateMachine;
 
 /// <summary>What holds of every table, in whatever state commands, retries and jumps of the clock bring it.</summary>
+[Trait("Category", "Slow")]
 public sealed class TableProperties
 {
     private const long AllIsOverMs = 1_000_000_000;

@@ -5,6 +5,7 @@ using Quorate.Gateway.Access;
 namespace Quorate.Gateway.Tests.Access;
 
 /// <summary>Sign-in through the npm package <c>oidc-provider</c>, at a gateway under a sub-path.</summary>
+[Trait("Category", "Slow")]
 public sealed class RealProviderTests
 {
     private static readonly string Folder = Path.Combine(AppContext.BaseDirectory, "Access", "oidc-provider");

@@ -11,6 +11,7 @@ namespace Quorate.Gateway.Tests.Procedures;
 
 /// <summary>Generates programs from <c>grammar.txt</c>, and compares their results with those of Node.js.</summary>
 /// <remarks><c>PROPERTY_FACTOR</c> multiplies the number of programs, and <c>PROCEDURE_SEED</c> is the seed of the first.</remarks>
+[Trait("Category", "Slow")]
 public sealed partial class DifferentialTests
 {
     private const int Programs = 500;

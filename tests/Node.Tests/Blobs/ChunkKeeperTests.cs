@@ -9,6 +9,7 @@ using Quorate.Node.Tests.Access;
 
 namespace Quorate.Node.Tests.Blobs;
 
+[Trait("Category", "Slow")]
 public sealed class ChunkKeeperTests
 {
     [Fact]

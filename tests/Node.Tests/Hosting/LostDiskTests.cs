@@ -5,6 +5,7 @@ using Quorate.Node.Tests.Access;
 namespace Quorate.Node.Tests.Hosting;
 
 /// <summary>An empty data directory proves nothing: neither that there is no cluster, nor that its node never promised anything.</summary>
+[Trait("Category", "Slow")]
 public sealed class LostDiskTests : IDisposable
 {
     private readonly TestCluster _cluster = new();
