@@ -40,7 +40,8 @@ internal sealed class Call(ParseResult parsed, Signals signals)
 
     public CancellationToken Stop => signals.Stop;
 
-    public string? Reason => Get(Why);
+    /// <summary>A reason is often a commit message, but a header has only one line.</summary>
+    public string? Reason => Get(Why)?.ReplaceLineEndings(" ");
 
     public IReadOnlyList<string> Rest => parsed.UnmatchedTokens;
 

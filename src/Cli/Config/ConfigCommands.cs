@@ -38,7 +38,7 @@ internal static class ConfigCommands
             Call.Complain($"Not exported: the {id} {reason}.");
         }
 
-        if (gateway.Sections.Contains(ConfigSection.Systems))
+        if (sections.Contains(ConfigSection.Systems) && sections.Contains(ConfigSection.Views))
         {
             ReportRemovedSystems(gateway);
         }
@@ -92,6 +92,10 @@ internal static class ConfigCommands
         if (prunes)
         {
             ReportProtected(plan);
+            foreach (var (id, deleted) in new PlanValidator(plan, prunes).ReferencesToDeleted())
+            {
+                Call.Complain($"The {id} still names the deleted {deleted}.");
+            }
         }
         else if (plan.Deletions.Count > 0)
         {

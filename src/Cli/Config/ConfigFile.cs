@@ -15,6 +15,9 @@ internal sealed partial class ConfigFile
         Errors = new(source);
         text = text.Replace("\r\n", "\n").Replace('\r', '\n');
 
+        // Files that were joined can have several byte order marks.
+        text = text.Replace("\n\uFEFF", "\n", StringComparison.Ordinal);
+
         // Standard input arrives without its final line break, which is part of a block scalar.
         text = text.EndsWith('\n') ? text : text + '\n';
         var root = Parse(text);
@@ -22,6 +25,11 @@ internal sealed partial class ConfigFile
         if (Errors.Any && FalseSpace().Match(text) is { Success: true } space)
         {
             Errors.Add(LineAt(text, space.Index), "", "This line has a non-breaking space. Replace it with an ordinary space.");
+        }
+
+        if (Errors.Any && ConflictMarker().Match(text) is { Success: true } marker)
+        {
+            Errors.Add(LineAt(text, marker.Index), "", "This line begins a merge conflict. Resolve it.");
         }
 
         Sections = [.. ConfigSection.All.Where(section => document?[section.Name] is not null)];
@@ -67,7 +75,7 @@ internal sealed partial class ConfigFile
             // A password cannot be masked in text of another form, such as 'host:6379,password=...'.
             if (id.Section == ConfigSection.Systems && !SystemAddress().IsMatch(ConnectionText.Parse(Secrets[id]).Address))
             {
-                Errors.Add(id, field, "Expected a URL, such as redis://user:${PASSWORD}@host:6379?allow=get.");
+                Errors.Add(id, field, "Expected a URL with redis://, kafka:// or etcd://, such as redis://:${PASSWORD}@host:6379.");
             }
         }
         catch (FormatException error)
@@ -127,13 +135,17 @@ internal sealed partial class ConfigFile
         not null when line.Contains("${", StringComparison.Ordinal) => " Put a value with ${NAME} in quotes.",
         not null when line.Contains(": *", StringComparison.Ordinal) => " Write * as \"*\".",
         not null when line.StartsWith("```", StringComparison.Ordinal) => " Remove the Markdown fence.",
+        not null when line.Split(": ").Length > 2 => " Put a value that contains ': ' in quotes.",
         _ => "",
     };
 
     private static int LineAt(string text, int index) => text.AsSpan(0, index).Count('\n') + 1;
 
-    [GeneratedRegex(@"^\w+://(?:.*@)?[^=@/]+(?:/[^@]*)?$", RegexOptions.Singleline)]
+    [GeneratedRegex(@"^(?i:redis|kafka|etcd)s?://(?:.*@)?[^=@/]+(?:/[^@]*)?$", RegexOptions.Singleline)]
     private static partial Regex SystemAddress();
+
+    [GeneratedRegex("^<{7}", RegexOptions.Multiline)]
+    private static partial Regex ConflictMarker();
 
     [GeneratedRegex(@"^ *\t", RegexOptions.Multiline)]
     private static partial Regex TabIndent();

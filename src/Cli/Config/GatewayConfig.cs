@@ -45,7 +45,9 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
         var config = new GatewayConfig(client, caller, stop);
         await config.ReadAsync(sections, config.ReadSystemsAsync, Systems);
         await config.ReadAsync(sections, config.ReadAccessAsync, Roles, Accounts);
-        await config.ReadAsync(sections, config.ReadViewsAsync, Views);
+
+        // A view can name a system that the file deletes.
+        await config.ReadAsync(sections.Contains(Systems) ? [Views] : sections, config.ReadViewsAsync, Views);
         await config.ReadAsync(sections, config.ReadRulesAsync, Rules);
         await config.ReadAsync(sections, config.ReadChannelsAsync, Channels);
         return config;
@@ -63,15 +65,28 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
             ? BuiltIn
             : ReadOnly.GetValueOrDefault(id);
 
+    private static ExitException Denied(ConfigSection section, string? cause) => new(
+        Exit.Denied,
+        $"You may not read the section '{section.Name}'. {cause} Omit it from the file, or give export the other sections.");
+
     private static JsonObject FieldsOf<T>(ConfigSection section, T view) =>
         ConfigSchema.Complete(section.Schema, JsonSerializer.SerializeToNode(view, ClientJson.Of<T>())!.AsObject());
 
     private async Task ReadAsync(IReadOnlyList<ConfigSection> wanted, Func<Task> read, params ConfigSection[] sections)
     {
-        if (sections.Any(wanted.Contains))
+        if (Array.Find(sections, wanted.Contains) is not { } section)
+        {
+            return;
+        }
+
+        try
         {
             await read();
             Sections.UnionWith(sections);
+        }
+        catch (QuorateException error) when (error.Problem.Status == 403)
+        {
+            throw Denied(section, error.Problem.Detail);
         }
     }
 
@@ -92,7 +107,7 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
         // The list omits the systems that the caller may not read, and so would look complete.
         if (!IsAdministrator)
         {
-            throw new ExitException(Exit.Denied, "Only an administrator may read the section 'systems'.");
+            throw Denied(Systems, "This requires an administrator.");
         }
 
         foreach (var system in (await client.ListSystemsAsync(stop)).Items.DistinctBy(each => each.Name))
@@ -151,7 +166,7 @@ internal sealed class GatewayConfig(QuorateClient client, IdentityView caller, C
         // The list omits the custom rules on metrics that the caller may not read.
         if (!caller.Grants.Any(grant => grant.Allows(AccessAreas.Data, AccessLevels.Read, null)))
         {
-            throw new ExitException(Exit.Denied, "The section 'rules' needs the permission data:read.");
+            throw Denied(Rules, "This requires the permission data:read.");
         }
 
         foreach (var rule in (await client.ListAlertRulesAsync(stop)).Items)

@@ -50,6 +50,14 @@ internal sealed class PlanValidator(ConfigPlan plan, bool prunes)
         _errors.ThrowIfAny();
     }
 
+    /// <summary>The gateway allows these references, but the objects lose what the deleted ones gave them.</summary>
+    public IEnumerable<(ObjectId Id, ObjectId Deleted)> ReferencesToDeleted() =>
+        from each in plan.Gateway.Objects
+        where !_deleted.Contains(each.Key) && !plan.File.Objects.ContainsKey(each.Key)
+        from reference in ReferencesOf(each.Key, each.Value)
+        where _deleted.Contains(reference.Target)
+        select (each.Key, reference.Target);
+
     private static List<(string Field, ObjectId Target)> ReferencesOf(ObjectId id, JsonObject? body)
     {
         if (id.Section.Reference is not var (field, section))

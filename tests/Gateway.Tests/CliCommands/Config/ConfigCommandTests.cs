@@ -27,7 +27,7 @@ public sealed class ConfigCommandTests
 
         var exported = await source.RunAsync($"""
             export REDIS_PASSWORD='{Password}' REDIS_ADDRESS={redis.Address} OPS_URL={Hook}
-            quorate config apply in.yaml --reason 'from git' >&2
+            quorate config apply in.yaml --reason "$(printf 'from\ngit')" >&2
             quorate config export
             """);
 
@@ -115,7 +115,8 @@ public sealed class ConfigCommandTests
         await source.Admin.PutSystemAsync("cache", $"redis://quorate:p%40ss%2fw!rd@{redis.Address}?allow=get");
         (await source.RunAsync(secrets + "quorate config diff -", exported.Output)).Succeeded();
 
-        (await source.RunAsync("quorate config apply - --prune", "systems:")).Succeeded();
+        (await source.RunAsync("quorate config apply - --prune", "systems:\nroles:")).Failed(
+            0, "The view shop still names the deleted system cache.", "The account 007 still names the deleted role no.");
         (await source.RunAsync("quorate config export")).Failed(0, "The view shop names the system cache, which was removed.");
     }
 
@@ -204,7 +205,9 @@ public sealed class ConfigCommandTests
 
         (await site.RunAsync(ci + "quorate config apply -", Moved)).Failed(64, "line 2, roles.a.grants: You would lose");
         (await site.RunAsync(await site.SignInAsync("sre", "alerts") + "quorate config export rules")).Failed(77, "data:read");
-        (await site.RunAsync(await site.SignInAsync("reader", "viewer") + "quorate config export rules")).Succeeded();
+        var reader = await site.SignInAsync("reader", "viewer");
+        (await site.RunAsync(reader + "quorate config export rules")).Succeeded();
+        (await site.RunAsync(reader + "quorate config diff -", "accounts:")).Failed(77, "the section 'accounts'");
     }
 
     [Fact]

@@ -45,6 +45,7 @@ public sealed class ConfigFileTests
     [InlineData("%YAML 1.2\n---\naccounts:\n  a:\n    roles:\n    - !!str viewer # A comment\nroles:\n...\n---\n")]
     [InlineData("accounts:\n  b: &base { roles: [viewer] }\n  a:\n    <<: *base")]
     [InlineData("accounts:\n  b: &base { roles: [admin] }\n  a:\n    roles: [viewer]\n    <<: *base")]
+    [InlineData("roles:\n\uFEFFaccounts:\n  a: { roles: [viewer] }")]
     public void OtherSpellings_GiveTheSameObject(string text) =>
         Assert.Equal("""{"roles":["viewer"]}""", Read(text).Objects[new(ConfigSection.Accounts, "a")].ToJsonString());
 
@@ -81,6 +82,9 @@ public sealed class ConfigFileTests
     [InlineData("channels:\n  a:\n    kind: chat\n    address: https://h/$P", "line 4, channels.a.address: Write a reference as")]
     [InlineData("systems:\n  a:\n    connectionString: h:1,password=x", "line 3, systems.a.connectionString: Expected a URL")]
     [InlineData("systems:\n  a:\n    connectionString: redis://h,password=x", "line 3, systems.a.connectionString: Expected a")]
+    [InlineData("systems:\n  a:\n    connectionString: reddis://h", "line 3, systems.a.connectionString: Expected a URL")]
+    [InlineData("views:\n<<<<<<< HEAD\n  a: {}\n=======\n  b: {}\n>>>>>>> other", "line 2: This line begins a merge conflict")]
+    [InlineData("rules:\n  a:\n    advice: Runbook: start a worker", "Put a value that contains ': ' in quotes")]
     public void Error_NamesItsLineAndField(string text, string expected)
     {
         var error = Assert.Throws<ExitException>(() => Read(text));
