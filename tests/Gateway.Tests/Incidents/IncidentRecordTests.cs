@@ -51,7 +51,7 @@ public sealed class IncidentRecordTests : IDisposable
 
         var silence = new SilenceRequest(ProblemKinds.JobsFailed, 3_600_000, $"shop/{Queue}") { IncidentId = id };
         await admin.SilenceAsync(silence);
-        await admin.SilenceAsync(new(ProblemKinds.JobsFailed, 3_600_000));
+        await admin.SilenceAsync(new(ProblemKinds.JobsFailed, 3_600_000), "names another team");
         await admin.AcknowledgeIncidentAsync(id);
         await FailAsync(redis, 3, 4, 5);
         await Eventually.HoldsAsync(async () =>
@@ -84,6 +84,12 @@ public sealed class IncidentRecordTests : IDisposable
             (limited.Alerts[0].Errors is not null, limited.Alerts[0].PayloadsHidden, limited.Repairs.Count));
         Assert.Equal(isOpen, (await viewer.GetIncidentReportAsync(id)).Contains(Error, StringComparison.Ordinal));
         Assert.DoesNotContain(Error, JsonSerializer.Serialize(cluster.Service<IncidentStore>().All, ContractJson.Options));
+
+        await admin.PutRoleAsync("team", [new(AccessAreas.Systems, AccessLevels.Read, $"shop/{Queue}")]);
+        await admin.PutAccountAsync("tim", ["team"]);
+        var team = new QuorateClient(_http, (await admin.IssueTokenAsync("tim")).Token);
+        Assert.Equal("names another team", Assert.Single(limited.Silences).Reason);
+        Assert.Null(Assert.Single((await team.GetIncidentAsync(id)).Silences).Reason);
 
         Assert.Null(Assert.Single(details.Silences).IncidentId);
         Assert.Equal(details.Silences, (await admin.ListSilencesAsync()).Items);
