@@ -49,10 +49,10 @@ internal static class ConfigCommands
     {
         foreach (var view in gateway.Stored(ConfigSection.Views))
         {
-            var systems = gateway.Objects[view]["systems"]!.AsArray().Select(name => (string)name!);
-            foreach (var system in systems.Where(name => !gateway.Has(new(ConfigSection.Systems, name))))
+            var systems = view.Section.ReferencesOf(gateway.Objects[view]).Select(reference => reference.Target);
+            foreach (var system in systems.Where(each => !gateway.Has(each)))
             {
-                Call.Complain($"The {view} names the system {system}, which was removed. Another gateway will reject this view.");
+                Call.Complain($"The {view} names the {system}, which was removed. Another gateway will reject this view.");
             }
         }
     }
@@ -77,10 +77,12 @@ internal static class ConfigCommands
     {
         var prunes = call.Get(Prune);
         ConfigPlan plan;
+        PlanValidator validator;
         try
         {
             plan = await PlanAsync(call);
-            await new PlanValidator(plan, prunes).CheckForApplyAsync();
+            validator = new(plan, prunes);
+            await validator.CheckForApplyAsync();
         }
         catch (OperationCanceledException)
         {
@@ -92,7 +94,7 @@ internal static class ConfigCommands
         if (prunes)
         {
             ReportProtected(plan);
-            foreach (var (id, deleted) in new PlanValidator(plan, prunes).ReferencesToDeleted())
+            foreach (var (id, deleted) in validator.ReferencesToDeleted())
             {
                 Call.Complain($"The {id} still names the deleted {deleted}.");
             }

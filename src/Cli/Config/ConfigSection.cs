@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace Quorate.Cli.Config;
 
 /// <summary>One kind of object in a configuration file. An object's fields are the body of a <c>PUT</c> to its route.</summary>
@@ -48,6 +50,22 @@ internal sealed class ConfigSection(string name, string noun, Func<string, strin
     public int Limit { get; private init; } = int.MaxValue;
 
     public JsonElement Schema => ConfigSchema.FieldsOf(ConfigSchema.Root)[name].GetProperty("additionalProperties");
+
+    /// <summary>The objects that one of this section's objects names, each with its place in the body.</summary>
+    public List<(string Field, ObjectId Target)> ReferencesOf(JsonObject? body)
+    {
+        if (Reference is not var (field, section))
+        {
+            return [];
+        }
+
+        return body?[field] switch
+        {
+            JsonArray names => [.. names.Select((each, index) => ($"{field}[{index}]", new ObjectId(section, (string)each!)))],
+            JsonValue only when (string)only! != "" => [(field, new ObjectId(section, (string)only!))],
+            _ => [],
+        };
+    }
 }
 
 /// <summary>Identifies an object in a file or at a gateway.</summary>

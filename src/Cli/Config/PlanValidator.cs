@@ -54,24 +54,9 @@ internal sealed class PlanValidator(ConfigPlan plan, bool prunes)
     public IEnumerable<(ObjectId Id, ObjectId Deleted)> ReferencesToDeleted() =>
         from each in plan.Gateway.Objects
         where !_deleted.Contains(each.Key) && !plan.File.Objects.ContainsKey(each.Key)
-        from reference in ReferencesOf(each.Key, each.Value)
+        from reference in each.Key.Section.ReferencesOf(each.Value)
         where _deleted.Contains(reference.Target)
         select (each.Key, reference.Target);
-
-    private static List<(string Field, ObjectId Target)> ReferencesOf(ObjectId id, JsonObject? body)
-    {
-        if (id.Section.Reference is not var (field, section))
-        {
-            return [];
-        }
-
-        return body?[field] switch
-        {
-            JsonArray names => [.. names.Select((name, index) => ($"{field}[{index}]", new ObjectId(section, (string)name!)))],
-            JsonValue name when (string)name! != "" => [(field, new ObjectId(section, (string)name!))],
-            _ => [],
-        };
-    }
 
     private bool IsNew(ObjectId id) => plan.File.Objects.ContainsKey(id) && !plan.Gateway.Has(id);
 
@@ -80,8 +65,8 @@ internal sealed class PlanValidator(ConfigPlan plan, bool prunes)
         foreach (var (id, body) in plan.File.Objects)
         {
             // The gateway lets a view keep a system that has been removed.
-            var tolerated = ReferencesOf(id, id.Section == Views ? plan.Gateway.Objects.GetValueOrDefault(id) : null);
-            var references = ReferencesOf(id, body).Where(each => plan.Gateway.Sections.Contains(each.Target.Section));
+            var tolerated = id.Section.ReferencesOf(id.Section == Views ? plan.Gateway.Objects.GetValueOrDefault(id) : null);
+            var references = id.Section.ReferencesOf(body).Where(each => plan.Gateway.Sections.Contains(each.Target.Section));
             foreach (var (field, target) in references)
             {
                 if (_deleted.Contains(target))

@@ -36,7 +36,10 @@ internal sealed class GatewayServer : IAsyncDisposable
     {
         var start = new ProcessStartInfo(
             "dotnet",
-            [TestPrograms.Gateway, "--data", directory, "--urls", "http://127.0.0.1:0", "--Auth:Mode", "None", "--Archive:Enabled", "false", .. settings])
+            [
+                TestPrograms.Gateway, "--data", directory, "--urls", "http://127.0.0.1:0", "--Auth:Mode", "None",
+                "--Archive:Enabled", "false", .. settings,
+            ])
         {
             WorkingDirectory = directory,
             RedirectStandardOutput = true,
