@@ -55,7 +55,12 @@ public sealed class ImageTests
         }
 
         Assert.Contains("--data", await LocalServer.RunAsync($"{config["Entrypoint"]![0]}", folder.Path + config["Entrypoint"]![1], "--help"));
-        Assert.Contains("well", await LocalServer.RunAsync(probe, [folder.Path + check[2], .. check[3..^1], target]));
+
+        // The check in bash also prints the response's headers.
+        var printed = await LocalServer.RunAsync(probe, [folder.Path + check[2], .. check[3..^1], target]);
+        Assert.Equal("well", printed.Split("\r\n\r\n")[^1].Trim());
+        var probed = await LocalServer.RunAsync("dotnet", In("app/quorate-node.dll"), "probe", $"http://{address}{Routes.Ready}");
+        Assert.Equal("well", probed.Trim());
 
         string In(string file) => Path.Combine(folder.Path, file);
     }
@@ -78,7 +83,7 @@ public sealed class ImageTests
         var registry = builder.Build();
         registry.MapGet("/v2/empty/manifests/1", () => Results.Json(new { schemaVersion = 2, mediaType = Type, config, layers = (object[])[] }, contentType: Type));
         registry.MapGet($"/v2/empty/blobs/{config.digest}", () => json);
-        registry.MapGet(Routes.Ready, () => "well");
+        registry.MapGet(Routes.Ready, () => Results.Text("well"));
         await registry.StartAsync();
         return registry;
     }
