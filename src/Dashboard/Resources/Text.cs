@@ -69,9 +69,15 @@ public sealed class Text
             CultureInfo.InvariantCulture, words, NameOf(problem.Target), Format.Number((long?)problem.Value), problem.Detail)
         : Format.Name(problem.Message);
 
-    /// <summary>What to do about a problem, as <see cref="Of"/> says the cause.</summary>
-    public string AdviceOn(HealthProblem problem) => _words.GetValueOrDefault($"SystemAdvice.{problem.Cause}")
-        ?? string.Format(CultureInfo.InvariantCulture, _words.GetValueOrDefault($"Advice.{problem.Kind}") ?? "{0}", problem.Advice);
+    /// <summary>What to do about a problem. Only built-in advice is translated.</summary>
+    public string AdviceOn(HealthProblem problem)
+    {
+        var words = _words.GetValueOrDefault($"SystemAdvice.{problem.Cause}")
+            ?? _words.GetValueOrDefault($"Advice.{problem.Kind}");
+        return words is null || CauseAdvice.IsWritten(problem)
+            ? problem.Advice
+            : string.Format(CultureInfo.InvariantCulture, words, problem.Advice);
+    }
 
     /// <summary>A translated summary of an event whose message has no translation; null in English.</summary>
     public string? What(EventView item) => Translate(item) is null && _words.GetValueOrDefault($"Event.{item.Topic}") is { } words

@@ -24,11 +24,23 @@ public partial class TextTests
     public void Problems_OfEachCause_HaveChineseWords() => Assert.All(typeof(SystemCauses).GetFields(), field =>
     {
         var (text, cause) = (new Text { Language = Text.Chinese }, (string)field.GetRawConstantValue()!);
-        var problem = new HealthProblem(ProblemKinds.SystemDegraded, "", "cache", default, 1, "a", "English", "Advice") { Cause = cause };
+        var advice = CauseAdvice.For(ProblemKinds.SystemDegraded, ProblemKindInfo.Of(ProblemKinds.SystemDegraded).Advice, cause);
+        var problem = new HealthProblem(ProblemKinds.SystemDegraded, "", "cache", default, 1, "a", "English", advice) { Cause = cause };
 
         Assert.NotEqual(text.Of(problem with { Cause = null }), text.Of(problem));
-        Assert.Equal((Chinese[$"SystemAdvice.{cause}"], "Advice"), (text.AdviceOn(problem), new Text().AdviceOn(problem)));
+        Assert.Equal((Chinese[$"SystemAdvice.{cause}"], advice), (text.AdviceOn(problem), new Text().AdviceOn(problem)));
     });
+
+    [Theory]
+    [InlineData(ProblemKinds.JobsFailed, null)]
+    [InlineData(ProblemKinds.SystemDegraded, SystemCauses.Evictions)]
+    [InlineData(ProblemKinds.Custom, null)]
+    public void Advice_ThatAnOperatorWrote_IsNotReplacedByATranslation(string kind, string? cause)
+    {
+        var problem = new HealthProblem(kind, "", "cache", default, 1, null, "English", "Call {the} team.") { Cause = cause };
+
+        Assert.Equal("Call {the} team.", new Text { Language = Text.Chinese }.AdviceOn(problem));
+    }
 
     [Fact]
     public void Refusals_OfEachCode_HaveChineseWords() => Assert.Equal(

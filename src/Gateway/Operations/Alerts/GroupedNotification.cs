@@ -28,6 +28,7 @@ internal static class GroupedNotification
         {
             Alerts = [.. alerts],
             Details = [.. notification.Details, .. due[0].Next == AlertStates.Resolved ? OutcomeOf(due) : []],
+            FurtherAdvice = [.. FurtherAdviceOf(group.Cause, due)],
             IsAcknowledgement = due[0].Next == AlertRecord.Acknowledged,
         };
     }
@@ -44,6 +45,15 @@ internal static class GroupedNotification
 
     public static string? Time(DateTimeOffset? at) =>
         at?.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
+
+    /// <summary>The cause's advice replaces the built-in advice of its consequences, but not an operator's instructions.</summary>
+    private static IEnumerable<string> FurtherAdviceOf(HealthProblem cause, IReadOnlyList<DueAlert> due) =>
+        due.Select(each => each.View)
+            .Where(alert => alert.State != AlertStates.Resolved)
+            .Where(alert => alert.Problem.Advice != cause.Advice && CauseAdvice.IsWritten(alert.Problem))
+            .Select(alert => $"{alert.Rule}: {alert.Problem.Advice}")
+            .Distinct()
+            .Take(MaxDetails);
 
     /// <summary>The times, the errors and the repairs belong to the problem in the headline.</summary>
     private static IEnumerable<string> OutcomeOf(IReadOnlyList<DueAlert> due)

@@ -11,6 +11,9 @@ internal sealed record Notification(IReadOnlyList<AlertView> Alerts, string Head
     /// <summary>Whether this reports that a user has acknowledged the incident. Only channels that follow incidents receive it.</summary>
     public bool IsAcknowledgement { get; init; }
 
+    /// <summary>The advice that operators wrote for the rules of the further alerts, one line for each rule.</summary>
+    public IReadOnlyList<string> FurtherAdvice { get; init; } = [];
+
     /// <summary>The same for a repeated delivery, so that a receiver can discard duplicates.</summary>
     public string Id => Alerts is [var only]
         ? $"{only.Id}-{only.State}"
@@ -18,7 +21,7 @@ internal sealed record Notification(IReadOnlyList<AlertView> Alerts, string Head
 
     /// <summary>The lines after the headline. Names can contain line breaks, which must not start a line of their own.</summary>
     public IEnumerable<string> Body => Details.Select(line => $"• {line}").Append(Error).Append(Advice).OfType<string>()
-        .Select(line => line.ReplaceLineEndings(" "));
+        .Concat(FurtherAdvice).Select(line => line.ReplaceLineEndings(" "));
 
     public string Title => Headline.ReplaceLineEndings(" ");
 

@@ -23,4 +23,8 @@ internal static class CauseAdvice
     /// <summary>Advice that an operator wrote for the rule takes precedence.</summary>
     public static string For(string kind, string advice, string? cause) =>
         cause is not null && ProblemKindInfo.Of(kind).Advice == advice ? Advice.GetValueOrDefault(cause, advice) : advice;
+
+    /// <summary>Whether an operator wrote the problem's advice, for a custom rule or in place of the built-in advice.</summary>
+    public static bool IsWritten(HealthProblem problem) =>
+        problem.Advice != problem.Info.Advice && !Advice.ContainsValue(problem.Advice);
 }
