@@ -124,9 +124,22 @@ internal sealed partial class ConfigFile
             var tab = TabIndent().Match(text, (int)Math.Min(error.Start.Index, text.Length));
             var isTab = tab.Success && error.Message.Contains("tab", StringComparison.Ordinal);
             var line = isTab ? LineAt(text, tab.Index) : Math.Max((int)error.Start.Line, 1);
-            Errors.Add(line, yaml.Path, $"Invalid YAML. {error.Message}{HintFor(text.Split('\n').ElementAtOrDefault(line - 1))}");
+            AddSyntaxError(yaml, line, error.Message + HintFor(text.Split('\n').ElementAtOrDefault(line - 1)));
             return null;
         }
+    }
+
+    private void AddSyntaxError(YamlSource yaml, int line, string cause)
+    {
+        if (yaml.FieldAt(line) is { } field)
+        {
+            var isInside = yaml.Path.StartsWith($"{field}.", StringComparison.Ordinal);
+            Errors.Add(line, isInside ? yaml.Path : field, $"Invalid YAML. {cause}");
+            return;
+        }
+
+        var place = yaml.Path.Length == 0 ? "" : " in or after this field";
+        Errors.Add(line, yaml.Path, $"Invalid YAML{place}. {cause}");
     }
 
     private static string HintFor(string? line) => line switch

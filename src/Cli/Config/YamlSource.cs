@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 
@@ -6,7 +7,7 @@ namespace Quorate.Cli.Config;
 /// <summary>
 /// Parses one YAML document, with its anchors and merge keys. It uses only the library's parser, which needs no reflection.
 /// </summary>
-internal sealed class YamlSource(string text)
+internal sealed partial class YamlSource(string text)
 {
     private const string StringTag = "tag:yaml.org,2002:str";
 
@@ -36,6 +37,36 @@ internal sealed class YamlSource(string text)
         }
     }
 
+    /// <summary>
+    /// Returns the field that begins in a line with a syntax error. The parser reads ahead, so it can fail before it reaches
+    /// that field. This method therefore parses the text again, up to the key of that line.
+    /// </summary>
+    /// <returns>Null if the line has no key, or if the error precedes the key's value.</returns>
+    public string? FieldAt(int line)
+    {
+        var lines = text.Split('\n');
+        var key = LeadingKey().Match(lines.ElementAtOrDefault(line - 1) ?? "");
+        if (!key.Success)
+        {
+            return null;
+        }
+
+        var head = new YamlSource(string.Join('\n', [.. lines[..(line - 1)], $"{key.Value} x"]));
+        try
+        {
+            head.Parse();
+        }
+        catch (YamlException)
+        {
+            return null;
+        }
+
+        return head.Path;
+    }
+
+    [GeneratedRegex("""^ *(?:- +)?(?:"[^"]*"|'[^']*'|[\w.@-]+):(?= )""")]
+    private static partial Regex LeadingKey();
+
     private static YamlException Error(ParsingEvent at, string message) => new(at.Start, at.End, message);
 
     private SourceNode? ReadDocuments()
@@ -46,11 +77,18 @@ internal sealed class YamlSource(string text)
         {
             var document = Read("", depth: 0);
             _parser.Consume<DocumentEnd>();
-            if (document is not SourceNode.Scalar { IsNull: true })
+            if (document is SourceNode.Scalar { IsNull: true })
+            {
+                continue;
+            }
+
+            if (root is not null)
             {
                 Path = "";
-                root = root is null ? document : throw Error(start, "A second document begins here. Merge the documents.");
+                throw Error(start, "A second document begins here. Merge the documents.");
             }
+
+            root = document;
         }
 
         return root;

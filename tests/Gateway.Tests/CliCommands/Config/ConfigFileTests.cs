@@ -84,6 +84,12 @@ public sealed class ConfigFileTests
     [InlineData("systems:\n  a:\n    connectionString: redis://h,password=x", "line 3, systems.a.connectionString: Expected a")]
     [InlineData("systems:\n  a:\n    connectionString: reddis://h", "line 3, systems.a.connectionString: Expected a URL")]
     [InlineData("views:\n<<<<<<< HEAD\n  a: {}\n=======\n  b: {}\n>>>>>>> other", "line 2: This line begins a merge conflict")]
+    [InlineData("rules:\n  a:\n    severity: info\n    advice: Do: this", "line 4, rules.a.advice: Invalid YAML. ")]
+    [InlineData("rules:\n  a:\n    severity: info\n    advice: @here", "line 4, rules.a.advice: Invalid YAML. ")]
+    [InlineData("rules:\n  a:\n    advice: \"open\n  b: {}", "line 3, rules.a.advice: Invalid YAML. ")]
+    [InlineData("rules:\n  a: {severity: info, advice: !x y}", "line 2, rules.a.advice: Invalid YAML. ")]
+    [InlineData("roles:\n  a:\n    grants:\n    - area: keys\n    - area: *", "line 5, roles.a.grants[1].area: Invalid YAML. ")]
+    [InlineData("rules:\n  a:\n    severity: info\n   advice: x", "line 4, rules.a.severity: Invalid YAML in or after this field")]
     [InlineData("rules:\n  a:\n    advice: Runbook: start a worker", "Put a value that contains ': ' in quotes")]
     public void Error_NamesItsLineAndField(string text, string expected)
     {
