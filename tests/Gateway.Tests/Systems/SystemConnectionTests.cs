@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Quorate.Gateway.Adapters;
+using Quorate.Gateway.Systems;
 using static Quorate.Gateway.Tests.Hosting.GuardedFixture;
 
 namespace Quorate.Gateway.Tests.Systems;
@@ -72,6 +73,22 @@ public sealed class SystemConnectionTests(GuardedFixture gateways)
             new SystemConnection("configured", $"kafka://{kafka.Address}?groups=a", 0) { Setting = "Systems:configured" },
             await admin.GetSystemConnectionAsync("configured"));
         await RefusedAsync(ErrorCodes.InvalidArgument, admin.TestSystemConnectionAsync("configured", $"kafka://u:***@{kafka.Address}"));
+    }
+
+    [Fact]
+    public async Task View_CanNameASystem_ThatAnotherGatewayHasJustAttached()
+    {
+        using var kafka = new StubKafka();
+        await using var other = await ClusterFixture.JoinAsync(gateways.Plain, "--Auth:Mode=Tokens");
+        await other.Service<SystemSet>().StopAsync(default);
+        await using var system = await Fronted.AddAsync(gateways, $"kafka://{kafka.Address}");
+        await Eventually.HoldsAsync(() => SystemSet.Kept.Read(other.Cluster).ContainsKey(system.Name));
+        var admin = gateways.At(other, gateways.Plain.Token!);
+
+        var view = await admin.PutSavedViewAsync(system.Name, new([], [system.Name], []));
+        await admin.DeleteSavedViewAsync(system.Name);
+
+        Assert.Equal([system.Name], view.Systems);
     }
 
     [Fact]
