@@ -252,6 +252,11 @@ slowest_classes() {
     END { for (class in seconds) printf "%5.0f s  %s\n", seconds[class], class }' | sort -rn | sed -n 1,20p
 }
 
+# A CI service may keep only the end of its log, so the report repeats the start of each message.
+failure_messages() {
+  awk '/^  Failed / { left = 16 } /^  (Passed|Skipped) / { left = 0 } left-- > 0 && NF' "$results"/*/output | cut -c1-400 | sed -n 1,160p
+}
+
 # A node on such a disk reports disk_low, which fails the tests that expect a healthy cluster.
 is_disk_low() { df -Pk "${TMPDIR:-/tmp}" | awk 'NR == 2 { exit !($4 * 10 < $2) }'; }
 
@@ -263,6 +268,7 @@ report() {
   printf '%5d s  in total\n' "$SECONDS"
   [ ! -s "$results/skips" ] || { say "Skipped tests, by reason" && sort "$results/skips" | uniq -c; }
   [ ! -s "$results/notes" ] || { say "Not checked" && cat "$results/notes"; }
+  [ -z "$(failure_messages)" ] || { say "Messages of the first failed tests" && failure_messages; }
   [ ! -s "$results/failures" ] || { say "Failed" && cat "$results/failures"; }
   if [ "$failed" -gt 0 ] && is_disk_low; then
     say "Less than 10% of the disk of ${TMPDIR:-/tmp} is free, so test clusters report disk_low. Free some space, or set TMPDIR."
