@@ -41,6 +41,7 @@ public sealed class SystemsTests(Chromium browser)
 
         await using var tab = await browser.OpenAsync(gateway, "/systems");
         await tab.TestId("system-add").ClickAsync();
+        await tab.ExpectDialogFocusedAsync();
         await tab.TestId("system-name").FillAsync("config-etcd");
         await tab.TestId("system-connection").FillAsync($"etcd://{etcd.Hosts}");
         await Expect(tab.TestId("confirm-submit")).ToBeDisabledAsync();

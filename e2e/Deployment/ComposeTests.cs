@@ -44,8 +44,10 @@ public sealed class ComposeTests
         await CurlAsync(Routes.OfSystem("redis", "keys"));
         Assert.Contains("postgres", await CurlAsync(Routes.Archive), StringComparison.OrdinalIgnoreCase);
 
+        // The nodes have the default election timeout. During an election the gateway returns 503, and curl resends the request.
         await CurlAsync(
-            Routes.AlertChannel("hook"), "-X", "PUT", "--json", $$"""{"kind":"webhook","address":"{{stubWebhook.Url}}"}""");
+            Routes.AlertChannel("hook"), "--retry", "5",
+            "-X", "PUT", "--json", $$"""{"kind":"webhook","address":"{{stubWebhook.Url}}"}""");
         await Deadlines.EventuallyAsync(
             () => notifications.Any(body => body.Contains("bull:emails")), "the failed jobs are notified");
         var alert = JsonNode.Parse(notifications.First(body => body.Contains("bull:emails")))!;

@@ -99,6 +99,7 @@ public sealed class Chromium : IAsyncLifetime
                 """);
         }
 
+        await context.AddInitScriptAsync(Tab.MarkFocusedDialogs);
         context.SetDefaultTimeout((float)Deadlines.Condition.TotalMilliseconds);
         return new Tab(context, await context.NewPageAsync());
     }

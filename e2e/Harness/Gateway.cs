@@ -54,6 +54,9 @@ internal sealed class Gateway : IAsyncDisposable
         gateway.Console = await gateway._process.ConsoleAddressAsync();
         gateway.Address = new Uri(gateway.Console, "/");
         gateway._http = QuorumWait.ClientFor(gateway.Address);
+
+        // A lock request can wait for the rest of a test.
+        gateway._http.Timeout = Deadlines.Script;
         if (gateway.Console.AbsolutePath.Contains(Routes.SignIn, StringComparison.Ordinal))
         {
             gateway.Token = await ReadTokenAsync(gateway._data);

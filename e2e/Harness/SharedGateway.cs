@@ -25,7 +25,8 @@ public sealed class SignInGateway : SharedGateway
 /// <summary>With an archive that is written five times a second.</summary>
 public sealed class ArchivingGateway : SharedGateway
 {
-    private protected override Task<Gateway> StartAsync() => Gateway.StartAsync("--Archive:Enabled", "true", "--Archive:IntervalMs", "200");
+    private protected override Task<Gateway> StartAsync() =>
+        Gateway.StartAsync(["--Archive:Enabled", "true", "--Archive:IntervalMs", "200", .. Gateway.StableLeader]);
 }
 
 /// <summary>On a port outside the ephemeral range, where another process could take it between a kill and the restart.</summary>

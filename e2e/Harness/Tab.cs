@@ -6,6 +6,11 @@ namespace Quorate.EndToEnd.Harness;
 /// <summary>A browser tab with the console in it. Closing it fails the test when a script threw or the circuit broke.</summary>
 internal sealed partial class Tab : IAsyncDisposable
 {
+    /// <summary>The mark outlasts the focus, which a dialog loses when a clicked button becomes disabled.</summary>
+    public const string MarkFocusedDialogs = """
+        addEventListener('focusin', event => event.target.closest?.('[data-testid=confirm-dialog]')?.setAttribute('data-was-focused', ''));
+        """;
+
     private readonly IBrowserContext _context;
     private readonly ConcurrentQueue<string> _faults = new();
 
@@ -78,12 +83,13 @@ internal sealed partial class Tab : IAsyncDisposable
         Assert.True(await Page.EvaluateAsync<bool>("window.notReloaded === true"), "The page was reloaded.");
 
     /// <summary>A dialog moves the focus after it has opened, which would redirect text that is being entered.</summary>
-    public Task ExpectDialogFocusedAsync() => Expect(Dialog.Locator(":focus")).ToHaveCountAsync(1);
+    public Task ExpectDialogFocusedAsync() => Expect(Dialog).ToHaveAttributeAsync("data-was-focused", "");
 
     /// <summary>Fills in the confirmation dialog and waits until it has closed.</summary>
     /// <param name="type">Null types the name that a destructive dialog shows.</param>
     public async Task ConfirmAsync(string? type = null, string? reason = null)
     {
+        await ExpectDialogFocusedAsync();
         if (type is not null)
         {
             await Expect(TestId("confirm-submit")).ToBeDisabledAsync();
@@ -91,7 +97,6 @@ internal sealed partial class Tab : IAsyncDisposable
         }
         else
         {
-            await Expect(Dialog).ToBeVisibleAsync();
             foreach (var name in await TestId("confirm-name").AllTextContentsAsync())
             {
                 await TestId("confirm-input").FillAsync(name);
