@@ -76,6 +76,7 @@ public sealed class MonitoringFaultTests : IAsyncLifetime
     {
         const string Corrupt = """[{"incident":""";
         var directory = _cluster.Service<ClusterOptions>().DataDirectory;
+        await Incidents.IncidentTests.StopIncidentWritersAsync(_cluster);
         await File.WriteAllTextAsync(Path.Combine(directory, "incidents.json"), Corrupt);
 
         await _cluster.RestartAsync();

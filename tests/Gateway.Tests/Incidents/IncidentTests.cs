@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Quorate.Client;
 using Quorate.Gateway.Archive;
 using Quorate.Gateway.Hosting;
@@ -83,9 +84,14 @@ public sealed class IncidentTests : IDisposable
 
         // The first use of the archive migrates it, which can outlast the timeline's timeout.
         admin = Client(cluster);
-        await Eventually.HoldsAsync(async () => (await admin.GetIncidentTimelineAsync(id)).ArchiveFailure is null);
+        IncidentTimeline? complete = null;
+        await Eventually.HoldsAsync(async () =>
+        {
+            complete = await admin.GetIncidentTimelineAsync(id);
+            return complete.ArchiveFailure is null;
+        });
         var details = await admin.GetIncidentAsync(id);
-        var timeline = (await admin.GetIncidentTimelineAsync(id)).Entries;
+        var timeline = complete!.Entries;
         var report = await admin.GetIncidentReportAsync(id);
         Assert.Equal((IncidentStates.Resolved, "admin", 1), (details.Incident.State, details.Incident.AcknowledgedBy, details.Notes.Count));
         Assert.Equal(4, timeline.Count(entry => entry is { Kind: IncidentEntryKinds.Alert, Event.Who: ProblemKinds.DeadLetters }));
@@ -208,7 +214,7 @@ public sealed class IncidentTests : IDisposable
         Assert.Equal(("ann", 0), (details.Incident.AcknowledgedBy, details.Notes.Count));
         Assert.Equal(["ann"], timeline.Entries.Select(entry => entry.Actor).OfType<string>());
 
-        await cluster.Service<AlertRound>().StopAsync(default);
+        await StopIncidentWritersAsync(cluster);
         var saved = JsonSerializer.Serialize(new StoredIncident(incident, IsReplicated: false), ContractJson.Options);
         await File.WriteAllTextAsync(
             Path.Combine(cluster.Service<ClusterOptions>().DataDirectory, "incidents.json"),
@@ -256,6 +262,15 @@ public sealed class IncidentTests : IDisposable
         await cluster.Api.PostAsync($"{Routes.Queue(queue)}/messages", """{"messages":[{"body":1}]}""");
         var receipt = (await cluster.Api.PostAsync($"{Routes.Queue(queue)}/dequeue", "{}"))["messages"][0].GetProperty("receipt");
         (await cluster.Api.PostAsync($"{Routes.Queue(queue)}/nack", $$"""{"receipts":["{{receipt}}"]}""")).Ok();
+    }
+
+    /// <summary>Stops the loops that replace <c>incidents.json</c>.</summary>
+    internal static async Task StopIncidentWritersAsync(ClusterFixture cluster)
+    {
+        foreach (var loop in cluster.Service<IEnumerable<IHostedService>>().Where(each => each is AlertRound or IncidentReplicator))
+        {
+            await loop.StopAsync(default);
+        }
     }
 
     private QuorateClient Client(ClusterFixture cluster, string? token = null)

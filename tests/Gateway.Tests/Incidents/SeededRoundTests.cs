@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Quorate.Gateway.Alerts;
 using Quorate.Gateway.Health;
 using Quorate.Gateway.Hosting;
@@ -45,11 +44,7 @@ public sealed class SeededRoundTests : IAsyncLifetime, IDisposable
             $"--Alerts:Channels=hook webhook {_hook.Address}hook\npager pagerduty {_pager.Address()}");
 
         // The test runs the rounds itself, and removes what the gateway has found on this machine.
-        foreach (var loop in _cluster.Service<IEnumerable<IHostedService>>()
-            .Where(each => each is AlertRound or IncidentReplicator))
-        {
-            await loop.StopAsync(default);
-        }
+        await IncidentTests.StopIncidentWritersAsync(_cluster);
 
         (await _cluster.Api.PutAsync(Routes.AlertRule(ProblemKinds.QueueUnattended), """{"forMs":7000}""")).Ok();
         (await _cluster.Api.PutAsync(Routes.AlertRule(ProblemKinds.ReaderStuck), """{"forMs":12000}""")).Ok();

@@ -28,7 +28,7 @@ public sealed class DemoKafkaTests
             { Name: DemoKafka.LaggingGroup, Behind: > 500, BehindSeconds: > 200 },
             { Name: DemoKafka.HealthyGroup, State: SystemStates.Ok, Behind: < 100 },
         ]);
-        Assert.NotEmpty((await client.InspectSystemAsync(Kafka, "messages", "orders")).Items);
+        Assert.NotEmpty((await FirstRecordsAsync()).Items);
         Assert.Contains(
             "simulated", (await cluster.Api.GetAsync(Routes.OfSystem(Kafka, "groups", DemoKafka.LaggingGroup))).Ok().Text);
 
@@ -48,12 +48,27 @@ public sealed class DemoKafkaTests
         async Task<long?> BehindAsync() =>
             (await client.ListSystemRowsAsync<SystemLag>(Kafka)).Items.Single(row => row.Name == DemoKafka.LaggingGroup).Behind;
 
+        // A read that reaches its time limit returns an empty page with a cursor.
+        async Task<SystemEntries> FirstRecordsAsync()
+        {
+            SystemEntries? page = null;
+            await Eventually.HoldsAsync(async () =>
+            {
+                page = await client.InspectSystemAsync(Kafka, "messages", "orders", position: page?.Next);
+                return page.Items.Count > 0 || page.Next is null;
+            });
+            return page!;
+        }
+
         async Task<SystemView> AwaitLiveAsync(string? except)
         {
             SystemView? view = null;
-            await Eventually.HoldsAsync(() =>
+            await Eventually.HoldsAsync(async () =>
             {
-                view = cluster.Service<SystemSet>().Find(Kafka)?.View;
+                // A system that nobody looks at is polled only every 30 seconds.
+                var watch = cluster.Service<SystemSet>().Find(Kafka);
+                await (watch?.LookAsync() ?? Task.CompletedTask);
+                view = watch?.View;
                 return view is { Freshness: SystemFreshness.Live } && view.Address != except;
             });
             return view!;
