@@ -19,7 +19,8 @@ internal static class OpenApiSetup
     public static WebApplication MapQuorateOpenApi(this WebApplication app)
     {
         // Made once: it goes through every route and type, and anybody may ask for it.
-        var document = new Lazy<Task<string>>(() => app.Services.GetRequiredService<ISwaggerProvider>().GetSwagger(Version).SerializeAsJsonAsync(OpenApiSpecVersion.OpenApi3_0));
+        // The generator is synchronous and takes seconds. Without Task.Run, each waiting request would block a pool thread.
+        var document = new Lazy<Task<string>>(() => Task.Run(() => GenerateAsync(app.Services)));
         app.MapMethods(Routes.OpenApi, [HttpMethods.Get, HttpMethods.Head], async context => await Results
             .Text(WithServer(await document.Value, context.Request.PathBase), "application/json; charset=utf-8").ExecuteAsync(context))
             .ExcludeFromDescription();
@@ -30,6 +31,9 @@ internal static class OpenApiSetup
         }));
         return app;
     }
+
+    private static Task<string> GenerateAsync(IServiceProvider services) =>
+        services.GetRequiredService<ISwaggerProvider>().GetSwagger(Version).SerializeAsJsonAsync(OpenApiSpecVersion.OpenApi3_0);
 
     /// <summary>The only server in the document is <c>/</c>.</summary>
     private static string WithServer(string document, PathString pathBase) =>
