@@ -20,6 +20,7 @@ public sealed class BlobsTests(SharedGateway shared, Chromium browser)
         await tab.MarkAsync();
 
         await tab.TestId("blob-upload-open").ClickAsync();
+        await tab.ExpectDialogFocusedAsync();
         await tab.TestId("blob-file").SetInputFilesAsync(file);
         await Expect(tab.TestId("blob-id")).ToHaveValueAsync("report.bin");
         await tab.TestId("blob-id").FillAsync("e2e/report.bin");

@@ -42,6 +42,7 @@ public sealed class OperatorToolsTests(SignInGateway shared, Chromium browser) :
         await Client.PutKeyAsync("shop/b", JsonElement.Parse("1"));
         await using var tab = await OpenAsync("/kv?prefix=shop/");
         await tab.TestId("kv-import").ClickAsync();
+        await tab.ExpectDialogFocusedAsync();
         byte[] utf16 = [.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes(Written)];
         await tab.Dialog.Locator("input[type=file]").SetInputFilesAsync(new FilePayload { Name = "keys.json", MimeType = "application/json", Buffer = utf16 });
         await Expect(tab.TestId("kv-import-summary")).ToHaveTextAsync("1 to create, 1 to update, 0 unchanged");

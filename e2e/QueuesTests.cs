@@ -66,8 +66,7 @@ public sealed class QueuesTests(SharedGateway shared, Chromium browser)
     {
         await using var tab = await browser.OpenAsync(_gateway, "/queues");
         await tab.TestId("queue-create").ClickAsync();
-        await tab.ExpectDialogFocusedAsync();
-        await tab.TestId("queue-form-name").FillAsync("parcels/new");
+        await tab.FillInDialogAsync("queue-form-name", "parcels/new");
         await tab.TestId("queue-form-MaxDeliveries").FillAsync("2");
         await tab.ConfirmAsync();
         await tab.ExpectUrlAsync("queue=parcels%2Fnew");

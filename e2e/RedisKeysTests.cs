@@ -101,8 +101,7 @@ public sealed class RedisKeysTests(Chromium browser)
 
         await using var tab = await browser.OpenAsync(gateway, "/systems/keys?system=cache");
         await tab.TestId("act-create-key").ClickAsync();
-        await tab.ExpectDialogFocusedAsync();
-        await tab.TestId("act-name").FillAsync("banner");
+        await tab.FillInDialogAsync("act-name", "banner");
         await tab.TestId("key-edit-value").FillAsync("Closed");
         await Expect(tab.TestId("act-preview")).ToContainTextAsync("Closed");
         await tab.ShootAsync("redis-create-light");

@@ -38,8 +38,7 @@ public sealed class SignInTests(Chromium browser)
         // The circuit that the passkey opened ends with it, and it opens no other.
         await tab.GoAsync(Routes.OwnAccount);
         await tab.TestId("passkey-delete").ClickAsync();
-        await tab.ExpectDialogFocusedAsync();
-        await tab.TestId("confirm-input").FillAsync("phone");
+        await tab.FillInDialogAsync("confirm-input", "phone");
         await tab.TestId("confirm-submit").ClickAsync();
         await Deadlines.EventuallyAsync(async () => (await admin.GetAccountAsync("ada")).Passkeys.Count == 0, "the passkey is deleted");
         await tab.Page.GotoAsync("/");

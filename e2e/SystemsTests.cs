@@ -41,8 +41,7 @@ public sealed class SystemsTests(Chromium browser)
 
         await using var tab = await browser.OpenAsync(gateway, "/systems");
         await tab.TestId("system-add").ClickAsync();
-        await tab.ExpectDialogFocusedAsync();
-        await tab.TestId("system-name").FillAsync("config-etcd");
+        await tab.FillInDialogAsync("system-name", "config-etcd");
         await tab.TestId("system-connection").FillAsync($"etcd://{etcd.Hosts}");
         await Expect(tab.TestId("confirm-submit")).ToBeDisabledAsync();
         await tab.TestId("system-test").ClickAsync();
@@ -94,8 +93,7 @@ public sealed class SystemsTests(Chromium browser)
 
         // The name is also that of the page /systems/jobs.
         await tab.TestId("nav-add-system").ClickAsync();
-        await tab.ExpectDialogFocusedAsync();
-        await tab.TestId("system-name").FillAsync("jobs");
+        await tab.FillInDialogAsync("system-name", "jobs");
         await tab.TestId("system-connection").FillAsync($"redis://monitor:hunter2@{redis.Address}?locks=mutex:");
         await tab.TestId("system-test").ClickAsync();
         await Expect(tab.TestId("system-found")).ToContainTextAsync("1 primary, 1 job queue (BullMQ), 1 stream");

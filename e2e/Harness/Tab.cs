@@ -85,27 +85,33 @@ internal sealed partial class Tab : IAsyncDisposable
     /// <summary>A dialog moves the focus after it has opened, which would redirect text that is being entered.</summary>
     public Task ExpectDialogFocusedAsync() => Expect(Dialog).ToHaveAttributeAsync("data-was-focused", "");
 
+    public async Task FillInDialogAsync(string testId, string text)
+    {
+        await ExpectDialogFocusedAsync();
+        await TestId(testId).FillAsync(text);
+    }
+
     /// <summary>Fills in the confirmation dialog and waits until it has closed.</summary>
     /// <param name="type">Null types the name that a destructive dialog shows.</param>
     public async Task ConfirmAsync(string? type = null, string? reason = null)
     {
-        await ExpectDialogFocusedAsync();
         if (type is not null)
         {
             await Expect(TestId("confirm-submit")).ToBeDisabledAsync();
-            await TestId("confirm-input").FillAsync(type);
+            await FillInDialogAsync("confirm-input", type);
         }
         else
         {
+            await Expect(Dialog).ToBeVisibleAsync();
             foreach (var name in await TestId("confirm-name").AllTextContentsAsync())
             {
-                await TestId("confirm-input").FillAsync(name);
+                await FillInDialogAsync("confirm-input", name);
             }
         }
 
         if (reason is not null)
         {
-            await TestId("confirm-reason").FillAsync(reason);
+            await FillInDialogAsync("confirm-reason", reason);
         }
 
         await TestId("confirm-submit").ClickAsync();
