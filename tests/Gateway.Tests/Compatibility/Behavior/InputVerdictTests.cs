@@ -45,7 +45,8 @@ public sealed class InputVerdictTests(ClusterFixture cluster)
         var probe = Probe;
         var broken = new ConcurrentBag<string>();
 
-        Parallel.ForEach(places, same =>
+        // Without a limit, the loop takes every pool thread, and requests of concurrent tests time out.
+        Parallel.ForEach(places, new ParallelOptions { MaxDegreeOfParallelism = 2 }, same =>
         {
             var place = same.First().place;
             var accepted = same.SelectMany(each => each.Words).Except(ExceptionsAt(place));
