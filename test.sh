@@ -254,7 +254,8 @@ slowest_classes() {
 
 # A CI service may keep only the end of its log, so the report repeats the start of each message.
 failure_messages() {
-  awk '/^  Failed / { left = 16 } /^  (Passed|Skipped) / { left = 0 } left-- > 0 && NF' "$results"/*/output | cut -c1-400 | sed -n 1,160p
+  awk '/^  Failed / { left = 16 } /^  (Passed|Skipped) / { left = 0 } left-- > 0 && NF' "$results"/*/output |
+    cut -c1-400 | sed -n 1,160p
 }
 
 # A node on such a disk reports disk_low, which fails the tests that expect a healthy cluster.

@@ -8,7 +8,8 @@ internal sealed partial class Tab : IAsyncDisposable
 {
     /// <summary>The mark outlasts the focus, which a dialog loses when a clicked button becomes disabled.</summary>
     public const string MarkFocusedDialogs = """
-        addEventListener('focusin', event => event.target.closest?.('[data-testid=confirm-dialog]')?.setAttribute('data-was-focused', ''));
+        addEventListener('focusin', event =>
+            event.target.closest?.('[data-testid=confirm-dialog]')?.setAttribute('data-was-focused', ''));
         """;
 
     private readonly IBrowserContext _context;

@@ -25,7 +25,10 @@ public partial class TextTests
     {
         var (text, cause) = (new Text { Language = Text.Chinese }, (string)field.GetRawConstantValue()!);
         var advice = CauseAdvice.For(ProblemKinds.SystemDegraded, ProblemKindInfo.Of(ProblemKinds.SystemDegraded).Advice, cause);
-        var problem = new HealthProblem(ProblemKinds.SystemDegraded, "", "cache", default, 1, "a", "English", advice) { Cause = cause };
+        var problem = new HealthProblem(ProblemKinds.SystemDegraded, "", "cache", default, 1, "a", "English", advice)
+        {
+            Cause = cause,
+        };
 
         Assert.NotEqual(text.Of(problem with { Cause = null }), text.Of(problem));
         Assert.Equal((Chinese[$"SystemAdvice.{cause}"], advice), (text.AdviceOn(problem), new Text().AdviceOn(problem)));
