@@ -55,8 +55,7 @@ public sealed class EditorTests(SharedGateway shared, Chromium browser)
     {
         await using var tab = await browser.OpenAsync(_gateway, "/events");
         await tab.TestId("event-publish-open").ClickAsync();
-        await tab.ExpectDialogFocusedAsync();
-        await tab.TestId("event-topic-input").FillAsync("drafts.kept");
+        await tab.FillInDialogAsync("event-topic-input", "drafts.kept");
         await tab.ChooseAsync("event-scope", EventScopes.Local);
         await Expect(tab.Dialog.GetByTestId("command")).ToContainTextAsync(EventScopes.Local);
 
@@ -76,8 +75,7 @@ public sealed class EditorTests(SharedGateway shared, Chromium browser)
     {
         await using var tab = await browser.OpenAsync(_gateway, "/systems");
         await tab.TestId("system-add").ClickAsync();
-        await tab.ExpectDialogFocusedAsync();
-        await tab.TestId("system-name").FillAsync("drafted");
+        await tab.FillInDialogAsync("system-name", "drafted");
         await tab.TestId("system-connection").FillAsync("hunter2");
         await LeaveAsync(tab, "system-connection");
         await tab.Page.GoBackAsync();

@@ -142,8 +142,7 @@ public sealed class IncidentTests : IDisposable
         await Expect(tab.TestId("act-reset-offsets")).ToBeVisibleAsync();
         await Axe.InspectAsync(tab, "incident-kafka");
         await tab.TestId("incident-repairs").GetByTestId("act-reset-offsets").ClickAsync();
-        await tab.ExpectDialogFocusedAsync();
-        await tab.TestId("act-field").FillAsync("latest");
+        await tab.FillInDialogAsync("act-field", "latest");
         await tab.ConfirmAsync("billing", reason: "the cause is fixed");
 
         await Expect(tab.Row("incident-figure", "lag")).ToHaveTextAsync(new Regex(@"^0\b"));
@@ -164,8 +163,7 @@ public sealed class IncidentTests : IDisposable
         await Expect(tab.TestId("incident-next-step")).ToContainTextAsync("The consumer w1");
         await Axe.InspectAsync(tab, "incident-stream");
         await tab.TestId("act-claim-entries-oldest").ClickAsync();
-        await tab.ExpectDialogFocusedAsync();
-        await tab.TestId("stream-claim-to").FillAsync("w2");
+        await tab.FillInDialogAsync("stream-claim-to", "w2");
         await Expect(tab.TestId("act-preview")).ToContainTextAsync("w2");
         await tab.ConfirmAsync(reason: "w1 is gone");
         await Expect(tab.TestId("incident-next-step")).ToContainTextAsync("The consumer w2");

@@ -12,8 +12,7 @@ public sealed class SavedViewTests(SignInGateway shared, Chromium browser) : ICl
         await HoldLocksAsync("orders/1", "payroll/1");
         await using var tab = await browser.OpenAsync(_gateway, "/views");
         await tab.TestId("view-create").ClickAsync();
-        await tab.ExpectDialogFocusedAsync();
-        await tab.TestId("view-name").FillAsync("orders");
+        await tab.FillInDialogAsync("view-name", "orders");
         await tab.TestId("view-prefixes").FillAsync("orders/\n");
         await Expect(tab.Dialog).ToContainTextAsync("\"prefixes\":[\"orders/\"]");
         await CheckAsync(tab, "view-dialog");

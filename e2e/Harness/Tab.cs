@@ -84,7 +84,7 @@ internal sealed partial class Tab : IAsyncDisposable
         Assert.True(await Page.EvaluateAsync<bool>("window.notReloaded === true"), "The page was reloaded.");
 
     /// <summary>A dialog moves the focus after it has opened, which would redirect text that is being entered.</summary>
-    public Task ExpectDialogFocusedAsync() => Expect(Dialog).ToHaveAttributeAsync("data-was-focused", "");
+    public Task ExpectDialogFocusedAsync() => Expect(Dialog.Locator(":focus")).ToHaveCountAsync(1);
 
     public async Task FillInDialogAsync(string testId, string text)
     {
@@ -99,24 +99,31 @@ internal sealed partial class Tab : IAsyncDisposable
         if (type is not null)
         {
             await Expect(TestId("confirm-submit")).ToBeDisabledAsync();
-            await FillInDialogAsync("confirm-input", type);
+            await FillAsync("confirm-input", type);
         }
         else
         {
             await Expect(Dialog).ToBeVisibleAsync();
             foreach (var name in await TestId("confirm-name").AllTextContentsAsync())
             {
-                await FillInDialogAsync("confirm-input", name);
+                await FillAsync("confirm-input", name);
             }
         }
 
         if (reason is not null)
         {
-            await FillInDialogAsync("confirm-reason", reason);
+            await FillAsync("confirm-reason", reason);
         }
 
         await TestId("confirm-submit").ClickAsync();
         await Expect(Dialog).ToHaveCountAsync(0);
+
+        // Earlier steps of the test may have made the dialog lose the focus again.
+        async Task FillAsync(string testId, string text)
+        {
+            await Expect(Dialog).ToHaveAttributeAsync("data-was-focused", "");
+            await TestId(testId).FillAsync(text);
+        }
     }
 
     /// <summary>Saves a screenshot if <see cref="Look.WantsPictures"/>. No test compares screenshots.</summary>
