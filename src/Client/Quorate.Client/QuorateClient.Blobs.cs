@@ -60,7 +60,8 @@ public sealed partial class QuorateClient
                 return committed;
             }
 
-            progress?.Report((await SendAsync<BlobUploadView>(request, cancellation)).Received);
+            var upload = await SendAsync<BlobUploadView>(request, cancellation);
+            progress?.Report(upload.Received);
         }
     }
 
