@@ -112,6 +112,7 @@ public sealed class ClusterFixture : IAsyncLifetime, IAsyncDisposable
             builder.Services.AddSingleton(_nodesOf._app.Services.GetRequiredService<EmbeddedCluster>().CreateLinks());
         }
 
+        GatewayProbe.AddTo(builder.Services);
         _replace?.Invoke(builder.Services);
         _app = builder.BuildGateway();
         ProductionTimeout = ((ClusterClientOptions)ClientOptions.GetValue(Cluster)!).Timeout;
