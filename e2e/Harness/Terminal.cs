@@ -40,7 +40,7 @@ public sealed class Terminal : IAsyncLifetime
     internal static async Task<string> RunAsync(string script, Gateway? gateway)
     {
         using var home = new TempDirectory();
-        using var shell = Process.Start(new ProcessStartInfo("bash", ["-c", "exec >.out 2>.errors </dev/null\n" + Words + script])
+        using var shell = Process.Start(CommandReach.Observe(new ProcessStartInfo("bash", ["-c", "exec >.out 2>.errors </dev/null\n" + Words + script])
         {
             WorkingDirectory = home.Path,
             Environment =
@@ -54,7 +54,7 @@ public sealed class Terminal : IAsyncLifetime
                 ["QUORATE_URL"] = gateway?.Address.GetLeftPart(UriPartial.Authority),
                 ["QUORATE_TOKEN"] = gateway?.Token,
             },
-        })!;
+        }))!;
         await Task.WhenAny(shell.WaitForExitAsync(), Task.Delay(Deadlines.Script));
         shell.Kill(entireProcessTree: true);
         var output = await File.ReadAllTextAsync(Path.Combine(home.Path, ".out"));

@@ -28,7 +28,9 @@ internal sealed class Shell(ClusterFixture cluster) : IDisposable
         return new(process.ExitCode, await output, await errors);
     }
 
-    public Process Start(string script) => Process.Start(new ProcessStartInfo("/bin/sh", ["-ec", $"quorate() {{ dotnet \"$CLI\" \"$@\"; }}\n{script}"])
+    public Process Start(string script) => Process.Start(CommandReach.Observe(StartInfo(script)))!;
+
+    private ProcessStartInfo StartInfo(string script) => new("/bin/sh", ["-ec", $"quorate() {{ dotnet \"$CLI\" \"$@\"; }}\n{script}"])
     {
         WorkingDirectory = Home,
         RedirectStandardInput = true,
@@ -44,7 +46,7 @@ internal sealed class Shell(ClusterFixture cluster) : IDisposable
             ["QUORATE_URL"] = Url,
             ["QUORATE_TOKEN"] = cluster.Token,
         },
-    })!;
+    };
 
     private static async Task<string> ReadAsync(StreamReader reader)
     {

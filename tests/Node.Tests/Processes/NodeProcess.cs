@@ -48,7 +48,7 @@ internal sealed class NodeProcess : IDisposable
             start.Environment[name] = value;
         }
 
-        return new NodeProcess(new Process { StartInfo = start });
+        return new NodeProcess(new Process { StartInfo = CommandReach.Observe(start) });
     }
 
     /// <summary>Runs to its end; the exit code.</summary>
