@@ -18,10 +18,10 @@ public sealed class ChangeTests(ClusterFixture cluster) : IDisposable
         const string Settings = """{"maxDeliveries":7,"visibilityMs":1234,"maxLength":10,"maxBytes":4096,"overflow":"dropOldest","dedupWindowMs":0}""";
         (await cluster.Api.PutAsync(Routes.Queue("cli-kept"), Settings)).Ok();
 
-        (await _shell.RunAsync("quorate queue create cli-kept")).Succeeded();
+        (await cluster.QuorateAsync("queue create cli-kept")).Succeeded();
         Assert.Equal(Settings, (await cluster.Api.GetAsync(Routes.Queue("cli-kept")))["configuration"].GetRawText());
 
-        (await _shell.RunAsync("quorate queue create cli-kept --max-deliveries 50")).Succeeded();
+        (await cluster.QuorateAsync("queue create cli-kept --max-deliveries 50")).Succeeded();
         Assert.Equal(Settings.Replace(":7,", ":50,"), (await cluster.Api.GetAsync(Routes.Queue("cli-kept")))["configuration"].GetRawText());
     }
 
@@ -33,14 +33,18 @@ public sealed class ChangeTests(ClusterFixture cluster) : IDisposable
         (await cluster.Api.PutAsync(Routes.LedgerMeter("kept/"), """{"account":"kept-team","to":"kept-bank","areas":["queues"]}""")).Ok();
         (await Procedures.ProcedureApi.StoreAsync(cluster.Api, "kept", "", new AccessGrant(AccessAreas.Keys, AccessLevels.Read, "kept/"))).Ok();
 
-        var outcome = await _shell.RunAsync("""
-            quorate ledger meter put kept/ kept-team kept-bank --price 4 -o json
-            quorate ledger meter put kept/ kept-team --area events -o json
-            quorate ledger put kept-bank -o json
-            quorate ledger put kept-bank --no-issuer -o json
-            quorate ledger put kept-team -o json
-            quorate ledger put kept-team --default-low-balance -o json
-            for option in '' --no-grants; do echo 'function run() {}' | quorate procedure put kept $option >/dev/null; done
+        var source = Path.Combine(_shell.Home, "kept.js");
+        await File.WriteAllTextAsync(source, "function run() {}");
+
+        var outcome = await cluster.QuorateAsync($"""
+            ledger meter put kept/ kept-team kept-bank --price 4 -o json
+            ledger meter put kept/ kept-team --area events -o json
+            ledger put kept-bank -o json
+            ledger put kept-bank --no-issuer -o json
+            ledger put kept-team -o json
+            ledger put kept-team --default-low-balance -o json
+            procedure put kept '{source}'
+            procedure put kept '{source}' --no-grants
             """);
 
         string[] expected =
@@ -62,7 +66,7 @@ public sealed class ChangeTests(ClusterFixture cluster) : IDisposable
 
     [Theory]
     [InlineData("rollback $key", 1, null, false)]
-    [InlineData("put $key 3; quorate kv rollback $key 2>&1 | grep 'will expire'", 2, 600_000L, true)]
+    [InlineData("put $key 3\nkv rollback $key", 2, 600_000L, true)]
     [InlineData("put $key 3", 3, 600_000L, true)]
     [InlineData("put $key 3 --ttl 1h", 3, 3_600_000L, true)]
     [InlineData("put $key 3 --no-ttl", 3, null, true)]
@@ -74,8 +78,10 @@ public sealed class ChangeTests(ClusterFixture cluster) : IDisposable
         (await cluster.Api.PutAsync(Routes.Key(key), """{"value":1}""")).Ok();
         (await cluster.Api.PutAsync(Routes.Key(key), $$"""{"value":2,"ttlMs":600000,"sessionId":"{{session}}"}""")).Ok();
 
-        (await _shell.RunAsync($"key={key}; quorate kv {command}")).Succeeded();
+        var outcome = await cluster.QuorateAsync($"kv {command.Replace("$key", key)}");
 
+        outcome.Succeeded();
+        Assert.Equal(hasSession && command.Contains("rollback"), outcome.Errors.Contains("will expire with it. 'kv put"));
         using var http = new HttpClient { BaseAddress = cluster.Address };
         var stored = await new QuorateClient(http).GetKeyAsync(key);
         await cluster.Api.DeleteAsync(Routes.Key(key));

@@ -15,23 +15,19 @@ public sealed class MemberCommandTests(FourMembers members) : IClassFixture<Four
     {
         await members.SetPolicyAsync(AccessAreas.Keys, "kept/", required: 2, "m1", "m2", "m3");
 
-        Assert.Matches("""\["m1","m2","m3"\].*"required":3""", await ChangeOfAsync("quorate policy set keys kept/ --required 3"));
-        Assert.Matches("""\[\].*"required":2""", await ChangeOfAsync("quorate policy set keys kept/ --all-members"));
+        Assert.Matches("""\["m1","m2","m3"\].*"required":3""", await ChangeOfAsync("policy set keys kept/ --required 3"));
+        Assert.Matches("""\[\].*"required":2""", await ChangeOfAsync("policy set keys kept/ --all-members"));
     }
 
     [Fact]
     public async Task LinkOpen_KeepsWhatIsNotNamed()
     {
         (await members.Api.PutAsync(Routes.Queue("inbox"), "{}")).Ok();
+        var open = $"link open kept --genesis '{await PeerGenesisAsync()}'";
+        await PassAsync($"{open} --target inbox --timeout 5s --trust 1h");
 
-        var outcome = await _shell.RunAsync("""
-            quorate genesis create peer.json --name peer --member "a:A:$(quorate consortium init a)"
-            for settings in '--target inbox --timeout 5s --trust 1h' '--credit-limit 9'; do
-              for member in m1 m2 m3; do quorate link open kept --genesis peer.json $settings --as $member; done
-            done
-            """);
+        var outcome = await PassAsync($"{open} --credit-limit 9");
 
-        outcome.Succeeded();
         Assert.Contains("Settings kept: --target inbox, --timeout 5000ms, --trust 3600000ms.", outcome.Errors);
         Assert.Contains(
             """ "targetQueue":"inbox","timeoutMs":5000,"trustMs":3600000,"creditLimit":9, """.Trim(),
@@ -59,6 +55,71 @@ public sealed class MemberCommandTests(FourMembers members) : IClassFixture<Four
         Assert.Contains("cannot import: 1. The first is 'compared/a' (member_denied)", outcome.Errors);
     }
 
+    [Fact]
+    public async Task Link_WithItsDefaults_TakesCreditIntoEscrowOnce()
+    {
+        await PassAsync($"link open plain --genesis '{await PeerGenesisAsync()}'");
+        await OutputOfAsync("ledger put plain-shop");
+        await members.PassAsync(await members.Api.PutAsync(Routes.LedgerAccount("plain-bank"), """{"issuer":true}"""));
+        await members.PassAsync(await members.Api.PostAsync(Routes.LedgerTransfers, """{"id":"plain","from":"plain-bank","to":"plain-shop","amount":9}"""));
+
+        var id = (await OutputOfAsync("link transfer plain plain-shop harbor 4")).Trim();
+        (await members.Gateway.QuorateAsync($"link transfer plain plain-shop harbor 4 --id {id}")).Failed(0, "already sent");
+
+        Assert.Matches(@"\nplain +peer +\S+ +\S+ +0 +1 +0 +0 +4 ", await OutputOfAsync("link list"));
+        Assert.Matches(@"\nplain-shop +5 +5 ", await OutputOfAsync("ledger show plain-shop"));
+    }
+
+    [Fact]
+    public async Task Policy_IsListedAfterItsMotion_UntilAnotherDeletesIt()
+    {
+        var motion = (await OutputOfAsync("policy set locks voted/")).Trim();
+        Assert.Matches($@"\n{motion} +m1 +m1 +2 ", await OutputOfAsync("motion list"));
+
+        await OutputOfAsync($"motion reject {motion}");
+        Assert.Matches(@"rejected +m1\n", await OutputOfAsync($"motion show {motion}"));
+
+        await OutputOfAsync($"motion approve {motion} --as m2\nmotion approve {motion} --as m3");
+        Assert.DoesNotContain("voted/", await OutputOfAsync("policy list"));
+        await OutputOfAsync($"motion approve {motion}");
+        Assert.Matches(@"\nlocks +voted/ +all members +1\b", await OutputOfAsync("policy list"));
+
+        await PassAsync("policy delete locks voted/");
+        Assert.DoesNotContain("voted/", await OutputOfAsync("policy list"));
+    }
+
+    [Fact]
+    public async Task Receipt_ThatIsFetchedLater_ProvesTheWrite()
+    {
+        var genesis = Path.Combine(_shell.Home, "genesis.json");
+        var receipt = Path.Combine(_shell.Home, "receipt.json");
+        var revision = (await OutputOfAsync("kv put proven 17")).Trim();
+
+        await File.WriteAllTextAsync(genesis, await OutputOfAsync("genesis fetch"));
+        await File.WriteAllTextAsync(receipt, await OutputOfAsync($"receipt {revision}"));
+
+        Assert.Matches("""(?s)^The receipt is valid.*"key":"proven".*"value":17""", await OutputOfAsync($"verify '{receipt}' --genesis '{genesis}'"));
+        Assert.Matches(@"member +\S+ m4, weight 1", await OutputOfAsync($"genesis show '{genesis}'"));
+    }
+
+    private async Task<string> OutputOfAsync(string lines) => (await members.Gateway.QuorateAsync(lines)).Succeeded();
+
+    /// <summary>Three members propose the same change.</summary>
+    private async Task<Shell.Outcome> PassAsync(string command)
+    {
+        var outcome = await members.Gateway.QuorateAsync($"{command}\n{command} --as m2\n{command} --as m3");
+        outcome.Failed(0, "has passed");
+        return outcome;
+    }
+
+    private async Task<string> PeerGenesisAsync()
+    {
+        var file = Path.Combine(_shell.Home, "peer.json");
+        var key = await OutputOfAsync($"consortium init '{Path.Combine(_shell.Home, "a")}'");
+        await OutputOfAsync($"genesis create '{file}' --name peer --member a:A:{key.Trim()}");
+        return file;
+    }
+
     private async Task<string> ChangeOfAsync(string command) =>
-        (await members.Api.GetAsync($"{Routes.Motions}/{(await _shell.RunAsync(command)).Succeeded().Trim()}")).Ok()["change"].GetRawText();
+        (await members.Api.GetAsync($"{Routes.Motions}/{(await members.Gateway.QuorateAsync(command)).Succeeded().Trim()}")).Ok()["change"].GetRawText();
 }

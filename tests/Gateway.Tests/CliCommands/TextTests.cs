@@ -3,13 +3,14 @@ using System.Text;
 namespace Quorate.Gateway.Tests.CliCommands;
 
 /// <summary>Input and output are exact, errors name their line, and failures have an exit code.</summary>
+[Collection(CommandGateway.Name)]
 [Trait("Category", "Slow")]
-public sealed class TextTests(TextTests.Cluster fixture) : IClassFixture<TextTests.Cluster>, IDisposable
+public sealed class TextTests(CommandGateway fixture) : IDisposable
 {
     private const string Text = "é 日本 😀 \u00A0\uFFFD \\u00E9";
 
-    private readonly ClusterFixture _cluster = fixture.Started;
-    private readonly Shell _shell = new(fixture.Started);
+    private readonly ClusterFixture _cluster = fixture.Gateway;
+    private readonly Shell _shell = new(fixture.Gateway);
 
     public void Dispose() => _shell.Dispose();
 
@@ -121,15 +122,5 @@ public sealed class TextTests(TextTests.Cluster fixture) : IClassFixture<TextTes
         var name = $"{Guid.NewGuid():N}";
         (await _cluster.Api.PutAsync(Routes.Queue(name), settings)).Ok();
         return name;
-    }
-
-    /// <summary>A cluster that requires a token.</summary>
-    public sealed class Cluster : IAsyncLifetime
-    {
-        public ClusterFixture Started { get; private set; } = null!;
-
-        public async Task InitializeAsync() => Started = await ClusterFixture.StartAsync("--Auth:Mode=Tokens");
-
-        public Task DisposeAsync() => Started.DisposeAsync();
     }
 }

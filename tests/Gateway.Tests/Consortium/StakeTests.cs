@@ -138,7 +138,7 @@ public sealed class StakeTests : IDisposable
         }
     }
 
-    private static string ProofOf(PeerKey key, Hash cluster, long height)
+    internal static string ProofOf(PeerKey key, Hash cluster, long height)
     {
         var signer = new KeySigner(key);
         var vote = new Vote(VoteKind.Prevote, height, 0, Hash.Of("one block"u8), signer.Key);

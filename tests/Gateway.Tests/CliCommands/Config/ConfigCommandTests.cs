@@ -115,9 +115,9 @@ public sealed class ConfigCommandTests
         await source.Admin.PutSystemAsync("cache", $"redis://quorate:p%40ss%2fw!rd@{redis.Address}?allow=get");
         (await source.RunAsync(secrets + "quorate config diff -", exported.Output)).Succeeded();
 
-        (await source.RunAsync("quorate config apply - --prune", "systems:\nroles:")).Failed(
+        (await source.ConfigAsync("apply --prune", "systems:\nroles:")).Failed(
             0, "The view shop still names the deleted system cache.", "The account 007 still names the deleted role no.");
-        (await source.RunAsync("quorate config export")).Failed(0, "The view shop names the system cache, which was removed.");
+        (await source.Cluster.QuorateAsync("config export")).Failed(0, "The view shop names the system cache, which was removed.");
     }
 
     [Fact]
@@ -126,7 +126,7 @@ public sealed class ConfigCommandTests
         await using var site = await Site.StartAsync();
         var audited = await site.AuditAsync();
 
-        (await site.RunAsync("quorate config apply -", $$"""
+        (await site.ConfigAsync("apply", $$"""
             roles:
               valid: { grants: [] }
             systems:
@@ -145,7 +145,7 @@ public sealed class ConfigCommandTests
             64, "line 4, systems.down.connectionString: The gateway cannot use", "line 5, systems.typo.connectionString",
             "line 8, views.far.regions", "line 11, rules.mine.expression", "line 13, channels.a b:",
             "line 14, channels.ftp.address");
-        (await site.RunAsync("quorate config diff -", """
+        (await site.ConfigAsync("diff", """
             roles:
               viewer: { grants: [] }
             accounts:
@@ -175,22 +175,22 @@ public sealed class ConfigCommandTests
         var ci = await site.SignInAsync("ci", "deployer");
         const string Empty = "roles:\naccounts:\nrules:\n";
 
-        (await site.RunAsync(reader + "quorate config apply - --prune", "views:\n  mine: {}"))
+        (await site.ConfigAsync("apply --prune", "views:\n  mine: {}", reader))
             .Failed(77, "line 2, views.mine", "line 1, views.kept: --prune cannot delete");
-        (await site.RunAsync(ci + "quorate config apply -", "accounts:\n  ci: { roles: [viewer] }"))
+        (await site.ConfigAsync("apply", "accounts:\n  ci: { roles: [viewer] }", ci))
             .Failed(64, "line 2, accounts.ci.roles: You would lose your own permission *:manage");
-        (await site.RunAsync(ci + "quorate config apply -", "roles:\n  deployer: { grants: [] }"))
+        (await site.ConfigAsync("apply", "roles:\n  deployer: { grants: [] }", ci))
             .Failed(64, "line 2, roles.deployer.grants: You would lose");
-        (await site.RunAsync(ci + "quorate config apply -", Empty))
+        (await site.ConfigAsync("apply", Empty, ci))
             .Failed(0, "kept without --prune: rule node_away, account reader, role old");
-        var pruned = await site.RunAsync(ci + "quorate config apply - --prune", Empty);
+        var pruned = await site.ConfigAsync("apply --prune", Empty, ci);
 
         Assert.Equal(
             "reset rule node_away\ndeleted account reader\ndeleted role old\n0 created, 0 updated, 3 deleted, 0 unchanged.\n",
             pruned.Succeeded());
         Assert.Equal(["admin", "ci"], (await site.Admin.ListAccountsAsync()).Items.Select(account => account.Name));
         Assert.Single((await site.Admin.ListSavedViewsAsync()).Items);
-        (await site.RunAsync(ci + "quorate config diff -", Empty)).Failed(0, "The role deployer is not in the file");
+        (await site.ConfigAsync("diff", Empty, ci)).Failed(0, "The role deployer is not in the file");
     }
 
     [Fact]
@@ -203,11 +203,11 @@ public sealed class ConfigCommandTests
         var ci = await site.SignInAsync("ci", "a", "b");
         const string Moved = "roles:\n  a: { grants: [] }\n  b: { grants: [{ area: '*', level: manage }] }";
 
-        (await site.RunAsync(ci + "quorate config apply -", Moved)).Failed(64, "line 2, roles.a.grants: You would lose");
-        (await site.RunAsync(await site.SignInAsync("sre", "alerts") + "quorate config export rules")).Failed(77, "data:read");
+        (await site.ConfigAsync("apply", Moved, ci)).Failed(64, "line 2, roles.a.grants: You would lose");
+        (await site.Cluster.QuorateAsync("config export rules", await site.SignInAsync("sre", "alerts"))).Failed(77, "data:read");
         var reader = await site.SignInAsync("reader", "viewer");
-        (await site.RunAsync(reader + "quorate config export rules")).Succeeded();
-        (await site.RunAsync(reader + "quorate config diff -", "accounts:")).Failed(77, "the section 'accounts'");
+        (await site.Cluster.QuorateAsync("config export rules", reader)).Succeeded();
+        (await site.ConfigAsync("diff", "accounts:", reader)).Failed(77, "the section 'accounts'");
     }
 
     [Fact]
@@ -218,7 +218,7 @@ public sealed class ConfigCommandTests
         await using var strict =
             await ClusterFixture.JoinAsync(site.Cluster, "--Auth:Mode=Tokens", "--Approvals:Operations=purgeQueue");
         using var http = new HttpClient { BaseAddress = strict.Address };
-        var ben = new QuorateClient(http, approver.Split('=', 2)[1].Trim());
+        var ben = new QuorateClient(http, approver);
         var anna = await site.SignInAsync("anna", "admin");
         await strict.Cluster.ReadAsync(state => state.AppliedIndex, default);
 
@@ -230,9 +230,8 @@ public sealed class ConfigCommandTests
 
         async Task<(int, string)> ApplyAsync()
         {
-            var outcome = await site.RunAsync(
-                $"{anna}quorate config apply - -o json --url {strict.Address}",
-                "roles: { team: { grants: [] } }\naccounts: { eve: { roles: [team] } }\nviews: { all: {} }");
+            File.WriteAllText(site.PathOf("in.yaml"), "roles: { team: { grants: [] } }\naccounts: { eve: { roles: [team] } }\nviews: { all: {} }");
+            var outcome = await strict.QuorateAsync($"config apply '{site.PathOf("in.yaml")}' -o json", anna);
             return (outcome.Code,
                 string.Join(' ', JsonNode.Parse(outcome.Output)!["changes"]!.AsArray().Select(change => change!["status"])));
         }
@@ -287,11 +286,17 @@ public sealed class ConfigCommandTests
 
         public Task<Shell.Outcome> RunAsync(string script, string input = "") => _shell.RunAsync(script, input);
 
-        /// <returns>A line of a script that switches to the new account.</returns>
+        public Task<Shell.Outcome> ConfigAsync(string command, string file, string? token = null)
+        {
+            File.WriteAllText(PathOf("in.yaml"), file);
+            return cluster.QuorateAsync($"config {command} '{PathOf("in.yaml")}'", token);
+        }
+
+        /// <returns>A token of the new account.</returns>
         public async Task<string> SignInAsync(string account, params string[] roles)
         {
             await Admin.PutAccountAsync(account, roles);
-            return $"export QUORATE_TOKEN={(await Admin.IssueTokenAsync(account)).Token}\n";
+            return (await Admin.IssueTokenAsync(account)).Token;
         }
 
         /// <summary>The audit log without the reads of connection strings, which it also records.</summary>
