@@ -18,6 +18,7 @@ from .proxy import send
 
 FIRST_PAUSE = 0.05
 LONGEST_PAUSE = 2.0
+LONGEST_TIMEOUT = 2_000_000.0  # 23 days. A socket rejects an infinite timeout.
 SILENCE = 20.0  # A stream says something every 15 seconds.
 _REDIRECTED = "The request was not executed: it was redirected to {}. Use that address for the gateway."
 
@@ -101,7 +102,7 @@ class Connection:
             request.add_unredirected_header("Authorization", encode_header("Authorization", f"Bearer {self._token}"))
         try:
             try:
-                with send(request, timeout) as response:
+                with send(request, min(timeout, LONGEST_TIMEOUT)) as response:
                     if method == "POST" and response.geturl() != request.full_url:  # urllib follows a redirect with a GET.
                         raise QuorateError(_REDIRECTED.format(response.geturl()), 302)
                     yield response
