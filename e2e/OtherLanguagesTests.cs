@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace Quorate.EndToEnd;
 
 /// <summary>The clients in <c>clients/</c>: their own tests and the examples of their READMEs, against a gateway with tokens and a sub-path.</summary>
-public sealed class OtherLanguagesTests
+public sealed class OtherLanguagesTests(OtherLanguagesTests.ClientsGateway shared) : IClassFixture<OtherLanguagesTests.ClientsGateway>
 {
     private static readonly string Clients = Path.Combine(Paths.Repository, "clients");
 
@@ -16,12 +16,22 @@ public sealed class OtherLanguagesTests
         await File.WriteAllTextAsync(Path.Combine(Clients, "typescript/test/readme.ts"), Examples("typescript"));
 
         // Tests are compiled without type checks. The examples must also satisfy the types.
-        const string checkExamples = "npx tsc --noEmit --strict --skipLibCheck --target ES2022 --module NodeNext test/readme.ts";
-        await RunAsync("typescript", $"rm -rf build && npm ci --no-audit --no-fund --ignore-scripts && npm test && {checkExamples} && node build/readme.js");
+        const string checkExamples = "node_modules/.bin/tsc --noEmit --strict --skipLibCheck --target ES2022 --lib ES2022 --module NodeNext test/readme.ts";
+        await RunAsync("typescript", $"""
+            set -e
+            if ! cmp -s package-lock.json node_modules/.installed; then
+              npm ci --no-audit --no-fund --ignore-scripts
+              cp package-lock.json node_modules/.installed
+            fi
+            rm -rf build
+            npm test
+            {checkExamples}
+            node build/readme.js
+            """);
     }
 
     [ServerFact("python3")]
-    public Task Python_passesItsTests_andItsReadmeRuns() => RunAsync("python", """python3 -m unittest && python3 -c "$1" """, Examples("python"));
+    public Task Python_passesItsTests_andItsReadmeRuns() => RunAsync("python", """python3 test_reach.py && python3 -c "$1" """, Examples("python"));
 
     [ServerFact("mypy")]
     public async Task Python_keepsToItsTypes()
@@ -43,13 +53,18 @@ public sealed class OtherLanguagesTests
         return string.Concat(blocks.Select(block => block.Groups[1].Value));
     }
 
-    private static async Task RunAsync(string language, string script, string argument = "")
+    private async Task RunAsync(string language, string script, string argument = "")
     {
-        await using var gateway = await Gateway.StartAsDeliveredAsync(
-            "--Archive:Enabled", "false", "--Approvals:Operations", "purgeQueue", "--Gateway:PathBase", "/quorate");
+        var gateway = shared.Gateway;
         string[] environment = [$"QUORATE_URL={gateway.Address}quorate/", $"QUORATE_TOKEN={gateway.Token}", "QUORATE_TEST_APPROVALS=1"];
         await LocalServer
-            .RunAsync("env", [.. environment, "sh", "-c", $"""cd "$0" && {script}""", Path.Combine(Clients, language), argument])
+            .RunAsync("env", [.. environment, "sh", "-c", $"""cd "$0" || exit; {script}""", Path.Combine(Clients, language), argument])
             .WaitAsync(TimeSpan.FromMinutes(5));
+    }
+
+    public sealed class ClientsGateway : SharedGateway
+    {
+        private protected override Task<Gateway> StartAsync() => Gateway.StartAsDeliveredAsync(
+            "--nodes", "1", "--Archive:Enabled", "false", "--Approvals:Operations", "purgeQueue", "--Gateway:PathBase", "/quorate");
     }
 }
