@@ -1,4 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
+using Quorate.Node.Tests.Access;
 
 namespace Quorate.Node.Tests.Processes;
 
