@@ -76,10 +76,10 @@ public sealed class MemberCommandTests(FourMembers members) : IClassFixture<Four
         var motion = (await OutputOfAsync("policy set locks voted/")).Trim();
         Assert.Matches($@"\n{motion} +m1 +m1 +2 ", await OutputOfAsync("motion list"));
 
-        await OutputOfAsync($"motion reject {motion}");
+        await OutputOfAsync($"motion approve {motion} --as m2\nmotion reject {motion}");
         Assert.Matches(@"rejected +m1\n", await OutputOfAsync($"motion show {motion}"));
 
-        await OutputOfAsync($"motion approve {motion} --as m2\nmotion approve {motion} --as m3");
+        await OutputOfAsync($"motion approve {motion} --as m3");
         Assert.DoesNotContain("voted/", await OutputOfAsync("policy list"));
         await OutputOfAsync($"motion approve {motion}");
         Assert.Matches(@"\nlocks +voted/ +all members +1\b", await OutputOfAsync("policy list"));

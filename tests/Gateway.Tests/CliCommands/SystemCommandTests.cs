@@ -47,7 +47,11 @@ public sealed class SystemCommandTests(GuardedFixture gateways) : RedisDataTestB
     {
         var redis = await StartAsync();
         using var shell = new Shell(Gateways.Plain);
-        var positions = (await shell.RunAsync($"seq 101 | quorate system produce {Name} s")).Succeeded().Split('\n')[..^1];
+        string[] positions =
+        [
+            .. await ProduceAsync("s", [.. Enumerable.Range(1, 99).Select(number => $"{number}")]),
+            .. (await shell.RunAsync($"quorate system produce {Name} s", "100\n101\n")).Succeeded().Split('\n')[..^1],
+        ];
         await redis.SayAsync("XGROUP CREATE s g 0");
         using var consumer = new RunningCommand(shell, $"system consume {Name} s --group g");
         using var tail = new RunningCommand(shell, $"system tail {Name} s");
