@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Quorate.Client.Tests.Coordination;
 
@@ -36,6 +37,19 @@ public sealed class BlobTests(MethodGateway shared) : MethodTestBase(shared)
         var stored = Assert.Single((await Client.ListBlobsAsync(Name)).Items);
         Assert.Equal([Part, Part + 5], progress);
         Assert.Equal((Part + 5, "video/mp4"), (stored.Size, stored.ContentType));
+    }
+
+    [Fact]
+    public async Task Blob_IsDescribedByHead_AndItsChunkIsPresent()
+    {
+        var written = await Client.PutBlobAsync(Name, new MemoryStream(RandomNumberGenerator.GetBytes(100)), "image/png");
+        string[] chunks = [written.Sha256, new string('0', 64)];
+
+        var head = (await Gateway.Api.SendAsync(HttpMethod.Head, Routes.Blob(Name))).Ok();
+        var found = (await Gateway.Api.PostAsync(Routes.HasChunks, JsonSerializer.Serialize(new { chunks }))).Ok();
+
+        Assert.Equal((100, "image/png"), (head.ContentHeaders.ContentLength, head.ContentHeaders.ContentType?.MediaType));
+        Assert.Equal("[true,false]", found["present"].GetRawText());
     }
 
     [Fact]

@@ -64,6 +64,18 @@ public sealed class DataTests(MethodGateway shared) : MethodTestBase(shared)
     }
 
     [Fact]
+    public async Task Proposal_ThatIsWithdrawn_TakesNoMoreVotes()
+    {
+        var proposal = await Client.ProposeAsync(new(Name, ["admin"], new(Then: [new Operation.Put(Name, One)])));
+
+        await Client.WithdrawProposalAsync(proposal.Id);
+
+        Assert.Equal(ProposalStatuses.Withdrawn, (await Client.GetProposalAsync(proposal.Id)).Status);
+        await RejectedAsync(ErrorCodes.ProposalConflict, Client.VoteAsync(proposal.Id, new(Agrees: true)));
+        await RejectedAsync(ErrorCodes.KeyNotFound, Client.GetKeyAsync(Name));
+    }
+
+    [Fact]
     public async Task PendingTransfer_PostedWithoutAnAmount_MovesAllOfIt_AndCountsAsSpent()
     {
         var payee = $"{Name}-payee";

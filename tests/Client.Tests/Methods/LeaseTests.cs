@@ -39,6 +39,34 @@ public sealed class LeaseTests(MethodGateway shared) : MethodTestBase(shared)
     }
 
     [Fact]
+    public async Task Waiter_IsInTheWaitGraph_AndOutdatesTheHoldersFence()
+    {
+        var first = await Client.AcquireLockAsync(Name, new("first", TtlMs: 10 * Minute));
+        var fenced = Client.With(new LockFence(Name, first.FencingToken));
+        var second = Client.AcquireLockAsync(Name, new("second", TtlMs: 10 * Minute, WaitMs: Minute));
+        await Eventually.HoldsAsync(async () => (await Client.GetWaitGraphAsync()).Edges.Any(edge =>
+            edge.Lock == Name && edge.Waiter.StartsWith("second", StringComparison.Ordinal)));
+        await fenced.PutKeyAsync(Name, One);
+
+        await Client.ReleaseLockAsync(Name, new("first", first.FencingToken));
+        await second;
+
+        await RejectedAsync(ErrorCodes.StaleToken, fenced.PutKeyAsync(Name, Two));
+        Assert.Equal(1, (await Client.GetKeyAsync(Name)).Value?.GetInt32());
+    }
+
+    [Fact]
+    public async Task Barrier_ThatIsBroken_RejectsItsWaiters()
+    {
+        var waiting = Client.EnterBarrierAsync(Name, new("party", Parties: 2, WaitMs: Minute));
+        await Eventually.HoldsAsync(async () => await Client.GetBarrierAsync(Name).OrNullAsync() is { Waiting.Count: 1 });
+
+        Assert.Equal(1, (await Client.BreakBarrierAsync(Name)).Waiting);
+
+        await RejectedAsync(ErrorCodes.BarrierBroken, waiting);
+    }
+
+    [Fact]
     public async Task BoundedLock_WithoutALimitForHolders_ListsThemAll()
     {
         await Client.AcquireLockAsync(Name, new("first", LockModes.Shared, 10 * Minute));

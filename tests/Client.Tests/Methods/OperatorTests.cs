@@ -14,7 +14,21 @@ public sealed class OperatorTests(MethodGateway shared) : MethodTestBase(shared)
         Assert.Equal(target, moved.Leader);
         await Eventually.HoldsAsync(async () =>
             (await Client.GetLeadersAsync()).Items.Any(term => term.Leader == target && term.Term == moved.Term));
-        await Eventually.HoldsAsync(async () => (await Client.GetBeliefsAsync()).Count(node => node.Term >= moved.Term) == 3);
+        await Eventually.HoldsAsync(async () => (await Client.GetBeliefsAsync()).Count(node => node.Term >= moved.Term) >= 3);
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task Member_IsListedFromItsAdditionToItsRemoval()
+    {
+        await Client.AddMemberAsync(new("n4"));
+        await Eventually.HoldsAsync(async () => await StateAsync() == "voter");
+
+        await Client.RemoveMemberAsync("n4");
+
+        await Eventually.HoldsAsync(async () => await StateAsync() is null && Gateway.Nodes.Count == 3);
+
+        async Task<string?> StateAsync() => (await Client.ListMembersAsync()).Items.SingleOrDefault(member => member.Id == "n4")?.State;
     }
 
     [Fact]

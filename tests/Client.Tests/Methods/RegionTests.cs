@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Quorate.Core.StateMachine.Regions.Exchange;
-using Quorate.Gateway.Cluster;
 using Quorate.Gateway.Hosting;
 using Quorate.Node.Access;
 
@@ -80,7 +79,7 @@ public sealed class RegionTests(TwoRegions regions) : IClassFixture<TwoRegions>
     }
 
     [Fact]
-    public async Task Conflict_IsListedWithoutAFilter()
+    public async Task Conflict_IsListedWithoutAFilter_AndAmongTheConflictsOfAllSystems()
     {
         await CreateAsync();
         await CutAsync();
@@ -91,11 +90,13 @@ public sealed class RegionTests(TwoRegions regions) : IClassFixture<TwoRegions>
 
         await Eventually.HoldsAsync(async () =>
             (await _eu.ListConflictsAsync()).Items.Any(conflict => conflict.Collection == _collection && conflict.Key == "both"));
+        var id = (await _eu.ListConflictsAsync(collection: _collection)).Items.Single().Id;
+        await Eventually.HoldsAsync(async () => (await _eu.ListSystemRowsAsync<SystemConflict>()).Items.Any(row => row.ConflictId == id));
     }
 
     private async Task CreateAsync()
     {
-        await _us.CreateCollectionAsync(_collection);
+        await _us.CreateCollectionAsync(_collection, ConflictStrategies.Manual);
         await UntilCountAsync(_eu, 0);
     }
 
@@ -104,6 +105,7 @@ public sealed class RegionTests(TwoRegions regions) : IClassFixture<TwoRegions>
     {
         await Eventually.HoldsAsync(async () => (await _eu.GetSyncQueueAsync("us")).Size == 0);
         await _eu.CutLinkAsync("eu", "us");
+        await Eventually.HoldsAsync(async () => (await _eu.GetRegionsAsync()).Links.Any(link => link.Cut));
     }
 
     private async Task WriteAsync(int count, Func<string, Operation> write)

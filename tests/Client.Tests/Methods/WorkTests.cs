@@ -64,6 +64,18 @@ public sealed class WorkTests(MethodGateway shared) : MethodTestBase(shared)
     }
 
     [Fact]
+    public async Task Workflow_ThatIsRedefined_IsReadInItsNewVersion()
+    {
+        var first = await Client.PutWorkflowAsync(Name, new([new("pack")]));
+        await Client.PutWorkflowAsync(Name, new([new("pack"), new("ship")]));
+
+        var current = await Client.GetWorkflowAsync(Name);
+
+        Assert.True(current.Version > first.Version);
+        Assert.Equal(["pack", "ship"], current.Steps.Select(step => step.Name));
+    }
+
+    [Fact]
     public async Task Task_IsRenewed_AndGoesToTheNextWorkerWhenReleased()
     {
         var task = await StartAndTakeAsync();
