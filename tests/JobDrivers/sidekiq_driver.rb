@@ -14,6 +14,12 @@ class SendMail
   end
 end
 
+# A worker publishes its state only with a heartbeat, by default every 5 seconds.
+if defined?(Sidekiq::Launcher::BEAT_PAUSE)
+  Sidekiq::Launcher.send(:remove_const, :BEAT_PAUSE)
+  Sidekiq::Launcher.const_set(:BEAT_PAUSE, 0.2)
+end
+
 if $PROGRAM_NAME == __FILE__
   ENV["REDIS_URL"] = "redis://127.0.0.1:#{ARGV[1]}"
   $stdout.sync = true

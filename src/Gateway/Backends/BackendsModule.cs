@@ -14,7 +14,8 @@ namespace Quorate.Gateway;
 internal sealed class BackendsModule : GatewayModule
 {
     public override void AddToProcess(WebApplicationBuilder builder) => builder.Services
-        .AddSingleton(provider => new KafkaSupervisor(WorkerCommand.Find, TimeProvider.System, provider.GetRequiredService<ILogger<KafkaSupervisor>>()));
+        .AddSingleton(provider => new KafkaSupervisor(
+            WorkerCommand.Find, RealTime.Clock, provider.GetRequiredService<ILogger<KafkaSupervisor>>()));
 
     public override void AddToRegion(IServiceCollection services) => services
         .AddSingleton<IBackend, RedisBackend>()

@@ -19,6 +19,7 @@ public sealed class AlertTests(Databases databases) : IDisposable
     private const string AnyKey = """{"severity":"critical","advice":"Delete it.","expression":"quorate_keys > 0"}""";
 
     private readonly Receiver _receiver = new();
+    private readonly GatewayTime _time = new();
 
     private string Hook => $"--Alerts:Channels=hook webhook {_receiver.Address}hook critical";
 
@@ -31,27 +32,27 @@ public sealed class AlertTests(Databases databases) : IDisposable
     {
         await using var nodes = await ClusterFixture.StartAsync();
         await nodes.Service<AlertRound>().StopAsync(default);
-        var first = await ClusterFixture.JoinAsync(nodes, Hook);
+        var first = await ClusterFixture.JoinAsync(nodes, _time.Register, Hook);
         _receiver.Refuses = true;
         (await first.Api.PutAsync(Routes.AlertRule("any-key"), AnyKey)).Ok();
         await first.Api.PutAsync(Routes.Key("k"), """{"value":1}""");
-        await AwaitAsync(first, Routes.AlertChannels, "503");
+        await _time.UntilAsync(AwaitAsync(first, Routes.AlertChannels, "503"));
         _receiver.Refuses = false;
-        await Eventually.HoldsAsync(() => AlertLedger.Alerts.Read(nodes.Cluster).Values.Any(alert => alert.Value.Told.ContainsValue(AlertStates.Firing)));
+        await _time.UntilAsync(() => AlertLedger.Alerts.Read(nodes.Cluster).Values.Any(alert => alert.Value.Told.ContainsValue(AlertStates.Firing)));
         (await first.Api.PostAsync(Routes.Acknowledge(Told().Single().Id))).Ok();
 
         // Of a second one it gets no word out before it dies.
         _receiver.Refuses = true;
         await first.Api.PutAsync(Routes.AlertRule("untold"), AnyKey.Replace("> 0", ">= 0"));
-        await AwaitAsync(first, Routes.AlertChannels, "503 (");
+        await _time.UntilAsync(AwaitAsync(first, Routes.AlertChannels, "503 ("));
         await first.DisposeAsync();
         _receiver.Refuses = false;
-        await using var second = await ClusterFixture.JoinAsync(nodes, Hook, "--Archive:IntervalMs=500");
-        await Eventually.HoldsAsync(() => Told().Count > 1);
+        await using var second = await ClusterFixture.JoinAsync(nodes, _time.Register, Hook, "--Archive:IntervalMs=500");
+        await _time.UntilAsync(() => Told().Count > 1);
         await second.Api.DeleteAsync(Routes.Key("k"));
 
+        await _time.UntilAsync(() => AlertLedger.Alerts.Read(nodes.Cluster).Values.Any(alert => alert.Value.Told.ContainsValue(AlertStates.Resolved)));
         await AwaitAsync(second, Routes.AlertHistory, "\"acknowledgedBy\":\"anonymous\"");
-        await Eventually.HoldsAsync(() => AlertLedger.Alerts.Read(nodes.Cluster).Values.Any(alert => alert.Value.Told.ContainsValue(AlertStates.Resolved)));
         Assert.Equal(["any-key firing", "untold firing", "any-key resolved"], Told().Select(alert => $"{alert.Rule} {alert.State}"));
         Assert.Equal(Told()[0].Id, Told()[2].Id);
     }
@@ -99,7 +100,7 @@ public sealed class AlertTests(Databases databases) : IDisposable
         using var smtp = new TcpListener(IPAddress.Loopback, 0);
         smtp.Start();
         var mail = ReceiveMailAsync(smtp);
-        await using var cluster = await ClusterFixture.StartAsync($"""
+        await using var cluster = await ClusterFixture.StartAsync(_time.Register, $"""
             {Hook}
             room chat {_receiver.Address}chat critical
             prometheus alertmanager {_receiver.Address} critical
@@ -109,7 +110,7 @@ public sealed class AlertTests(Databases databases) : IDisposable
         await cluster.Api.PutAsync(Routes.AlertRule("quiet"), AnyKey);
         var silence = (await cluster.Api.PostAsync(Routes.Silences, """{"rule":"quiet","forMs":600000}"""))["id"].GetString()!;
         await cluster.Api.PutAsync(Routes.Key("k"), """{"value":1}""");
-        await AwaitAsync(cluster, Routes.Alerts, "\"silencedUntil\":\"");
+        await _time.UntilAsync(AwaitAsync(cluster, Routes.Alerts, "\"silencedUntil\":\""));
         await cluster.Api.PutAsync(Routes.AlertRule("loud"), AnyKey);
 
         Assert.Contains("Subject: [critical] local: loud", await mail.WaitAsync(TimeSpan.FromMinutes(1)));
@@ -121,7 +122,7 @@ public sealed class AlertTests(Databases databases) : IDisposable
         Assert.NotEmpty((await cluster.Api.PostAsync(Routes.TestChannel("team")))["failure"].GetString()!);
 
         await cluster.Api.DeleteAsync(Routes.Silence(silence));
-        await Eventually.HoldsAsync(() => Told() is [_, { Rule: "quiet" }]);
+        await _time.UntilAsync(() => Told() is [_, { Rule: "quiet" }]);
     }
 
     [Fact]
@@ -129,15 +130,15 @@ public sealed class AlertTests(Databases databases) : IDisposable
     public async Task Alert_ThatEndsWhileItsChannelIsAway_IsToldAfterwards()
     {
         _receiver.Refuses = true;
-        await using var cluster = await ClusterFixture.StartAsync(Hook);
+        await using var cluster = await ClusterFixture.StartAsync(_time.Register, Hook);
         await cluster.Api.PutAsync(Routes.AlertRule("brief"), AnyKey.Replace("> 0", ">= 0"));
-        await AwaitAsync(cluster, Routes.AlertChannels, "503");
+        await _time.UntilAsync(AwaitAsync(cluster, Routes.AlertChannels, "503"));
         await cluster.Api.DeleteAsync(Routes.AlertRule("brief"));
-        await Eventually.HoldsAsync(() => AlertLedger.Alerts.Read(cluster.Cluster).Values.Any(alert => alert.Value.View is { Rule: "brief", State: AlertStates.Resolved }));
+        await _time.UntilAsync(() => AlertLedger.Alerts.Read(cluster.Cluster).Values.Any(alert => alert.Value.View is { Rule: "brief", State: AlertStates.Resolved }));
 
         _receiver.Refuses = false;
 
-        await Eventually.HoldsAsync(() => Told() is [{ Rule: "brief", State: AlertStates.Resolved }]);
+        await _time.UntilAsync(() => Told() is [{ Rule: "brief", State: AlertStates.Resolved }]);
     }
 
     [Theory]

@@ -22,15 +22,17 @@ public sealed class AlertmanagerTests
         await server.StartAgainAsync();
         var channel = $"--Alerts:Channels=central alertmanager http://{server.Address} critical";
         await using var production = await ClusterFixture.StartAsync(channel, "--Cluster:Embedded:Nodes=1", "--Environment:Name=production");
-        await using var staging = await ClusterFixture.StartAsync(channel, "--Cluster:Embedded:Nodes=1", "--Environment:Name=staging");
+        var stagingTime = new GatewayTime();
+        await using var staging = await ClusterFixture.StartAsync(
+            stagingTime.Register, channel, "--Cluster:Embedded:Nodes=1", "--Environment:Name=staging");
         using var http = new HttpClient();
         (await production.Api.PutAsync(Routes.AlertRule("always"), Always)).Ok();
         (await staging.Api.PutAsync(Routes.AlertRule("always"), Always)).Ok();
-        await Eventually.HoldsAsync(async () => (await ActiveAsync()).Count == 2);
+        await stagingTime.UntilAsync(async () => (await ActiveAsync()).Count == 2);
 
         (await staging.Api.DeleteAsync(Routes.AlertRule("always"))).Ok();
 
-        await Eventually.HoldsAsync(async () => (await ActiveAsync()).Count == 1);
+        await stagingTime.UntilAsync(async () => (await ActiveAsync()).Count == 1);
         var before = Assert.Single(await ActiveAsync());
         Assert.Equal("production", before.GetProperty("labels").GetProperty("environment").GetString());
 

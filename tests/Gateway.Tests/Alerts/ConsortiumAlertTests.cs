@@ -12,13 +12,15 @@ public sealed class ConsortiumAlertTests : IAsyncLifetime, IDisposable
     private static readonly string[] Facets = [SystemFacets.Members, SystemFacets.Leaders, SystemFacets.Lag];
 
     private readonly HttpClient _http = new();
+    private readonly GatewayTime _time = new();
     private ClusterFixture _cluster = null!;
 
     private QuorateClient Client => new(_http);
 
     public async Task InitializeAsync()
     {
-        _cluster = await ClusterFixture.StartAsync("--Deployment:Mode=P2P", "--Consensus:Algorithm=Byzantine", "--FaultInjection:Enabled=true");
+        _cluster = await ClusterFixture.StartAsync(
+            _time.Register, "--Deployment:Mode=P2P", "--Consensus:Algorithm=Byzantine", "--FaultInjection:Enabled=true");
         _http.BaseAddress = _cluster.Address;
         await AwaitSeverityAsync(RowSeverities.Healthy, Facets);
     }
@@ -30,6 +32,12 @@ public sealed class ConsortiumAlertTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task StoppedAndSilentMembers_UseUpTheToleranceAndHaltConsensus()
     {
+        string[] delayed = [ProblemKinds.MemberMissingVotes, ProblemKinds.NoSpareVoter, ProblemKinds.NodeAway, ProblemKinds.NoQuorum];
+        foreach (var rule in delayed)
+        {
+            await Client.UpdateAlertRuleAsync(rule, new(ForMs: 500));
+        }
+
         await Client.MisbehaveAsync("m3", Misbehaviors.Silent);
         await AwaitAlertsAsync("member_missing_votes m3", "no_spare_voter");
         await AwaitSeverityAsync(RowSeverities.Warning, Facets);
@@ -103,6 +111,7 @@ public sealed class ConsortiumAlertTests : IAsyncLifetime, IDisposable
                 Assert.Fail($"Firing: {string.Join(", ", firing)}. {await _http.GetStringAsync(Routes.Consortium)}");
             }
 
+            _time.AdvanceRound();
             await Task.Delay(100);
         }
     }

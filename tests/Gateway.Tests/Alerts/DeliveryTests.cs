@@ -131,7 +131,8 @@ public sealed class DeliveryTests
         var problem = new HealthProblem(ProblemKinds.SystemAway, ProblemSeverities.Critical, "shop", now, null, "Refused @all", "shop is unreachable.", "");
 
         await Channel($"{kind} {receiver.Address}").SendAsync(
-            new Notification([new("1", problem.Kind, AlertStates.Firing, problem, null)], problem.Message, [], "Check it.", null), now, default);
+            new Notification([new("1", problem.Kind, AlertStates.Firing, problem, null)], problem.Message, [], "Check it.", null),
+            new StoppedClock(now), default);
 
         var body = JsonElement.Parse(Assert.Single(receiver.Bodies(path)));
         Assert.Contains(Strings(body), text => text.Contains("Refused @\u200Ball", StringComparison.Ordinal));
@@ -186,7 +187,7 @@ public sealed class DeliveryTests
         var (channel, now) = (Channel(line), DateTimeOffset.UtcNow);
         var problem = new HealthProblem(ProblemKinds.DeadLetters, ProblemSeverities.Warning, "q", now, 1, null, Hostile, Hostile);
         var alert = new AlertView("1", problem.Kind, AlertStates.Firing, problem, null) { Runbook = Link };
-        await channel.SendAsync(new Notification([alert], Hostile, [], Hostile, Link), now, default);
+        await channel.SendAsync(new Notification([alert], Hostile, [], Hostile, Link), new StoppedClock(now), default);
         return channel.View;
     }
 

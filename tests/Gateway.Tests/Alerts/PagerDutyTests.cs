@@ -24,7 +24,7 @@ public sealed class PagerDutyTests : IDisposable
 
         foreach (var notification in notifications)
         {
-            Assert.True(await channel.SendAsync(notification, Now, default), channel.View.Failure);
+            Assert.True(await channel.SendAsync(notification, new StoppedClock(Now), default), channel.View.Failure);
         }
 
         Assert.Equal(
@@ -48,7 +48,7 @@ public sealed class PagerDutyTests : IDisposable
         var text = string.Concat(Enumerable.Repeat("😀", 50_000));
 
         await channel.SendAsync(
-            Of("a", "first") with { Headline = text, Details = [.. Enumerable.Repeat(text, 100)] }, Now, default);
+            Of("a", "first") with { Headline = text, Details = [.. Enumerable.Repeat(text, 100)] }, new StoppedClock(Now), default);
 
         Assert.EndsWith("😀…", $"{Assert.Single(_stub.Events)["payload"]!["summary"]}", StringComparison.Ordinal);
     }
@@ -58,12 +58,12 @@ public sealed class PagerDutyTests : IDisposable
     {
         var channel = Channel(_stub.Address(new string('f', 32)));
 
-        Assert.False(await channel.SendAsync(Of("a", "first"), Now, default));
-        Assert.False(await channel.SendAsync(Of("a", "first"), Now.AddMinutes(5), default));
+        Assert.False(await channel.SendAsync(Of("a", "first"), new StoppedClock(Now), default));
+        Assert.False(await channel.SendAsync(Of("a", "first"), new StoppedClock(Now.AddMinutes(5)), default));
 
         Assert.Equal((1, Now.AddMinutes(5)), (_stub.Requests, channel.RetryAt));
         Assert.Matches(@"400 .*Unknown routing key \*\*\*""", channel.View.Failure);
-        Assert.False(await channel.SendAsync(Of("b", "second"), Now.AddMinutes(5), default));
+        Assert.False(await channel.SendAsync(Of("b", "second"), new StoppedClock(Now.AddMinutes(5)), default));
         Assert.Equal(2, _stub.Requests);
     }
 
@@ -75,11 +75,11 @@ public sealed class PagerDutyTests : IDisposable
         var channel = Channel(_stub.Address());
         _stub.Status = status;
 
-        Assert.False(await channel.SendAsync(Of("a", "first"), Now, default));
+        Assert.False(await channel.SendAsync(Of("a", "first"), new StoppedClock(Now), default));
         Assert.InRange((channel.RetryAt - Now).TotalSeconds, minSeconds, maxSeconds);
         _stub.Status = null;
 
-        Assert.True(await channel.SendAsync(Of("a", "first"), channel.RetryAt, default));
+        Assert.True(await channel.SendAsync(Of("a", "first"), new StoppedClock(channel.RetryAt), default));
         Assert.Single(_stub.Events);
     }
 

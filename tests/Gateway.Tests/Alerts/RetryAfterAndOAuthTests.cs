@@ -87,6 +87,7 @@ public sealed class RetryAfterAndOAuthTests
     private static Task<bool> SendAsync(AlertChannel channel, DateTimeOffset now)
     {
         var problem = new HealthProblem(ProblemKinds.DeadLetters, ProblemSeverities.Warning, "q", now, 1, null, "message", "advice");
-        return channel.SendAsync(new Notification([new("1", problem.Kind, AlertStates.Firing, problem, null)], "title", [], "advice", null), now, default);
+        var notification = new Notification([new("1", problem.Kind, AlertStates.Firing, problem, null)], "title", [], "advice", null);
+        return channel.SendAsync(notification, new StoppedClock(now), default);
     }
 }

@@ -94,7 +94,7 @@ public sealed class RuleTests(ClusterFixture shared)
     {
         await using var redis = await RedisServer.StartAsync();
         await redis.SayAsync("EVAL for\ti=1,105\tdo\tredis.call('RPUSH','large'..i,'a','b')\tend 0", "RPUSH small a");
-        await using var cluster = await ClusterFixture.StartAsync($"--Systems:jobs=redis://{redis.Address}");
+        await using var cluster = await ClusterFixture.StartAsync("--Cluster:Embedded:Nodes=1", $"--Systems:jobs=redis://{redis.Address}");
 
         (await cluster.Api.PutAsync(Routes.AlertRule("short"), Rule("quorate_system_depth == 1"))).Ok();
 

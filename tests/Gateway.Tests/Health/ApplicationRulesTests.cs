@@ -19,11 +19,11 @@ public sealed class ApplicationRulesTests(GuardedFixture gateways)
         await Admin.ResignAsync("vacancy/resigned", new("worker-1"));
         await Admin.CampaignAsync("vacancy/lost", new("worker-1", TtlMs: 1000));
 
-        await Eventually.HoldsAsync(() => Vacant().Contains("vacancy/lost"));
+        await gateways.Time.UntilAsync(() => Vacant().Contains("vacancy/lost"));
         Assert.DoesNotContain("vacancy/resigned", Vacant());
 
         await Admin.CampaignAsync("vacancy/lost", new("worker-2", TtlMs: 600_000));
-        await Eventually.HoldsAsync(() => !Vacant().Contains("vacancy/lost"));
+        await gateways.Time.UntilAsync(() => !Vacant().Contains("vacancy/lost"));
 
         IEnumerable<string?> Vacant() =>
             gateways.Plain.Service<HealthMonitor>().Verdicts.Where(each => each.Rule == ProblemKinds.ElectionVacant).Select(each => each.Problem.Subject);
@@ -38,7 +38,7 @@ public sealed class ApplicationRulesTests(GuardedFixture gateways)
         var task = await Admin.TakeTaskAsync(Workflow, new("worker-1", 600_000));
         await Admin.FailTaskAsync(Workflow, new(task!.FencingToken, "No stock.", Retry: false));
 
-        await Eventually.HoldsAsync(async () => (await Admin.GetProblemsAsync()).Items.Any(IsOurs));
+        await gateways.Time.UntilAsync(async () => (await Admin.GetProblemsAsync()).Items.Any(IsOurs));
         var other = gateways.At(gateways.Plain, await gateways.TokenAsync("failing-other", "developer:other/"));
         Assert.DoesNotContain((await other.GetProblemsAsync()).Items, IsOurs);
 

@@ -14,10 +14,11 @@ namespace Quorate.Gateway.Tests.Health;
 [Trait("Category", "Slow")]
 public sealed class MonitoringFaultTests : IAsyncLifetime
 {
+    private readonly GatewayTime _time = new();
     private ClusterFixture _cluster = null!;
 
     public async Task InitializeAsync() =>
-        _cluster = await ClusterFixture.StartAsync("--Cluster:Embedded:Nodes=1", "--Archive:Enabled=false");
+        _cluster = await ClusterFixture.StartAsync(_time.Register, "--Cluster:Embedded:Nodes=1", "--Archive:Enabled=false");
 
     public Task DisposeAsync() => _cluster.DisposeAsync();
 
@@ -60,15 +61,15 @@ public sealed class MonitoringFaultTests : IAsyncLifetime
         var receipt = (await _cluster.Api.PostAsync($"{queue}/dequeue")).Ok()["messages"][0].GetProperty("receipt").GetString();
         (await _cluster.Api.PostAsync($"{queue}/nack", $$"""{"receipts":["{{receipt}}"]}""")).Ok();
 
-        await Eventually.HoldsAsync(async () => (await UnreadableAsync()).SetEquals(records.Keys));
-        await Eventually.HoldsAsync(
+        await _time.UntilAsync(async () => (await UnreadableAsync()).SetEquals(records.Keys));
+        await _time.UntilAsync(
             async () => (await _cluster.Api.GetAsync(Routes.Alerts)).Ok().Text.Contains("\"rule\":\"dead_letters\""));
         Assert.All(records, record => Assert.Equal(
             record.Value,
             _cluster.Cluster.Peek(state => Encoding.UTF8.GetString(state.GatewayRecords.Get(record.Key)!.Value.Span))));
 
         await PutAsync("rule/later", "");
-        await Eventually.HoldsAsync(async () => !(await UnreadableAsync()).Contains("rule/later"));
+        await _time.UntilAsync(async () => !(await UnreadableAsync()).Contains("rule/later"));
     }
 
     [Fact]
@@ -81,12 +82,12 @@ public sealed class MonitoringFaultTests : IAsyncLifetime
 
         await _cluster.RestartAsync();
 
-        await Eventually.HoldsAsync(async () => (await UnreadableAsync()).Count > 0);
+        await _time.UntilAsync(async () => (await UnreadableAsync()).Count > 0);
         var kept = Path.Combine(directory, Assert.Single(await UnreadableAsync()));
         Assert.Equal(Corrupt, await File.ReadAllTextAsync(kept));
 
         File.Delete(kept);
-        await Eventually.HoldsAsync(async () => (await UnreadableAsync()).Count == 0);
+        await _time.UntilAsync(async () => (await UnreadableAsync()).Count == 0);
     }
 
     private static async Task<List<HealthProblem>> ProblemsAsync(ClusterFixture gateway, string kind)

@@ -84,9 +84,12 @@ public sealed class ClusterFixture : IAsyncLifetime, IAsyncDisposable
 
     /// <summary>Starts a cluster that the test has for itself.</summary>
     /// <param name="settings">As on the command line: <c>--Gateway:MaxPayloadBytes=2048</c>. Nobody signs in, unless they say so.</param>
-    public static async Task<ClusterFixture> StartAsync(params string[] settings)
+    public static Task<ClusterFixture> StartAsync(params string[] settings) => StartAsync(replace: null, settings);
+
+    /// <param name="replace">Registers services in place of the gateway's own.</param>
+    public static async Task<ClusterFixture> StartAsync(Action<IServiceCollection>? replace, params string[] settings)
     {
-        var fixture = new ClusterFixture(settings);
+        var fixture = new ClusterFixture(settings) { _replace = replace };
         await fixture.InitializeAsync();
         return fixture;
     }

@@ -16,10 +16,14 @@ public sealed class GuardedFixture : IAsyncLifetime
     /// <summary>At <see cref="Plain"/>.</summary>
     public QuorateClient Admin { get; private set; } = null!;
 
+    /// <summary>Applies to both gateways.</summary>
+    internal GatewayTime Time { get; } = new();
+
     public async Task InitializeAsync()
     {
-        Plain = await ClusterFixture.StartAsync("--Auth:Mode=Tokens");
-        Strict = await ClusterFixture.JoinAsync(Plain, "--Auth:Mode=Tokens", "--Approvals:Operations=forceReleaseLock,purgeQueue,removeMember,resolveConflicts");
+        Plain = await ClusterFixture.StartAsync(Time.Register, "--Auth:Mode=Tokens");
+        Strict = await ClusterFixture.JoinAsync(
+            Plain, Time.Register, "--Auth:Mode=Tokens", "--Approvals:Operations=forceReleaseLock,purgeQueue,removeMember,resolveConflicts");
         Admin = At(Plain, Plain.Token!);
     }
 

@@ -13,6 +13,7 @@ public sealed class IncidentRecordTests : IDisposable
     private const string Error = "SMTP-rejected";
 
     private readonly Receiver _receiver = new();
+    private readonly GatewayTime _time = new();
     private readonly StubPagerDuty _pager = new();
     private readonly HttpClient _http = new();
 
@@ -35,6 +36,7 @@ public sealed class IncidentRecordTests : IDisposable
         await redis.SayAsync($"HSET {Queue}:meta opts.maxLenEvents 10000 version bullmq:5.0.0", $"SET {Queue}:id 9");
         await FailAsync(redis, 1, 2);
         await using var cluster = await ClusterFixture.StartAsync(
+            _time.Register,
             "--Auth:Mode=Tokens",
             "--Cluster:Embedded:Nodes=1",
             $"--Systems:shop=redis://{redis.Address}?allow=retry-jobs&payloads={payloads}",
@@ -44,28 +46,27 @@ public sealed class IncidentRecordTests : IDisposable
         await admin.PutAccountAsync("vera", ["viewer"]);
         var viewer = new QuorateClient(_http, (await admin.IssueTokenAsync("vera")).Token);
         var id = "";
-        await Eventually.HoldsAsync(async () =>
+        await _time.UntilAsync(async () =>
             (id = (await admin.GetProblemsAsync()).Items.FirstOrDefault(
                 each => each.Kind == ProblemKinds.JobsFailed)?.IncidentId) is not null);
-        await Eventually.HoldsAsync(() => Chat("has 2 failed jobs") is not null && Paged() is ["trigger"]);
+        await _time.UntilAsync(() => Chat("has 2 failed jobs") is not null && Paged() is ["trigger"]);
 
         var silence = new SilenceRequest(ProblemKinds.JobsFailed, 3_600_000, $"shop/{Queue}") { IncidentId = id };
         await admin.SilenceAsync(silence);
         await admin.SilenceAsync(new(ProblemKinds.JobsFailed, 3_600_000), "names another team");
         await admin.AcknowledgeIncidentAsync(id);
         await FailAsync(redis, 3, 4, 5);
-        await Eventually.HoldsAsync(async () =>
-        {
-            // Without a viewer, the next poll would be 30 s away.
-            await admin.ListSystemRowsAsync<SystemQueue>("shop");
-            return await admin.GetIncidentAsync(id) is { Alerts: [{ Errors: [{ Count: 5 }] }], Silences.Count: 2 };
-        });
-        await Eventually.HoldsAsync(() => Paged() is ["trigger", "acknowledge"]);
+        await _time.UntilAsync(async () =>
+            await admin.GetIncidentAsync(id) is { Alerts: [{ Errors: [{ Count: 5 }] }], Silences.Count: 2 });
+        await _time.UntilAsync(() => Paged() is ["trigger", "acknowledge"]);
         var all = new SystemActionRequest { All = true, State = JobStates.Failed };
         var preview = await admin.PreviewSystemActionAsync("shop", SystemActions.RetryJobs, Queue, all);
         await admin.ActOnSystemAsync("shop", SystemActions.RetryJobs, Queue, all with { Preview = preview.Id }, "private reason");
 
-        await Eventually.HoldsAsync(
+        // The resolution names only the repairs that the gateway has noted by then.
+        await Eventually.HoldsAsync(async () =>
+            (await admin.ListAuditAsync()).Items.Any(entry => entry.OperationId == "actOnSystem"));
+        await _time.UntilAsync(
             () => Chat("had 5 failed jobs") is not null && Paged() is ["trigger", "acknowledge", "resolve"]);
         var details = await admin.GetIncidentAsync(id);
         var report = await admin.GetIncidentReportAsync(id);

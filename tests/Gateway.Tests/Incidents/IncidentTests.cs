@@ -19,6 +19,7 @@ public sealed class IncidentTests : IDisposable
     private const string ConsoleUrl = "https://console.example.org";
 
     private readonly Receiver _receiver = new();
+    private readonly GatewayTime _time = new();
     private readonly List<HttpClient> _connections = [];
 
     public void Dispose()
@@ -32,6 +33,7 @@ public sealed class IncidentTests : IDisposable
     {
         string[] kinds = ["webhook", "grouped-webhook", "chat", "teams", "alertmanager"];
         await using var cluster = await ClusterFixture.StartAsync(
+            _time.Register,
             "--Auth:Mode=Tokens", "--Cluster:Embedded:Nodes=1", "--Archive:IntervalMs=200", $"--Alerts:ConsoleUrl={ConsoleUrl}",
             $"--Alerts:Channels={string.Join('\n', kinds.Select(kind => $"{kind} {kind} {_receiver.Address}{kind} info"))}");
         var (admin, developer, stranger) = (Client(cluster), await ClientAsync(cluster, "developer:mine"), await ClientAsync(cluster, "developer:other"));
@@ -39,11 +41,11 @@ public sealed class IncidentTests : IDisposable
         await AddDeadLetterAsync(cluster, "mine");
         await AddDeadLetterAsync(cluster, "secret");
 
-        await Eventually.HoldsAsync(() => Posted(ProblemKinds.DeadLetters).Count == 2);
+        await _time.UntilAsync(() => Posted(ProblemKinds.DeadLetters).Count == 2);
         var ids = Posted(ProblemKinds.DeadLetters)
             .ToDictionary(alert => alert.Problem.Subject!, alert => alert.Group!.IncidentId!);
         var id = ids["secret"];
-        await Eventually.HoldsAsync(() => kinds.All(kind => _receiver.Bodies(kind == "alertmanager" ? "/alertmanager/api/v2/alerts" : $"/{kind}")
+        await _time.UntilAsync(() => kinds.All(kind => _receiver.Bodies(kind == "alertmanager" ? "/alertmanager/api/v2/alerts" : $"/{kind}")
             .Exists(body => ids.Values.Any(
                 each => body.Contains($"{ConsoleUrl}/alerts/incidents/{each}", StringComparison.Ordinal)))));
         foreach (var alert in Posted(ProblemKinds.DeadLetters))
@@ -76,7 +78,7 @@ public sealed class IncidentTests : IDisposable
             (await cluster.Api.PostAsync($"{Routes.Queue(queue)}/redrive", "{}")).Ok();
         }
 
-        await Eventually.HoldsAsync(() => Posted(ProblemKinds.DeadLetters).Count == 4);
+        await _time.UntilAsync(() => Posted(ProblemKinds.DeadLetters).Count == 4);
         Assert.All(Posted(ProblemKinds.DeadLetters), alert => Assert.Equal(ids[alert.Problem.Subject!], alert.Group!.IncidentId));
         await Eventually.HoldsAsync(async () => await cluster.Service<IncidentArchive>().FindAsync(id, default) is { Notes.Count: 1 });
         await cluster.RestartAsync();
@@ -107,25 +109,25 @@ public sealed class IncidentTests : IDisposable
     public async Task AlertOnASystem_ThatARestartedGatewayCannotRead_KeepsFiring_UntilTheSystemIsDetachedOrTheRuleIsDisabled()
     {
         await using var redis = await RedisServer.StartAsync();
-        await using var cluster = await ClusterFixture.StartAsync("--Auth:Mode=Tokens", "--Cluster:Embedded:Nodes=1");
+        await using var cluster = await ClusterFixture.StartAsync(_time.Register, "--Auth:Mode=Tokens", "--Cluster:Embedded:Nodes=1");
         var admin = Client(cluster);
         await redis.SayAsync("CONFIG SET maxmemory 1");
         await admin.UpdateAlertRuleAsync(ProblemKinds.SystemDegraded, new(ForMs: 0));
         await admin.PutSystemAsync("kept", $"redis://{redis.Address}");
         await admin.PutSystemAsync("detached", $"redis://{redis.Address}");
-        await Eventually.HoldsAsync(async () => await FiringAsync("kept") && await FiringAsync("detached"));
+        await _time.UntilAsync(async () => await FiringAsync("kept") && await FiringAsync("detached"));
 
         await redis.SayAsync("CONFIG SET requirepass changed");
         await cluster.RestartAsync();
         await Eventually.HoldsAsync(() => cluster.Cluster.IsCurrent());
         admin = Client(cluster);
-        await Eventually.HoldsAsync(async () => (await admin.ListSystemsAsync()).Items.Count(system => system.Freshness == SystemFreshness.Denied) == 2);
+        await _time.UntilAsync(async () => (await admin.ListSystemsAsync()).Items.Count(system => system.Freshness == SystemFreshness.Denied) == 2);
         await admin.DeleteSystemAsync("detached");
 
-        await Eventually.HoldsAsync(async () => !await FiringAsync("detached"));
+        await _time.UntilAsync(async () => !await FiringAsync("detached"));
         Assert.True(await FiringAsync("kept"));
         await admin.UpdateAlertRuleAsync(ProblemKinds.SystemDegraded, new(Enabled: false));
-        await Eventually.HoldsAsync(async () => !await FiringAsync("kept"));
+        await _time.UntilAsync(async () => !await FiringAsync("kept"));
 
         async Task<bool> FiringAsync(string system) => (await admin.ListAlertsAsync()).Items.Any(alert =>
             alert is { Rule: ProblemKinds.SystemDegraded, State: AlertStates.Firing } && alert.Problem.Target.System == system);
@@ -134,7 +136,8 @@ public sealed class IncidentTests : IDisposable
     [Fact]
     public async Task LostQuorum_HasAnIncidentWithItsCauseAndActor_WhoseNotesAreReplicatedAfterwards()
     {
-        await using var first = await ClusterFixture.StartAsync("--Auth:Mode=Tokens", $"--Alerts:Channels=hook webhook {_receiver.Address}webhook");
+        await using var first = await ClusterFixture.StartAsync(
+            _time.Register, "--Auth:Mode=Tokens", $"--Alerts:Channels=hook webhook {_receiver.Address}webhook");
         var client = Client(first);
         foreach (var rule in (string[])[ProblemKinds.NoQuorum, ProblemKinds.NodeAway])
         {
@@ -155,7 +158,7 @@ public sealed class IncidentTests : IDisposable
 
         first.UseLongTimeout();
         await ActAsync("start");
-        await Eventually.HoldsAsync(async () => (await client.GetIncidentAsync(id)).Incident is { State: IncidentStates.Resolved, IsReplicated: true });
+        await _time.UntilAsync(async () => (await client.GetIncidentAsync(id)).Incident is { State: IncidentStates.Resolved, IsReplicated: true });
         await using var second = await ClusterFixture.JoinAsync(first, "--Auth:Mode=Tokens");
         await Eventually.HoldsAsync(() =>
             second.Service<IncidentStore>().Find(id)?.Incident is { Notes: [{ Text: "Starting both nodes." }], Acknowledgements.Count: 1 });
@@ -258,6 +261,8 @@ public sealed class IncidentTests : IDisposable
 
     internal static async Task AddDeadLetterAsync(ClusterFixture cluster, string queue)
     {
+        // The queue has no consumer. On a slow machine, that alert would fire after a redrive and join the incident.
+        (await cluster.Api.PutAsync(Routes.AlertRule(ProblemKinds.QueueUnattended), """{"enabled":false}""")).Ok();
         await cluster.Api.PutAsync(Routes.Queue(queue), """{"maxDeliveries":1}""");
         await cluster.Api.PostAsync($"{Routes.Queue(queue)}/messages", """{"messages":[{"body":1}]}""");
         var receipt = (await cluster.Api.PostAsync($"{Routes.Queue(queue)}/dequeue", "{}"))["messages"][0].GetProperty("receipt");

@@ -23,7 +23,8 @@ public sealed class SeededRoundTests : IAsyncLifetime, IDisposable
     // The seconds of one step. A fault begins at 0, and has been notified and has its peak stored before the restart.
     private const int EffectAt = 2, SteadyAt = 12, SilenceAt = 20, RestartAt = 24, StepSeconds = 40;
 
-    private readonly FakeClock _clock = new();
+    /// <summary>Its timers never fire, so a round always waits for its writes and deliveries.</summary>
+    private readonly StoppedClock _clock = new(new(DateTime.UtcNow.Date.AddDays(2), TimeSpan.Zero));
     private readonly InjectedFaults _faults = new();
     private readonly Receiver _hook = new();
     private readonly StubPagerDuty _pager = new();
@@ -261,16 +262,5 @@ public sealed class SeededRoundTests : IAsyncLifetime, IDisposable
         }
 
         return RegionServiceProvider.Build(services, _cluster.Service<IServiceProvider>());
-    }
-
-    /// <summary>Its timers never fire, so a round always waits for its writes.</summary>
-    private sealed class FakeClock : TimeProvider
-    {
-        public DateTimeOffset Now { get; set; } = new(DateTime.UtcNow.Date.AddDays(2), TimeSpan.Zero);
-
-        public override DateTimeOffset GetUtcNow() => Now;
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 }

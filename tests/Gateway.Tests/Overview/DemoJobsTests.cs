@@ -15,20 +15,21 @@ public sealed class DemoJobsTests
     [RedisFact]
     public async Task Demo_HasJobQueues_InTheTableTheOverviewTheAlertsAndTheHistory()
     {
+        var time = new GatewayTime();
         await using var cluster = await ClusterFixture.StartAsync(
-            "--Demo:Enabled=true", "--Auth:Mode=Tokens", "--Cluster:Embedded:Nodes=1", "--Archive:IntervalMs=100");
+            time.Register, "--Demo:Enabled=true", "--Auth:Mode=Tokens", "--Cluster:Embedded:Nodes=1", "--Archive:IntervalMs=100");
         using var http = new HttpClient { BaseAddress = cluster.Address };
         var client = new QuorateClient(http, cluster.Token);
         IReadOnlyList<SystemQueue> rows = [];
         await Eventually.HoldsAsync(() => cluster.Service<SystemSet>().Find(Redis) is not null);
-        await Eventually.HoldsAsync(async () => (rows = (await client.ListSystemRowsAsync<SystemQueue>(Redis)).Items).Count(row => row.Jobs is not null) == 2);
+        await time.UntilAsync(async () => (rows = (await client.ListSystemRowsAsync<SystemQueue>(Redis)).Items).Count(row => row.Jobs is not null) == 2);
 
         Assert.Equal([Mails, "bull:thumbnails"], rows.Select(row => row.Name));
         Assert.True(rows[0].Jobs is { Delayed: 8, Failed: >= 18, IsPaused: false, Workers: 1, ReadOnlyReason: null }, $"{rows[0].Jobs}");
         Assert.True(rows[1].Jobs is { Ready: 12, Failed: 0, IsPaused: true }, $"{rows[1].Jobs}");
-        await Eventually.HoldsAsync(async () => (await client.GetOverviewAsync(Redis)).Queues is
+        await time.UntilAsync(async () => (await client.GetOverviewAsync(Redis)).Queues is
             { Queues: 2, Depth: >= 12, DeadLetters: >= 18, FailedJobs: >= 18 } queues && queues.Rows.Any(row => row.DeadLetters >= 18));
-        await Eventually.HoldsAsync(async () =>
+        await time.UntilAsync(async () =>
             (await client.GetProblemsAsync()).Items.Any(problem => problem is { Kind: ProblemKinds.JobsFailed, Subject: $"{Redis}/{Mails}" }));
         await HistoryTests.AwaitAsync(cluster, $"{Routes.Series}?query=quorate_system_job_paused", "bull:thumbnails");
         await HistoryTests.AwaitAsync(cluster, Routes.Past, """bull:thumbnails","ready":12""");

@@ -14,7 +14,8 @@ public sealed class DemoKafkaTests
     [Fact]
     public async Task Demo_HasASimulatedKafka_WithAHealthyAndALaggingGroup_AlsoAfterItsWorkerRestarts()
     {
-        await using var cluster = await ClusterFixture.StartAsync("--Demo:Enabled=true", "--Cluster:Embedded:Nodes=1");
+        var time = new GatewayTime();
+        await using var cluster = await ClusterFixture.StartAsync(time.Register, "--Demo:Enabled=true", "--Cluster:Embedded:Nodes=1");
         using var http = new HttpClient { BaseAddress = cluster.Address };
         var client = new QuorateClient(http);
         var first = await AwaitLiveAsync(except: null);
@@ -23,7 +24,7 @@ public sealed class DemoKafkaTests
         Assert.All(first.Address["kafka://".Length..].Split(','), host => Assert.StartsWith("127.0.0.1:", host));
         var topics = (await client.ListSystemRowsAsync<SystemQueue>(Kafka)).Items;
         Assert.Equal(["orders", "page-views", "payments"], topics.Select(topic => topic.Name).Order());
-        await Eventually.HoldsAsync(async () => (await client.ListSystemRowsAsync<SystemLag>(Kafka)).Items is
+        await time.UntilAsync(async () => (await client.ListSystemRowsAsync<SystemLag>(Kafka)).Items is
         [
             { Name: DemoKafka.LaggingGroup, Behind: > 500, BehindSeconds: > 200 },
             { Name: DemoKafka.HealthyGroup, State: SystemStates.Ok, Behind: < 100 },
@@ -36,10 +37,10 @@ public sealed class DemoKafkaTests
         var reset = new SystemActionRequest("payments", "latest");
         var preview = await client.PreviewSystemActionAsync(Kafka, SystemActions.ResetOffsets, DemoKafka.LaggingGroup, reset);
         var previewed = await BehindAsync();
-        await Eventually.HoldsAsync(async () => await BehindAsync() >= previewed + 18);
+        await time.UntilAsync(async () => await BehindAsync() >= previewed + 18);
         await client.ActOnSystemAsync(
             Kafka, SystemActions.ResetOffsets, DemoKafka.LaggingGroup, reset with { Preview = preview.Id }, "Skip the backlog");
-        await Eventually.HoldsAsync(async () => await BehindAsync() < 500);
+        await time.UntilAsync(async () => await BehindAsync() < 500);
 
         using var worker = Process.GetProcessById(cluster.Service<KafkaSupervisor>().ProcessId!.Value);
         worker.Kill();
@@ -63,12 +64,9 @@ public sealed class DemoKafkaTests
         async Task<SystemView> AwaitLiveAsync(string? except)
         {
             SystemView? view = null;
-            await Eventually.HoldsAsync(async () =>
+            await time.UntilAsync(() =>
             {
-                // A system that nobody looks at is polled only every 30 seconds.
-                var watch = cluster.Service<SystemSet>().Find(Kafka);
-                await (watch?.LookAsync() ?? Task.CompletedTask);
-                view = watch?.View;
+                view = cluster.Service<SystemSet>().Find(Kafka)?.View;
                 return view is { Freshness: SystemFreshness.Live } && view.Address != except;
             });
             return view!;

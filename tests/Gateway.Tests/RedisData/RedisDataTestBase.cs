@@ -72,7 +72,7 @@ public abstract class RedisDataTestBase(GuardedFixture gateways) : IAsyncLifetim
 
     protected async Task<QuorateClient> SecondGatewayAsync()
     {
-        await Eventually.HoldsAsync(() => gateways.Strict.Service<SystemSet>().Find(Name)?.View.ReadAt is not null);
+        await gateways.Time.UntilAsync(() => gateways.Strict.Service<SystemSet>().Find(Name)?.View.ReadAt is not null);
         return gateways.At(gateways.Strict, gateways.Plain.Token!);
     }
 

@@ -49,13 +49,25 @@ internal sealed class Fronted(GuardedFixture gateways) : IAsyncDisposable
     public async Task<HealthProblem> FindingAsync(string kind, string subject, double value)
     {
         HealthProblem? found = null;
-        await Eventually.HoldsAsync(() => (found = gateways.Plain.Service<HealthMonitor>().Verdicts.Select(verdict => verdict.Problem)
+        await gateways.Time.UntilAsync(() => (found = gateways.Plain.Service<HealthMonitor>().Verdicts.Select(verdict => verdict.Problem)
             .FirstOrDefault(problem => problem.Kind == kind && problem.Subject == $"{Name}/{subject}" && problem.Value == value)) is not null);
         return found!;
     }
 
-    /// <summary>Waits until the gateway's rules have found a problem of this kind in it.</summary>
-    public Task AlertAsync(string kind) => UntilAsync(async () => (await Client.GetProblemsAsync()).Items.Any(problem => problem.Kind == kind && problem.Subject!.StartsWith(Name, StringComparison.Ordinal)));
+    /// <summary>Waits until the gateway reports a problem of this kind in it. The rule has no delay meanwhile.</summary>
+    public async Task AlertAsync(string kind)
+    {
+        await Client.UpdateAlertRuleAsync(kind, new(ForMs: 0));
+        try
+        {
+            await UntilAsync(async () => (await Client.GetProblemsAsync()).Items
+                .Any(problem => problem.Kind == kind && problem.Subject!.StartsWith(Name, StringComparison.Ordinal)));
+        }
+        finally
+        {
+            await Client.DeleteAlertRuleAsync(kind);
+        }
+    }
 
     public Task<SystemEntries> LookAsync(string what, string target, string? position = null, DateTimeOffset? from = null, string? text = null, int? limit = null) =>
         Client.InspectSystemAsync(Name, what, target, position, from, text, limit);
@@ -81,10 +93,14 @@ internal sealed class Fronted(GuardedFixture gateways) : IAsyncDisposable
 
     public async Task UntilAsync(Func<Task<bool>> holds)
     {
-        for (var end = DateTime.UtcNow + Eventually.Deadline; !await holds(); await Task.Delay(100))
+        // Most conditions hold after one poll. The others wait for a server, and must leave it the CPU.
+        var pauseMs = 10;
+        for (var end = DateTime.UtcNow + Eventually.Deadline; !await holds(); pauseMs = Math.Min(pauseMs * 3 / 2, 250))
         {
             Assert.True(DateTime.UtcNow < end, $"{Watch.View.Freshness} {string.Join('\n', Watch.View.Gaps)}\n{string.Join('\n', Watch.Picture.Rows.SelectMany(rows => rows.Take(5)))}");
             Watch.Refresh();
+            gateways.Time.AdvanceRound();
+            await Task.Delay(pauseMs);
         }
     }
 }

@@ -188,7 +188,8 @@ public sealed class KafkaCompatibilityTests(GuardedFixture gateways) : IDisposab
         var (orders, _) = (_kafka.Create("orders"), _kafka.Create("dead"));
         await _kafka.ProduceAsync("dead", ("a", "1"), ("b", "2"));
         _kafka.Grant(DocumentedPermissions.Systems, Monitor, SystemActions.Replay);
-        await using var cluster = await ClusterFixture.StartAsync($"--Systems:k=kafka://{_kafka.Address}?allow=replay");
+        var time = new GatewayTime();
+        await using var cluster = await ClusterFixture.StartAsync(time.Register, $"--Systems:k=kafka://{_kafka.Address}?allow=replay");
         using var http = new HttpClient { BaseAddress = cluster.Address };
         var client = new QuorateClient(http);
         await ReplayOneAsync();
@@ -204,7 +205,8 @@ public sealed class KafkaCompatibilityTests(GuardedFixture gateways) : IDisposab
 
         cluster.UseLongTimeout();
         stopped.ForEach(node => node.Start());
-        await Eventually.HoldsAsync(async () => await new ReplayCheckpoints(cluster.Cluster, "k").ReadAsync("dead") is [{ Offset: 1 }]);
+        await time.UntilAsync(async () =>
+            await new ReplayCheckpoints(cluster.Cluster, "k", TimeProvider.System).ReadAsync("dead") is [{ Offset: 1 }]);
 
         async Task ReplayOneAsync()
         {

@@ -54,7 +54,7 @@ public sealed class KafkaDataCallTests(GuardedFixture gateways)
     {
         using var mock = new MockKafka("orders");
         using var stop = new CancellationTokenSource();
-        using var budget = new Budget(stop.Token);
+        var budget = new Budget(gateways.Time.Systems, stop.Token);
         var (address, backend) = SystemWatch.Parse($"kafka://{mock.Hosts}", gateways.Plain.Service<IEnumerable<IBackend>>());
         using var system = backend.Open(address, budget);
         await gateways.Plain.Service<KafkaSupervisor>().ConnectAsync();
@@ -74,7 +74,7 @@ public sealed class KafkaDataCallTests(GuardedFixture gateways)
     {
         const short OffsetFetch = 9;
         using var mock = new MockKafka("orders");
-        using var budget = new Budget(default);
+        var budget = new Budget(gateways.Time.Systems, default);
         var (address, backend) = SystemWatch.Parse($"kafka://{mock.Hosts}", gateways.Plain.Service<IEnumerable<IBackend>>());
         using var system = backend.Open(address, budget);
 
@@ -92,7 +92,7 @@ public sealed class KafkaDataCallTests(GuardedFixture gateways)
     public async Task Commit_AfterTheCoordinatorHasMoved_GoesToTheNewOne()
     {
         using var mock = new MockKafka("orders");
-        using var budget = new Budget(default);
+        var budget = new Budget(gateways.Time.Systems, default);
         var (address, backend) = SystemWatch.Parse($"kafka://{mock.Hosts}", gateways.Plain.Service<IEnumerable<IBackend>>());
         using var system = backend.Open(address, budget);
         var groups = system.Get<IGroupOffsets>();
@@ -110,7 +110,7 @@ public sealed class KafkaDataCallTests(GuardedFixture gateways)
     public async Task Topic_ThatIsCreatedAgain_HasAnotherId_AndIsWrittenAtItsNewLeader()
     {
         using var mock = new MockKafka("orders");
-        using var budget = new Budget(default);
+        var budget = new Budget(gateways.Time.Systems, default);
         var (address, backend) = SystemWatch.Parse($"kafka://{mock.Hosts}", gateways.Plain.Service<IEnumerable<IBackend>>());
         using var system = backend.Open(address, budget);
         var log = system.Get<IRecordLog>();

@@ -8,20 +8,18 @@ namespace Quorate.Gateway.Tests.Systems;
 public sealed class KafkaProbeTests : IDisposable
 {
     private readonly StubKafka _kafka = new();
-    private readonly Budget _budget = new(default);
     private readonly AttachedSystem _system;
 
     public KafkaProbeTests(GuardedFixture gateways)
     {
         _kafka.Grant(DocumentedPermissions.Systems, "Monitor depth and lag", "View messages and their timestamps");
         var (address, backend) = SystemWatch.Parse($"kafka://{_kafka.Address}", gateways.Plain.Service<IEnumerable<IBackend>>());
-        _system = backend.Open(address, _budget);
+        _system = backend.Open(address, new(gateways.Time.Systems, default));
     }
 
     public void Dispose()
     {
         _system.Dispose();
-        _budget.Dispose();
         _kafka.Dispose();
     }
 

@@ -71,7 +71,8 @@ public sealed class KafkaWorkerTests : IDisposable
             () => assembly is null ? null : new("dotnet", [Path.Combine(AppContext.BaseDirectory, assembly), KafkaWorker.Verb]),
             new ShortDelays(),
             NullLogger<KafkaSupervisor>.Instance);
-        await using (var watch = SystemWatch.Of("k", $"kafka://{_kafka.Address}", isKept: false, [new KafkaBackend(supervisor)], default))
+        await using (var watch = SystemWatch.Of(
+            "k", $"kafka://{_kafka.Address}", isKept: false, [new KafkaBackend(supervisor)], TimeProvider.System, default))
         {
             await Eventually.HoldsAsync(watch.ReadAsync);
             Assert.Equal(("broker-1", isChild), (watch.Picture.Rows[SystemFacets.Members].Single().Name, supervisor.ProcessId is not null));

@@ -84,13 +84,14 @@ public sealed class RedisCompatibilityTests(GuardedFixture gateways)
         await redis.ExecuteAsync("EVAL", "for i = 1, 30000 do redis.call('SET', 'filler:' .. i, 1) end", 0);
         await redis.SayAsync("SET lock:a me");
         var url = $"redis://{await redis.GrantAsync(Page, "Monitor")}";
-        Assert.Contains("first scan", Assert.Single((await gateways.Admin.TestSystemAsync(url)).Gaps).Why);
+        var tested = await gateways.Time.WithRealPausesAsync(() => gateways.Admin.TestSystemAsync(url));
+        Assert.Contains("first scan", Assert.Single(tested.Gaps).Why);
         await using var system = await Fronted.AddAsync(gateways, url);
         await system.UntilAsync(view => view.Freshness == SystemFreshness.Live);
 
         await redis.SayAsync("FLUSHALL", "SET lock:a me");
         await redis.ExecuteAsync("EVAL", @"redis.call('SET', 'lock:\255', 1)", 0);
-        await system.UntilAsync(view => view.Gaps.Any(gap => gap.Why.Contains("binary")));
+        await gateways.Time.UntilAsync(system.UntilAsync(view => view.Gaps.Any(gap => gap.Why.Contains("binary"))));
         await system.RowsAsync<SystemLock>(rows => rows is [{ State: SystemStates.Ok }]);
         await redis.SayAsync("ACL SETUSER quorate -type");
         await system.RowsAsync<SystemLock>(rows => rows is [{ State: SystemStates.Unknown, LastState: SystemStates.Ok }]);

@@ -128,7 +128,7 @@ public sealed class RedisFaultTests(GuardedFixture gateways)
     {
         List<HealthProblem> found = [];
         await system.RowsAsync<SystemMember>(rows => rows.Any(row => row.Cause == cause));
-        await Eventually.HoldsAsync(() => (found = Findings(system)) is [_, ..] && found.TrueForAll(problem => problem.Cause == cause));
+        await gateways.Time.UntilAsync(() => (found = Findings(system)) is [_, ..] && found.TrueForAll(problem => problem.Cause == cause));
         var critical = Assert.Single(found, problem => problem.Severity == ProblemSeverities.Critical);
         Assert.Equal(($"{system.Name}/writes", 1), (critical.Subject, critical.Value));
         Assert.Contains(advice, critical.Advice);
@@ -183,7 +183,7 @@ public sealed class RedisFaultTests(GuardedFixture gateways)
         obstacle.Delete();
         await redis.SayAsync("CONFIG SET stop-writes-on-bgsave-error no", $"REPLICAOF 127.0.0.1 {FreePort.Next()}");
         await system.RowAsync<SystemMember>(redis.Address, row => row is { Cause: SystemCauses.ReadOnly, Severity: RowSeverities.Critical });
-        await Eventually.HoldsAsync(() => Findings(system).Exists(each => each is { Cause: SystemCauses.ReadOnly, Severity: ProblemSeverities.Critical }));
+        await gateways.Time.UntilAsync(() => Findings(system).Exists(each => each is { Cause: SystemCauses.ReadOnly, Severity: ProblemSeverities.Critical }));
 
         Task PolledAsync()
         {

@@ -48,7 +48,7 @@ public sealed class RedisKeyTrackingTests(GuardedFixture gateways)
 
         await Eventually.HoldsAsync(async () =>
         {
-            await new KeyMemoryStore(gateways.Plain.Cluster).SyncAsync([system.Watch, restarted]);
+            await new KeyMemoryStore(gateways.Plain.Cluster, gateways.Time.Systems).SyncAsync([system.Watch, restarted]);
             return await restarted.ReadAsync() && restarted.Picture.Rows[SystemFacets.Queues].ToList() is [SystemQueue { Name: "mail", Depth: 0 }];
         });
     }
@@ -96,7 +96,7 @@ public sealed class RedisKeyTrackingTests(GuardedFixture gateways)
         await using var redis = await RedisServer.StartAsync();
         await redis.ExecuteAsync("EVAL", "for i = 1, 7000 do redis.call('SET', 'filler:' .. i, 1) end", 0);
         await using var watch = Watch("resting", $"redis://{redis.Address}");
-        var clock = System.Diagnostics.Stopwatch.StartNew();
+        var began = watch.Time.GetTimestamp();
         for (var poll = 0; poll < 6; poll++)
         {
             Assert.True(await watch.ReadAsync());
@@ -104,7 +104,7 @@ public sealed class RedisKeyTrackingTests(GuardedFixture gateways)
 
         // A pass has four steps of four searches, and may begin every 2.4 s.
         var scans = int.Parse((await redis.SayAsync("INFO commandstats")).Split("cmdstat_scan:calls=")[1].Split(',')[0], null);
-        Assert.InRange(scans, 1, 16 * (1 + (int)(clock.Elapsed.TotalSeconds / 2.4)));
+        Assert.InRange(scans, 1, 16 * (1 + (int)(watch.Time.GetElapsedTime(began).TotalSeconds / 2.4)));
     }
 
     [RedisFact]
@@ -115,11 +115,11 @@ public sealed class RedisKeyTrackingTests(GuardedFixture gateways)
         await redis.SayAsync("HSET fake:meta a b", "SET fake:id 7", "SET fake:7:lock worker", "RPUSH plain 1");
         var address = ConnectionString.Parse($"redis://{redis.Address}?locks=fake:");
         using var stop = new CancellationTokenSource();
-        using var budget = new Budget(stop.Token);
+        var budget = new Budget(gateways.Time.Systems, stop.Token);
         using var servers = new RedisServers(address, budget);
         var topology = new RedisTopology(address, servers);
         var tracker = new RedisKeyTracker(
-            servers, topology, new(address, servers, topology), new(address, servers, new(servers)), new FakeJobLibrary(), new(stop.Token));
+            servers, topology, new(address, servers, topology), new(address, servers, new(servers)), new FakeJobLibrary(), new(budget.Time, stop.Token));
 
         await Eventually.HoldsAsync(async () =>
         {
@@ -192,7 +192,8 @@ public sealed class RedisKeyTrackingTests(GuardedFixture gateways)
         }
     }
 
-    private SystemWatch Watch(string name, string url) => SystemWatch.Of(name, url, isKept: true, gateways.Plain.Service<IEnumerable<IBackend>>(), default);
+    private SystemWatch Watch(string name, string url) =>
+        SystemWatch.Of(name, url, isKept: true, gateways.Plain.Service<IEnumerable<IBackend>>(), gateways.Time.Systems, default);
 
     private async Task SeenKeysAsync(string program)
     {

@@ -113,7 +113,7 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
         redis.Pause();
         await system.UntilAsync(view => view.Freshness == SystemFreshness.Down);
         Assert.Single((await gateways.Admin.ListSystemRowsAsync<SystemLock>(system.Name)).Items);
-        await Eventually.HoldsAsync(() => gateways.Plain.Service<Gateway.Health.HealthMonitor>().Verdicts.Any(found => (found.Rule, found.Problem.Subject) == (ProblemKinds.SystemAway, system.Name)));
+        await gateways.Time.UntilAsync(() => gateways.Plain.Service<Gateway.Health.HealthMonitor>().Verdicts.Any(found => (found.Rule, found.Problem.Subject) == (ProblemKinds.SystemAway, system.Name)));
         redis.Kill();
         await redis.StartAgainAsync();
         await system.RowsAsync<SystemLock>(rows => rows is [] && system.Watch.View.Freshness == SystemFreshness.Live);
@@ -198,6 +198,6 @@ public sealed class RedisSystemTests(GuardedFixture gateways)
         (await gateways.Plain.Api.PostAsync(publish, "{}", (Headers.Reason, "why"))).Problem(System.Net.HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "preview");
         await Task.WhenAll(Enumerable.Range(0, 100).Select(_ => gateways.Admin.ListSystemRowsAsync<SystemQueue>()));
         Assert.InRange(system.Watch.View.Commands, 1, 99);
-        await Eventually.HoldsAsync(() => gateways.Strict.Service<Gateway.Systems.SystemSet>().Find(system.Name)?.View.Freshness == SystemFreshness.Live);
+        await gateways.Time.UntilAsync(() => gateways.Strict.Service<Gateway.Systems.SystemSet>().Find(system.Name)?.View.Freshness == SystemFreshness.Live);
     }
 }

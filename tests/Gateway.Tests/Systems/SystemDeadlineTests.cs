@@ -14,7 +14,7 @@ public sealed class SystemDeadlineTests : IDisposable
     [Fact]
     public async Task Request_ThatBlocks_TimesOut()
     {
-        using var budget = new Budget(default);
+        var budget = new Budget(TimeProvider.System, default);
 
         var asked = budget.AskAsync("INFO", _ => _system.CallAsync(), timeout: TimeSpan.FromMilliseconds(100));
 
@@ -24,7 +24,10 @@ public sealed class SystemDeadlineTests : IDisposable
     [Fact]
     public async Task Poll_ThatIsOverdue_IsDown_AndShutdownWaitsNeitherForItNorForARequest()
     {
-        var watch = new SystemWatch("s", "redis", "", [], isKept: false, budget => new(_system, budget)) { Grace = TimeSpan.FromMilliseconds(50) };
+        var watch = new SystemWatch("s", "redis", "", [], isKept: false, budget => new(_system, budget), TimeProvider.System)
+        {
+            Grace = TimeSpan.FromMilliseconds(50),
+        };
         _system.Responds.Set();
         watch.Start(() => { });
         await Eventually.HoldsAsync(() => watch.View.Freshness == SystemFreshness.Live);

@@ -86,8 +86,8 @@ public sealed class TeamTopicTests(GuardedFixture gateways) : IAsyncLifetime, ID
         await gateways.Admin.PutAlertRuleAsync(Name, new(ProblemSeverities.Warning, "Look.", 0, $$"""quorate_system_lag{system="{{Name}}"} > 1"""));
         try
         {
-            await Eventually.HoldsAsync(async () => (await _team.ListAlertsAsync()).Items.Count(alert => alert.Rule == Name) == 2);
-            await Eventually.HoldsAsync(async () => (await _team.ListIncidentsAsync(search: "mail")).Items.Count > 0);
+            await gateways.Time.UntilAsync(async () => (await _team.ListAlertsAsync()).Items.Count(alert => alert.Rule == Name) == 2);
+            await gateways.Time.UntilAsync(async () => (await _team.ListIncidentsAsync(search: "mail")).Items.Count > 0);
 
             Assert.All((await _team.ListAlertsAsync()).Items, alert => Assert.Contains(Own, alert.Problem.Subject));
             Assert.All((await _team.GetProblemsAsync()).Items, problem => Assert.Contains(Own, problem.Subject));
@@ -121,13 +121,14 @@ public sealed class TeamTopicTests(GuardedFixture gateways) : IAsyncLifetime, ID
     [Fact]
     public async Task ApprovalOfActions_IsGivenWithinTheTeam_AndAlsoGuardsAttaching()
     {
-        await using var strict = await ClusterFixture.JoinAsync(gateways.Plain, "--Auth:Mode=Tokens", "--Approvals:Operations=actOnSystem");
+        await using var strict = await ClusterFixture.JoinAsync(
+            gateways.Plain, gateways.Time.Register, "--Auth:Mode=Tokens", "--Approvals:Operations=actOnSystem");
         await gateways.Admin.PutRoleAsync($"{Name}-b", [Grant with { Prefix = $"{Name}/billing." }]);
         var stranger = gateways.At(gateways.Plain, await gateways.TokenAsync($"{Name}-b", $"{Name}-b"));
         var requester = gateways.At(strict, await gateways.TokenAsync($"{Name}-2", Name));
         var request = new SystemActionRequest(Own, "latest");
         request = request with { Preview = (await _team.PreviewSystemActionAsync(Name, SystemActions.ResetOffsets, "mail", request)).Id };
-        await Eventually.HoldsAsync(() => strict.Service<SystemSet>().Find(Name)?.LagOf("mail").Count > 0);
+        await gateways.Time.UntilAsync(() => strict.Service<SystemSet>().Find(Name)?.LagOf("mail").Count > 0);
 
         await RefusedAsync(QuorateException.ApprovalNeeded, requester.ActOnSystemAsync(Name, SystemActions.ResetOffsets, "mail", request, "a test"));
         var asked = Assert.Single((await _team.ListApprovalsAsync()).Items);

@@ -1,7 +1,5 @@
-using System.Diagnostics;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
-using System.Threading.RateLimiting;
 using Confluent.Kafka;
 using Grpc.Core;
 using Quorate.Engines.Connections;
@@ -10,7 +8,7 @@ using StackExchange.Redis;
 namespace Quorate.Gateway.Adapters;
 
 /// <summary>What this gateway may ask of one system, for polling and all viewers together: 20 requests a second, each for 3 s.</summary>
-internal sealed partial class Budget(CancellationToken stop) : IDisposable
+internal sealed partial class Budget(TimeProvider time, CancellationToken stop)
 {
     public const string TimedOut = "The request timed out.";
 
@@ -22,10 +20,13 @@ internal sealed partial class Budget(CancellationToken stop) : IDisposable
     /// <summary>How long a cancelled request may take to report its own result. It is then abandoned.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
 
-    private readonly TokenBucketRateLimiter _requests = new(new() { TokenLimit = 60, TokensPerPeriod = 5, ReplenishmentPeriod = TimeSpan.FromMilliseconds(250), QueueLimit = int.MaxValue });
+    private readonly RequestRate _requests = new(time);
     private long _commands;
     private long _busyTicks;
     private long _responses;
+
+    /// <summary>The clock of the system's polls, pauses, caches and timestamps. Deadlines use <see cref="RealTime"/>.</summary>
+    public TimeProvider Time => time;
 
     /// <summary>Cancelled when the system is detached or the gateway stops.</summary>
     public CancellationToken Stopping => stop;
@@ -54,15 +55,15 @@ internal sealed partial class Budget(CancellationToken stop) : IDisposable
     public async Task<T> AskAsync<T>(string what, Func<CancellationToken, Task<T>> ask, int commands = 1, TimeSpan? timeout = null)
     {
         stop.ThrowIfCancellationRequested();
-        using var lease = await _requests.AcquireAsync(1, stop);
+        await _requests.WaitAsync(stop);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
         limit.CancelAfter(timeout ?? Patience);
         Interlocked.Add(ref _commands, commands);
-        var began = Stopwatch.GetTimestamp();
+        var began = RealTime.Clock.GetTimestamp();
         try
         {
             var cancel = limit.Token;
-            var response = await Task.Run(() => ask(cancel), cancel).WaitAsync((timeout ?? Patience) + Grace, stop);
+            var response = await Task.Run(() => ask(cancel), cancel).WaitAsync((timeout ?? Patience) + Grace, RealTime.Clock, stop);
             Interlocked.Increment(ref _responses);
             return response;
         }
@@ -73,7 +74,7 @@ internal sealed partial class Budget(CancellationToken stop) : IDisposable
         }
         finally
         {
-            Interlocked.Add(ref _busyTicks, Stopwatch.GetElapsedTime(began).Ticks);
+            Interlocked.Add(ref _busyTicks, RealTime.Clock.GetElapsedTime(began).Ticks);
         }
     }
 
@@ -92,8 +93,6 @@ internal sealed partial class Budget(CancellationToken stop) : IDisposable
         RpcException { Status: var status } => status.DebugException?.GetBaseException().Message ?? status.Detail,
         _ => error.Message,
     });
-
-    public void Dispose() => _requests.Dispose();
 
     /// <summary>Within a script, Redis reports a missing permission as a generic error.</summary>
     [GeneratedRegex(

@@ -7,7 +7,7 @@ namespace Quorate.Gateway.Adapters;
 internal interface IEntryLog : IRecordLog
 {
     /// <summary>The pause between two reads that wait for records.</summary>
-    const int PollMs = 100;
+    static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(100);
 
     static TopicLayout Layout { get; } = new([0], []);
 

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Diagnostics;
 using System.Text;
 using System.Text.Unicode;
 
@@ -22,7 +21,7 @@ internal sealed record Inspection(string What, string Target, string? Position, 
     private static readonly JsonDocumentOptions Shallow = new() { MaxDepth = 32 };
 
     private readonly List<SystemEntry> _found = [];
-    private readonly long _began = Stopwatch.GetTimestamp();
+    private readonly long _began = RealTime.Clock.GetTimestamp();
     private int _scanned;
 
     public long Bytes { get; private set; }
@@ -36,7 +35,7 @@ internal sealed record Inspection(string What, string Target, string? Position, 
 
     public bool IsFull => _found.Count >= Limit || _scanned >= MaxScanned || Bytes >= MaxBytes;
 
-    public bool IsDone => IsFull || Stopwatch.GetElapsedTime(_began) > Budget.Patience * 2;
+    public bool IsDone => IsFull || RealTime.Clock.GetElapsedTime(_began) > Budget.Patience * 2;
 
     /// <summary>Tells that the filters could not look inside some records.</summary>
     public IEnumerable<SystemGap> Undecoded => Filter.Undecoded == 0 ? []

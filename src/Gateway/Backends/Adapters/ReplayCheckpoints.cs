@@ -13,7 +13,7 @@ internal sealed record ReplayCheckpoint(int Partition, long Offset, string Hash,
 /// Stores the progress of replays in the replicated state, because Kafka expires the offsets of a group that has no members. Without a quorum, the
 /// progress stays in memory until <see cref="FlushAsync"/> can store it.
 /// </summary>
-internal sealed class ReplayCheckpoints(ClusterClient cluster, string system)
+internal sealed class ReplayCheckpoints(ClusterClient cluster, string system, TimeProvider time)
 {
     private static readonly SharedRecords<ReplayCheckpoint[]> Records = new("replay/");
 
@@ -42,7 +42,7 @@ internal sealed class ReplayCheckpoints(ClusterClient cluster, string system)
         {
             // Another gateway's clock may be ahead.
             var known = Known(topic);
-            var now = known.Select(each => each.SavedAt + 1).Append(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()).Max();
+            var now = known.Select(each => each.SavedAt + 1).Append(time.GetUtcNow().ToUnixTimeMilliseconds()).Max();
             _unsaved[topic] = Latest([.. checkpoints.Select(each => each with { SavedAt = now }), .. known]);
         }
 

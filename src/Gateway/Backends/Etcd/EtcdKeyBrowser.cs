@@ -120,7 +120,7 @@ internal sealed class EtcdKeyBrowser(EtcdConnection connection, Budget budget) :
                 some.Length);
             foreach (var (id, lease) in some.Zip(leases))
             {
-                expiries[id] = DateTimeOffset.UtcNow.AddSeconds(lease.TTL);
+                expiries[id] = budget.Time.GetUtcNow().AddSeconds(lease.TTL);
             }
         }
 

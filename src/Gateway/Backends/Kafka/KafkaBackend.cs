@@ -20,15 +20,18 @@ internal sealed class KafkaBackend(KafkaSupervisor supervisor) : IBackend
         var groups = new KafkaGroups(kafka);
         var checks = new KafkaChecks(kafka, topics);
         var monitor = new KafkaMonitor(topics, new(kafka), new(kafka, groups, address.List("groups")), new(kafka, topics));
+
+        // The cache's clock also limits its requests to the registry.
         var decoder = address.Registry is null ? IRecordDecoder.None
-            : new RegistryDecoder(new(new RegistryClient(address).LoadAsync, TimeProvider.System, budget.Stopping));
+            : new RegistryDecoder(new(new RegistryClient(address).LoadAsync, RealTime.Clock, budget.Stopping));
         return new(
             monitor,
             new KafkaCatalog(kafka, topics, groups),
             new KafkaInspector(topics, log, decoder),
             decoder,
             new KafkaActions(
-                kafka, checks, new(kafka, budget, topics, groups, checks), new(kafka, topics, groups, checks, new(topics, monitor))),
+                kafka, checks, new(kafka, budget, topics, groups, checks),
+                new(kafka, topics, groups, checks, new(topics, monitor, budget.Time))),
             new KafkaOffsets(kafka, topics, groups, checks, log),
             log,
             kafka);

@@ -19,7 +19,7 @@ internal sealed class KafkaCatalog(KafkaClient kafka, KafkaTopics topics, KafkaG
             return null;
         }
 
-        var reading = new Reading(DateTimeOffset.UtcNow);
+        var reading = new Reading(kafka.Time.GetUtcNow());
         var ranges = await reading.OrGapAsync(topics.RangesAsync([.. KafkaTopics.Led(found)])) ?? [];
         reading.Gaps.UnionWith(new TopicRanges(ranges, [.. KafkaTopics.PartitionsOf(found).Except(ranges.Keys)]).OfflineGaps);
         reading.GapIf(kafka.IsOld, "DescribeConfigs", "This broker is too old to report the settings of a topic.");
@@ -49,7 +49,7 @@ internal sealed class KafkaCatalog(KafkaClient kafka, KafkaTopics topics, KafkaG
     private async Task<SystemGroup?> DescribeMembersAsync(string group, bool hasLag)
     {
         const string Request = "DescribeGroups";
-        var unlisted = new SystemGroup(group, DescribeMembers.Empty, null, null, [], [], [], DateTimeOffset.UtcNow);
+        var unlisted = new SystemGroup(group, DescribeMembers.Empty, null, null, [], [], [], kafka.Time.GetUtcNow());
         try
         {
             // The native library would cut a name at a zero byte, and so address another group.
@@ -82,7 +82,7 @@ internal sealed class KafkaCatalog(KafkaClient kafka, KafkaTopics topics, KafkaG
             throw new SystemFailure(new(what, "The simulated brokers do not support this request."));
         }
 
-        if (_timeouts.TryGetValue(what, out var last) && Environment.TickCount64 < last.RetryAt)
+        if (_timeouts.TryGetValue(what, out var last) && kafka.Time.GetTickCount() < last.RetryAt)
         {
             throw new SystemFailure(last.Gap);
         }
@@ -93,7 +93,7 @@ internal sealed class KafkaCatalog(KafkaClient kafka, KafkaTopics topics, KafkaG
         }
         catch (SystemFailure failure) when (failure.Gap.Why.Contains("timed out", StringComparison.OrdinalIgnoreCase))
         {
-            _timeouts[what] = (failure.Gap, Environment.TickCount64 + TimeoutPauseMs);
+            _timeouts[what] = (failure.Gap, kafka.Time.GetTickCount() + TimeoutPauseMs);
             throw;
         }
     }

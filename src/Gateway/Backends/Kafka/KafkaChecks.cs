@@ -67,12 +67,12 @@ internal sealed class KafkaChecks(KafkaClient kafka, KafkaTopics topics)
     {
         try
         {
-            return kafka.IsOld || Environment.TickCount64 < _optionalPausedUntil ? default : await kafka.AskAsync(what, call);
+            return kafka.IsOld || kafka.Time.GetTickCount() < _optionalPausedUntil ? default : await kafka.AskAsync(what, call);
         }
         catch (SystemFailure failure)
         {
             // A broker that does not implement these requests would let each of them time out.
-            _optionalPausedUntil = failure.Gap.IsDenied ? 0 : Environment.TickCount64 + OptionalPauseMs;
+            _optionalPausedUntil = failure.Gap.IsDenied ? 0 : kafka.Time.GetTickCount() + OptionalPauseMs;
             return default;
         }
     }

@@ -74,7 +74,7 @@ internal sealed class KafkaOffsets(KafkaClient kafka, KafkaTopics topics, KafkaG
 
         var after = AsPreviewed(Clamp(source, wanted), request.Preview);
         var replaced = before.Where(each => after.ContainsKey(each.Key));
-        var change = new OffsetChange(DateTimeOffset.UtcNow, log, TextOf(replaced), TextOf(after));
+        var change = new OffsetChange(kafka.Time.GetUtcNow(), log, TextOf(replaced), TextOf(after));
         var changes = ChangesOf(topic, change);
         var recorded = RemainderOf(undone, after) ?? WithStarts(change, source, isNewGroup: before.Count == 0);
 
@@ -161,7 +161,7 @@ internal sealed class KafkaOffsets(KafkaClient kafka, KafkaTopics topics, KafkaG
 
         await checks.RequireOnTopicAsync(topic, AclOperation.Read);
         await checks.RequireOnGroupAsync(group, AclOperation.Delete);
-        var change = new OffsetChange(DateTimeOffset.UtcNow, await LogOfAsync(topic), TextOf(before), []);
+        var change = new OffsetChange(kafka.Time.GetUtcNow(), await LogOfAsync(topic), TextOf(before), []);
         var deletion = new DeleteOffsets(group, [.. before.Keys]);
         return new(ChangesOf(topic, change), () => history.ApplyAsync(group, topic, change, DeleteAsync))
         {

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using System.Diagnostics;
 using Confluent.Kafka;
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Kafka.Calls;
@@ -127,7 +126,8 @@ internal sealed class KafkaReplay(KafkaClient kafka, Budget budget, KafkaTopics 
 
         async Task<int> CopySomeAsync(CancellationToken cancel)
         {
-            for (var began = Stopwatch.GetTimestamp(); copied < records.Count && Stopwatch.GetElapsedTime(began) < Budget.Patience; copied++)
+            var began = RealTime.Clock.GetTimestamp();
+            for (; copied < records.Count && RealTime.Clock.GetElapsedTime(began) < Budget.Patience; copied++)
             {
                 await kafka.CallAsync(new ProduceMessage(new(to, Partition.Any), records[copied].Message), cancel);
             }

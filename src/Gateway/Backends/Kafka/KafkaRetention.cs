@@ -4,7 +4,7 @@ using Quorate.Gateway.Adapters;
 namespace Quorate.Gateway.Kafka;
 
 /// <summary>Estimates what a new retention deletes. Counts are upper bounds: Kafka deletes whole segments, and not every offset has a record.</summary>
-internal sealed class KafkaRetention(KafkaTopics topics, KafkaMonitor monitor)
+internal sealed class KafkaRetention(KafkaTopics topics, KafkaMonitor monitor, TimeProvider time)
 {
     public const string Policy = "cleanup.policy";
 
@@ -23,7 +23,8 @@ internal sealed class KafkaRetention(KafkaTopics topics, KafkaMonitor monitor)
         if (IsLower(request.RetentionMs, TopicRequests.RetentionMs))
         {
             var source = await topics.RangesOfAsync(topic) ?? throw Plan.Refuse($"The topic '{topic}' does not exist.");
-            var cutoff = DateTimeOffset.FromUnixTimeMilliseconds(Math.Max(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - request.RetentionMs!.Value, 0));
+            var now = time.GetUtcNow().ToUnixTimeMilliseconds();
+            var cutoff = DateTimeOffset.FromUnixTimeMilliseconds(Math.Max(now - request.RetentionMs!.Value, 0));
             consequences.AddRange(Expiring(topic, source, await topics.OffsetsAtAsync(source, cutoff, "retentionMs")));
             skipped.AddRange(source.OfflineGaps);
         }

@@ -104,7 +104,7 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics)
             {
                 var count = _denials.GetValueOrDefault(partition.Topic).Count;
                 var pause = Backoff.After(count, FirstDenialPause, LongestDenialPause);
-                _denials[partition.Topic] = (count + 1, Environment.TickCount64 + (long)pause.TotalMilliseconds);
+                _denials[partition.Topic] = (count + 1, kafka.Time.GetTickCount() + (long)pause.TotalMilliseconds);
             }
         }
 
@@ -139,5 +139,5 @@ internal sealed class LogPoller(KafkaClient kafka, KafkaTopics topics)
 
     private bool CanProbe(TopicPartition partition, long offset) =>
         !kafka.IsOld && IsCurrent(partition) && offset >= _ranges[partition].Low && !IsDrained(partition, offset)
-        && Environment.TickCount64 >= _denials.GetValueOrDefault(partition.Topic).RetryAt;
+        && kafka.Time.GetTickCount() >= _denials.GetValueOrDefault(partition.Topic).RetryAt;
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Confluent.Kafka;
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Kafka.Calls;
@@ -20,7 +19,7 @@ internal sealed class NewestRecords(KafkaTopics topics, Dictionary<TopicPartitio
 
     private static readonly TimeSpan MaxDuration = TimeSpan.FromSeconds(10);
 
-    private readonly long _began = Stopwatch.GetTimestamp();
+    private readonly long _began = RealTime.Clock.GetTimestamp();
     private readonly long _share = (wanted / Math.Max(ranges.Count, 1)) + 1;
     private readonly Dictionary<TopicPartition, long> _scannedFrom =
         ranges.ToDictionary(each => each.Key, each => each.Value.Stable);
@@ -68,7 +67,7 @@ internal sealed class NewestRecords(KafkaTopics topics, Dictionary<TopicPartitio
     private async Task ScanAsync()
     {
         var window = Growth * _share;
-        for (var round = 0; round < MaxRounds && Stopwatch.GetElapsedTime(_began) < MaxDuration; round++)
+        for (var round = 0; round < MaxRounds && RealTime.Clock.GetElapsedTime(_began) < MaxDuration; round++)
         {
             var slices = Unfinished().ConvertAll(each => NextSlice(each, window));
             if (slices is [])

@@ -44,7 +44,7 @@ internal sealed class ReplicaPoller(KafkaClient kafka)
 
     private async Task ReadSettingsAsync(Reading reading, HashSet<string> topics)
     {
-        var now = Environment.TickCount64;
+        var now = kafka.Time.GetTickCount();
         _settings = topics.ToDictionary(topic => topic, topic => _settings.GetValueOrDefault(topic));
         var due = _settings.Where(each => each.Value.ExpiresAt <= now).OrderBy(each => each.Value.ExpiresAt).Take(TopicsPerReading).ToDictionary();
         if (kafka.IsOld || due.Count == 0)

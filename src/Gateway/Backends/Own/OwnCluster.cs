@@ -9,7 +9,8 @@ using Quorate.Gateway.Replication;
 namespace Quorate.Gateway.Own;
 
 /// <summary>Lists a region's own cluster as rows. It reads this gateway's mirror of the state, so it also works without a quorum.</summary>
-internal sealed class OwnCluster(ClusterClient cluster, ITopologySource topology, SyncMonitor sync, RegionMonitor regions, QueueSampler queues)
+internal sealed class OwnCluster(
+    ClusterClient cluster, ITopologySource topology, SyncMonitor sync, RegionMonitor regions, QueueSampler queues, TimeProvider time)
     : ISystemMonitor
 {
     /// <summary>The name of the leader row.</summary>
@@ -84,7 +85,7 @@ internal sealed class OwnCluster(ClusterClient cluster, ITopologySource topology
         new(view.Name, "queue", SystemStates.Ok, view.Ready + view.Delayed, view.OldestEnqueuedAt) { Queue = view };
 
     /// <summary>A disconnected replica without lag may be pulling from another gateway.</summary>
-    private static SystemLag RowOf(FollowerView view)
+    private SystemLag RowOf(FollowerView view)
     {
         var isConnected = view.State != FollowerStates.Disconnected;
         var state = view.State == FollowerStates.InSync ? SystemStates.Ok
@@ -95,15 +96,15 @@ internal sealed class OwnCluster(ClusterClient cluster, ITopologySource topology
         return row with { Follower = view, LastReadAt = view.LastContact };
     }
 
-    private static SystemLag RowOf(RegionLinkView link)
+    private SystemLag RowOf(RegionLinkView link)
     {
         var state = link.State switch { RegionLinkStates.Up => SystemStates.Ok, RegionLinkStates.Behind => SystemStates.CatchingUp, _ => SystemStates.Stopped };
         return Lag(link.To, Link, link.From, state, state != SystemStates.Stopped, link.Position, link.LagOperations, link.LagSeconds)
             with { Region = link.To };
     }
 
-    private static SystemLag Lag(string name, string type, string source, string state, bool isConnected, long position, long behind, double seconds) =>
-        new(name, type, state, source, "records", isConnected ? 1 : 0, [new(0, position, position + behind, DateTimeOffset.UtcNow.AddSeconds(-seconds))])
+    private SystemLag Lag(string name, string type, string source, string state, bool isConnected, long position, long behind, double seconds) =>
+        new(name, type, state, source, "records", isConnected ? 1 : 0, [new(0, position, position + behind, time.GetUtcNow().AddSeconds(-seconds))])
         {
             BehindSeconds = seconds,
         };

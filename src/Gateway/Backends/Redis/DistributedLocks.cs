@@ -51,7 +51,7 @@ internal sealed partial class DistributedLocks(RedisServers redis)
         [
             .. keys.Select((key, i) => SystemLock.Of(
                 key, ReadersType, pages[i].IsNull ? [] : Sorted(RedisServers.Items(pages[i][1])), IsWaitingWriter(Writer, $"{writers[i]}") ? 1 : null,
-                RedisServers.EndOf(ttls[i]))).Where(row => row.Holders.Count > 0),
+                redis.EndOf(ttls[i]))).Where(row => row.Holders.Count > 0),
         ];
     }
 

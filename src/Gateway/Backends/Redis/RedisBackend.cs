@@ -22,13 +22,13 @@ internal sealed class RedisBackend : IBackend
         var locks = new RedisLocks(address, redis, topology);
         var scripts = new RedisScripts(redis);
         var jobs = new JobQueues(address, redis, topology);
-        var guard = new JobKeyGuard(jobs);
-        var catalog = new JobCatalog(jobs, budget.Stopping);
+        var guard = new JobKeyGuard(jobs, budget.Time);
+        var catalog = new JobCatalog(jobs, budget.Time, budget.Stopping);
         var writer = new JobWriter(address, budget, redis, topology);
-        var previews = new JobPreviews(writer);
+        var previews = new JobPreviews(writer, budget.Time);
         var jobActions = new JobActions(catalog, writer, previews, budget.Stopping);
         var queues = new RedisQueues(address, redis, new RedisStreams(redis));
-        var tracker = new RedisKeyTracker(redis, topology, locks, queues, jobs, new ScanPace(budget.Stopping));
+        var tracker = new RedisKeyTracker(redis, topology, locks, queues, jobs, new ScanPace(budget.Time, budget.Stopping));
         topology.IsKnownList = key => queues.IsKnownList(key) || jobs.OwnerOf(key) is { HasIds: false };
         var data = new RedisDataPath(address, redis, topology, guard, budget.Stopping);
         return new(

@@ -39,7 +39,7 @@ internal sealed partial class RedisInspector(RedisServers redis, RedisTopology t
         }
 
         return inspection.Result(type, next, type == "string" ? null : length)
-            with { ExpiresAt = RedisServers.EndOf(await redis.AskAsync(server, "PTTL", inspection.Target)) };
+            with { ExpiresAt = redis.EndOf(await redis.AskAsync(server, "PTTL", inspection.Target)) };
     }
 
     /// <returns>Where it goes on; null at the end.</returns>

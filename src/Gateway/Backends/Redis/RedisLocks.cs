@@ -123,7 +123,7 @@ internal sealed partial class RedisLocks(ConnectionString address, RedisServers 
         ];
         return [.. from each in locks.Zip(await redis.EachAsync(server, "PTTL", [.. strings, .. hashes]))
                    where each.First.Holders is [var holder, ..] && (long?)each.Second >= -1 && !DistributedLocks.IsWaitingWriter(each.First.Name, holder)
-                   select each.First with { ExpiresAt = RedisServers.EndOf(each.Second) }];
+                   select each.First with { ExpiresAt = redis.EndOf(each.Second) }];
 
         long? WaitersOf(string key, long? inQueue) =>
             inQueue > 0 ? inQueue : subscribers?[LockChannel + Tagged(key)].Concat(subscribers[ReadWriteChannel + Tagged(key)]).Sum();

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Quorate.Gateway.Adapters;
 
 namespace Quorate.Gateway.Redis;
@@ -38,7 +37,7 @@ internal sealed class RedisScan(RedisServers redis, ScanPace pace, IReadOnlyList
     public async Task ContinueAsync(string server)
     {
         var rest = RescanPause * ((_previousKeys - KeysPerStep) / KeysPerRescanStep);
-        var isResting = _cursors.Count == 0 && Stopwatch.GetElapsedTime(_beganAt) < rest;
+        var isResting = _cursors.Count == 0 && redis.Time.GetElapsedTime(_beganAt) < rest;
         if (!_background.IsCompleted || isResting)
         {
             return;
@@ -48,7 +47,7 @@ internal sealed class RedisScan(RedisServers redis, ScanPace pace, IReadOnlyList
         if (_cursors.Count == 0 || server != _server)
         {
             (_server, _keys, _cursors) = (server, 0, searches.ToDictionary(search => search, _ => "0"));
-            _beganAt = Stopwatch.GetTimestamp();
+            _beganAt = redis.Time.GetTimestamp();
         }
 
         // A repeated pass over a large database takes only one step here, which reveals a failure.
@@ -110,26 +109,26 @@ internal sealed class RedisScan(RedisServers redis, ScanPace pace, IReadOnlyList
 }
 
 /// <summary>Spaces the background steps of all scans of one system. They use at most half of its <see cref="Budget"/>.</summary>
-internal sealed class ScanPace(CancellationToken stop)
+internal sealed class ScanPace(TimeProvider time, CancellationToken stop)
 {
     private static readonly TimeSpan Spacing = TimeSpan.FromMilliseconds(110);
 
     private readonly Lock _gate = new();
-    private readonly Stopwatch _clock = Stopwatch.StartNew();
+    private readonly long _began = time.GetTimestamp();
     private TimeSpan _nextAt;
 
     /// <param name="pause">The least time to wait.</param>
     public async Task WaitAsync(TimeSpan pause)
     {
-        await Task.Delay(pause, stop);
-        await Task.Delay(Reserve(), stop);
+        await Task.Delay(pause, time, stop);
+        await Task.Delay(Reserve(), time, stop);
     }
 
     private TimeSpan Reserve()
     {
         lock (_gate)
         {
-            var now = _clock.Elapsed;
+            var now = time.GetElapsedTime(_began);
             var at = _nextAt > now ? _nextAt : now;
             _nextAt = at + Spacing;
             return at - now;

@@ -17,6 +17,9 @@ internal sealed class RedisServers(ConnectionString address, Budget budget) : ID
     private readonly ConcurrentDictionary<string, ConnectionMultiplexer> _connections = new();
     private readonly int _database = int.Parse(address.Path ?? "0", CultureInfo.InvariantCulture);
 
+    /// <inheritdoc cref="Budget.Time"/>
+    public TimeProvider Time => budget.Time;
+
     /// <summary>Replaces the usual timeout of a command.</summary>
     public TimeSpan? Timeout { get; init; }
 
@@ -34,8 +37,10 @@ internal sealed class RedisServers(ConnectionString address, Budget budget) : ID
         text.Split(between).Select(pair => pair.Split(within, 2)).Where(pair => pair.Length == 2)
             .DistinctBy(pair => pair[0]).ToDictionary(pair => pair[0], pair => pair[1]);
 
-    public static DateTimeOffset? EndOf(RedisResult ttlMs) => (long?)ttlMs is >= 0 and var ms ? DateTimeOffset.UtcNow.AddMilliseconds(Math.Min(ms, 1L << 46))
-        : null;
+    public DateTimeOffset? EndOf(RedisResult ttlMs) =>
+        (long?)ttlMs is >= 0 and var ms ? Time.GetUtcNow().AddMilliseconds(Math.Min(ms, 1L << 46)) : null;
+
+    public DateTimeOffset Ago(RedisResult ms) => Time.GetUtcNow().AddMilliseconds(-Math.Clamp((long)ms, 0, 1L << 42));
 
     public Task<List<RedisResult>> EachAsync(RedisNode server, string command, IEnumerable<string> keys, params object[] more) =>
         AskEachAsync(server.Address, command, keys.Select(key => (object[])[key, .. more]));

@@ -33,16 +33,15 @@ internal sealed class RedisStreams(RedisServers redis)
         return parts[1] < ulong.MaxValue ? $"{parts[0]}-{parts[1] + 1}" : parts[0] < ulong.MaxValue ? $"{parts[0] + 1}-0" : id;
     }
 
-    private static DateTimeOffset Ago(RedisResult ms) => DateTimeOffset.UtcNow.AddMilliseconds(-Math.Clamp((long)ms, 0, 1L << 42));
-
     /// <summary>Since Redis 7.2, <c>idle</c> counts from the last attempt to read and <c>inactive</c> from the last success, or is -1.</summary>
-    private static SystemConsumer ConsumerOf(Dictionary<string, RedisResult> info) => new(
-        $"{info["name"]}", (long)info["pending"], Ago(info["idle"]),
-        info.GetValueOrDefault("inactive", info["idle"]) is var ms && (long)ms >= 0 ? Ago(ms) : null);
+    private SystemConsumer ConsumerOf(Dictionary<string, RedisResult> info) => new(
+        $"{info["name"]}", (long)info["pending"], redis.Ago(info["idle"]),
+        info.GetValueOrDefault("inactive", info["idle"]) is var ms && (long)ms >= 0 ? redis.Ago(ms) : null);
 
-    private static SystemLag LagOf(RedisStreamGroup group, RedisResult unread, RedisResult pending, RedisResult? consumers)
+    private SystemLag LagOf(RedisStreamGroup group, RedisResult unread, RedisResult pending, RedisResult? consumers)
     {
-        var entries = RedisServers.Items(pending).Select(entry => new SystemPendingEntry($"{entry[0]}", $"{entry[1]}", Ago(entry[2]), (long)entry[3])).ToList();
+        var entries = RedisServers.Items(pending)
+            .Select(entry => new SystemPendingEntry($"{entry[0]}", $"{entry[1]}", redis.Ago(entry[2]), (long)entry[3])).ToList();
         var infos = consumers is null ? null : RedisServers.Items(consumers).Select(consumer => consumer.ToDictionary()).ToList();
         var all = infos?.ConvertAll(ConsumerOf);
         var end = group.Added ?? group.Length;

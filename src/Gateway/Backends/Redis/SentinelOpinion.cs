@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Quorate.Gateway.Adapters;
 
 namespace Quorate.Gateway.Redis;
@@ -24,11 +23,11 @@ internal sealed record SentinelOpinion(string Primary, long Epoch, bool IsFailin
     /// <summary>Like <see cref="AskAsync"/>, but waits some seconds for a failover to end.</summary>
     public static async Task<SentinelOpinion> SettleAsync(RedisServers redis, RedisTopology topology, string name)
     {
-        var began = Stopwatch.GetTimestamp();
+        var began = RealTime.Clock.GetTimestamp();
         var opinion = await AskAsync(redis, topology, name);
-        while (opinion.IsFailingOver && Stopwatch.GetElapsedTime(began) < FailoverWait)
+        while (opinion.IsFailingOver && RealTime.Clock.GetElapsedTime(began) < FailoverWait)
         {
-            await Task.Delay(Interval);
+            await Task.Delay(Interval, RealTime.Clock);
             opinion = await AskAsync(redis, topology, name);
         }
 

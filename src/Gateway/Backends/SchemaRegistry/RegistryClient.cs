@@ -1,4 +1,5 @@
 using Quorate.Engines.Connections;
+using Quorate.Gateway.Adapters;
 
 namespace Quorate.Gateway.SchemaRegistry;
 
@@ -21,7 +22,7 @@ internal sealed class RegistryClient(ConnectionString address)
     private const int MaxReferences = 100;
     private const string ContextStart = ":.";
 
-    private readonly RegistryCredentials _credentials = new(address, TimeProvider.System);
+    private readonly RegistryCredentials _credentials = new(address, RealTime.Clock);
 
     /// <exception cref="OperationCanceledException">All other failures are a part of the result.</exception>
     public async Task<SchemaLookup> LoadAsync(SchemaId id, CancellationToken cancel)

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Authentication;
 using Quorate.Engines.Connections;
+using Quorate.Gateway.Adapters;
 
 namespace Quorate.Gateway.SchemaRegistry;
 
@@ -76,7 +77,7 @@ internal sealed class RegistryRequests(ConnectionString address, RegistryCredent
     private static TimeSpan PauseOf(HttpResponseMessage response)
     {
         var retry = response.Headers.RetryAfter;
-        var requested = retry?.Delta ?? retry?.Date - (response.Headers.Date ?? DateTimeOffset.UtcNow);
+        var requested = retry?.Delta ?? retry?.Date - (response.Headers.Date ?? RealTime.Clock.GetUtcNow());
         return requested ?? (response.StatusCode == HttpStatusCode.TooManyRequests ? SchemaCache.RetryAfter : TimeSpan.Zero);
     }
 

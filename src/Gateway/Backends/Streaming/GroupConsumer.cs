@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Queues;
@@ -16,7 +15,8 @@ internal sealed class GroupConsumer(
     private const int DefaultRecords = 100;
     private const int MaxBatchBytes = 1 << 20;
     private const int RoundMs = 1000;
-    private const int LeasePollMs = 100;
+
+    private static readonly TimeSpan LeasePoll = TimeSpan.FromMilliseconds(100);
 
     private readonly Owner? _owner = Owner.Of(context);
 
@@ -37,10 +37,11 @@ internal sealed class GroupConsumer(
             return await PollAsync(() => log.ConsumeAsync(topic, consumer, max, MaxBatchBytes, visibility, encoding), waitMs, cancel);
         }
 
-        var (leases, waited) = (new PartitionLeases(cluster, time, system, topic, group), Stopwatch.StartNew());
+        var leases = new PartitionLeases(cluster, time, system, topic, group);
+        var end = RealTime.Clock.GetTickCount() + waitMs;
         for (var conflicts = 0; ;)
         {
-            var roundMs = (int)Math.Clamp(waitMs - waited.ElapsedMilliseconds, 0, RoundMs);
+            var roundMs = (int)Math.Clamp(end - RealTime.Clock.GetTickCount(), 0, RoundMs);
             var (layout, committed, fetched, lost) =
                 await topics.WithLayoutAsync(topic, shared => ReadAsync(shared, leases, group, max, roundMs, cancel));
             var warning = ReadWarnings.Join(layout.Warning, fetched.Warning);
@@ -63,12 +64,12 @@ internal sealed class GroupConsumer(
                 }
             }
 
-            if (waited.ElapsedMilliseconds >= waitMs || topics.Detached.IsCancellationRequested)
+            if (RealTime.Clock.GetTickCount() >= end || topics.Detached.IsCancellationRequested)
             {
                 return new([], null, [], warning);
             }
 
-            await Task.Delay(committed.Count == 0 ? LeasePollMs : 0, cancel);
+            await Task.Delay(committed.Count == 0 ? LeasePoll : TimeSpan.Zero, RealTime.Clock, cancel);
         }
     }
 
@@ -161,11 +162,11 @@ internal sealed class GroupConsumer(
 
     private async Task<ConsumedRecords> PollAsync(Func<Task<ConsumedRecords>> consume, long waitMs, CancellationToken cancel)
     {
-        for (var waited = Stopwatch.StartNew(); ; await Task.Delay(IEntryLog.PollMs, cancel))
+        for (var end = RealTime.Clock.GetTickCount() + waitMs; ; await Task.Delay(IEntryLog.Poll, RealTime.Clock, cancel))
         {
             topics.Detached.ThrowIfCancellationRequested();
             var batch = await consume();
-            if (batch.Records.Count + batch.Missed.Count > 0 || waited.ElapsedMilliseconds >= waitMs)
+            if (batch.Records.Count + batch.Missed.Count > 0 || RealTime.Clock.GetTickCount() >= end)
             {
                 return batch;
             }

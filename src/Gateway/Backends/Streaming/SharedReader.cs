@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Http;
 
@@ -94,7 +93,7 @@ internal sealed class SharedReader(SystemTopics topics, string topic, string? lo
             }
 
             from = addsPartitions ? from.Only(layout.Partitions) : from;
-            var waited = Stopwatch.StartNew();
+            var began = RealTime.Clock.GetTimestamp();
             var waitMs = addsPartitions ? WaitMs : 0;
             var fetched = await topics.Log.FetchAsync(new(topic, from, MaxBatchRecords, MaxBatchBytes, waitMs)
             {
@@ -103,7 +102,8 @@ internal sealed class SharedReader(SystemTopics topics, string topic, string? lo
             });
 
             // The library continues at the same offsets in a topic that was created again during the fetch.
-            var isSuspect = fetched.Jumps.Count > 0 || (fetched.Records.Count > 0 && waited.ElapsedMilliseconds >= ReplacementMs);
+            var waitedMs = RealTime.Clock.GetElapsedTime(began).TotalMilliseconds;
+            var isSuspect = fetched.Jumps.Count > 0 || (fetched.Records.Count > 0 && waitedMs >= ReplacementMs);
             if (logId is not null && isSuspect && await ReplacedAsync(from, await topics.RefreshAsync(topic)) is { } meanwhile)
             {
                 return meanwhile;
@@ -117,7 +117,8 @@ internal sealed class SharedReader(SystemTopics topics, string topic, string? lo
         }
         catch (Exception error) when (error is SystemFailure or RefusedRequestException)
         {
-            await Task.Delay(WaitMs, topics.Detached).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(TimeSpan.FromMilliseconds(WaitMs), topics.Time, topics.Detached)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return new(from, from, [], [], error.Message, from.Count * Overhead);
         }
     }

@@ -9,7 +9,7 @@ namespace Quorate.Gateway.Streaming;
 
 /// <summary>What the data requests for one attached system share on this gateway: their limits, recent metadata and the readers of tails.</summary>
 /// <param name="detached">Cancelled when the system is removed, or its connection string changes.</param>
-internal sealed class SystemTopics(AttachedSystem system, CancellationToken detached)
+internal sealed class SystemTopics(AttachedSystem system, TimeProvider time, CancellationToken detached)
 {
     // The limits of one account.
     public const int MaxConsumers = 32;
@@ -20,8 +20,8 @@ internal sealed class SystemTopics(AttachedSystem system, CancellationToken deta
     private static readonly TimeSpan MetadataAge = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan PositionMemory = TimeSpan.FromHours(1);
 
-    private readonly MemoryCache _recent = new(new MemoryCacheOptions { SizeLimit = 1000 });
-    private readonly MemoryCache _issued = new(new MemoryCacheOptions { SizeLimit = 10_000 });
+    private readonly MemoryCache _recent = time.CreateCache(sizeLimit: 1000);
+    private readonly MemoryCache _issued = time.CreateCache(sizeLimit: 10_000);
     private readonly Dictionary<(string Topic, string? LogId), SharedReader> _readers = [];
 
     public IRecordLog Log { get; } = system.Get<IRecordLog>();
@@ -29,6 +29,8 @@ internal sealed class SystemTopics(AttachedSystem system, CancellationToken deta
     public IGroupOffsets Groups => system.Get<IGroupOffsets>();
 
     public CancellationToken Detached => detached;
+
+    public TimeProvider Time => time;
 
     /// <summary>Requests that produce, acknowledge or start a tail.</summary>
     public ConcurrencyLimiter Requests { get; } = new(new() { PermitLimit = 32, QueueLimit = AccountShares.CapacityFactor * MaxRequests });

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Permissions;
@@ -27,7 +26,9 @@ internal sealed class TailViewer(SystemTopics topics, string topic, TailOptions 
         {
             NoteIssued(sent);
             yield return sent;
-            var (silence, isStalled, (number, behind)) = (Stopwatch.StartNew(), false, reader.Locate(_position));
+            var sentAt = topics.Time.GetTimestamp();
+            var isStalled = false;
+            var (number, behind) = reader.Locate(_position);
             while (!topics.Detached.IsCancellationRequested && !sent.Progress.IsComplete)
             {
                 TailBatch batch;
@@ -71,10 +72,10 @@ internal sealed class TailViewer(SystemTopics topics, string topic, TailOptions 
                 }
 
                 if (message.Records.Count + message.Missed.Count > 0 || message.Warning != sent.Warning || message.Progress.IsComplete
-                    || (message.Position != sent.Position && silence.Elapsed >= ProgressInterval))
+                    || (message.Position != sent.Position && topics.Time.GetElapsedTime(sentAt) >= ProgressInterval))
                 {
                     yield return sent = message;
-                    silence.Restart();
+                    sentAt = topics.Time.GetTimestamp();
                 }
             }
         }

@@ -87,7 +87,7 @@ internal sealed class IdempotentWrite(HttpContext context, string key, byte[] di
             }
             catch (Exception error) when (error is NoQuorumException or OverloadedException or DiskFullException or RefusedRequestException)
             {
-                await Task.Delay(Poll);
+                await Task.Delay(Poll, _time);
             }
         }
         while (_time.GetUtcNow() < claim.ExpiresAt);
@@ -110,7 +110,7 @@ internal sealed class IdempotentWrite(HttpContext context, string key, byte[] di
                 return null;
             }
 
-            await Task.Delay(Poll, context.RequestAborted);
+            await Task.Delay(Poll, _time, context.RequestAborted);
         }
     }
 

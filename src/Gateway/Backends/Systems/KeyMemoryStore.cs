@@ -7,7 +7,7 @@ using Quorate.Node.Hosting;
 namespace Quorate.Gateway.Systems;
 
 /// <summary>Keeps the names of known queues and locks in the replicated state, so that they outlast a restart and all gateways share them.</summary>
-internal sealed class KeyMemoryStore(ClusterClient cluster)
+internal sealed class KeyMemoryStore(ClusterClient cluster, TimeProvider time)
 {
     /// <summary>Together, these limits use an eighth of the space for gateway records.</summary>
     private const int MaxBytes = 8 << 10;
@@ -23,12 +23,12 @@ internal sealed class KeyMemoryStore(ClusterClient cluster)
     /// <summary>Merges the stored names with those of each system, unless it did so recently. Calls do not overlap.</summary>
     public async Task SyncAsync(IEnumerable<SystemWatch> watches)
     {
-        if (BootClock.Now < _dueAt)
+        if (time.GetUptime() < _dueAt)
         {
             return;
         }
 
-        _dueAt = BootClock.Now + Interval;
+        _dueAt = time.GetUptime() + Interval;
         var (stored, imported) = (Records.Read(cluster), _imported);
         var orphans = stored.ToDictionary();
         _imported = [];
@@ -84,12 +84,12 @@ internal sealed class KeyMemoryStore(ClusterClient cluster)
     private static string NameOf(SystemView view) => $"{view.Name}/{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(view.Address)), 0, 4)}";
 
     /// <summary>Queues first, the most recent first. The order is total, so that all gateways select the same names.</summary>
-    private static RememberedKey[] Select(IEnumerable<RememberedKey> keys)
+    private RememberedKey[] Select(IEnumerable<RememberedKey> keys)
     {
         var bytes = 0;
         return
         [
-            .. keys.Where(key => !key.IsExpiredAt(DateTimeOffset.UtcNow)).OrderBy(key => key.Type == RememberedKey.Lock).ThenByDescending(key => key.SeenOn)
+            .. keys.Where(key => !key.IsExpiredAt(time.GetUtcNow())).OrderBy(key => key.Type == RememberedKey.Lock).ThenByDescending(key => key.SeenOn)
                 .ThenBy(key => key.Name, StringComparer.Ordinal).ThenBy(key => key.Type, StringComparer.Ordinal).DistinctBy(key => key.Name)
                 .TakeWhile(key => (bytes += JsonSerializer.SerializeToUtf8Bytes(key, ContractJson.Options).Length + 1) < MaxBytes),
         ];
@@ -97,7 +97,7 @@ internal sealed class KeyMemoryStore(ClusterClient cluster)
 
     private Task<bool?> PutAsync(string name, StoredKeys? value, long revision)
     {
-        _dueAt = BootClock.Now + IntervalAfterWrite;
+        _dueAt = time.GetUptime() + IntervalAfterWrite;
         return Records.TryPutAsync(cluster, name, value, revision, CancellationToken.None);
     }
 

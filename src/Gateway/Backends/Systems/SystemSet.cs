@@ -35,16 +35,18 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
     private readonly ChangeFeed _feed;
     private readonly MonitoringFaults _faults;
     private readonly IEnumerable<IBackend> _backends;
+    private readonly TimeProvider _time;
 
     /// <exception cref="StartupException">A name or a connection string is wrong; lists every error.</exception>
     public SystemSet(
         IConfiguration configuration, Region region, RegionSet regions, OwnCluster own, ChangeFeed feed, IDataProtectionProvider protection,
-        IEnumerable<IBackend> backends, IHostApplicationLifetime lifetime, MonitoringFaults faults)
+        IEnumerable<IBackend> backends, IHostApplicationLifetime lifetime, MonitoringFaults faults, TimeProvider time)
     {
+        _time = time;
         _faults = faults;
         lifetime.ApplicationStopping.Register(() => _stopping.CancelAfter(ShutdownGrace));
         (_cluster, _feed, _backends, Protector) = (region.Cluster, feed, backends, protection.CreateProtector("systems"));
-        All = _fixed = [new(SystemView.Own, SystemView.Own, region.Id, [], isKept: false, _ => new(own))];
+        All = _fixed = [new(SystemView.Own, SystemView.Own, region.Id, [], isKept: false, _ => new(own), time)];
         var errors = new List<string>();
         foreach (var setting in configuration.GetSection(Secrets.Systems).GetChildren().Where(_ => region == regions.First))
         {
@@ -82,7 +84,8 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
 
     /// <summary>Creates a watch without starting it or adding it to the set.</summary>
     /// <exception cref="FormatException">The connection string is not valid.</exception>
-    public SystemWatch Create(string name, string connectionString, bool isKept) => SystemWatch.Of(name, connectionString, isKept, _backends, _stopping.Token);
+    public SystemWatch Create(string name, string connectionString, bool isKept) =>
+        SystemWatch.Of(name, connectionString, isKept, _backends, _time, _stopping.Token);
 
     public SystemWatch? Find(string name) => All.FirstOrDefault(watch => watch.View.Name == name);
 
@@ -112,7 +115,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
     public string? PolicyOf(string system, string? otherwise) =>
         Find(system)?.View is { Kind: not Unknown } view ? view.Payloads : otherwise;
 
-    public ReplayCheckpoints CheckpointsOf(string name) => _checkpoints.GetOrAdd(name, system => new(_cluster, system));
+    public ReplayCheckpoints CheckpointsOf(string name) => _checkpoints.GetOrAdd(name, system => new(_cluster, system, _time));
 
     public OffsetHistory OffsetHistoryOf(SystemView system) => _offsets.GetOrAdd($"{system.Name} {system.Address}", key => new(_cluster, key));
 
@@ -134,7 +137,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
 
             if (Find(name) is null)
             {
-                var watch = SystemWatch.Of(name, connectionString, isKept: false, _backends, _stopping.Token, isSimulated);
+                var watch = SystemWatch.Of(name, connectionString, isKept: false, _backends, _time, _stopping.Token, isSimulated);
                 _attached.Add(watch);
                 All = [.. All, watch];
                 watch.Start(Publish);
@@ -189,8 +192,8 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         _fixed.ForEach(watch => watch.Start(Publish));
-        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1), TimeProvider.System.OnSharedTicks());
-        var names = new KeyMemoryStore(_cluster);
+        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1), _time.OnSharedTicks());
+        var names = new KeyMemoryStore(_cluster, _time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
             await _faults.GuardAsync("attached systems", RoundAsync, stoppingToken);
@@ -209,7 +212,7 @@ internal sealed class SystemSet : BackgroundService, IAsyncDisposable, IPayloadP
         ? Create(name, Protector.Unprotect(encrypted), isKept: true)
         : new(name, Unknown, "", [], isKept: true, _ => throw new SystemFailure(new("Connecting",
             "This gateway has a different Cluster:Secret or an earlier version than the gateway that added the system, "
-            + "or lacks a file that the connection string names.")));
+            + "or lacks a file that the connection string names.")), _time);
 
     private bool CanOpen(string encrypted)
     {

@@ -142,7 +142,7 @@ internal static class SystemUseEndpoints
                 Options = what == Inspection.Messages ? MessageOptions(context) : new(),
             };
             var found = await (system.Find<ISystemInspector>() ?? throw inspection.NotHere()).InspectAsync(inspection);
-            await Task.Delay(TimeSpan.FromSeconds(inspection.Bytes / BytesPerSecond));
+            await Task.Delay(TimeSpan.FromSeconds(inspection.Bytes / BytesPerSecond), watch.Time);
             return TypedResults.Ok(found);
         },
         context);

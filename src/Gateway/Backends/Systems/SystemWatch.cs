@@ -63,10 +63,10 @@ internal sealed class SystemWatch : IAsyncDisposable
 
     public SystemWatch(
         string name, string kind, string address, IReadOnlyList<string> actions, bool isKept, Func<Budget, AttachedSystem> open,
-        CancellationToken stopping = default)
+        TimeProvider time, CancellationToken stopping = default)
     {
         _shutdown = stopping.Register(_stop.Cancel);
-        _budget = new Budget(_stop.Token);
+        _budget = new Budget(time, _stop.Token);
         _open = open;
         var none = new Dictionary<string, int>();
         var capabilities = actions.Except(SystemActions.All).ToList();
@@ -80,6 +80,9 @@ internal sealed class SystemWatch : IAsyncDisposable
     public string? MaskedConnection { get; private set; }
 
     public CancellationToken Stopping => _stop.Token;
+
+    /// <inheritdoc cref="Budget.Time"/>
+    public TimeProvider Time => _budget.Time;
 
     public SystemView View => Picture.View;
 
@@ -108,17 +111,18 @@ internal sealed class SystemWatch : IAsyncDisposable
     /// <summary>Whether a reading is overdue, as when the system accepts requests but does not respond.</summary>
     public bool IsStaleAt(DateTimeOffset now) => now - View.ReadAt > Pause(isWatched: false, _busy, failures: 0) + _busy + Grace;
 
-    public bool IsWatched => Environment.TickCount64 - Volatile.Read(ref _lookedAt) < Unwatched.TotalMilliseconds;
+    public bool IsWatched => Time.GetTickCount() - Volatile.Read(ref _lookedAt) < Unwatched.TotalMilliseconds;
 
     /// <exception cref="FormatException">As <see cref="ConnectionString.Parse"/>.</exception>
     public static SystemWatch Of(
-        string name, string connectionString, bool isKept, IEnumerable<IBackend> backends, CancellationToken stopping,
-        bool isSimulated = false)
+        string name, string connectionString, bool isKept, IEnumerable<IBackend> backends, TimeProvider time,
+        CancellationToken stopping, bool isSimulated = false)
     {
         var (address, backend) = Parse(connectionString, backends);
         address.IsSimulated = isSimulated;
         var watch = new SystemWatch(
-            name, address.Kind, address.ToString(), address.List("allow"), isKept, budget => backend.Open(address, budget), stopping);
+            name, address.Kind, address.ToString(), address.List("allow"), isKept,
+            budget => backend.Open(address, budget), time, stopping);
         var payloads = address["payloads"] == PayloadPolicies.Open ? null : address["payloads"];
         watch.Picture = watch.Picture with { View = watch.View with { Payloads = payloads, IsSimulated = isSimulated } };
         watch.MaskedConnection = ConnectionText.MaskSecrets(connectionString);
@@ -152,14 +156,19 @@ internal sealed class SystemWatch : IAsyncDisposable
     public Task LookAsync()
     {
         var (wasWatched, next) = (IsWatched, _read.Next);
-        Volatile.Write(ref _lookedAt, Environment.TickCount64);
+        Volatile.Write(ref _lookedAt, Time.GetTickCount());
         if (wasWatched)
         {
             return Task.CompletedTask;
         }
 
         _wake.Beat();
-        return DateTimeOffset.UtcNow - View.ReadAt < Watched ? Task.CompletedTask : Task.WhenAny(next, Task.Delay(TimeSpan.FromMilliseconds(500)));
+        if (Time.GetUtcNow() - View.ReadAt < Watched)
+        {
+            return Task.CompletedTask;
+        }
+
+        return Task.WhenAny(next, Task.Delay(TimeSpan.FromMilliseconds(500), RealTime.Clock));
     }
 
     /// <summary>Has it read again at once.</summary>
@@ -205,7 +214,7 @@ internal sealed class SystemWatch : IAsyncDisposable
     /// <returns>Whether it answered. If not, the rows stay as they were.</returns>
     public async Task<bool> ReadAsync()
     {
-        var reading = new Reading(DateTimeOffset.UtcNow);
+        var reading = new Reading(Time.GetUtcNow());
         try
         {
             await SuperviseAsync(Task.Run(() => Attached.Get<ISystemMonitor>().ReadAsync(reading)));
@@ -231,7 +240,7 @@ internal sealed class SystemWatch : IAsyncDisposable
             await _polling.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             while (!(await _users.AcquireAsync()).IsAcquired)
             {
-                await Task.Delay(Budget.Patience);
+                await Task.Delay(Budget.Patience, RealTime.Clock);
             }
 
             lock (_opening)
@@ -239,10 +248,9 @@ internal sealed class SystemWatch : IAsyncDisposable
                 _system?.Dispose();
             }
 
-            _budget.Dispose();
             await _users.DisposeAsync();
         });
-        await closing.WaitAsync(MaxDisposal).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await closing.WaitAsync(MaxDisposal, RealTime.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>Waits for a poll. While it is overdue, the system is down or, if some requests still succeed, partial.</summary>
@@ -251,7 +259,7 @@ internal sealed class SystemWatch : IAsyncDisposable
         for (var limit = _busy + Grace; ; limit = Grace)
         {
             var responses = _budget.Responses;
-            await poll.WaitAsync(limit, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await poll.WaitAsync(limit, RealTime.Clock, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (poll.IsCompleted || _stop.IsCancellationRequested)
             {
                 await poll.WaitAsync(_stop.Token);
@@ -275,10 +283,11 @@ internal sealed class SystemWatch : IAsyncDisposable
             // Our own cluster has metrics and alerts of its own.
             var wake = _wake.Next;
             var left = View.Kind == SystemView.Own && View.ReadAt is not null && !IsWatched ? Longest
-                : readAt + Pause(IsWatched, _busy, failures, _hasCheapJobs) - BootClock.Now;
+                : readAt + Pause(IsWatched, _busy, failures, _hasCheapJobs) - Time.GetUptime();
             if (left > TimeSpan.Zero && !_isOutdated)
             {
-                await wake.WaitAsync(left + TimeSpan.FromMilliseconds(1), _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await wake.WaitAsync(left + TimeSpan.FromMilliseconds(1), Time, _stop.Token)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 continue;
             }
 
@@ -287,7 +296,7 @@ internal sealed class SystemWatch : IAsyncDisposable
             failures = await ReadAsync() ? 0 : failures + 1;
             _hasCheapJobs = _budget.Commands - commands < CheapPoll
                 && Picture.Rows[SystemFacets.Queues].Any(row => row is SystemQueue { Jobs: not null });
-            (_busy, readAt) = (_budget.Busy - before, BootClock.Now);
+            (_busy, readAt) = (_budget.Busy - before, Time.GetUptime());
             _read.Beat();
             changed();
         }

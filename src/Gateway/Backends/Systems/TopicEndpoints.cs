@@ -78,7 +78,8 @@ internal static class TopicEndpoints
         SystemWatch watch, string what, string name, Func<ITopicCatalog, Task<T?>> describe, HttpContext context)
         where T : class
     {
-        var (cache, key) = (Recent.GetValue(watch, _ => new(new MemoryCacheOptions { SizeLimit = MaxShared })), (what, name, watch.View.ReadAt));
+        var cache = Recent.GetValue(watch, _ => watch.Time.CreateCache(MaxShared));
+        var key = (what, name, watch.View.ReadAt);
         lock (cache)
         {
             var options = new MemoryCacheEntryOptions { Size = 1, AbsoluteExpirationRelativeToNow = MaxAge };

@@ -114,7 +114,7 @@ internal sealed class AlertSender(AlertClaims claims, AlertOrigin origin, Gatewa
         foreach (var id in queued.FormerIds)
         {
             var former = notification.Alerts.Select(alert => alert with { Group = alert.Group! with { IncidentId = id } });
-            if (!await channel.SendAsync(notification with { Alerts = [.. former] }, time.GetUtcNow(), cancel))
+            if (!await channel.SendAsync(notification with { Alerts = [.. former] }, time, cancel))
             {
                 return;
             }
@@ -122,7 +122,7 @@ internal sealed class AlertSender(AlertClaims claims, AlertOrigin origin, Gatewa
 
         foreach (var part in own.Zip(notification.Alerts).Chunk(channel.View.Kind == AlertChannelKinds.Webhook ? 1 : own.Count))
         {
-            if (!await channel.SendAsync(notification with { Alerts = [.. part.Select(each => each.Second)] }, time.GetUtcNow(), cancel))
+            if (!await channel.SendAsync(notification with { Alerts = [.. part.Select(each => each.Second)] }, time, cancel))
             {
                 return;
             }

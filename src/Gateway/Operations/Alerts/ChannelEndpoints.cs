@@ -110,9 +110,11 @@ internal static class ChannelEndpoints
     private static async Task<AlertChannelView> TestAsync(AlertChannel channel, HttpContext context)
     {
         var services = context.RequestServices;
-        var (now, region) = (services.GetRequiredService<TimeProvider>().GetUtcNow(), services.GetRequiredService<Region>().Id);
+        var time = services.GetRequiredService<TimeProvider>();
+        var now = time.GetUtcNow();
+        var region = services.GetRequiredService<Region>().Id;
         var notification = GroupedNotification.Test(NameOf(context), region, services.GetRequiredService<AlertOrigin>(), now);
-        await channel.SendAsync(notification, now, context.RequestAborted);
+        await channel.SendAsync(notification, time, context.RequestAborted);
         return channel.View;
     }
 }

@@ -33,7 +33,7 @@ internal sealed partial class DemoKafka(SystemSet systems, KafkaSupervisor super
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var budget = new Budget(stoppingToken);
+        var budget = new Budget(TimeProvider.System, stoppingToken);
 
         // This client only names a session of the worker. It never connects to its address.
         using var brokers = new KafkaClient(ConnectionString.Parse("kafka://simulated.invalid"), budget, supervisor);

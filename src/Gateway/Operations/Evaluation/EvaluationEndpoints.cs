@@ -59,7 +59,7 @@ internal static class EvaluationEndpoints
     private static async Task<Ok<Page<SystemView>>> ListSystems(HttpContext context)
     {
         var facets = await ReadAllFacetsAsync(context);
-        var systems = facets[0].Systems.Select(system => WithEvaluation(system, facets));
+        var systems = facets[0].Systems.Select(system => WithEvaluation(system, facets, context));
         var missing = MissingOf(context, SystemFacets.Members, facets[0].Unknown.Where(scope => scope.System == SystemView.Own && RegionOf(context) is null));
         var visible = context.Rights().Narrow(systems, facets.SelectMany(facet => facet.Rows));
         return TypedResults.Ok(new Page<SystemView>(visible, null) { Missing = missing });
@@ -77,7 +77,7 @@ internal static class EvaluationEndpoints
 
         context.Rights().RequireIn(AccessLevels.Read, SystemView.Own, SystemRights.Whole);
         var facets = await ReadAllFacetsAsync(context);
-        return TypedResults.Ok(WithEvaluation(facets[0].Systems.First(each => each.Name == SystemView.Own), facets));
+        return TypedResults.Ok(WithEvaluation(facets[0].Systems.First(each => each.Name == SystemView.Own), facets, context));
     }
 
     /// <summary>Summarizes the health of one list: its rows by state, its worst problems, and the regions and systems whose state is unknown.</summary>
@@ -178,7 +178,7 @@ internal static class EvaluationEndpoints
     }
 
     /// <summary>Gives a region's own cluster the counts and the freshness of its evaluated rows.</summary>
-    private static SystemView WithEvaluation(SystemView system, FacetState[] facets)
+    private static SystemView WithEvaluation(SystemView system, FacetState[] facets, HttpContext context)
     {
         if (system.Name != SystemView.Own)
         {
@@ -190,7 +190,7 @@ internal static class EvaluationEndpoints
         return system with
         {
             Freshness = unknown is null ? SystemFreshness.Live : unknown.Reason == UnknownReasons.Unreachable ? SystemFreshness.Down : SystemFreshness.Partial,
-            ReadAt = unknown is null ? DateTimeOffset.UtcNow : unknown.KnownAt,
+            ReadAt = unknown is null ? context.RequestServices.GetRequiredService<TimeProvider>().GetUtcNow() : unknown.KnownAt,
             Gaps = unknown is null ? [] : [new SystemGap("Reading the state", unknown.Detail)],
             Rows = rows.Where(each => each.Value.Count > 0).ToDictionary(each => each.Key, each => each.Value.Count),
             Troubled = rows.Where(each => each.Value.Count > 0)

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Security.Authentication;
 using MailKit.Net.Smtp;
 
@@ -60,8 +59,9 @@ internal sealed class AlertChannel(AlertChannelView view, Func<ChannelAddress> a
         ReportsMissingView(problem) || (_includes(problem) && RowSeverities.Rank(problem.Severity) >= RowSeverities.Rank(_view.Severity));
 
     /// <returns>Whether at least one recipient accepted it. <see cref="View"/> has the error.</returns>
-    public async Task<bool> SendAsync(Notification notification, DateTimeOffset now, CancellationToken cancel)
+    public async Task<bool> SendAsync(Notification notification, TimeProvider time, CancellationToken cancel)
     {
+        var now = time.GetUtcNow();
         if (_rejected.ContainsKey((notification.Id, notification.IsAcknowledgement)))
         {
             // The failure stays current, as it would with retries, so that channel_failing keeps firing.
@@ -70,9 +70,9 @@ internal sealed class AlertChannel(AlertChannelView view, Func<ChannelAddress> a
         }
 
         List<string> secrets = [];
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(Timeout);
-        var began = Stopwatch.GetTimestamp();
+        using var timeout = new CancellationTokenSource(Timeout, time);
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
+        var began = time.GetTimestamp();
         try
         {
             var target = address();
@@ -96,7 +96,7 @@ internal sealed class AlertChannel(AlertChannelView view, Func<ChannelAddress> a
 
             RetryAt = now + (deadline.IsCancellationRequested ? Timeout : TimeSpan.Zero)
                 + Backoff.After(_failures++, TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
-            if (error is RetryAfterException asked && now + Stopwatch.GetElapsedTime(began) + asked.Delay is var allowedAt && allowedAt > RetryAt)
+            if (error is RetryAfterException asked && now + time.GetElapsedTime(began) + asked.Delay is var allowedAt && allowedAt > RetryAt)
             {
                 RetryAt = allowedAt;
             }

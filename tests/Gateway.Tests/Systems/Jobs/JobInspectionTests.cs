@@ -213,7 +213,7 @@ public sealed class JobInspectionTests(GuardedFixture gateways) : IClassFixture<
     private async Task<JobWorker> BusyWorkerAsync(AttachedQueue queue, string job, string state = JobWorkerStates.Busy)
     {
         JobWorker? worker = null;
-        await Eventually.HoldsAsync(async () =>
+        await gateways.Time.UntilAsync(async () =>
         {
             worker = (await Client.ListJobWorkersAsync(queue.System.Name)).Items.SingleOrDefault();
             return worker?.State == state && worker.Jobs.Any(each => each.Id == job);

@@ -56,8 +56,8 @@ public sealed class JobTeamTests(GuardedFixture gateways) : IClassFixture<Guarde
         await ForbiddenAsync(team.PreviewSystemActionAsync(system, SystemActions.DeleteJobs, Own, all));
 
         // The second gateway does not have the findings of the preview.
-        await using var second = await ClusterFixture.JoinAsync(gateways.Plain, "--Auth:Mode=Tokens");
-        await Eventually.HoldsAsync(() => CatalogOf(second.Service<SystemSet>().Find(system))?.Find(Own) is not null);
+        await using var second = await ClusterFixture.JoinAsync(gateways.Plain, gateways.Time.Register, "--Auth:Mode=Tokens");
+        await gateways.Time.UntilAsync(() => CatalogOf(second.Service<SystemSet>().Find(system))?.Find(Own) is not null);
         var elsewhere = gateways.At(second, await gateways.TokenAsync($"{system}-b", $"{system}-a"));
         var previewed = all with { Preview = (await queue.PreviewAsync(SystemActions.DeleteJobs, all)).Id };
         await ForbiddenAsync(team.ActOnSystemAsync(system, SystemActions.DeleteJobs, Own, previewed, "a test"));
@@ -115,13 +115,13 @@ public sealed class JobTeamTests(GuardedFixture gateways) : IClassFixture<Guarde
     {
         await using var redis = await RedisServer.StartAsync();
         await using var strict = await ClusterFixture.JoinAsync(
-            gateways.Plain, "--Auth:Mode=Tokens", "--Approvals:Operations=actOnSystem");
+            gateways.Plain, gateways.Time.Register, "--Auth:Mode=Tokens", "--Approvals:Operations=actOnSystem");
         var requester = gateways.At(strict, await gateways.TokenAsync("requester", AccessRoles.Admin));
         var request = new SystemActionRequest { Value = "marked", Preview = "any" };
         foreach (var policy in new[] { PayloadPolicies.None, PayloadPolicies.Open })
         {
             await Admin.PutSystemAsync(policy, $"redis://{redis.Address}?allow=publish&payloads={policy}");
-            await Eventually.HoldsAsync(() => strict.Service<SystemSet>().Find(policy) is not null);
+            await gateways.Time.UntilAsync(() => strict.Service<SystemSet>().Find(policy) is not null);
             await GuardedFixture.RefusedAsync(
                 QuorateException.ApprovalNeeded,
                 requester.ActOnSystemAsync(policy, SystemActions.Publish, "s", request, "a test"));

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Quorate.Engines.Connections;
-using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Redis;
+using Quorate.Gateway.Tests.Hosting;
 using StackExchange.Redis;
 
 namespace Quorate.Gateway.Tests.Systems;
@@ -77,7 +77,6 @@ public sealed class SharedSetTests
 
     private sealed class PolledSet : IDisposable
     {
-        private readonly Budget _budget = new(default);
         private readonly IDatabase _database;
         private readonly RedisServers _servers;
         private readonly SharedTally _tally;
@@ -87,7 +86,7 @@ public sealed class SharedSetTests
         {
             var address = ConnectionString.Parse($"redis://{redis.Address}");
             _database = database;
-            _servers = new(address, _budget);
+            _servers = new(address, new(GatewayTime.WithoutBudgetWaits(), default));
             var store = new JobStore(_servers, new(address, _servers), "0", new(redis.Address));
             _tally = SharedTally.Of(store, new SidekiqLibrary(store, ""), Schedule);
         }
@@ -103,10 +102,6 @@ public sealed class SharedSetTests
             return !_tally.IsCounting;
         });
 
-        public void Dispose()
-        {
-            _servers.Dispose();
-            _budget.Dispose();
-        }
+        public void Dispose() => _servers.Dispose();
     }
 }

@@ -1,6 +1,7 @@
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using Quorate.Engines.Connections;
+using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Kafka.Worker;
 
 namespace Quorate.Gateway.Kafka.Calls;
@@ -71,5 +72,5 @@ internal sealed record DescribeMembers(string Group) : KafkaCall<SystemGroup?>
             _ => Unknown,
         },
         string.IsNullOrEmpty(assignor) ? null : assignor, coordinator, members?.OrderBy(member => member.Id, StringComparer.Ordinal).ToList(), [], [],
-        DateTimeOffset.UtcNow);
+        RealTime.Clock.GetUtcNow());
 }

@@ -1,6 +1,7 @@
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using Quorate.Engines.Connections;
+using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Kafka.Worker;
 
 namespace Quorate.Gateway.Kafka.Calls;
@@ -20,7 +21,7 @@ internal sealed class OpenTransactions(KafkaConnection kafka, string topic)
     public Dictionary<int, long> Find(
         IConsumer<byte[]?, byte[]?> reader, Dictionary<int, long> next, HashSet<int> unfinished, int blockedMs, bool isIdle)
     {
-        var now = Environment.TickCount64;
+        var now = RealTime.Clock.GetTickCount();
         _blocked = _blocked.Where(each => next.GetValueOrDefault(each.Key, -1) == each.Value.Offset).ToDictionary();
         if (isIdle || now >= _nextCheck)
         {

@@ -33,9 +33,13 @@ internal sealed record PollRecords(FetchRequest Request) : KafkaCall<RecordBatch
         private const int IdleMs = 10_000;
 
         private readonly List<(TopicReader Reader, long Since)> _idle = [];
-        private readonly Timer _timer;
+        private readonly ITimer _timer;
 
-        public IdleReaders() => _timer = new(_ => Close(before: Environment.TickCount64 - IdleMs), null, IdleMs, IdleMs);
+        public IdleReaders()
+        {
+            var period = TimeSpan.FromMilliseconds(IdleMs);
+            _timer = RealTime.Clock.CreateTimer(_ => Close(before: RealTime.Clock.GetTickCount() - IdleMs), null, period, period);
+        }
 
         public TopicReader? Take(FetchRequest request)
         {
@@ -54,7 +58,7 @@ internal sealed record PollRecords(FetchRequest Request) : KafkaCall<RecordBatch
         {
             lock (_idle)
             {
-                _idle.Add((reader, Environment.TickCount64));
+                _idle.Add((reader, RealTime.Clock.GetTickCount()));
                 var evicted = _idle.Count > MaxIdle ? _idle[0].Reader : null;
                 _idle.RemoveAll(each => each.Reader == evicted);
                 return evicted;

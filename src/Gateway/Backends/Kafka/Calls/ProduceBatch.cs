@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Quorate.Engines.Connections;
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Kafka.Worker;
@@ -17,7 +16,7 @@ internal sealed record ProduceBatch(string Topic, RawRecord[] Records) : KafkaCa
 
     public override async Task<ProduceResult[]> RunAsync(KafkaSession session, CancellationToken cancel)
     {
-        var began = Stopwatch.GetTimestamp();
+        var began = RealTime.Clock.GetTimestamp();
         var producers = session.Resource(() => new Producers(session.Kafka));
         var layout = await TopicLayouts.Of(session).RecentAsync(Topic);
         var sent = await producers.Shared.SendAsync(Topic, layout, Records);
@@ -37,7 +36,7 @@ internal sealed record ProduceBatch(string Topic, RawRecord[] Records) : KafkaCa
             int[] open = [.. rejected.Where(i => i > last)];
             foreach (var part in open.Chunk(Math.Max((open.Length + 1) / 2, 1)))
             {
-                var left = ResendTime - Stopwatch.GetElapsedTime(began);
+                var left = ResendTime - RealTime.Clock.GetElapsedTime(began);
                 if (left <= TimeSpan.Zero || !await producers.Turn.WaitAsync(left, cancel))
                 {
                     return;

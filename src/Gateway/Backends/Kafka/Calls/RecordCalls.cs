@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Confluent.Kafka;
 using Quorate.Engines.Connections;
 using Quorate.Gateway.Adapters;
@@ -41,10 +40,12 @@ internal sealed record FetchRecords(IReadOnlyList<Slice> Slices, int MaxRecords,
     public override Task<Fetched> RunAsync(KafkaSession session, CancellationToken cancel) => KafkaConnection.Blocking(() =>
     {
         var (open, found) = (Slices.ToDictionary(slice => slice.Partition), new Fetched([], [], []));
-        var (began, bytes) = (Stopwatch.GetTimestamp(), 0L);
+        var began = RealTime.Clock.GetTimestamp();
+        var bytes = 0L;
         using var reader = session.Kafka.CreateReader(AheadKiB, waitMs: 50);
         reader.Assign(Slices.Select(slice => new TopicPartitionOffset(slice.Partition, slice.From)));
-        while (open.Count > 0 && found.Records.Count < MaxRecords && bytes < Inspection.MaxBytes && Stopwatch.GetElapsedTime(began) < KafkaClient.BrokerTimeout)
+        while (open.Count > 0 && found.Records.Count < MaxRecords && bytes < Inspection.MaxBytes
+            && RealTime.Clock.GetElapsedTime(began) < KafkaClient.BrokerTimeout)
         {
             bytes += ReadOne(reader, open, found);
         }

@@ -46,7 +46,7 @@ internal sealed class TopicLayouts(KafkaSession session)
         {
             LogId = kafka.IsOld ? null : await KafkaConnection.Blocking(() => LogIdOf(topic, metadata)),
         };
-        _latest[topic] = (layout, Environment.TickCount64);
+        _latest[topic] = (layout, RealTime.Clock.GetTickCount());
         return layout;
     }
 
@@ -55,9 +55,9 @@ internal sealed class TopicLayouts(KafkaSession session)
     /// </summary>
     public async Task<TopicLayout?> RecentAsync(string topic)
     {
-        if (!_latest.TryGetValue(topic, out var latest) || Environment.TickCount64 - latest.At > MaxAgeMs)
+        if (!_latest.TryGetValue(topic, out var latest) || RealTime.Clock.GetTickCount() - latest.At > MaxAgeMs)
         {
-            await RefreshAsync(topic).WaitAsync(RefreshWait).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await RefreshAsync(topic).WaitAsync(RefreshWait, RealTime.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         return _latest.GetValueOrDefault(topic).Layout;

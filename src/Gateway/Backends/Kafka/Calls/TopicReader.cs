@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Confluent.Kafka;
 using Quorate.Engines.Connections;
 using Quorate.Gateway.Adapters;
@@ -41,8 +40,12 @@ internal sealed class TopicReader(KafkaConnection kafka, string topic, string? l
             Assign();
         }
 
-        var (records, jumps, bytes, waited) = (new List<RawRecord>(), new List<OffsetJump>(), 0, Stopwatch.StartNew());
-        while (records.Count < request.MaxRecords && bytes < request.MaxBytes && waited.Elapsed < KafkaClient.BrokerTimeout)
+        var records = new List<RawRecord>();
+        var jumps = new List<OffsetJump>();
+        var bytes = 0;
+        var began = RealTime.Clock.GetTimestamp();
+        while (records.Count < request.MaxRecords && bytes < request.MaxBytes
+            && RealTime.Clock.GetElapsedTime(began) < KafkaClient.BrokerTimeout)
         {
             var read = Poll(records.Count == 0 ? FetchWaitMs : _unfinished.Count > 0 ? FetchWaitMs / 5 : 0, jumps);
             if (read is { IsPartitionEOF: false })
@@ -51,7 +54,7 @@ internal sealed class TopicReader(KafkaConnection kafka, string topic, string? l
                 bytes += records[^1].Size();
             }
 
-            var hasWaited = waited.ElapsedMilliseconds >= Math.Max(request.WaitMs, MinWaitMs);
+            var hasWaited = RealTime.Clock.GetElapsedTime(began).TotalMilliseconds >= Math.Max(request.WaitMs, MinWaitMs);
             if (records.Count > 0 ? read is null : hasWaited && _unfinished.Count == 0)
             {
                 break;

@@ -36,6 +36,9 @@ internal sealed class KafkaClient : ISystemEvents, IDisposable
     /// <summary>The groups of the demo's mock brokers, which cannot list or describe them. Null for real brokers.</summary>
     public string[]? SimulatedGroups => _address.IsSimulated ? _address.List("groups") : null;
 
+    /// <inheritdoc cref="Budget.Time"/>
+    public TimeProvider Time => _budget.Time;
+
     /// <inheritdoc cref="Budget.Stopping"/>
     public CancellationToken Stopping => _budget.Stopping;
 

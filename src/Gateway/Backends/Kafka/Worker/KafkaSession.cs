@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using Quorate.Engines.Connections;
+using Quorate.Gateway.Adapters;
 
 namespace Quorate.Gateway.Kafka.Worker;
 
@@ -46,13 +47,15 @@ internal sealed class KafkaSession(string connectionString)
     /// <param name="request">Must pass its second argument as <c>RequestTimeout</c>.</param>
     public async Task<T> AtCoordinatorAsync<T>(Func<IAdminClient, TimeSpan, Task<T>> request)
     {
-        for (var end = Environment.TickCount64 + CoordinatorWaitMs; ; await Task.Delay(CoordinatorRetryMs))
+        var pause = TimeSpan.FromMilliseconds(CoordinatorRetryMs);
+        for (var end = RealTime.Clock.GetTickCount() + CoordinatorWaitMs; ; await Task.Delay(pause, RealTime.Clock))
         {
             try
             {
-                return await ExclusivelyAsync(admin => request(admin, TimeSpan.FromHours(1)).WaitAsync(KafkaClient.BrokerTimeout));
+                return await ExclusivelyAsync(
+                    admin => request(admin, TimeSpan.FromHours(1)).WaitAsync(KafkaClient.BrokerTimeout, RealTime.Clock));
             }
-            catch (KafkaException error) when (Environment.TickCount64 < end
+            catch (KafkaException error) when (RealTime.Clock.GetTickCount() < end
                 && (HasMoved(error) || KafkaConnection.CauseOf(error).Code == ErrorCode.GroupLoadInProgress))
             {
                 // A commit or a deletion is safe to repeat.

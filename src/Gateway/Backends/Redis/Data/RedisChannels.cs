@@ -89,7 +89,7 @@ internal sealed class RedisChannels(RedisDataPath path)
                     }
 
                     feed.Report(failure.Message);
-                    await Task.Delay(RetryPause, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                    await Task.Delay(RetryPause, RealTime.Clock, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 }
             }
         }
@@ -148,7 +148,7 @@ internal sealed class RedisChannels(RedisDataPath path)
         await _changing.WaitAsync(session.Closed);
         try
         {
-            await change().WaitAsync(RedisLink.Deadline, session.Closed);
+            await change().WaitAsync(RedisLink.Deadline, RealTime.Clock, session.Closed);
         }
         catch (TimeoutException)
         {

@@ -25,6 +25,7 @@ internal sealed class RedisDataPath : ISystemEvents, IDisposable
 
         // The client library ignores the reply to its own SELECT, and would run a command in database 0.
         (_select, _guard, Stopping) = (database == 0 ? "" : $"redis.call('SELECT', {database})\n", guard, stop);
+        Time = redis.Time;
         _commands = new(redis, topology, database, subscribes: false, Suspect, stop);
         Subscriptions = new(redis, topology, database, subscribes: true, Suspect, stop);
     }
@@ -34,6 +35,9 @@ internal sealed class RedisDataPath : ISystemEvents, IDisposable
     public RedisLink Subscriptions { get; }
 
     public CancellationToken Stopping { get; }
+
+    /// <inheritdoc cref="Budget.Time"/>
+    public TimeProvider Time { get; }
 
     /// <summary>Runs a script that writes no key.</summary>
     /// <param name="what">The operation's name in errors.</param>
@@ -100,13 +104,14 @@ internal sealed class RedisDataPath : ISystemEvents, IDisposable
             var session = await _commands.ConnectAsync();
             if (changes is { } kind)
             {
-                await _guard.RequireUnownedAsync(key, kind, session.Database).WaitAsync(RedisLink.Deadline, Stopping);
+                await _guard.RequireUnownedAsync(key, kind, session.Database)
+                    .WaitAsync(RedisLink.Deadline, RealTime.Clock, Stopping);
             }
 
             RedisKey[] keys = secondKey is null ? [key] : [key, secondKey(session)];
             sentTo = session;
             return await session.Database.ScriptEvaluateAsync(_select + script, keys, arguments, CommandFlags.NoScriptCache | CommandFlags.DemandMaster)
-                .WaitAsync(RedisLink.Deadline, Stopping);
+                .WaitAsync(RedisLink.Deadline, RealTime.Clock, Stopping);
         }
         catch (RedisServerException error) when (error.Message.Contains("WRONGTYPE", StringComparison.Ordinal))
         {
@@ -124,7 +129,8 @@ internal sealed class RedisDataPath : ISystemEvents, IDisposable
 
     private void Suspect()
     {
-        var (now, due) = (Environment.TickCount64, Interlocked.Read(ref _refreshAt));
+        var now = Time.GetTickCount();
+        var due = Interlocked.Read(ref _refreshAt);
         if (now >= due && Interlocked.CompareExchange(ref _refreshAt, now + RefreshMs, due) == due)
         {
             ConnectionChanged?.Invoke();

@@ -13,8 +13,8 @@ internal sealed class RedisLink(RedisServers redis, RedisTopology topology, int 
     public static readonly TimeSpan Deadline = TimeSpan.FromSeconds(5);
 
     private const int DiscoveryMs = 2000;
-    private const int DiscoveryPollMs = 50;
 
+    private static readonly TimeSpan DiscoveryPoll = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(2);
 
     private readonly Lock _gate = new();
@@ -34,7 +34,7 @@ internal sealed class RedisLink(RedisServers redis, RedisTopology topology, int 
         lock (_gate)
         {
             _opening = _opening is { IsCompleted: false } ? _opening : Task.Run(OpenAsync, stop);
-            return new(_opening.WaitAsync(Deadline, stop));
+            return new(_opening.WaitAsync(Deadline, RealTime.Clock, stop));
         }
     }
 
@@ -64,7 +64,8 @@ internal sealed class RedisLink(RedisServers redis, RedisTopology topology, int 
 
     private async Task<(RedisNode[] Up, RedisNode Primary)> FindPrimaryAsync()
     {
-        for (var end = Environment.TickCount64 + DiscoveryMs; Environment.TickCount64 < end; await Task.Delay(DiscoveryPollMs, stop))
+        var end = RealTime.Clock.GetTickCount() + DiscoveryMs;
+        for (; RealTime.Clock.GetTickCount() < end; await Task.Delay(DiscoveryPoll, RealTime.Clock, stop))
         {
             // After a failover, the old primary keeps its role until Sentinel reconfigures it.
             var up = topology.Up;
@@ -99,8 +100,9 @@ internal sealed class RedisLink(RedisServers redis, RedisTopology topology, int 
             {
                 var connected = Array.FindAll(session.Multiplexer.GetServers(), server => server.IsConnected);
                 Array.ForEach(connected, server => servers[server.EndPoint] = true);
-                await Task.WhenAll(connected.Select(server => server.PingAsync())).WaitAsync(Deadline, session.Closed);
-                await Task.Delay(Heartbeat, session.Closed);
+                await Task.WhenAll(connected.Select(server => server.PingAsync()))
+                    .WaitAsync(Deadline, RealTime.Clock, session.Closed);
+                await Task.Delay(Heartbeat, RealTime.Clock, session.Closed);
             }
             while (await ConnectAsync() == session);
         }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Microsoft.Extensions.Caching.Memory;
 using Quorate.Gateway.Adapters;
 using StackExchange.Redis;
@@ -11,7 +10,7 @@ internal sealed class RedisStreamLog(RedisDataPath path) : IEntryLog
     public static readonly string[] Supported = [SystemCapabilities.Produce, SystemCapabilities.Consume, SystemCapabilities.Tail];
 
     /// <summary>How many entries were ever added before each offset at which a recent read ended. Ids alone do not show a trimmed entry.</summary>
-    private readonly MemoryCache _ranks = new(new MemoryCacheOptions { SizeLimit = 10_000 });
+    private readonly MemoryCache _ranks = path.Time.CreateCache(sizeLimit: 10_000);
 
     public async Task<TopicLayout?> DescribeAsync(string topic)
     {
@@ -57,7 +56,7 @@ internal sealed class RedisStreamLog(RedisDataPath path) : IEntryLog
     public async Task<RecordBatch> FetchAsync(FetchRequest request)
     {
         var (topic, from) = (request.Topic, request.From[0]);
-        for (var waited = Stopwatch.StartNew(); ; await Task.Delay(IEntryLog.PollMs))
+        for (var began = RealTime.Clock.GetTimestamp(); ; await Task.Delay(IEntryLog.Poll, RealTime.Clock))
         {
             var page = await ReadAsync(topic, Math.Max(from, 0), request.MaxRecords, request.MaxBytes);
             var rank = from == 0 ? 0 : _ranks.Get<long?>((topic, from));
@@ -74,7 +73,8 @@ internal sealed class RedisStreamLog(RedisDataPath path) : IEntryLog
             Remember(topic, next, next == page.End ? page.Added : (from <= page.First ? removed : rank) + page.Records.Count);
 
             // A read without progress always pauses, so that its caller cannot spin.
-            if (page.Records.Count > 0 || isLost || waited.ElapsedMilliseconds >= Math.Max(request.WaitMs, next == from ? IEntryLog.PollMs : 0))
+            var waitMs = Math.Max(request.WaitMs, next == from ? IEntryLog.Poll.TotalMilliseconds : 0);
+            if (page.Records.Count > 0 || isLost || RealTime.Clock.GetElapsedTime(began).TotalMilliseconds >= waitMs)
             {
                 return new(page.Records, new() { [0] = next }, isLost ? [new(0, from, page.First)] : [], page.End == 0 ? Missing(topic) : null);
             }

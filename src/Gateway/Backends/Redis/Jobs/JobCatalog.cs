@@ -1,12 +1,11 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Permissions;
 
 namespace Quorate.Gateway.Redis;
 
 /// <summary>Serves the requests for jobs, and keeps the failure counts and the operations of one Redis. Requests arrive one at a time.</summary>
-internal sealed class JobCatalog(JobQueues queues, CancellationToken stop) : IJobCatalog
+internal sealed class JobCatalog(JobQueues queues, TimeProvider time, CancellationToken stop) : IJobCatalog
 {
     private const int MaxCounts = 20;
     private const int MaxRunningOfAccount = 4;
@@ -46,11 +45,11 @@ internal sealed class JobCatalog(JobQueues queues, CancellationToken stop) : IJo
     public async Task<JobWorkers> ListWorkersAsync(JobScope scope)
     {
         var chosen = scope.Queue is null ? null : Require(scope.Queue);
-        if (_workers is null || Stopwatch.GetElapsedTime(_workersReadAt) > WorkersLifetime)
+        if (_workers is null || time.GetElapsedTime(_workersReadAt) > WorkersLifetime)
         {
             _workers = await WorkerList.ReadAsync(
                 queues.All.Concat(chosen is null ? [] : [chosen]).DistinctBy(queue => (queue.Library, queue.Name)));
-            _workersReadAt = Stopwatch.GetTimestamp();
+            _workersReadAt = time.GetTimestamp();
         }
 
         return _workers.ViewOf(scope);
@@ -61,7 +60,7 @@ internal sealed class JobCatalog(JobQueues queues, CancellationToken stop) : IJo
         var known = Require(queue);
         var (total, signature) = await JobWalk.MeasureAsync(known.Store, known.SetsOf(state));
         var walk = new JobWalk(known.Store, known.SetsOf(state));
-        return await AdvanceAsync(new(queue, "", state, byPattern), new(NextAsync, byPattern, total, signature), signature);
+        return await AdvanceAsync(new(queue, "", state, byPattern), new(NextAsync, byPattern, total, signature, time), signature);
 
         async Task<FailureBatch> NextAsync()
         {
@@ -115,7 +114,7 @@ internal sealed class JobCatalog(JobQueues queues, CancellationToken stop) : IJo
     private JobQueue Require(string queue) => Find(queue) ?? throw NotFound($"No job library has a queue '{queue}' in this system.");
 
     private ScopedJobs Within(JobScope scope) =>
-        new(scope.Queue is { } only ? [Require(only)] : [.. queues.All.Where(queue => scope.Has(queue.Name))], scope);
+        new(scope.Queue is { } only ? [Require(only)] : [.. queues.All.Where(queue => scope.Has(queue.Name))], scope, time);
 
     /// <summary>Continues the count that an earlier request began, or else a new one.</summary>
     private async Task<JobFailures> AdvanceAsync(CountKey key, FailureCount fresh, long signature)

@@ -66,7 +66,7 @@ internal sealed class JobInstallation(JobStore store, IJobLibrary library)
 
     /// <param name="name">The name of a row.</param>
     public Task ReadNowAsync(string name) => ReadAsync(
-        [.. Known.Where(queue => name.EndsWith(queue, StringComparison.Ordinal) && RowNameOf(queue) == name)], DateTimeOffset.UtcNow);
+        [.. Known.Where(queue => name.EndsWith(queue, StringComparison.Ordinal) && RowNameOf(queue) == name)], store.Time.GetUtcNow());
 
     public void MarkUnknown()
     {

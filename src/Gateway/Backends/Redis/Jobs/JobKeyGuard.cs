@@ -11,7 +11,7 @@ internal enum NameKind
 }
 
 /// <summary>Refuses raw writes to the keys and channels of job libraries, including those that no poll has seen yet.</summary>
-internal sealed class JobKeyGuard(JobQueues jobs)
+internal sealed class JobKeyGuard(JobQueues jobs, TimeProvider time)
 {
     private const int MaxDismissed = 10_000;
     private const long DismissedMs = 5000;
@@ -66,7 +66,7 @@ internal sealed class JobKeyGuard(JobQueues jobs)
         RefuseIfOwned(name, kind);
         foreach (var clue in jobs.CluesFor(name, isThorough: false))
         {
-            if ((_dismissed.TryGetValue(clue, out var at) && Environment.TickCount64 - at < DismissedMs) || !await ExistsAsync(database, clue))
+            if ((_dismissed.TryGetValue(clue, out var at) && time.GetTickCount() - at < DismissedMs) || !await ExistsAsync(database, clue))
             {
                 continue;
             }
@@ -78,7 +78,7 @@ internal sealed class JobKeyGuard(JobQueues jobs)
                 _dismissed.Clear();
             }
 
-            _dismissed[clue] = Environment.TickCount64;
+            _dismissed[clue] = time.GetTickCount();
         }
     }
 

@@ -87,7 +87,7 @@ internal sealed class JobQueues : IJobKeys
             await FollowCluesAsync([.. MarkersOf(name).Union(CluesFor(name.Split(':')[^1], isThorough: true)).Union(registries)]);
         }
 
-        var isCurrent = DateTimeOffset.UtcNow - known?.Row.ReadAt < Recent;
+        var isCurrent = _redis.Time.GetUtcNow() - known?.Row.ReadAt < Recent;
         foreach (var site in isCurrent ? [] : LiveSites())
         {
             await site.ReadNowAsync(name);
@@ -95,7 +95,7 @@ internal sealed class JobQueues : IJobKeys
 
         if ((_opened.Count < MaxOpened || _opened.ContainsKey(name)) && (known ?? Find(name)) is not null)
         {
-            _opened[name] = DateTimeOffset.UtcNow;
+            _opened[name] = _redis.Time.GetUtcNow();
         }
     }
 

@@ -102,7 +102,7 @@ internal sealed class JobSite(string group, JobStore store, IJobLibrary[] librar
 
     private async Task<HashSet<string>> FindRegistriesAsync()
     {
-        var now = DateTimeOffset.UtcNow;
+        var now = store.Time.GetUtcNow();
         var registries = libraries.SelectMany(library => library.Registries);
         var (found, denied) = await FindAsync(registries.Where(key => now - _deniedAt.GetValueOrDefault(key) > DeniedPause));
         foreach (var key in denied)

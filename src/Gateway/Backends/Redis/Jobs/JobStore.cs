@@ -25,6 +25,9 @@ internal sealed class JobStore(RedisServers redis, RedisTopology topology, strin
 
     public RedisNode Primary { get; set; } = primary;
 
+    /// <inheritdoc cref="Budget.Time"/>
+    public TimeProvider Time => redis.Time;
+
     private IEnumerable<RedisNode> ClientServers => Primary.IsCluster ? topology.Primaries : [Primary];
 
     public Task<RedisResult[]> ReadAsync(params IEnumerable<object[]> commands) => SendAsync(commands, omitsDenied: false);
@@ -59,12 +62,12 @@ internal sealed class JobStore(RedisServers redis, RedisTopology topology, strin
     public async Task<Dictionary<string, int>?> CountClientsAsync(Func<string, string> keyOf)
     {
         var clients = ClientServers.Max(server => server.Number("connected_clients")) ?? 0;
-        if (DateTimeOffset.UtcNow - _clientsDeniedAt < DeniedPause)
+        if (Time.GetUtcNow() - _clientsDeniedAt < DeniedPause)
         {
             return null;
         }
 
-        if (clients > FewClients && DateTimeOffset.UtcNow < _clients.Until)
+        if (clients > FewClients && Time.GetUtcNow() < _clients.Until)
         {
             return _clients.Counts;
         }
@@ -72,12 +75,12 @@ internal sealed class JobStore(RedisServers redis, RedisTopology topology, strin
         try
         {
             var counts = (await ListClientsAsync(keyOf)).CountBy(client => keyOf(client["name"])).ToDictionary();
-            _clients = (counts, DateTimeOffset.UtcNow + (ReusePerClient * (clients - FewClients)));
+            _clients = (counts, Time.GetUtcNow() + (ReusePerClient * (clients - FewClients)));
             return counts;
         }
         catch (SystemFailure failure)
         {
-            _clientsDeniedAt = failure.Gap.IsDenied ? DateTimeOffset.UtcNow : default;
+            _clientsDeniedAt = failure.Gap.IsDenied ? Time.GetUtcNow() : default;
             return null;
         }
     }

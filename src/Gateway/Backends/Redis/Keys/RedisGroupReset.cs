@@ -73,7 +73,7 @@ internal sealed class RedisGroupReset(RedisServers redis, RedisTopology topology
         var previewed = IdOf(request.Preview?.Split('.')[^1] ?? "");
         var after = UInt128.Min(previewed ?? UInt128.MaxValue, UInt128.Max(wanted, state.Start));
 
-        var change = new OffsetChange(DateTimeOffset.UtcNow, Log: null, OffsetOf(state.Delivered), OffsetOf(after));
+        var change = new OffsetChange(redis.Time.GetUtcNow(), Log: null, OffsetOf(state.Delivered), OffsetOf(after));
         var before = change.Before.GetValueOrDefault(0);
         object[] arguments = [group, before ?? "", TextOf(after), .. ReadCounterOf(state, after)];
         return new([new(stream, before, TextOf(after))], () => history.ApplyAsync(group, stream, change, ApplyAsync))

@@ -10,7 +10,7 @@ internal sealed class RedisKeyBrowser(RedisServers redis, RedisTopology topology
     private const int MaxFields = 100;
     private const int MaxElementBytes = 64 << 20;
 
-    private readonly MemoryCache _large = new(new MemoryCacheOptions { SizeLimit = MaxElementBytes });
+    private readonly MemoryCache _large = redis.Time.CreateCache(MaxElementBytes);
 
     public Task<SystemKeyPage> ListAsync(KeyListing listing) => scan.ListAsync(listing);
 
@@ -47,7 +47,7 @@ internal sealed class RedisKeyBrowser(RedisServers redis, RedisTopology topology
 
         var rows = RedisServers.Items(reply[7]);
         var next = !isOneValue ? (string?)reply[6] : rows is [var only] ? PartOf(only[2], offset).Next?.ToString(CultureInfo.InvariantCulture) : null;
-        var view = KeyFormat.KeyOf(key, type, (long?)reply[1], (long?)reply[3], RedisServers.EndOf(reply[2]));
+        var view = KeyFormat.KeyOf(key, type, (long?)reply[1], (long?)reply[3], redis.EndOf(reply[2]));
         var content = new SystemKeyContent(
             view with { Server = topology.Stores.Skip(1).Any() ? server.Address : null }, $"{reply[4]}", IsVersionPartial: reply[5].IsNull,
             Array.ConvertAll(rows, row => ElementOf(type, row, offset)), next is null ? null : Cursor.Of($"{type} {next}"));

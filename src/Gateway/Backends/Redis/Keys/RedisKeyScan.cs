@@ -101,7 +101,7 @@ internal sealed class RedisKeyScan(RedisServers redis, RedisTopology topology, s
                where type is not (null or "none")
                select (each.Item, KeyFormat.KeyOf(
                    KeyListing.BytesOf(each.Item), type, lengths.GetValueOrDefault(each.Item), memory is null ? null : (long?)memory[each.Index],
-                   RedisServers.EndOf(ttls[each.Index]))),
+                   redis.EndOf(ttls[each.Index]))),
         ];
 
         Task<List<RedisResult>> EachAsync(string command, IEnumerable<string> keys) =>

@@ -70,7 +70,7 @@ internal sealed class RedisPendingActions(RedisServers redis, RedisTopology topo
         var ids = request.Ids?.Distinct().ToList();
         var ranges = ids?.Select(id => (object[])[key, group, id, id, 1, .. owner]) ?? [[key, group, "-", "+", request.Count!.Value, .. owner]];
         var replies = await redis.AskEachAsync(server.Address, "XPENDING", ranges);
-        var entries = replies.SelectMany(RedisServers.Items).Select(RedisStreamBrowser.PendingOf).ToList();
+        var entries = replies.SelectMany(RedisServers.Items).Select(entry => RedisStreamBrowser.PendingOf(entry, redis)).ToList();
         var where = request.Consumer is null ? $"in the group '{request.Group}'" : $"for '{request.Consumer}' in the group '{request.Group}'";
         return replies[0].IsNull ? throw Plan.Refuse($"The stream has no group '{request.Group}'.")
             : ids?.Except(entries.Select(entry => entry.Id)).FirstOrDefault() is { } id ? throw Plan.Refuse($"The entry {id} is not pending {where}.")

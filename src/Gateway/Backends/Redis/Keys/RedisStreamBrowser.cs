@@ -14,7 +14,8 @@ internal sealed class RedisStreamBrowser(RedisServers redis, RedisTopology topol
         && id == $"{first}-{second}";
 
     /// <param name="entry">An item of XPENDING: the id, the consumer, the idle time and the number of deliveries.</param>
-    public static SystemPendingEntry PendingOf(RedisResult entry) => new($"{entry[0]}", NameOf(entry[1]), Ago(entry[2]), (long)entry[3]);
+    public static SystemPendingEntry PendingOf(RedisResult entry, RedisServers redis) =>
+        new($"{entry[0]}", NameOf(entry[1]), redis.Ago(entry[2]), (long)entry[3]);
 
     public async Task<SystemStreamView?> DescribeAsync(byte[] stream)
     {
@@ -46,8 +47,8 @@ internal sealed class RedisStreamBrowser(RedisServers redis, RedisTopology topol
         // Since Redis 7.2, 'inactive' counts from the last successful read, or is -1.
         var consumers = RedisServers.Items(reply).Select(each => each.ToDictionary())
             .Select(each => new SystemConsumer(
-                NameOf(each["name"]), (long)each["pending"], Ago(each["idle"]),
-                each.GetValueOrDefault("inactive", each["idle"]) is var ms && (long)ms >= 0 ? Ago(ms) : null))
+                NameOf(each["name"]), (long)each["pending"], redis.Ago(each["idle"]),
+                each.GetValueOrDefault("inactive", each["idle"]) is var ms && (long)ms >= 0 ? redis.Ago(ms) : null))
             .Where(consumer => string.CompareOrdinal(consumer.Name, after) > 0).OrderBy(consumer => consumer.Name, StringComparer.Ordinal);
         return page.Cut([.. consumers.Take(page.Limit + 1)], (SystemConsumer each) => each, each => Cursor.Of(each.Name)) with { Total = reply.Length };
     }
@@ -63,13 +64,11 @@ internal sealed class RedisStreamBrowser(RedisServers redis, RedisTopology topol
             return null;
         }
 
-        var entries = Array.ConvertAll(RedisServers.Items(reply), PendingOf);
+        var entries = Array.ConvertAll(RedisServers.Items(reply), entry => PendingOf(entry, redis));
         return new([.. entries.Take(page.Limit)], entries.Length > page.Limit ? Cursor.Of(entries[^1].Id) : null);
     }
 
     private static string NameOf(RedisResult name) => EscapedNames.Escape((byte[]?)name);
-
-    private static DateTimeOffset Ago(RedisResult ms) => DateTimeOffset.UtcNow.AddMilliseconds(-Math.Clamp((long)ms, 0, 1L << 42));
 
     private async Task<string?> ServerOfAsync(byte[] stream) =>
         (await topology.FindAsync(stream)).Where(each => each.Type == SystemKeyTypes.Stream).Select(each => each.Server.Address).FirstOrDefault();

@@ -198,7 +198,7 @@ internal sealed class JobActions(JobCatalog catalog, JobWriter writer, JobPrevie
             var total = (await JobWalk.MeasureAsync(queue.Store, sets)).Count;
             run = catalog.StartBulk(
                 queue, action, filter.ErrorGroup, total, caller.Rights, started => ExecuteAsync(started, caller));
-            await Task.WhenAny(run.Ended, Task.Delay(stamps is null ? RecoveryWait : BulkWait, CancellationToken.None));
+            await Task.WhenAny(run.Ended, Task.Delay(stamps is null ? RecoveryWait : BulkWait, RealTime.Clock));
             if (run.Failure is RefusedRequestException refusal)
             {
                 throw refusal;

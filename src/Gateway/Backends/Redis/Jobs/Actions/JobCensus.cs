@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Quorate.Gateway.Adapters;
 
 namespace Quorate.Gateway.Redis;
@@ -20,15 +19,15 @@ internal sealed class JobCensus(JobQueue queue, string action, JobFilter filter,
     private readonly JobSet[] _sets = queue.SetsOf(filter.State);
     private readonly JobFindings _findings = new(MaxNamed);
     private readonly List<Member> _members = [];
-    private long _wantedAt = Stopwatch.GetTimestamp();
+    private long _wantedAt = RealTime.Clock.GetTimestamp();
     private bool _isChecked;
     private string? _title;
 
     public JobPreviewCount Progress { get; private set; } = new(0, 0, 0, 0, IsComplete: false);
 
-    public bool IsWanted => Stopwatch.GetElapsedTime(Volatile.Read(ref _wantedAt)) < Abandoned;
+    public bool IsWanted => RealTime.Clock.GetElapsedTime(Volatile.Read(ref _wantedAt)) < Abandoned;
 
-    public void Want() => Volatile.Write(ref _wantedAt, Stopwatch.GetTimestamp());
+    public void Want() => Volatile.Write(ref _wantedAt, RealTime.Clock.GetTimestamp());
 
     /// <returns>Null if the count was abandoned.</returns>
     public async Task<CountedJobs?> CountAsync()

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Quorate.Gateway.Adapters;
 
 namespace Quorate.Gateway.Redis;
@@ -46,7 +45,7 @@ internal sealed class JobExecution(JobQueue queue, JobSet[] sets, JobScript scri
     private async Task SuperviseAsync(Func<Task> work)
     {
         _primary = await writer.PrimaryAsync(queue);
-        _confirmedAt = Stopwatch.GetTimestamp();
+        _confirmedAt = queue.Store.Time.GetTimestamp();
         try
         {
             await work();
@@ -67,10 +66,10 @@ internal sealed class JobExecution(JobQueue queue, JobSet[] sets, JobScript scri
         var changed = 0;
         for (var done = 0; done < jobs.Count;)
         {
-            if (Stopwatch.GetElapsedTime(_confirmedAt) > ConfirmInterval)
+            if (queue.Store.Time.GetElapsedTime(_confirmedAt) > ConfirmInterval)
             {
                 await writer.ConfirmAsync(queue, _primary);
-                _confirmedAt = Stopwatch.GetTimestamp();
+                _confirmedAt = queue.Store.Time.GetTimestamp();
             }
 
             _inFlight = JobScript.BatchOf(jobs.Skip(done), _batch);
@@ -87,8 +86,8 @@ internal sealed class JobExecution(JobQueue queue, JobSet[] sets, JobScript scri
 
     private async Task RecountPatientlyAsync()
     {
-        var began = Stopwatch.GetTimestamp();
-        while (Stopwatch.GetElapsedTime(began) < RecountWait)
+        var began = RealTime.Clock.GetTimestamp();
+        while (RealTime.Clock.GetElapsedTime(began) < RecountWait)
         {
             try
             {
@@ -97,7 +96,7 @@ internal sealed class JobExecution(JobQueue queue, JobSet[] sets, JobScript scri
             }
             catch (SystemFailure)
             {
-                await Task.Delay(ConfirmInterval);
+                await Task.Delay(ConfirmInterval, RealTime.Clock);
             }
         }
 

@@ -1,10 +1,9 @@
-using System.Diagnostics;
 using Quorate.Gateway.Adapters;
 
 namespace Quorate.Gateway.Redis;
 
 /// <summary>The running counts of one Redis, and the jobs of its recent bulk previews. Requests arrive one at a time.</summary>
-internal sealed class JobPreviews(JobWriter writer)
+internal sealed class JobPreviews(JobWriter writer, TimeProvider time)
 {
     private const int MaxCounting = 4;
     private const int MaxKept = 200;
@@ -29,7 +28,7 @@ internal sealed class JobPreviews(JobWriter writer)
         var counting = _counting.Find(each => each.Queue == queue.Name && each.Action == action && each.Filter == filter)
             ?? Start(queue, action, filter);
         counting.Census.Want();
-        await Task.WhenAny(counting.Result, Task.Delay(Turn));
+        await Task.WhenAny(counting.Result, Task.Delay(Turn, RealTime.Clock));
         if (!counting.Result.IsCompleted)
         {
             return (counting.Census.Progress, null);
@@ -39,7 +38,7 @@ internal sealed class JobPreviews(JobWriter writer)
         var result = await counting.Result;
         if (result is not null)
         {
-            Keep(new(queue.Name, action, result, Stopwatch.GetTimestamp()));
+            Keep(new(queue.Name, action, result, time.GetTimestamp()));
         }
 
         return (counting.Census.Progress, result);
@@ -48,7 +47,7 @@ internal sealed class JobPreviews(JobWriter writer)
     public CountedJobs? Find(JobQueue queue, string action, JobSelection selection)
     {
         var suffix = selection.Suffix;
-        _kept.RemoveAll(each => Stopwatch.GetElapsedTime(each.At) > Lifetime);
+        _kept.RemoveAll(each => time.GetElapsedTime(each.At) > Lifetime);
         return _kept.FindLast(each => each.Queue == queue.Name && each.Action == action && each.Jobs.Selection.Suffix == suffix)?.Jobs;
     }
 

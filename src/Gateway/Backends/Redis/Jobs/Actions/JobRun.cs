@@ -8,7 +8,8 @@ internal sealed class JobRun(JobQueue queue, string action, string? errorGroup, 
     public const string UnknownFormat = "The job does not have a format that the gateway knows. It can only be deleted.";
 
     public JobOperation Progress { get; private set; } =
-        new(Guid.NewGuid().ToString("N")[..16], action, queue.Name, JobOperation.Running, total, 0, 0, 0, DateTimeOffset.UtcNow, null)
+        new(Guid.NewGuid().ToString("N")[..16], action, queue.Name, JobOperation.Running, total, 0, 0, 0,
+            queue.Store.Time.GetUtcNow(), null)
         {
             ErrorGroup = errorGroup,
         };
@@ -42,7 +43,7 @@ internal sealed class JobRun(JobQueue queue, string action, string? errorGroup, 
             {
                 State = error is null ? JobOperation.Done : JobOperation.Failed,
                 Total = error is null ? Progress.Scanned : Progress.Total,
-                EndedAt = DateTimeOffset.UtcNow,
+                EndedAt = queue.Store.Time.GetUtcNow(),
                 Error = error,
             };
         },

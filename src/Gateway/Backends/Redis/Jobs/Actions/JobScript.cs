@@ -102,7 +102,7 @@ internal sealed class JobScript(JobQueue queue, string action, JobWriter writer)
     private object[] ArgumentsOf(bool isPreview, IEnumerable<object> jobs)
     {
         var layout = queue.Layout;
-        var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        var now = queue.Store.Time.GetUtcNow().ToUnixTimeMilliseconds();
         return [action, layout.Base, layout.Queue, layout.Option, now, isPreview ? 1 : 0, .. jobs];
     }
 

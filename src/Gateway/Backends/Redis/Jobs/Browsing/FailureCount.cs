@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using Quorate.Gateway.Adapters;
 
 namespace Quorate.Gateway.Redis;
 
@@ -8,7 +8,7 @@ namespace Quorate.Gateway.Redis;
 internal sealed record FailureBatch(List<(Job Job, string? Queue)> Jobs, int Scanned, bool IsLast);
 
 /// <summary>One pass over failed jobs that groups them by error. Each request continues it.</summary>
-internal sealed class FailureCount(Func<Task<FailureBatch>> next, bool byPattern, long total, long signature)
+internal sealed class FailureCount(Func<Task<FailureBatch>> next, bool byPattern, long total, long signature, TimeProvider time)
 {
     private const int MaxListed = 200;
     private const int MaxGroups = 10_000;
@@ -27,9 +27,9 @@ internal sealed class FailureCount(Func<Task<FailureBatch>> next, bool byPattern
     private long _scanned;
     private TimeSpan _busy;
 
-    public DateTimeOffset StartedAt { get; } = DateTimeOffset.UtcNow;
+    public DateTimeOffset StartedAt { get; } = time.GetUtcNow();
 
-    public DateTimeOffset AdvancedAt { get; private set; } = DateTimeOffset.UtcNow;
+    public DateTimeOffset AdvancedAt { get; private set; } = time.GetUtcNow();
 
     public bool IsComplete => _next is null;
 
@@ -45,15 +45,15 @@ internal sealed class FailureCount(Func<Task<FailureBatch>> next, bool byPattern
     }
 
     /// <summary>A set that keeps changing is counted again only after four times the duration of this pass.</summary>
-    public bool IsCurrent(long newSignature) => total > Small && DateTimeOffset.UtcNow - AdvancedAt is var age && age < MaxAge
+    public bool IsCurrent(long newSignature) => total > Small && time.GetUtcNow() - AdvancedAt is var age && age < MaxAge
         && (!IsComplete || newSignature == signature || (_busy > TimePerRequest && age < _busy * 4));
 
     public async Task AdvanceAsync()
     {
-        var began = Stopwatch.GetTimestamp();
-        while (_next is not null && (total <= Small || Stopwatch.GetElapsedTime(began) < TimePerRequest))
+        var began = RealTime.Clock.GetTimestamp();
+        while (_next is not null && (total <= Small || RealTime.Clock.GetElapsedTime(began) < TimePerRequest))
         {
-            var batchBegan = Stopwatch.GetTimestamp();
+            var batchBegan = RealTime.Clock.GetTimestamp();
             var batch = await _next();
             foreach (var (job, queue) in batch.Jobs)
             {
@@ -62,8 +62,8 @@ internal sealed class FailureCount(Func<Task<FailureBatch>> next, bool byPattern
 
             _scanned += batch.Scanned;
             _next = batch.IsLast ? null : _next;
-            _busy += Stopwatch.GetElapsedTime(batchBegan);
-            AdvancedAt = DateTimeOffset.UtcNow;
+            _busy += RealTime.Clock.GetElapsedTime(batchBegan);
+            AdvancedAt = time.GetUtcNow();
         }
     }
 

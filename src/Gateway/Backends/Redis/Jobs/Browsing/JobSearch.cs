@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using Quorate.Gateway.Adapters;
 
@@ -20,10 +19,13 @@ internal static class JobSearch
 
     public static async Task<JobPage> ListAsync(JobQueue queue, JobFilter filter, int limit, string? cursor)
     {
-        var (sets, actions, began) = (queue.SetsOf(filter.State), queue.ActionsOf(filter.State), Stopwatch.GetTimestamp());
+        var sets = queue.SetsOf(filter.State);
+        var actions = queue.ActionsOf(filter.State);
+        var began = RealTime.Clock.GetTimestamp();
         var (at, items, scanned, bytes) = (Position.Parse(cursor), new List<JobView>(), 0, 0L);
         var batch = Math.Min(limit + 1, JobWalk.FirstBatch / 4);
-        while (at.Set < sets.Length && scanned < Inspection.MaxScanned && bytes < MaxBytes && Stopwatch.GetElapsedTime(began) < TimePerPage)
+        while (at.Set < sets.Length && scanned < Inspection.MaxScanned && bytes < MaxBytes
+            && RealTime.Clock.GetElapsedTime(began) < TimePerPage)
         {
             // The pages of a hash must have the same size each time, because a cursor can point into one.
             var (set, isHash) = (sets[at.Set], sets[at.Set].Kind == JobSetKind.Hash);
@@ -55,7 +57,9 @@ internal static class JobSearch
     /// <exception cref="SystemFailure">The library has no index of ids, and the queue is too long to search.</exception>
     public static async Task<List<Job>> FindAsync(JobQueue queue, IReadOnlyList<string> ids, IEnumerable<string> states)
     {
-        var (sets, found, began) = (states.SelectMany(queue.SetsOf).ToList(), new Dictionary<string, Job>(), Stopwatch.GetTimestamp());
+        var sets = states.SelectMany(queue.SetsOf).ToList();
+        var found = new Dictionary<string, Job>();
+        var began = RealTime.Clock.GetTimestamp();
         if (queue.Library.HasIds)
         {
             Add(await queue.Library.ReadAsync(await LookUpAsync(queue, ids, sets), withArguments: true));
@@ -67,7 +71,7 @@ internal static class JobSearch
         var walk = new JobWalk(queue.Store, sets, ids is [var only] && !only.StartsWith(Job.UnknownPrefix, StringComparison.Ordinal) ? only : null);
         while (found.Count < ids.Count && !walk.IsDone)
         {
-            Add(Stopwatch.GetElapsedTime(began) < TimeToFind ? await walk.NextAsync(queue.Library, withArguments: true) : throw new SystemFailure(
+            Add(RealTime.Clock.GetElapsedTime(began) < TimeToFind ? await walk.NextAsync(queue.Library, withArguments: true) : throw new SystemFailure(
                 new("Finding the job", $"{queue.Library.Title} has no index of ids, and the search stopped after {walk.Scanned} jobs. Give the job's state.")));
         }
 

@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using Quorate.Gateway.Adapters;
 
 namespace Quorate.Gateway.Redis;
 
@@ -35,7 +35,7 @@ internal abstract class SharedTally(IJobLibrary library, JobSet set)
     /// <summary>The bytes that this poll has read.</summary>
     protected long Spent { get; private set; }
 
-    protected bool HasBudget => Spent < _budget && (Size <= Small || Stopwatch.GetElapsedTime(_beganAt) < TimePerPoll);
+    protected bool HasBudget => Spent < _budget && (Size <= Small || RealTime.Clock.GetElapsedTime(_beganAt) < TimePerPoll);
 
     protected JobSet Set => set;
 
@@ -56,7 +56,7 @@ internal abstract class SharedTally(IJobLibrary library, JobSet set)
 
         Spent = 0;
         _budget = Counts is null || Math.Abs(size.Value - _countedSize) > Small ? CatchUpBytes : SteadyBytes;
-        _beganAt = Stopwatch.GetTimestamp();
+        _beganAt = RealTime.Clock.GetTimestamp();
         await ContinueAsync();
     }
 

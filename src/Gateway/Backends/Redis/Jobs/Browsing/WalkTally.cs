@@ -11,7 +11,7 @@ internal sealed class WalkTally(JobStore store, IJobLibrary library, JobSet set)
     protected override async Task ContinueAsync()
     {
         var signature = Size <= Small ? 0 : (await JobWalk.MeasureAsync(store, [Set])).Signature;
-        if (Size > Small && _pass is null && signature == _counted.Signature && DateTimeOffset.UtcNow - _counted.At < MaxAge)
+        if (Size > Small && _pass is null && signature == _counted.Signature && store.Time.GetUtcNow() - _counted.At < MaxAge)
         {
             return;
         }
@@ -36,7 +36,7 @@ internal sealed class WalkTally(JobStore store, IJobLibrary library, JobSet set)
             return;
         }
 
-        _counted = (pass.Signature, DateTimeOffset.UtcNow);
+        _counted = (pass.Signature, store.Time.GetUtcNow());
         Publish(pass.Counts, pass.Walk.Scanned);
     }
 

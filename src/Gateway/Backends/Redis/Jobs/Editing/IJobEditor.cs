@@ -37,7 +37,7 @@ internal interface IJobEditor
 
     /// <returns>The value of <c>given.value</c> in the script.</returns>
     /// <exception cref="InvalidArgumentException">The library cannot run the job with this data.</exception>
-    string Correct(Job job, JsonElement data) => IJobEditor.Json(data);
+    string Correct(Job job, JsonElement data, DateTimeOffset now) => IJobEditor.Json(data);
 }
 
 /// <param name="Nonce">The source of the job's id.</param>

@@ -70,7 +70,7 @@ internal sealed class SidekiqEditor : IJobEditor
         var id = $"{job.Nonce:N}"[8..];
 
         // Version 8 reads an integer as milliseconds, so seconds always have a fraction.
-        var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() * 0.001m;
+        var now = job.Queue.Store.Time.GetUtcNow().ToUnixTimeMilliseconds() * 0.001m;
         var payload = new Dictionary<string, object>
         {
             ["class"] = job.RequiredName,
@@ -90,12 +90,12 @@ internal sealed class SidekiqEditor : IJobEditor
         return (id, new { payload = IJobEditor.Json(payload) });
     }
 
-    public string Correct(Job job, JsonElement data)
+    public string Correct(Job job, JsonElement data, DateTimeOffset now)
     {
         RequireArray(data);
         RequireEnvelope(job, data);
         return Encoding.UTF8.GetString(
-            SidekiqJob.Enqueued(job.Entry, DateTimeOffset.UtcNow, Encoding.UTF8.GetBytes(IJobEditor.Json(data))));
+            SidekiqJob.Enqueued(job.Entry, now, Encoding.UTF8.GetBytes(IJobEditor.Json(data))));
     }
 
     private static void RequireArray(JsonElement data) =>
@@ -194,11 +194,13 @@ internal sealed class HangfireEditor : IJobEditor
         }
 
         var id = $"{job.Nonce}";
-        return (id, new { id, template = template.Id, arguments = Correct(template, job.Data) });
+        return (id, new { id, template = template.Id, arguments = ArgumentsOf(template, job.Data) });
     }
 
+    public string Correct(Job job, JsonElement data, DateTimeOffset now) => ArgumentsOf(job, data);
+
     /// <summary>Each argument is stored as a string that contains JSON.</summary>
-    public string Correct(Job job, JsonElement data)
+    private static string ArgumentsOf(Job job, JsonElement data)
     {
         var stored = JobData.Json(job.Arguments);
         if (stored.ValueKind != JsonValueKind.Array)

@@ -44,7 +44,7 @@ internal sealed class JobEdits(JobCatalog catalog, JobWriter writer, JobQueue qu
     public async Task<Plan> PlanAddAsync(SystemActionRequest request)
     {
         var editor = IJobEditor.Of(queue.Library)!;
-        var nonce = request.Preview is null ? Guid.CreateVersion7() : NonceOf(request.Preview);
+        var nonce = request.Preview is null ? Guid.CreateVersion7(queue.Store.Time.GetUtcNow()) : NonceOf(request.Preview);
         var template = request.Jobs is [var named]
             ? await FindAsync(named, request.State is { } state ? [state] : queue.States)
             : null;
@@ -71,7 +71,7 @@ internal sealed class JobEdits(JobCatalog catalog, JobWriter writer, JobQueue qu
         var states = queue.States.Where(
             state => state is JobStates.Failed or JobStates.Retrying && (request.State ?? state) == state);
         var job = await FindAsync(request.Jobs![0], states);
-        var value = editor.Correct(job, JsonElement.Parse(request.Value!));
+        var value = editor.Correct(job, JsonElement.Parse(request.Value!), queue.Store.Time.GetUtcNow());
         var script = new JobScript(queue, SystemActions.RetryJobs, writer)
         {
             Transitions = $"""
@@ -120,10 +120,10 @@ internal sealed class JobEdits(JobCatalog catalog, JobWriter writer, JobQueue qu
     }
 
     /// <summary>The first 12 digits of a version 7 UUID are its time in milliseconds.</summary>
-    private static Guid NonceOf(string preview)
+    private Guid NonceOf(string preview)
     {
         var digits = preview[(preview.LastIndexOf('-') + 1)..];
-        var oldest = (DateTimeOffset.UtcNow - PreviewLifetime).ToUnixTimeMilliseconds();
+        var oldest = (queue.Store.Time.GetUtcNow() - PreviewLifetime).ToUnixTimeMilliseconds();
         return Guid.TryParseExact(digits, "N", out var nonce) && Convert.ToInt64($"{nonce:N}"[..12], 16) > oldest ? nonce
             : throw Plan.Refuse("The preview is not valid, or is older than 7 days. Nothing was changed. Request a new preview.");
     }

@@ -42,7 +42,7 @@ internal sealed class HangfireLibrary(JobStore store, string prefix) : IJobLibra
             id => [JobFields.Command($"{prefix}server:{id}", fields), ["LRANGE", $"{prefix}server:{id}:queues", 0, JobSite.MaxQueues]]);
         var served = (from server in servers
                       let times = new JobFields(fields, server.Replies[0])
-                      where DateTimeOffset.UtcNow - (times.Time("Heartbeat") ?? times.Time("StartedAt")) < ServerTimeout
+                      where store.Time.GetUtcNow() - (times.Time("Heartbeat") ?? times.Time("StartedAt")) < ServerTimeout
                       from queue in JobData.Strings(server.Replies[1]).Distinct()
                       select queue).CountBy(queue => queue).ToDictionary();
         var queues = (await store.MembersAsync(prefix + "queues")).Union(served.Keys).ToList();

@@ -120,7 +120,7 @@ internal sealed class BullInspector : IJobInspector
         return new(queue.Library.Name, address, host, JobWorkerStates.Idle, [queue.Name])
         {
             Name = client["name"].Split(WorkerMark, 2).ElementAtOrDefault(1),
-            StartedAt = age is { } seconds ? DateTimeOffset.UtcNow.AddSeconds(-seconds) : null,
+            StartedAt = age is { } seconds ? queue.Store.Time.GetUtcNow().AddSeconds(-seconds) : null,
         };
     }
 

@@ -64,7 +64,7 @@ internal sealed class HangfireInspector : IJobInspector
         foreach (var (id, replies) in servers)
         {
             var fields = new JobFields(Server, replies[0]);
-            if (DateTimeOffset.UtcNow - (fields.Time("Heartbeat") ?? fields.Time("StartedAt")) < ServerTimeout)
+            if (any.Store.Time.GetUtcNow() - (fields.Time("Heartbeat") ?? fields.Time("StartedAt")) < ServerTimeout)
             {
                 var served = JobData.Strings(replies[1]).Distinct().Select(queue => any.RowOf(queue));
                 alive.Add(id);

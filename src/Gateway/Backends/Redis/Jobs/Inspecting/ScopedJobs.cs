@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Quorate.Gateway.Adapters;
 
 namespace Quorate.Gateway.Redis;
@@ -6,7 +5,7 @@ namespace Quorate.Gateway.Redis;
 /// <summary>
 /// Reads failed jobs and schedules across the queues of a scope. No figure includes a job that the caller may not read.
 /// </summary>
-internal sealed class ScopedJobs(IReadOnlyList<JobQueue> queues, JobScope scope)
+internal sealed class ScopedJobs(IReadOnlyList<JobQueue> queues, JobScope scope, TimeProvider time)
 {
     /// <summary>Among more queues, those that had no such job at their last poll are not measured again.</summary>
     private const int MaxMeasured = 1000;
@@ -26,7 +25,7 @@ internal sealed class ScopedJobs(IReadOnlyList<JobQueue> queues, JobScope scope)
     {
         var ranges = await OpenAsync(state, set => set with { IsReversed = false }, null);
         var batch = JobWalk.FirstBatch;
-        return (new(NextAsync, byPattern, ranges.Total, ranges.Signature), ranges.Signature);
+        return (new(NextAsync, byPattern, ranges.Total, ranges.Signature, time), ranges.Signature);
 
         async Task<FailureBatch> NextAsync()
         {
@@ -39,7 +38,7 @@ internal sealed class ScopedJobs(IReadOnlyList<JobQueue> queues, JobScope scope)
 
     public async Task<JobPage> ListAsync(JobFilter filter, int limit, string? cursor)
     {
-        var began = Stopwatch.GetTimestamp();
+        var began = RealTime.Clock.GetTimestamp();
         var ranges = await OpenAsync(filter.State, set => set, cursor);
         var items = new List<JobView>();
         var batch = Math.Min(limit + 1, JobWalk.FirstBatch / 4);
@@ -47,7 +46,7 @@ internal sealed class ScopedJobs(IReadOnlyList<JobQueue> queues, JobScope scope)
         var scanned = 0;
         var bytes = 0L;
         while (!ranges.IsDone && asked < Inspection.MaxScanned && bytes < MaxBytes
-            && (asked == 0 || Stopwatch.GetElapsedTime(began) < TimePerPage))
+            && (asked == 0 || RealTime.Clock.GetElapsedTime(began) < TimePerPage))
         {
             var read = await ranges.NextJobsAsync(batch, withArguments: true);
             foreach (var each in read.Where(Has))
@@ -77,11 +76,11 @@ internal sealed class ScopedJobs(IReadOnlyList<JobQueue> queues, JobScope scope)
 
     public async Task<Page<JobSchedule>> ListSchedulesAsync(int limit, string? cursor)
     {
-        var began = Stopwatch.GetTimestamp();
+        var began = RealTime.Clock.GetTimestamp();
         var ranges = await JobRanges.OpenAsync(queues, SchedulesOf, cursor);
         var items = new List<JobSchedule>();
         var isFirst = true;
-        while (!ranges.IsDone && items.Count < limit && (isFirst || Stopwatch.GetElapsedTime(began) < TimePerPage))
+        while (!ranges.IsDone && items.Count < limit && (isFirst || RealTime.Clock.GetElapsedTime(began) < TimePerPage))
         {
             var places = await ranges.NextAsync(Math.Min(limit - items.Count, MaxSchedules));
             var schedules = places is [] ? [] : await IJobInspector.Of(places[0].Queue).ReadSchedulesAsync(places);

@@ -13,7 +13,8 @@ internal static class RqJob
 
     public static async Task<List<Job>> ReadAsync(JobStore store, string prefix, IReadOnlyList<JobEntry> entries, bool withArguments)
     {
-        var (names, now) = (withArguments ? Full : Brief, DateTimeOffset.UtcNow.ToUnixTimeSeconds());
+        var names = withArguments ? Full : Brief;
+        var now = store.Time.GetUtcNow().ToUnixTimeSeconds();
         var replies = await store.ReadEachAsync(
             entries.Where(entry => !(entry.Set.Expires && entry.Number >= 0 && entry.Number <= now)),
             entry => entry.Set.State is JobStates.Failed or JobStates.Delayed

@@ -71,7 +71,8 @@ internal sealed class RqLibrary(JobStore store, string prefix) : IJobLibrary
         _ => [SystemActions.DeleteJobs],
     };
 
-    public StackExchange.Redis.RedisValue DataOf(Job job) => DateTime.UtcNow.ToString("yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'", CultureInfo.InvariantCulture);
+    public StackExchange.Redis.RedisValue DataOf(Job job) =>
+        store.Time.GetUtcNow().ToString("yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'", CultureInfo.InvariantCulture);
 
     private string? WhyReadOnly(string? version) => JobLayout.UnknownVersion(Title, version, 1, 2);
 

@@ -104,7 +104,7 @@ internal sealed class SidekiqLibrary(JobStore store, string prefix) : IJobLibrar
         _ => [],
     };
 
-    public RedisValue DataOf(Job job) => SidekiqJob.Enqueued(job.Entry, DateTimeOffset.UtcNow);
+    public RedisValue DataOf(Job job) => SidekiqJob.Enqueued(job.Entry, store.Time.GetUtcNow());
 
     private string? WhyReadOnly(string? version) => JobLayout.UnknownVersion(Title, version, 6, 8);
 
