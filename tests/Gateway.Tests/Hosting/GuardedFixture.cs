@@ -5,7 +5,14 @@ namespace Quorate.Gateway.Tests.Hosting;
 /// <summary>Two gateways of one cluster, at which callers sign in: one to set things up at, and one that asks for approvals.</summary>
 public sealed class GuardedFixture : IAsyncLifetime
 {
+    /// <summary>The default collection. The three collections run in parallel, and should take about equally long.</summary>
     public const string Name = "two gateways with sign-in";
+
+    /// <summary>The collection for tests that attach a real Redis, etcd or Kafka.</summary>
+    public const string Servers = "two gateways with sign-in, for real servers";
+
+    /// <summary>The collection for tests of job queues.</summary>
+    public const string Jobs = "two gateways with sign-in, for job queues";
 
     private readonly List<HttpClient> _clients = [];
 
@@ -57,3 +64,9 @@ public sealed class GuardedFixture : IAsyncLifetime
 
 [CollectionDefinition(GuardedFixture.Name)]
 public sealed class GuardedCollection : ICollectionFixture<GuardedFixture>;
+
+[CollectionDefinition(GuardedFixture.Servers)]
+public sealed class GuardedServersCollection : ICollectionFixture<GuardedFixture>;
+
+[CollectionDefinition(GuardedFixture.Jobs)]
+public sealed class GuardedJobsCollection : ICollectionFixture<GuardedFixture>;

@@ -5,7 +5,7 @@ using Quorate.Gateway.Redis;
 namespace Quorate.Gateway.Tests.RedisData;
 
 /// <summary>The data API with the documented permissions, in each topology, and while servers fail.</summary>
-[Collection(GuardedFixture.Name)]
+[Collection(GuardedFixture.Servers)]
 [Trait("Category", "Slow")]
 public sealed class RedisDeploymentTests(GuardedFixture gateways) : RedisDataTestBase(gateways)
 {

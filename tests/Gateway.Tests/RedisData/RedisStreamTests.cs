@@ -4,7 +4,7 @@ using Quorate.Gateway.Streaming;
 
 namespace Quorate.Gateway.Tests.RedisData;
 
-[Collection(GuardedFixture.Name)]
+[Collection(GuardedFixture.Servers)]
 [Trait("Category", "Slow")]
 public sealed class RedisStreamTests(GuardedFixture gateways) : RedisDataTestBase(gateways)
 {

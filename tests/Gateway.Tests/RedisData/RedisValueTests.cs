@@ -7,7 +7,7 @@ using Quorate.Gateway.Tests.CliCommands;
 
 namespace Quorate.Gateway.Tests.RedisData;
 
-[Collection(GuardedFixture.Name)]
+[Collection(GuardedFixture.Servers)]
 [Trait("Category", "Slow")]
 public sealed class RedisValueTests(GuardedFixture gateways) : RedisDataTestBase(gateways)
 {

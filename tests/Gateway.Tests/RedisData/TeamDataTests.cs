@@ -6,7 +6,7 @@ using Quorate.Gateway.Streaming;
 namespace Quorate.Gateway.Tests.RedisData;
 
 /// <summary>Two teams use one Redis, each with a grant on its own prefix.</summary>
-[Collection(GuardedFixture.Name)]
+[Collection(GuardedFixture.Servers)]
 public sealed class TeamDataTests(GuardedFixture gateways) : RedisDataTestBase(gateways)
 {
     private const string Actions = "keys,replay,publish,delete-key,ack-entries,failover,delete-jobs";

@@ -6,7 +6,7 @@ using Quorate.Engines.Logs;
 namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>A real etcd with exactly the roles of the manual, and a stub for the errors of newer versions.</summary>
-[Collection(GuardedFixture.Name)]
+[Collection(GuardedFixture.Servers)]
 public sealed class EtcdCompatibilityTests(GuardedFixture gateways)
 {
     [EtcdFact]

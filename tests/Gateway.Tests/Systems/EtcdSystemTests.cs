@@ -3,7 +3,7 @@ using Quorate.Engines.Connections;
 
 namespace Quorate.Gateway.Tests.Systems;
 
-[Collection(GuardedFixture.Name)]
+[Collection(GuardedFixture.Servers)]
 public sealed class EtcdSystemTests(GuardedFixture gateways)
 {
     [EtcdFact]

@@ -4,7 +4,7 @@ using StackExchange.Redis;
 namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>Lock patterns, the locks of the real DistributedLock.Redis, and Patroni's keys in a real etcd.</summary>
-[Collection(GuardedFixture.Name)]
+[Collection(GuardedFixture.Servers)]
 public sealed class ExternalLockTests(GuardedFixture gateways)
 {
     [RedisFact]

@@ -4,7 +4,7 @@ using static Quorate.Gateway.Tests.Hosting.GuardedFixture;
 
 namespace Quorate.Gateway.Tests.Systems;
 
-[Collection(GuardedFixture.Name)]
+[Collection(GuardedFixture.Servers)]
 [Trait("Category", "Slow")]
 public sealed class KafkaSystemTests(GuardedFixture gateways)
 {

@@ -5,7 +5,7 @@ using static Quorate.Gateway.Tests.Hosting.GuardedFixture;
 namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>Changes keys and pending entries in a real Redis, with exactly the ACL rules of the manual.</summary>
-[Collection(GuardedFixture.Name)]
+[Collection(GuardedFixture.Servers)]
 public sealed class KeyActionTests(GuardedFixture gateways)
 {
     [RedisFact]

@@ -7,7 +7,7 @@ using static Quorate.Gateway.Tests.Hosting.GuardedFixture;
 namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>Lists and reads the keys of real servers, with exactly the permissions of the manual.</summary>
-[Collection(GuardedFixture.Name)]
+[Collection(GuardedFixture.Servers)]
 public sealed class KeyBrowserTests(GuardedFixture gateways)
 {
     private const string Page = DocumentedPermissions.Systems;

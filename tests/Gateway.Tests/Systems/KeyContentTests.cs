@@ -6,7 +6,7 @@ using static Quorate.Gateway.Tests.Hosting.GuardedFixture;
 namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>Creates, renames and reads keys of a real Redis, also large ones and with few permissions.</summary>
-[Collection(GuardedFixture.Name)]
+[Collection(GuardedFixture.Servers)]
 public sealed class KeyContentTests(GuardedFixture gateways)
 {
     [RedisFact]

@@ -4,7 +4,7 @@ using StackExchange.Redis;
 namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>Real Redis and Valkey servers, reached with exactly the ACL rules of the manual.</summary>
-[Collection(GuardedFixture.Name)]
+[Collection(GuardedFixture.Servers)]
 public sealed class RedisCompatibilityTests(GuardedFixture gateways)
 {
     private const string Page = DocumentedPermissions.Systems;

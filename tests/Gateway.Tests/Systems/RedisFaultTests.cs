@@ -4,7 +4,7 @@ using StackExchange.Redis;
 namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>Real servers that reject writes or lose data, read with the manual's ACL rules for monitoring.</summary>
-[Collection(GuardedFixture.Name)]
+[Collection(GuardedFixture.Servers)]
 public sealed class RedisFaultTests(GuardedFixture gateways)
 {
     /// <summary>Loading takes 100 ms for each key. The server handles requests after each 1,024 bytes.</summary>

@@ -7,7 +7,7 @@ using StackExchange.Redis;
 namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>How the gateway discovers and remembers the queues and locks of a real Redis or Valkey.</summary>
-[Collection(GuardedFixture.Name)]
+[Collection(GuardedFixture.Servers)]
 public sealed class RedisKeyTrackingTests(GuardedFixture gateways)
 {
     private const string Page = DocumentedPermissions.Systems;

@@ -1,7 +1,7 @@
 namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>What a Redis user with few permissions sees.</summary>
-[Collection(GuardedFixture.Name)]
+[Collection(GuardedFixture.Servers)]
 public sealed class RedisPermissionTests(GuardedFixture gateways)
 {
     [RedisFact]

@@ -4,7 +4,7 @@ using static Quorate.Gateway.Tests.Hosting.GuardedFixture;
 namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>The previews of a reset and a replay say who loses what. They run on a real Redis, with the ACL rules of the manual.</summary>
-[Collection(GuardedFixture.Name)]
+[Collection(GuardedFixture.Servers)]
 public sealed class RedisStreamActionTests(GuardedFixture gateways)
 {
     [RedisFact]

@@ -3,7 +3,7 @@ using static Quorate.Gateway.Tests.Hosting.GuardedFixture;
 
 namespace Quorate.Gateway.Tests.Systems;
 
-[Collection(GuardedFixture.Name)]
+[Collection(GuardedFixture.Servers)]
 public sealed class RedisSystemTests(GuardedFixture gateways)
 {
     [RedisFact]

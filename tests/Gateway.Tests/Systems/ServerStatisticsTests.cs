@@ -2,7 +2,7 @@ using Quorate.Gateway.Redis;
 
 namespace Quorate.Gateway.Tests.Systems;
 
-[Collection(GuardedFixture.Name)]
+[Collection(GuardedFixture.Servers)]
 public sealed class ServerStatisticsTests(GuardedFixture gateways)
 {
     [RedisFact]

@@ -5,7 +5,8 @@ using static Quorate.Testing.ScriptedJobDriver;
 namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>Bulk actions, and the transitions that only some libraries have.</summary>
-public sealed class JobActionTests(GuardedFixture gateways) : IClassFixture<GuardedFixture>
+[Collection(GuardedFixture.Jobs)]
+public sealed class JobActionTests(GuardedFixture gateways)
 {
     /// <summary>ARGV: the id of a failed job, the prefix of the copies' ids, and their number.</summary>
     private const string CopyFailedJob = """

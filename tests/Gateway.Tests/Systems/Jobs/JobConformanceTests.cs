@@ -3,7 +3,8 @@ using static Quorate.Testing.ScriptedJobDriver;
 namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>One scenario for all job libraries. The real library creates the jobs, reports the expected counts, and runs the jobs after each action.</summary>
-public sealed class JobConformanceTests(GuardedFixture gateways) : IClassFixture<GuardedFixture>
+[Collection(GuardedFixture.Jobs)]
+public sealed class JobConformanceTests(GuardedFixture gateways)
 {
     /// <summary>Part of each label, to show that a job keeps its data.</summary>
     private const string Mark = " żółw \"漢\"";

@@ -4,7 +4,8 @@ using static Quorate.Testing.ScriptedJobDriver;
 namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>A real worker runs each added, corrected and repeated job exactly once.</summary>
-public sealed class JobEditTests(GuardedFixture gateways) : IClassFixture<GuardedFixture>
+[Collection(GuardedFixture.Jobs)]
+public sealed class JobEditTests(GuardedFixture gateways)
 {
     private const string Allow = ",add-job,edit-job,rerun-jobs";
 

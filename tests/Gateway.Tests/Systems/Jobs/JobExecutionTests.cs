@@ -3,7 +3,8 @@ using System.Text.RegularExpressions;
 namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>An action's scripts are bounded, and its result is true when Redis stalls or fails over.</summary>
-public sealed class JobExecutionTests(GuardedFixture gateways) : IClassFixture<GuardedFixture>
+[Collection(GuardedFixture.Jobs)]
+public sealed class JobExecutionTests(GuardedFixture gateways)
 {
     private static readonly SystemActionRequest Junk = new() { All = true, State = JobStates.Ready, Text = "junk" };
     private static readonly SystemActionRequest AllFailed = new() { All = true, State = JobStates.Failed };

@@ -3,7 +3,7 @@ using Quorate.Client;
 namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>What raw actions and metrics may do with the keys of job libraries. The keys are written directly.</summary>
-[Collection(GuardedFixture.Name)]
+[Collection(GuardedFixture.Jobs)]
 public sealed class JobGuardTests(GuardedFixture gateways)
 {
     private const string SidekiqJob = """{"jid":"1","class":"Send","args":[],"queue":"mail"}""";

@@ -7,7 +7,8 @@ using static Quorate.Testing.ScriptedJobDriver;
 namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>The real libraries write the records of jobs, schedules and workers that the gateway reads.</summary>
-public sealed class JobInspectionTests(GuardedFixture gateways) : IClassFixture<GuardedFixture>
+[Collection(GuardedFixture.Jobs)]
+public sealed class JobInspectionTests(GuardedFixture gateways)
 {
     private QuorateClient Client => gateways.Admin;
 

@@ -5,7 +5,8 @@ using static Quorate.Testing.ScriptedJobDriver;
 namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>A preview is a contract: it counts every job, names who is affected, and its action changes no other job.</summary>
-public sealed class JobPreviewTests(GuardedFixture gateways) : IClassFixture<GuardedFixture>
+[Collection(GuardedFixture.Jobs)]
+public sealed class JobPreviewTests(GuardedFixture gateways)
 {
     private static readonly SystemActionRequest AllReady = new() { All = true, State = JobStates.Ready };
     private static readonly SystemActionRequest AllDelayed = new() { All = true, State = JobStates.Delayed };

@@ -5,7 +5,7 @@ using Quorate.Gateway.Redis;
 namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>Layouts that no installed library writes, missing permissions, and invalid requests. The keys are written directly.</summary>
-[Collection(GuardedFixture.Name)]
+[Collection(GuardedFixture.Jobs)]
 public sealed class JobSafetyTests(GuardedFixture gateways)
 {
     private static readonly string[] FailedJob =

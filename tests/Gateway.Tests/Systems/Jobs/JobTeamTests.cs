@@ -8,7 +8,8 @@ using Quorate.Gateway.Systems;
 namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>A team has the queue <c>bull:q0</c>, whose jobs are in flows with the jobs of <c>bull:q1</c>.</summary>
-public sealed class JobTeamTests(GuardedFixture gateways) : IClassFixture<GuardedFixture>
+[Collection(GuardedFixture.Jobs)]
+public sealed class JobTeamTests(GuardedFixture gateways)
 {
     private const string Own = "bull:q0";
     private const string Other = "bull:q1";

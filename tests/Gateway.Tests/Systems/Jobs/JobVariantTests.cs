@@ -3,7 +3,7 @@ using Quorate.Client;
 namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>Versions and options of the libraries that the conformance scenario does not use. The keys are written directly.</summary>
-[Collection(GuardedFixture.Name)]
+[Collection(GuardedFixture.Jobs)]
 public sealed class JobVariantTests(GuardedFixture gateways)
 {
     [RedisFact]

@@ -4,7 +4,7 @@ using Quorate.Gateway.Redis;
 namespace Quorate.Gateway.Tests.Systems;
 
 /// <summary>More job queues than one poll reads. The keys are written directly.</summary>
-[Collection(GuardedFixture.Name)]
+[Collection(GuardedFixture.Jobs)]
 public sealed class ManyJobQueuesTests(GuardedFixture gateways)
 {
     private const int Count = JobInstallation.QueuesPerPoll + 500;
