@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Quorate.Byzantine;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Gateway.Hosting;
@@ -32,8 +33,13 @@ public sealed class ConsortiumCommandTests
 
         Assert.Equal(FormatTable.Newest, gateway.Cluster.Peek(state => state.Formats.Version));
         Assert.Equal(33554432, gateway.Cluster.Peek(state => state.Quota.Bytes));
-        Assert.Matches($@"\nsecond +Renamed +1 +unreachable .*{key}", (await gateway.QuorateAsync("consortium")).Succeeded());
-        Assert.DoesNotContain(key, (await gateway.QuorateAsync("consortium remove second\nconsortium")).Succeeded());
+
+        // A change of members takes effect in a later block.
+        await Eventually.HoldsAsync(async () => Regex.IsMatch(await MembersAsync(), $@"\nsecond +Renamed +1 +unreachable .*{key}"));
+        (await gateway.QuorateAsync("consortium remove second")).Succeeded();
+        await Eventually.HoldsAsync(async () => !(await MembersAsync()).Contains(key, StringComparison.Ordinal));
+
+        async Task<string> MembersAsync() => (await gateway.QuorateAsync("consortium")).Succeeded();
     }
 
     [Fact]
