@@ -109,7 +109,16 @@ internal sealed partial class Sandbox
     /// <summary>An exception filter: Jint's own limit exceptions have no location, but the call stack is intact until a handler is chosen.</summary>
     private bool NoteLine(Exception error)
     {
-        _failedAt = LineOf(error) ?? LineOf(_engine.Advanced.StackTrace);
+        try
+        {
+            _failedAt = LineOf(error) ?? LineOf(_engine.Advanced.StackTrace);
+        }
+        catch (Exception)
+        {
+            // An error's stack has a guarded getter, which throws once the run has exceeded a limit. The budget records
+            // that limit. A filter that throws counts as false, so the script's error would escape from the sandbox.
+        }
+
         return true;
     }
 
