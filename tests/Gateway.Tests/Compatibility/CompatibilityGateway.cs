@@ -1,7 +1,5 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Console;
 using Quorate.Gateway.Hosting;
 using Quorate.Node.Access;
 
@@ -25,7 +23,7 @@ internal sealed class CompatibilityGateway : IAsyncDisposable
     public static async Task<CompatibilityGateway> StartAsync(string directory, TimeProvider time, params string[] settings)
     {
         var builder = GatewayApplication.CreateBuilder(["--urls=http://127.0.0.1:0", $"--Cluster:DataDirectory={directory}", .. settings]);
-        builder.Logging.AddFilter<ConsoleLoggerProvider>(_ => false);
+        ErrorLog.ReplaceConsole(builder.Logging);
         builder.Services.AddSingleton(time);
         var app = builder.BuildGateway();
         app.Services.GetRequiredService<RegionSet>().Start();

@@ -4,7 +4,6 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 using Quorate.Gateway.Hosting;
 using Quorate.Node.Access;
 
@@ -49,7 +48,7 @@ public sealed class FirstReleaseGateway : IAsyncLifetime, IAsyncDisposable
         await StopAsync();
         var builder = GatewayApplication.CreateBuilder(
             ["--urls=http://127.0.0.1:0", $"--Cluster:DataDirectory={DataDirectory}", "--Cluster:Embedded:Nodes=1", .. settings]);
-        builder.Logging.ClearProviders();
+        ErrorLog.ReplaceConsole(builder.Logging);
         _app = builder.BuildGateway();
         ClusterFixture.UseLongTimeout(_app.Services);
         _app.Services.GetRequiredService<RegionSet>().Start();

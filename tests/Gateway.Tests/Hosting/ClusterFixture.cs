@@ -6,7 +6,6 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using Quorate.Core.Raft;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Gateway.Cluster;
@@ -109,7 +108,7 @@ public sealed class ClusterFixture : IAsyncLifetime, IAsyncDisposable
     public async Task InitializeAsync()
     {
         var builder = GatewayApplication.CreateBuilder(["--urls=http://127.0.0.1:0", $"--Cluster:DataDirectory={_directory}", $"--Cluster:Secret={_secret}", "--Auth:Mode=None", .. _settings]);
-        builder.Logging.AddFilter<Microsoft.Extensions.Logging.Console.ConsoleLoggerProvider>(_ => false);
+        ErrorLog.ReplaceConsole(builder.Logging);
         if (_nodesOf is not null)
         {
             builder.Services.AddSingleton(_nodesOf._app.Services.GetRequiredService<EmbeddedCluster>().CreateLinks());

@@ -74,7 +74,7 @@ internal sealed class AllInOneProcess : IAsyncDisposable
         }
         while (!line.TrimStart().StartsWith("console ", StringComparison.Ordinal));
 
-        _ = process.StandardOutput.ReadToEndAsync(CancellationToken.None);
+        _ = GatewayErrors.InspectAsync(process.StandardOutput);
         var gateway = new AllInOneProcess(process, directory, new Uri(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1]), heapBytes);
         using var api = new ApiClient(gateway.Address);
         await Eventually.HoldsAsync(async () => (await api.GetAsync(Contracts.Routes.Ready)).Status == System.Net.HttpStatusCode.OK);

@@ -38,7 +38,7 @@ internal sealed class FollowerProcess : IAsyncDisposable
             Assert.True(line is not null, $"The follower ended with code {(process.WaitForExit(1000) ? process.ExitCode : -1)}.");
         }
         while (!line.StartsWith("Quorate follower", StringComparison.Ordinal));
-        _ = process.StandardOutput.ReadToEndAsync(CancellationToken.None);
+        _ = GatewayErrors.InspectAsync(process.StandardOutput);
         return new FollowerProcess(process, new Uri(line.Split(" at ")[1].Split(". ")[0]));
     }
 

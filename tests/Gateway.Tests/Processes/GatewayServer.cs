@@ -71,7 +71,7 @@ internal sealed class GatewayServer : IAsyncDisposable
             Assert.True(line is not null, $"The gateway ended with code {(process.WaitForExit(1000) ? process.ExitCode : -1)}.");
         }
         while (!line.Contains("  console", StringComparison.Ordinal));
-        _ = process.StandardOutput.ReadToEndAsync(CancellationToken.None);
+        _ = GatewayErrors.InspectAsync(process.StandardOutput);
         var server = new GatewayServer(process, new Uri(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1]));
         await Eventually.HoldsAsync(async () => (await server.Api.GetAsync(probe)).Status == HttpStatusCode.OK);
         return server;

@@ -1,0 +1,31 @@
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Console;
+
+namespace Quorate.Gateway.Tests.Hosting;
+
+/// <summary>The log of a gateway in the test process. It passes errors with an exception to <see cref="GatewayErrors"/>.</summary>
+internal sealed class ErrorLog : ILoggerProvider, ILogger
+{
+    public static void ReplaceConsole(ILoggingBuilder logging) =>
+        logging.AddFilter<ConsoleLoggerProvider>(_ => false).AddProvider(new ErrorLog());
+
+    public ILogger CreateLogger(string categoryName) => this;
+
+    public IDisposable? BeginScope<TState>(TState state)
+        where TState : notnull => null;
+
+    public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Error;
+
+    public void Log<TState>(
+        LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+    {
+        if (IsEnabled(logLevel) && exception is not null)
+        {
+            GatewayErrors.Report($"{formatter(state, exception)}\n{exception}");
+        }
+    }
+
+    public void Dispose()
+    {
+    }
+}
