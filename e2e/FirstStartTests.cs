@@ -6,7 +6,7 @@ public sealed class FirstStartTests(Chromium browser)
     [BrowserFact]
     public async Task FirstStart_withoutSettings_printsALinkThatSignsInToAHealthyCluster()
     {
-        await using var gateway = await Gateway.StartAsDeliveredAsync();
+        await using var gateway = await Gateway.StartAsDeliveredAsync(Gateway.OwnProcess);
         await using var tab = await browser.OpenAsync(gateway, gateway.Console.PathAndQuery);
 
         await Expect(tab.QuorumSentence).ToContainTextAsync("3 of 3 voters healthy");

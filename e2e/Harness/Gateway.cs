@@ -3,25 +3,30 @@ using Quorate.Client;
 
 namespace Quorate.EndToEnd.Harness;
 
-/// <summary>A gateway with its embedded cluster: a real process, a port and a data directory of its own, and a client for it.</summary>
+/// <summary>A gateway with its embedded cluster: a port and a data directory of its own, and a client for it.</summary>
 internal sealed class Gateway : IAsyncDisposable
 {
     /// <summary>Arguments for tests that expect the leader to stay: with the defaults, a 250 ms stall of a busy machine causes an election.</summary>
     public static readonly string[] StableLeader = ["--Cluster:HeartbeatMs", "250", "--Cluster:ElectionTimeoutMs", "1500-2500"];
 
+    /// <summary>An argument for tests that kill or freeze the gateway, or depend on a new process. Others get a <see cref="HostedGateway"/>.</summary>
+    public const string OwnProcess = "own process";
+
     private readonly TempDirectory _directory = new();
     private readonly string[] _arguments;
     private readonly string _data;
+    private readonly bool _isHosted;
     private string _assembly;
-    private GatewayProcess _process;
+    private GatewayRun _run;
     private HttpClient? _http;
 
     private Gateway(string assembly, string[] arguments)
     {
         _assembly = assembly;
         _data = Path.Combine(_directory.Path, "data");
-        _arguments = ["--data", _data, .. arguments];
-        _process = Run("http://127.0.0.1:0");
+        _arguments = ["--data", _data, .. arguments.Where(argument => argument != OwnProcess)];
+        _isHosted = assembly == Paths.GatewayAssembly && !arguments.Contains(OwnProcess);
+        _run = Run("http://127.0.0.1:0");
     }
 
     public Uri Address { get; private set; } = null!;
@@ -37,9 +42,12 @@ internal sealed class Gateway : IAsyncDisposable
 
     public QuorateClient Client { get; private set; } = null!;
 
-    public string Log => _process.Output + _process.Errors;
+    public string Log => _run.Output + _run.Errors;
 
     public HttpClient Http => _http!;
+
+    private GatewayProcess Process =>
+        _run as GatewayProcess ?? throw new InvalidOperationException($"Start this gateway with {nameof(OwnProcess)}.");
 
     /// <summary>Starts one where nobody signs in, and without an archive unless the arguments ask for one.</summary>
     public static Task<Gateway> StartAsync(params string[] arguments) => StartAsDeliveredAsync(["--Auth:Mode", "None", "--Archive:Enabled", "false", .. arguments]);
@@ -51,7 +59,7 @@ internal sealed class Gateway : IAsyncDisposable
     public static async Task<Gateway> StartVersionAsync(string assembly, params string[] arguments)
     {
         var gateway = new Gateway(assembly, arguments);
-        gateway.Console = await gateway._process.ConsoleAddressAsync();
+        gateway.Console = await gateway._run.ConsoleAddressAsync();
         gateway.Address = new Uri(gateway.Console, "/");
         gateway._http = QuorumWait.ClientFor(gateway.Address);
 
@@ -92,20 +100,20 @@ internal sealed class Gateway : IAsyncDisposable
         await Parallel.ForAsync(0, count, new ParallelOptions { MaxDegreeOfParallelism = 64 }, async (number, _) => await write(client, number));
     }
 
-    public Task KillAsync() => _process.KillAsync();
+    public Task KillAsync() => Process.KillAsync();
 
-    public Task HangAsync() => _process.HangAsync();
+    public Task HangAsync() => Process.HangAsync();
 
-    public Task WakeAsync() => _process.WakeAsync();
+    public Task WakeAsync() => Process.WakeAsync();
 
     /// <summary>Starts the killed gateway again, on the same port with the same data.</summary>
     /// <param name="assembly">The gateway of another version; null: the same as before.</param>
     public async Task RestartAsync(string? assembly = null)
     {
         _assembly = assembly ?? _assembly;
-        await _process.DisposeAsync();
-        _process = Run(Address.ToString());
-        await _process.ConsoleAddressAsync();
+        await Process.DisposeAsync();
+        _run = Run(Address.ToString());
+        await _run.ConsoleAddressAsync();
     }
 
     public async Task<string> LeaderAsync()
@@ -120,9 +128,18 @@ internal sealed class Gateway : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _http?.Dispose();
-        await _process.DisposeAsync();
+        await _run.DisposeAsync();
         _directory.Dispose();
     }
 
-    private GatewayProcess Run(string url) => GatewayProcess.StartVersion(_assembly, _directory.Path, ["--urls", url, .. _arguments]);
+    private GatewayRun Run(string url)
+    {
+        string[] arguments = ["--urls", url, .. _arguments];
+        if (_isHosted)
+        {
+            return new HostedGateway(arguments);
+        }
+
+        return GatewayProcess.StartVersion(_assembly, _directory.Path, arguments);
+    }
 }

@@ -22,6 +22,12 @@ public sealed class SignInGateway : SharedGateway
     private protected override Task<Gateway> StartAsync() => Gateway.StartAsDeliveredAsync(Gateway.StableLeader);
 }
 
+/// <summary>The same in a process of its own.</summary>
+public sealed class FreezableGateway : SharedGateway
+{
+    private protected override Task<Gateway> StartAsync() => Gateway.StartAsDeliveredAsync([Gateway.OwnProcess, .. Gateway.StableLeader]);
+}
+
 /// <summary>With an archive that is written five times a second.</summary>
 public sealed class ArchivingGateway : SharedGateway
 {
@@ -32,7 +38,7 @@ public sealed class ArchivingGateway : SharedGateway
 /// <summary>On a port outside the ephemeral range, where another process could take it between a kill and the restart.</summary>
 public sealed class RestartableGateway : SharedGateway
 {
-    private protected override Task<Gateway> StartAsync() => Gateway.StartAsync("--urls", $"http://127.0.0.1:{FreePort.Next()}");
+    private protected override Task<Gateway> StartAsync() => Gateway.StartAsync(Gateway.OwnProcess, "--urls", $"http://127.0.0.1:{FreePort.Next()}");
 }
 
 /// <summary>Tests that share one gateway and one browser.</summary>
