@@ -25,6 +25,7 @@ public sealed class CommandLineTests(Terminal terminal) : IClassFixture<Terminal
 
     /// <summary>As the README and the CLI guide print it, but for the port and the directories, and without building the sample again.</summary>
     [Fact]
+    [Trait("Category", "Extended")]
     public async Task Readme_installsTheTool_whichServesTheConsole_andGuardsAJob()
     {
         var (address, built) = ($"localhost:{FreePort.Next()}", $"--no-build -c {Paths.Configuration}");

@@ -1,6 +1,7 @@
 namespace Quorate.EndToEnd;
 
 /// <summary>Binary compatibility: an application that was compiled against the latest release runs on today's assemblies.</summary>
+[Trait("Category", "Extended")]
 public sealed class CompiledApplicationTests
 {
     private const string Source = """

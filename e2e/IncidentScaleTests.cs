@@ -6,6 +6,7 @@ namespace Quorate.EndToEnd;
 
 /// <summary>Measures an incident's page against the overview, with a million records in the archive. It runs only with <c>QUORATE_MEASURE=true</c>.</summary>
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Extended")]
 public sealed class IncidentScaleTests(Chromium browser, ITestOutputHelper output)
 {
     private const int Pages = 7;

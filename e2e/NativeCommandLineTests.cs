@@ -1,6 +1,7 @@
 namespace Quorate.EndToEnd;
 
 /// <summary>The released Linux file: native client commands, with the server appended.</summary>
+[Trait("Category", "Extended")]
 public sealed class NativeCommandLineTests
 {
     [ServerFact("gcc")]

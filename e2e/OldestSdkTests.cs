@@ -3,6 +3,7 @@ using System.Text.Json;
 namespace Quorate.EndToEnd;
 
 /// <summary>The README's first command with the SDK that global.json names, in a copy of the sources whose path has a space.</summary>
+[Trait("Category", "Extended")]
 public sealed class OldestSdkTests
 {
     private static readonly string Version =

@@ -3,6 +3,7 @@ using System.IO.Compression;
 namespace Quorate.EndToEnd;
 
 /// <summary>The packages, as somebody outside the repository gets them.</summary>
+[Trait("Category", "Extended")]
 public sealed class PackageTests
 {
     [Fact]

@@ -6,6 +6,7 @@ namespace Quorate.EndToEnd;
 
 /// <summary>What a team keeps after a year: the console finds each of it, and says nothing false about any.</summary>
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Extended")]
 public sealed class ScaleTests(Chromium browser, ITestOutputHelper output)
 {
     private const int Keys = 20_000;

@@ -5,6 +5,7 @@ using Quorate.Client;
 namespace Quorate.EndToEnd;
 
 /// <summary>The procedure of docs/operations/upgrade.md, with nodes and gateways of earlier versions beside those of this one.</summary>
+[Trait("Category", "Extended")]
 public sealed class UpgradeTests : IAsyncLifetime
 {
     private static readonly EarlierVersion Previous = EarlierVersion.PreviousFormat;

@@ -165,6 +165,7 @@ public sealed class ChartTests
     }
 
     [HelmFact]
+    [Trait("Category", "Extended")]
     public async Task Pods_asProcesses_areReadyWithAQuorumOnly_andTheHookMovesTheLeaderToTheFirst()
     {
         var (chart, ports) = (await Chart.RenderAsync(), new ConcurrentDictionary<(string, int), int>());

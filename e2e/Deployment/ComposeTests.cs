@@ -17,6 +17,7 @@ public sealed class ComposeTests
     }
 
     [PostgresFact("curl", "haproxy", "kcat", "redis-server")]
+    [Trait("Category", "Extended")]
     public async Task Up_endsInAConsoleWithDataAndRepairs_thatOutlivesTheQuorum()
     {
         var notifications = new ConcurrentQueue<string>();

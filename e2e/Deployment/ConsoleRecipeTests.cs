@@ -8,6 +8,7 @@ namespace Quorate.EndToEnd.Deployment;
 /// <summary>
 /// The files in <c>deploy/console</c>, with the chart's pods as processes, librdkafka's mock, and a stub of PagerDuty.
 /// </summary>
+[Trait("Category", "Extended")]
 public sealed class ConsoleRecipeTests
 {
     private static readonly string Recipe = Path.Combine(Paths.Repository, "deploy/console");

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 namespace Quorate.EndToEnd.Deployment;
 
 /// <summary>Compose starts the proxy before the gateways, so it learns their addresses from DNS while it runs.</summary>
+[Trait("Category", "Extended")]
 public sealed class HAProxyTests
 {
     [ServerFact("haproxy", "curl")]

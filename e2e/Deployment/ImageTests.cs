@@ -11,6 +11,7 @@ using Microsoft.Extensions.Logging;
 namespace Quorate.EndToEnd.Deployment;
 
 /// <summary>The SDK makes the image as ever, but on an empty base, so that nothing is downloaded.</summary>
+[Trait("Category", "Extended")]
 public sealed class ImageTests
 {
     [Theory]

@@ -25,6 +25,7 @@ public sealed class TopologyTests : IDisposable
     public void Script_givesGatewaysTheSettingsThatComposeDoes() => Assert.Equal(Find(@"\w+__\w+", Compose), Find(@"\w+__\w+", File.ReadAllText(Script)));
 
     [PostgresFact("curl", "haproxy", "psql", "redis-server", "java", "npm")]
+    [Trait("Category", "Extended")]
     public async Task Processes_serveThroughTheProxy_outliveANodeAndAGateway_andEndTogether()
     {
         using var script = Process.Start(new ProcessStartInfo(Script, [_data.Path])

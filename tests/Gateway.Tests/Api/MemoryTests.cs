@@ -39,6 +39,7 @@ public sealed class MemoryTests(ClusterFixture cluster) : IClassFixture<ClusterF
     }
 
     [Fact, Trait("Category", "Slow")]
+    [Trait("Category", "Extended")]
     public async Task Put_ManyAtOnce_TakesTheMemoryOfTheirChunksOnly()
     {
         const int Uploads = 48;

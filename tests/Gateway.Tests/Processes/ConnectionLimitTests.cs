@@ -18,6 +18,7 @@ public sealed class ConnectionLimitTests
     private const int Writes = 80;
 
     [Fact]
+    [Trait("Category", "Extended")]
     public async Task Connections_InBurstsOfMoreThanThereMayBeFiles_LeaveTheNodesTheirsAndLetOthersIn()
     {
         await using var gateway = await AllInOneProcess.StartAsync(MaxFiles);

@@ -5,7 +5,7 @@ namespace Quorate.Gateway.Tests.Processes;
 
 /// <summary>A process with little memory fills up, and neither dies of it nor fails to start again.</summary>
 [Collection(Alone.Name)]
-[Trait("Category", "Slow")]
+[Trait("Category", "Extended")]
 public sealed class SmallHeapTests
 {
     private const long Heap = 400 << 20;

@@ -86,6 +86,7 @@ public sealed class FailoverTests
     }
 
     [Fact]
+    [Trait("Category", "Extended")]
     public async Task Certificates_authority_and_secret_are_exchanged_under_load_without_a_failed_write()
     {
         using var files = new TempDirectory();

@@ -11,7 +11,7 @@ public sealed class SoakTests(ITestOutputHelper output)
 {
     private const int Rounds = 10;
 
-    /// <summary>A kill, a pause, a partition of one member and of two, and a kill of all. Four final rounds always follow.</summary>
+    /// <summary>A kill, a pause, a partition of one member and of two, and a kill of all. Four final rounds follow.</summary>
     private const int ByzantineRounds = 5;
 
     /// <summary>Far more than it takes; a machine under load is slow to start processes.</summary>
@@ -20,9 +20,17 @@ public sealed class SoakTests(ITestOutputHelper output)
     private static readonly TimeSpan Farewell = TimeSpan.FromMinutes(1);
 
     [Fact]
+    public Task Two_rounds_of_faults_lose_no_acknowledged_write_and_stay_linearizable() => RunAsync(2);
+
+    [LinuxFact]
+    public Task Byzantine_members_stay_linearizable_when_one_is_killed() => RunAsync(1, "--byzantine", "--no-final-rounds");
+
+    [Fact]
+    [Trait("Category", "Extended")]
     public Task Ten_rounds_of_faults_lose_no_acknowledged_write_and_stay_linearizable() => RunAsync(Rounds);
 
     [LinuxFact]
+    [Trait("Category", "Extended")]
     public Task Byzantine_members_stay_linearizable_under_faults_an_address_change_and_a_join()
     {
         var rounds = Environment.GetEnvironmentVariable("QUORATE_BYZANTINE_ROUNDS");

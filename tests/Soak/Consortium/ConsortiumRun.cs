@@ -28,7 +28,7 @@ internal sealed class ConsortiumRun(SoakOptions options, MemberCluster cluster, 
         }
 
         var directory = Directory.CreateTempSubdirectory("quorate-soak-").FullName;
-        output.WriteLine($"Byzantine mode, seed {options.Seed}, {options.Rounds} rounds and 4 final rounds, in {directory}");
+        output.WriteLine($"Byzantine mode, seed {options.Seed}, {options.Rounds} rounds before the final ones, in {directory}");
         using (var cluster = new MemberCluster(directory))
         {
             try
@@ -70,7 +70,7 @@ internal sealed class ConsortiumRun(SoakOptions options, MemberCluster cluster, 
         ];
         cluster.Heal();
         await faults.UntilWritesAsync(cluster.Members);
-        foreach (var fault in rounds)
+        foreach (var fault in options.SkipsFinalRounds ? rounds[..options.Rounds] : rounds)
         {
             await RunRoundAsync(_ledgers.Count + 1, fault, faults);
         }

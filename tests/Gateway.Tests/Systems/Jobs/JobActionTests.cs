@@ -18,6 +18,7 @@ public sealed class JobActionTests(GuardedFixture gateways)
         """;
 
     [JobLibraryFact(BullMq6)]
+    [Trait("Category", "Extended")]
     public async Task AnErrorGroup_Among100000FailedJobs_IsCountedAndRetried()
     {
         await using var redis = await RedisServer.StartAsync();
