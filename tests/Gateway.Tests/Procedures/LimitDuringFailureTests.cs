@@ -1,5 +1,6 @@
 using System.Text;
 using Quorate.Core.StateMachine.Procedures;
+using Quorate.Gateway.Api.Problems;
 using Quorate.Gateway.Permissions;
 using Quorate.Gateway.Procedures;
 
