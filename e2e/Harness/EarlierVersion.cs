@@ -8,9 +8,12 @@ namespace Quorate.EndToEnd.Harness;
 internal sealed record EarlierVersion(string Commit, int Format)
 {
     /// <summary>The latest release.</summary>
-    public static EarlierVersion Release { get; } = new("0270a721", 8);
+    public static EarlierVersion Release { get; } = new("22a2c2c8", 8);
 
-    /// <summary>The last version with the log format before today's. It becomes <see cref="Release"/> when format 9 is added.</summary>
+    /// <summary>
+    /// The last version with the log format before today's. Only its node is built, because finalizing an upgrade needs a node
+    /// that lacks the newest format. It becomes <see cref="Release"/> when format 9 is added.
+    /// </summary>
     public static EarlierVersion PreviousFormat { get; } = new("82403acc", 7);
 
     /// <returns>The assembly.</returns>
@@ -26,21 +29,27 @@ internal sealed record EarlierVersion(string Commit, int Format)
     {
         // The build refers to packages that come with the installed runtime.
         var source = Path.Combine(Directory.CreateDirectory(Paths.Cache).FullName, $"release-{Commit}-{Environment.Version}");
-        var (archive, built) = (source + ".tar", Path.Combine(source, "built"));
+        var archive = source + ".tar";
+        var extracted = Path.Combine(source, "extracted");
+        var built = Path.Combine(source, $"{assembly}.built");
         await using var exclusive = await LockAsync(source + ".lock");
-        if (!File.Exists(built))
+        if (!File.Exists(extracted))
         {
-            // Discards an interrupted build.
+            // Discards an interrupted extraction.
             Directory.CreateDirectory(source).Delete(recursive: true);
             await GitAsync("archive", "--output", archive, Commit, "src", "deploy", "docs", ":(glob)*");
             await TarFile.ExtractToDirectoryAsync(archive, Directory.CreateDirectory(source).FullName, overwriteFiles: false);
             File.Delete(archive);
+            await File.WriteAllTextAsync(extracted, "");
+        }
 
-            // The gateway's build includes the node. The Directory.Build.targets of 0.2.0 does not work with every SDK.
+        if (!File.Exists(built))
+        {
+            // The Directory.Build.targets of 0.2.0 does not work with every SDK.
             await LocalServer.RunAsync(
-                "dotnet", "build", Path.Combine(source, "src/Gateway"), "-c", "Release", "-nodeReuse:false", "-p:RunAnalyzers=false",
+                "dotnet", "build", Path.Combine(source, project), "-c", "Release", "-nodeReuse:false", "-p:RunAnalyzers=false",
                 "-p:ImportDirectoryBuildTargets=false", "-p:EnableSourceControlManagerQueries=false", "-p:ContinuousIntegrationBuild=false",
-                "-p:TreatWarningsAsErrors=false", "-p:NuGetAudit=false");
+                "-p:TreatWarningsAsErrors=false", "-p:Nullable=annotations", "-p:NuGetAudit=false");
             await File.WriteAllTextAsync(built, "");
         }
 

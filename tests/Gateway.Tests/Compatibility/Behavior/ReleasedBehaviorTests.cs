@@ -20,6 +20,9 @@ public sealed class ReleasedBehaviorTests
     [RedisFact]
     public Task Version030() => AssertSameBehaviorAsync("0.3-0270a721");
 
+    [RedisFact]
+    public Task Version040() => AssertSameBehaviorAsync("0.4-22a2c2c8");
+
     private static async Task AssertSameBehaviorAsync(string release)
     {
         await using var data = new ReleasedData(release, DataSet);

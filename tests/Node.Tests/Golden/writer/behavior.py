@@ -57,9 +57,14 @@ def primitives(gateway: Gateway) -> None:
     call("PUT", "workflows/orders", {"steps": [{"name": "ship"}]})
     call("POST", "workflows/orders/runs", {"id": "waiting"})
     call("PUT", "ledger/accounts/tenant", {})
-    call("PUT", "queues/jobs", {"maxDeliveries": 1})
-    call("POST", "queues/jobs/messages", {"messages": [{"body": 1}]})
-    call("POST", "queues/jobs/nack", {"receipts": [call("POST", "queues/jobs/dequeue", {})["messages"][0]["receipt"]]})
+    dead_letter(gateway, "jobs")
+
+
+def dead_letter(gateway: Gateway, queue: str) -> None:
+    gateway.call("PUT", f"queues/{queue}", {"maxDeliveries": 1})
+    gateway.call("POST", f"queues/{queue}/messages", {"messages": [{"body": 1}]})
+    receipt = gateway.call("POST", f"queues/{queue}/dequeue", {})["messages"][0]["receipt"]
+    gateway.call("POST", f"queues/{queue}/nack", {"receipts": [receipt]})
 
 
 def rules(gateway: Gateway, log_format: int) -> list[str]:
@@ -72,13 +77,39 @@ def rules(gateway: Gateway, log_format: int) -> list[str]:
     return names
 
 
-def procedures(gateway: Gateway, log_format: int) -> list[dict[str, Any]]:
-    """Version 0.3.0 fails these calls, so it has no results to record."""
+def procedures(gateway: Gateway) -> list[dict[str, Any]]:
     calls = []
-    for number, (body, args) in enumerate(PROCEDURES if log_format != 8 else []):
+    for number, (body, args) in enumerate(PROCEDURES):
         gateway.call("PUT", f"procedures/p{number}", {"source": f"function run(tx, args) {{ {body}; }}"})
         calls.append(exchange(gateway, f"procedures/p{number}/call", f'{{"args":{args}}}'))
     return calls
+
+
+def incident_of(gateway: Gateway, rule: str) -> str:
+    def incidents() -> list[str]:
+        paths = [f"incidents/{item['id']}" for item in gateway.call("GET", "incidents")["items"]]
+        return [path for path in paths if any(alert["rule"] == rule for alert in gateway.call("GET", path)["alerts"])]
+
+    wait_for(incidents, "the alert has an incident")
+    return incidents()[0]
+
+
+def since_version_4(gateway: Gateway) -> list[str]:
+    """Stores a grant on payloads, a repaired incident, and a silence that ends with an open incident. Returns the reads of these."""
+    call = gateway.call
+    call("PUT", "access/roles/support", {"grants": [{"area": "payloads", "level": "read", "prefix": "cache"}]})
+    open_id = incident_of(gateway, "dead_jobs").removeprefix("incidents/")
+    call("POST", "alerts/silences", {"rule": "dead_letters", "forMs": DAY_MS, "incidentId": open_id}, {"X-Reason": "golden"})
+
+    dead_letter(gateway, "mail")
+    rule = {"expression": 'quorate_queue_messages{queue="mail",state="dead"} > 0', "forMs": 0, "severity": "warning", "advice": "Redrive."}
+    call("PUT", "alerts/rules/dead_mail", rule)
+    repaired = incident_of(gateway, "dead_mail")
+    call("POST", f"{repaired}/acknowledge")
+    call("POST", "queues/mail/redrive", {}, {"X-Reason": "golden"})
+    wait_for(lambda: call("GET", repaired)["incident"].get("end"), "the incident is resolved")
+    wait_for(lambda: call("GET", repaired).get("repairs"), "the incident has its repair")
+    return [f"/api/v1/{path}" for path in ("access/roles", "alerts/silences", repaired)]
 
 
 def since_format_8(gateway: Gateway) -> tuple[list[str], list[dict[str, Any]]]:
@@ -87,12 +118,7 @@ def since_format_8(gateway: Gateway) -> tuple[list[str], list[dict[str, Any]]]:
     call("PUT", "views/shop", {"systems": ["cache"], "prefixes": ["orders", "größe"]})
     call("PUT", "kv/until", {"value": 1, "expiresAt": f"{datetime.now(UTC) + timedelta(days=1):%Y-%m-%dT%H:%M:%SZ}"})
 
-    def incidents() -> list[str]:
-        paths = [f"incidents/{item['id']}" for item in call("GET", "incidents")["items"]]
-        return [path for path in paths if any(alert["rule"] == "dead_jobs" for alert in call("GET", path)["alerts"])]
-
-    wait_for(incidents, "the alert has an incident")
-    incident = incidents()[0]
+    incident = incident_of(gateway, "dead_jobs")
     call("POST", f"{incident}/acknowledge")
     call("POST", f"{incident}/notes", {"text": "Redriving 大小."})
     wait_for(lambda: call("GET", incident)["incident"]["isReplicated"], "the incident is replicated")

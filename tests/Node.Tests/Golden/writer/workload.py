@@ -288,6 +288,8 @@ def regions(gateway: Gateway, redis: str) -> None:
 
     # Not in the other data set: a gateway that opens this data would connect to the address.
     call("PUT", "systems/cache", {"connectionString": f"{redis}?queues=orders*&allow=publish,get,tail"})
+    call("PUT", "systems/jobs", {"connectionString": f"{redis}?payloads=granted&allow=add-job,rename-key"})
+    call("PUT", "alerts/channels/pager", {"kind": "pagerduty", "address": f"{gateway.url}/hook#routingKey={'0' * 32}", "severity": "critical"})
     call("PUT", "alerts/channels/stored", {"kind": "webhook", "address": f"{gateway.url}/hook", "severity": "critical"})
     for key in "abcd":
         call("PUT", f"collections/guarded/docs/{key}", {"value": key})

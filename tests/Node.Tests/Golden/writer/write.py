@@ -187,10 +187,11 @@ def write_behavior(release: Release, scratch: Path, output: Path) -> None:
                 "redis": behavior.REDIS,
                 "builtIn": behavior.built_in(gateway),
                 "firing": behavior.rules(gateway, log_format),
-                "calls": behavior.procedures(gateway, log_format),
+                "calls": behavior.procedures(gateway),
                 "series": behavior.series(gateway, redis),
             }
             reads, writes = behavior.since_format_8(gateway) if log_format >= 8 else ([], [])
+            reads += behavior.since_version_4(gateway)
             save(output / "behavior-responses.json", record(gateway, ["/api/v1/alerts/rules", *reads]))
             save(output / "behavior-facts.json", {"writtenAt": f"{datetime.now(UTC):%Y-%m-%dT%H:%M:%SZ}", "writes": writes} | facts)
 
