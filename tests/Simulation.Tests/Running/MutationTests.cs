@@ -56,14 +56,20 @@ public class MutationTests
         [Mutation.FormatNotUnderstood] = [Invariant.FormatIsUnderstood],
     };
 
-    public static TheoryData<string> All => [.. Enum.GetNames<Mutation>().Where(name => name != nameof(Mutation.None))];
+    public static TheoryData<string> All =>
+        [.. Enum.GetNames<Mutation>().Except([nameof(Mutation.None), nameof(Mutation.LeavingVoterAbstains)])];
+
+    [Fact]
+    [Trait("Category", "Extended")]
+    public void Run_WithTheRareMistakeBuiltIn_IsNoticed() => AssertNoticed(Mutation.LeavingVoterAbstains, MaxSeedsOfRare);
 
     [Theory]
     [MemberData(nameof(All))]
-    public void Run_WithMistakeBuiltIn_IsNoticedByTheRightInvariant(string name)
+    public void Run_WithMistakeBuiltIn_IsNoticedByTheRightInvariant(string name) =>
+        AssertNoticed(Enum.Parse<Mutation>(name), MaxSeeds);
+
+    private static void AssertNoticed(Mutation mutation, int seeds)
     {
-        var mutation = Enum.Parse<Mutation>(name);
-        var seeds = mutation == Mutation.LeavingVoterAbstains ? MaxSeedsOfRare : MaxSeeds;
         foreach (var seed in Enumerable.Range(FirstSeeds.GetValueOrDefault(mutation, 1), seeds))
         {
             if (Simulation.Running.Simulation.Run(seed, mutation).Failure is { } failure)

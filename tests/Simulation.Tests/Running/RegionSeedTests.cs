@@ -7,6 +7,7 @@ namespace Quorate.Simulation.Tests.Running;
 public class RegionSeedTests
 {
     private const int Seeds = 40;
+    private const int FirstSeeds = 6;
     private const int MaxSeeds = 200;
 
     private static readonly Dictionary<Mistake, Invariant[]> Catches = new()
@@ -21,14 +22,11 @@ public class RegionSeedTests
 
     [Fact]
     [Trait("Category", "Slow")]
-    public void Run_AnySeed_RegionsAgreeInTheEnd()
-    {
-        for (var seed = 1; seed <= Seeds; seed++)
-        {
-            var result = RegionRun.Run(seed);
-            Assert.True(result.Failure is null, $"seed {seed}: {result.Failure?.Invariant}: {result.Failure?.Message}");
-        }
-    }
+    public void Run_FirstSeeds_RegionsAgreeInTheEnd() => AssertRegionsAgree(1, FirstSeeds);
+
+    [Fact]
+    [Trait("Category", "Extended")]
+    public void Run_AnySeed_RegionsAgreeInTheEnd() => AssertRegionsAgree(FirstSeeds + 1, Seeds);
 
     /// <summary>Seeds that failed once. A run changes whenever it draws something more, so each mistake has a test of its own as well.</summary>
     [Theory]
@@ -49,5 +47,14 @@ public class RegionSeedTests
 
         Assert.NotNull(noticed);
         Assert.Contains(noticed.Invariant, Catches[mistake]);
+    }
+
+    private static void AssertRegionsAgree(int firstSeed, int lastSeed)
+    {
+        for (var seed = firstSeed; seed <= lastSeed; seed++)
+        {
+            var result = RegionRun.Run(seed);
+            Assert.True(result.Failure is null, $"seed {seed}: {result.Failure?.Invariant}: {result.Failure?.Message}");
+        }
     }
 }

@@ -6,17 +6,15 @@ namespace Quorate.Simulation.Tests.Running;
 public class SeedTests
 {
     private const int Seeds = 400;
+    private const int FirstSeeds = 40;
 
     [Fact]
     [Trait("Category", "Slow")]
-    public void Run_ManySeeds_NoneFails()
-    {
-        var output = new StringWriter();
+    public void Run_FirstSeeds_NoneFails() => AssertNoneFails(FirstSeeds, from: 1);
 
-        var code = SeedsCommand.Run(Seeds, from: 1, parallel: Environment.ProcessorCount, Mutation.None, output);
-
-        Assert.True(code == ExitCodes.Success, output.ToString());
-    }
+    [Fact]
+    [Trait("Category", "Extended")]
+    public void Run_ManySeeds_NoneFails() => AssertNoneFails(Seeds - FirstSeeds, from: FirstSeeds + 1);
 
     [Fact]
     public void Run_SameSeedTwice_GoesTheSameWay()
@@ -63,4 +61,13 @@ public class SeedTests
     /// <summary>A client asks for a lock with a time to live beyond all times.</summary>
     [Fact]
     public void Run_ImmenseTimeToLive_DoesNotEndAtOnce() => Assert.Null(Simulation.Running.Simulation.Run(1197).Failure);
+
+    private static void AssertNoneFails(int seeds, int from)
+    {
+        var output = new StringWriter();
+
+        var code = SeedsCommand.Run(seeds, from, parallel: Environment.ProcessorCount, Mutation.None, output);
+
+        Assert.True(code == ExitCodes.Success, output.ToString());
+    }
 }
