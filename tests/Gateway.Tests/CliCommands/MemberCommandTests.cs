@@ -92,13 +92,12 @@ public sealed class MemberCommandTests(FourMembers members) : IClassFixture<Four
     public async Task Receipt_ThatIsFetchedLater_ProvesTheWrite()
     {
         var genesis = Path.Combine(_shell.Home, "genesis.json");
-        var receipt = Path.Combine(_shell.Home, "receipt.json");
         var revision = (await OutputOfAsync("kv put proven 17")).Trim();
 
         await File.WriteAllTextAsync(genesis, await OutputOfAsync("genesis fetch"));
-        await File.WriteAllTextAsync(receipt, await OutputOfAsync($"receipt {revision}"));
+        var verified = await _shell.RunAsync("quorate verify --genesis genesis.json", await OutputOfAsync($"receipt {revision}"));
 
-        Assert.Matches("""(?s)^The receipt is valid.*"key":"proven".*"value":17""", await OutputOfAsync($"verify '{receipt}' --genesis '{genesis}'"));
+        Assert.Matches("""(?s)^The receipt is valid.*"key":"proven".*"value":17""", verified.Succeeded());
         Assert.Matches(@"member +\S+ m4, weight 1", await OutputOfAsync($"genesis show '{genesis}'"));
     }
 

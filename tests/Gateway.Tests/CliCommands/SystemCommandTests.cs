@@ -3,7 +3,7 @@ using Quorate.Gateway.Tests.RedisData;
 namespace Quorate.Gateway.Tests.CliCommands;
 
 /// <summary>The commands for an attached Redis, without their optional arguments.</summary>
-[Collection(GuardedFixture.Name)]
+[Collection(GuardedFixture.Servers)]
 [Trait("Category", "Slow")]
 public sealed class SystemCommandTests(GuardedFixture gateways) : RedisDataTestBase(gateways)
 {
