@@ -91,7 +91,9 @@ internal static class KvCommands
     private static async Task RollBackAsync(Call call)
     {
         var history = await RevisionsAsync(call);
-        var wanted = await call.Client.GetKeyRevisionAsync(call.Get(Key), RevisionToRestore(call, history), call.Stop);
+        var wanted = (call.Get(Revision) is { } number ? history.Where(each => each.Revision == number) : history.Skip(1)).FirstOrDefault(each => each.Change == KeyChangeKinds.Put)
+            ?? throw new ExitException(Exit.NotFound, $"The history of '{call.Get(Key)}' has no such value.");
+        wanted = await call.Client.GetKeyRevisionAsync(call.Get(Key), wanted.Revision, call.Stop);
         var (reason, wasPermanent) = (call.Reason ?? $"rollback to revision {wanted.Revision}", wanted.Permanent == true);
         var writer = new KeyWriter(call.Client, call.Get(Key), reason, DropsTtl: wasPermanent, DropsSession: wasPermanent);
         var latest = history[0].Change == KeyChangeKinds.Put ? history[0].Revision : 0;
@@ -108,25 +110,6 @@ internal static class KvCommands
         {
             Call.Complain($"Revision {wanted.Revision} had a TTL or a session, but '{written.Key}' is now permanent. 'kv put --ttl' sets a TTL.");
         }
-    }
-
-    private static long RevisionToRestore(Call call, IReadOnlyList<KeyRevisionView> history)
-    {
-        var number = call.Get(Revision);
-        var wanted = number is null ? history.ElementAtOrDefault(1) : history.FirstOrDefault(each => each.Revision == number);
-        if (wanted is { Change: KeyChangeKinds.Put })
-        {
-            return wanted.Revision;
-        }
-
-        // Going further back would bring back a value that was deleted on purpose.
-        if (number is null && wanted is not null)
-        {
-            throw new ExitException(
-                Exit.NotFound, $"'{call.Get(Key)}' had no value before its last change. Name a revision from 'quorate kv history', or delete the key.");
-        }
-
-        throw new ExitException(Exit.NotFound, $"The history of '{call.Get(Key)}' has no such value.");
     }
 
     private static object? Shown(KeyView? key) => key is { Truncated: true } ? Large(key.Size) : key?.Value;

@@ -19,13 +19,13 @@ public sealed class KeyCommandTests(CommandGateway fixture) : CommandTestBase(fi
     }
 
     [Fact]
-    public async Task Rollback_OfAKeyThatWasCreatedAgain_DoesNotRestoreTheDeletedValue()
+    public async Task Rollback_OfAKeyThatWasCreatedAgain_RestoresItsLastEarlierValue()
     {
         await OutputOfAsync("kv put reused old\nkv delete reused\nkv put reused new");
 
-        (await RunAsync("kv rollback reused")).Failed(66, "had no value before its last change");
+        await OutputOfAsync("kv rollback reused");
 
-        Assert.Equal("new\n", await OutputOfAsync("kv get reused"));
+        Assert.Equal("old\n", await OutputOfAsync("kv get reused"));
     }
 
     [Fact]
