@@ -35,6 +35,30 @@ public sealed class AgreementTests(FourMembers members) : IClassFixture<FourMemb
         Task<Answer> PutAsync(string value) => Api.PutAsync(Routes.Key("release"), ProcedureApi.Json(new { value }), (Headers.IdempotencyKey, value));
     }
 
+    [Theory]
+    [InlineData("m1")]
+    [InlineData("m4")]
+    public async Task Retry_OfAMotionThatHasPassed_ReturnsItsResult(string member)
+    {
+        var prefix = $"retried-{member}";
+        await members.SetPolicyAsync("keys", prefix, required: 2);
+        var id = (await DeleteAsync(prefix, "first")).Ok()["id"].GetInt64();
+        await members.SignAsync("m2", new MotionVote(id, true));
+        await members.SignAsync("m3", new MotionVote(id, true));
+
+        var retried = (await DeleteAsync(prefix, "first")).Ok();
+
+        Assert.Equal(id, retried["id"].GetInt64());
+        Assert.Equal(MotionStatuses.Passed, retried["status"].GetString());
+        (await DeleteAsync(prefix, "second")).Problem(HttpStatusCode.Conflict, ErrorCodes.MotionConflict, "deletePolicy");
+        Assert.Contains(ErrorCodes.IdempotencyKeyReused, (await DeleteAsync("another", "first")).Text);
+
+        Task<Answer> DeleteAsync(string scope, string key) => Api.PostAsync(
+            Routes.Motions,
+            ProcedureApi.Json(new { deletePolicy = new { area = "keys", prefix = scope }, member }),
+            (Headers.IdempotencyKey, key));
+    }
+
     [Fact]
     public async Task Policy_ThatOmitsThreeMembers_IsOverriddenOnlyOnRequest()
     {

@@ -33,8 +33,10 @@ public sealed class FormatVoteTests : IDisposable
 
         await using var beta = StartBeta(format: 8);
         await Eventually.HoldsAsync(async () => (await alpha.Api.PostAsync(Routes.Motions, Raise)).Status == HttpStatusCode.OK);
-        await ApproveAsync((await alpha.Api.PostAsync(Routes.Motions, Raise))["id"].GetInt64());
+        var raised = (await RaiseOnceAsync())["id"].GetInt64();
+        await ApproveAsync(raised);
 
+        Assert.Equal(raised, (await RaiseOnceAsync()).Ok()["id"].GetInt64());
         Assert.Equal(MotionStatuses.Failed, (await alpha.Api.GetAsync(Routes.Motion(pending))).Ok()["status"].GetString());
         await ApproveAsync((await PutAsync())["motion"].GetInt64());
         await alpha.RestartAsync();
@@ -48,6 +50,8 @@ public sealed class FormatVoteTests : IDisposable
         });
 
         Task<Answer> PutAsync() => alpha.Api.PutAsync(Routes.Key("k"), """{"value":1}""", (Headers.IdempotencyKey, "once"));
+
+        Task<Answer> RaiseOnceAsync() => alpha.Api.PostAsync(Routes.Motions, Raise, (Headers.IdempotencyKey, "raise"));
 
         Task ApproveAsync(long id) => beta.Cluster.ExecuteAsync(new MotionVote(id, true), new(), default);
     }

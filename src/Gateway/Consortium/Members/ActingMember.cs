@@ -15,6 +15,23 @@ internal sealed record ActingMember(ClusterClient Cluster)
         where TResult : CommandResult
         where T : class => Execute.By<TResult, T>((own, headers, context) => ExecuteAsync(command, guarded, own, headers, context), view);
 
+    /// <summary>Whether a result is stored under the request's idempotency key or sequence number.</summary>
+    public async Task<bool> IsRetryAsync(HttpContext context)
+    {
+        var headers = await WriteHeaders.ReadAsync(context);
+        if (headers.Options is { IdempotencyKey: null, Session: null })
+        {
+            return false;
+        }
+
+        return await Cluster.ReadAsync(state => HasResult(state, headers.Options), context.RequestAborted);
+    }
+
+    /// <summary>If so, the state applies nothing: it returns the first result, or refuses a different command.</summary>
+    private static bool HasResult(ClusterState state, WriteOptions options) =>
+        (options.IdempotencyKey is { } key && state.Retries.Get(key) is not null)
+        || (options.Session is { } number && state.Sessions.Reply(number) is not null);
+
     private async Task<CommandResult> ExecuteAsync(Command command, Command? guarded, ClusterClient own, WriteHeaders headers, HttpContext context)
     {
         if (Cluster != own && headers.Options.Answered is not null)
@@ -22,7 +39,7 @@ internal sealed record ActingMember(ClusterClient Cluster)
             throw new InvalidArgumentException(Headers.Receipt, $"{Headers.Receipt} cannot be combined with another member's name in 'member'.");
         }
 
-        if (guarded is not null)
+        if (guarded is not null && !Cluster.Peek(state => HasResult(state, headers.Options)))
         {
             await QuorumGuard.RequireAsync(guarded, Cluster, context);
         }

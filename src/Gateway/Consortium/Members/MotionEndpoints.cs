@@ -63,11 +63,12 @@ internal static class MotionEndpoints
     /// thirds of the weight have voted for it. Admitting a member or changing its keys requires <c>manage</c> access to everything.
     /// Changing a link requires <c>manage</c> access to all data.
     /// </summary>
-    private static Execute<MotionResponse> ProposeMotion(MotionRequest request, ClusterClient cluster, TimeProvider time, HttpContext context)
+    private static async Task<Execute<MotionResponse>> ProposeMotion(
+        MotionRequest request, ClusterClient cluster, TimeProvider time, HttpContext context)
     {
-        var consortium = context.Consortium();
+        context.Consortium();
         var ttlMs = Durations.Require("ttlMs", request.TtlMs, MotionPropose.MinTtlMs, MotionPropose.MaxTtlMs) ?? MotionWrites.DefaultTtlMs;
-        var change = cluster.Peek(state => MotionRequests.ToCommand(request, state, consortium, time.GetUtcNow()));
+        var change = await ChangeOfAsync(request, cluster, time.GetUtcNow(), context);
         RequireRightsFor(change, context);
         return Vote(MotionPropose.Of(change, ttlMs), request.Force is true ? null : change, request.Member, context);
     }
@@ -87,6 +88,26 @@ internal static class MotionEndpoints
 
         var isGuarded = agrees && motion.Status == MotionStatus.Pending && request?.Force is not true;
         return Vote(new MotionVote(id.Value, agrees), isGuarded ? motion.Command : null, request?.Member, context);
+    }
+
+    private static async Task<Command> ChangeOfAsync(
+        MotionRequest request, ClusterClient cluster, DateTimeOffset now, HttpContext context)
+    {
+        var consortium = context.Consortium();
+        try
+        {
+            return cluster.Peek(state => MotionRequests.ToCommand(request, state, consortium, now));
+        }
+        catch (RefusedRequestException)
+        {
+            // A retry can conflict with the change that its own first attempt made.
+            if (!await ActingMember.Of(consortium, request.Member).IsRetryAsync(context))
+            {
+                throw;
+            }
+
+            return cluster.Peek(state => MotionRequests.ToRetriedCommand(request, state, consortium, now));
+        }
     }
 
     /// <summary>Gateways confirm a procedure's effects by computing them. No person votes on those.</summary>

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Quorate.Core.StateMachine.Consortium;
+using Quorate.Core.StateMachine.Consortium.ClusterLinks;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Quotas;
 
@@ -44,6 +45,18 @@ internal static class MotionRequests
                     "format", $"The log has format {state.Formats.Version}, which can only be raised, and this gateway supports up to {FormatTable.Newest}."),
         };
     }
+
+    /// <summary>The same command as from <see cref="ToCommand"/>, without the checks that fail once it has been applied.</summary>
+    public static Command ToRetriedCommand(MotionRequest request, ClusterState state, IConsortium keys, DateTimeOffset now) =>
+        request switch
+        {
+            { Admit: { } spec } => ForStake(Put("admit", spec, state.Consortium.Roster, keys), "admit", spec.Weight, state),
+            { Remove: { } name } => new MemberRemove(Names.Require("remove", name)),
+            { DeletePolicy: { Area: { } area, Prefix: { } prefix } } => new PolicyDelete(area, prefix),
+            { ResumeLink: { } link } => new ClusterLinkResume(link),
+            { Format: int format } when format > 0 => new FormatRaise(format),
+            _ => ToCommand(request, state, keys, now),
+        };
 
     private static MemberPut Admit(MemberSpec spec, Roster roster, IConsortium keys)
     {
