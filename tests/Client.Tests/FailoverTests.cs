@@ -39,6 +39,22 @@ public sealed class FailoverTests
     }
 
     [Fact]
+    public async Task Timeout_IsReportedAsNoResponseInTime()
+    {
+        using var http = new HttpClient(new FailoverHandler([new Uri("http://a")])
+        {
+            InnerHandler = new FakeNetwork(Fault.Late),
+            AnswerLimit = TimeSpan.FromMilliseconds(1),
+            Patience = TimeSpan.Zero,
+        });
+
+        var error = await Assert.ThrowsAsync<HttpRequestException>(() => http.GetAsync(new Uri("http://a/late")));
+
+        Assert.EndsWith("The gateway did not respond in time.", error.Message, StringComparison.Ordinal);
+        Assert.IsAssignableFrom<OperationCanceledException>(error.InnerException);
+    }
+
+    [Fact]
     public async Task LongWait_StaysWithAGatewayThatLives_AndLeavesItWhenItFreezes()
     {
         var network = new FakeNetwork(Fault.Late);

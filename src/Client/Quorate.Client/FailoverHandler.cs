@@ -79,7 +79,7 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
             {
                 if (!MovesOn() || !(repetition.IsSafe || error is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError }))
                 {
-                    throw new HttpRequestException($"No gateway is responding ({string.Join(", ", gateways)}): {error.GetBaseException().Message}", error);
+                    throw new HttpRequestException($"No gateway is responding ({string.Join(", ", gateways)}): {ReasonOf(error)}", error);
                 }
             }
 
@@ -99,6 +99,17 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
                 return attempt < gateways.Count || failing.Elapsed < Patience;
             }
         }
+    }
+
+    /// <summary>The innermost exception of a timeout only describes how the socket was closed.</summary>
+    private static string ReasonOf(Exception error)
+    {
+        if (error is OperationCanceledException)
+        {
+            return "The gateway did not respond in time.";
+        }
+
+        return error.GetBaseException().Message;
     }
 
     private static async ValueTask<bool> IsTurnedAwayAsync(HttpResponseMessage response, CancellationToken cancellation) =>
