@@ -5,7 +5,8 @@ cd "$(dirname "$0")" || exit 2
 
 usage() {
   cat <<'TEXT'
-Usage: ./test.sh [--quick | --extended] [--no-build] [AREA]
+Usage: ./test.sh [--quick] [--no-build] [AREA]
+       ./test.sh --extended [AREA]
 
 Builds, runs ./lint.sh, and runs every test that is not marked [Trait("Category", "Extended")].
 It then checks that the tests executed every client method, CLI command and HTTP operation.
@@ -102,6 +103,7 @@ parse_arguments() {
     esac
   done
   [ -z "$quick" ] || [ -z "$extended" ] || give_up "Use either --quick or --extended." 2
+  [ -z "$no_build" ] || [ -z "$extended" ] || give_up "--extended must build, because the build runs the analyzers." 2
   [ -z "$no_build" ] || [ -f $built ] || give_up "--no-build needs a complete build. Run ./test.sh without it." 2
 }
 
@@ -130,7 +132,7 @@ select_projects() {
   local project all=() stem=${area%s}
   [ -n "$quick" ] || all=(e2e/*.csproj)
   for project in tests/*.Tests/*.csproj; do
-    if [ -z "$extended" ] || mentions "$project" '"Extended"'; then all+=("$project"); fi
+    if [ -z "$extended" ] || mentions "$project" '"Category", "Extended"'; then all+=("$project"); fi
   done
   for project in "${all[@]}"; do
     if [ -z "$area" ] || is_named "$project"; then projects+=("$project"); fi
@@ -227,7 +229,8 @@ run_tests() { # name, project file, filter
   printf '\n== %s\n%s\n\n' "$1" "$(grep -v "^  Passed \|^  Skipped \|^\[xUnit.net \|^$gateway_error\|^$" "$results/$1/output")"
 }
 
-# Many tests wait more than they compute, so three lanes share the runs: each takes the next one that is unclaimed.
+# Many tests wait more than they compute, so two lanes share the runs: each takes the next one that is unclaimed.
+# A third lane costs more than it gains, because running clusters use CPU time for as long as their tests last.
 run_lane() {
   local run name project filter
   for run in "${runs[@]}"; do
@@ -413,8 +416,6 @@ main() {
   say "Testing"
   run_lane &
   run_lane &
-  # Each load test and each build keeps two cores busy.
-  [ -n "$extended" ] || run_lane &
   watch_lanes
   wait
   [ -z "${QUORATE_TEST_REACH:-}" ] || check_reach

@@ -17,7 +17,7 @@ public sealed class CompiledApplicationTests
 
         if (args is ["list"])
         {
-            Type[] samples = [typeof(InProcessGateway), typeof(MemoryEngine), typeof(QuorateClient), typeof(Routes)];
+            Type[] samples = [typeof(InProcessGateway), typeof(MemoryEngine), typeof(QuorateClient), typeof(Routes), typeof(StartupException), typeof(KafkaEngine)];
             File.WriteAllLines("types", samples.SelectMany(type => type.Assembly.GetExportedTypes()).Select(type => type.AssemblyQualifiedName));
             return;
         }

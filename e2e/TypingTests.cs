@@ -30,15 +30,22 @@ public sealed class TypingTests(SharedGateway shared, Chromium browser)
     public static TheoryData<string, int> Pastes => new()
     {
         { "a", 20_000 },
-        { "\\\"", 500_000 },
         { "水", 330_000 },
-        { "😀", 250_000 },
         { "\\u0001", 50_000 },
     };
 
     [BrowserTheory]
     [MemberData(nameof(Pastes))]
-    public async Task Key_LargePaste_IsStoredAsShown(string part, int count)
+    public Task Key_LargePaste_IsStoredAsShown(string part, int count) => PasteAsync(part, count);
+
+    /// <summary>The browser needs up to a minute to lay out each of these.</summary>
+    [BrowserTheory]
+    [InlineData("\\\"", 500_000)]
+    [InlineData("😀", 250_000)]
+    [Trait("Category", "Extended")]
+    public Task Key_LargestPaste_IsStoredAsShown(string part, int count) => PasteAsync(part, count);
+
+    private async Task PasteAsync(string part, int count)
     {
         var key = $"typing/{count}";
         await _gateway.PutAsync(key, "before");
