@@ -21,9 +21,11 @@ public sealed class KafkaConnection : IDisposable
     private readonly ConnectionString _address;
     private readonly ProducerConfig _producing;
     private readonly Lazy<IAdminClient> _admin;
+    private readonly Lock _gate = new();
     private volatile Error? _lastError;
     private volatile bool _hasResponded;
     private bool _isDisposed;
+    private int _metadataCalls;
 
     /// <param name="createsTopics">Whether a broker may create a topic because it is named.</param>
     public KafkaConnection(ConnectionString address, bool createsTopics = false)
@@ -63,7 +65,7 @@ public sealed class KafkaConnection : IDisposable
     {
         try
         {
-            var metadata = await Blocking(() => topic is null ? Admin.GetMetadata(patience) : Admin.GetMetadata(topic, patience));
+            var metadata = await Blocking(() => GetMetadata(topic, patience));
             (_lastError, _hasResponded) = (null, true);
             return metadata;
         }
@@ -161,9 +163,58 @@ public sealed class KafkaConnection : IDisposable
     /// <param name="failed">Receives the errors of the producer as a whole.</param>
     public IProducer<byte[]?, byte[]?> CreatePlainProducer(Action<Error> failed) => CreateProducer(_producing, failed);
 
+    /// <summary>If metadata calls are in progress, the last of them closes the clients.</summary>
     public void Dispose()
     {
-        if (!Interlocked.Exchange(ref _isDisposed, true) && _admin.IsValueCreated)
+        lock (_gate)
+        {
+            var canClose = !_isDisposed && _metadataCalls == 0;
+            _isDisposed = true;
+            if (!canClose)
+            {
+                return;
+            }
+        }
+
+        Close();
+    }
+
+    /// <summary>The library does not keep its native client alive during this call, so closing it would crash the process.</summary>
+    private Metadata GetMetadata(string? topic, TimeSpan timeout)
+    {
+        lock (_gate)
+        {
+            ObjectDisposedException.ThrowIf(_isDisposed, this);
+            _metadataCalls++;
+        }
+
+        try
+        {
+            return topic is null ? Admin.GetMetadata(timeout) : Admin.GetMetadata(topic, timeout);
+        }
+        finally
+        {
+            EndMetadataCall();
+        }
+    }
+
+    private void EndMetadataCall()
+    {
+        lock (_gate)
+        {
+            _metadataCalls--;
+            if (!_isDisposed || _metadataCalls > 0)
+            {
+                return;
+            }
+        }
+
+        Close();
+    }
+
+    private void Close()
+    {
+        if (_admin.IsValueCreated)
         {
             _admin.Value.Dispose();
         }
