@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
 
@@ -19,7 +20,8 @@ internal sealed class ErrorLog : ILoggerProvider, ILogger
     public void Log<TState>(
         LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
-        if (IsEnabled(logLevel) && exception is not null)
+        // The hub rejects a request with a HubException, which the caller receives.
+        if (IsEnabled(logLevel) && exception is not (null or HubException))
         {
             GatewayErrors.Report($"{formatter(state, exception)}\n{exception}");
         }

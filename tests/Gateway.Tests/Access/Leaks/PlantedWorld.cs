@@ -1,7 +1,7 @@
 using System.Reflection;
 using System.Text.Json;
-using System.Threading.RateLimiting;
 using Confluent.Kafka;
+using Quorate.Gateway.Adapters;
 using Quorate.Gateway.Kafka;
 using Quorate.Gateway.Redis;
 using Quorate.Gateway.Systems;
@@ -127,8 +127,7 @@ public sealed partial class PlantedWorld : IAsyncLifetime
         foreach (var watch in Gateway.Service<SystemSet>().All)
         {
             var budget = typeof(SystemWatch).GetField("_budget", Private)!.GetValue(watch)!;
-            var unlimited = new TokenBucketRateLimiter(new() { TokenLimit = 1 << 20, TokensPerPeriod = 1, ReplenishmentPeriod = TimeSpan.FromHours(1) });
-            budget.GetType().GetField("_requests", Private)!.SetValue(budget, unlimited);
+            budget.GetType().GetField("_requests", Private)!.SetValue(budget, new RequestRate(GatewayTime.WithoutBudgetWaits()));
         }
     }
 
