@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Quorate.Node.Tests.Golden;
 
 namespace Quorate.Gateway.Tests.Compatibility.Behavior;
@@ -52,15 +53,18 @@ public sealed class ReleasedBehaviorTests
 
     private static string[] TextsOf(JsonElement list) => list.Deserialize<string[]>()!;
 
+    /// <summary>Each gateway has another port.</summary>
+    private static string WithoutOwnAddress(string series) => Regex.Replace(series, "(runbook_url=\")http://[^/]+", "$1");
+
     private static async Task AssertSeriesAsync(JsonElement facts, ApiClient api, string redis)
     {
-        var missing = TextsOf(facts.GetProperty("series")).ToHashSet();
+        var missing = TextsOf(facts.GetProperty("series")).Select(WithoutOwnAddress).ToHashSet();
         missing.Remove(EarlierSeverity);
         var deadline = await Record.ExceptionAsync(() => Eventually.HoldsAsync(async () =>
         {
             var lines = (await api.GetAsync(Routes.Metrics)).Ok().Text.Replace(redis, "REDIS", StringComparison.Ordinal)
                 .Split('\n');
-            missing.ExceptWith(lines.Select(line => line[..Math.Max(0, line.LastIndexOf(' '))]));
+            missing.ExceptWith(lines.Select(line => WithoutOwnAddress(line[..Math.Max(0, line.LastIndexOf(' '))])));
             return missing.Count == 0;
         }));
 
