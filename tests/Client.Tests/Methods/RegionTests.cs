@@ -124,11 +124,13 @@ public sealed class RegionTests(TwoRegions regions) : IClassFixture<TwoRegions>
     {
         var us = regions.Gateway.Service<RegionSet>().Served.Single(region => region.Id == "us").Cluster;
         var session = us.Peek(state => state.Outbox.Session.Number);
-        var result = await us.ExecuteAsync(new OutboxTake(session, MoreThanOneEntry, int.MaxValue), WriteOptions.None, default);
-        if (result is ExchangeResult.OutboxTaken { Changes: [.., var last] } taken)
-        {
-            var rejections = taken.Changes.Select(change => new RefusedChange(new(change.Number, "too_large", "A test."), DelayMs: 0));
-            await us.ExecuteAsync(new OutboxAck(session, last.Number, [.. rejections]), WriteOptions.None, default);
-        }
+        await us.ExecuteAsync(new OutboxTake(session, MoreThanOneEntry, int.MaxValue), WriteOptions.None, default);
+
+        // The gateway's own sender can have changes in flight too. An acknowledgement would remove those that it does not reject.
+        var settled = us.Peek(state => state.Outbox.Settled);
+        var last = us.Peek(state => state.Outbox.LastNumber);
+        var rejections = Enumerable.Range(1, (int)(last - settled))
+            .Select(offset => new RefusedChange(new(settled + offset, "too_large", "A test."), DelayMs: 0));
+        await us.ExecuteAsync(new OutboxAck(session, last, [.. rejections]), WriteOptions.None, default);
     }
 }
