@@ -109,6 +109,7 @@ def since_version_4(gateway: Gateway) -> list[str]:
     call("POST", "queues/mail/redrive", {}, {"X-Reason": "golden"})
     wait_for(lambda: call("GET", repaired)["incident"].get("end"), "the incident is resolved")
     wait_for(lambda: call("GET", repaired).get("repairs"), "the incident has its repair")
+    wait_for(lambda: call("GET", repaired)["incident"]["isReplicated"], "the incident is replicated")
     return [f"/api/v1/{path}" for path in ("access/roles", "alerts/silences", repaired)]
 
 
