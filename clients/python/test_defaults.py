@@ -4,7 +4,7 @@ import math
 import sys
 from threading import Thread
 
-from quorate import LeaseLostError, QuorateError
+from quorate import LeaseLostError, Quorate, QuorateError
 from test_support import LONG_TTL, GatewayTest, wait_until
 
 
@@ -78,6 +78,12 @@ class DefaultTests(GatewayTest):
     def test_request_without_a_time_limit_waits_for_its_response(self):
         self.client.put_queue(self.name)
         self.assertEqual([], self.client.request("POST", f"queues/{self.name}/dequeue", {"waitMs": 50}, timeout=math.inf)["messages"])
+
+    def test_client_with_a_timeout_of_none_has_no_time_limit(self):
+        client = Quorate(timeout=None)
+        with client.lock(self.name):
+            client.put(self.name, 1)
+        self.assertEqual(1, client.get(self.name)["value"])
 
     def test_batch_that_is_too_large_enqueues_nothing(self):
         self.client.put_queue(self.name)

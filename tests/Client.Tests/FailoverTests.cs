@@ -55,6 +55,38 @@ public sealed class FailoverTests
     }
 
     [Fact]
+    public async Task ConnectTimeout_IsReportedAsSuch()
+    {
+        var sockets = new SocketsHttpHandler
+        {
+            ConnectTimeout = TimeSpan.FromMilliseconds(1),
+            ConnectCallback = async (_, cancellation) => await new TaskCompletionSource<Stream>().Task.WaitAsync(cancellation),
+            UseProxy = false,
+        };
+        var address = new Uri("http://127.0.0.1:1");
+        using var http = new HttpClient(new FailoverHandler([address]) { InnerHandler = sockets, Patience = TimeSpan.Zero });
+
+        var error = await Assert.ThrowsAsync<HttpRequestException>(() => http.GetAsync(address));
+
+        Assert.Contains("ConnectTimeout", error.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(-TimeSpan.TicksPerMillisecond)]
+    [InlineData(long.MaxValue)]
+    public async Task Limits_ThatAreInfinite_NeitherCancelNorGiveUp(long ticks)
+    {
+        var network = new FakeNetwork(Fault.Lost) { Latency = TimeSpan.FromMilliseconds(50) };
+        var limit = TimeSpan.FromTicks(ticks);
+        var handler = new FailoverHandler([new Uri("http://a")]) { InnerHandler = network, AnswerLimit = limit, Patience = limit };
+        using var http = new HttpClient(handler) { BaseAddress = new("http://a") };
+
+        await new QuorateClient(http).AcquireLockAsync("l", new("me", WaitMs: 2)).WaitAsync(Eventually.Deadline);
+
+        Assert.Equal(2, network.Seen.Count);
+    }
+
+    [Fact]
     public async Task LongWait_StaysWithAGatewayThatLives_AndLeavesItWhenItFreezes()
     {
         var network = new FakeNetwork(Fault.Late);
@@ -98,6 +130,8 @@ public sealed class FailoverTests
     {
         public Fault Fault { get; set; } = fault;
 
+        public TimeSpan Latency { get; init; }
+
         public int Probes { get; private set; }
 
         public List<(string Host, string? Key)> Seen { get; } = [];
@@ -119,6 +153,11 @@ public sealed class FailoverTests
             }
 
             Seen.Add((request.RequestUri.Host, request.Headers.TryGetValues(Headers.IdempotencyKey, out var keys) ? keys.Single() : null));
+            if (Latency > TimeSpan.Zero)
+            {
+                await Task.Delay(Latency, cancellationToken);
+            }
+
             var body = new Pipe();
             switch (Seen is [("a", _)] ? Fault : (Fault?)null)
             {

@@ -41,14 +41,15 @@ class QuorateError(Exception):
 class Connection:
     """Talks to one gateway until it fails, then to the next."""
 
-    def __init__(self, url: str | Sequence[str] | None = None, token: str | None = None, *, timeout: float = 5, retry: float = 30) -> None:
+    def __init__(self, url: str | Sequence[str] | None = None, token: str | None = None, *, timeout: float | None = 5, retry: float = 30) -> None:
         """`url` names gateways of one cluster. `timeout` is for one attempt; `retry` is how long a request is repeated after its first failure."""
         url = url or os.environ.get("QUORATE_URL") or "http://localhost:5080"
         self._urls = [each.strip().rstrip("/") for each in (url.split(",") if isinstance(url, str) else url)]
         if not all(each.startswith(("http://", "https://")) for each in self._urls):
             raise ValueError(f"A gateway address must begin with http:// or https://, but url is {url!r}.")
         self._token = (os.environ.get("QUORATE_TOKEN", "") if token is None else token).strip()
-        self._timeout, self._retry, self._current = timeout, retry, 0
+        self._retry, self._current = retry, 0
+        self._timeout = math.inf if timeout is None else timeout
 
     def request(
         self, method: str, path: str, body: object = None, *,

@@ -12,6 +12,7 @@ namespace Quorate.Client;
 public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHandler
 {
     private static readonly TimeSpan ActLimit = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan LongestTimer = TimeSpan.FromMilliseconds(uint.MaxValue - 1);
 
     private readonly (long At, Task<bool>? Lives)[] _probes = new (long, Task<bool>?)[gateways.Count];
     private readonly string[] _basePaths = [.. gateways.Select(each => Routes.BasePathOf(each) + "/").Where(path => path != "/")
@@ -96,15 +97,15 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
                     failing.Restart();
                 }
 
-                return attempt < gateways.Count || failing.Elapsed < Patience;
+                return attempt < gateways.Count || Patience == Timeout.InfiniteTimeSpan || failing.Elapsed < Patience;
             }
         }
     }
 
-    /// <summary>The innermost exception of a timeout only describes how the socket was closed.</summary>
+    /// <summary>The innermost exception of a timeout only describes how the socket was closed, unless the connect timed out.</summary>
     private static string ReasonOf(Exception error)
     {
-        if (error is OperationCanceledException)
+        if (error is OperationCanceledException { InnerException: not TimeoutException })
         {
             return "The gateway did not respond in time.";
         }
@@ -129,7 +130,7 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
     private async Task<HttpResponseMessage> AttemptAsync(HttpRequestMessage request, int place, TimeSpan wait, CancellationToken cancellation)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(wait + AnswerLimit);
+        limit.CancelAfter(LimitAfter(wait));
         var answer = ReceiveAsync(request, Routes.BasePathOf(gateways[place]) + Routes.Blobs, limit);
         while (gateways.Count > 1 && !answer.IsCompleted)
         {
@@ -143,6 +144,16 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
         return await answer;
     }
 
+    private TimeSpan LimitAfter(TimeSpan wait)
+    {
+        if (AnswerLimit == Timeout.InfiniteTimeSpan || AnswerLimit > LongestTimer - wait)
+        {
+            return Timeout.InfiniteTimeSpan;
+        }
+
+        return wait + AnswerLimit;
+    }
+
     /// <summary>An answer in JSON counts when all of it is there. Streams and the content of blobs are the caller's to read.</summary>
     private async Task<HttpResponseMessage> ReceiveAsync(HttpRequestMessage request, string blobs, CancellationTokenSource limit)
     {
@@ -151,7 +162,7 @@ public sealed class FailoverHandler(IReadOnlyList<Uri> gateways) : DelegatingHan
             && !request.RequestUri!.AbsolutePath.StartsWith(blobs, StringComparison.Ordinal))
         {
             // It stays in the content's buffer. One that fails to come closes its connection.
-            limit.CancelAfter(AnswerLimit);
+            limit.CancelAfter(LimitAfter(TimeSpan.Zero));
             await response.Content.ReadAsByteArrayAsync(limit.Token);
         }
 

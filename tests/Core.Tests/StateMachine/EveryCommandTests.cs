@@ -37,13 +37,14 @@ public sealed class EveryCommandTests
     {
         // What a follower loads is in no snapshot, and it takes none meanwhile.
         var types = Samples.TypesOf<Command>().Where(type => type != typeof(ReplicaReset)).ToList();
+        var following = types.ConvertAll(type => Sample(type, FirstCommands));
         foreach (var first in types.SelectMany(type => Enumerable.Range(0, FirstCommands).Select(number => Sample(type, number))))
         {
             var replica = new Replica();
             replica.Apply(new FormatRaise(FormatTable.Newest));
             replica.Apply(first);
             var restarted = replica.Restarted();
-            foreach (var next in types.Select(type => Sample(type, FirstCommands)))
+            foreach (var next in following)
             {
                 replica.Apply(next, key: next.GetType().Name);
                 restarted.Apply(next, key: next.GetType().Name);

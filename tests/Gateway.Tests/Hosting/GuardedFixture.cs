@@ -20,7 +20,7 @@ public sealed class GuardedFixture : IAsyncLifetime
 
     public ClusterFixture Strict { get; private set; } = null!;
 
-    /// <summary>At <see cref="Plain"/>.</summary>
+    /// <summary>At <see cref="Plain"/>. A change of access returns when both gateways have applied it.</summary>
     public QuorateClient Admin { get; private set; } = null!;
 
     /// <summary>Applies to both gateways.</summary>
@@ -31,16 +31,15 @@ public sealed class GuardedFixture : IAsyncLifetime
         Plain = await ClusterFixture.StartAsync(Time.Register, "--Auth:Mode=Tokens");
         Strict = await ClusterFixture.JoinAsync(
             Plain, Time.Register, "--Auth:Mode=Tokens", "--Approvals:Operations=forceReleaseLock,purgeQueue,removeMember,resolveConflicts");
-        Admin = At(Plain, Plain.Token!);
+        _clients.Add(new HttpClient(new AccessChangeWait(Strict)) { BaseAddress = Plain.Address });
+        Admin = new QuorateClient(_clients[^1], Plain.Token);
     }
 
     /// <summary>Makes an account, and answers a token of it that both gateways know.</summary>
     public async Task<string> TokenAsync(string name, params string[] roles)
     {
         await Admin.PutAccountAsync(name, roles);
-        var issued = await Admin.IssueTokenAsync(name);
-        await Strict.Cluster.ReadAsync(state => state.AppliedIndex, default);
-        return issued.Token;
+        return (await Admin.IssueTokenAsync(name)).Token;
     }
 
     /// <summary>At <see cref="Strict"/>.</summary>
@@ -59,6 +58,20 @@ public sealed class GuardedFixture : IAsyncLifetime
         _clients.ForEach(client => client.Dispose());
         await Strict.DisposeAsync();
         await Plain.DisposeAsync();
+    }
+
+    private sealed class AccessChangeWait(ClusterFixture other) : DelegatingHandler(new HttpClientHandler())
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var response = await base.SendAsync(request, cancellationToken);
+            if (request.Method != HttpMethod.Get && request.RequestUri!.AbsolutePath.StartsWith(Routes.Access, StringComparison.Ordinal))
+            {
+                await other.Cluster.ReadAsync(state => state.AppliedIndex, cancellationToken);
+            }
+
+            return response;
+        }
     }
 }
 

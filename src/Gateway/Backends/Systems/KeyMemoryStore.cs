@@ -89,7 +89,8 @@ internal sealed class KeyMemoryStore(ClusterClient cluster, TimeProvider time)
         var bytes = 0;
         return
         [
-            .. keys.Where(key => !key.IsExpiredAt(time.GetUtcNow())).OrderBy(key => key.Type == RememberedKey.Lock).ThenByDescending(key => key.SeenOn)
+            .. keys.Where(key => !key.IsExpiredAt(time.GetUtcNow()))
+                .OrderBy(key => key.Type == RememberedKey.Lock).ThenByDescending(key => key.SeenOn)
                 .ThenBy(key => key.Name, StringComparer.Ordinal).ThenBy(key => key.Type, StringComparer.Ordinal).DistinctBy(key => key.Name)
                 .TakeWhile(key => (bytes += JsonSerializer.SerializeToUtf8Bytes(key, ContractJson.Options).Length + 1) < MaxBytes),
         ];

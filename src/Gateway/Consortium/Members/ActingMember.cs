@@ -15,20 +15,11 @@ internal sealed record ActingMember(ClusterClient Cluster)
         where TResult : CommandResult
         where T : class => Execute.By<TResult, T>((own, headers, context) => ExecuteAsync(command, guarded, own, headers, context), view);
 
-    /// <summary>Whether a result is stored under the request's idempotency key or sequence number.</summary>
-    public async Task<bool> IsRetryAsync(HttpContext context)
-    {
-        var headers = await WriteHeaders.ReadAsync(context);
-        if (headers.Options is { IdempotencyKey: null, Session: null })
-        {
-            return false;
-        }
-
-        return await Cluster.ReadAsync(state => HasResult(state, headers.Options), context.RequestAborted);
-    }
-
-    /// <summary>If so, the state applies nothing: it returns the first result, or refuses a different command.</summary>
-    private static bool HasResult(ClusterState state, WriteOptions options) =>
+    /// <summary>
+    /// Whether a result is stored under the idempotency key or sequence number. If so, the state applies nothing: it returns
+    /// the first result, or refuses a different command.
+    /// </summary>
+    public static bool HasResult(ClusterState state, WriteOptions options) =>
         (options.IdempotencyKey is { } key && state.Retries.Get(key) is not null)
         || (options.Session is { } number && state.Sessions.Reply(number) is not null);
 

@@ -100,8 +100,9 @@ internal static class MotionEndpoints
         }
         catch (RefusedRequestException)
         {
-            // A retry can conflict with the change that its own first attempt made.
-            if (!await ActingMember.Of(consortium, request.Member).IsRetryAsync(context))
+            // A retry can conflict with the change that its own first attempt made. A copy that has the change also has the result.
+            var headers = await WriteHeaders.ReadAsync(context);
+            if (!cluster.Peek(state => ActingMember.HasResult(state, headers.Options)))
             {
                 throw;
             }

@@ -8,7 +8,8 @@ internal static class LazyRoutes
     public static RouteHandlerBuilder MapLazily(this IEndpointRouteBuilder routes, string method, string pattern, Delegate handler) =>
         RouteHandlerServices.Map(routes, pattern, handler, [method], HandlerMetadata.Infer, CompileLater);
 
-    private static RequestDelegateResult CompileLater(Delegate handler, RequestDelegateFactoryOptions options, RequestDelegateMetadataResult? _)
+    private static RequestDelegateResult CompileLater(
+        Delegate handler, RequestDelegateFactoryOptions options, RequestDelegateMetadataResult? _)
     {
         var compiled = new Lazy<RequestDelegate>(() => Compile(handler, options));
         return new RequestDelegateResult(context => compiled.Value(context), []);

@@ -154,7 +154,8 @@ internal sealed partial class CeleryLibrary(JobStore store, string prefix) : IJo
         var eta = JobData.TimeOf(task.TextOf("eta"));
         return new(entry, id)
         {
-            State = entry.Set.Kind == JobSetKind.List ? JobStates.Ready : eta > store.Time.GetUtcNow() ? JobStates.Delayed : JobStates.Reserved,
+            State = entry.Set.Kind == JobSetKind.List ? JobStates.Ready
+                : eta > store.Time.GetUtcNow() ? JobStates.Delayed : JobStates.Reserved,
             Queue = string.IsNullOrEmpty(exchange) ? route
                 : _known.Bindings.Where(each => each.Exchange == exchange).MaxBy(each => each.Fit(route))?.Queue,
             Name = task.TextOf("task"),
