@@ -158,13 +158,14 @@ select_projects() {
 # Each run is "name project filter". e2e/ is too long for one lane, so the classes with a browser run apart from all others.
 # The longest runs come first, so that the lanes finish together.
 plan_runs() {
-  local project name browser first=() second=() rest=()
+  local project name browser others first=() second=() rest=()
   for project in "${projects[@]}"; do
     name=$(basename "$project" .csproj)
-    if [[ $project = e2e/* && -z $extended && $filter != *FullyQualifiedName* ]]; then
+    if [[ $project = e2e/* && $filter != *FullyQualifiedName* ]]; then
       browser=$(grep -rl --include='*Tests.cs' 'Chromium browser' e2e | sed -E 's|.*/(\w+)\.cs|FullyQualifiedName~.\1.|' | paste -sd'|')
+      others="$name $project $filter&$(sed 's/~/!~/g; s/|/\&/g' <<<"$browser")"
       first+=("$name.Browser $project $filter&($browser)")
-      second+=("$name $project $filter&$(sed 's/~/!~/g; s/|/\&/g' <<<"$browser")")
+      if [ -n "$extended" ]; then first+=("$others"); else second+=("$others"); fi
     elif [[ $name =~ \.(Gateway\.|EndToEnd) ]]; then
       first+=("$name $project $filter")
     elif [[ $name =~ \.(Node|Client|Core)\. ]]; then

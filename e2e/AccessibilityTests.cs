@@ -12,6 +12,7 @@ public sealed class AccessibilityTests(SharedGateway shared, Chromium browser)
     private readonly Gateway _gateway = shared.Gateway;
 
     [BrowserFact]
+    [Trait("Category", "Extended")]
     public async Task Pages_checkedByAxe_haveNoGraveViolations()
     {
         await _gateway.PutAsync("axe/key", new { a = 1 });

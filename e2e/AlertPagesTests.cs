@@ -5,6 +5,7 @@ namespace Quorate.EndToEnd;
 
 /// <summary>The Alerts page and the repairs of Quorate's own objects, in a console that shows two regions.</summary>
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Extended")]
 public sealed class AlertPagesTests(AlertPagesTests.TwoRegions shared, Chromium browser) : IClassFixture<AlertPagesTests.TwoRegions>
 {
     private static readonly NewQueueMessage Message = new(JsonSerializer.SerializeToElement(1));

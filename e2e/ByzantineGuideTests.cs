@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Quorate.EndToEnd;
 
+[Trait("Category", "Extended")]
 public sealed class ByzantineGuideTests
 {
     private const string Mistakes = """

@@ -4,6 +4,7 @@ namespace Quorate.EndToEnd;
 
 /// <summary>A real redis-server behind the cache that dies and comes back: the page says so, and the cache goes on.</summary>
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Extended")]
 public sealed class CacheRedisTests(Chromium browser)
 {
     [BrowserFact(RedisServer.Program)]

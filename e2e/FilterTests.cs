@@ -6,6 +6,7 @@ namespace Quorate.EndToEnd;
 
 /// <summary>Two regions and a Redis: opening an object keeps the filter and the focus, and no filter or sentence hides a failure.</summary>
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Extended")]
 public sealed class FilterTests(Chromium browser)
 {
     [BrowserFact(RedisServer.Program)]

@@ -28,6 +28,7 @@ public sealed class GrowthTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Extended")]
     public async Task SingleNode_becomesThreeProcesses_andOutlivesTheFirst()
     {
         await BeginAloneAsync();
@@ -48,6 +49,7 @@ public sealed class GrowthTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Extended")]
     public async Task Sample_runsInByzantineMode_bySettingsAlone()
     {
         string[] settings = ["--Deployment:Mode=P2P", "--Consensus:Algorithm=Byzantine"];

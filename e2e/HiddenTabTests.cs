@@ -2,6 +2,7 @@ namespace Quorate.EndToEnd;
 
 /// <summary>A hidden tab receives no updates, and does not present its old data as current when it is shown again.</summary>
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Extended")]
 public sealed class HiddenTabTests(FreezableGateway shared, Chromium browser) : IClassFixture<FreezableGateway>
 {
     private readonly Gateway _gateway = shared.Gateway;

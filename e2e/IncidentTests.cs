@@ -6,6 +6,7 @@ namespace Quorate.EndToEnd;
 
 /// <summary>From the link in a webhook delivery, the cause needs no click, and a repair needs two: its button and the confirmation.</summary>
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Extended")]
 public sealed class IncidentTests : IDisposable
 {
     private readonly ConcurrentQueue<AlertView> _delivered = new();

@@ -65,6 +65,7 @@ public sealed class JobQueuesTests(Chromium browser)
     }
 
     [BullMqFact]
+    [Trait("Category", "Extended")]
     public async Task Operator_findsAFailedJobAcrossQueues_correctsItsData_andRetriesIt()
     {
         await using var redis = await RedisServer.StartAsync();
@@ -106,6 +107,7 @@ public sealed class JobQueuesTests(Chromium browser)
     }
 
     [BrowserFact(RedisServer.Program)]
+    [Trait("Category", "Extended")]
     public async Task Demo_hasJobsToRunAndResume_andItsRedisEndsWithAKilledGateway()
     {
         await using var gateway = await Gateway.StartAsDeliveredAsync([Gateway.OwnProcess, "--demo", "--nodes", "1", .. Gateway.StableLeader]);

@@ -5,6 +5,7 @@ namespace Quorate.EndToEnd;
 
 /// <summary>The topic and group pages, and the record browser.</summary>
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Extended")]
 public sealed class KafkaConsoleTests(Chromium browser)
 {
     private const string TopicAddress = "/queues/topic?system=events&topic=orders";

@@ -1,5 +1,6 @@
 namespace Quorate.EndToEnd;
 
+[Trait("Category", "Extended")]
 public sealed class LinkSampleTests
 {
     [Fact]

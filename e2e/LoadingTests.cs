@@ -4,6 +4,7 @@ using System.Net.Sockets;
 namespace Quorate.EndToEnd;
 
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Extended")]
 public sealed class LoadingTests(Chromium browser)
 {
     [BrowserFact]

@@ -5,6 +5,7 @@ using Quorate.Client;
 namespace Quorate.EndToEnd;
 
 /// <summary>An operator's year by the manual: the commands of docs/operations as they stand there, but for ports and directories.</summary>
+[Trait("Category", "Extended")]
 public sealed partial class ManualTests : IAsyncLifetime
 {
     private readonly TempDirectory _directory = new();

@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 namespace Quorate.EndToEnd;
 
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Extended")]
 public sealed class OverviewBoardTests(Chromium browser, ITestOutputHelper output)
 {
     private const int Locks = 5_000;

@@ -2,6 +2,7 @@ namespace Quorate.EndToEnd;
 
 /// <summary>The pages of a Redis with <c>payloads=granted</c>, for a viewer without the grant.</summary>
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Extended")]
 public sealed class PayloadTests(Chromium browser)
 {
     private const string Secret = "card-4111";

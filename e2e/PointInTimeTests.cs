@@ -4,6 +4,7 @@ using Quorate.Client;
 namespace Quorate.EndToEnd;
 
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Extended")]
 public sealed class PointInTimeTests(Chromium browser)
 {
     /// <summary>Longer than the silence after which the gateway records a suspension.</summary>

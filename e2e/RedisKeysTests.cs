@@ -2,6 +2,7 @@ namespace Quorate.EndToEnd;
 
 /// <summary>The key browser, the server page and the stream page on a real Redis.</summary>
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Extended")]
 public sealed class RedisKeysTests(Chromium browser)
 {
     private static readonly (string Name, string Path, string Ready)[] Pages =

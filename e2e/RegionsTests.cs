@@ -8,6 +8,7 @@ namespace Quorate.EndToEnd;
 public sealed class RegionsTests(Chromium browser)
 {
     [BrowserFact]
+    [Trait("Category", "Extended")]
     public async Task Conflict_madeByACutLink_appearsIsSettledAndUndoneInTheBrowser()
     {
         await using var gateway = await Gateway.StartAsync("--regions", "eu,us,ap");

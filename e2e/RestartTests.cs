@@ -44,6 +44,7 @@ public sealed class RestartTests(RestartableGateway shared, Chromium browser) : 
     }
 
     [BrowserFact]
+    [Trait("Category", "Extended")]
     public async Task Gateway_startedAgain_whatWasTypedInADialogIsThereWhenItIsOpenedAgain()
     {
         await _gateway.PutAsync("restart/other", 1);
@@ -87,6 +88,7 @@ public sealed class RestartTests(RestartableGateway shared, Chromium browser) : 
     }
 
     [BrowserFact]
+    [Trait("Category", "Extended")]
     public async Task Gateway_startedAgain_formsAreAsTheyWereLeft()
     {
         await using var rules = await browser.OpenAsync(_gateway, "/events?view=routing");
@@ -114,6 +116,7 @@ public sealed class RestartTests(RestartableGateway shared, Chromium browser) : 
     }
 
     [BrowserFact]
+    [Trait("Category", "Extended")]
     public async Task Gateway_startedAgain_whatWasTypedStaysUnlessSomebodyWroteMeanwhile()
     {
         await _gateway.PutAsync("restart/typed", 1);

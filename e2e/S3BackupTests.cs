@@ -11,6 +11,7 @@ public sealed class S3BackupTests(Terminal terminal) : IClassFixture<Terminal>
     private const string Keys = "export AWS_ACCESS_KEY_ID=key AWS_SECRET_ACCESS_KEY=secret AWS_REGION=us-east-1\n";
 
     [OptionalToolFact("rclone")]
+    [Trait("Category", "Extended")]
     public async Task LargeBackup_isUploadedInParts_andRestored()
     {
         await using var gateway = await Gateway.StartAsDeliveredAsync("--Archive:Enabled", "false", "--nodes", "1");

@@ -2,6 +2,7 @@ namespace Quorate.EndToEnd;
 
 /// <summary>Saved views, and the start page of accounts that are limited to a prefix.</summary>
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Extended")]
 public sealed class SavedViewTests(SignInGateway shared, Chromium browser) : IClassFixture<SignInGateway>
 {
     private readonly Gateway _gateway = shared.Gateway;

@@ -6,6 +6,7 @@ namespace Quorate.EndToEnd;
 
 /// <summary>Three regions of three nodes, with a Redis, an etcd and a Kafka attached: the pages report every outage, and name what is unknown.</summary>
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Extended")]
 public sealed class ScopeHealthTests(Chromium browser)
 {
     private static readonly string[] Concepts = ["/topology", "/leaders", "/locks", "/queues", "/replication", "/conflicts"];

@@ -3,6 +3,7 @@ namespace Quorate.EndToEnd;
 /// <summary>No page is wider than its window. With <c>SCREENSHOTS=true</c>, each is saved in artifacts/screenshots.</summary>
 /// <remarks>This is each page's one visit in English. <see cref="AccessibilityTests"/> checks the width in Chinese.</remarks>
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Extended")]
 public sealed class ScreenshotTests(Chromium browser)
 {
     /// <summary>Seconds of the demo that the pictures in README.md should show.</summary>

@@ -1,6 +1,7 @@
 namespace Quorate.EndToEnd;
 
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Extended")]
 public sealed class SidebarTests(Chromium browser)
 {
     private const string Entries = "#sidebar a[title]:not(.inbox, [data-testid=nav-add-system])";

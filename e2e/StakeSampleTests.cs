@@ -4,6 +4,7 @@ public sealed class StakeSampleTests
 {
     /// <summary>The fee of 100 is split by the weights 1549, 1200, 1100 and 800, and two units wait for later fees.</summary>
     [Fact]
+    [Trait("Category", "Extended")]
     public async Task Sample_bonds_splitsFees_andSlashesAMember()
     {
         var output = await Terminal.RunAsync($"'{Paths.Repository}samples/Consortium/stake.sh' {FreePort.Next()}", gateway: null);

@@ -21,6 +21,7 @@ public sealed class SystemsTests(Chromium browser)
     ];
 
     [BrowserFact("java", "npm", "etcd", "etcdctl", "redis-server")]
+    [Trait("Category", "Extended")]
     public async Task Operator_addsASystem_resetsAStuckGroup_andReleasesALockOfRedis()
     {
         await using var kafka = await OldKafka.StartAsync();

@@ -2,6 +2,7 @@ namespace Quorate.EndToEnd;
 
 /// <summary>The console of an account whose only grants are on some objects of an attached system.</summary>
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Extended")]
 public sealed class TeamConsoleTests(Chromium browser)
 {
     private static readonly (string Name, string Path, string Text)[] Pages =

@@ -5,6 +5,7 @@ namespace Quorate.EndToEnd;
 
 /// <summary>What an operator asks at 3 a.m.: at most two clicks from the start page to an answer, three more to a repair.</summary>
 [Collection(OwnGatewayCollection.Name)]
+[Trait("Category", "Extended")]
 public sealed class TimedTasksTests(Chromium browser)
 {
     [BrowserFact]

@@ -27,20 +27,15 @@ public sealed class TypingTests(SharedGateway shared, Chromium browser)
 
     private readonly Gateway _gateway = shared.Gateway;
 
-    public static TheoryData<string, int> Pastes => new()
-    {
-        { "a", 20_000 },
-        { "水", 330_000 },
-        { "\\u0001", 50_000 },
-    };
-
     [BrowserTheory]
-    [MemberData(nameof(Pastes))]
+    [InlineData("a", 20_000)]
+    [InlineData("\\u0001", 50_000)]
     public Task Key_LargePaste_IsStoredAsShown(string part, int count) => PasteAsync(part, count);
 
     /// <summary>The browser needs up to a minute to lay out each of these.</summary>
     [BrowserTheory]
     [InlineData("\\\"", 500_000)]
+    [InlineData("水", 330_000)]
     [InlineData("😀", 250_000)]
     [Trait("Category", "Extended")]
     public Task Key_LargestPaste_IsStoredAsShown(string part, int count) => PasteAsync(part, count);
@@ -120,6 +115,7 @@ public sealed class TypingTests(SharedGateway shared, Chromium browser)
     }
 
     [BrowserFact]
+    [Trait("Category", "Extended")]
     public async Task Key_TextTooLargeForAMessage_StaysAndIsNotSaved()
     {
         await using var gateway = await Gateway.StartAsync("--Gateway:MaxPayloadBytes", "4096");

@@ -3,6 +3,7 @@ using System.Text.Json;
 namespace Quorate.EndToEnd;
 
 [Collection(SharedCollection.Name)]
+[Trait("Category", "Extended")]
 public sealed class WorkflowsTests(SharedGateway shared, Chromium browser)
 {
     [BrowserFact]

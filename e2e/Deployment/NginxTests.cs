@@ -31,6 +31,7 @@ public sealed class NginxTests(Chromium browser, NginxTests.Proxied proxied) : I
         proxied.Gateway));
 
     [BrowserFact("nginx")]
+    [Trait("Category", "Extended")]
     public async Task Console_onEveryPage_staysUnderTheSubPath()
     {
         await using var tab = await browser.OpenBlankAsync(proxied.Url);

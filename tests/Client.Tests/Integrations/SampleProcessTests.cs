@@ -23,6 +23,7 @@ public sealed class SampleProcessTests(ClusterFixture cluster) : IClassFixture<C
     }));
 
     [Fact]
+    [Trait("Category", "Extended")]
     public async Task AppHost_StartsACluster_AndHandsItToAService()
     {
         var data = Directory.CreateTempSubdirectory("quorate-aspire-");

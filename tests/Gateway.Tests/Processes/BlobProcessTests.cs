@@ -5,7 +5,7 @@ namespace Quorate.Gateway.Tests.Processes;
 
 /// <summary>A real process is killed in the middle of an upload.</summary>
 [Collection(Alone.Name)]
-[Trait("Category", "Slow")]
+[Trait("Category", "Extended")]
 public sealed class BlobProcessTests : IDisposable
 {
     private const int Chunk = 1 << 20;

@@ -6,7 +6,7 @@ namespace Quorate.Gateway.Tests.Processes;
 
 /// <summary>Two regions as processes of their own, of which one is killed while the content of a blob goes from one to the other.</summary>
 [Collection(Alone.Name)]
-[Trait("Category", "Slow")]
+[Trait("Category", "Extended")]
 public sealed class BlobRegionsKilledTests : IDisposable
 {
     private const int Chunk = 1 << 20;

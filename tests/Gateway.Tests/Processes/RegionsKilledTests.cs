@@ -5,7 +5,7 @@ using Quorate.Gateway.Tests.Hosting;
 namespace Quorate.Gateway.Tests.Processes;
 
 [Collection(Alone.Name)]
-[Trait("Category", "Slow")]
+[Trait("Category", "Extended")]
 public sealed class RegionsKilledTests : IDisposable
 {
     private const string Collection = "orders";

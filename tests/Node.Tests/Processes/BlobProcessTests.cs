@@ -9,7 +9,7 @@ namespace Quorate.Node.Tests.Processes;
 
 /// <summary>Real processes are killed while they fetch the content of a blob.</summary>
 [Collection(Alone.Name)]
-[Trait("Category", "Slow")]
+[Trait("Category", "Extended")]
 public sealed class BlobProcessTests
 {
     private const int Count = 96;

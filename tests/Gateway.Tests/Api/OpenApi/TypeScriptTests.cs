@@ -4,7 +4,7 @@ namespace Quorate.Gateway.Tests.Api.OpenApi;
 
 /// <summary>A client that is generated of the document compiles under strict rules, and works.</summary>
 [Collection(ClusterCollection.Name)]
-[Trait("Category", "Slow")]
+[Trait("Category", "Extended")]
 public sealed class TypeScriptTests(ClusterFixture cluster)
 {
     private static readonly string Folder = Path.Combine(AppContext.BaseDirectory, "Api", "OpenApi", "typescript");
