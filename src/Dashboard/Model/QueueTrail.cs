@@ -42,6 +42,12 @@ public sealed class QueueTrail
             _depths.Dequeue();
         }
 
+        // The counters of a queue that was deleted and created again restart at zero.
+        if (_seen.Any(earlier => earlier.Counts.Enqueued > view.Counters.Enqueued))
+        {
+            _seen.Clear();
+        }
+
         _seen.Enqueue((now, view.Counters, view.Ready));
         var (at, counts, ready) = _seen.Peek();
         if (_seen.Count > Window)

@@ -55,6 +55,18 @@ public class QueueStoryTests
     }
 
     [Fact]
+    public void Trail_OfAQueueThatWasDeletedAndCreatedAgain_HasNoNegativeRate()
+    {
+        var trail = new QueueTrail(Examples.Queue("q", enqueued: 1000), Examples.Now);
+
+        trail.Add(Examples.Queue("q"), Examples.Now.AddSeconds(5));
+        Assert.Equal(Still, trail.Rates);
+
+        trail.Add(Examples.Queue("q", enqueued: 20), Examples.Now.AddSeconds(7));
+        Assert.Equal(10, trail.Rates.Enqueued);
+    }
+
+    [Fact]
     public void Trail_InItsFirstSeconds_TakesTheGatewaysRatesForGrowthToo()
     {
         var trail = new QueueTrail(Examples.Queue("q", ready: 33) with { Rates = new QueueRates(20, 9, 9) }, Examples.Now);

@@ -40,6 +40,38 @@ public class QueuePageTests : ConsoleContext
     }
 
     [Fact]
+    public void Page_WhileItIsOpen_FollowsTheQueue()
+    {
+        ShowCluster(Examples.Cluster());
+        var page = Show("/queues/detail?queue=orders&view=consumers", Examples.Queue("orders"));
+        Assert.Equal("idle", Find(page, "queue-story").GetAttribute("data-mood"));
+
+        var growing = Examples.Queue("orders", ready: 33) with { Rates = new QueueRates(20, 9, 9) };
+        Gateway.Answer("GET", Routes.Queue("orders"), growing);
+
+        Eventually(page, () => Assert.StartsWith("Growing by 11", Find(page, "queue-story").TextContent));
+        Assert.Equal("33", Find(page, "queue-ready").TextContent);
+    }
+
+    [Fact]
+    public void Page_WhileReadsFail_ShowsTheError_AndDoesNotDiagnoseTheLastValues()
+    {
+        ShowCluster(Examples.Cluster());
+        var page = Show("/queues/detail?queue=orders&view=consumers", Examples.Queue("orders", ready: 3));
+
+        Gateway.Refuse("GET", Routes.Queue("orders"), FakeGateway.Problem(500, ErrorCodes.Internal));
+
+        Assert.Contains(ErrorCodes.Internal, Find(page, "queue-error").TextContent);
+        Assert.Empty(All(page, "queue-story"));
+        Assert.Equal("3", Find(page, "queue-ready").TextContent);
+
+        Gateway.Answer("GET", Routes.Queue("orders"), Examples.Queue("orders"));
+
+        Eventually(page, () => Assert.Empty(All(page, "queue-error")));
+        Assert.Equal("idle", Find(page, "queue-story").GetAttribute("data-mood"));
+    }
+
+    [Fact]
     public void Page_NoSuchQueue_TeachesHowToCreateIt()
     {
         Gateway.Refuse("GET", "/api/v1/queues/none", FakeGateway.Problem(404, ErrorCodes.QueueNotFound));

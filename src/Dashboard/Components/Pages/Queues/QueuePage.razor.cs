@@ -77,7 +77,9 @@ public partial class QueuePage(Ticker ticker)
         }
 
         await ReadAsync();
-        if (_view is { } view && !IsUnknown)
+
+        // After a failed read the view is old. As a new sample, it would report that the queue stands still.
+        if (_view is { } view && !IsUnknown && _failure is null)
         {
             _trail ??= new QueueTrail(view, ticker.Now);
             _trail.Add(view, ticker.Now);
@@ -100,14 +102,16 @@ public partial class QueuePage(Ticker ticker)
                 Text);
             var view = IsUnknown ? _row!.Queue : await Client.GetQueueAsync(name);
             (_view, _known) = name == Name ? (view, true) : (_view, _known);
+            _failure = null;
         }
         catch (QuorateException gone) when (gone.Code == ErrorCodes.QueueNotFound)
         {
             (_view, _known) = (null, true);
+            _failure = null;
         }
         catch (Exception exception) when (Failures.IsExpected(exception))
         {
-            // What was read stands; the banner says what is wrong.
+            // The last values stay visible below the error.
             _failure = Failures.Describe(exception, Text);
         }
         finally
