@@ -32,4 +32,22 @@ public class BoundedPanelTests : ConsoleContext
 
         Assert.Equal("The first 1 of 300 are listed.", Find(page, "parties-unlisted").TextContent);
     }
+
+    [Fact]
+    public void LockPanel_AfterAFailedRead_DoesNotLookAsIfItWereLoading()
+    {
+        var page = Open<LocksPage>("/locks?lock=a");
+
+        Find(page, "lock-error");
+        Assert.Null(Find(page, "lock-panel").QuerySelector("[data-testid=skeleton]"));
+    }
+
+    [Fact]
+    public void ElectionPanel_AfterAFailedRead_DoesNotLookAsIfItWereLoading()
+    {
+        var page = Open<ElectionsPage>("/elections?election=a");
+
+        Find(page, "election-error");
+        Assert.Null(Find(page, "election-panel").QuerySelector("[data-testid=skeleton]"));
+    }
 }
