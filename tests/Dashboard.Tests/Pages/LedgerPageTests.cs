@@ -56,6 +56,52 @@ public class LedgerPageTests : ConsoleContext
         Eventually(page, () => Assert.Contains("opens a motion", Find(page, "confirm-consequences").TextContent));
     }
 
+    [Theory]
+    [InlineData("post", "This moves 1,200 from team to shop.")]
+    [InlineData("void", "This releases 1,200 to team.")]
+    public void PendingTransfer_IsPostedOrVoided_AndLeavesTheList(string action, string consequence)
+    {
+        var transfer = new LedgerTransferView("job/1", "team", "shop", 1200, TransferStatuses.Pending, 0, null, 12, At, null);
+        var path = $"{Routes.LedgerTransfer("job/1")}/{action}";
+        Gateway.Answer("GET", Routes.LedgerAccount("team"), Team);
+        Gateway.List(Routes.LedgerAccount("team") + "/pending", () => (LedgerTransferView[])[transfer]);
+        Gateway.Answer("POST", path, transfer);
+        var page = Open<LedgerAccountPage>("/ledger/detail?account=team&view=pending");
+        Eventually(page, () => Assert.Matches("(?s)job/1.*team.*shop.*1,200", Line(Find(page, "ledger-pending-row")).TextContent));
+
+        Press(page, $"ledger-{action}");
+        Assert.Contains(consequence, Find(page, "confirm-consequences").TextContent);
+        Type(page, "confirm-reason", "checked");
+        Submit(page, "confirm-dialog");
+
+        Eventually(page, () => Assert.Equal("checked", Gateway.Requests.Single(request => request.Asked == $"POST {path}").Headers["X-Reason"]));
+        Gateway.List(Routes.LedgerAccount("team") + "/pending", () => (LedgerTransferView[])[]);
+        Gateway.Answer("GET", Routes.LedgerAccount("team"), Team with { Revision = Team.Revision + 1 });
+        Eventually(page, () => Assert.Empty(All(page, "ledger-pending-row")));
+    }
+
+    [Fact]
+    public void Meter_ShowsItsTotals_AndIsDeletedInItsRegion()
+    {
+        var meter = new LedgerMeterView("acme/", "team", "revenue", 2, [AccessAreas.Keys], 512, 1024) { Region = "us" };
+        var path = Routes.LedgerMeter("acme/") + "?region=us";
+        Gateway.List(Routes.LedgerMeters, () => (LedgerMeterView[])[meter]);
+        Gateway.Answer("DELETE", path, new DeletedResponse("acme/", Existed: true));
+        var page = Open<LedgerMetersPage>("/meters");
+        Eventually(page, () => Assert.Matches("(?s)acme/.*team.*revenue.*512.*1,024", Line(Find(page, "ledger-meter-row")).TextContent));
+
+        Press(page, "ledger-meter-delete");
+        Assert.Matches("stops charging team.*512.B metered, 1,024 charged", Find(page, "confirm-consequences").TextContent);
+        Assert.Contains(path, Find(page, "confirm-dialog").TextContent);
+        Gateway.List(Routes.LedgerMeters, () => Gateway.Requests.Any(IsDeletion) ? [] : new[] { meter });
+        Submit(page, "confirm-dialog");
+
+        Eventually(page, () => Assert.Empty(All(page, "ledger-meter-row")));
+        Assert.Single(Gateway.Requests, IsDeletion);
+
+        bool IsDeletion(FakeGateway.Request request) => request.Asked == $"DELETE {path}";
+    }
+
     [Fact]
     public void LowAccountProblem_LeadsToTheAccount() => Assert.Equal(
         "/ledger/detail?account=a%2Fb", ProblemPlaces.AddressOf(new(ProblemKinds.LedgerAccountLow, "", "a/b", default, null, null, "", "")));

@@ -20,6 +20,23 @@ public class LimitsPageTests : ConsoleContext
     }
 
     [Fact]
+    public void Delete_NamesTheUsageThatIsLost_AndClosesThePanel()
+    {
+        var limit = new LimitView("mail", 100, 60_000, 7, 3, 0);
+        Gateway.List(Routes.Limits, () => (LimitView[])[limit]);
+        Gateway.Answer("GET", Routes.Limit("mail"), limit);
+        Gateway.Answer("DELETE", Routes.Limit("mail"), new DeleteLimitResponse("mail"));
+        var page = Open<LimitsPage>("/limits?limit=mail");
+
+        Press(page, "limit-delete");
+        Assert.Contains("Permits used: 7.", Find(page, "confirm-consequences").TextContent);
+        Submit(page, "confirm-dialog");
+
+        Eventually(page, () => Assert.Equal("/limits", Address));
+        Assert.Single(Gateway.Requests, request => request.Asked == $"DELETE {Routes.Limit("mail")}");
+    }
+
+    [Fact]
     public void Page_NoLimits_TeachesTheFirstStep()
     {
         Gateway.List(Routes.Limits, () => (LimitView[])[]);

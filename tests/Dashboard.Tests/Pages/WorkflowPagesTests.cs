@@ -57,6 +57,49 @@ public class WorkflowPagesTests : ConsoleContext
         Assert.Contains("Version 3 of orders", Find(page, "definition-replaces").TextContent);
     }
 
+    [Fact]
+    public void Editor_OfAStoredWorkflow_OmitsOnlyTheDefaults()
+    {
+        StepDefinition[] steps =
+        [
+            new("charge", [], StepKinds.Task, "orders"),
+            new("ship", ["charge"], StepKinds.Task, "parcels"),
+            new("wait", ["ship"], StepKinds.Timer, DelayMs: 500),
+        ];
+        var stored = new WorkflowView("orders", 3, steps, 9000, 1000);
+        var dryRun = Routes.Workflow("orders") + "?dryRun=true";
+        Gateway.Answer("GET", Routes.Workflow("orders"), stored);
+        Gateway.Answer("PUT", dryRun, stored);
+
+        var page = Open<DefinitionPage>("/definitions/edit?workflow=orders");
+
+        Find(page, "definition-valid");
+        Assert.Empty(All(page, "definition-replaces"));
+        Assert.Equal(
+            """{"steps":[{"name":"charge"},{"name":"ship","after":["charge"],"queue":"parcels"},"""
+                + """{"name":"wait","after":["ship"],"kind":"timer","delayMs":500}],"timeoutMs":9000,"keepMs":1000}""",
+            Gateway.Requests.First(request => request.Asked == $"PUT {dryRun}").Body);
+    }
+
+    [Fact]
+    public void Start_OfAWorkflowWithAProposalStep_NeedsTheProposal_AndOpensTheRun()
+    {
+        var stored = new WorkflowView("orders", 3, [new("review", [], StepKinds.Proposal)], null, 1000);
+        var runs = Routes.Workflow("orders") + "/runs";
+        Gateway.Answer("GET", Routes.Workflow("orders"), stored);
+        Gateway.Answer("POST", runs, new RunResponse("orders", "r1", RunStatuses.Running, Changed: true));
+        var page = Open<WorkflowsPage>("/definitions?workflow=orders");
+        Press(page, "run-start");
+        Assert.True(Find(page, "confirm-submit").HasAttribute("disabled"));
+
+        Type(page, "run-proposal", "42");
+        Eventually(page, () => Assert.False(Find(page, "confirm-submit").HasAttribute("disabled")));
+        Submit(page, "confirm-dialog");
+
+        Eventually(page, () => Assert.Equal(Addresses.Run("orders", "r1"), Address));
+        Assert.Contains("""proposals":{"review":42}""", Gateway.Requests.Single(request => request.Asked == $"POST {runs}").Body);
+    }
+
     [Theory]
     [InlineData(2000, 1592, 76)]
     [InlineData(400, 164, 888)]
