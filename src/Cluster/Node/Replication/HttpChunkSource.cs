@@ -30,7 +30,13 @@ public sealed class HttpChunkSource(HttpClient http, Func<Uri> gateway) : IChunk
                         Routes.At(gateway(), Routes.HasChunks),
                         new HasChunksRequest([.. part.Select(chunk => chunk.ToString())]), ContractJson.Options, limit);
                     response.EnsureSuccessStatusCode();
-                    return (await response.Content.ReadFromJsonAsync<HasChunksResponse>(ContractJson.Options, limit))!.Present;
+                    var answer = await response.Content.ReadFromJsonAsync<HasChunksResponse>(ContractJson.Options, limit);
+                    if (answer?.Present is not { } flags || flags.Count != part.Length)
+                    {
+                        throw new JsonException("The response does not have one result for each chunk.");
+                    }
+
+                    return flags;
                 },
                 cancel));
         }

@@ -35,7 +35,12 @@ public sealed class HttpSyncSource(HttpClient http, Func<Uri> gateway, string fo
             async patience =>
             {
                 var batch = await response.Content.ReadFromJsonAsync<SyncBatch>(ContractJson.Options, patience.Token);
-                return new SyncPart(new ClusterId(batch!.Cluster), [.. batch.Entries.Select(SyncEntryReader.Of)]);
+                if (batch?.Entries is null)
+                {
+                    throw new FormatException("the member 'entries' is missing");
+                }
+
+                return new SyncPart(new ClusterId(batch.Cluster), [.. batch.Entries.Select(SyncEntryReader.Of)]);
             },
             cancel);
     }
@@ -55,12 +60,12 @@ public sealed class HttpSyncSource(HttpClient http, Func<Uri> gateway, string fo
                     patience.CancelAfter(Patience + Grace);
 
                     // Entries have an operation; the last line is the header again.
-                    if (JsonElement.Parse(line).TryGetProperty("complete", out var complete))
+                    if (Read<SyncSnapshotHeader>(line).Complete is { } complete)
                     {
                         load(part);
-                        return complete.GetInt64() == count
+                        return complete == count
                             ? (header.Sequence, new ClusterId(header.Cluster))
-                            : throw new FormatException($"the snapshot has {count} entries instead of {complete.GetInt64()}");
+                            : throw new FormatException($"the snapshot has {count} entries instead of {complete}");
                     }
 
                     part.Add(SyncEntryReader.Of(Read<SyncEntryView>(line)));
@@ -92,10 +97,23 @@ public sealed class HttpSyncSource(HttpClient http, Func<Uri> gateway, string fo
 
         using (response)
         {
-            var problem = await GuardAsync(patience => response.Content.ReadFromJsonAsync<Problem>(ContractJson.Options, patience.Token), cancel);
+            var problem = await GuardAsync(patience => ReadProblemAsync(response, patience.Token), cancel);
             throw response.StatusCode == HttpStatusCode.Gone
                 ? new SnapshotRequiredException(problem?.Detail ?? "")
                 : new SyncSourceException($"{gateway()} rejected the request ({problem?.Code}): {problem?.Detail}");
+        }
+    }
+
+    private async Task<Problem?> ReadProblemAsync(HttpResponseMessage response, CancellationToken cancel)
+    {
+        try
+        {
+            return await response.Content.ReadFromJsonAsync<Problem>(ContractJson.Options, cancel);
+        }
+        catch (JsonException error)
+        {
+            // A proxy's error page has only its status to report.
+            throw new SyncSourceException($"{gateway()} responded with HTTP status {(int)response.StatusCode}.", error);
         }
     }
 
