@@ -16,7 +16,7 @@ internal sealed class TestCluster : IDisposable
     private readonly string? _secret;
 
     /// <param name="fill">Puts data into the directory that has one for each node.</param>
-    public TestCluster(ClientLimits? limits = null, string? secret = null, Action<string>? fill = null)
+    public TestCluster(ClientLimits? limits = null, string? secret = null, Action<string>? fill = null, SnapshotPolicy? snapshots = null)
     {
         _secret = secret;
         fill?.Invoke(_data.Path);
@@ -29,6 +29,7 @@ internal sealed class TestCluster : IDisposable
                 Founders = ids,
                 DataDirectory = _data.Sub(id),
                 Secret = secret,
+                Snapshots = snapshots ?? new(),
             },
             Logger))];
         Listeners = [.. Nodes.Select(node => new NodeClientListener(node, limits))];

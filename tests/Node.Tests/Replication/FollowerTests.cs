@@ -8,6 +8,7 @@ using Quorate.Core.StateMachine.Nodes;
 using Quorate.Core.StateMachine.Replication;
 using Quorate.Node.Hosting;
 using Quorate.Node.Replication;
+using Quorate.Node.Storage;
 
 namespace Quorate.Node.Tests.Replication;
 
@@ -17,6 +18,22 @@ public sealed class FollowerTests : IDisposable
     private readonly Source _source = new();
 
     public void Dispose() => _directory.Dispose();
+
+    [Fact]
+    public void Store_WithAnUnusableSnapshot_SaysHowToRecover()
+    {
+        Open().Dispose();
+        using (var snapshots = new SnapshotStore(new DataLayout(_directory.Path).Snapshots, GroupId.Default, NullLogger.Instance))
+        {
+            using var writer = snapshots.Begin(new SnapshotMeta(LogIndex.Zero, Term.Zero, default, default, Membership.Empty));
+            writer.Write([0xFF, 0xFF, 0xFF]);
+            writer.Commit();
+        }
+
+        var error = Assert.Throws<StorageException>(() => Open());
+
+        Assert.Contains($"Delete {_directory.Path}, and the read replica will resynchronize", error.Message);
+    }
 
     [Fact]
     public async Task Worker_SourceAwayForAWhile_ResumesWhereItWas()
