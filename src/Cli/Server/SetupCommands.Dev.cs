@@ -14,6 +14,14 @@ internal static partial class SetupCommands
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static int RunKafkaWorker() => KafkaWorker.RunAsChild();
 
+    /// <summary>Never replaces a context from <c>quorate login</c>, whose token may be the only copy.</summary>
+    public static Contexts WithDev(Contexts saved, string name, Context dev)
+    {
+        var earlier = saved.All.GetValueOrDefault(name);
+        saved.All[name] = earlier is { TokenFile: null } ? earlier : dev with { Other = earlier?.Other };
+        return saved with { Current = saved.Current ?? name };
+    }
+
     private static async Task RunDevAsync(Call call) =>
         call.Exit = (Exit)await GatewayProcess.RunAsync(["--data", Path.Combine(Contexts.Home, NameOfDev(call)), .. call.Rest], arguments =>
         {
@@ -24,15 +32,9 @@ internal static partial class SetupCommands
             return app;
         });
 
-    /// <summary>Never replaces a context from <c>quorate login</c>, whose token may be the only copy.</summary>
     private static void SaveDev(string name, Context dev)
     {
-        var contexts = Contexts.UpdateAsync(saved =>
-        {
-            var earlier = saved.All.GetValueOrDefault(name);
-            saved.All[name] = earlier is { TokenFile: null } ? earlier : dev with { Other = earlier?.Other };
-            return saved with { Current = saved.Current ?? name };
-        }).GetAwaiter().GetResult();
+        var contexts = Contexts.UpdateAsync(saved => WithDev(saved, name, dev)).GetAwaiter().GetResult();
         if (contexts.All[name].TokenFile is null)
         {
             Call.Complain($"The context '{name}' was created by 'quorate login' and is unchanged. Choose another name for this cluster with --context.");

@@ -38,6 +38,18 @@ public sealed class RetryAfterAndOAuthTests
         Assert.Equal(seconds > 0, channel.View.Failure!.Contains($"waits {seconds} s", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task TokenEndpoint_ThatIsUnreachable_IsNamed_WithoutTheSecret()
+    {
+        var options = $"tokenEndpoint=http://127.0.0.1:{FreePort.Next()}&clientId=id&clientSecret=hunter2";
+        var address = ChannelAddress.Parse("mail", $"smtp://127.0.0.1:{FreePort.Next()}{Mail}&{options}");
+
+        var error = await Assert.ThrowsAsync<IOException>(() => new MailToken().GetAsync(address, Now, default));
+
+        Assert.StartsWith("The request to the token endpoint failed", error.Message);
+        Assert.DoesNotContain("hunter2", error.Message);
+    }
+
     [MailFact]
     public async Task Mail_SignsInWithAToken_AndRenewsItWhenItIsRejectedOrExpires()
     {

@@ -23,9 +23,14 @@ internal static class InProcess
     /// <summary>Runs one command for each line, until one fails.</summary>
     /// <param name="lines">Arguments without the program's name. Single quotes enclose one argument.</param>
     /// <param name="token">Default: the administrator's.</param>
-    public static async Task<Shell.Outcome> QuorateAsync(this ClusterFixture gateway, string lines, string? token = null)
+    public static Task<Shell.Outcome> QuorateAsync(this ClusterFixture gateway, string lines, string? token = null) =>
+        RunLinesAsync($"{gateway.Address.GetLeftPart(UriPartial.Authority)};token={token ?? gateway.Token}", lines);
+
+    /// <summary>Runs commands that need no gateway. The address keeps them away from the user's own contexts.</summary>
+    public static Task<Shell.Outcome> OfflineAsync(string lines) => RunLinesAsync($"http://127.0.0.1:{FreePort.Next()}", lines);
+
+    private static async Task<Shell.Outcome> RunLinesAsync(string connection, string lines)
     {
-        var connection = $"{gateway.Address.GetLeftPart(UriPartial.Authority)};token={token ?? gateway.Token}";
         Output.Value = new();
         Errors.Value = new();
         var code = 0;

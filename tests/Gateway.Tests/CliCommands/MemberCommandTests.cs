@@ -1,4 +1,5 @@
 using System.Net;
+using Quorate.Client;
 using Quorate.Gateway.Tests.Procedures;
 
 namespace Quorate.Gateway.Tests.CliCommands;
@@ -100,6 +101,45 @@ public sealed class MemberCommandTests(FourMembers members) : IClassFixture<Four
         Assert.Matches("""(?s)^The receipt is valid.*"key":"proven".*"value":17""", verified.Succeeded());
         Assert.Matches(@"member +\S+ m4, weight 1", await OutputOfAsync($"genesis show '{genesis}'"));
     }
+
+    [Fact]
+    public async Task Receipt_OfAMotion_ShowsTheProposedChangeAndTheReason()
+    {
+        using var http = new HttpClient { BaseAddress = members.Gateway.Address };
+        var id = "";
+        var client = new QuorateClient(http, members.Gateway.Token).WithReceipts(each => id = each);
+        await client.ProposeMotionAsync(new(SetPolicy: new(AccessAreas.Keys, ["m1"], "receipted/", 1)), "an audit");
+        var receipt = Path.Combine(_shell.Home, "receipt.json");
+        var genesis = Path.Combine(_shell.Home, "genesis.json");
+        await File.WriteAllTextAsync(receipt, await OutputOfAsync($"receipt {id}"));
+        await File.WriteAllTextAsync(genesis, await OutputOfAsync("genesis fetch"));
+
+        var report = await OutputOfAsync($"verify '{receipt}' --genesis '{genesis}'");
+
+        Assert.Matches(@"\n  member +m1\n", report);
+        Assert.Matches(@"\n  reason +an audit\n", report);
+        Assert.Matches(@"\n  proposed +.*receipted/", report);
+    }
+
+    [Fact]
+    public async Task ReceiptFile_IsNeverReplaced_AndIsRemovedIfTheWriteFails()
+    {
+        var file = Path.Combine(_shell.Home, "receipt.json");
+        (await members.Gateway.QuorateAsync($"kv put unproven 1 --if-revision 1 --receipt '{file}'")).Failed(65);
+        Assert.False(File.Exists(file));
+
+        await File.WriteAllTextAsync(file, "earlier");
+        (await members.Gateway.QuorateAsync($"kv put unproven 1 --receipt '{file}'")).Failed(65, "already exists");
+
+        Assert.Equal("earlier", await File.ReadAllTextAsync(file));
+        Assert.Equal(HttpStatusCode.NotFound, (await members.Api.GetAsync(Routes.Key("unproven"))).Status);
+    }
+
+    [Theory]
+    [InlineData("--anchor-url http://127.0.0.1:1 --anchor-account 0x12", "40 hexadecimal digits")]
+    [InlineData("--anchor-url nowhere --anchor-account 0x12", "--anchor-url or QUORATE_ANCHOR_URL")]
+    public async Task Verify_WithAnInvalidAnchorOption_NamesIt(string options, string cause) =>
+        (await members.Gateway.QuorateAsync($"verify receipt.json --genesis genesis.json {options}")).Failed(64, cause);
 
     private async Task<string> OutputOfAsync(string lines) => (await members.Gateway.QuorateAsync(lines)).Succeeded();
 

@@ -27,6 +27,19 @@ public sealed class SystemCommandTests(GuardedFixture gateways) : RedisDataTestB
     }
 
     [RedisFact]
+    public async Task Value_ThatIsBinaryOrMissing_IsNotPrintedAsText()
+    {
+        await StartAsync();
+        (await Gateways.Plain.QuorateAsync($"system get {Name} k")).Failed(66, "'k' does not exist");
+        (await Gateways.Plain.QuorateAsync($"system set {Name} k /w== --base64")).Succeeded();
+
+        (await Gateways.Plain.QuorateAsync($"system get {Name} k")).Failed(1, "Read it with --base64");
+        (await Gateways.Plain.QuorateAsync($"system cas {Name} k new")).Failed(64, "either --expected or --if-absent");
+
+        Assert.Equal("/w==\n", (await Gateways.Plain.QuorateAsync($"system get {Name} k --base64")).Succeeded());
+    }
+
+    [RedisFact]
     public async Task ValuesAndMessages_ComeFromStandardInput()
     {
         var redis = await StartAsync();

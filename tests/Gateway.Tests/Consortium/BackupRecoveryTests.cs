@@ -31,6 +31,26 @@ public sealed class BackupRecoveryTests : IDisposable
             (await run("quorate kv put order 18 --receipt receipt.json && quorate verify receipt.json --genesis new.json")).Succeeded();
             (await run("""sed 's/"id": *"/&9/' receipt.json | quorate verify --genesis new.json""")).Failed(1, "'id'");
         });
+
+        await BackUpStoppedMemberAsync();
+    }
+
+    private async Task BackUpStoppedMemberAsync()
+    {
+        var backup = $"backup '{_directory}/last.tar' --data '{_directory}/new'";
+        (await InProcess.OfflineAsync(backup)).Failed(64, "require each other");
+
+        var saved = (await InProcess.OfflineAsync($"{backup} --genesis '{_directory}/new.json' -o json")).Succeeded();
+
+        var key = (await InProcess.OfflineAsync($"consortium init '{_directory}/third'")).Succeeded().Trim();
+        var restored = await InProcess.OfflineAsync($"""
+            genesis create '{_directory}/third.json' --name third --member m1:org1:{key} --from-backup '{_directory}/last.tar'
+            restore '{_directory}/last.tar' --data '{_directory}/third' --genesis '{_directory}/third.json'
+            genesis show '{_directory}/third.json'
+            """);
+        Assert.Matches($"backup +{JsonElement.Parse(saved).GetProperty("sha256")}", restored.Succeeded());
+        var other = $"restore '{_directory}/old.tar' --data '{_directory}/other' --genesis '{_directory}/third.json'";
+        (await InProcess.OfflineAsync(other)).Failed(1);
     }
 
     private async Task WithGatewayAsync(string[] settings, Func<QuorateClient, Func<string, Task<Shell.Outcome>>, Task> use)

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using Quorate.Client;
+using Quorate.Gateway.Tests.CliCommands;
 
 namespace Quorate.Gateway.Tests.Consortium;
 
@@ -49,6 +50,29 @@ public sealed class ClusterLinkTests(TwoClusters clusters) : IClassFixture<TwoCl
         var closed = await clusters.RunAsync("quorate link close late; quorate relay late --peer $PEER; quorate link show late");
         Assert.Matches(@"state +closed(?s:.*)last return +timed_out", closed.Succeeded());
         await GuardedFixture.RefusedAsync(ErrorCodes.MotionConflict, _trade.ProposeMotionAsync(new(OpenLink: new("late", clusters.Port.Genesis))));
+    }
+
+    [Fact]
+    public async Task Relay_ThatKeepsRunning_OutlastsAnError_AndCarriesLaterMessages()
+    {
+        await clusters.OpenAsync("steady");
+        await _port.PutQueueAsync("steady", new QueueConfiguration());
+        var peer = $"{clusters.Port.Gateway.Address};token={await clusters.Port.TokenAsync("steady")}";
+        using var shell = new Shell(clusters.Trade.Gateway);
+        using var relay = new RunningCommand(shell, $"relay steady --peer '{peer}' 2>&1");
+        await PrintsAsync("Relaying the link 'steady'");
+
+        await _port.PutAccountAsync("steady-write", []);
+        await PrintsAsync("The relay keeps trying.");
+        await _port.PutAccountAsync("steady-write", ["steady-write"]);
+        await SendAsync("steady", 7);
+
+        await PrintsAsync("to_peer\tdelivered 1,");
+        Assert.Equal(7, Assert.Single(await BodiesAsync(_port, "steady", MessageStates.Ready)));
+        Assert.Equal(143, await relay.TerminateAsync());
+
+        Task PrintsAsync(string text) =>
+            Eventually.HoldsAsync(async () => (await relay.ReadLineAsync()).Contains(text, StringComparison.Ordinal));
     }
 
     [Fact]

@@ -119,6 +119,31 @@ public sealed class ProduceTests(RecordGateways gateways) : RecordTestBase(gatew
     }
 
     [Fact]
+    public async Task CommandLine_AtAnInvalidRecord_StopsAndCountsWhatItWrote()
+    {
+        using var shell = new Shell(Gateways.First);
+        var produce = $"system produce events {Topic} --partition 0";
+        (await Gateways.First.QuorateAsync($"{produce} --tombstone")).Failed(64, "takes a --key");
+        (await Gateways.First.QuorateAsync($"{produce} v --header bare")).Failed(64, "must be name=value");
+
+        (await shell.RunAsync($"quorate {produce} --base64", "/w==\n*\nYg==\n")).Failed(64, "records written: 1.");
+
+        Assert.Equal(1, End(0));
+    }
+
+    [Fact]
+    public async Task CommandLine_ReportsSkippedRecords_AndMarksBinaryValues()
+    {
+        var outcome = await Gateways.First.QuorateAsync($"""
+            system produce events {Topic} /w== --base64 --partition 0
+            system tail events {Topic} --position 0:50 --count 1
+            """);
+
+        Assert.Equal("0:0\n0:0\t-\tbase64:/w==\n", outcome.Succeeded());
+        Assert.Contains("Skipped from 0:50 to 0:0 (truncated).", outcome.Errors);
+    }
+
+    [Fact]
     public async Task CommandLine_RejectsWrappedBase64_BeforeItWritesARecord()
     {
         using var shell = new Shell(Gateways.First);

@@ -167,6 +167,56 @@ public sealed class KafkaDataCallTests(GuardedFixture gateways)
     }
 
     [Fact]
+    public async Task Headers_ForAnOldBroker_AreRejectedInsteadOfDropped()
+    {
+        using var mock = new MockKafka("orders");
+        using var system = Open($"kafka://{mock.Hosts}?version=0.9.0.1");
+
+        var results = await system.Get<IRecordLog>().ProduceAsync("orders", [new(0, null, [1], [new("name", [2])])]);
+
+        Assert.True(Assert.Single(results) is { Position: null, MayBeWritten: false });
+        Assert.Contains("cannot store headers", results[0].Error);
+    }
+
+    [Fact]
+    public async Task Fetches_AtMorePositionsThanATopicHasReaders_EachStartAtTheirOwn()
+    {
+        using var mock = new MockKafka("orders");
+        using var system = Open($"kafka://{mock.Hosts}");
+        var log = system.Get<IRecordLog>();
+        await log.ProduceAsync("orders", [.. Enumerable.Range(0, 6).Select(number => new RawRecord(0, null, [(byte)number], []))]);
+
+        // In descending order, no fetch continues an earlier one.
+        for (var offset = 5; offset >= 0; offset--)
+        {
+            var request = new FetchRequest("orders", new() { [0] = offset }, MaxRecords: 1, MaxBytes: 1000, WaitMs: 0);
+            List<RawRecord> records = [];
+            await Eventually.HoldsAsync(async () =>
+            {
+                records = (await log.FetchAsync(request)).Records;
+                return records.Count > 0;
+            });
+
+            Assert.Equal(offset, Assert.Single(records).Value![0]);
+        }
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task Fetch_FromAPartitionWithoutALeader_WarnsInsteadOfLookingEmpty()
+    {
+        using var mock = new MockKafka("orders");
+        mock.Elect("orders", 0, -1);
+        using var system = Open($"kafka://{mock.Hosts}");
+        var request = new FetchRequest("orders", new() { [0] = 0 }, MaxRecords: 1, MaxBytes: 1000, WaitMs: 0);
+
+        var batch = await system.Get<IRecordLog>().FetchAsync(request);
+
+        Assert.Equal("These partitions returned no records in time: 0.", batch.Warning);
+        Assert.Equal(request.From, batch.Next);
+    }
+
+    [Fact]
     public void Records_CrossThePipeUnchanged()
     {
         List<RawRecord> records =
@@ -176,5 +226,11 @@ public sealed class KafkaDataCallTests(GuardedFixture gateways)
         ];
 
         Assert.Equal(JsonSerializer.Serialize(records), JsonSerializer.Serialize(PipeJson.Read<RawRecord[]>(PipeJson.Write(records))));
+    }
+
+    private AttachedSystem Open(string connection)
+    {
+        var (address, backend) = SystemWatch.Parse(connection, gateways.Plain.Service<IEnumerable<IBackend>>());
+        return backend.Open(address, new Budget(gateways.Time.Systems, default));
     }
 }
