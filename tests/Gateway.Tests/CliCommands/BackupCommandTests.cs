@@ -1,0 +1,87 @@
+using System.Collections.Concurrent;
+
+namespace Quorate.Gateway.Tests.CliCommands;
+
+/// <summary>Backups that fail.</summary>
+[Collection(CommandGateway.Name)]
+[Trait("Category", "Slow")]
+public sealed class BackupCommandTests(CommandGateway fixture) : CommandTestBase(fixture)
+{
+    private const int MiB = 1 << 20;
+
+    [Fact]
+    public async Task PeriodicBackup_AfterAFailure_TriesAgain()
+    {
+        var obstacle = Path.Combine(Shell.Home, "backups");
+        await File.WriteAllTextAsync(obstacle, "a file in place of the directory");
+        using var backup = new RunningCommand(Shell, "backup backups --every 1s 2>&1");
+        Assert.StartsWith("quorate: ", await backup.ReadLineAsync());
+
+        File.Delete(obstacle);
+
+        await Eventually.HoldsAsync(async () => File.Exists(Path.Combine(obstacle, await backup.ReadLineAsync())));
+        Assert.Equal(143, await backup.TerminateAsync());
+    }
+
+    [Theory]
+    [InlineData("--keep 0")]
+    [InlineData("--every 10ms")]
+    [InlineData("--every 32d")]
+    public async Task Backup_WithAnOptionOutOfRange_WritesNothing(string option)
+    {
+        (await RunAsync($"backup '{Shell.Home}' {option}")).Failed(64, "--keep must be at least 1");
+
+        Assert.Empty(Directory.GetFiles(Shell.Home));
+    }
+
+    [Fact]
+    public async Task Restore_FromADirectoryWithoutBackups_CreatesNothing()
+    {
+        (await RunAsync($"restore '{Shell.Home}' --data '{Shell.Home}/n1'")).Failed(66, "There is no backup");
+
+        Assert.Empty(Directory.GetFileSystemEntries(Shell.Home));
+    }
+
+    [Fact]
+    public async Task MultipartUpload_WhosePartIsRejected_IsAborted()
+    {
+        var requests = new ConcurrentQueue<string>();
+        using var store = new StubHttpServer((context, _) =>
+        {
+            var method = context.Request.HttpMethod;
+            requests.Enqueue($"{method} {context.Request.QueryString["uploadId"]}".Trim());
+            if (method == "POST")
+            {
+                return "<InitiateMultipartUploadResult><UploadId>u1</UploadId></InitiateMultipartUploadResult>";
+            }
+
+            context.Response.StatusCode = method == "PUT" ? 403 : 404;
+            return "";
+        });
+        using var content = new ByteArrayContent(DistinctChunks(17));
+        (await Api.SendAsync(HttpMethod.Put, Routes.Blob("large"), content)).Ok(System.Net.HttpStatusCode.Created);
+
+        var outcome = await Shell.RunAsync($"""
+            unset AWS_PROFILE AWS_ENDPOINT_URL_S3
+            export AWS_ACCESS_KEY_ID=key AWS_SECRET_ACCESS_KEY=secret AWS_REGION=us-east-1 AWS_ENDPOINT_URL={store.Url}
+            export AWS_EC2_METADATA_DISABLED=true AWS_CONFIG_FILE=$PWD/none AWS_SHARED_CREDENTIALS_FILE=$PWD/none
+            quorate backup s3://bucket
+            """);
+        await Client.DeleteBlobAsync("large");
+
+        // The failure of the abort does not hide the cause.
+        outcome.Failed(1, "Cannot store s3://bucket/", "Forbidden");
+        Assert.Equal(["POST", "PUT u1", "DELETE u1"], requests.Distinct());
+    }
+
+    private static byte[] DistinctChunks(byte count)
+    {
+        var content = new byte[count * MiB];
+        for (byte chunk = 0; chunk < count; chunk++)
+        {
+            content[chunk * MiB] = chunk;
+        }
+
+        return content;
+    }
+}
