@@ -19,7 +19,7 @@ or through sudo with CI=true, and it starts no system service.
   --quick     Leave out the linters, e2e/, external servers and tests marked [Trait("Category", "Slow")].
               Installs no servers or tools.
   --extended  Build everything with the analyzers and with warnings as errors, and run the other tests:
-              packaging, the oldest SDK, rolling upgrades and load tests.
+              packaging, the oldest SDK, rolling upgrades, load, and the long browser and multi-process scenarios.
   --no-build  Use the build of the last run that had neither --quick nor AREA.
   AREA        Run one project (Gateway, Core, e2e), or the tests of all projects whose folder, class or
               method name starts with AREA or its singular (Locks, MembersTests), or one test by its full
@@ -40,6 +40,8 @@ TEXT
 export DOTNET_CLI_UI_LANGUAGE=en DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_SKIP_FIRST_TIME_EXPERIENCE=1
 # Most processes here are too short-lived to gain from profiling or early recompilation, and no core is free to spin on.
 export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=800 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
+# Remapping each page of generated code takes about 8% of a gateway's start.
+export DOTNET_EnableWriteXorExecute=0
 # shellcheck source=tests/cache.sh
 source tests/cache.sh
 configuration=Release
@@ -389,7 +391,7 @@ prepare() {
   else
     phase install install_programs || give_up "$(cat "$results/notes")"
   fi
-  [ -n "$extended" ] || note "./test.sh --extended runs the analyzers, and tests packaging, the oldest SDK, rolling upgrades and load."
+  [ -n "$extended" ] || note "./test.sh --extended runs the analyzers, and tests packaging, the oldest SDK, upgrades, load and long scenarios."
   [ -n "$area$quick$extended" ] || phase lint limited ./lint.sh || fail "./lint.sh"
   [[ ${projects[0]} != e2e/* ]] || export QUORATE_TEST_PROGRAMS=$PWD/artifacts/programs
   [ -z "$no_build" ] || return 0

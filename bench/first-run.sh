@@ -7,7 +7,7 @@ repository=$(cd "$(dirname "$0")/.." && pwd)
 [ $# -gt 0 ] || { echo "Usage: $0 COMMIT..." >&2; exit 2; }
 
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 MSBUILDDISABLENODEREUSE=1 TIMEFORMAT=%1R
-unset DOTNET_TieredPGO DOTNET_TC_CallCountThreshold DOTNET_ThreadPool_UnfairSemaphoreSpinLimit
+unset DOTNET_TieredPGO DOTNET_TC_CallCountThreshold DOTNET_ThreadPool_UnfairSemaphoreSpinLimit DOTNET_EnableWriteXorExecute
 compiler=$(dotnet msbuild "$repository/src/Gateway" -getProperty:RoslynTargetsPath)/bincore/VBCSCompiler.dll
 work=$(mktemp -d)
 gateway=
