@@ -106,7 +106,7 @@ parse_arguments() {
   done
   [ -z "$quick" ] || [ -z "$extended" ] || give_up "Use either --quick or --extended." 2
   [ -z "$no_build" ] || [ -z "$extended" ] || give_up "--extended must build, because the build runs the analyzers." 2
-  [ -z "$no_build" ] || [ -f $built ] || give_up "--no-build needs a complete build. Run ./test.sh without it." 2
+  [ -z "$no_build" ] || [ -f $built ] || give_up "--no-build needs the build of a run without --quick or AREA." 2
 }
 
 is_named() { # project file: whether the area is its name or its directory

@@ -140,7 +140,8 @@ public sealed class TcpTransportTests
             TestNode.Join(a, b);
         }
 
-        Eventually.True(() => !a.IsLinkedWith(new NodeId("b")), "b is gone");
+        // Each direction notices the loss separately. A stale outbound connection would pass for the new one.
+        Eventually.True(() => a.Link(new NodeId("b")) is { ConnectedSince: null, ReceivingSince: null }, "b is gone");
         using var again = new TestNode("b", port: port);
         TestNode.Join(a, again);
 
