@@ -159,6 +159,7 @@ public sealed class TcpTransportTests
 
         a.Transport.SetIsolated(true);
         Eventually.True(() => b.Disconnected.Contains(a.Id) && c.Disconnected.Contains(a.Id), "others miss it");
+        Eventually.True(() => !a.Transport.IsConnectedTo(b.Id) && !a.Transport.IsConnectedTo(c.Id), "its own connections end");
         Assert.Empty(a.Disconnected);
         Assert.False(a.Send(b, 1));
         Eventually.True(() => !b.Send(a, 1), "b cannot send to it");
