@@ -74,7 +74,8 @@ public class LedgerPageTests : ConsoleContext
         Type(page, "confirm-reason", "checked");
         Submit(page, "confirm-dialog");
 
-        Eventually(page, () => Assert.Equal("checked", Gateway.Requests.Single(request => request.Asked == $"POST {path}").Headers["X-Reason"]));
+        Eventually(page, () => Assert.Equal(
+            "checked", Gateway.Requests.Single(request => request.Asked == $"POST {path}").Headers["X-Reason"]));
         Gateway.List(Routes.LedgerAccount("team") + "/pending", () => (LedgerTransferView[])[]);
         Gateway.Answer("GET", Routes.LedgerAccount("team"), Team with { Revision = Team.Revision + 1 });
         Eventually(page, () => Assert.Empty(All(page, "ledger-pending-row")));

@@ -45,8 +45,8 @@ public sealed class ClientTraceTests
             ActivityStopped = spans.Add,
         };
         ActivitySource.AddActivityListener(listener);
-        using var http = new HttpClient(new FailoverHandler([gateway]) { Patience = TimeSpan.Zero, InnerHandler = new SocketsHttpHandler() });
-        http.BaseAddress = gateway;
+        var handler = new FailoverHandler([gateway]) { Patience = TimeSpan.Zero, InnerHandler = new SocketsHttpHandler() };
+        using var http = new HttpClient(handler) { BaseAddress = gateway };
 
         await Assert.ThrowsAnyAsync<Exception>(() => new QuorateClient(http).GetKeyAsync("name"));
 
