@@ -64,8 +64,11 @@ public sealed class FormatTable : StateTable
     /// <summary>From this version on, a put can carry an absolute expiry, and a key's history records which revisions were permanent.</summary>
     public const int KeepsExpiry = 8;
 
+    /// <summary>From this version on, an operation on documents removes only the writes that it has seen, or logs a conflict.</summary>
+    internal const int KeepsUnseenWrites = 9;
+
     /// <summary>The newest version that this program understands.</summary>
-    public static int Newest => Math.Max(IsolatesMembers, StateFormats.Commands.Newest);
+    public static int Newest => Math.Max(KeepsUnseenWrites, StateFormats.Commands.Newest);
 
     /// <summary>The version that the cluster writes.</summary>
     public int Version { get; private set; } = 1;
