@@ -8,7 +8,6 @@ namespace Quorate.EndToEnd;
 [Trait("Category", "Extended")]
 public sealed class UpgradeTests : IAsyncLifetime
 {
-    private static readonly EarlierVersion Previous = EarlierVersion.PreviousFormat;
     private static readonly EarlierVersion Release = EarlierVersion.Release;
     private static readonly string Ballast = new('x', 900_000);
 
@@ -108,11 +107,11 @@ public sealed class UpgradeTests : IAsyncLifetime
     [EarlierVersionFact]
     public async Task Cluster_goesForwardAndBackWhileItServes_untilTheUpgradeIsFinished()
     {
-        string[] earlier = [await Previous.BuildNodeAsync()], current = [Paths.NodeAssembly], finishing = [.. current, "--format", $"{Previous.Format + 1}"];
+        string[] earlier = [await Release.BuildNodeAsync()], current = [Paths.NodeAssembly], finishing = [.. current, "--format", $"{Release.Format + 1}"];
         await StartAllAsync(earlier);
         await using var gateway = await Gateway.StartAsync("--members", Members);
         await using var writer = new SteadyWriter(gateway);
-        await FormatIsAsync(gateway, Previous.Format);
+        await FormatIsAsync(gateway, Release.Format);
 
         await RollAsync(current, "n1", "n2", "n3");
         await KeepsPreviousFormatAsync();
@@ -133,7 +132,7 @@ public sealed class UpgradeTests : IAsyncLifetime
         await KeepsPreviousFormatAsync();
 
         await RollAsync(finishing, "n3");
-        await FormatIsAsync(gateway, Previous.Format + 1);
+        await FormatIsAsync(gateway, Release.Format + 1);
         Assert.True(await UsesNewestFormatAsync(gateway));
         await AllAgreeAsync();
         await writer.ExpectNothingLostAsync();
@@ -156,19 +155,19 @@ public sealed class UpgradeTests : IAsyncLifetime
         async Task KeepsPreviousFormatAsync()
         {
             Assert.False(await UsesNewestFormatAsync(gateway));
-            await FormatIsAsync(gateway, Previous.Format);
+            await FormatIsAsync(gateway, Release.Format);
         }
     }
 
     [EarlierVersionFact]
     public async Task NodesInsideAGateway_keepTheirFormat_untilTheyAreToldToFinish()
     {
-        await StartAllAsync([await Previous.BuildNodeAsync()]);
-        await ExpectAsync(Previous.Format, "--members", Members);
+        await StartAllAsync([await Release.BuildNodeAsync()]);
+        await ExpectAsync(Release.Format, "--members", Members);
         _nodes.Values.ToList().ForEach(node => node.Kill());
 
-        await ExpectAsync(Previous.Format, "--data", _data.Path);
-        await ExpectAsync(Previous.Format + 1, "--data", _data.Path, "--format", $"{Previous.Format + 1}");
+        await ExpectAsync(Release.Format, "--data", _data.Path);
+        await ExpectAsync(Release.Format + 1, "--data", _data.Path, "--format", $"{Release.Format + 1}");
 
         static async Task ExpectAsync(int format, params string[] arguments)
         {
@@ -186,14 +185,16 @@ public sealed class UpgradeTests : IAsyncLifetime
         _data.Dispose();
     }
 
-    /// <summary>Tries a behavior of today's log format: the history records that a value was permanent. Replace it when there is a new format.</summary>
+    /// <summary>Tries a behavior of today's log format: a collection lists its changes. Replace it when there is a new format.</summary>
     private static async Task<bool> UsesNewestFormatAsync(Gateway gateway)
     {
-        var key = $"probe-{Guid.NewGuid():N}";
-        await gateway.PutAsync(key, "replaced");
-        await gateway.PutAsync(key, "current");
-        var history = await gateway.Http.GetFromJsonAsync<JsonElement>(Routes.KeyHistory(key));
-        return history.GetProperty("items").EnumerateArray().All(revision => revision.TryGetProperty("permanent", out _));
+        // A deletion leaves a record only in the new format. The state hashes show whether all nodes agree on that.
+        var collection = $"probe-{Guid.NewGuid():N}";
+        await gateway.Client.CreateCollectionAsync(collection);
+        await gateway.Client.PutDocumentAsync(collection, "k", JsonElement.Parse("1"));
+        await gateway.Client.DeleteDocumentAsync(collection, "k");
+        using var changes = await gateway.Http.GetAsync(Routes.DocumentChanges(collection));
+        return changes.IsSuccessStatusCode;
     }
 
     /// <summary>One gateway starts a workflow run under a lock and the other finishes both, so each handles what the other wrote.</summary>

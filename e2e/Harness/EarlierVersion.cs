@@ -10,12 +10,6 @@ internal sealed record EarlierVersion(string Commit, int Format)
     /// <summary>The latest release.</summary>
     public static EarlierVersion Release { get; } = new("22a2c2c8", 8);
 
-    /// <summary>
-    /// The last version with the log format before today's. Only its node is built, because finalizing an upgrade needs a node
-    /// that lacks the newest format. It becomes <see cref="Release"/> when format 9 is added.
-    /// </summary>
-    public static EarlierVersion PreviousFormat { get; } = new("82403acc", 7);
-
     /// <returns>The assembly.</returns>
     public Task<string> BuildNodeAsync() => BuildAsync("src/Cluster/Node", "quorate-node.dll");
 
@@ -45,7 +39,6 @@ internal sealed record EarlierVersion(string Commit, int Format)
 
         if (!File.Exists(built))
         {
-            // The Directory.Build.targets of 0.2.0 does not work with every SDK.
             await LocalServer.RunAsync(
                 "dotnet", "build", Path.Combine(source, project), "-c", "Release", "-nodeReuse:false", "-p:RunAnalyzers=false",
                 "-p:ImportDirectoryBuildTargets=false", "-p:EnableSourceControlManagerQueries=false", "-p:ContinuousIntegrationBuild=false",
@@ -79,16 +72,14 @@ internal sealed class EarlierVersionFactAttribute : FactAttribute
 {
     public EarlierVersionFactAttribute()
     {
-        foreach (var commit in (string[])[EarlierVersion.Release.Commit, EarlierVersion.PreviousFormat.Commit])
+        var commit = EarlierVersion.Release.Commit;
+        try
         {
-            try
-            {
-                Task.Run(() => EarlierVersion.GitAsync("cat-file", "-e", commit)).GetAwaiter().GetResult();
-            }
-            catch (Exception e) when (e is InvalidOperationException or Win32Exception)
-            {
-                Skip = $"commit {commit} is not in this clone; 'git fetch --unshallow' fetches it";
-            }
+            Task.Run(() => EarlierVersion.GitAsync("cat-file", "-e", commit)).GetAwaiter().GetResult();
+        }
+        catch (Exception e) when (e is InvalidOperationException or Win32Exception)
+        {
+            Skip = $"commit {commit} is not in this clone; 'git fetch --unshallow' fetches it";
         }
     }
 }

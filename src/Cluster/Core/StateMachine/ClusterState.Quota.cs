@@ -109,7 +109,7 @@ public sealed partial class ClusterState
 
     /// <summary>Nothing is refused as long as something is left that can give way.</summary>
     private bool Fits(long growth, long reserve) =>
-        growth <= 0 || Bytes + growth - Cache.Size - Kv.HistoryBytes - Sync.Bytes <= Quota.Bytes + reserve;
+        growth <= 0 || Bytes + growth - Cache.Size - Kv.HistoryBytes - Sync.Bytes - Documents.EvictableBytes <= Quota.Bytes + reserve;
 
     /// <summary>Closes an entry: from some point on, what is kept only for convenience leaves its room to what was stored.</summary>
     private void KeepQuota(in ApplyContext context)
@@ -139,7 +139,7 @@ public sealed partial class ClusterState
         Quota.Judge(size, context);
     }
 
-    /// <summary>Forgets cached values, earlier revisions of keys and changes kept for followers, the oldest first, until the state counts for no more than this.</summary>
+    /// <summary>Forgets cached values, earlier revisions of keys, changes kept for followers and records of deletions, the oldest first, down to this size.</summary>
     /// <param name="least">What each of them keeps in any case.</param>
     private void GiveWay(long size, long least, in ApplyContext context)
     {
@@ -148,6 +148,7 @@ public sealed partial class ClusterState
             Cache.Shorten(Math.Max(Cache.Size - Beyond(size), least), context);
             Kv.ShortenHistory(Math.Max(Kv.HistoryBytes - Beyond(size), least));
             Sync.Shorten(Math.Max(Sync.Bytes - Beyond(size), least));
+            Documents.Shorten(Math.Max(Documents.EvictableBytes - Beyond(size), least));
         }
     }
 

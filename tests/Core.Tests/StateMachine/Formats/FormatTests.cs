@@ -1,6 +1,7 @@
 using Quorate.Core.Codec;
 using Quorate.Core.StateMachine;
 using Quorate.Core.StateMachine.Access;
+using Quorate.Core.StateMachine.Blobs;
 using Quorate.Core.StateMachine.Cache;
 using Quorate.Core.StateMachine.Kv;
 using Quorate.Core.StateMachine.Transactions;
@@ -92,9 +93,18 @@ public sealed class FormatTests
         $"command KvPutInSession until {Convert.ToHexStringLower(Bytes(new KvPutInSession(new KvPut("a", null, 7, new byte[1]) { ExpiresAtMs = 9 }, 3)))}",
         $"command AccessPut passkey {Convert.ToHexStringLower(Bytes(new AccessPut(AccessKind.Passkey, "a", ["b", "c"], null)))}",
         $"command AccessDelete invitation {Convert.ToHexStringLower(Bytes(new AccessDelete(AccessKind.Invitation, "a")))}",
+        .. ConditionalBlobWrites(),
         .. Of<CommandResult>("result", Replica.Bytes),
         .. Of<Condition>("condition", condition => Bytes(condition)),
     ];
+
+    private static IEnumerable<string> ConditionalBlobWrites()
+    {
+        var digest = BlobSteps.Digest(1);
+        BlobWrite[] writes = [new BlobPut("a", 5, digest, BlobSteps.Chunks(1, 1), ""), new BlobUploadCommit("a", 7, 5, digest), new BlobDelete("a")];
+        BlobCondition[] conditions = [new(MustMatch: true, [digest]), new(MustMatch: false, [])];
+        return writes.Select(write => $"command {write.GetType().Name} conditional {Convert.ToHexStringLower(Bytes(write with { Conditions = conditions }))}");
+    }
 
     private static IEnumerable<string> Of<T>(string kind, Func<T, byte[]> write) =>
         from type in Samples.TypesOf<T>()

@@ -1,3 +1,5 @@
+using Quorate.Core.StateMachine.Blobs.Manifests;
+
 namespace Quorate.Core.StateMachine.Blobs;
 
 /// <summary>What became of a command about a blob. A closed hierarchy; <see cref="BlobFormat"/> knows every case.</summary>
@@ -10,6 +12,10 @@ public abstract record BlobResult : CommandResult
     public sealed record Deleted(long Size) : BlobResult;
 
     public sealed record NotFound : BlobResult;
+
+    /// <summary>A condition of the write does not hold.</summary>
+    /// <param name="Current">The blob's SHA-256; null if it does not exist.</param>
+    public sealed record Changed(Digest? Current) : BlobResult;
 
     public sealed record UploadStarted(long Number) : BlobResult;
 

@@ -19,7 +19,7 @@ namespace Quorate.Core.StateMachine.Blobs;
 public sealed partial class BlobTable(SyncTable sync) : StateTable
 {
     private readonly CowTree<string, BlobManifest> _blobs = new(StringComparer.Ordinal, blob => StateSize.Of(blob.Id) + SizeOf(blob.Chunks));
-    private readonly CowTree<string, BlobUpload> _uploads = new(StringComparer.Ordinal, upload => StateSize.Of(upload.Id) + SizeOf(upload.Chunks));
+    private readonly CowTree<string, BlobUpload> _uploads = new(StringComparer.Ordinal, SizeOf);
     private readonly ExpiryIndex<string> _expiry = new(StringComparer.Ordinal);
 
     // Derived, rebuilt when a snapshot is read: blobs by the entry that committed them, and how often a chunk is named.
@@ -34,7 +34,7 @@ public sealed partial class BlobTable(SyncTable sync) : StateTable
     public long Bytes { get; private set; }
 
     /// <summary>What manifests, uploads and arrivals count for; see <see cref="StateSize"/>.</summary>
-    internal override long Size => _blobs.Bytes + _uploads.Bytes + _arrivals.Bytes;
+    internal override long Size => _blobs.Bytes + _uploads.Bytes + _arrivals.Bytes + _replaced.Bytes;
 
     /// <summary>Different chunks that are named.</summary>
     public int DistinctChunks => _references.Count;
@@ -69,6 +69,7 @@ public sealed partial class BlobTable(SyncTable sync) : StateTable
             .Concat(SnapshotRecord.Of(BlobFormat.BlobUploadTag, _uploads.Freeze(), ManifestFormat.Write))
             .Concat(_uploads.Freeze().All().Select(pair => pair.Value).Where(upload => upload.Owner is not null)
                 .Select(upload => new SnapshotRecord(BlobFormat.BlobUploadOwnerTag, writer => writer.String(upload.Id).String(upload.Owner!))))
+            .Concat(FreezeUploadChecks())
             .Concat(SnapshotRecord.Of(BlobFormat.BlobArrivalTag, _arrivals.Freeze(), ManifestFormat.Write))
             .Concat(adoption == BlobAdoption.None
                 ? []
@@ -97,7 +98,7 @@ public sealed partial class BlobTable(SyncTable sync) : StateTable
                 Adoption = new BlobAdoption(reader.Bool(), reader.Bool(), reader.String());
                 return true;
             default:
-                return false;
+                return RestoreUploadChecks(tag, ref reader);
         }
     }
 
@@ -108,6 +109,7 @@ public sealed partial class BlobTable(SyncTable sync) : StateTable
         BlobUploadStart start => Start(start, owner: null, context),
         BlobUploadStartOwned owned => Start(owned.Start, owned.Owner, context),
         BlobUploadAdvance advance => Advance(advance, context),
+        BlobUploadRequire require => AddHeaders(require),
         BlobArrive arrive => Arrive(arrive, context),
         BlobUploadAbort abort => Abort(abort, context),
         _ => throw new UnreachableException(command.GetType().Name),
@@ -142,6 +144,7 @@ public sealed partial class BlobTable(SyncTable sync) : StateTable
 
     internal override void ExpireDue(in ApplyContext context)
     {
+        ExpireReplaced(context.Lease);
         while (_expiry.TryTakeDue(context.Over, out var id))
         {
             Forget(GetUpload(id)!, context);
@@ -234,6 +237,7 @@ public sealed partial class BlobTable(SyncTable sync) : StateTable
         if (GetUpload(start.Id) is { } former)
         {
             Remove(former);
+            RememberReplaced(former, context);
         }
         else if (_uploads.Count >= BlobLimits.MaxUploads)
         {
@@ -297,6 +301,11 @@ public sealed partial class BlobTable(SyncTable sync) : StateTable
             return new BlobResult.UploadUnknown();
         }
 
+        if (abort.Number is null)
+        {
+            ForgetReplaced(abort.Id);
+        }
+
         Forget(upload, context);
         return new BlobResult.UploadAborted();
     }
@@ -319,6 +328,7 @@ public sealed partial class BlobTable(SyncTable sync) : StateTable
         BlobPut put => StateSize.Of(put.Id) + SizeOf(put.Chunks),
         BlobUploadStart or BlobUploadStartOwned => StateSize.Of(command.Id),
         BlobUploadAdvance advance => SizeOf(advance.Chunks),
+        BlobUploadRequire require => require.Headers.Sum(StateSize.Of),
         _ => 0,
     };
 

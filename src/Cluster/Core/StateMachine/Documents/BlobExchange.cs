@@ -13,6 +13,7 @@ internal sealed class BlobExchange(BlobTable blobs, DocumentTable documents, Reg
 {
     internal CommandResult Apply(BlobCommand command, in ApplyContext context) => command switch
     {
+        BlobWrite write when blobs.Check(write.Id, write.Conditions) is { } changed => changed,
         BlobsAdopt adopt => Adopt(adopt, context),
         BlobPut or BlobUploadCommit when blobs.Adoption.HasBegun => Write(command, context),
         BlobDelete when blobs.Adoption.HasBegun => Delete(command.Id, context),

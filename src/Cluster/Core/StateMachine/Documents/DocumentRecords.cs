@@ -10,11 +10,13 @@ internal static class DocumentRecords
     private const byte VersionsTag = 75;
     private const byte ForkTag = 76;
     private const byte DroppedCollectionTag = 77;
+    private const byte StrategyHistoryTag = 160;
 
     public static IEnumerable<SnapshotRecord> Of(FrozenDocuments documents) => documents.Collections
         .SelectMany(Of)
         .Concat(SnapshotRecord.Of(DroppedCollectionTag, documents.Dropped, (writer, dropped) => writer
-            .String(dropped.Name).Time(dropped.At).Byte((byte)dropped.Strategy).Time(dropped.StrategyAt)));
+            .String(dropped.Name).Time(dropped.At).Byte((byte)dropped.Strategy).Time(dropped.StrategyAt)))
+        .Concat(SnapshotRecord.Of(StrategyHistoryTag, documents.Histories, StrategyHistory.Write));
 
     /// <returns>False: the record is none of these.</returns>
     /// <exception cref="FormatException">The record is damaged, or its collection is missing.</exception>
@@ -27,6 +29,9 @@ internal static class DocumentRecords
                 return true;
             case DroppedCollectionTag:
                 set.Remember(new DroppedCollection(reader.String(), reader.Time(), reader.OneOf<ConflictStrategy>(), reader.Time()));
+                return true;
+            case StrategyHistoryTag:
+                set.Remember(StrategyHistory.Read(ref reader));
                 return true;
             case DocumentTag:
                 CollectionOf(ref reader, set).Set(VersionFormat.ReadDocument(ref reader));

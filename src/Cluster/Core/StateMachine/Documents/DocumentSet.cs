@@ -7,13 +7,14 @@ namespace Quorate.Core.StateMachine.Documents;
 internal sealed class DocumentSet
 {
     private readonly CowTree<string, DroppedCollection> _dropped = new(StringComparer.Ordinal, dropped => StateSize.Of(dropped.Name));
+    private readonly CowTree<string, StrategyHistory> _histories = new(StringComparer.Ordinal, history => StateSize.Of(history.Collection));
     private CowTree<string, DocumentCollection> _collections = New();
     private ByteCount _size = new();
 
     public int Count => _collections.Count;
 
     /// <summary>What all collections count for, and those that were dropped; see <see cref="StateSize"/>.</summary>
-    public long Size => _size.Bytes + _dropped.Bytes;
+    public long Size => _size.Bytes + _dropped.Bytes + _histories.Bytes;
 
     public DocumentCollection? Get(string name) => _collections.TryGet(name, out var collection) ? collection : null;
 
@@ -47,10 +48,19 @@ internal sealed class DocumentSet
 
     public IEnumerable<DroppedCollection> AllDropped() => _dropped.All().Select(pair => pair.Value);
 
+    public bool HasHistory(string name) => _histories.TryGet(name, out _);
+
+    public StrategyHistory HistoryOf(string name) =>
+        _histories.TryGet(name, out var history) ? history : StrategyHistory.Of(name, Get(name), Dropped(name));
+
+    public void Remember(StrategyHistory history) => _histories.Set(history.Collection, history);
+
+    public IEnumerable<StrategyHistory> AllHistories() => _histories.All().Select(pair => pair.Value);
+
     /// <summary>Takes over everything that another set holds.</summary>
     public void ReplaceWith(DocumentSet other) => (_collections, _size) = (other._collections, other._size);
 
-    public FrozenDocuments Freeze() => new([.. All().Select(collection => collection.Freeze())], _dropped.Freeze());
+    public FrozenDocuments Freeze() => new([.. All().Select(collection => collection.Freeze())], _dropped.Freeze(), _histories.Freeze());
 
     /// <summary>Carries out a change. One that is older than what is there changes nothing: the later time wins.</summary>
     public void Apply(SyncEntry entry)
@@ -100,4 +110,7 @@ internal sealed record DroppedCollection(string Name, HlcTimestamp At, ConflictS
 }
 
 /// <summary>All collections as they were after one entry.</summary>
-internal sealed record FrozenDocuments(IReadOnlyList<FrozenCollection> Collections, CowTree<string, DroppedCollection>.Frozen Dropped);
+internal sealed record FrozenDocuments(
+    IReadOnlyList<FrozenCollection> Collections,
+    CowTree<string, DroppedCollection>.Frozen Dropped,
+    CowTree<string, StrategyHistory>.Frozen Histories);

@@ -14,16 +14,9 @@ public sealed partial class DocumentTable
     /// <summary>Everything as changes that bring it about elsewhere, whatever is there: dropped collections, collections, versions, settled conflicts.</summary>
     public IEnumerable<ChangeEvent> ExportChanges()
     {
-        foreach (var dropped in _set.AllDropped())
+        foreach (var change in ExportHistories())
         {
-            yield return new ChangeEvent(
-                Origin: regions.Self,
-                Number: 0,
-                Kind: ChangeKind.DropCollection,
-                At: dropped.At,
-                Collection: dropped.Name,
-                Strategy: dropped.Strategy,
-                StrategyAt: dropped.StrategyAt);
+            yield return change;
         }
 
         foreach (var collection in _set.All())
@@ -129,6 +122,9 @@ public sealed partial class DocumentTable
     /// <summary>Forgets deletions that every region has had ten days to learn of.</summary>
     internal override void ExpireDue(in ApplyContext context)
     {
+        _ownDrops.Expire(context.Time);
+        _hidden.Expire(context.Time);
+        Changes.Expire(context.Time);
         foreach (var (name, key) in regions.OldDeletions(context.Time))
         {
             if (Get(name) is { } collection)
@@ -148,6 +144,11 @@ public sealed partial class DocumentTable
         if (change is { Settlement: { } settlement, Key: { } key, Version: { } result })
         {
             regions.Conflicts.Settle(change.Collection, key, settlement, result, context);
+        }
+
+        if (KeepsHistory(change.Collection, context))
+        {
+            return AcceptWithHistory(change, guarded, context);
         }
 
         var dropped = _set.Dropped(change.Collection);
@@ -230,7 +231,8 @@ public sealed partial class DocumentTable
         {
             _set.Remember(new DroppedCollection(collection.Name, at, collection.Strategy, collection.CreatedAt));
             var all = collection.AllVersions().ToList();
-            var stays = collection.CreatedAt > at || all.Exists(pair => pair.Value.Versions.Any(version => version.At > at));
+            var isCreatedAgain = _set.HasHistory(collection.Name) ? _set.HistoryOf(collection.Name).Active is not null : collection.CreatedAt > at;
+            var stays = isCreatedAgain || all.Exists(pair => pair.Value.Versions.Any(version => version.At > at));
             foreach (var (key, versions) in all)
             {
                 DropUpTo(collection, key, versions, at, stays, context);
@@ -243,6 +245,7 @@ public sealed partial class DocumentTable
         }
 
         _set.Drop(collection.Name);
+        Changes.Dropped(collection.Name);
         sync.Append(new SyncEntry(sync.Next, context.Time, SyncOperation.DropCollection, collection.Name), context);
     }
 

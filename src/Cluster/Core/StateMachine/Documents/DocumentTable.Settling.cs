@@ -14,10 +14,9 @@ public sealed partial class DocumentTable
             return refused;
         }
 
-        var current = collection.Get(conflict.Key);
-        if (resolve.Expected is { } expected && current?.Rev != expected)
+        if (!HasSeen(resolve, conflict, collection, context))
         {
-            return new RegionResult.DocumentMoved(current);
+            return new RegionResult.DocumentMoved(collection.Get(conflict.Key));
         }
 
         var versions = conflict.Versions;
@@ -37,6 +36,7 @@ public sealed partial class DocumentTable
             return new RegionResult.NoSuchVersion([.. versions.Versions.Select(version => version.Region).Distinct()]);
         }
 
+        LogLaterWrite(collection, conflict, context);
         var settlement = new Settlement(conflict.Id, collection.Strategy, SettlementKind.Resolved, versions.Versions, chosen?.Region, context.Reason);
         if (resolve.Choice == ConflictChoice.Fork)
         {
@@ -71,7 +71,7 @@ public sealed partial class DocumentTable
             Unfork(collection, conflict, decision.Result, context);
         }
 
-        var target = Undone(conflict);
+        var target = Undone(KeepsUnseen(context) ? WithoutEarlierDocuments(conflict) : conflict);
         var settlement = new Settlement(conflict.Id, collection.Strategy, SettlementKind.Undone, versions.Versions, target?.Chosen, context.Reason);
         return target is { } back
             ? Settle(collection, conflict, back.Value, settlement, context)
@@ -181,7 +181,7 @@ public sealed partial class DocumentTable
         }
         else if (collection is not null)
         {
-            KeepAll(collection, deletion.At, context);
+            KeepAll(collection, deletion, context);
             return;
         }
 
@@ -196,10 +196,11 @@ public sealed partial class DocumentTable
             ? new Settlement(
                 Conflict.IdOf(collection.Name, document.Key, seen), collection.Strategy, SettlementKind.Resolved, seen.Versions, document.Region, context.Reason)
             : null;
+        settlement = StillOpen(collection, document.Key, context) ?? settlement;
         Write(collection, document.Key, before, Next(seen, regions.Self, document.Value, context), settlement, context);
     }
 
-    private void KeepAll(DocumentCollection collection, HlcTimestamp droppedAt, in ApplyContext context)
+    private void KeepAll(DocumentCollection collection, ChangeEvent drop, in ApplyContext context)
     {
         // What is shown as forks has no document of its own yet that could stay.
         foreach (var (name, _) in collection.AllVersions().Where(pair => pair.Value.IsConflict).ToList())
@@ -207,16 +208,41 @@ public sealed partial class DocumentTable
             Separate(collection, name, regions.Self, context);
         }
 
-        foreach (var document in collection.Range("").Where(document => collection.ForkOf(document.Key) is null).ToList())
+        foreach (var (key, value) in ValuesToKeep(collection, KeepsUnseen(context)).ToList())
         {
-            var before = collection.Versions(document.Key);
-            var next = Next(before, regions.Self, document.Value, context);
-            Write(collection, document.Key, before, next, Overwriting(collection, document.Key, before), context);
+            var before = collection.Versions(key);
+            var settlement = StillOpen(collection, key, context) ?? Overwriting(collection, key, before);
+            Write(collection, key, before, Next(before, regions.Self, value, context), settlement, context);
         }
 
         collection.Join(collection.Strategy, regions.Stamp(context.Time));
-        regions.Offer(self => ChangeOf(self, collection, ChangeKind.CreateCollection, collection.CreatedAt), context);
-        DropUpTo(collection, droppedAt, context);
+        var creation = ChangeOf(regions.Self, collection, ChangeKind.CreateCollection, collection.CreatedAt);
+        regions.Offer(creation, context);
+        if (KeepsHistory(collection.Name, context))
+        {
+            Accept(creation, guarded: false, context);
+            Accept(drop, guarded: false, context);
+            return;
+        }
+
+        DropUpTo(collection, drop.At, context);
+    }
+
+    /// <param name="withConflicts">Includes the conflicts in which a deletion hides the other versions.</param>
+    private IEnumerable<(string Key, ReadOnlyMemory<byte>? Value)> ValuesToKeep(DocumentCollection collection, bool withConflicts)
+    {
+        foreach (var document in collection.Range("").Where(document => collection.ForkOf(document.Key) is null))
+        {
+            yield return (document.Key, document.Value);
+        }
+
+        foreach (var (key, _) in collection.OwnVersions())
+        {
+            if (withConflicts && collection.Get(key) is null && ConflictOf(collection, key) is not null)
+            {
+                yield return (key, null);
+            }
+        }
     }
 
     private RegionResult? Settleable(string id, out Conflict conflict, out DocumentCollection collection)

@@ -13,6 +13,7 @@ public sealed partial class DocumentTable
         DocumentCollection collection, string key, VersionSet before, DocumentVersion version, Settlement? settlement, in ApplyContext context)
     {
         var existed = collection.Get(key) is not null;
+        _hidden.Cover(collection.Name, key);
         Replace(collection, key, before, VersionSet.Of(version), context);
         settlement = regions.Rules.Keep(settlement);
         if (settlement is not null)
@@ -101,6 +102,7 @@ public sealed partial class DocumentTable
             var document = version.ToDocument(name, sync.Next);
             sync.Append(SyncEntry.Of(collection.Name, document, current is null ? SyncOperation.Insert : SyncOperation.Update), context);
             collection.Set(document, name == key ? null : key);
+            Changes.Written(collection.Name, name);
         }
         else if (name == key && collection.ForkOf(name) is not null)
         {
@@ -114,6 +116,7 @@ public sealed partial class DocumentTable
         collection.Remove(name);
         var at = regions.Seen > context.Time ? regions.Seen : context.Time;
         sync.Append(new SyncEntry(sync.Next, at, SyncOperation.Delete, collection.Name, name, rev), context);
+        Changes.Deleted(collection.Name, name, rev, context);
     }
 
     /// <summary>The forks of a key that are shown.</summary>

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Quorate.Core.StateMachine.Blobs;
+using Quorate.Core.StateMachine.Documents.Changes;
 using Quorate.Core.StateMachine.Documents.Versions;
 using Quorate.Core.StateMachine.Regions;
 using Quorate.Core.StateMachine.Replication;
@@ -25,6 +26,8 @@ public sealed partial class DocumentTable(SyncTable sync, RegionTable regions, B
     /// <summary>Documents of all collections.</summary>
     public long Documents => Own.Sum(collection => (long)collection.Count);
 
+    public ChangeIndex Changes => field ??= new ChangeIndex(_set, sync);
+
     public DocumentCollection? Get(string collection) => _set.Get(collection);
 
     private IEnumerable<DocumentCollection> Own => _set.All().Where(collection => !AreManifests(collection.Name));
@@ -49,13 +52,38 @@ public sealed partial class DocumentTable(SyncTable sync, RegionTable regions, B
 
     internal DocumentSet Set => _set;
 
-    internal override long Size => _set.Size;
+    internal override long Size => _set.Size + _ownDrops.Size + _hidden.Size + Changes.Size;
+
+    /// <summary>The records of drops and deletions, which are evicted when the quota needs their room.</summary>
+    internal long EvictableBytes => _hidden.Size + _ownDrops.ClockBytes + Changes.TombstoneBytes;
 
     internal override StateFormat? Format => DocumentFormat.Declare;
 
-    internal override IEnumerable<SnapshotRecord> Freeze() => DocumentRecords.Of(_set.Freeze());
+    internal override IEnumerable<SnapshotRecord> Freeze() =>
+        DocumentRecords.Of(_set.Freeze()).Concat(_ownDrops.Freeze()).Concat(_hidden.Freeze()).Concat(Changes.Freeze());
 
-    internal override bool Restore(byte tag, ref ByteReader reader) => DocumentRecords.Restore(tag, ref reader, _set);
+    internal override bool Restore(byte tag, ref ByteReader reader) =>
+        DocumentRecords.Restore(tag, ref reader, _set)
+        || _ownDrops.Restore(tag, ref reader)
+        || _hidden.Restore(tag, ref reader)
+        || Changes.Restore(tag, ref reader);
+
+    /// <summary>Reduces <see cref="EvictableBytes"/> to at most this size. Each kind of record keeps up to a third of it.</summary>
+    internal void Shorten(long bytes)
+    {
+        _hidden.Shorten(Math.Max(bytes - _ownDrops.ClockBytes - Changes.TombstoneBytes, bytes / 3));
+        _ownDrops.Shorten(Math.Max(bytes - _hidden.Size - Changes.TombstoneBytes, bytes / 3));
+        Changes.Shorten(bytes - _hidden.Size - _ownDrops.ClockBytes);
+    }
+
+    /// <summary>Gives the unresolved conflicts of an earlier log format their place in the changes.</summary>
+    internal void BeginChanges(in ApplyContext context)
+    {
+        foreach (var conflict in regions.Conflicts.All().Where(conflict => conflict.IsCurrent))
+        {
+            Changes.Changed(conflict, isLogged: true, context);
+        }
+    }
 
     internal override void Restored()
     {
@@ -95,7 +123,7 @@ public sealed partial class DocumentTable(SyncTable sync, RegionTable regions, B
         var collection = Get(command.Collection)!;
         return command switch
         {
-            CollectionDrop => Drop(collection, context),
+            CollectionDrop drop => Drop(collection, drop, context),
             DocumentPut put => Put(collection, put, context),
             DocumentDelete delete => Delete(collection, delete, context),
             _ => throw new UnreachableException(command.GetType().Name),
@@ -130,14 +158,17 @@ public sealed partial class DocumentTable(SyncTable sync, RegionTable regions, B
             return new DocumentResult.TooManyCollections(MaxCollections);
         }
 
-        var collection = Found(create.Collection, create.Strategy, regions.Stamp(context.Time), context);
+        var at = regions.Stamp(context.Time);
+        NoteOwn(create, create.Strategy, at, context);
+        var collection = Found(create.Collection, create.Strategy, at, context);
         regions.Offer(self => ChangeOf(self, collection, ChangeKind.CreateCollection, collection.CreatedAt), context);
         return new DocumentResult.CollectionReady(Created: true);
     }
 
-    private DocumentResult.CollectionDropped Drop(DocumentCollection collection, in ApplyContext context)
+    private DocumentResult.CollectionDropped Drop(DocumentCollection collection, CollectionDrop drop, in ApplyContext context)
     {
         var (count, at) = (collection.Count, regions.Stamp(context.Time));
+        NoteOwn(drop, collection.Strategy, at, context);
         regions.Offer(self => ChangeOf(self, collection, ChangeKind.DropCollection, at), context);
         DropUpTo(collection, at, context);
         return new DocumentResult.CollectionDropped(count);
@@ -195,6 +226,7 @@ public sealed partial class DocumentTable(SyncTable sync, RegionTable regions, B
         }
 
         sync.Append(SyncEntry.Of(name, strategy, at) with { Sequence = sync.Next }, context);
+        Changes.Created(name, context);
         return collection;
     }
 

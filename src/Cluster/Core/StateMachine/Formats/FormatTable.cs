@@ -10,7 +10,13 @@ public sealed record FormatRaise(int Version) : Command
     internal override CommandResult Apply(ClusterState state, in ApplyContext context)
     {
         var wasIsolating = state.Consortium.IsolatesMembers;
+        var hadChanges = state.Formats.Version >= FormatTable.KeepsUnseenWrites;
         var result = state.Formats.Apply(this);
+        if (!hadChanges && state.Formats.Version >= FormatTable.KeepsUnseenWrites)
+        {
+            state.Documents.BeginChanges(context with { Format = state.Formats.Version });
+        }
+
         if (state.Consortium.IsolatesMembers && !wasIsolating)
         {
             state.Consortium.BeginIsolation(context);
@@ -64,8 +70,11 @@ public sealed class FormatTable : StateTable
     /// <summary>From this version on, a put can carry an absolute expiry, and a key's history records which revisions were permanent.</summary>
     public const int KeepsExpiry = 8;
 
-    /// <summary>From this version on, an operation on documents removes only the writes that it has seen, or logs a conflict.</summary>
-    internal const int KeepsUnseenWrites = 9;
+    /// <summary>
+    /// From this version on, an operation on documents removes only the writes that it has seen, a collection lists its changes, and
+    /// an upload keeps its checksums and conditions.
+    /// </summary>
+    public const int KeepsUnseenWrites = 9;
 
     /// <summary>The newest version that this program understands.</summary>
     public static int Newest => Math.Max(KeepsUnseenWrites, StateFormats.Commands.Newest);

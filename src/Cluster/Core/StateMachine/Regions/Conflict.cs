@@ -24,6 +24,8 @@ public sealed record SettlementRecord(Settlement Settlement, DocumentVersion Res
     /// <summary>Whether each version was to live on under a name of its own.</summary>
     public bool IsFork => Result.IsDeletion && Settlement is { Chosen: null, Kind: SettlementKind.Resolved or SettlementKind.Undone };
 
+    public bool Made(DocumentVersion version) => Result.Region == version.Region && Result.Dot == version.Dot;
+
     internal static int CompareByTime(SettlementRecord left, SettlementRecord right) => DocumentVersion.CompareByTime(left.Result, right.Result);
 }
 
@@ -50,6 +52,9 @@ public sealed record Conflict(
         SettlementKind.Resolved => ConflictStatus.Resolved,
         _ => ConflictStatus.Overwritten,
     };
+
+    /// <summary>Whether the document still has these versions, or waits for a decision about them again.</summary>
+    public bool IsCurrent => Live is not null || Status == ConflictStatus.Open;
 
     public long Cost => Versions.Versions.Sum(version => version.Cost) + Settlements.Sum(record => record.Result.Cost);
 

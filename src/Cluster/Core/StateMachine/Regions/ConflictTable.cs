@@ -1,3 +1,4 @@
+using Quorate.Core.StateMachine.Documents.Changes;
 using Quorate.Core.StateMachine.Documents.Versions;
 
 namespace Quorate.Core.StateMachine.Regions;
@@ -28,6 +29,9 @@ public sealed class ConflictTable
 
     /// <summary>Conflicts that wait for somebody.</summary>
     public int Open { get; private set; }
+
+    /// <summary>Learns of every change of a conflict.</summary>
+    internal ChangeIndex? Changes { get; set; }
 
     public Conflict? Get(string id) => _conflicts.TryGet(id, out var conflict) ? conflict : null;
 
@@ -67,7 +71,7 @@ public sealed class ConflictTable
     internal void Settle(string collection, string key, Settlement settlement, DocumentVersion result, in ApplyContext context)
     {
         var known = Get(settlement.Conflict) ?? new Conflict(settlement.Conflict, collection, key, settlement.Strategy, null, []);
-        if (known.Settlements.Any(record => record.Result.Region == result.Region && record.Result.Dot == result.Dot))
+        if (known.Settlements.Any(record => record.Made(result)))
         {
             return;
         }
@@ -115,11 +119,13 @@ public sealed class ConflictTable
         }
 
         // Neither standing nor settled: its versions went with their collection, or were seen by a change whose settlement has another name.
-        if (conflict.Live is not null || conflict.Settlements.Count > 0)
+        var isLogged = conflict.Live is not null || conflict.Settlements.Count > 0;
+        if (isLogged)
         {
             Index(conflict, present: true);
         }
 
+        Changes?.Changed(conflict, isLogged, context);
         context.Events.Add(new StateEvent.ConflictChanged(conflict.Id));
     }
 
@@ -168,7 +174,13 @@ public sealed class ConflictTable
         while (_settled.Count > MaxSettled || (_settledBytes > MaxSettledBytes && _settled.Count > 1))
         {
             var id = _settled.All().First().Key.Id;
-            Index(Get(id)!, present: false);
+            var oldest = Get(id)!;
+            Index(oldest, present: false);
+            if (oldest.IsCurrent)
+            {
+                Changes?.Changed(oldest, isLogged: false, context);
+            }
+
             context.Events.Add(new StateEvent.ConflictChanged(id));
         }
     }

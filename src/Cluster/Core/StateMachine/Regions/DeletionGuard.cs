@@ -1,3 +1,5 @@
+using Quorate.Core.StateMachine.Formats;
+
 namespace Quorate.Core.StateMachine.Regions;
 
 /// <summary>How many documents of a collection other regions have deleted within a minute, and what of it waits for an operator.</summary>
@@ -32,7 +34,7 @@ public sealed class DeletionGuardTable
 
     /// <summary>What waits in a collection; the drop of the collection itself comes first. The table must not change meanwhile.</summary>
     public IEnumerable<ChangeEvent> HeldOf(string collection) =>
-        _held.From(new HeldKey(collection, "", HlcTimestamp.Zero, "")).TakeWhile(pair => pair.Key.Collection == collection).Select(pair => pair.Value);
+        _held.From(new HeldKey(collection, "", HlcTimestamp.Zero, "", "")).TakeWhile(pair => pair.Key.Collection == collection).Select(pair => pair.Value);
 
     /// <summary>Counts deletions that another region asks for. True: they wait, and the change is kept for the operator.</summary>
     /// <param name="documents">What the collection holds.</param>
@@ -58,7 +60,13 @@ public sealed class DeletionGuardTable
         }
 
         var key = HeldKey.Of(change);
-        var added = _held.TryGet(key, out _) ? 0 : 1;
+        var added = 1;
+        if (_held.Count > 0 && FindEqual(key, context.Format) is { } equal)
+        {
+            _held.Remove(equal);
+            added = 0;
+        }
+
         _held.Set(key, change);
         _guards.Set(guard.Collection, guard with { Since = guard.Since ?? context.Time, Held = guard.Held + added });
         return true;
@@ -92,17 +100,27 @@ public sealed class DeletionGuardTable
     internal void Restore(DeletionGuard guard) => _guards.Set(guard.Collection, guard);
 
     internal void Restore(ChangeEvent held) => _held.Set(HeldKey.Of(held), held);
+
+    /// <summary>Deletions that survive a drop share its time. From log format 9 on, their writers tell them apart.</summary>
+    private HeldKey? FindEqual(HeldKey key, int format)
+    {
+        var from = format >= FormatTable.KeepsUnseenWrites ? key : key with { Writer = "" };
+        var next = _held.From(from).Select(pair => pair.Key).FirstOrDefault();
+        var isEqual = format >= FormatTable.KeepsUnseenWrites ? next == key : next with { Writer = "" } == from;
+        return isEqual ? next : null;
+    }
 }
 
 /// <summary>A deletion that waits. Several may be for the same document: regions that did not know of each other.</summary>
 /// <param name="Key">Empty for the drop of the collection.</param>
-internal readonly record struct HeldKey(string Collection, string Key, HlcTimestamp At, string Origin) : IComparable<HeldKey>
+internal readonly record struct HeldKey(string Collection, string Key, HlcTimestamp At, string Origin, string Writer) : IComparable<HeldKey>
 {
-    public static HeldKey Of(ChangeEvent change) => new(change.Collection, change.Key ?? "", change.At, change.Origin);
+    public static HeldKey Of(ChangeEvent change) => new(change.Collection, change.Key ?? "", change.At, change.Origin, change.Version?.Region ?? "");
 
     public int CompareTo(HeldKey other) =>
         string.CompareOrdinal(Collection, other.Collection) is var collection and not 0 ? collection
         : string.CompareOrdinal(Key, other.Key) is var key and not 0 ? key
         : At != other.At ? At.CompareTo(other.At)
-        : string.CompareOrdinal(Origin, other.Origin);
+        : Origin != other.Origin ? string.CompareOrdinal(Origin, other.Origin)
+        : string.CompareOrdinal(Writer, other.Writer);
 }

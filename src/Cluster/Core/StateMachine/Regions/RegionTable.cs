@@ -74,6 +74,13 @@ public sealed partial class RegionTable(Outbox outbox) : StateTable
 
     internal void Offer(ChangeEvent change, in ApplyContext context) => outbox.Enqueue(change, context);
 
+    /// <summary>The changes of a collection that the coordinator certainly does not have.</summary>
+    internal IReadOnlyList<ChangeEvent> Unsent(string collection)
+    {
+        var items = outbox.Of(OutboxState.Pending).Concat(outbox.Of(OutboxState.Retrying)).Concat(outbox.Of(OutboxState.Parked));
+        return [.. items.Select(item => item.Change).Where(change => change.Collection == collection)];
+    }
+
     internal bool Holds(ChangeEvent change, long documents, long count, in ApplyContext context)
     {
         var held = Settings is { } settings && DeletionGuards.Holds(change, documents, count, settings, context);

@@ -20,6 +20,12 @@ public static class BlobLimits
     /// <summary>An upload that goes on no more for so long is given up: a day.</summary>
     public const long UploadPatienceMs = 24L * 60 * 60 * 1000;
 
+    /// <summary>How long the caller of a replaced upload is assumed to send further parts: 10 minutes.</summary>
+    public const long ReplacedUploadMs = 10L * 60 * 1000;
+
+    /// <summary>Different checksums and conditions that the parts of one upload may carry.</summary>
+    public const int MaxUploadHeaders = 16;
+
     /// <summary>Longest content type, in characters.</summary>
     public const int MaxContentType = 200;
 
@@ -43,6 +49,9 @@ public sealed record BlobUpload(
 {
     /// <summary>See <see cref="BlobUploadStartOwned"/>; null: nobody's.</summary>
     public string? Owner { get; init; }
+
+    /// <summary>See <see cref="BlobUploadRequire"/>.</summary>
+    public IReadOnlyList<string> Headers { get; init; } = [];
 
     /// <summary>Bytes that are durable; the next ones begin here.</summary>
     public long Received => Math.Min((long)Chunks.Count * BlobLimits.ChunkBytes, Size ?? long.MaxValue);

@@ -12,6 +12,9 @@ public sealed class DocumentCollection
     private readonly CowTree<string, string> _forks = new(StringComparer.Ordinal, StateSize.Of);
     private readonly ByteCount _all;
 
+    // Derived from the documents. Manifests of blobs have no sequence numbers, and are left out.
+    private readonly CowTree<long, Document> _bySequence = new(Comparer<long>.Default);
+
     // What the versions of a key would be called as copies, shown or not, while there are several.
     private readonly Dictionary<string, string> _copies = new(StringComparer.Ordinal);
 
@@ -42,6 +45,9 @@ public sealed class DocumentCollection
 
     /// <summary>Documents by key with a prefix, from <paramref name="from"/> (excluded) on. The collection must not change meanwhile.</summary>
     public IEnumerable<Document> Range(string prefix, string? from = null) => _documents.Range(prefix, from);
+
+    /// <summary>The documents whose last change has a higher sequence number, in that order.</summary>
+    internal IEnumerable<Document> ChangedAfter(long sequence) => _bySequence.From(sequence + 1).Select(pair => pair.Value);
 
     /// <summary>The versions of a document of which none has seen another; deletions among them.</summary>
     public VersionSet Versions(string key) =>
@@ -74,8 +80,14 @@ public sealed class DocumentCollection
     internal void Set(Document document, string? forkOf = null)
     {
         var before = Size;
-        Bytes += document.Value.Length - (Get(document.Key)?.Value.Length ?? 0);
+        Unindex(document.Key);
+        Bytes += document.Value.Length;
         _documents.Set(document.Key, document);
+        if (document.Sequence > 0)
+        {
+            _bySequence.Set(document.Sequence, document);
+        }
+
         Mark(document.Key, forkOf);
         _all.Bytes += Size - before;
     }
@@ -83,7 +95,7 @@ public sealed class DocumentCollection
     internal void Remove(string key)
     {
         var before = Size;
-        Bytes -= Get(key)?.Value.Length ?? 0;
+        Unindex(key);
         _documents.Remove(key);
         Mark(key, forkOf: null);
         _all.Bytes += Size - before;
@@ -111,7 +123,7 @@ public sealed class DocumentCollection
         _all.Bytes += Size - sizeBefore;
     }
 
-    /// <summary>The latest of two strategies counts, whatever the order in which they come.</summary>
+    /// <summary>Before log format 9, the later of two strategies counts, in whichever order they arrive.</summary>
     internal bool Join(ConflictStrategy strategy, HlcTimestamp at)
     {
         if (at < CreatedAt || (at == CreatedAt && strategy <= Strategy))
@@ -124,6 +136,12 @@ public sealed class DocumentCollection
         return differs;
     }
 
+    internal void SetStrategy(ConflictStrategy strategy, HlcTimestamp createdAt)
+    {
+        Strategy = strategy;
+        CreatedAt = createdAt;
+    }
+
     private static List<string> NamesOf(string key, VersionSet set) =>
         set.Versions.Count > 1 ? [.. set.Versions.Select(version => Forks.NameOf(key, version))] : [];
 
@@ -131,6 +149,15 @@ public sealed class DocumentCollection
 
     /// <summary>What a document counts for; see <see cref="StateSize"/>.</summary>
     internal static long SizeOf(Document document) => StateSize.Of(document.Key) + document.Value.Length;
+
+    private void Unindex(string key)
+    {
+        if (Get(key) is { } former)
+        {
+            Bytes -= former.Value.Length;
+            _bySequence.Remove(former.Sequence);
+        }
+    }
 
     private void Mark(string key, string? forkOf)
     {

@@ -1,0 +1,230 @@
+using Quorate.Core.StateMachine.Documents.Versions;
+using Quorate.Core.StateMachine.Formats;
+using Quorate.Core.StateMachine.Regions;
+
+namespace Quorate.Core.StateMachine.Documents;
+
+/// <summary>
+/// Drops and strategies from log format 9 on. A drop still removes the versions that were written before its time, because regions
+/// on earlier releases read it that way. Only the dropping region knows which of those versions it had seen. When it receives
+/// another one, it sends that version again with a time just after the drop, so that the version survives in every region.
+/// </summary>
+public sealed partial class DocumentTable
+{
+    private readonly OwnDrops _ownDrops = new();
+    private readonly HiddenWrites _hidden = new();
+
+    private static bool KeepsUnseen(in ApplyContext context) => context.Format >= FormatTable.KeepsUnseenWrites;
+
+    private bool KeepsHistory(string collection, in ApplyContext context) =>
+        KeepsUnseen(context) && regions.Settings is not null && !AreManifests(collection);
+
+    /// <summary>Records a creation or a drop that this region makes. Call it before the collection changes.</summary>
+    private void NoteOwn(DocumentCommand command, ConflictStrategy strategy, HlcTimestamp at, in ApplyContext context)
+    {
+        var name = command.Collection;
+        if (!KeepsHistory(name, context))
+        {
+            return;
+        }
+
+        if (command is CollectionCreate)
+        {
+            _set.Remember(_set.HistoryOf(name).WithCreation(strategy, at));
+            return;
+        }
+
+        _set.Remember(_set.HistoryOf(name).WithDrop(strategy, at));
+        _ownDrops.Add(Get(name)!, _set.Dropped(name)?.At ?? HlcTimestamp.Zero, at);
+    }
+
+    private AcceptOutcome AcceptWithHistory(ChangeEvent change, bool guarded, in ApplyContext context)
+    {
+        if (change.Kind == ChangeKind.DropCollection)
+        {
+            return AcceptDropWithHistory(change, guarded, context);
+        }
+
+        var isDropped = change.At <= _set.Dropped(change.Collection)?.At;
+        if (_hidden.TakeReturned(change, regions.Self, isDropped) is { IsCovered: true } covered)
+        {
+            LogCovered(change, covered.DroppedAt, context);
+        }
+
+        var history = _set.HistoryOf(change.Collection).WithCreation(change.Strategy, change.StrategyAt);
+        _set.Remember(history);
+        if (!isDropped && Get(change.Collection) is null)
+        {
+            var strategy = history.Current ?? change.Strategy;
+            Found(change.Collection, strategy, history.CreatedAt(strategy), context);
+        }
+
+        Follow(history, context);
+        if (!isDropped)
+        {
+            return change.Version is null ? AcceptOutcome.Applied : AcceptVersion(Get(change.Collection)!, change, guarded, context);
+        }
+
+        return _ownDrops.Judge(change) is { } droppedAt ? KeepAfter(droppedAt, change, context) : AcceptOutcome.Stale;
+    }
+
+    private AcceptOutcome AcceptDropWithHistory(ChangeEvent drop, bool guarded, in ApplyContext context)
+    {
+        _ownDrops.NoteOther(drop);
+        var known = _set.HistoryOf(drop.Collection);
+        var history = known.WithCreation(drop.Strategy, drop.StrategyAt).WithDrop(drop.Strategy, drop.At);
+        var isSuperseded = drop.At <= _set.Dropped(drop.Collection)?.At;
+        if (isSuperseded && ReferenceEquals(history, known))
+        {
+            return AcceptOutcome.Stale;
+        }
+
+        var collection = Get(drop.Collection);
+        if (collection is not null && !isSuperseded)
+        {
+            if (guarded && regions.Holds(drop, collection.Count, collection.Count, context))
+            {
+                return AcceptOutcome.Held;
+            }
+
+            KeepUnsent(collection, drop.At, context);
+            NoteHidden(collection, drop.At);
+        }
+
+        _set.Remember(history);
+        _set.Remember(DropOf(drop));
+        if (collection is not null)
+        {
+            DropUpTo(collection, _set.Dropped(drop.Collection)!.At, context);
+        }
+
+        Follow(history, context);
+        return AcceptOutcome.Applied;
+    }
+
+    /// <summary>Gives the collection the strategy that its history determines.</summary>
+    private void Follow(StrategyHistory history, in ApplyContext context)
+    {
+        if (history.Current is not { } strategy)
+        {
+            return;
+        }
+
+        if (Get(history.Collection) is not { } collection)
+        {
+            if (history.Active is not null)
+            {
+                Found(history.Collection, strategy, history.CreatedAt(strategy), context);
+            }
+
+            return;
+        }
+
+        var former = collection.Strategy;
+        collection.SetStrategy(strategy, history.CreatedAt(strategy));
+        if (strategy != former)
+        {
+            Restyle(collection, context);
+        }
+    }
+
+    /// <summary>No other region can have seen a write that is still in the outbox, so the document need not vanish even briefly.</summary>
+    private void KeepUnsent(DocumentCollection collection, HlcTimestamp droppedAt, in ApplyContext context)
+    {
+        foreach (var change in regions.Unsent(collection.Name))
+        {
+            if (change is not { Again: false, Key: { } key, Version: { IsDeletion: false } version } || change.At > droppedAt)
+            {
+                continue;
+            }
+
+            if (collection.Versions(key).Versions.Any(current => current.Rev == version.Rev))
+            {
+                KeepAfter(droppedAt, change, context);
+            }
+        }
+    }
+
+    private void NoteHidden(DocumentCollection collection, HlcTimestamp droppedAt)
+    {
+        foreach (var (key, versions) in collection.AllVersions())
+        {
+            foreach (var own in versions.Versions.Where(version => version.Region == regions.Self && version.At <= droppedAt && !version.IsDeletion))
+            {
+                _hidden.Add(new HiddenWrite(collection.Name, key, own.Dot, droppedAt, IsCovered: false));
+            }
+        }
+    }
+
+    /// <summary>A version has returned after a drop, but a later change here covers it. Logs it as a conflict with that drop.</summary>
+    private void LogCovered(ChangeEvent returned, HlcTimestamp droppedAt, in ApplyContext context)
+    {
+        const string Reason = "A concurrent drop had not seen this version. The document changed again before the version returned.";
+        var version = returned.Version!;
+        var dropping = returned.Origin != regions.Self ? returned.Origin : regions.Settings!.Regions.First(region => region != regions.Self);
+        var clock = VectorClock.Empty.Next(dropping, floor: version.Clock[dropping]);
+        var drop = new DocumentVersion(dropping, Revisions.Next(version.Rev, 1, droppedAt, dropping, []), 1, Value: null, droppedAt, droppedAt, clock);
+
+        // The revision sets the id apart from those of the document's other conflicts.
+        var versions = VersionSet.Of([version, drop]);
+        var id = Conflict.IdOf(returned.Collection, $"{returned.Key}\0{version.Rev}", versions);
+        var settlement = new Settlement(id, returned.Strategy, SettlementKind.Resolved, versions.Versions, version.Region, Reason);
+        regions.Conflicts.Settle(returned.Collection, returned.Key!, settlement, version, context);
+        regions.Offer(returned with { Origin = regions.Self, Number = 0, Settlement = settlement, SentMs = 0, Again = true }, context);
+    }
+
+    /// <summary>Applies and sends a version again with a time just after a drop. Its clock stays, and so do its conflicts.</summary>
+    private AcceptOutcome KeepAfter(HlcTimestamp droppedAt, ChangeEvent change, in ApplyContext context)
+    {
+        var at = new HlcTimestamp(droppedAt.Value + 1);
+        var version = change.Version!;
+
+        // Regions that keep the same version independently must derive the same revision.
+        var rev = Revisions.Next(version.Clock.ToString(), version.Generation, at, version.Region, version.Value.GetValueOrDefault().Span);
+        var kept = change with
+        {
+            Origin = regions.Self,
+            Number = 0,
+            At = at,
+            Version = version with { Rev = rev, At = at },
+            Settlement = null,
+            SentMs = 0,
+            Again = true,
+        };
+        if (Get(change.Collection)?.Versions(change.Key!).Versions.Any(current => current.Rev == rev) == true)
+        {
+            return AcceptOutcome.Stale;
+        }
+
+        // It is sent even if a later change covers it here, because that change may not have seen it either.
+        regions.Offer(kept, context);
+        return Accept(kept, guarded: false, context);
+    }
+
+    /// <summary>The drops of all collections, and the creations that the collections themselves do not show.</summary>
+    private IEnumerable<ChangeEvent> ExportHistories()
+    {
+        foreach (var dropped in _set.AllDropped().Where(dropped => !_set.HasHistory(dropped.Name)))
+        {
+            yield return new ChangeEvent(
+                regions.Self, 0, ChangeKind.DropCollection, dropped.At, dropped.Name, dropped.Strategy, dropped.StrategyAt);
+        }
+
+        foreach (var history in _set.AllHistories())
+        {
+            foreach (var strategy in history.Drops())
+            {
+                // A drop carries the creation that it removed, and not a later one.
+                var at = history.DroppedAt(strategy);
+                var createdAt = history.CreatedAt(strategy) <= at ? history.CreatedAt(strategy) : HlcTimestamp.Zero;
+                yield return new ChangeEvent(regions.Self, 0, ChangeKind.DropCollection, at, history.Collection, strategy, createdAt);
+            }
+
+            foreach (var strategy in history.Creations().Where(strategy => strategy != Get(history.Collection)?.Strategy))
+            {
+                var at = history.CreatedAt(strategy);
+                yield return new ChangeEvent(regions.Self, 0, ChangeKind.CreateCollection, at, history.Collection, strategy, at);
+            }
+        }
+    }
+}

@@ -1,0 +1,96 @@
+using Quorate.Core.StateMachine.Documents.Versions;
+using Quorate.Core.StateMachine.Regions;
+
+namespace Quorate.Core.StateMachine.Documents;
+
+/// <summary>From log format 9 on, a decision replaces no write that it has not seen, and only a resolution ends a Manual conflict.</summary>
+public sealed partial class DocumentTable
+{
+    /// <summary>Stands for the revision of a document that has neither a value nor a tombstone.</summary>
+    private const string NoRev = "0";
+
+    /// <summary>The revision that a resolution names to show that it has seen the document, also if that is deleted.</summary>
+    public static string RevOf(DocumentCollection collection, string key)
+    {
+        if (collection.Get(key) is { } document)
+        {
+            return document.Rev;
+        }
+
+        var versions = collection.Versions(key);
+        return versions.IsEmpty ? NoRev : versions.Latest.Rev;
+    }
+
+    /// <summary>Whether the document has changed in a way that the conflict's record does not contain.</summary>
+    /// <param name="counts">The settlements whose results count as contained.</param>
+    public static bool WasWrittenSince(Conflict conflict, VersionSet versions, Func<SettlementRecord, bool> counts)
+    {
+        if (conflict.Live is not null)
+        {
+            return false;
+        }
+
+        if (versions.IsEmpty)
+        {
+            return !conflict.Last!.Result.IsDeletion || !counts(conflict.Last);
+        }
+
+        return !versions.Versions.All(version => conflict.Settlements.Any(record => record.Made(version) && counts(record)));
+    }
+
+    private static bool HasSeen(ConflictResolve resolve, Conflict conflict, DocumentCollection collection, in ApplyContext context)
+    {
+        if (!KeepsUnseen(context))
+        {
+            return resolve.Expected is null || resolve.Expected == collection.Get(conflict.Key)?.Rev;
+        }
+
+        if (resolve.Expected is not null)
+        {
+            return resolve.Expected == RevOf(collection, conflict.Key);
+        }
+
+        return !WasWrittenSince(conflict, collection.Versions(conflict.Key), record => record.Settlement.Kind != SettlementKind.Overwritten);
+    }
+
+    /// <summary>A key that is used again after a drop can have a second conflict with the same id. An undo must not go back to the first.</summary>
+    private static Conflict WithoutEarlierDocuments(Conflict conflict)
+    {
+        if (conflict.Last is not { } last)
+        {
+            return conflict;
+        }
+
+        var createdAt = last.Settlement.Versions.Max(version => (HlcTimestamp?)version.CreatedAt);
+        return conflict with { Settlements = [.. conflict.Settlements.Where(record => record == last || record.Result.At >= createdAt)] };
+    }
+
+    /// <summary>Adds the write that a resolution is about to replace to the conflict's history, so that an undo restores it.</summary>
+    private void LogLaterWrite(DocumentCollection collection, Conflict conflict, in ApplyContext context)
+    {
+        var versions = collection.Versions(conflict.Key);
+        if (!KeepsUnseen(context) || versions.IsEmpty || !WasWrittenSince(conflict, versions, _ => true))
+        {
+            return;
+        }
+
+        var write = versions.Latest;
+        var settlement = new Settlement(conflict.Id, collection.Strategy, SettlementKind.Overwritten, conflict.Versions.Versions);
+        regions.Conflicts.Settle(collection.Name, conflict.Key, settlement, write, context);
+
+        var change = ChangeOf(regions.Self, collection, write.IsDeletion ? ChangeKind.Delete : ChangeKind.Update, write.At);
+        regions.Offer(change with { Key = conflict.Key, Version = write, Settlement = settlement, Again = true }, context);
+    }
+
+    /// <summary>The settlement that keeps a Manual conflict open when a refused deletion rewrites its document; null if it has none.</summary>
+    private Settlement? StillOpen(DocumentCollection collection, string key, in ApplyContext context)
+    {
+        if (!KeepsUnseen(context) || collection.Strategy != ConflictStrategy.Manual || ConflictOf(collection, key) is not { } id)
+        {
+            return null;
+        }
+
+        var versions = regions.Conflicts.Get(id)!.Versions;
+        return new Settlement(id, collection.Strategy, SettlementKind.Undone, versions.Versions, versions.Latest.Region, context.Reason);
+    }
+}
