@@ -23,6 +23,7 @@ namespace Quorate.Client;
 [JsonSerializable(typeof(DeleteCounterResponse)), JsonSerializable(typeof(DeleteDocumentResponse)), JsonSerializable(typeof(DeleteKeyResponse))]
 [JsonSerializable(typeof(DeleteLimitResponse)), JsonSerializable(typeof(DeleteQueueResponse)), JsonSerializable(typeof(DeletedResponse)), JsonSerializable(typeof(DeletionGuardRequest))]
 [JsonSerializable(typeof(DeletionGuardResponse)), JsonSerializable(typeof(DequeueRequest)), JsonSerializable(typeof(DequeueResponse)), JsonSerializable(typeof(Dictionary<string, long>))]
+[JsonSerializable(typeof(DocumentChanges))]
 [JsonSerializable(typeof(DocumentView)), JsonSerializable(typeof(DropCollectionResponse)), JsonSerializable(typeof(ElectionView)), JsonSerializable(typeof(EnqueueRequest))]
 [JsonSerializable(typeof(EnqueueResponse)), JsonSerializable(typeof(EnterBarrierRequest)), JsonSerializable(typeof(EnterBarrierResponse)), JsonSerializable(typeof(EventRoutingView))]
 [JsonSerializable(typeof(EventStatistics)), JsonSerializable(typeof(EventView)), JsonSerializable(typeof(ExtendRequest)), JsonSerializable(typeof(ExtendResponse))]

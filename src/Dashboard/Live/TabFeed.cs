@@ -48,7 +48,8 @@ internal sealed class TabFeed(ILiveFeed feed, BrowserTab tab, TimeProvider time)
                     _resuming?.TrySetResult();
                 }
 
-                foreach (var topic in versions.Keys.Except(followed).Where(topic => !topic.StartsWith(Topics.Bus, StringComparison.Ordinal)).ToList())
+                var paused = versions.Keys.Intersect(topics).Except(followed);
+                foreach (var topic in paused.Where(topic => !topic.StartsWith(Topics.Bus, StringComparison.Ordinal)).ToList())
                 {
                     versions.Remove(topic, out var version);
                     yield return new LiveMessage(topic, version, LiveKinds.Missed, time.GetUtcNow(), NotFollowed);
@@ -83,12 +84,7 @@ internal sealed class TabFeed(ILiveFeed feed, BrowserTab tab, TimeProvider time)
             await using var messages = feed.Subscribe(topics, versions, stop).GetAsyncEnumerator(stop);
             while (await MoveNextAsync(messages))
             {
-                // Only the snapshot that follows a "missed" message reaches its version.
-                if (messages.Current.Kind != LiveKinds.Missed)
-                {
-                    versions[messages.Current.Topic] = messages.Current.Version;
-                }
-
+                messages.Current.RecordIn(versions);
                 yield return messages.Current;
             }
         }

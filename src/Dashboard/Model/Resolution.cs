@@ -8,14 +8,14 @@ namespace Quorate.Dashboard.Model;
 public sealed record Resolution(string Kind, string? Region, ResolveConflictRequest? Request, IReadOnlyList<(string Key, string? Value)> Results)
 {
     public static Resolution Take(ConflictView conflict, ConflictVersionView version) => new(
-        "take", version.Region, new ResolveConflictRequest(Region: version.Region, Rev: conflict.Current?.Rev), [(conflict.Key, Write(version))]);
+        "take", version.Region, new ResolveConflictRequest(Region: version.Region, Rev: RevOf(conflict)), [(conflict.Key, Write(version))]);
 
     public static Resolution Merge(ConflictView conflict, JsonElement value) => new(
-        "merge", null, new ResolveConflictRequest(Value: value, Rev: conflict.Current?.Rev), [(conflict.Key, KeyEditor.Write(value))]);
+        "merge", null, new ResolveConflictRequest(Value: value, Rev: RevOf(conflict)), [(conflict.Key, KeyEditor.Write(value))]);
 
     /// <summary>The latest keeps the name; each other is a copy.</summary>
     public static Resolution Fork(ConflictView conflict) => new(
-        "fork", null, new ResolveConflictRequest(ConflictStrategies.Fork, Rev: conflict.Current?.Rev),
+        "fork", null, new ResolveConflictRequest(ConflictStrategies.Fork, Rev: RevOf(conflict)),
         [.. ByTime(conflict).Where(version => !version.Deleted).Reverse().Select((version, index) => (index == 0 ? conflict.Key : version.Copy ?? Format.Unknown, Write(version)))]);
 
     /// <summary>What somebody decided is taken back by the version that was shown before: the latest. What the last writer won, by the other one.</summary>
@@ -30,4 +30,6 @@ public sealed record Resolution(string Kind, string? Region, ResolveConflictRequ
         conflict.Versions.OrderBy(version => version.At).ThenBy(version => version.Region, StringComparer.Ordinal);
 
     private static string? Write(ConflictVersionView version) => version.Deleted ? null : KeyEditor.Write(version.Value);
+
+    private static string? RevOf(ConflictView conflict) => conflict.Rev ?? conflict.Current?.Rev;
 }

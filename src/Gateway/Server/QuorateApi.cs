@@ -20,7 +20,7 @@ internal static class QuorateApi
     private static readonly string[] ReadableHeaders =
     [
         HeaderNames.ETag, HeaderNames.Location, HeaderNames.RetryAfter, HeaderNames.ContentRange, Headers.UploadOffset, Headers.ReprDigest, Headers.Approval, Headers.PermissionsAsOf,
-        HeaderNames.Warning, Headers.Receipt,
+        HeaderNames.Warning, Headers.Receipt, Headers.UploadId,
     ];
 
     /// <summary>Registers what the API needs of its own; its routes come from the features.</summary>

@@ -33,6 +33,12 @@ public static class Headers
     /// <summary>Bytes of an upload that are durable: the next request goes on from here.</summary>
     public const string UploadOffset = "Upload-Offset";
 
+    /// <summary>The <c>upload</c> number that the first part of a blob returned. A part of a replaced upload then fails.</summary>
+    public const string UploadId = "Upload-Id";
+
+    /// <summary>The <see cref="LiveMessage.Cluster"/> of the event after which a watch resumes.</summary>
+    public const string LastEventCluster = "Last-Event-Cluster";
+
     /// <summary>Of an answer with status 202: the number of the approval that the request needs.</summary>
     public const string Approval = "Quorate-Approval";
 

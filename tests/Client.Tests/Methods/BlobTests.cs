@@ -1,3 +1,4 @@
+using System.IO.Pipelines;
 using System.Security.Cryptography;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
@@ -15,6 +16,39 @@ public sealed class BlobTests(MethodGateway shared) : MethodTestBase(shared)
     [InlineData(Part + 1)]
     [InlineData(2 * Part)]
     public Task Upload_WithoutProgress_StoresEveryPart(int size) => UploadAsync(Client, size);
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(Part)]
+    [InlineData(Part + 1)]
+    public async Task PutAndReplace_OfAStreamThatCannotSeek_StoreAllOfIt(int size)
+    {
+        var content = RandomNumberGenerator.GetBytes(size);
+
+        var put = await Client.PutBlobAsync(Name, PipeReader.Create(new MemoryStream(content)).AsStream());
+        var replaced = await Client.ReplaceBlobAsync(Name, PipeReader.Create(new MemoryStream([.. content, 1])).AsStream(), put.Sha256);
+
+        Assert.Equal(Convert.ToHexStringLower(SHA256.HashData(content)), put.Sha256);
+        Assert.Equal(SHA256.HashData([.. content, 1]), SHA256.HashData(await DownloadAsync(Client)));
+        await Client.DeleteBlobIfUnchangedAsync(Name, replaced.Sha256);
+    }
+
+    [Fact]
+    public async Task Upload_ThatAnotherOneReplaces_FailsAndLeavesTheOtherIntact()
+    {
+        var slow = new Pipe(new PipeOptions(pauseWriterThreshold: 0));
+        await slow.Writer.WriteAsync(new byte[Part]);
+        var progress = new ProgressList();
+        var first = Client.UploadBlobAsync(Name, slow.Reader.AsStream(), Part + 1, progress: progress);
+        await Eventually.HoldsAsync(() => progress.Count == 1);
+        var content = RandomNumberGenerator.GetBytes(Part + 1);
+        await Client.UploadBlobAsync(Name, new MemoryStream(content), content.Length);
+
+        await slow.Writer.WriteAsync(new byte[1]);
+
+        await RejectedAsync(ErrorCodes.UploadReplaced, first);
+        Assert.Equal(SHA256.HashData(content), SHA256.HashData(await DownloadAsync(Client)));
+    }
 
     [Fact]
     public async Task Upload_InTheApplicationsProcess_StoresEveryPart()

@@ -186,6 +186,30 @@ public sealed class AccessTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Changes_OfACollection_NeedOnlyThePermissionToReadIt()
+    {
+        await _admin.CreateCollectionAsync("notes");
+        await _admin.CreateCollectionAsync("secrets");
+        await _admin.PutRoleAsync("notes", [new(AccessAreas.Documents, AccessLevels.Read, "notes")]);
+        var token = await TokenAsync("follower", "notes");
+        using var http = new HttpClient { BaseAddress = _cluster.Address };
+        var client = new QuorateClient(http, token);
+        await using var hub = new HubConnectionBuilder()
+            .WithUrl(new Uri(_cluster.Address, Routes.Hub), options => options.AccessTokenProvider = () => Task.FromResult<string?>(token))
+            .Build();
+        await hub.StartAsync();
+
+        var position = (await client.GetDocumentChangesAsync("notes")).Position;
+        Assert.Empty((await client.WatchDocumentChangesAsync("notes", position).FirstAsync()).Items);
+        Assert.Empty((await hub.StreamAsync<DocumentChanges>("WatchDocumentChanges", "notes").FirstAsync()).Items);
+
+        await GuardedFixture.RefusedAsync(ErrorCodes.Forbidden, client.GetDocumentChangesAsync("secrets"));
+        await GuardedFixture.RefusedAsync(ErrorCodes.Forbidden, client.WatchDocumentChangesAsync("secrets").FirstAsync().AsTask());
+        var denied = await Assert.ThrowsAsync<HubException>(() => hub.StreamAsync<DocumentChanges>("WatchDocumentChanges", "secrets").FirstAsync().AsTask());
+        Assert.Contains(ErrorCodes.Forbidden, denied.Message);
+    }
+
+    [Fact]
     public async Task Administrator_IsNotRemovedByWhoeverManagesAccessAlone()
     {
         await _admin.PutRoleAsync("clerk", [new(AccessAreas.Access, AccessLevels.Manage)]);

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.Configuration;
@@ -53,6 +54,39 @@ public sealed class RestoreTests : IAsyncLifetime
         Assert.Equal([kept, .. later], Payload<BusPayload>(resumed[Orders].Last()).Events.Select(item => item.Id!.Value));
         var polled = (await _cluster.Api.GetAsync($"{Routes.Events}?after={undone}")).Ok()["items"];
         Assert.Equal(later, polled.EnumerateArray().Select(item => item.GetProperty("id").GetInt64()));
+    }
+
+    [Fact]
+    public async Task Resume_AtAClusterThatStartedEmpty_GetsMissedThenASnapshot_IfThePositionNamesItsCluster()
+    {
+        await using var former = await ClusterFixture.StartAsync("--Cluster:Embedded:Nodes=1");
+        (await former.Api.PutAsync(Routes.Key("k-gone"), """{"value":1}""")).Ok();
+        (await former.Api.PostAsync(Routes.Collections, """{"name":"c"}""")).Ok(HttpStatusCode.Created);
+        var position = (await former.Api.GetAsync(Routes.DocumentChanges("c"))).Ok()["position"].GetString();
+        var (id, last) = await FirstEventAsync(former, "&eventIds=cluster");
+        var seen = new Dictionary<string, long>();
+        foreach (var topic in await ReadAsync(former, null, 1))
+        {
+            topic.Single().RecordIn(seen);
+        }
+
+        (await _cluster.Api.PostAsync(Routes.Collections, """{"name":"c"}""")).Ok(HttpStatusCode.Created);
+        while (_cluster.Cluster.Peek(state => state.AppliedIndex.Value) <= last.Version + 1)
+        {
+            await PutAsync("other");
+        }
+
+        await PutAsync("other");
+        Assert.Equal($"{last.Version}@{last.Cluster}", id);
+        Assert.All(await ReadAsync(_cluster, seen, 2), topic => Assert.Equal([LiveKinds.Missed, LiveKinds.Snapshot], topic.Select(each => each.Kind)));
+        Assert.Equal(LiveKinds.Missed, (await FirstEventAsync(_cluster, $"&after={id}")).Message.Kind);
+        Assert.Equal(LiveKinds.Missed, (await FirstEventAsync(_cluster, $"&after={last.Version}", last.Cluster)).Message.Kind);
+        (await _cluster.Api.GetAsync($"{Routes.DocumentChanges("c")}?since={position}")).Problem(HttpStatusCode.Gone, ErrorCodes.PositionExpired, "since");
+
+        // A position of 0.4.0 is a version alone.
+        var (plainId, delta) = await FirstEventAsync(_cluster, $"&after={last.Version}");
+        Assert.Equal((LiveKinds.Delta, $"{delta.Version}"), (delta.Kind, plainId));
+        Assert.Equal(LiveKinds.Delta, (await FirstEventAsync(_cluster, $"&after={last.Version}", delta.Cluster)).Message.Kind);
     }
 
     [Fact]
@@ -151,6 +185,24 @@ public sealed class RestoreTests : IAsyncLifetime
         }
 
         return messages.ToLookup(message => message.Topic);
+    }
+
+    private async Task<(string? Id, LiveMessage Message)> FirstEventAsync(ClusterFixture gateway, string query, long? cluster = null)
+    {
+        using var http = new HttpClient { BaseAddress = gateway.Address };
+        http.DefaultRequestHeaders.Add(Headers.LastEventCluster, $"{cluster}");
+        using var lines = new StreamReader(await http.GetStreamAsync($"{Routes.WatchKeys}?prefix=k{query}", _limit.Token));
+        string? id = null;
+        while (await lines.ReadLineAsync(_limit.Token) is { } line)
+        {
+            id = line.StartsWith("id: ", StringComparison.Ordinal) ? line[4..] : id;
+            if (line.StartsWith("data: ", StringComparison.Ordinal))
+            {
+                return (id, JsonSerializer.Deserialize<LiveMessage>(line[6..], ContractJson.Options)!);
+            }
+        }
+
+        throw new EndOfStreamException();
     }
 
     private async Task PutAsync(string value) => (await _cluster.Api.PutAsync(Routes.Key("k"), $$"""{"value":"{{value}}"}""")).Ok();

@@ -195,6 +195,32 @@ public sealed class ExchangeTests(RegionsFixture regions) : IDisposable
     }
 
     [Fact]
+    public async Task Drop_DuringAPartition_KeepsTheUnseenWrite_AndAFollowerSeesItsConflict()
+    {
+        await Client.CreateCollectionAsync(_name, ConflictStrategies.Manual);
+        await Client.PutDocumentAsync(_name, "seen", Json("0"));
+        await Eventually.HoldsAsync(async () => await RevAsync("us", "seen") is not null);
+        var us = Client.In("us");
+        var position = (await us.GetDocumentChangesAsync(_name)).Position;
+
+        await Client.CutLinkAsync("eu", "us");
+        await Eventually.HoldsAsync(async () => (await LinkAsync("eu", "us")).State == RegionLinkStates.Cut);
+        await us.PutDocumentAsync(_name, "unseen", Json("1"));
+        await Client.DropCollectionAsync(_name);
+        await Client.CreateCollectionAsync(_name, ConflictStrategies.Manual);
+        await Client.PutDocumentAsync(_name, "unseen", Json("2"));
+        await Client.HealLinkAsync("eu", "us");
+
+        await Eventually.HoldsAsync(async () => (await OpenAsync("all")).Count == 3 && await RevAsync("us", "seen") is null);
+        var changes = (await us.GetDocumentChangesAsync(_name, position)).Items;
+        Assert.Equal(["conflict unseen", "deleted seen", "put unseen"], changes.Select(item => $"{item.Kind} {item.Key}").Order());
+        var conflict = changes.Single(item => item.Kind == DocumentChangeKinds.Conflict).Conflict!;
+        Assert.Equal([2, 1], conflict.Versions.Select(version => version.Value!.Value.GetInt32()));
+        await GuardedFixture.RefusedAsync(ErrorCodes.PositionExpired, Client.GetDocumentChangesAsync(_name, position));
+        await us.ResolveConflictAsync(conflict.Id, new ResolveConflictRequest(Region: "us", Rev: conflict.Rev));
+    }
+
+    [Fact]
     public async Task Queue_OfARegionThatIsCutOff_HoldsItsChangesByPriorityUntilItIsHealed()
     {
         await Client.CreateCollectionAsync(_name);

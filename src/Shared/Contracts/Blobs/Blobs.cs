@@ -28,7 +28,7 @@ public sealed record PutBlobResponse(string Id, long Size, string Sha256, int Ch
 public sealed record DeleteBlobResponse(string Id, long Size);
 
 /// <summary>An upload in progress. The bytes received are durable on a majority of nodes, but the blob is not visible yet.</summary>
-/// <param name="Upload">The upload's number. Each upload of a blob has a different number.</param>
+/// <param name="Upload">The upload's number. Send it as <c>Upload-Id</c> with each further part.</param>
 /// <param name="Size">The total size in bytes; null if the client did not specify it.</param>
 /// <param name="Received">The number of durable bytes. Resume at this offset with <c>Content-Range: bytes {received}-…/{size}</c>.</param>
 /// <param name="Chunks">The number of durable chunks.</param>

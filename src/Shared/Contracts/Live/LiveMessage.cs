@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace Quorate.Contracts;
 
@@ -7,7 +8,35 @@ namespace Quorate.Contracts;
 /// <param name="Version">Position in the topic's history; pass the last one seen to resume. For <c>locks</c>, <c>queues</c> and <c>kv</c> it is a log index.</param>
 /// <param name="Kind">One of <see cref="LiveKinds"/>.</param>
 /// <param name="Payload">The content. Its type depends on the topic, except in <c>missed</c> messages.</param>
-public sealed record LiveMessage(string Topic, long Version, string Kind, DateTimeOffset At, JsonElement Payload);
+public sealed record LiveMessage(string Topic, long Version, string Kind, DateTimeOffset At, JsonElement Payload)
+{
+    /// <summary>
+    /// Identifies the cluster that the version belongs to. Send it with the version to resume. Omitted for topics whose versions belong to
+    /// the gateway.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Cluster { get; init; }
+
+    /// <summary>Stores this message's position in the map with which a subscription resumes.</summary>
+    public void RecordIn(IDictionary<string, long> resumeFrom)
+    {
+        // Only the snapshot that follows a "missed" message reaches its version.
+        if (Kind == LiveKinds.Missed)
+        {
+            return;
+        }
+
+        resumeFrom[Topic] = Version;
+        if (Cluster is { } cluster)
+        {
+            resumeFrom[Topics.ClusterOf(Topic)] = cluster;
+        }
+        else
+        {
+            resumeFrom.Remove(Topics.ClusterOf(Topic));
+        }
+    }
+}
 
 public static class LiveKinds
 {
@@ -17,7 +46,7 @@ public static class LiveKinds
     /// <summary>What changed since the previous message of the topic.</summary>
     public const string Delta = "delta";
 
-    /// <summary>The subscriber was too slow or away too long; <see cref="Missed"/> says how much. A snapshot follows.</summary>
+    /// <summary>The subscriber was too slow or away too long, or the cluster was replaced; see <see cref="Missed"/>. A snapshot follows.</summary>
     public const string Missed = "missed";
 }
 
@@ -97,6 +126,9 @@ public static class Topics
 
     public static readonly IReadOnlyList<string> All =
         [Topology, Leaders, Locks, Queues, Kv, Cache, Elections, Workflows, Proposals, Conflicts, Lag, Blobs, Problems, Systems, Metrics, Events];
+
+    /// <summary>The key of <c>resumeFrom</c> that holds the <see cref="LiveMessage.Cluster"/> of a topic's version.</summary>
+    public static string ClusterOf(string topic) => "cluster:" + topic;
 }
 
 public sealed record LeadersPayload(IReadOnlyList<LeaderTerm> Items);

@@ -33,7 +33,11 @@ public sealed record ConflictView(
     DateTimeOffset DetectedAt,
     IReadOnlyList<SettlementView> Settlements,
     DocumentView? Current,
-    bool CanUndo) : RegionalItem;
+    bool CanUndo) : RegionalItem
+{
+    /// <summary>The <c>rev</c> for a resolution that has seen this state, also if the document is deleted. Null before log format 9.</summary>
+    public string? Rev { get; init; }
+}
 
 /// <param name="Value">The JSON value; null for a deletion, and in lists if it is larger than 4 KiB (see <paramref name="Truncated"/>).</param>
 /// <param name="Key">The key under which this version is currently readable as a copy; null if there is no copy.</param>
@@ -58,7 +62,14 @@ public sealed record ConflictVersionView(
 /// <param name="Value">The resulting value; null if the document was deleted.</param>
 /// <param name="Clock">The vector clock of the resolving change.</param>
 public sealed record SettlementView(
-    string Kind, string Region, DateTimeOffset At, string? Chosen, string? Reason, string Rev, JsonElement? Value, IReadOnlyDictionary<string, long> Clock);
+    string Kind, string Region, DateTimeOffset At, string? Chosen, string? Reason, string Rev, JsonElement? Value, IReadOnlyDictionary<string, long> Clock)
+{
+    /// <summary>
+    /// The versions that it replaced, and that the conflict no longer lists. A key that is used again after a drop can have a second conflict
+    /// with the same id.
+    /// </summary>
+    public IReadOnlyList<ConflictVersionView> EarlierVersions { get; init; } = [];
+}
 
 public static class ConflictStatuses
 {
@@ -94,7 +105,10 @@ public static class SettlementKinds
 /// </param>
 /// <param name="Region">Chooses the version that this region wrote.</param>
 /// <param name="Value">A new JSON value, such as a merge of the versions.</param>
-/// <param name="Rev">The expected revision. The request fails if the document has a different one. Null: resolve unconditionally.</param>
+/// <param name="Rev">
+/// The conflict's <c>rev</c> as you read it. The request fails if the document has a different one. Null: the request fails if the document
+/// was written after the conflict ended.
+/// </param>
 /// <example>{ "strategy": "LastWriterWins" }</example>
 public sealed record ResolveConflictRequest(string? Strategy = null, string? Region = null, JsonElement? Value = null, string? Rev = null);
 

@@ -1,3 +1,6 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
 using Quorate.Gateway.Records;
 using Quorate.Node.Hosting;
 
@@ -13,11 +16,13 @@ public sealed partial class ChangeFeed : IDisposable
     private readonly IStateFollower[] _followers;
     private readonly NoticeSource[] _notices;
     private readonly Action<HlcTimestamp, Notice> _report;
+    private readonly Func<ClusterState, ClusterTag> _noteCluster;
     private readonly ITimeline _timeline;
     private readonly RingTopic<EventView> _events = new(Topics.Events, KeptEvents, items => new EventsPayload([.. items.Reverse()]));
     private readonly WaitSet<StateEvent> _readers = new();
     private volatile Type[] _awaitedTypes = [];
     private bool _hadCaughtUp;
+    private volatile ClusterTag _tag = new("", null);
 
     internal ChangeFeed(
         ClusterClient cluster, IEnumerable<ITopic> topics, IEnumerable<IStateFollower> followers, IEnumerable<NoticeSource> notices, ITimeline timeline)
@@ -28,18 +33,23 @@ public sealed partial class ChangeFeed : IDisposable
         _notices = [.. notices];
         Versions = new VersionWatcher(Changed);
         _report = (time, notice) => Report(Times.Of(time), notice);
+        _noteCluster = NoteCluster;
         foreach (var entry in timeline.All().Take(KeptEvents).Reverse())
         {
             _events.Add(entry);
         }
 
         cluster.Changed += OnChanged;
+        cluster.Peek(NoteCluster);
     }
 
     /// <summary>Beats when any topic changed.</summary>
     public Pulse Changed { get; } = new();
 
     internal VersionWatcher Versions { get; }
+
+    /// <summary>See <see cref="LiveMessage.Cluster"/>. Null until the mirror knows its cluster's id. Takes no lock.</summary>
+    internal long? Cluster => _tag.Number;
 
     public ITopic? Find(string name) => _topics.GetValueOrDefault(name);
 
@@ -121,8 +131,22 @@ public sealed partial class ChangeFeed : IDisposable
         }
     }
 
+    private ClusterTag NoteCluster(ClusterState state)
+    {
+        var id = state.Nodes.Cluster;
+        if (id.Value != _tag.Id)
+        {
+            // JavaScript represents 52 bits exactly.
+            var number = BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(id.Value))) >> 12;
+            _tag = new ClusterTag(id.Value, id.IsNone ? null : (long)number);
+        }
+
+        return _tag;
+    }
+
     private void OnChanged(MirrorChange change)
     {
+        _cluster.Peek(_noteCluster);
         foreach (var follower in _followers)
         {
             follower.Note(change);
@@ -154,4 +178,6 @@ public sealed partial class ChangeFeed : IDisposable
             Changed.Beat();
         }
     }
+
+    private sealed record ClusterTag(string Id, long? Number);
 }

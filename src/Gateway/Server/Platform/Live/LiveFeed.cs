@@ -14,7 +14,7 @@ public sealed class LiveFeed(ChangeFeed feed, LiveTopics all)
 
     /// <summary>For each topic first a snapshot, or what was missed since a version, then deltas. Nothing is buffered: a slow reader gets larger steps.</summary>
     /// <param name="names">Topics that exist, each once.</param>
-    /// <param name="resumeFrom">Per topic the last version seen.</param>
+    /// <param name="resumeFrom">Per topic the last version seen, and under <see cref="Topics.ClusterOf"/> its cluster.</param>
     /// <param name="rights">Of the subscriber, who gets the part of each topic that he may read.</param>
     /// <param name="format">Null: complete lists, in the JSON of the REST API.</param>
     internal async IAsyncEnumerable<LiveMessage> FollowAsync(
@@ -33,6 +33,7 @@ public sealed class LiveFeed(ChangeFeed feed, LiveTopics all)
                 cursors.Add(new TopicCursor(feed, all, Reads, name, rights, format ?? new(ContractJson.Options, ListLimits.None), changed)
                 {
                     Version = resumeFrom.TryGetValue(name, out var version) ? version : null,
+                    Cluster = resumeFrom.TryGetValue(Topics.ClusterOf(name), out var cluster) ? cluster : null,
                 });
             }
 
@@ -58,7 +59,7 @@ public sealed class LiveFeed(ChangeFeed feed, LiveTopics all)
 
                     var kind = read.IsDelta ? LiveKinds.Delta : LiveKinds.Snapshot;
                     more |= read.HasMore;
-                    yield return new LiveMessage(cursor.Topic.Name, read.Version, kind, DateTimeOffset.UtcNow, step.Payload);
+                    yield return new LiveMessage(cursor.Topic.Name, read.Version, kind, DateTimeOffset.UtcNow, step.Payload) { Cluster = cursor.Cluster };
                 }
 
                 if (!more)

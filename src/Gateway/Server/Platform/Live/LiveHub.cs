@@ -24,7 +24,9 @@ public sealed partial class LiveHub(RegionSet regions, RegionServices services, 
 
     /// <summary>Streams changes of topics until the caller cancels. Nothing is buffered here: a slow reader gets larger steps.</summary>
     /// <param name="topics">Names of <see cref="Topics"/>, at most 32; at least one.</param>
-    /// <param name="resumeFrom">Per topic the last version seen; topics left out begin with a snapshot.</param>
+    /// <param name="resumeFrom">
+    /// Per topic the last version seen, and under <see cref="Topics.ClusterOf"/> its cluster. Topics left out begin with a snapshot.
+    /// </param>
     /// <exception cref="HubException">A topic does not exist, or none was named; the account may read none, or asks too often; the connection has 256 subscriptions.</exception>
     public IAsyncEnumerable<LiveMessage> Subscribe(string[] topics, IDictionary<string, long>? resumeFrom, CancellationToken cancel)
     {

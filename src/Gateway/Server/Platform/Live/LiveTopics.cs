@@ -26,6 +26,8 @@ public sealed class LiveTopics(ChangeFeed feed, IEnumerable<ITopicFamily> famili
     /// <summary>The areas besides the cluster that have rows in the overview. Any part of one of them admits a caller to it.</summary>
     internal static readonly string[] OverviewAreas = [AccessAreas.Locks, AccessAreas.Queues, AccessAreas.Documents, AccessAreas.Systems];
 
+    private const string Restored = "the cluster was restored";
+
     private readonly ITopicFamily[] _families = [.. families];
 
     /// <summary>Whether somebody may read what a topic tells, or a part of it. A topic that says nothing here is for nobody.</summary>
@@ -76,12 +78,19 @@ public sealed class LiveTopics(ChangeFeed feed, IEnumerable<ITopicFamily> famili
         : feed.Find(name)!;
 
     /// <summary>As <see cref="ITopic.Since"/>, but no delta is built on a version from before a restore: the subscriber may hold undone values.</summary>
-    internal TopicRead? Since(ITopic topic, long version)
+    /// <param name="isForeign">Whether the version is known to belong to another cluster.</param>
+    internal TopicRead? Since(ITopic topic, long version, bool isForeign)
     {
+        if (isForeign)
+        {
+            var reason = PrecedesRestore(topic, version) ? Restored : "the version belongs to another cluster";
+            return topic.Snapshot() with { Missed = 0, Reason = reason };
+        }
+
         // Cluster properties are checked after the read, because the mirror may be replaced meanwhile.
         var read = topic.Since(version);
         return PrecedesRestore(topic, version) && version != topic.Version
-            ? topic.Snapshot() with { Missed = 0, Reason = "the cluster was restored" }
+            ? topic.Snapshot() with { Missed = 0, Reason = Restored }
             : read;
     }
 

@@ -5,17 +5,30 @@ using Quorate.Gateway.Api.OpenApi;
 
 namespace Quorate.Gateway.Live;
 
-/// <summary>The last event that a client has seen; null when it begins. A browser that connects again says so in a header, with the same URL as before.</summary>
-internal sealed record ResumePoint(long? Version) : IBindable<ResumePoint>
+/// <summary>The last event that a client has seen. A browser that reconnects sends it in a header, with the same URL as before.</summary>
+/// <param name="Version">Null if the client begins.</param>
+/// <param name="Cluster">Null if the client sent only a version.</param>
+/// <param name="HasClusterInIds">Whether event ids have the form <c>version@cluster</c>. It is opt-in, because clients parse ids as numbers.</param>
+internal sealed record ResumePoint(long? Version, long? Cluster, bool HasClusterInIds) : IBindable<ResumePoint>
 {
     private const string Header = "Last-Event-ID";
     private const string Field = "after";
+    private const string IdsField = "eventIds";
+    private const string WithCluster = "cluster";
+    private const char Separator = '@';
 
     /// <exception cref="InvalidArgumentException">It is no id of an event.</exception>
     public static ValueTask<ResumePoint?> BindAsync(HttpContext context, ParameterInfo parameter)
     {
-        var (header, query) = (context.Request.Headers[Header].ToString(), context.Request.Query[Field].ToString());
-        return ValueTask.FromResult<ResumePoint?>(new ResumePoint(header.Length > 0 ? Read(Header, header) : query.Length > 0 ? Read(Field, query) : null));
+        var request = context.Request;
+        var isHeader = request.Headers[Header].ToString().Length > 0;
+        var field = isHeader ? Header : Field;
+        var id = (isHeader ? request.Headers[Header] : request.Query[Field]).ToString();
+        var parts = id.Split(Separator, 2);
+        long? version = id.Length > 0 ? Read(field, parts[0], id) : null;
+        long? cluster = parts.Length > 1 ? Read(field, parts[1], id) : ReadCluster(request);
+        var hasClusterInIds = QueryFilters.Word(context, IdsField, ["version", WithCluster]) == WithCluster;
+        return ValueTask.FromResult<ResumePoint?>(new ResumePoint(version, cluster, hasClusterInIds));
     }
 
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter)
@@ -24,9 +37,63 @@ internal sealed record ResumePoint(long? Version) : IBindable<ResumePoint>
             "The id of the last event received, to resume after it. Omit it to start with the current state.") { Type = JsonSchemaType.Integer, Minimum = 0 };
         yield return new ParameterDoc(Header, ParameterLocation.Header,
             "The id of the last event received, as browsers send it when reconnecting. Overrides `after`.") { Type = JsonSchemaType.Integer, Minimum = 0 };
+        yield return new ParameterDoc(Headers.LastEventCluster, ParameterLocation.Header,
+            "The `cluster` of the last event received. If the cluster was replaced since, the watch sends `missed` and a snapshot.")
+        {
+            Type = JsonSchemaType.Integer,
+            Minimum = 0,
+        };
+        yield return new ParameterDoc(IdsField, ParameterLocation.Query,
+            "`version` (default), or `cluster` for event ids of the form `version@cluster`, which `after` and `Last-Event-ID` also accept.");
     }
 
-    private static long Read(string field, string text) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var version)
-        ? version
-        : throw new InvalidArgumentException(field, $"'{field}' must be the id of an event, but is '{text}'.");
+    /// <summary>The position in the form of the hub's <c>resumeFrom</c>.</summary>
+    public Dictionary<string, long> For(string topic)
+    {
+        var resumeFrom = new Dictionary<string, long>();
+        if (Version is { } version)
+        {
+            resumeFrom[topic] = version;
+        }
+
+        if (Cluster is { } cluster)
+        {
+            resumeFrom[Topics.ClusterOf(topic)] = cluster;
+        }
+
+        return resumeFrom;
+    }
+
+    /// <returns>Null for <c>missed</c>, because only the snapshot that follows reaches its version.</returns>
+    public IConvertible? IdOf(LiveMessage message)
+    {
+        if (message.Kind == LiveKinds.Missed)
+        {
+            return null;
+        }
+
+        if (HasClusterInIds && message.Cluster is { } cluster)
+        {
+            return string.Create(CultureInfo.InvariantCulture, $"{message.Version}{Separator}{cluster}");
+        }
+
+        return message.Version;
+    }
+
+    private static long? ReadCluster(HttpRequest request)
+    {
+        var text = request.Headers[Headers.LastEventCluster].ToString();
+        if (text.Length == 0)
+        {
+            return null;
+        }
+
+        return long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var cluster)
+            ? cluster
+            : throw new InvalidArgumentException(Headers.LastEventCluster, $"'{Headers.LastEventCluster}' must be the cluster of an event, but is '{text}'.");
+    }
+
+    private static long Read(string field, string part, string id) => long.TryParse(part, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+        ? number
+        : throw new InvalidArgumentException(field, $"'{field}' must be the id of an event, but is '{id}'.");
 }

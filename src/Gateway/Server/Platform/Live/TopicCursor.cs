@@ -30,6 +30,9 @@ internal sealed class TopicCursor : IDisposable
     /// <summary>The version that the subscriber has; null before its first snapshot.</summary>
     public long? Version { get; set; }
 
+    /// <summary>The cluster that <see cref="Version"/> belongs to; null if the subscriber did not name it, or if the topic has none.</summary>
+    public long? Cluster { get; set; }
+
     /// <param name="wasLoading">Whether the mirror was replaying the log before this call.</param>
     /// <returns>Null if there is nothing to send.</returns>
     public FeedStep? Next(bool wasLoading)
@@ -41,10 +44,24 @@ internal sealed class TopicCursor : IDisposable
         }
 
         // The first read is never taken from the cache, so it includes every change that preceded the subscription.
-        var step = _hasBegun && !wasLoading && _view.Subscribers > 1 && Version is { } version && version != _watched?.Version
+        var cluster = CurrentCluster();
+        var isForeign = Topic is IReplicatedTopic && Version is not null && Cluster is not null && Cluster != cluster;
+        var step = _hasBegun && !wasLoading && !isForeign && _view.Subscribers > 1 && Version is { } version && version != _watched?.Version
             && !_all.PrecedesRestore(Topic, version)
             ? ReadShared(version)
-            : Read(wasLoading);
+            : Read(wasLoading, isForeign);
+        if (cluster != CurrentCluster())
+        {
+            // The mirror was replaced during the read, so the step may belong to either cluster.
+            _changed.Beat();
+            return null;
+        }
+
+        if (step is not null || (!isForeign && !wasLoading))
+        {
+            Cluster = cluster;
+        }
+
         (_hasBegun, Version) = (!wasLoading, step?.Read.Version ?? Version);
         return step;
     }
@@ -56,6 +73,8 @@ internal sealed class TopicCursor : IDisposable
         (Topic as ISelectiveTopic)?.WakeThrough(null);
         (Topic as IDisposable)?.Dispose();
     }
+
+    private long? CurrentCluster() => Topic is IReplicatedTopic ? _feed.Cluster : null;
 
     private FeedStep? ReadShared(long version)
     {
@@ -92,7 +111,7 @@ internal sealed class TopicCursor : IDisposable
 
     private FeedStep? ReadForAll(long version)
     {
-        var step = Read(wasLoading: false);
+        var step = Read(wasLoading: false, isForeign: false);
         var position = Topic is not ISelectiveTopic ? new TopicPosition(version) : step?.Read.From;
         if (step is not null && !_all.IsLoading && position is { } start && (step.Read.Version > start.Version || start.Local > 0))
         {
@@ -106,9 +125,9 @@ internal sealed class TopicCursor : IDisposable
         return step;
     }
 
-    private FeedStep? Read(bool wasLoading)
+    private FeedStep? Read(bool wasLoading, bool isForeign)
     {
-        var read = Version is { } version ? _all.Since(Topic, version) : Topic.Snapshot();
+        var read = Version is { } version ? _all.Since(Topic, version, isForeign) : Topic.Snapshot();
         if (read is null || ((wasLoading || _all.IsLoading) && ShowsMirror(read)))
         {
             return null;

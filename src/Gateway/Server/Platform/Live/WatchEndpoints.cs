@@ -51,9 +51,6 @@ internal static class WatchEndpoints
     private static EventStream<LiveMessage> WatchCluster(ResumePoint after, LiveFeed feed, HttpContext context) => Follow(context, feed, Topics.Topology, after);
 
     private static EventStream<LiveMessage> Follow(HttpContext context, LiveFeed feed, string topic, ResumePoint after, FeedFormat? format = null) => new(
-        feed.FollowAsync([topic], after.Version is { } version ? new Dictionary<string, long> { [topic] = version } : [], context.Rights(), format)
-            .Select(EventOf));
-
-    /// <summary>After word of what was missed comes a snapshot. Only with that is a client as far as the version says.</summary>
-    private static StreamEvent<LiveMessage> EventOf(LiveMessage message) => new(message.Kind == LiveKinds.Missed ? null : message.Version, message);
+        feed.FollowAsync([topic], after.For(topic), context.Rights(), format)
+            .Select(message => new StreamEvent<LiveMessage>(after.IdOf(message), message)));
 }

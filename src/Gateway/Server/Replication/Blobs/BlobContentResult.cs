@@ -60,7 +60,7 @@ internal sealed class BlobContentResult(BlobManifest blob, RegionBlobs blobs, Ch
         response.Headers.ETag = BlobViews.ETag(blob);
         response.Headers.AcceptRanges = "bytes";
         response.Headers.LastModified = HeaderUtilities.FormatDate(Times.Of(blob.ModifiedAt));
-        response.Headers[Headers.ReprDigest] = ExpectedDigests.Field(blob.Sha256);
+        response.Headers[Headers.ReprDigest] = Checksum.Field(blob.Sha256);
 
         // Whoever wrote it decides what it is: nothing of it may run as a page of the console.
         response.Headers.ContentDisposition = "attachment";

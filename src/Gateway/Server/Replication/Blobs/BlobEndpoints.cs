@@ -19,6 +19,9 @@ internal static class BlobEndpoints
     private static readonly ParameterDoc RangeDoc = new(HeaderNames.Range, ParameterLocation.Header,
         "A single byte range, such as `bytes=0-1023`. The response status is then 206.");
 
+    private static readonly ParameterDoc UploadIdDoc = new(Headers.UploadId, ParameterLocation.Header,
+        "The `upload` that the first part returned. The request fails if another upload has replaced that one.") { Type = JsonSchemaType.Integer };
+
     private static readonly ParameterDoc[] PutDocs =
     [
         new(HeaderNames.ContentRange, ParameterLocation.Header,
@@ -27,6 +30,9 @@ internal static class BlobEndpoints
         new(Headers.ContentSha256, ParameterLocation.Header, "SHA-256 of the whole content, 64 hexadecimal digits."),
         new(Headers.ReprDigest, ParameterLocation.Header, "SHA-256 of the whole content, `sha-256=:base64:` (RFC 9530)."),
         new(Headers.ContentDigest, ParameterLocation.Header, "SHA-256 of the bytes of this request, `sha-256=:base64:` (RFC 9530)."),
+        UploadIdDoc,
+        BlobTerms.IfMatchDoc,
+        BlobTerms.IfNoneMatchDoc,
         ReasonHeader.Doc,
         FencingHeader.Doc,
     ];
@@ -41,21 +47,24 @@ internal static class BlobEndpoints
 
         var blob = blobs.MapGroup(Routes.Blobs + "/{id}");
         ProblemKind[] reading = [ApiProblems.InvalidArgument, ApiProblems.NoQuorum, ApiProblems.Overloaded, BlobProblems.BlobNotFound, BlobProblems.BlobNotHereYet];
-        blob.MapOperation(HttpMethods.Get, "", GetBlob, [.. reading, BlobProblems.RangeNotSatisfiable]).WithMetadata(ETagDoc, RangeDoc);
+        reading = [.. reading, BlobProblems.BlobChanged];
+        blob.MapOperation(HttpMethods.Get, "", GetBlob, [.. reading, BlobProblems.RangeNotSatisfiable]).WithMetadata(ETagDoc, RangeDoc, BlobTerms.IfMatchDoc);
 
         // Before the HEAD that comes with every GET: clients know this one by its name.
-        blob.MapOperation(HttpMethods.Head, "", HeadBlob, reading).WithMetadata(ETagDoc).WithOrder(-1);
+        blob.MapOperation(HttpMethods.Head, "", HeadBlob, reading).WithMetadata(ETagDoc, BlobTerms.IfMatchDoc).WithOrder(-1);
         blob.MapOperation(
                 HttpMethods.Put, "", PutBlob,
                 ApiProblems.InvalidArgument, ApiProblems.NoQuorum, ApiProblems.Overloaded,
                 BlobProblems.UploadNotFound, BlobProblems.UploadMismatch, BlobProblems.Checksum, ApiProblems.PayloadTooLarge, ApiProblems.LimitReached,
-                ApiProblems.OutboxFull, ApiProblems.StaleToken, ApiProblems.DiskFull)
+                ApiProblems.OutboxFull, ApiProblems.StaleToken, ApiProblems.DiskFull,
+                BlobProblems.UploadReplaced, BlobProblems.BlobChanged, ApiProblems.ClusterUpgrading)
             .NeedsNodes("Store small values in a key or a document, and large ones in an object store.")
             .Accepts<Stream>("*/*")
             .WithMetadata([new DisableRequestSizeLimitAttribute(), .. PutDocs]);
-        blob.MapCommand(HttpMethods.Delete, "", DeleteBlob, BlobProblems.BlobNotFound, ApiProblems.OutboxFull);
-        blob.MapQuery("/upload", GetBlobUpload, BlobProblems.UploadNotFound);
-        blob.MapCommand(HttpMethods.Delete, "/upload", AbortBlobUpload, BlobProblems.UploadNotFound);
+        blob.MapCommand(HttpMethods.Delete, "", DeleteBlob, BlobProblems.BlobNotFound, BlobProblems.BlobChanged, ApiProblems.OutboxFull)
+            .WithMetadata(BlobTerms.IfMatchDoc, BlobTerms.IfNoneMatchDoc);
+        blob.MapQuery("/upload", GetBlobUpload, BlobProblems.UploadNotFound).WithMetadata(UploadIdDoc);
+        blob.MapCommand(HttpMethods.Delete, "/upload", AbortBlobUpload, BlobProblems.UploadNotFound).WithMetadata(UploadIdDoc);
     }
 
     /// <summary>
@@ -73,9 +82,15 @@ internal static class BlobEndpoints
     /// node.
     /// </summary>
     private static async Task<Results<BlobContentResult, Refusal>> GetBlob(
-        SegmentName id, RegionBlobs blobs, ChunkBuffers buffers, BlobTransfers transfers, CancellationToken cancel)
+        SegmentName id, RegionBlobs blobs, ChunkBuffers buffers, BlobTransfers transfers, HttpRequest request, CancellationToken cancel)
     {
+        var conditions = BlobTerms.Read(request.Headers, HeaderNames.IfMatch).Conditions;
         var (blob, arrival) = await blobs.Region.Cluster.ReadAsync(state => (state.Blobs.Get(id.Value), state.Blobs.GetArrival(id.Value)), cancel);
+        if (blob is not null && conditions.Exists(condition => !condition.HoldsFor(blob.Sha256)))
+        {
+            return new Refusal(BlobProblems.Changed(blob.Sha256));
+        }
+
         return blob is not null ? new BlobContentResult(blob, blobs, buffers, transfers)
             : arrival is not null ? new Refusal(BlobProblems.NotHereYet(arrival))
             : new Refusal(new BlobResult.NotFound());
@@ -83,8 +98,8 @@ internal static class BlobEndpoints
 
     /// <summary>Returns a blob's size, media type and SHA-256 in the response headers, without the content.</summary>
     private static Task<Results<BlobContentResult, Refusal>> HeadBlob(
-        SegmentName id, RegionBlobs blobs, ChunkBuffers buffers, BlobTransfers transfers, CancellationToken cancel) =>
-        GetBlob(id, blobs, buffers, transfers, cancel);
+        SegmentName id, RegionBlobs blobs, ChunkBuffers buffers, BlobTransfers transfers, HttpRequest request, CancellationToken cancel) =>
+        GetBlob(id, blobs, buffers, transfers, request, cancel);
 
     /// <summary>
     /// Uploads a blob in one request or in parts. The blob becomes visible atomically once all its content is durable on a majority of nodes. An interrupted
@@ -116,6 +131,7 @@ internal static class BlobEndpoints
         if (outcome.Continued is { } continued)
         {
             response.Headers[Headers.UploadOffset] = continued.Received.ToString(CultureInfo.InvariantCulture);
+            response.Headers[Headers.UploadId] = continued.Upload.ToString(CultureInfo.InvariantCulture);
             return TypedResults.Accepted(Routes.BlobUpload(id.Value), continued);
         }
 
@@ -125,20 +141,26 @@ internal static class BlobEndpoints
     }
 
     /// <summary>Deletes a blob. Downloads in progress continue.</summary>
-    private static Execute<DeleteBlobResponse> DeleteBlob(SegmentName id) => Execute.Command(
-        new BlobDelete(id.Value), (BlobResult.Deleted deleted) => new DeleteBlobResponse(id.Value, deleted.Size));
+    private static Execute<DeleteBlobResponse> DeleteBlob(SegmentName id, HttpRequest request) => Execute.Command(
+        new BlobDelete(id.Value) { Conditions = BlobTerms.Read(request.Headers, BlobTerms.ConditionHeaders).Conditions },
+        (BlobResult.Deleted deleted) => new DeleteBlobResponse(id.Value, deleted.Size));
 
     /// <summary>Returns the progress of a blob upload. Resume the upload at the byte offset in <c>received</c>.</summary>
-    private static Query<BlobUploadView> GetBlobUpload(SegmentName id, HttpResponse response) => Query.Of(
-        state => state.Blobs.GetUpload(id.Value),
-        (upload, calendar) =>
-        {
-            response.Headers[Headers.UploadOffset] = upload.Received.ToString(CultureInfo.InvariantCulture);
-            return BlobViews.Of(upload, calendar);
-        },
-        new BlobResult.UploadUnknown());
+    private static Query<BlobUploadView> GetBlobUpload(SegmentName id, HttpRequest request, HttpResponse response)
+    {
+        var number = UploadRequest.ReadNumber(request);
+        return Query.Of(
+            state => state.Blobs.GetUpload(id.Value) is { } upload && upload.Number == (number ?? upload.Number) ? upload : null,
+            (upload, calendar) =>
+            {
+                response.Headers[Headers.UploadOffset] = upload.Received.ToString(CultureInfo.InvariantCulture);
+                return BlobViews.Of(upload, calendar);
+            },
+            new BlobResult.UploadUnknown());
+    }
 
     /// <summary>Aborts a blob upload. An existing blob with the same id is not changed.</summary>
-    private static ExecuteAs<NoContent> AbortBlobUpload(SegmentName id) => Execute.As(
-        new BlobUploadAbort(id.Value, Number: null), (BlobResult.UploadAborted _, LeaseCalendar _) => TypedResults.NoContent());
+    private static ExecuteAs<NoContent> AbortBlobUpload(SegmentName id, HttpRequest request) => Execute.As(
+        new BlobUploadAbort(id.Value, UploadRequest.ReadNumber(request)),
+        (BlobResult.UploadAborted _, LeaseCalendar _) => TypedResults.NoContent());
 }

@@ -16,6 +16,19 @@ internal static class BlobProblems
         ErrorCodes.BlobNotHereYet, Status503ServiceUnavailable, "The blob is still being transferred from another region",
         ApiProblems.RetryAfter, ("received", typeof(long)), ("size", typeof(long)), ("region", typeof(string)));
 
+    public static readonly ProblemKind UploadReplaced = new(ErrorCodes.UploadReplaced, Status409Conflict, "Another upload replaced this one");
+    public static readonly ProblemKind BlobChanged = new(
+        ErrorCodes.BlobChanged, Status412PreconditionFailed, "The blob does not have the expected content", ("sha256", typeof(string)));
+
+    public static readonly ProblemResult ReplacedUpload = new(
+        UploadReplaced, "This upload is no longer in progress. Another upload of the blob replaced it, or it has ended. Start again from byte 0.");
+
+    public static readonly ProblemResult AmbiguousPart = new(
+        UploadReplaced,
+        "An upload of this blob has replaced another one with different content, and this part could belong to either. Start again, "
+        + $"and send the first response's 'upload' as {Headers.UploadId} with each further part. If no other caller uploads this blob, "
+        + "you can instead abort the upload and start again.");
+
     private const int ArrivalRetryMs = 1000;
 
     public static ProblemResult? Of(CommandResult result, LeaseCalendar calendar) => result switch
@@ -24,6 +37,7 @@ internal static class BlobProblems
         BlobResult.UploadUnknown => new(
             UploadNotFound,
                 "This upload is not in progress: it was never started, or it was completed, aborted or replaced by another upload of the same blob."),
+        BlobResult.Changed changed => Changed(changed.Current),
         BlobResult.UploadMismatch mismatch => Mismatch((long)mismatch.Chunks * BlobLimits.ChunkBytes),
         BlobResult.LimitReached limit => new(ApiProblems.LimitReached, $"There are already {limit.Limit} {limit.What}. Delete blobs or abort uploads first."),
         _ => null,
@@ -45,11 +59,17 @@ internal static class BlobProblems
                 $"{received} bytes of the upload are durable. Resume from there with the same total, or restart with a request without Content-Range.")
         .With("received", received);
 
-    public static ProblemResult WrongChecksum(string header, string actual) => new ProblemResult(
-            Checksum, $"The SHA-256 of the received content is {actual}, which does not match {header}. Nothing was changed, and the upload was aborted. "
-                + $"Send it again.")
-        {
-            Field = header,
-        }
-        .With("actual", actual);
+    /// <param name="outcome">What became of the upload.</param>
+    public static ProblemResult WrongChecksum((Checksum Expected, string Actual) mismatch, string outcome)
+    {
+        var (expected, actual) = mismatch;
+        var detail = $"The {expected.Algorithm.Name} hash of the received content is {actual}, which does not match {expected.Header}. {outcome}";
+        return new ProblemResult(Checksum, detail) { Field = expected.Header }.With("actual", actual);
+    }
+
+    public static ProblemResult Changed(Digest? current)
+    {
+        var state = current is null ? "The blob does not exist." : $"The blob has the SHA-256 {current}.";
+        return new ProblemResult(BlobChanged, $"{state} The condition does not hold, so nothing was changed.").With("sha256", current?.ToString());
+    }
 }

@@ -1,5 +1,6 @@
 using Quorate.Core.StateMachine.Blobs;
 using Quorate.Core.StateMachine.Blobs.Manifests;
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Gateway.Hosting;
 using Quorate.Gateway.Replication;
 
@@ -15,16 +16,22 @@ internal sealed class BlobReceiver(Region region, ChunkReplicas replicas, ChunkB
 
     public async Task<UploadOutcome> ReceiveAsync(string id, UploadRequest request, Stream body, WriteOptions options, CancellationToken cancel)
     {
-        var upload = request.Offset == 0 ? null : await _cluster.ReadAsync(state => state.Blobs.GetUpload(id), cancel);
-        if (request.Offset > 0 && Refuse(request, upload) is { } problem)
+        var match = request.IsFirst ? null : await _cluster.ReadAsync(state => UploadMatch.Of(state, id), cancel);
+        if (match?.Refuse(request) is { } problem)
         {
-            monitor.Refused();
-            return new(null, null, problem);
+            return Refused(problem);
+        }
+
+        // The commit checks the conditions again. Failing here saves the transfer, and replaces no other upload.
+        var terms = request.Terms.With(match?.Current);
+        if (terms.Conditions.Count > 0 && await _cluster.ReadAsync(state => Check(state, id, terms), cancel) is { } failed)
+        {
+            return new(null, null, new Refusal(failed));
         }
 
         using var transfer = transfers.Begin(region.Id, id, BlobTransferKinds.Upload, request.Total);
         transfer.Resume(request.Offset);
-        using var uploader = new BlobUploader(id, request, upload, _cluster, replicas, buffers, transfer);
+        using var uploader = new BlobUploader(id, request, terms, match?.Current, _cluster, replicas, buffers, transfer);
         try
         {
             if (request.IsLast)
@@ -34,13 +41,12 @@ internal sealed class BlobReceiver(Region region, ChunkReplicas replicas, ChunkB
 
             await uploader.ReceiveAsync(body, cancel);
             await uploader.SettleAsync();
-            return await FinishAsync(id, request, uploader, options, cancel);
+            return await FinishAsync(id, request, terms, uploader, options, cancel);
         }
         catch (UploadRefusedException refused)
         {
             await uploader.SalvageAsync();
-            monitor.Refused();
-            return new(null, null, new Refusal(refused.Result));
+            return Refused(RefusalOf(refused.Result, id, request));
         }
         catch
         {
@@ -49,53 +55,76 @@ internal sealed class BlobReceiver(Region region, ChunkReplicas replicas, ChunkB
         }
     }
 
-    private static Refusal? Refuse(UploadRequest request, BlobUpload? upload) =>
-        upload is null ? new Refusal(new BlobResult.UploadUnknown())
-        : upload.Received != request.Offset || (request.Total ?? upload.Size) != (upload.Size ?? request.Total) ? new Refusal(BlobProblems.Mismatch(upload.Received))
-        : null;
-
-    private async Task<UploadOutcome> FinishAsync(string id, UploadRequest request, BlobUploader uploader, WriteOptions options, CancellationToken cancel)
+    private static CommandResult? Check(ClusterState state, string id, BlobTerms terms)
     {
-        // The digest of a part speaks for the part; that of a request with everything in it for the whole.
-        if (request.Expected.Request is { } part && uploader.Part() is { } actual && actual != part.Digest)
+        if (state.Formats.Version < FormatTable.KeepsUnseenWrites)
         {
-            monitor.Refused();
-            return new(null, null, BlobProblems.WrongChecksum(part.Header, actual.ToString()));
+            return new CommandResult.FormatTooNew(FormatTable.KeepsUnseenWrites, state.Formats.Version);
+        }
+
+        return state.Blobs.Check(id, terms.Conditions);
+    }
+
+    private UploadOutcome Refused(Refusal refusal)
+    {
+        monitor.Refused();
+        return new(null, null, refusal);
+    }
+
+    private Refusal RefusalOf(CommandResult result, string id, UploadRequest request) =>
+        result is BlobResult.UploadUnknown ? _cluster.Peek(state => UploadMatch.Of(state, id)).Lost(request) : new Refusal(result);
+
+    private async Task<UploadOutcome> FinishAsync(
+        string id, UploadRequest request, BlobTerms terms, BlobUploader uploader, WriteOptions options, CancellationToken cancel)
+    {
+        if (uploader.Part?.Mismatch() is { } wrongPart)
+        {
+            return Refused(BlobProblems.WrongChecksum(wrongPart, "The part was discarded. Send it again."));
         }
 
         if (!request.IsLast)
         {
             await uploader.RecordAsync();
             var upload = _cluster.Peek(state => state.Blobs.GetUpload(id));
-            return upload is null ? new(null, null, new Refusal(new BlobResult.UploadUnknown())) : new(null, BlobViews.Of(upload, _cluster.Calendar), null);
+            if (upload is null || upload.Number != uploader.Number)
+            {
+                throw new UploadRefusedException(new BlobResult.UploadUnknown());
+            }
+
+            return new(null, BlobViews.Of(upload, _cluster.Calendar), null);
         }
 
-        var whole = uploader.Whole();
-        var expected = request.Expected.Whole ?? (request.IsPart ? null : request.Expected.Request);
-        if (expected is { } said && said.Digest != whole)
+        if (uploader.Whole.Mismatch() is { } wrongWhole)
         {
-            monitor.Refused();
             await AbortAsync(id, uploader);
-            return new(null, null, BlobProblems.WrongChecksum(said.Header, whole.ToString()));
+            return Refused(BlobProblems.WrongChecksum(wrongWhole, "Nothing was changed, and the upload was aborted. Send it again."));
         }
 
-        var chunks = BlobLimits.ChunksOf(uploader.Size);
-        return await CommitAsync(id, request, uploader, whole, options, cancel) is var result && result is BlobResult.Written written
-            ? new(new PutBlobResponse(id, uploader.Size, whole.ToString(), chunks, written.Index, written.Created), null, null)
-            : new(null, null, new Refusal(result));
+        var sha256 = uploader.Whole.Sha256;
+        var result = await _cluster.ExecuteAsync(await CommitOfAsync(id, request, uploader) with { Conditions = terms.Conditions }, options, cancel);
+        if (result is BlobResult.Written written)
+        {
+            var chunks = BlobLimits.ChunksOf(uploader.Size);
+            return new(new PutBlobResponse(id, uploader.Size, sha256.ToString(), chunks, written.Index, written.Created), null, null);
+        }
+
+        if (result is BlobResult.Changed)
+        {
+            await AbortAsync(id, uploader);
+        }
+
+        return new(null, null, RefusalOf(result, id, request));
     }
 
-    private async Task<CommandResult> CommitAsync(
-        string id, UploadRequest request, BlobUploader uploader, Digest whole, WriteOptions options, CancellationToken cancel)
+    private static async Task<BlobWrite> CommitOfAsync(string id, UploadRequest request, BlobUploader uploader)
     {
         if (uploader.Number is not { } number)
         {
-            var put = new BlobPut(id, uploader.Size, whole, ChunkList.Of(uploader.Unrecorded), request.ContentType);
-            return await _cluster.ExecuteAsync(put, options, cancel);
+            return new BlobPut(id, uploader.Size, uploader.Whole.Sha256, ChunkList.Of(uploader.Unrecorded), request.ContentType);
         }
 
         await uploader.RecordAsync();
-        return await _cluster.ExecuteAsync(new BlobUploadCommit(id, number, uploader.Size, whole), options, cancel);
+        return new BlobUploadCommit(id, number, uploader.Size, uploader.Whole.Sha256);
     }
 
     private async Task AbortAsync(string id, BlobUploader uploader)

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Quorate.Core.StateMachine.Blobs;
 using Quorate.Core.StateMachine.Blobs.Manifests;
 
@@ -13,9 +12,17 @@ namespace Quorate.Gateway.Blobs;
 /// Only one such entry is under way at a time, and it takes along what became durable meanwhile. What is in the log an interrupted upload
 /// goes on from, at whichever gateway.
 /// </summary>
+/// <param name="terms">Those of the request and of the earlier parts.</param>
 /// <param name="upload">The upload that it continues; null for a new one.</param>
 internal sealed class BlobUploader(
-    string id, UploadRequest request, BlobUpload? upload, ClusterClient cluster, ChunkReplicas replicas, ChunkBuffers buffers, BlobTransfers.Transfer transfer) : IDisposable
+    string id,
+    UploadRequest request,
+    BlobTerms terms,
+    BlobUpload? upload,
+    ClusterClient cluster,
+    ChunkReplicas replicas,
+    ChunkBuffers buffers,
+    BlobTransfers.Transfer transfer) : IDisposable
 {
     /// <summary>Chunks of one upload that are being stored at once.</summary>
     private const int Depth = 4;
@@ -23,8 +30,6 @@ internal sealed class BlobUploader(
     /// <summary>Nodes delete what nobody names after a while (<see cref="Node.Blobs.BlobOptions.CollectAfter"/>): what waited so long is asked for again first.</summary>
     private static readonly TimeSpan Fresh = TimeSpan.FromMinutes(2);
 
-    private readonly IncrementalHash _whole = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-    private readonly IncrementalHash? _part = request is { IsPart: true, Expected.Request: not null } ? IncrementalHash.CreateHash(HashAlgorithmName.SHA256) : null;
     private readonly Queue<(Task<Digest> Stored, bool IsExtra)> _underWay = new();
     private readonly List<Digest> _durable = [];
     private Task _recording = Task.CompletedTask;
@@ -42,16 +47,17 @@ internal sealed class BlobUploader(
     /// <summary>Chunks of the blob that are durable and not recorded.</summary>
     public IReadOnlyList<Digest> Unrecorded => _durable;
 
+    /// <summary>Covers the whole blob only in the last request.</summary>
+    public ContentHashes Whole { get; } = new(terms.Checksums);
+
+    /// <summary>Covers the bytes of this request; null if the request is no part, or has no checksum of its own.</summary>
+    public ContentHashes? Part { get; } = request.PartChecksums.Count > 0 ? new ContentHashes(request.PartChecksums) : null;
+
     public void Dispose()
     {
-        _whole.Dispose();
-        _part?.Dispose();
+        Whole.Dispose();
+        Part?.Dispose();
     }
-
-    public Digest Whole() => Digest.Read(_whole.GetCurrentHash());
-
-    /// <summary>Of the bytes of this request, when somebody wants to know.</summary>
-    public Digest? Part() => _part is null ? null : Digest.Read(_part.GetCurrentHash());
 
     /// <summary>Reads back what was received before, whose hash the whole one begins with.</summary>
     /// <exception cref="NoQuorumException">A chunk cannot be had from any node.</exception>
@@ -63,7 +69,7 @@ internal sealed class BlobUploader(
             foreach (var chunk in upload?.Chunks.All() ?? [])
             {
                 var length = await replicas.FetchAsync(chunk, buffer.Whole, cancel) ?? throw new NoQuorumException(mayHaveHappened: false);
-                _whole.AppendData(buffer.Whole.Span[..length]);
+                Whole.Append(buffer.Whole.Span[..length]);
             }
         }
         finally
@@ -76,11 +82,16 @@ internal sealed class BlobUploader(
     /// <exception cref="UploadRefusedException">The replicated state refused.</exception>
     public async Task ReceiveAsync(Stream body, CancellationToken cancel)
     {
-        if (request.IsPart || request.Total > BlobLimits.ChunkBytes)
+        if (upload is not null)
+        {
+            await StoreTermsAsync();
+        }
+        else if (request.IsPart || request.Total > BlobLimits.ChunkBytes)
         {
             await StartAsync();
         }
 
+        var received = 0L;
         var read = BlobLimits.ChunkBytes;
         while (read == BlobLimits.ChunkBytes)
         {
@@ -97,7 +108,16 @@ internal sealed class BlobUploader(
                 throw;
             }
 
-            _part?.AppendData(buffer.Content.Span);
+            Part?.Append(buffer.Content.Span);
+            received += read;
+            if (received > request.Length || (read < BlobLimits.ChunkBytes && received < request.Length))
+            {
+                // Without Content-Length, the server has not compared the body with Content-Range.
+                buffer.Release();
+                GiveUp(isExtra);
+                throw UploadRequest.WrongLength(request.Length.Value);
+            }
+
             if (read == 0 || (read < BlobLimits.ChunkBytes && !request.IsLast))
             {
                 // Less than a chunk in the middle of a blob cannot be kept: the next request brings it again.
@@ -151,7 +171,7 @@ internal sealed class BlobUploader(
         try
         {
             await _recording;
-            if (Number is not null && _part is null)
+            if (Number is not null && Part is null)
             {
                 await RecordAsync();
             }
@@ -174,7 +194,7 @@ internal sealed class BlobUploader(
 
         buffer.Share();
         _underWay.Enqueue((Task.Run(() => StoreAsync(buffer)), isExtra));
-        _whole.AppendData(buffer.Content.Span);
+        Whole.Append(buffer.Content.Span);
         buffer.Release();
         transfer.Move(buffer.Length);
         await SettleStoredAsync();
@@ -228,7 +248,7 @@ internal sealed class BlobUploader(
     private async Task RecordProgressAsync()
     {
         // Bytes with a digest of their own count only when all of them have come and match.
-        if (Number is not null && _durable.Count > 0 && _recording.IsCompleted && _part is null)
+        if (Number is not null && _durable.Count > 0 && _recording.IsCompleted && Part is null)
         {
             await _recording;
             _recording = RecordDurableAsync();
@@ -319,6 +339,25 @@ internal sealed class BlobUploader(
             }
 
             Number = result is BlobResult.UploadStarted started ? started.Number : throw new UploadRefusedException(result);
+            await StoreTermsAsync();
+        }
+    }
+
+    /// <summary>Another request may complete the upload, and must then enforce this request's checksums and conditions.</summary>
+    private async Task StoreTermsAsync()
+    {
+        if (terms.Lines.Count == (upload?.Headers.Count ?? 0))
+        {
+            return;
+        }
+
+        var require = new BlobUploadRequire(id, Number!.Value, request.Terms.Lines);
+        var result = await cluster.ExecuteAsync(require, WriteOptions.None, CancellationToken.None);
+
+        // Until the upgrade is finalized, uploads continue with the checksums of their last request.
+        if (result is not (BlobResult.UploadAt or CommandResult.FormatTooNew))
+        {
+            throw new UploadRefusedException(result);
         }
     }
 

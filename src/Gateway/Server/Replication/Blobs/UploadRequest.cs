@@ -9,7 +9,7 @@ namespace Quorate.Gateway.Blobs;
 /// <param name="Length">Bytes of this request; null when it does not say.</param>
 /// <param name="Total">Bytes of the blob; null when nobody knows yet.</param>
 /// <param name="IsPart">Whether it came with a Content-Range.</param>
-internal sealed record UploadRequest(long Offset, long? Length, long? Total, bool IsPart, string ContentType, ExpectedDigests Expected)
+internal sealed record UploadRequest(long Offset, long? Length, long? Total, bool IsPart, string ContentType)
 {
     private const string DefaultType = "application/octet-stream";
 
@@ -18,6 +18,18 @@ internal sealed record UploadRequest(long Offset, long? Length, long? Total, boo
 
     /// <summary>Who begins it, and why.</summary>
     public WriteOptions Start { get; init; } = WriteOptions.None;
+
+    /// <summary>The upload that the request continues; null if it names none.</summary>
+    public long? Number { get; private init; }
+
+    /// <summary>The checksums and conditions that apply to the whole blob.</summary>
+    public BlobTerms Terms { get; private init; } = null!;
+
+    /// <summary>The checksums of this part alone.</summary>
+    public IReadOnlyList<Checksum> PartChecksums { get; private init; } = [];
+
+    /// <summary>Whether the request starts a new upload.</summary>
+    public bool IsFirst => Offset == 0 && Number is null;
 
     /// <summary>Whether the blob is complete when this request has been read to its end.</summary>
     public bool IsLast => !IsPart || (Total is { } total && Offset + (Length ?? 0) == total);
@@ -35,14 +47,48 @@ internal sealed record UploadRequest(long Offset, long? Length, long? Total, boo
 
         var range = request.Headers.ContentRange.ToString();
         var upload = range.Length == 0
-            ? new UploadRequest(0, request.ContentLength, request.ContentLength, IsPart: false, contentType, ExpectedDigests.Read(request.Headers))
-            : ReadPart(range, request.ContentLength) with { ContentType = contentType, Expected = ExpectedDigests.Read(request.Headers) };
-        return upload.Total is null or <= BlobLimits.MaxBytes ? upload : throw TooLarge();
+            ? new UploadRequest(0, request.ContentLength, request.ContentLength, IsPart: false, contentType)
+            : ReadPart(range, request.ContentLength, contentType);
+        if (upload.Total > BlobLimits.MaxBytes)
+        {
+            throw TooLarge();
+        }
+
+        string[] checksums = [.. Checksum.OfWhole, .. Checksum.OfRequest];
+        if (request.GetDeclaredTrailers().Intersect(checksums, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } trailer)
+        {
+            throw new InvalidArgumentException(trailer, $"{trailer} cannot be verified as a trailer. Send it as a header, or with the last part.");
+        }
+
+        // The body of a request without Content-Range is the whole blob.
+        var ofWhole = upload.IsPart ? Checksum.OfWhole : checksums;
+        return upload with
+        {
+            Number = ReadNumber(request),
+            Terms = BlobTerms.Read(request.Headers, [.. ofWhole, .. BlobTerms.ConditionHeaders]),
+            PartChecksums = upload.IsPart ? BlobTerms.Read(request.Headers, Checksum.OfRequest).Checksums : [],
+        };
     }
+
+    /// <returns>Null if the request names no upload.</returns>
+    /// <exception cref="InvalidArgumentException">The header is not a number.</exception>
+    public static long? ReadNumber(HttpRequest request)
+    {
+        if (!request.Headers.TryGetValue(Headers.UploadId, out var text))
+        {
+            return null;
+        }
+
+        return long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? number
+            : throw new InvalidArgumentException(Headers.UploadId, $"{Headers.UploadId} must be the 'upload' that the first part returned, but is '{text}'.");
+    }
+
+    public static InvalidArgumentException WrongLength(long bytes) => Invalid($"Content-Range specifies {bytes} bytes, but the body has another length.");
 
     public static BadHttpRequestException TooLarge() => new("The blob is too large.", StatusCodes.Status413PayloadTooLarge);
 
-    private static UploadRequest ReadPart(string text, long? length)
+    private static UploadRequest ReadPart(string text, long? length, string contentType)
     {
         if (!ContentRangeHeaderValue.TryParse(text, out var range) || !range.Unit.Equals("bytes", StringComparison.OrdinalIgnoreCase))
         {
@@ -53,7 +99,7 @@ internal sealed record UploadRequest(long Offset, long? Length, long? Total, boo
         if (range.From is not { } from)
         {
             return length is 0 && range.Length is { } whole
-                ? new UploadRequest(whole, 0, whole, IsPart: true, "", ExpectedDigests.None)
+                ? new UploadRequest(whole, 0, whole, IsPart: true, contentType)
                 : throw Invalid("Content-Range 'bytes */total' requires an empty body. It completes an upload whose bytes are all durable.");
         }
 
@@ -65,7 +111,7 @@ internal sealed record UploadRequest(long Offset, long? Length, long? Total, boo
 
         var bytes = range.To!.Value - from + 1;
         return length is null || length == bytes
-            ? new UploadRequest(from, bytes, range.Length, IsPart: true, "", ExpectedDigests.None)
+            ? new UploadRequest(from, bytes, range.Length, IsPart: true, contentType)
             : throw Invalid($"Content-Range specifies {bytes} bytes, but Content-Length is {length}.");
     }
 

@@ -15,6 +15,8 @@ internal static class DocumentProblems
     public static readonly ProblemKind RevConflict = new(ErrorCodes.RevConflict, Status409Conflict, "The document does not have the expected revision", ("current", typeof(CurrentDocument)));
     public static readonly ProblemKind ConflictOpen = new(
         ErrorCodes.ConflictOpen, Status409Conflict, "The document has an unresolved conflict", ("conflict", typeof(string)));
+    public static readonly ProblemKind PositionExpired = new(
+        ErrorCodes.PositionExpired, Status410Gone, "The changes since the position are not available");
 
     public static readonly ProblemResult NoCollection = new(
         CollectionNotFound, "There is no collection with this name. Create it with POST /api/v1/collections.");
@@ -32,9 +34,9 @@ internal static class DocumentProblems
     };
 
     /// <summary>The document does not have the revision that the writer read.</summary>
-    public static ProblemResult Moved(Document? current) => new ProblemResult(
+    public static ProblemResult Moved(Document? current, string? detail = null) => new ProblemResult(
             RevConflict,
-            current is null ? "The document does not exist." : $"The document has revision {current.Rev}. Read it again before retrying.")
+            detail ?? (current is null ? "The document does not exist." : $"The document has revision {current.Rev}. Read it again before retrying."))
         .With(
             "current",
             current is null ? null : new CurrentDocument(current.Rev, JsonElement.Parse(current.Value.Span), Times.Of(current.ModifiedAt)));

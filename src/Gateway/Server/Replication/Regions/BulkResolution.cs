@@ -1,3 +1,4 @@
+using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Regions;
 
 namespace Quorate.Gateway.Regions;
@@ -5,13 +6,21 @@ namespace Quorate.Gateway.Regions;
 /// <summary>Settles several conflicts in the same way, in one entry of the log; what was written since it was looked at is left alone.</summary>
 internal static class BulkResolution
 {
-    /// <param name="Command">How it is settled: only when the document still has the revision that was looked at.</param>
+    private const string WrittenSince = "The document was written after the conflict ended. Resolve this conflict by itself, with its 'rev'.";
+
+    /// <param name="Command">Applies only if the document still has the revision that was read. Null if the conflict is skipped.</param>
     /// <param name="Plan">What becomes of it.</param>
-    public sealed record Step(ConflictResolve Command, ResolvedConflict Plan);
+    public sealed record Step(ConflictResolve? Command, ResolvedConflict Plan);
 
     /// <param name="choice">As <see cref="ConflictRequests.Choice"/> made it.</param>
     public static Step PlanOf(ClusterState state, Conflict conflict, ConflictResolve choice)
     {
+        var collection = state.Documents.Get(conflict.Collection);
+        if (collection is not null && DocumentTable.WasWrittenSince(conflict, collection.Versions(conflict.Key), _ => true))
+        {
+            return new Step(null, new ResolvedConflict(conflict.Id, conflict.Collection, conflict.Key, null, null, WrittenSince));
+        }
+
         var chosen = choice.Choice switch
         {
             ConflictChoice.Latest => conflict.Versions.Latest,
@@ -20,7 +29,7 @@ internal static class BulkResolution
         };
         var (becomes, truncated) = chosen is null ? (null, false) : ConflictViews.Value(chosen, preview: true);
         return new Step(
-            choice with { Id = conflict.Id, Expected = RevOf(state, conflict) },
+            choice with { Id = conflict.Id, Expected = ConflictViews.RevOf(state, conflict) ?? RevOf(state, conflict) },
             new ResolvedConflict(conflict.Id, conflict.Collection, conflict.Key, becomes, chosen?.Region, Error: null, truncated));
     }
 

@@ -41,6 +41,7 @@ internal static class ConflictEndpoints
 
     /// <summary>
     /// Resolves a document conflict by choosing one version, writing a new value, or keeping all versions. The resolution can be changed later.
+    /// If the document was written since, that needs the conflict's current <c>rev</c>.
     /// </summary>
     private static Execute<ResolveConflictResponse> ResolveConflict(SegmentName id, ResolveConflictBody body) =>
         Settle(id.Value, ConflictRequests.ToCommand(id.Value, body.Request));
@@ -57,21 +58,27 @@ internal static class ConflictEndpoints
             state => query.Find(state.Regions.Conflicts, after: null).Where(May(context, AccessLevels.Write)).Take(max + 1).Select(conflict => BulkResolution.PlanOf(state, conflict, choice)).ToList(),
             cancel);
         var steps = found.Take(max).ToList();
-        if (dryRun.Value || steps.Count == 0)
+        var commands = steps.Select(step => step.Command).OfType<Command>().ToList();
+        if (dryRun.Value || commands.Count == 0)
         {
             return TypedResults.Ok(new ResolveConflictsResponse(dryRun.Value, steps.Count, 0, found.Count > max, [.. steps.Select(step => step.Plan)]));
         }
 
-        var result = await cluster.ExecuteAsync(new Batch([.. steps.Select(step => step.Command)]), headers.Options, cancel);
+        var result = await cluster.ExecuteAsync(new Batch(commands), headers.Options, cancel);
         if (result is not CommandResult.Batched batched)
         {
             return new Refusal(result);
         }
 
-        var items = steps.Zip(batched.Results, (step, each) => step.Plan with
+        var outcomes = new Queue<CommandResult>(batched.Results);
+        var items = new List<ResolvedConflict>();
+        foreach (var (command, plan) in steps)
         {
-            Error = each is RegionResult.ConflictSettled ? null : results.ProblemOf(each, cluster.Calendar).Detail,
-        }).ToList();
+            var outcome = command is null ? null : outcomes.Dequeue();
+            var hasFailed = outcome is not (null or RegionResult.ConflictSettled);
+            items.Add(hasFailed ? plan with { Error = results.ProblemOf(outcome!, cluster.Calendar).Detail } : plan);
+        }
+
         return TypedResults.Ok(new ResolveConflictsResponse(DryRun: false, items.Count, items.Count(item => item.Error is null), found.Count > max, items));
     }
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Quorate.Core.StateMachine.Documents;
 using Quorate.Core.StateMachine.Documents.Versions;
+using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.Regions;
 using Quorate.Gateway.Documents;
 using Quorate.Node.Replication;
@@ -20,14 +21,28 @@ internal static class ConflictViews
             Collection: conflict.Collection,
             Key: conflict.Key,
             Regions: [.. conflict.Versions.Versions.Select(version => version.Region).Distinct()],
-            Versions: [.. Versions(conflict, collection, winner, preview)],
+            Versions: [.. Versions(conflict.Versions.Versions, conflict.Key, collection, winner, preview)],
             Strategy: ConflictStrategyNames.Of(conflict.Strategy),
             Winner: winner?.Region ?? (conflict.Live is null ? conflict.Last?.Settlement.Chosen : null),
             Status: Of(conflict.Status),
             DetectedAt: Times.Of(conflict.At),
-            Settlements: [.. conflict.Settlements.Select(record => Of(record, preview))],
+            Settlements: [.. conflict.Settlements.Select(record => Of(record, conflict, preview))],
             Current: collection?.Get(conflict.Key) is { } current ? DocumentViews.Of(state.Documents, collection, current, preview) : null,
-            CanUndo: collection is not null && CanUndo(conflict, collection.Versions(conflict.Key)));
+            CanUndo: collection is not null && CanUndo(conflict, collection.Versions(conflict.Key)))
+        {
+            Rev = RevOf(state, conflict),
+        };
+    }
+
+    /// <summary>Null if the collection is dropped, or if the log format does not let a resolution name a deletion.</summary>
+    public static string? RevOf(ClusterState state, Conflict conflict)
+    {
+        if (state.Formats.Version < FormatTable.KeepsUnseenWrites || state.Documents.Get(conflict.Collection) is not { } collection)
+        {
+            return null;
+        }
+
+        return DocumentTable.RevOf(collection, conflict.Key);
     }
 
     public static string Of(ConflictStatus status) => status switch
@@ -59,11 +74,12 @@ internal static class ConflictViews
         && (conflict.Last is not { } last || versions.IsOnly(last.Result))
         && (!versions.IsConflict || Conflict.IdOf(conflict.Collection, conflict.Key, versions) == conflict.Id);
 
-    private static IEnumerable<ConflictVersionView> Versions(Conflict conflict, DocumentCollection? collection, DocumentVersion? winner, bool preview)
+    private static IEnumerable<ConflictVersionView> Versions(
+        IEnumerable<DocumentVersion> versions, string key, DocumentCollection? collection, DocumentVersion? winner, bool preview)
     {
-        foreach (var version in conflict.Versions.Versions)
+        foreach (var version in versions)
         {
-            var copy = version.IsDeletion ? null : Forks.NameOf(conflict.Key, version);
+            var copy = version.IsDeletion ? null : Forks.NameOf(key, version);
             var isShown = copy is not null && collection?.Get(copy)?.Rev == version.Rev;
             var (value, truncated) = Value(version, preview);
             yield return new ConflictVersionView(
@@ -82,7 +98,7 @@ internal static class ConflictViews
         }
     }
 
-    private static SettlementView Of(SettlementRecord record, bool preview) => new(
+    private static SettlementView Of(SettlementRecord record, Conflict conflict, bool preview) => new(
         Kind: record.Settlement.Kind switch
         {
             SettlementKind.Overwritten => SettlementKinds.Overwritten,
@@ -96,7 +112,13 @@ internal static class ConflictViews
         Reason: record.Settlement.Reason,
         Rev: record.Result.Rev,
         Value: Value(record.Result, preview).Value,
-        Clock: DocumentViews.Of(record.Result.Clock));
+        Clock: DocumentViews.Of(record.Result.Clock))
+    {
+        EarlierVersions = [.. Versions(Unlisted(record, conflict), conflict.Key, collection: null, winner: null, preview)],
+    };
+
+    private static IEnumerable<DocumentVersion> Unlisted(SettlementRecord record, Conflict conflict) =>
+        record.Settlement.Versions.ExceptBy(conflict.Versions.Versions.Select(listed => listed.Clock), version => version.Clock);
 
     /// <summary>The value, null for a deletion or when it is left out.</summary>
     public static (JsonElement? Value, bool Truncated) Value(DocumentVersion version, bool preview) => version.Value is not { } value

@@ -14,6 +14,8 @@ internal static class RegionProblems
 
     private const int OutboxFullRetryMs = 5000;
 
+    private const string Moved = "The document was written or deleted since. Read the conflict again. To replace that change, resolve with its 'rev'.";
+
     public static ProblemResult? Of(CommandResult result, LeaseCalendar calendar) => result switch
     {
         RegionResult.ConflictNotFound =>
@@ -24,7 +26,7 @@ internal static class RegionProblems
         RegionResult.NoSuchVersion none => new(
             ApiProblems.InvalidArgument,
                 $"The conflict has no version from that region. It has versions from {string.Join(", ", none.Regions)}.") { Field = "region" },
-        RegionResult.DocumentMoved moved => DocumentProblems.Moved(moved.Current),
+        RegionResult.DocumentMoved moved => DocumentProblems.Moved(moved.Current, Moved),
         RegionResult.NothingToUndo => new(NothingToUndo, "The conflict is unresolved, or its resolution was already undone."),
         RegionResult.OutboxFull => new(
             ApiProblems.OutboxFull, "Too many changes are waiting to be sent to other regions. Restore the link to the coordinator.")

@@ -21,6 +21,14 @@ internal sealed record PageQuery(int Limit, string? Cursor, bool IsPart) : IBind
     /// <summary>Of lists that are read from any place.</summary>
     public const string OffsetField = "offset";
 
+    public static ParameterDoc LimitDoc { get; } =
+        new(LimitField, ParameterLocation.Query, $"Maximum number of items per page: 1 to {MaxLimit}. Default {DefaultLimit}.")
+        {
+            Type = JsonSchemaType.Integer,
+            Minimum = 1,
+            Maximum = MaxLimit,
+        };
+
     /// <summary>The position after which the page begins, in a list that is ordered by name; null for the first page.</summary>
     public string? AfterName => Cursor is null ? null : Binding.Cursor.Read(Cursor);
 
@@ -41,12 +49,7 @@ internal sealed record PageQuery(int Limit, string? Cursor, bool IsPart) : IBind
 
     public static IEnumerable<ParameterDoc> Describe(ParameterInfo parameter)
     {
-        yield return new ParameterDoc(LimitField, ParameterLocation.Query, $"Maximum number of items per page: 1 to {MaxLimit}. Default {DefaultLimit}.")
-        {
-            Type = JsonSchemaType.Integer,
-            Minimum = 1,
-            Maximum = MaxLimit,
-        };
+        yield return LimitDoc;
         yield return new ParameterDoc(Binding.Cursor.Field, ParameterLocation.Query, "The `nextCursor` of the previous page. Omit it for the first page.");
     }
 

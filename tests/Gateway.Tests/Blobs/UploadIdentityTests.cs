@@ -1,0 +1,170 @@
+using System.Net;
+using System.Security.Cryptography;
+using Quorate.Client;
+
+namespace Quorate.Gateway.Tests.Blobs;
+
+/// <summary>A stored blob is exactly one upload, with every checksum and condition that its parts carried.</summary>
+[Collection(ClusterCollection.Name)]
+public sealed class UploadIdentityTests(ClusterFixture cluster) : IDisposable
+{
+    private const int Chunk = 1 << 20;
+
+    private readonly HttpClient _http = new() { BaseAddress = cluster.Address };
+    private readonly string _id = $"blob/{Guid.NewGuid():N}";
+    private readonly byte[] _a = RandomNumberGenerator.GetBytes((2 * Chunk) + 5);
+    private readonly byte[] _b = RandomNumberGenerator.GetBytes((2 * Chunk) + 5);
+
+    public void Dispose() => _http.Dispose();
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task ReplacedUpload_Fails_AndTheOneThatNamesItselfCompletes(bool firstNamesItself)
+    {
+        var first = NameOf(await PartAsync(_a, 0));
+        var second = NameOf(await PartAsync(_b, 0));
+        (string, string)[] headers = firstNamesItself ? [first] : [];
+
+        (await PartAsync(_a, 1, headers)).Problem(HttpStatusCode.Conflict, ErrorCodes.UploadReplaced);
+        (await PartAsync(_b, 1, second)).Ok(HttpStatusCode.Accepted);
+        (await PartAsync(_a, 2, headers)).Problem(HttpStatusCode.Conflict, ErrorCodes.UploadReplaced);
+        (await cluster.Api.SendAsync(HttpMethod.Delete, Routes.BlobUpload(_id), null, first)).Problem(HttpStatusCode.NotFound, ErrorCodes.UploadNotFound);
+        (await cluster.Api.SendAsync(HttpMethod.Get, Routes.BlobUpload(_id), null, first)).Problem(HttpStatusCode.NotFound, ErrorCodes.UploadNotFound);
+        (await PartAsync(_b, 2, second)).Ok(HttpStatusCode.Created);
+
+        (await PartAsync(_a, 1, headers)).Problem(HttpStatusCode.Conflict, ErrorCodes.UploadReplaced);
+        Assert.Equal(_b, await ReadAsync());
+    }
+
+    [Theory]
+    [InlineData("same content")]
+    [InlineData("other size")]
+    [InlineData("checksum")]
+    [InlineData("abort")]
+    public async Task CallerThatNamesNoUpload_CanStartAgain_IfItsPartsAreUnambiguous(string how)
+    {
+        (await PartAsync(_a, 0)).Ok(HttpStatusCode.Accepted);
+        var content = how switch { "same content" => _a, "other size" => _b[..^1], _ => _b };
+        if (how == "abort")
+        {
+            (await PartAsync(_b, 0)).Ok(HttpStatusCode.Accepted);
+            (await cluster.Api.DeleteAsync(Routes.BlobUpload(_id))).Ok(HttpStatusCode.NoContent);
+        }
+
+        (await PartAsync(content, 0, how == "checksum" ? [(Headers.ContentSha256, Hex(content))] : [])).Ok(HttpStatusCode.Accepted);
+        (await PartAsync(content, 1)).Ok(HttpStatusCode.Accepted);
+        (await PartAsync(content, 2)).Ok(HttpStatusCode.Created);
+
+        Assert.Equal(content, await ReadAsync());
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task ChecksumOfTheWhole_OnAnEarlierPart_IsVerifiedByTheLast(int part)
+    {
+        (string, string)[] checksum = [(Headers.ContentSha256, Hex(_a))];
+        (await PartAsync(_a, 0, part == 0 ? checksum : [])).Ok(HttpStatusCode.Accepted);
+        (await PartAsync(_a, 1, part == 1 ? checksum : [])).Ok(HttpStatusCode.Accepted);
+
+        (await PartAsync(_b, 2)).Problem(HttpStatusCode.UnprocessableEntity, ErrorCodes.WrongChecksum, Headers.ContentSha256);
+
+        (await cluster.Api.GetAsync(Routes.Blob(_id))).Problem(HttpStatusCode.NotFound, ErrorCodes.BlobNotFound);
+    }
+
+    [Theory]
+    [InlineData(Headers.ReprDigest, "sha-256=:{0}:", "SHA256")]
+    [InlineData(Headers.ReprDigest, "sha-512=:{0}:", "SHA512")]
+    [InlineData(Headers.ContentDigest, "sha-256=:{0}:", "SHA256")]
+    [InlineData(Headers.ContentDigest, "crc32c=:AAAAAA==:, sha-512=:{0}:", "SHA512")]
+    [InlineData("Digest", "SHA-256={0}", "SHA256")]
+    [InlineData("Content-MD5", "{0}", "MD5")]
+    public async Task EveryChecksum_IsVerified_AlsoBesideACorrectOne(string header, string form, string algorithm)
+    {
+        byte[] content = [1, 2, 3];
+
+        (await PutAsync(content, (Headers.ContentSha256, Hex(content)), Of([9]))).Problem(HttpStatusCode.UnprocessableEntity, ErrorCodes.WrongChecksum, header);
+        (await PutAsync(content, (Headers.ContentSha256, Hex(content)), Of(content))).Ok(HttpStatusCode.Created);
+
+        (string, string) Of(byte[] bytes) =>
+            (header, form.Replace("{0}", Convert.ToBase64String(CryptographicOperations.HashData(new HashAlgorithmName(algorithm), bytes))));
+    }
+
+    [Theory]
+    [InlineData(Headers.ContentDigest, "crc32c=:AAAAAA==:", Headers.ContentDigest)]
+    [InlineData("Trailer", Headers.ContentDigest, Headers.ContentDigest)]
+    [InlineData(Headers.UploadId, "mine", Headers.UploadId)]
+    [InlineData("If-Match", "\"12\"", "If-Match")]
+    public async Task HeaderThatCannotBeHonored_IsRejected(string header, string value, string field) =>
+        (await PutAsync([1], (header, value))).Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, field);
+
+    [Fact]
+    public async Task LastPart_ThatIsShorterThanItsRange_CompletesNothing()
+    {
+        (await SendAsync(new ByteArrayContent(_a[..Chunk]), ("Content-Range", $"bytes 0-{Chunk - 1}/*"))).Ok(HttpStatusCode.Accepted);
+
+        var last = await SendAsync(new ByteArrayContent([1]), ("Content-Range", $"bytes {Chunk}-{Chunk + 9}/{Chunk + 10}"), ("Transfer-Encoding", "chunked"));
+
+        last.Problem(HttpStatusCode.BadRequest, ErrorCodes.InvalidArgument, "Content-Range");
+    }
+
+    [Fact]
+    public async Task Conditions_GuardWritesDeletionsAndDownloads()
+    {
+        var client = new QuorateClient(_http);
+        (await PutAsync([1], ("If-Match", "*"))).Problem(HttpStatusCode.PreconditionFailed, ErrorCodes.BlobChanged);
+        var first = await client.ReplaceBlobAsync(_id, new MemoryStream([1]), expectedSha256: null);
+        var second = await client.ReplaceBlobAsync(_id, new MemoryStream([2]), first.Sha256);
+
+        Func<Task>[] stale =
+        [
+            () => client.ReplaceBlobAsync(_id, new MemoryStream([3]), expectedSha256: null),
+            () => client.ReplaceBlobAsync(_id, new MemoryStream([3]), first.Sha256),
+            () => client.DeleteBlobIfUnchangedAsync(_id, first.Sha256),
+        ];
+        foreach (var write in stale)
+        {
+            var problem = (await Assert.ThrowsAsync<QuorateException>(write)).Problem;
+            Assert.Equal((ErrorCodes.BlobChanged, second.Sha256), (problem.Code, problem.Extensions!["sha256"].GetString()));
+        }
+
+        (await cluster.Api.SendAsync(HttpMethod.Get, Routes.Blob(_id), null, ("If-Match", first.Sha256))).Problem(HttpStatusCode.PreconditionFailed, ErrorCodes.BlobChanged);
+        Assert.Equal([2], await ReadAsync());
+        Assert.Equal(1, (await client.DeleteBlobIfUnchangedAsync(_id, second.Sha256)).Size);
+    }
+
+    [Fact]
+    public async Task Condition_OnTheFirstPart_IsCheckedAgainByTheLast()
+    {
+        (await PartAsync(_a, 0, ("If-None-Match", "*"))).Ok(HttpStatusCode.Accepted);
+        (await PartAsync(_a, 1)).Ok(HttpStatusCode.Accepted);
+        (await PutAsync([7])).Ok(HttpStatusCode.Created);
+
+        (await PartAsync(_a, 2)).Problem(HttpStatusCode.PreconditionFailed, ErrorCodes.BlobChanged);
+
+        Assert.Equal([7], await ReadAsync());
+    }
+
+    private static string Hex(byte[] content) => Convert.ToHexStringLower(SHA256.HashData(content));
+
+    private static (string, string) NameOf(Answer first) => (Headers.UploadId, first.Ok(HttpStatusCode.Accepted)["upload"].GetRawText());
+
+    private Task<Answer> PutAsync(byte[] content, params (string Name, string Value)[] headers) => SendAsync(new ByteArrayContent(content), headers);
+
+    private Task<Answer> PartAsync(byte[] content, int part, params (string Name, string Value)[] headers)
+    {
+        var from = part * Chunk;
+        var to = Math.Min(from + Chunk, content.Length);
+        return SendAsync(new ByteArrayContent(content[from..to]), [("Content-Range", $"bytes {from}-{to - 1}/{content.Length}"), .. headers]);
+    }
+
+    private Task<Answer> SendAsync(HttpContent body, params (string Name, string Value)[] headers)
+    {
+        var ofContent = headers.Where(header => header.Name is "Content-Range" or "Content-MD5").ToList();
+        ofContent.ForEach(header => body.Headers.TryAddWithoutValidation(header.Name, header.Value));
+        return cluster.Api.SendAsync(HttpMethod.Put, Routes.Blob(_id), body, [.. headers.Except(ofContent)]);
+    }
+
+    private Task<byte[]> ReadAsync() => _http.GetByteArrayAsync(Routes.Blob(_id));
+}
