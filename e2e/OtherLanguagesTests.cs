@@ -1,4 +1,6 @@
+using System.Text.Json;
 using System.Text.RegularExpressions;
+using Quorate.Client;
 
 namespace Quorate.EndToEnd;
 
@@ -6,6 +8,14 @@ namespace Quorate.EndToEnd;
 public sealed class OtherLanguagesTests(OtherLanguagesTests.ClientsGateway shared) : IClassFixture<OtherLanguagesTests.ClientsGateway>
 {
     private static readonly string Clients = Path.Combine(Paths.Repository, "clients");
+
+    private const string InstallTypeScript = """
+        set -e
+        if ! cmp -s package-lock.json node_modules/.installed; then
+          npm ci --no-audit --no-fund --ignore-scripts
+          cp package-lock.json node_modules/.installed
+        fi
+        """;
 
     [ServerFact("python3")]
     public Task Types_areThoseOfTheApi() => LocalServer.RunAsync("python3", Path.Combine(Clients, "generate.py"), "--check");
@@ -18,11 +28,7 @@ public sealed class OtherLanguagesTests(OtherLanguagesTests.ClientsGateway share
         // Tests are compiled without type checks. The examples must also satisfy the types.
         const string checkExamples = "node_modules/.bin/tsc --noEmit --strict --skipLibCheck --target ES2022 --lib ES2022 --module NodeNext test/readme.ts";
         await RunAsync("typescript", $"""
-            set -e
-            if ! cmp -s package-lock.json node_modules/.installed; then
-              npm ci --no-audit --no-fund --ignore-scripts
-              cp package-lock.json node_modules/.installed
-            fi
+            {InstallTypeScript}
             rm -rf build
             npm test
             {checkExamples}
@@ -44,6 +50,51 @@ public sealed class OtherLanguagesTests(OtherLanguagesTests.ClientsGateway share
             .Select(path => Path.Combine(Paths.Repository, path));
         var cache = Path.Combine(Paths.Repository, "artifacts", "mypy");
         await LocalServer.RunAsync("mypy", ["--strict", "--scripts-are-modules", "--cache-dir", cache, .. sources]);
+    }
+
+    [ServerFact("npm")]
+    public async Task MixedFleet_hasOneLeader_withEitherPrimitive()
+    {
+        await RunAsync("typescript", $"{InstallTypeScript}\nnode_modules/.bin/tsc --noCheck");
+        await Task.WhenAll(LeadInTurnAsync(LeaderPrimitive.Lock), LeadInTurnAsync(LeaderPrimitive.Election));
+    }
+
+    /// <summary>.NET leads first. Python and TypeScript must wait for it, and then each makes one fenced write.</summary>
+    private async Task LeadInTurnAsync(LeaderPrimitive primitive)
+    {
+        var kind = primitive.ToString().ToLowerInvariant();
+        var name = $"fleet/{kind} ü";
+        var connection = $"{shared.Gateway.Address}quorate/;token={shared.Gateway.Token}";
+        using var http = QuorateConnection.Parse(connection).CreateHttpClient();
+        var client = new QuorateClient(http, shared.Gateway.Token);
+        await using var backend = ClusterSyncBackend.Connect(connection);
+        await using var elector = new LeaderElector(backend, name, new() { Primitive = primitive, Ttl = TimeSpan.FromHours(1) });
+        elector.Start();
+        var term = await elector.WaitAsync().WaitAsync(Eventually.Deadline);
+
+        var python = RunAsync("python", """python3 -c "$1" """, $"""
+            from quorate import Quorate
+            with Quorate().leader("{name}", primitive="{kind}") as term:
+                Quorate().put("{name}", "python", headers=term.fence)
+            """);
+        var typeScript = RunAsync("typescript", """node --input-type=module -e "$1" """, $$"""
+            import { Quorate } from "quorate";
+            const quorate = new Quorate();
+            await quorate.leader("{{name}}", ({ fence }) => quorate.put("{{name}}", "typescript", { headers: fence }), { primitive: "{{kind}}" });
+            """);
+        await Eventually.HoldsAsync(async () => await WaitingAsync() == 2);
+        var fenced = client.With(term.Fence);
+        Assert.True((await fenced.PutKeyAsync(name, JsonSerializer.SerializeToElement(".NET"))).Created);
+        await elector.DisposeAsync();
+        await Task.WhenAll(python, typeScript);
+
+        var late = await Assert.ThrowsAsync<QuorateException>(() => fenced.DeleteKeyAsync(name));
+        Assert.Equal("stale_token", late.Code);
+        Assert.Equal(3, (await client.GetKeyAsync(name)).Version);
+
+        async Task<int> WaitingAsync() => primitive == LeaderPrimitive.Lock
+            ? (await client.GetLockAsync(name)).Waiters.Count
+            : (await client.GetElectionAsync(name)).Waiting.Count;
     }
 
     private static string Examples(string language)

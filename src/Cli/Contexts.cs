@@ -11,7 +11,9 @@ internal sealed record Context(string Url, string? Token = null, string? TokenFi
     public QuorateClient Connect(string variable = "QUORATE_TOKEN")
     {
         var connection = QuorateConnection.Parse(Url);
-        return new(Transport.CreateHttpClient(connection), TokenFor(connection, variable));
+
+        // Commands share standard error with the programs that they run, and report a lost lease or an outage themselves.
+        return new QuorateClient(Transport.CreateHttpClient(connection), TokenFor(connection, variable)).WithErrorHandler(_ => { });
     }
 
     /// <summary>Members that this version does not know. They are written back.</summary>

@@ -56,7 +56,10 @@ internal static class LeaseCommands
                 return await client.CampaignAsync(name, stand with { WaitMs = (long)wait.TotalMilliseconds }, cancel) is { Elected: true } elected ? elected : null;
             });
             var token = won.FencingToken!.Value;
-            await using var term = new RenewedLease(new(name, token), ttl, sentAt, async cancel => await client.RenewTermAsync(name, new(stand.Candidate, token), cancel) is not null);
+            await using var term = new RenewedLease(new(name, token), ttl, sentAt, async cancel => await client.RenewTermAsync(name, new(stand.Candidate, token), cancel) is not null)
+            {
+                Errors = client.ReporterFor($"Renewing the term of '{name}'"),
+            };
             await term.StartAsync(call.Stop);
             call.Exit = (Exit)await supervisor.GuardAsync(term, ttl, new() { ["QUORATE_ELECTION"] = name, [TokenVariable] = token }, call.Signals);
         }

@@ -54,8 +54,8 @@ public sealed class GuideTests(BackendServers servers)
     [Fact]
     public async Task Elections()
     {
-        var (gateway, token) = (servers.Gateway, servers.Token);
-        await using var backend = new ClusterSyncBackend(new ClusterSyncOptions { GatewayUrl = gateway, AccessToken = token });
+        var connection = $"{servers.Gateway};token={servers.Token}";
+        await using var backend = ClusterSyncBackend.Connect(connection);
         await using var elector = new LeaderElector(backend, "invoices");
         elector.Start();
         var leadership = await elector.WaitAsync();

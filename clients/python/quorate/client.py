@@ -1,19 +1,19 @@
-import logging
 import math
 import os
 import socket
+from asyncio import CancelledError
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from functools import partial
 from itertools import count
 from threading import Event
 from time import monotonic
-from typing import Any, NamedTuple, cast
+from typing import Any, Literal, NamedTuple, cast
 from urllib.parse import quote
 from uuid import uuid4
 
 from . import api
-from .connection import Connection, QuorateError, segment
+from .connection import Connection, OutageLog, QuorateError, log, segment
 from .deferred import is_deferred_function, is_deferred_result, scope
 from .lease import Grant, Lease, Lock
 
@@ -23,8 +23,6 @@ POLL = 5.0  # How soon an idle consumer sees that it is to stop.
 OUTAGE_PAUSE = 1.0
 GIVE_BACK = 2.0
 NOT_ASYNC = "The handler must not be async or a generator: its messages would be acked before it has run."
-
-log = logging.getLogger("quorate")
 
 
 class WatchEvent(NamedTuple):
@@ -91,17 +89,18 @@ class Quorate(Connection):
         """Holds a lock for a `with` block. Raises `lock_held` after `wait`, and LeaseLostError when it was not held to the end."""
         path, owner, end, pid = f"locks/{segment(name)}", identity(), monotonic() + wait, os.getpid()
         body = api.AcquireLockRequest(owner=owner, ttlMs=ms(ttl), mode="shared" if shared else None, permits=permits, take=take)
+        report = OutageLog(f"Waiting for the lock {name!r}")
         for attempt in count():  # The first does not wait, and so passes over a gateway that is frozen.
             asked_at = monotonic()
             try:
-                grant: api.AcquireLockResponse = self._wait(f"{path}/acquire", body, end - asked_at if attempt else 0, key=str(uuid4()), retry=max(self._retry, end - asked_at))
+                grant: api.AcquireLockResponse = self._wait(report, f"{path}/acquire", body, end - asked_at if attempt else 0, key=str(uuid4()), retry=max(self._retry, end - asked_at))
                 break
             except QuorateError as error:
                 # Stale: granted to an attempt whose answer was lost, and over since.
                 if error.code != "stale_token" and not (error.code == "lock_held" and monotonic() < end):
                     raise
         token = grant["fencingToken"]
-        renew = partial(self.request, "POST", f"{path}/renew", api.RenewLockRequest(owner=owner, fencingToken=token))
+        renew = partial(self._post, OutageLog(f"Renewing the lock {name!r}"), f"{path}/renew", api.RenewLockRequest(owner=owner, fencingToken=token))
         try:
             with Lock(name, ttl, asked_at, renew, token) as lock:
                 yield lock
@@ -110,15 +109,27 @@ class Quorate(Connection):
                 self._give_back(f"{path}/release", api.ReleaseLockRequest(owner=owner, fencingToken=token))
 
     @scope
-    def leader(self, election: str, *, ttl: float = TTL, value: object = None) -> Iterator[Grant]:
-        """Waits to be elected, and leads for a `with` block. Raises LeaseLostError when the term ended before the block."""
+    def leader(self, election: str, *, ttl: float = TTL, value: object = None, primitive: Literal["election", "lock"] = "election") -> Iterator[Grant]:
+        """Waits to be elected, and leads for a `with` block. Raises LeaseLostError when the term ended before the block.
+
+        All candidates for a name must use the same `primitive`. The .NET client uses "lock" by default.
+        """
+        if primitive not in ("election", "lock"):
+            raise ValueError(f"primitive must be 'election' or 'lock', but is {primitive!r}.")
+        if primitive == "lock":
+            if value is not None:
+                raise ValueError("value requires primitive='election', because a lock has no value.")
+            with self.lock(election, ttl=ttl) as lock:
+                yield lock
+            return
+        report = OutageLog(f"Campaigning for {election!r}")
         path, candidate, token, pid = f"elections/{segment(election)}", identity(), None, os.getpid()
         try:
             while token is None:  # Standing again in time keeps the place.
                 asked_at = monotonic()
-                standing: api.CampaignResponse = self._wait(f"{path}/campaign", api.CampaignRequest(candidate=candidate, value=value, ttlMs=ms(ttl)), ttl / 3, retry=math.inf)
+                standing: api.CampaignResponse = self._wait(report, f"{path}/campaign", api.CampaignRequest(candidate=candidate, value=value, ttlMs=ms(ttl)), ttl / 3, retry=math.inf)
                 token = standing["fencingToken"]
-            renew = partial(self.request, "POST", f"{path}/renew", api.RenewTermRequest(candidate=candidate, fencingToken=token))
+            renew = partial(self._post, OutageLog(f"Renewing the term of {election!r}"), f"{path}/renew", api.RenewTermRequest(candidate=candidate, fencingToken=token))
             with Grant(election, ttl, asked_at, renew, token) as term:
                 yield term
         finally:
@@ -133,11 +144,12 @@ class Quorate(Connection):
             raise TypeError(NOT_ASYNC)
         path, stop, key, pid = f"queues/{segment(queue)}", stop or Event(), None, os.getpid()
         body = api.DequeueRequest(max=1, visibilityMs=ms(visibility), consumer=identity())
+        report = OutageLog(f"Consuming {queue!r}")
         while not stop.is_set():
             if key is None:  # Otherwise the answer to it is still owed.
                 key, asked_at = str(uuid4()), monotonic()
             try:
-                answer: api.DequeueResponse = self._wait(f"{path}/dequeue", body, POLL, key=key, retry=0)
+                answer: api.DequeueResponse = self._wait(report, f"{path}/dequeue", body, POLL, key=key, retry=0)
                 key = None
             except QuorateError as error:
                 if error.code == "stale_receipt":  # That answer was lost, and its message has gone to somebody else since.
@@ -145,7 +157,7 @@ class Quorate(Connection):
                     continue
                 if not error.transient:
                     raise
-                log.warning("Waiting for %r: %s", queue, error)
+                report(error)
                 stop.wait(OUTAGE_PAUSE)
                 continue
             for message in answer["messages"]:
@@ -153,7 +165,7 @@ class Quorate(Connection):
                 uncounted = api.NackRequest(receipts=receipts, uncounted=True)
                 if stop.is_set():
                     return self._give_back(f"{path}/nack", uncounted)
-                renew = partial(self.request, "POST", f"{path}/extend", api.ExtendRequest(receipts=receipts, visibilityMs=ms(visibility)))
+                renew = partial(self._post, report, f"{path}/extend", api.ExtendRequest(receipts=receipts, visibilityMs=ms(visibility)))
                 deferred = False
                 try:
                     with Lease(f"{queue}#{message['id']}", visibility, asked_at, renew) as lease:
@@ -161,11 +173,11 @@ class Quorate(Connection):
                             raise TypeError(NOT_ASYNC)
                     if os.getpid() != pid:  # The handler has forked. Only the parent settles the message and continues.
                         return
-                    self.request("POST", f"{path}/ack", api.AckRequest(receipts=receipts))
+                    self._post(report, f"{path}/ack", api.AckRequest(receipts=receipts))
                 except BaseException as error:
                     if os.getpid() != pid:
                         raise
-                    exits = deferred or not isinstance(error, Exception)
+                    exits = deferred or not isinstance(error, Exception | CancelledError)  # asyncio.run in a handler can raise the latter.
                     stops = stop.is_set() or (exits and not (isinstance(error, SystemExit) and error.code))
                     self._give_back(f"{path}/nack", uncounted if stops else api.NackRequest(receipts=receipts, delayMs=ms(retry_delay)))
                     if exits:
@@ -180,9 +192,9 @@ class Quorate(Connection):
             if event.snapshot or event.changes:
                 yield event
 
-    def _wait(self, path: str, body: Mapping[str, object], wait: float, *, key: str | None = None, retry: float | None = None) -> Any:
+    def _wait(self, report: OutageLog, path: str, body: Mapping[str, object], wait: float, *, key: str | None = None, retry: float | None = None) -> Any:
         wait = min(max(0, wait), LONGEST_WAIT)
-        return self.request("POST", path, dict(body, waitMs=ms(wait)), headers={"Idempotency-Key": key} if key else None, timeout=self._timeout + wait, once=False, retry=retry)
+        return self._post(report, path, dict(body, waitMs=ms(wait)), headers={"Idempotency-Key": key} if key else None, timeout=self._timeout + wait, once=False, retry=retry)
 
     def _give_back(self, path: str, body: object) -> None:
         with suppress(QuorateError):  # What cannot be given back ends by itself.

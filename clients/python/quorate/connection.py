@@ -1,12 +1,13 @@
 import json
+import logging
 import math
 import os
 import random
 import time
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from http.client import HTTPException, HTTPResponse
-from typing import Any, cast
+from typing import Any, TypeVar, cast
 from urllib.error import HTTPError
 from urllib.parse import quote, urljoin
 from urllib.request import Request
@@ -21,21 +22,43 @@ LONGEST_PAUSE = 2.0
 LONGEST_TIMEOUT = 2_000_000.0  # 23 days. A socket rejects an infinite timeout.
 SILENCE = 20.0  # A stream says something every 15 seconds.
 _REDIRECTED = "The request was not executed: it was redirected to {}. Use that address for the gateway."
+_REPEAT_LOG_AFTER = 30.0
+
+Result = TypeVar("Result")
+
+log = logging.getLogger("quorate")
 
 
 class QuorateError(Exception):
     """What a gateway refused, or, with the code `unreachable`, that none answered.
 
     With the code `approval_needed`, the request was not executed: send it again after approval `approval_id` has been granted.
+    With the code `not_json`, the request succeeded, but its response is not JSON.
     """
 
     def __init__(
         self, message: str, status: int = 0, problem: api.Problem | None = None, retry_after: float = 0, *, approval_id: int | None = None,
+        code: str | None = None,
     ) -> None:
         super().__init__(message)
         self.status, self.problem, self.retry_after, self.approval_id = status, problem, retry_after, approval_id
-        self.code = problem["code"] if problem else "unreachable" if approval_id is None else "approval_needed"
+        self.code: str = code or (problem["code"] if problem else "unreachable" if approval_id is None else "approval_needed")
         self.transient = status in (0, 408, 502, 503, 504) or self.code == "overloaded"
+
+
+class OutageLog:
+    """Logs the errors that a loop survives. An outage fails every attempt in the same way, so a repeated message is logged every 30 seconds."""
+
+    def __init__(self, activity: str) -> None:
+        self._activity = activity
+        self._logged_at: dict[str, float] = {}
+
+    def __call__(self, error: QuorateError) -> None:
+        now = time.monotonic()
+        self._logged_at = {message: at for message, at in self._logged_at.items() if now - at < _REPEAT_LOG_AFTER}
+        if str(error) not in self._logged_at:
+            self._logged_at[str(error)] = now
+            log.warning("%s: %s", self._activity, error)
 
 
 class Connection:
@@ -56,28 +79,47 @@ class Connection:
         headers: Mapping[str, str] | None = None, timeout: float | None = None, retry: float | None = None, once: bool = True,
     ) -> Any:
         """Any JSON operation, by its path below `/api/v1/`. All attempts of a write have the same idempotency key; with `once=False`, none."""
-        data = None if body is None else json.dumps(body, allow_nan=False, ensure_ascii=False, separators=(",", ":")).encode()
+        if isinstance(body, bytes | bytearray | memoryview) or hasattr(body, "read"):
+            raise TypeError("request sends only JSON. Use upload_blob for binary content.")
+        return self._send(method, path, encode_body(body), result_of, headers=headers, timeout=timeout, retry=retry, once=once)
+
+    def _post(
+        self, report: OutageLog, path: str, body: object, *,
+        headers: Mapping[str, str] | None = None, timeout: float | None = None, retry: float | None = None, once: bool = True,
+    ) -> Any:
+        """A request of a background loop. It logs its retries, and leaves a gateway whose response is not JSON, such as a proxy's maintenance page."""
+        return self._send("POST", path, encode_body(body), strict_result_of, headers=headers, timeout=timeout, retry=retry, once=once, report=report)
+
+    def _send(
+        self, method: str, path: str, data: bytes | None, read: Callable[[HTTPResponse], Result], *,
+        headers: Mapping[str, str] | None = None, timeout: float | None = None, retry: float | None = None, once: bool = True,
+        report: OutageLog | None = None,
+    ) -> Result:
         key = {"Idempotency-Key": str(uuid4())} if once and method != "GET" else {}
         end, pauses, untried = math.inf, back_off(), len(self._urls)
         while True:
             try:
                 with self._open(method, path, data, {**key, **(headers or {})}, timeout or self._timeout) as response:
-                    return result_of(response)
+                    return read(response)
             except QuorateError as error:
                 now = time.monotonic()
                 end = min(end, now + (self._retry if retry is None else retry))
                 if not error.transient or now >= end:
                     raise
+                if report:
+                    report(error)
                 untried -= 1  # Retry-After speaks for one gateway: the others are asked first.
                 time.sleep(min(end - now, max(next(pauses), 0 if untried > 0 else error.retry_after)))
 
     def _stream(self, path: str, after: int | None) -> Iterator[api.LiveMessage]:
         """Server-sent events, resumed after every cut."""
-        pauses = back_off()
+        pauses, report = back_off(), OutageLog(f"Watching {path}")
         while True:
             pid = os.getpid()
             try:
                 with self._open("GET", path, None, {} if after is None else {"Last-Event-ID": str(after)}, SILENCE) as response:
+                    if response.headers.get_content_type() != "text/event-stream":
+                        raise QuorateError(f"{response.geturl()} did not return an event stream.")
                     for line in response:
                         if line.startswith(b"data:"):
                             message: api.LiveMessage = json.loads(line.removeprefix(b"data:"))
@@ -89,6 +131,7 @@ class Connection:
             except QuorateError as error:
                 if not error.transient:
                     raise
+                report(error)
             time.sleep(next(pauses))
 
     @contextmanager
@@ -119,7 +162,23 @@ class Connection:
         raise error
 
 
+def encode_body(body: object) -> bytes | None:
+    return None if body is None else json.dumps(body, allow_nan=False, ensure_ascii=False, separators=(",", ":")).encode()
+
+
 def result_of(response: HTTPResponse) -> Any:
+    """A complete response that is not JSON is no outage: a retry would get the same."""
+    try:
+        return strict_result_of(response)
+    except (json.JSONDecodeError, UnicodeDecodeError):
+        kind = response.headers.get_content_type()
+        if kind == "application/json" and "Content-Length" not in response.headers and "Transfer-Encoding" not in response.headers:
+            raise  # Only the end of the connection ended it, so it may have been cut.
+        message = f"{response.geturl()} returned {kind} that is not JSON. Use download_blob for binary content."
+        raise QuorateError(message, response.status, code="not_json") from None
+
+
+def strict_result_of(response: HTTPResponse) -> Any:
     """Raises for the two responses that have a success status although the request was not executed."""
     result = json.loads(response.read() or "null")
     if approval := response.headers.get("Quorate-Approval"):

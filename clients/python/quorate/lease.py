@@ -7,7 +7,7 @@ from threading import Event, Thread
 from time import monotonic, sleep
 from typing import Any, TypeVar
 
-from .connection import QuorateError, segment
+from .connection import log, segment
 
 TRUSTED = 0.9  # The part of a time to live that its holder counts on; the rest is for stopping, and for stopwatches that differ.
 RENEWED_AFTER = 1 / 3
@@ -33,10 +33,11 @@ class Lease:
     _asked_at: float
     _renew: Callable[..., object]
     _ended: Event = field(default_factory=Event, init=False)
-    _cause: QuorateError | None = field(default=None, init=False)
+    _cause: Exception | None = field(default=None, init=False)
 
     def __post_init__(self) -> None:
         self._pid, self._lost = os.getpid(), False
+        self._released = False
         self._shared: Any = memoryview(mmap(-1, 8)).cast("d")  # The start of the current time to live; -inf once the lease has ended.
         self._shared[0] = self._asked_at
 
@@ -72,6 +73,7 @@ class Lease:
     def __exit__(self, failure: object, *_: object) -> None:
         if failure is None and not self._inherited:
             self.check()
+        self._released = not self._lost
         self._end()
 
     @property
@@ -90,6 +92,8 @@ class Lease:
     def _keep(self) -> None:
         while not self.wait_lost(self._until(RENEWED_AFTER)):
             self._extend(self._until(TRUSTED))
+        if not self._released:
+            log.warning("The lease on %r was lost: %s", self.name, self._cause or "it was not renewed in time.")
 
     def _extend(self, retry: float) -> None:
         now = monotonic()
@@ -98,7 +102,7 @@ class Lease:
             self._shared[0] = now
             if self._lost:  # The lease ended while the renewal was in flight.
                 self._end()
-        except QuorateError as error:
+        except Exception as error:
             self._cause = error
             self._end()
 
@@ -109,9 +113,11 @@ class Grant(Lease):
 
     fencing_token: int
 
-
-class Lock(Grant):
     @property
     def fence(self) -> dict[str, str]:
-        """Headers for writes that may happen only while the lock is held."""
+        """Headers for writes that may happen only while the lock is held, or the term lasts."""
         return {"X-Fencing": f"{segment(self.name)}:{self.fencing_token}"}
+
+
+class Lock(Grant):
+    """The lease on a lock."""

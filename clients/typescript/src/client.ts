@@ -1,9 +1,9 @@
-import { randomUUID } from "node:crypto";
-import { hostname } from "node:os";
+import { processName, randomUUID } from "#platform";
 import type * as api from "./api.js";
-import { Connection, hasCode, isTransient, type RequestOptions } from "./connection.js";
+import { Connection, hasCode, isTransient, type LoopOptions, type RequestOptions } from "./connection.js";
 import { generatorError, isGenerator, rejectGeneratorFunction } from "./generators.js";
 import { hold } from "./lease.js";
+import { reporter, type ErrorHandler } from "./reporting.js";
 import { pause } from "./signals.js";
 
 const TTL_MS = 30_000;
@@ -23,9 +23,16 @@ export interface LockGrant extends Grant {
   fence: Record<string, string>;
 }
 
+export interface Term extends Grant {
+  /** Headers for writes that may happen only while the term lasts. */
+  fence: Record<string, string>;
+}
+
 export interface LeaseOptions {
   /** How long it outlasts a holder that has died. Default 30,000. */
   ttlMs?: number;
+  /** Receives outages, and the loss of the lease. Default: the client's `onError`. */
+  onError?: (error: unknown) => void;
   signal?: AbortSignal;
 }
 
@@ -34,15 +41,20 @@ export interface LockOptions extends LeaseOptions, Pick<api.AcquireLockRequest, 
   waitMs?: number;
 }
 
-export interface LeaderOptions extends LeaseOptions, Pick<api.CampaignRequest, "value"> {}
+export interface LeaderOptions extends LeaseOptions, Pick<api.CampaignRequest, "value"> {
+  /** Must be the same for all candidates for a name. The .NET client uses `"lock"` by default. Default `"election"`. */
+  primitive?: "election" | "lock";
+}
 
 export interface ConsumeOptions {
   /** How long a message stays with a consumer that has died. Default 30,000. */
   visibilityMs?: number;
   /** Until a message whose handler threw is delivered again. Default 1,000. */
   retryDelayMs?: number;
-  /** Told of outages, and of messages that were not acked. Default: `console.error`. */
+  /** Told of outages, and of messages that were not acked. Default: the client's `onError`. */
   onError?: (error: unknown) => void;
+  /** Whether a running handler finishes after `signal` is aborted. Its own signal then reports only a lost lease. Default false. */
+  finishOnStop?: boolean;
   signal?: AbortSignal;
 }
 
@@ -104,13 +116,14 @@ export class Quorate extends Connection {
   }
 
   /** Does the work under a lock. Throws `LeaseLostError` when that was not held to the end. */
-  async lock<T>(name: string, work: (lock: LockGrant) => T | Promise<T>, { ttlMs = TTL_MS, waitMs = Infinity, signal, mode, permits, take }: LockOptions = {}): Promise<T> {
+  async lock<T>(name: string, work: (lock: LockGrant) => T | Promise<T>, { ttlMs = TTL_MS, waitMs = Infinity, signal, mode, permits, take, onError = this.onError }: LockOptions = {}): Promise<T> {
     rejectGeneratorFunction(work);
+    const report = reporter(`The lock '${name}'`, onError);
     const [path, owner, end] = [`locks/${segment(name)}`, identity(), performance.now() + waitMs];
     // The first attempt does not wait, and so passes over a gateway that is frozen.
     for (let isFirst = true; ; isFirst = false) {
       const askedAt = performance.now();
-      const grant = await this.#wait<api.AcquireLockRequest, api.AcquireLockResponse>(`${path}/acquire`, { owner, ttlMs, mode, permits, take }, isFirst ? 0 : end - askedAt, { signal, retryMs: Math.max(this.retryMs, end - askedAt) }).catch(error => {
+      const grant = await this.#wait<api.AcquireLockRequest, api.AcquireLockResponse>(report, `${path}/acquire`, { owner, ttlMs, mode, permits, take }, isFirst ? 0 : end - askedAt, { signal, retryMs: Math.max(this.retryMs, end - askedAt) }).catch(error => {
         // Stale: granted to an attempt whose answer was lost, and over since.
         if (!hasCode(error, "stale_token") && !(hasCode(error, "lock_held") && performance.now() < end)) throw error;
       });
@@ -118,25 +131,33 @@ export class Quorate extends Connection {
 
       const { fencingToken } = grant;
       const held: api.RenewLockRequest & api.ReleaseLockRequest = { owner, fencingToken };
-      const fence = { "X-Fencing": `${segment(name)}:${fencingToken}` };
-      const renew = (options: RequestOptions) => this.request("POST", `${path}/renew`, held, options);
-      return hold({ what: `The lock '${name}'`, ttlMs, askedAt, renew }, signal, signal => work({ fencingToken, fence, signal })).finally(() => this.#giveBack(`${path}/release`, held));
+      const fence = fenceOf(name, fencingToken);
+      const renew = (options: RequestOptions) => this.post(report, `${path}/renew`, held, options);
+      return hold({ what: `The lock '${name}'`, ttlMs, askedAt, renew, onLost: report }, signal, signal => work({ fencingToken, fence, signal })).finally(() => this.#giveBack(`${path}/release`, held));
     }
   }
 
   /** Waits to be elected, does the work and resigns. Throws `LeaseLostError` when the term ended before the work. */
-  async leader<T>(election: string, work: (term: Grant) => T | Promise<T>, { ttlMs = TTL_MS, value, signal }: LeaderOptions = {}): Promise<T> {
+  async leader<T>(election: string, work: (term: Term) => T | Promise<T>, options: LeaderOptions = {}): Promise<T> {
     rejectGeneratorFunction(work);
+    const { ttlMs = TTL_MS, value, signal, primitive = "election", onError = this.onError } = options;
+    if (primitive === "lock") {
+      if (value !== undefined) throw new TypeError('value requires the primitive "election", because a lock has no value.');
+      return this.lock(election, work, { ttlMs, signal, onError });
+    }
+    if (primitive !== "election") throw new TypeError(`primitive must be "election" or "lock", but is '${primitive}'.`);
+    const report = reporter(`The election '${election}'`, onError);
     const [path, candidate] = [`elections/${segment(election)}`, identity()];
     try {
       for (;;) {
         // Standing again in time keeps the place.
         const askedAt = performance.now();
-        const { fencingToken } = await this.#wait<api.CampaignRequest, api.CampaignResponse>(`${path}/campaign`, { candidate, value, ttlMs }, ttlMs / 3, { signal, idempotencyKey: null, retryMs: Infinity });
+        const { fencingToken } = await this.#wait<api.CampaignRequest, api.CampaignResponse>(report, `${path}/campaign`, { candidate, value, ttlMs }, ttlMs / 3, { signal, idempotencyKey: null, retryMs: Infinity });
         if (fencingToken === null) continue;
 
-        const renew = (options: RequestOptions) => this.request("POST", `${path}/renew`, { candidate, fencingToken } satisfies api.RenewTermRequest, options);
-        return await hold({ what: `The lead of '${election}'`, ttlMs, askedAt, renew }, signal, signal => work({ fencingToken, signal }));
+        const renew = (options: RequestOptions) => this.post(report, `${path}/renew`, { candidate, fencingToken } satisfies api.RenewTermRequest, options);
+        const fence = fenceOf(election, fencingToken);
+        return await hold({ what: `The lead of '${election}'`, ttlMs, askedAt, renew, onLost: report }, signal, signal => work({ fencingToken, fence, signal }));
       }
     } finally {
       await this.#giveBack(`${path}/resign`, { candidate } satisfies api.ResignRequest);
@@ -146,48 +167,50 @@ export class Quorate extends Connection {
   /** Handles one message after the other until the signal is aborted: acked when the handler returns, given back when it throws. */
   async consume(queue: string, handle: (message: api.DeliveredMessage, signal: AbortSignal) => unknown, options: ConsumeOptions = {}): Promise<void> {
     rejectGeneratorFunction(handle);
-    const { visibilityMs = TTL_MS, retryDelayMs = 1_000, onError = console.error, signal } = options;
+    const { visibilityMs = TTL_MS, retryDelayMs = 1_000, onError = this.onError, signal, finishOnStop = false } = options;
+    const report = reporter(`Consuming '${queue}'`, onError);
+    const interruption = finishOnStop ? undefined : signal;
     const [path, consumer] = [`queues/${segment(queue)}`, identity()];
     while (!signal?.aborted) {
       const askedAt = performance.now();
-      const answer = await this.#wait<api.DequeueRequest, api.DequeueResponse>(`${path}/dequeue`, { max: 1, visibilityMs, consumer }, Infinity, { signal }).catch(async error => {
+      const answer = await this.#wait<api.DequeueRequest, api.DequeueResponse>(report, `${path}/dequeue`, { max: 1, visibilityMs, consumer }, Infinity, { signal }).catch(async error => {
         // Stale: delivered to an attempt whose answer was lost, and gone to somebody else since.
         if (signal?.aborted || hasCode(error, "stale_receipt")) return;
         if (!isTransient(error)) throw error;
-        onError(error);
+        report(error);
         await pause(OUTAGE_PAUSE_MS, signal);
       });
       for (const message of answer?.messages ?? []) {
         const receipts = [message.receipt];
-        const renew = (options: RequestOptions) => this.request("POST", `${path}/extend`, { receipts, visibilityMs } satisfies api.ExtendRequest, options);
+        const renew = (options: RequestOptions) => this.post(report, `${path}/extend`, { receipts, visibilityMs } satisfies api.ExtendRequest, options);
         let hasNotRun = false;
         try {
-          await hold({ what: `Message ${message.id} of '${queue}'`, ttlMs: visibilityMs, askedAt, renew }, signal, async signal => {
+          await hold({ what: `Message ${message.id} of '${queue}'`, ttlMs: visibilityMs, askedAt, renew }, interruption, async signal => {
             hasNotRun = isGenerator(await handle(message, signal));
             if (hasNotRun) throw generatorError();
           });
-          await this.request("POST", `${path}/ack`, { receipts } satisfies api.AckRequest);
+          await this.post(report, `${path}/ack`, { receipts } satisfies api.AckRequest, {});
         } catch (error) {
-          const nack: api.NackRequest = signal?.aborted || hasNotRun ? { receipts, uncounted: true } : { receipts, delayMs: retryDelayMs };
+          const nack: api.NackRequest = interruption?.aborted || hasNotRun ? { receipts, uncounted: true } : { receipts, delayMs: retryDelayMs };
           await this.#giveBack(`${path}/nack`, nack);
           if (hasNotRun) throw error;
-          if (!signal?.aborted) onError(error);
+          if (!isCausedBy(interruption, error)) report(error);
         }
       }
     }
   }
 
   /** The keys with a prefix, then every change of them. `after` is the `version` of an event to go on from. */
-  async *watch(prefix: string, { after, signal }: { after?: number; signal?: AbortSignal } = {}): AsyncGenerator<WatchEvent> {
-    for await (const { kind, version, payload } of this.stream(`kv:watch?prefix=${encodeURIComponent(prefix)}`, after, signal)) {
+  async *watch(prefix: string, { after, ...options }: LoopOptions & { after?: number } = {}): AsyncGenerator<WatchEvent> {
+    for await (const { kind, version, payload } of this.stream(`kv:watch?prefix=${encodeURIComponent(prefix)}`, after, options)) {
       const event = { ...(payload as api.KvWatchPayload), version, snapshot: kind === "snapshot" };
       if (event.snapshot || event.changes.length > 0) yield event;
     }
   }
 
-  #wait<Request, Answer>(path: string, body: Request, ms: number, options: RequestOptions): Promise<Answer> {
+  #wait<Request, Answer>(report: ErrorHandler, path: string, body: Request, ms: number, options: RequestOptions): Promise<Answer> {
     const waitMs = Math.ceil(Math.min(Math.max(0, ms), LONGEST_WAIT_MS));
-    return this.request("POST", path, { ...body, waitMs }, { ...options, timeoutMs: this.timeoutMs + waitMs });
+    return this.post(report, path, { ...body, waitMs }, { ...options, timeoutMs: this.timeoutMs + waitMs });
   }
 
   /** What cannot be given back ends by itself. */
@@ -197,7 +220,13 @@ export class Quorate extends Connection {
 }
 
 /** Another for each call: owners are reentrant, and two tasks of a process must keep each other out. */
-const identity = () => `${hostname()}:${process.pid}:${randomUUID().slice(0, 13)}`;
+const identity = () => `${processName()}:${randomUUID().slice(0, 13)}`;
+
+const fenceOf = (name: string, token: number) => ({ "X-Fencing": `${segment(name)}:${token}` });
+
+/** Whether an error only reports that the signal was aborted. */
+const isCausedBy = (signal: AbortSignal | undefined, error: unknown) =>
+  signal?.aborted && (error === signal.reason || (error as Error | undefined)?.name === "AbortError");
 
 function segment(name: string) {
   if (["", ".", ".."].includes(name)) throw new TypeError(`'${name}' is not a valid name, because a URL path cannot contain it.`);

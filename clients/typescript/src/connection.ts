@@ -1,8 +1,10 @@
-import { randomUUID } from "node:crypto";
+import { defaults, httpFetch, randomUUID } from "#platform";
 import type * as api from "./api.js";
+import { chunksOf, isBinary } from "./bytes.js";
+import type { HttpRequest } from "./fetch.js";
 import { encodeHeader } from "./headers.js";
 import { checkOperands, parse, stringify } from "./json.js";
-import { fetchBypassingProxy, type HttpRequest } from "./proxy.js";
+import { reporter, type ErrorHandler } from "./reporting.js";
 import { Deadline, pause } from "./signals.js";
 
 const FIRST_PAUSE_MS = 50;
@@ -24,6 +26,8 @@ export interface Options {
    * Default false: one that JavaScript prints with the same digits, such as 1e20, remains a `number`.
    */
   alwaysBigInt?: boolean;
+  /** Receives the errors that waits, renewals, consumers and watches survive. Default: `console.error`. */
+  onError?: (error: unknown) => void;
 }
 
 export interface RequestOptions extends Pick<Options, "timeoutMs" | "retryMs"> {
@@ -33,20 +37,35 @@ export interface RequestOptions extends Pick<Options, "timeoutMs" | "retryMs"> {
   idempotencyKey?: string | null;
 }
 
+export interface LoopOptions extends Pick<Options, "onError"> {
+  signal?: AbortSignal;
+}
+
+/** A request of any content type. */
+export interface Exchange<T> extends RequestOptions {
+  body?: string | Uint8Array;
+  /** Reads a successful response within the attempt. Any error but a `QuorateError` counts as a failure of the gateway. */
+  read(response: Response): Promise<T>;
+  /** Receives the errors after which the request is retried. */
+  report?: ErrorHandler;
+}
+
 /** What a gateway refused, or, with the code `unreachable`, that none answered. */
 export class QuorateError extends Error {
   override readonly name = "QuorateError";
-  readonly code: api.Problem["code"] | "unreachable" | "approval_needed";
+  readonly code: api.Problem["code"] | "unreachable" | "approval_needed" | "not_json";
 
   /**
    * @param status 0 when there was no answer.
    * @param approvalId Set with the code `approval_needed`: the request was not executed. Send it again after this approval has been granted.
+   * @param code A code of the client's own.
    */
   constructor(
     message: string, readonly status = 0, readonly problem?: api.Problem & Record<string, unknown>, readonly retryAfterMs = 0, readonly approvalId?: number,
+    code?: QuorateError["code"],
   ) {
     super(message);
-    this.code = problem?.code ?? (approvalId === undefined ? "unreachable" : "approval_needed");
+    this.code = code ?? problem?.code ?? (approvalId === undefined ? "unreachable" : "approval_needed");
   }
 }
 
@@ -60,12 +79,13 @@ const backOff = (failures: number) => Math.min(FIRST_PAUSE_MS * 2 ** failures, L
 export class Connection {
   protected readonly timeoutMs: number;
   protected readonly retryMs: number;
+  protected readonly onError?: ErrorHandler;
   readonly #urls: string[];
   readonly #token?: string;
   readonly #alwaysBigInt: boolean;
 
   constructor({
-    url = process.env.QUORATE_URL || "http://localhost:5080", token = process.env.QUORATE_TOKEN, timeoutMs = 5_000, retryMs = 30_000, alwaysBigInt = false,
+    url = defaults().url || "http://localhost:5080", token = defaults().token, timeoutMs = 5_000, retryMs = 30_000, alwaysBigInt = false, onError,
   }: Options = {}) {
     this.#urls = String(url).split(",").map(each => each.trim().replace(/\/+$/, ""));
     if (!this.#urls.every(each => /^https?:\/\/./.test(each))) throw new TypeError(`url must begin with http:// or https://, but is '${url}'.`);
@@ -73,14 +93,31 @@ export class Connection {
     this.timeoutMs = timeoutMs;
     this.retryMs = retryMs;
     this.#alwaysBigInt = alwaysBigInt;
+    this.onError = onError;
   }
 
   /** Any JSON operation, by its path below `/api/v1/`. All attempts of a write have the same idempotency key, so it happens once. */
   async request<T = unknown>(method: string, path: string, body?: unknown, options: RequestOptions = {}): Promise<T> {
-    const { signal, timeoutMs = this.timeoutMs, retryMs = this.retryMs, idempotencyKey = method === "GET" ? null : randomUUID() } = options;
+    if (isBinary(body)) throw new TypeError("request sends only JSON. Use uploadBlob for binary content.");
     const alwaysBigInt = checkOperands(path, body) || this.#alwaysBigInt;
-    const request = { method, body: stringify(body), headers: this.#headers(options.headers) };
-    if (body !== undefined) request.headers.set("Content-Type", "application/json");
+    const read = (response: Response) => resultOf(response, alwaysBigInt).catch(error => Promise.reject(notJson(response, error) ?? error));
+    return (await this.#send(method, path, { ...options, body: stringify(body), read }, alwaysBigInt)) as T;
+  }
+
+  /** A request of a background loop. It reports its retries, and leaves a gateway whose response is not JSON, such as a proxy's maintenance page. */
+  protected async post<T>(report: ErrorHandler, path: string, body: unknown, options: RequestOptions): Promise<T> {
+    const read = (response: Response) => resultOf(response, this.#alwaysBigInt);
+    return (await this.exchange("POST", path, { ...options, body: stringify(body), read, report })) as T;
+  }
+
+  protected exchange<T>(method: string, path: string, exchange: Exchange<T>): Promise<T> {
+    return this.#send(method, path, exchange, this.#alwaysBigInt);
+  }
+
+  async #send<T>(method: string, path: string, { body, read, report, ...options }: Exchange<T>, alwaysBigInt: boolean): Promise<T> {
+    const { signal, timeoutMs = this.timeoutMs, retryMs = this.retryMs, idempotencyKey = method === "GET" ? null : randomUUID() } = options;
+    const request = { method, body, headers: this.#headers(options.headers) };
+    if (typeof body === "string") request.headers.set("Content-Type", "application/json");
     if (idempotencyKey && !request.headers.has("Idempotency-Key")) request.headers.set("Idempotency-Key", encodeHeader("Idempotency-Key", idempotencyKey));
     let end: number | undefined;
     for (let failures = 0; ; failures++) {
@@ -88,12 +125,13 @@ export class Connection {
       const attempt = new Deadline(signal).in(timeoutMs);
       try {
         const response = await send(url, path, { ...request, signal: attempt.signal }, alwaysBigInt);
-        return (await resultOf(response, alwaysBigInt)) as T;
+        return await read(response);
       } catch (caught) {
         signal?.throwIfAborted();
         const error = this.#leave(url, caught);
         const left = (end ??= performance.now() + retryMs) - performance.now();
         if (left <= 0) throw error;
+        report?.(error);
         // Retry-After speaks for one gateway: the others are asked first.
         await pause(Math.min(left, Math.max(backOff(failures), failures + 1 < this.#urls.length ? 0 : error.retryAfterMs)), signal);
       } finally {
@@ -103,16 +141,18 @@ export class Connection {
   }
 
   /** Server-sent events, resumed after every cut. */
-  protected async *stream(path: string, after?: number, signal?: AbortSignal): AsyncGenerator<api.LiveMessage> {
+  protected async *stream(path: string, after: number | undefined, { signal, onError = this.onError }: LoopOptions): AsyncGenerator<api.LiveMessage> {
+    const report = reporter(`Watching ${path}`, onError);
     for (let failures = 0; !signal?.aborted; await pause(backOff(failures++), signal)) {
       const [url] = this.#urls;
       const headers = this.#headers(after === undefined ? {} : { "Last-Event-ID": `${after}` });
       const attempt = new Deadline(signal).in(SILENCE_MS);
       try {
         const response = await send(url, path, { headers, signal: attempt.signal }, this.#alwaysBigInt);
+        if (!response.headers.get("Content-Type")?.includes("text/event-stream")) throw new QuorateError(`${url} did not return an event stream.`);
         let rest = "";
-        for await (const text of response.body!.pipeThrough(new TextDecoderStream())) {
-          attempt.in(SILENCE_MS);
+        for await (const text of chunksOf(response.body!.pipeThrough(new TextDecoderStream()))) {
+          attempt.in(Infinity); // A slow reader is not a silent gateway.
           const lines = (rest + text).split("\n");
           rest = lines.pop()!;
           for (const line of lines.filter(each => each.startsWith("data:"))) {
@@ -121,9 +161,10 @@ export class Connection {
             [after, failures] = [message.version, 0];
             yield message;
           }
+          attempt.in(SILENCE_MS);
         }
       } catch (error) {
-        if (!signal?.aborted) this.#leave(url, error);
+        if (!signal?.aborted) report(this.#leave(url, error));
       } finally {
         attempt.abort();
       }
@@ -144,6 +185,15 @@ export class Connection {
   }
 }
 
+/** A complete response that is not JSON is no outage: a retry would get the same. */
+function notJson({ url, status, headers }: Response, error: unknown): QuorateError | undefined {
+  const type = headers.get("Content-Type") ?? "content";
+  const mayBeCut = type.startsWith("application/json") && !headers.has("Content-Length") && !headers.has("Transfer-Encoding");
+  if (!(error instanceof SyntaxError) || mayBeCut) return undefined;
+  const message = `${url || "The gateway"} returned ${type} that is not JSON. Use downloadBlob for binary content.`;
+  return new QuorateError(message, status, undefined, 0, undefined, "not_json");
+}
+
 /** Throws for the two responses that have a success status although the request was not executed. */
 async function resultOf(response: Response, alwaysBigInt: boolean): Promise<unknown> {
   const result = parse((await response.text()) || "null", alwaysBigInt);
@@ -161,8 +211,10 @@ async function resultOf(response: Response, alwaysBigInt: boolean): Promise<unkn
 const redirectedTo = (address: string) => `The request was not executed: it was redirected to ${address}. Use that address for the gateway.`;
 
 async function send(url: string, path: string, request: HttpRequest, alwaysBigInt: boolean): Promise<Response> {
-  const response = await fetchBypassingProxy(`${url}/api/v1/${path}`, request);
+  const response = await httpFetch(`${url}/api/v1/${path}`, request);
   if (response.ok) return response;
+  // A browser hides the status and the address of a redirect that it does not follow.
+  if (response.type === "opaqueredirect") throw new QuorateError(redirectedTo("another address"), 302);
   const text = await response.text();
   const location = response.status < 400 && response.headers.get("Location");
   if (location) throw new QuorateError(redirectedTo(location), response.status);

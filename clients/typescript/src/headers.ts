@@ -4,5 +4,7 @@ export function encodeHeader(name: string, value: string): string {
   // The message omits the value, which may be a token.
   if (/[^\t -~\x80-\u{10ffff}]|\p{Surrogate}/u.test(text)) throw new TypeError(`The header ${name} must not contain control characters or lone surrogates.`);
   // The gateway percent-decodes the reason. An ASCII reason is left unchanged, because the caller may have encoded it.
-  return name.toLowerCase() === "x-reason" && /\P{ASCII}/u.test(text) ? encodeURIComponent(text) : Buffer.from(text).toString("latin1");
+  if (!/\P{ASCII}/u.test(text)) return text;
+  if (name.toLowerCase() === "x-reason") return encodeURIComponent(text);
+  return Array.from(new TextEncoder().encode(text), byte => String.fromCharCode(byte)).join("");
 }

@@ -1,6 +1,6 @@
 // JSON with exact integers. Node.js 18 and 20 give a reviver no access to the source text and have no JSON.rawJSON,
 // so a large integer passes through JSON.parse and JSON.stringify as a string with a random prefix.
-import { randomUUID } from "node:crypto";
+import { randomUUID } from "#platform";
 
 /** Strings are matched as well, so that digits inside them are skipped. */
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;

@@ -1,4 +1,5 @@
 import { hasCode, type RequestOptions } from "./connection.js";
+import type { ErrorHandler } from "./reporting.js";
 import { Deadline, pause } from "./signals.js";
 
 /** The part of a time to live that its holder counts on; the rest is for stopping, and for stopwatches that differ. */
@@ -18,10 +19,12 @@ interface Lease {
   /** When the request for it was sent. Counting from there, not from the answer, it ends here before it does in the cluster. */
   askedAt: number;
   renew(options: RequestOptions): Promise<unknown>;
+  /** Receives the loss when it happens, because work that ignores its signal may never end. */
+  onLost?: ErrorHandler;
 }
 
 /** Renews a lease until the work has ended, also while that winds down after `stop`. */
-export async function hold<T>({ what, ttlMs, askedAt, renew }: Lease, stop: AbortSignal | undefined, work: (signal: AbortSignal) => T | Promise<T>): Promise<T> {
+export async function hold<T>({ what, ttlMs, askedAt, renew, onLost }: Lease, stop: AbortSignal | undefined, work: (signal: AbortSignal) => T | Promise<T>): Promise<T> {
   const lost = new LeaseLostError(`${what} was lost.`);
   const until = (part: number) => askedAt + part * ttlMs - performance.now();
   const extend = async (options: RequestOptions) => {
@@ -36,7 +39,10 @@ export async function hold<T>({ what, ttlMs, askedAt, renew }: Lease, stop: Abor
 
   const held = new Deadline();
   const working = new Deadline(stop);
-  held.signal.addEventListener("abort", () => working.abort(held.signal.reason));
+  held.signal.addEventListener("abort", () => {
+    working.abort(held.signal.reason);
+    if (held.signal.reason === lost) onLost?.(lost);
+  });
   const keep = async () => {
     while (!held.signal.aborted) {
       held.in(until(TRUSTED), lost);

@@ -2,18 +2,11 @@
 // as undici's global dispatcher. It has no option to bypass the proxy for one request, so these requests go through node:http.
 import http from "node:http";
 import https from "node:https";
-
-export interface HttpRequest {
-  method?: string;
-  body?: string;
-  headers: Headers;
-  signal: AbortSignal;
-}
+import { fetchKeepingMethod, type HttpRequest } from "./fetch.js";
 
 /** Hosts as `URL` normalizes them. Includes 0.0.0.0 and ::, which also connect to this machine. Names are not resolved. */
 const LOOPBACK = /^((.+\.)?localhost\.?|127(\.\d+){3}|0\.0\.0\.0|\[::1?]|\[::ffff:7f[\da-f]{2}:[\da-f]+])$/;
 const STATUSES_WITHOUT_BODY = [204, 205, 304];
-const MAX_REDIRECTS = 20;
 
 // The global agents may use the proxy too.
 const httpAgent = new http.Agent({ keepAlive: true });
@@ -22,18 +15,6 @@ const httpsAgent = new https.Agent({ keepAlive: true });
 export function fetchBypassingProxy(address: string, request: HttpRequest): Promise<Response> {
   const url = new URL(address);
   return LOOPBACK.test(url.hostname) && fetchUsesProxy() ? fetchDirectly(url, request) : fetchKeepingMethod(url, request);
-}
-
-/** `fetch` follows a 303, and a 301 or 302 after a POST, with a GET, whose success says nothing about the write. These redirects are returned instead. */
-async function fetchKeepingMethod(url: URL, request: HttpRequest, redirects = MAX_REDIRECTS): Promise<Response> {
-  if ((request.method ?? "GET") === "GET") return fetch(url.href, request);
-  const response = await fetch(url.href, { ...request, redirect: "manual" });
-  const location = response.headers.get("Location");
-  if (!location || redirects === 0 || !(request.method === "POST" ? [307, 308] : [301, 302, 307, 308]).includes(response.status)) return response;
-  await response.body?.cancel();
-  const [next, headers] = [new URL(location, url), new Headers(request.headers)];
-  if (next.origin !== url.origin) headers.delete("Authorization");
-  return fetchKeepingMethod(next, { ...request, headers }, redirects - 1);
 }
 
 /** Without a proxy, `fetch` stays in use, and with it any dispatcher that the program installed, for example one that trusts a private CA. */

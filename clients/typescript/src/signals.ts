@@ -1,10 +1,19 @@
-import { setTimeout } from "node:timers/promises";
-
-/** Node.js fires a timer with a longer delay immediately. This is almost 25 days. */
+/** A timer with a longer delay fires immediately. This is almost 25 days. */
 const LONGEST_DELAY_MS = 2 ** 31 - 1;
 
 /** Ends early when the signal is aborted. */
-export const pause = (ms: number, signal?: AbortSignal) => setTimeout(Math.max(0, ms), undefined, { signal }).catch(() => {});
+export function pause(ms: number, signal?: AbortSignal): Promise<void> {
+  return new Promise(resolve => {
+    if (signal?.aborted) return resolve();
+    const end = () => {
+      clearTimeout(timer);
+      signal?.removeEventListener("abort", end);
+      resolve();
+    };
+    const timer = setTimeout(end, Math.min(Math.max(0, ms), LONGEST_DELAY_MS));
+    signal?.addEventListener("abort", end);
+  });
+}
 
 /** Aborts with its parent, or when its time is up. Once aborted it leaves nothing behind, however long the parent lives. */
 export class Deadline extends AbortController {

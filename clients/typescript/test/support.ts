@@ -1,5 +1,4 @@
 import { ok } from "node:assert/strict";
-import { syncBuiltinESMExports } from "node:module";
 import timers from "node:timers/promises";
 
 /** Never expires during a test. */
@@ -18,9 +17,12 @@ export async function waitUntil(condition) {
  * Tests then observe renewals of a lease that cannot expire, so they pass however slow the machine is.
  */
 export function renewEarly() {
-  const shorten = (ms, to) => (ms > LONG_TTL_MS / 10 && ms <= LONG_TTL_MS / 2 ? to : ms);
-  const [pause, schedule] = [timers.setTimeout, globalThis.setTimeout];
-  timers.setTimeout = (ms, ...rest) => pause(shorten(ms, 100), ...rest);
-  globalThis.setTimeout = (callback, ms, ...rest) => schedule(callback, shorten(ms, 1_000), ...rest);
-  syncBuiltinESMExports();
+  const schedule = globalThis.setTimeout;
+  globalThis.setTimeout = (callback, ms, ...rest) => schedule(callback, shorten(ms), ...rest);
+}
+
+/** A pause is about a third of the TTL, and a timeout a quarter. */
+function shorten(ms) {
+  if (ms <= LONG_TTL_MS / 10 || ms > LONG_TTL_MS / 2) return ms;
+  return ms > 0.3 * LONG_TTL_MS ? 100 : 1_000;
 }

@@ -19,9 +19,10 @@ public sealed partial class QuorateClient
     private async IAsyncEnumerable<T> ReadEventsAsync<T, TPosition>(
         TPosition position, Func<TPosition, T, TPosition> advance, Func<TPosition, string> routeAt, [EnumeratorCancellation] CancellationToken cancellation)
     {
+        var errors = ReporterFor($"Watching {routeAt(position)}");
         for (var isFirst = true; ; isFirst = false)
         {
-            using var response = await (isFirst ? ConnectAsync(cancellation) : Outages.OutlastAsync(ConnectAsync, cancellation));
+            using var response = await (isFirst ? ConnectAsync(cancellation) : Outages.OutlastAsync(ConnectAsync, cancellation, errors.Report));
             using var lines = new StreamReader(await response.Content.ReadAsStreamAsync(cancellation));
             while (await NextAsync(lines) is { } data)
             {
@@ -56,6 +57,11 @@ public sealed partial class QuorateClient
             }
             catch (Exception error) when (Outages.IsTransient(error))
             {
+                if (!cancellation.IsCancellationRequested)
+                {
+                    errors.Report(silence.IsCancellationRequested ? new TimeoutException("The gateway stopped sending heartbeats.") : error);
+                }
+
                 return null;
             }
         }

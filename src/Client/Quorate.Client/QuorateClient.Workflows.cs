@@ -47,10 +47,11 @@ public sealed partial class QuorateClient
     /// <summary>A run as it is now and after its changes, until it has ended. It outlasts outages. Changes in quick succession come as one; the steps' histories have each.</summary>
     public async IAsyncEnumerable<RunView> WatchRunAsync(string workflow, string id, [EnumeratorCancellation] CancellationToken cancellation = default)
     {
+        var errors = ReporterFor($"Watching the run '{id}' of '{workflow}'");
         for (RunView? run = null; run?.EndedAt is null;)
         {
             var seen = run?.Revision ?? 0;
-            run = await Outages.OutlastAsync(cancel => GetRunAsync(workflow, id, Outages.LongPollMs, seen, cancel), cancellation);
+            run = await Outages.OutlastAsync(cancel => GetRunAsync(workflow, id, Outages.LongPollMs, seen, cancel), cancellation, errors.Report);
             if (run.Revision > seen)
             {
                 yield return run;

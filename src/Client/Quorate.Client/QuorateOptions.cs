@@ -17,6 +17,8 @@ public sealed class QuorateOptions
     /// <summary>How long a gateway has to accept a connection before the next is tried: up to an hour; default 3 s.</summary>
     public TimeSpan ConnectTimeout { get; set; } = TimeSpan.FromSeconds(3);
 
+    internal string? EffectiveToken => Token is { Length: > 0 } ? Token : QuorateConnection.Parse(Connection!).Token;
+
     internal List<string> Errors()
     {
         var errors = new List<string>();

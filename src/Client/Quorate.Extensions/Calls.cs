@@ -67,13 +67,13 @@ internal static class Calls
         cancellation);
 
     /// <summary>Watches until it is stopped. After any failure, the handler's too, it begins again with a snapshot.</summary>
-    public static async Task FollowAsync(this QuorateClient client, string route, Func<LiveMessage, Task> handle, Action<Exception>? failed, CancellationToken stop)
+    public static async Task FollowAsync(this QuorateClient client, string route, Func<LiveMessage, Task> handle, ErrorReporter errors, CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)
         {
             try
             {
-                await foreach (var message in client.WatchAsync(route, stop))
+                await foreach (var message in client.WithErrorHandler(errors.Report).WatchAsync(route, stop))
                 {
                     await handle(message);
                 }
@@ -84,7 +84,7 @@ internal static class Calls
             }
             catch (Exception error)
             {
-                failed?.Invoke(error);
+                errors.Report(error);
                 await Task.Delay(Pause, stop);
             }
         }

@@ -3,12 +3,15 @@ using Microsoft.Extensions.Logging;
 
 namespace Quorate.Extensions;
 
-/// <summary>A background service that works in one replica at a time: the one that holds a lock. The others wait in its queue.</summary>
-/// <param name="name">Of the lock.</param>
+/// <summary>A background service that works in one replica at a time: by default, the one that holds a lock. The others wait in its queue.</summary>
+/// <param name="name">Of the lock or election.</param>
 /// <param name="ttl">How long a term outlives a leader that fell silent, 100 ms to a day; default 15 s. A leader that cannot renew it is told to stop a fifth of this before its end.</param>
 public abstract class LeaderService(QuorateClient client, string name, ILogger logger, TimeSpan? ttl = null) : BackgroundService
 {
     private readonly LockOptions _options = OptionsFor(ttl ?? TimeSpan.FromSeconds(15));
+
+    /// <summary>Must be the same for all candidates, in every language; default: a lock.</summary>
+    public LeaderPrimitive Primitive { get; init; }
 
     /// <summary>Called once in each term. If it returns early this replica stays the leader; if it throws, that is logged and the next in line leads.</summary>
     /// <param name="term">Its <see cref="LockHandle.Fence"/> guards writes against a leader that was paused.</param>
@@ -17,12 +20,15 @@ public abstract class LeaderService(QuorateClient client, string name, ILogger l
 
     protected sealed override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        await using var candidate = new Candidacy(client, Calls.Name(name), Candidacy.DefaultOwner, _options.Ttl);
         try
         {
             while (true)
             {
                 if (await Outages.OutlastAsync(
-                    StandAsync, stoppingToken, error => logger.LogWarning("Cannot campaign for {Name}: {Reason}", name, error.Message)) is { } term)
+                    cancel => StandAsync(candidate, cancel),
+                    stoppingToken,
+                    error => logger.LogWarning("Cannot campaign for {Name}: {Reason}", name, error.Message)) is { } term)
                 {
                     await ServeAsync(term, stoppingToken);
                     await Task.Delay(Calls.Pause, stoppingToken);
@@ -42,10 +48,15 @@ public abstract class LeaderService(QuorateClient client, string name, ILogger l
         return options;
     }
 
-    private async Task<LockHandle?> StandAsync(CancellationToken cancellation)
+    private async Task<LockHandle?> StandAsync(Candidacy candidate, CancellationToken cancellation)
     {
         try
         {
+            if (Primitive == LeaderPrimitive.Election)
+            {
+                return await client.Locks.TryWinAsync(candidate, _options, cancellation);
+            }
+
             return await client.Locks.TryAcquireAsync(Calls.Name(name), _options, cancellation);
         }
         catch (LockLostException)

@@ -8,7 +8,7 @@ public static class QuorateConfiguration
 {
     /// <param name="connection">See <see cref="QuorateConnection.Parse"/>.</param>
     /// <param name="optional">Whether the application starts while Quorate is away; the settings then arrive when it is back.</param>
-    /// <param name="failed">Hears why settings could not be loaded. Those loaded last stay, and it is tried again.</param>
+    /// <param name="failed">Receives why settings could not be loaded; default: standard error. Those loaded last stay, and it is tried again.</param>
     public static IConfigurationBuilder AddQuorate(this IConfigurationBuilder builder, string connection, string prefix, bool optional = false, Action<Exception>? failed = null)
     {
         var parsed = QuorateConnection.Parse(connection);
@@ -31,6 +31,7 @@ public static class QuorateConfiguration
     private sealed class Provider(QuorateClient client, string prefix, bool optional, Action<Exception>? failed, HttpClient? owned) : ConfigurationProvider, IDisposable
     {
         private readonly CancellationTokenSource _stop = new();
+        private readonly ErrorReporter _errors = client.ReporterFor($"Loading the settings under '{prefix}'", failed);
 
         // One read at a time, so that an older one never replaces a newer one.
         private readonly SemaphoreSlim _reading = new(1);
@@ -44,10 +45,10 @@ public static class QuorateConfiguration
             }
             catch (Exception error) when (optional && Calls.IsOutage(error))
             {
-                failed?.Invoke(error);
+                _errors.Report(error);
             }
 
-            _following ??= Task.Run(() => client.FollowAsync($"{Routes.WatchKeys}?prefix={Uri.EscapeDataString(prefix)}", _ => ReloadAsync(), failed, _stop.Token));
+            _following ??= Task.Run(() => client.FollowAsync($"{Routes.WatchKeys}?prefix={Uri.EscapeDataString(prefix)}", _ => ReloadAsync(), _errors, _stop.Token));
         }
 
         public void Dispose()

@@ -33,7 +33,16 @@ public static class QuorateExtensions
     /// <summary>In place of <c>AddHostedService</c>: the service runs only in the replica that leads, as a new instance in each term. <see cref="LeaderService"/> explains the arguments.</summary>
     public static IServiceCollection AddLeaderService<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TService>(this IServiceCollection services, string name, TimeSpan? ttl = null)
         where TService : class, IHostedService =>
-        services.AddLogging().AddKeyedScoped<TService>(nameof(Quorate)).AddSingleton<IHostedService>(provider => new LeaderOnly<TService>(provider, name, ttl));
+        services.AddLeaderService<TService>(name, LeaderPrimitive.Lock, ttl);
+
+#pragma warning disable RS0026 // The required primitive distinguishes the overloads.
+    /// <summary>The same with a choice of primitive, which must be that of all other candidates for the name.</summary>
+    public static IServiceCollection AddLeaderService<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TService>(
+        this IServiceCollection services, string name, LeaderPrimitive primitive, TimeSpan? ttl = null)
+        where TService : class, IHostedService =>
+        services.AddLogging().AddKeyedScoped<TService>(nameof(Quorate))
+            .AddSingleton<IHostedService>(provider => new LeaderOnly<TService>(provider, name, ttl) { Primitive = primitive });
+#pragma warning restore RS0026
 
     /// <summary>Registers <see cref="IDistributedLockProvider"/>.</summary>
     /// <param name="ttl">See <see cref="LockOptions.Ttl"/>.</param>

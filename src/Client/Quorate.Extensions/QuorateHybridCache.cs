@@ -36,7 +36,7 @@ internal sealed class QuorateHybridCache : HybridCache, IDisposable
         _ = Task.Delay(StartPatience, _stop.Token).ContinueWith(_ => _open.TrySetResult(), TaskScheduler.Default);
         _ = Task.Run(() => client.FollowAsync(
             $"{Routes.WatchEvents}?pattern={Topic}", HearAsync,
-            error => logger.LogWarning("Cannot receive invalidations from other replicas: {Reason}", error.Message), _stop.Token));
+            new ErrorReporter("Receiving invalidations from other replicas", logger: logger), _stop.Token));
     }
 
     public override async ValueTask<T> GetOrCreateAsync<TState, T>(

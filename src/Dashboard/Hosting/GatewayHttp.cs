@@ -12,7 +12,7 @@ internal sealed class GatewayHttp(IOptions<DashboardOptions> options) : IDisposa
     private readonly SocketsHttpHandler _handler = new() { PooledConnectionLifetime = TimeSpan.FromMinutes(5), UseCookies = false };
 
     /// <param name="region">Where requests go that name no region themselves; null: to the gateway's own.</param>
-    public QuorateClient CreateClient(IServiceProvider circuit, Func<string?> region) => new(
+    public QuorateClient CreateClient(IServiceProvider circuit, Func<string?> region) => new QuorateClient(
         new HttpClient(
             new LateAddressHandler(options.Value.GatewayUrl, region, new ReadTracker(circuit.GetRequiredService<BrowserTab>(), _handler)),
             disposeHandler: false)
@@ -21,7 +21,8 @@ internal sealed class GatewayHttp(IOptions<DashboardOptions> options) : IDisposa
             Timeout = Timeout,
             DefaultRequestHeaders = { { "Prefer", "handling=strict" } },
         },
-        options.Value.AccessToken(circuit));
+        options.Value.AccessToken(circuit))
+        .WithErrorHandler(_ => { }); // A page's stream that reconnects is not an event for the gateway's log.
 
     public void Dispose() => _handler.Dispose();
 

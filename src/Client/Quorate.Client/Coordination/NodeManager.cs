@@ -14,7 +14,10 @@ internal sealed class NodeManager(QuorateClient client) : INodeManager
         var (key, lifetime, sentAt) = (Prefix + node.Id, ttl ?? TimeSpan.FromSeconds(15), BootClock.Instance.GetTimestamp());
         var session = await client.OpenSessionAsync(new((long)lifetime.TotalMilliseconds, key), cancellation);
         var written = await client.PutKeyAsync(key, JsonSerializer.SerializeToElement(node, NodeJson.Default.NodeInfo), sessionId: session.Id, cancellation: cancellation);
-        var registration = new RenewedLease(new(key, written.Revision), lifetime, sentAt, RenewAsync, cancel => client.CloseSessionAsync(session.Id, cancellation: cancel));
+        var registration = new RenewedLease(new(key, written.Revision), lifetime, sentAt, RenewAsync, cancel => client.CloseSessionAsync(session.Id, cancellation: cancel))
+        {
+            Errors = client.ReporterFor($"Renewing the registration of '{node.Id}'"),
+        };
         await registration.StartAsync(cancellation);
         return registration;
 

@@ -35,7 +35,7 @@ public static class QuorateServices
     {
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<QuorateOptions>, Validation>());
         services.AddOptions<QuorateOptions>().Configure(configure).ValidateOnStart();
-        return services.AddOver(provider => Connection(provider).CreateHttpClient(Options(provider)), provider => Options(provider).Token is { Length: > 0 } token ? token : Connection(provider).Token);
+        return services.AddOver(provider => Connection(provider).CreateHttpClient(Options(provider)), provider => Options(provider).EffectiveToken);
 
         static QuorateOptions Options(IServiceProvider provider) => provider.GetRequiredService<IOptions<QuorateOptions>>().Value;
         static QuorateConnection Connection(IServiceProvider provider) => QuorateConnection.Parse(Options(provider).Connection!);
@@ -90,7 +90,10 @@ public static class QuorateServices
     private static IServiceCollection AddOver(this IServiceCollection services, Func<IServiceProvider, HttpClient> connect, Func<IServiceProvider, string?>? token) => services
         .AddGlobalLimiterSetup()
         .AddKeyedSingleton(nameof(Quorate), (provider, _) => connect(provider))
-        .AddSingleton(provider => new QuorateClient(provider.GetRequiredKeyedService<HttpClient>(nameof(Quorate)), token?.Invoke(provider)))
+        .AddSingleton(provider => new QuorateClient(provider.GetRequiredKeyedService<HttpClient>(nameof(Quorate)), token?.Invoke(provider))
+        {
+            Logger = provider.GetService<ILoggerFactory>()?.CreateLogger(QuorateTelemetry.Name),
+        })
         .AddSingleton<IConsensusEngine, ConsensusEngine>()
         .AddSingleton<INodeManager, NodeManager>()
         .AddSingleton<IStateSynchronizer, StateSynchronizer>()

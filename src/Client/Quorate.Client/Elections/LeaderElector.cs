@@ -1,11 +1,15 @@
 namespace Quorate.Client;
 
-/// <summary>Elects one process at a time as leader: the one that holds a lock of the backend. It stands until it is elected, and again when it has lost the lock.</summary>
+/// <summary>Elects one process at a time as leader: by default, the one that holds a lock of the backend.</summary>
+/// <remarks>It campaigns until it is disposed. Errors go to <see cref="LeaderElectorOptions.OnError"/>, and never end it.</remarks>
 /// <param name="backend">Belongs to the caller, who disposes of it last.</param>
-/// <param name="name">Of the lock.</param>
+/// <param name="name">Of the lock or election.</param>
 /// <param name="clock">Null: the one that goes on while the machine sleeps.</param>
 public sealed class LeaderElector(ISyncBackend backend, string name, LeaderElectorOptions? options = null, TimeProvider? clock = null) : IAsyncDisposable
 {
+    private static readonly TimeSpan LongestPause = TimeSpan.FromDays(1);
+
+    private readonly ErrorReporter _errors = new($"Campaigning for '{name}'", options?.OnError);
     private readonly LeaderElectorOptions _options = options ?? new LeaderElectorOptions();
     private readonly TimeProvider _clock = clock ?? BootClock.Instance;
     private readonly CancellationTokenSource _stop = new();
@@ -35,15 +39,18 @@ public sealed class LeaderElector(ISyncBackend backend, string name, LeaderElect
     }
 
     /// <summary>Begins to stand. Does not wait for the backend.</summary>
+    /// <exception cref="NotSupportedException">The backend has no elections.</exception>
     public void Start()
     {
         _options.Timing.Validate();
+        ArgumentOutOfRangeException.ThrowIfLessThan(RetryPause, TimeSpan.Zero, nameof(_options.RetryInterval));
+        var candidate = NewCandidate();
         lock (_gate)
         {
             ObjectDisposedException.ThrowIf(_stop.IsCancellationRequested, this);
             if (_standing.IsCompleted)
             {
-                _standing = Task.Run(StandAsync, CancellationToken.None);
+                _standing = Task.Run(() => StandAsync(candidate), CancellationToken.None);
             }
         }
     }
@@ -78,18 +85,41 @@ public sealed class LeaderElector(ISyncBackend backend, string name, LeaderElect
         await _standing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private TimeSpan RetryPause => _options.RetryInterval ?? _options.Ttl / 5;
+    private TimeSpan RetryPause => TimeSpan.FromTicks(Math.Min((_options.RetryInterval ?? _options.Ttl / 5).Ticks, LongestPause.Ticks));
 
-    private async Task StandAsync()
+    private ICandidate NewCandidate()
     {
+        var owner = _options.Owner ?? Candidacy.DefaultOwner;
+        if (_options.Primitive == LeaderPrimitive.Lock)
+        {
+            return new LockCandidate(backend, name, owner, _options.Ttl);
+        }
+
+        if (backend is not ClusterSyncBackend cluster)
+        {
+            throw new NotSupportedException($"The backend '{backend.Name}' has no elections. Use a ClusterSyncBackend, or LeaderPrimitive.Lock.");
+        }
+
+        return new Candidacy(cluster.Client, name, owner, _options.Ttl);
+    }
+
+    private async Task StandAsync(ICandidate candidate)
+    {
+        await using var candidacy = candidate as Candidacy;
         while (!_stop.IsCancellationRequested)
         {
-            if (await TryAsync() is { } leadership)
+            try
             {
-                await using (leadership)
+                var hasLed = await TryLeadAsync(candidate);
+                if (!hasLed && candidacy is not null)
                 {
-                    await LeadAsync(leadership);
+                    // The campaign itself has waited, and a pause could cost the place in the queue.
+                    continue;
                 }
+            }
+            catch (Exception error) when (!_stop.IsCancellationRequested)
+            {
+                _errors.Report(error);
             }
 
             // Jitter, so that candidates do not try at the same moment.
@@ -97,33 +127,19 @@ public sealed class LeaderElector(ISyncBackend backend, string name, LeaderElect
         }
     }
 
-    private async Task<Leadership?> TryAsync()
+    /// <returns>False if another process leads; otherwise true, when the term has ended.</returns>
+    private async Task<bool> TryLeadAsync(ICandidate candidate)
     {
         var sentAt = _clock.GetTimestamp();
-        try
+        if (await candidate.TryAcquireAsync(_stop.Token) is not { } held)
         {
-            var owner = _options.Owner ?? $"{Environment.MachineName}/{Environment.ProcessId}";
-            if (await backend.TryAcquireLockAsync(name, owner, _options.Ttl, _stop.Token) is not { } held)
-            {
-                return null;
-            }
+            return false;
+        }
 
-            var leadership = new Leadership(backend, held, _options, _clock, sentAt);
-            try
-            {
-                await leadership.BeginAsync(_stop.Token);
-                return leadership;
-            }
-            catch
-            {
-                await leadership.DisposeAsync();
-                throw;
-            }
-        }
-        catch (Exception error) when (error is SyncBackendException or LockLostException)
-        {
-            return null;
-        }
+        await using var leadership = new Leadership(candidate, held, _options.Timing, _clock, sentAt) { Errors = _errors };
+        await leadership.BeginAsync(_stop.Token);
+        await LeadAsync(leadership);
+        return true;
     }
 
     private async Task LeadAsync(Leadership leadership)
@@ -133,7 +149,7 @@ public sealed class LeaderElector(ISyncBackend backend, string name, LeaderElect
             _leading.SetResult(leadership);
         }
 
-        Changed?.Invoke(true);
+        _errors.Raise(Changed, true);
         using var until = CancellationTokenSource.CreateLinkedTokenSource(leadership.LostToken, _stop.Token);
         await Task.Delay(Timeout.InfiniteTimeSpan, until.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         lock (_gate)
@@ -141,6 +157,6 @@ public sealed class LeaderElector(ISyncBackend backend, string name, LeaderElect
             _leading = new TaskCompletionSource<Leadership>(TaskCreationOptions.RunContinuationsAsynchronously);
         }
 
-        Changed?.Invoke(false);
+        _errors.Raise(Changed, false);
     }
 }

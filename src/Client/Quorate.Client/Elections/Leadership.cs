@@ -3,12 +3,15 @@ namespace Quorate.Client;
 /// <summary>The time for which this process leads. By its own clock it ends before the backend grants the lock to another process.</summary>
 public sealed class Leadership : Lease
 {
-    private readonly ISyncBackend _backend;
+    private readonly ICandidate _candidate;
     private readonly SyncLock _held;
-    private readonly TimeSpan _ttl;
 
-    internal Leadership(ISyncBackend backend, SyncLock held, LeaderElectorOptions options, TimeProvider clock, long sentAt)
-        : base(options.Timing, clock, sentAt) => (_backend, _held, _ttl) = (backend, held, options.Ttl);
+    internal Leadership(ICandidate candidate, SyncLock held, LeaseTiming timing, TimeProvider clock, long sentAt)
+        : base(timing, clock, sentAt)
+    {
+        _candidate = candidate;
+        _held = held;
+    }
 
     /// <summary>Who leads, as the backend knows it.</summary>
     public string Owner => _held.Owner;
@@ -22,11 +25,11 @@ public sealed class Leadership : Lease
     {
         try
         {
-            return await _backend.RenewLockAsync(_held, _ttl, cancellation) ? Renewal.Renewed : Renewal.Refused;
+            return await _candidate.RenewAsync(_held, cancellation) ? Renewal.Renewed : Renewal.Refused;
         }
-        catch (SyncBackendException)
+        catch (Exception error) when (!cancellation.IsCancellationRequested)
         {
-            return Renewal.Unanswered;
+            return Unanswered(error);
         }
     }
 
@@ -34,11 +37,11 @@ public sealed class Leadership : Lease
     {
         try
         {
-            await _backend.ReleaseLockAsync(_held, cancellation);
+            await _candidate.ReleaseAsync(_held, cancellation);
         }
-        catch (Exception error) when (error is SyncBackendException or OperationCanceledException)
+        catch (Exception error) when (error is SyncBackendException or QuorateException || Outages.IsTransient(error))
         {
-            // Nobody answers: its time to live ends it.
+            // It was lost already, or nobody answers: its time to live ends it.
         }
     }
 

@@ -1,9 +1,7 @@
 using System.Globalization;
 using System.Net.WebSockets;
 using System.Runtime.CompilerServices;
-using System.Text.Json;
 using Microsoft.AspNetCore.Http.Connections;
-using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.SignalR.Client;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -23,6 +21,9 @@ public sealed class LiveFeed(LiveFeedOptions options, TimeProvider time) : ILive
     public FeedStatus Status { get; private set; } = new(FeedState.Connecting, time.GetUtcNow());
 
     public event Action<FeedStatus>? StatusChanged;
+
+    /// <summary>Receives the exceptions of <see cref="StatusChanged"/> handlers, and connection failures while that event has no handler.</summary>
+    internal ErrorReporter Errors { get; init; } = new("Following the live feed");
 
     public async IAsyncEnumerable<LiveMessage> Subscribe(
         string[] topics,
@@ -60,7 +61,8 @@ public sealed class LiveFeed(LiveFeedOptions options, TimeProvider time) : ILive
     private async IAsyncEnumerable<LiveMessage> Stream(
         string[] topics, Dictionary<string, long> versions, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        await using var connection = Build();
+        var gateway = options.GatewayUrl();
+        await using var connection = Build(gateway);
         using (var limited = CancellationTokenSource.CreateLinkedTokenSource(cancellation))
         {
             limited.CancelAfter(options.ConnectTimeout);
@@ -71,7 +73,7 @@ public sealed class LiveFeed(LiveFeedOptions options, TimeProvider time) : ILive
             catch (Exception error) when (error is WebSocketException { WebSocketErrorCode: WebSocketError.NotAWebSocket }
                 or HttpRequestException { StatusCode: not null })
             {
-                await Redirects.ThrowIfMovedAsync(options.GatewayUrl(), limited.Token);
+                await Redirects.ThrowIfMovedAsync(gateway, limited.Token);
                 throw;
             }
         }
@@ -85,6 +87,7 @@ public sealed class LiveFeed(LiveFeedOptions options, TimeProvider time) : ILive
     }
 
     /// <summary>Any failure but the caller's cancellation ends this connection, and the next attempt follows.</summary>
+    /// <remarks>A payload that does not parse counts too: a newer gateway must not end the feed of an older client.</remarks>
     private async ValueTask<bool> TryMoveNextAsync(IAsyncEnumerator<LiveMessage> messages, CancellationToken cancellation)
     {
         try
@@ -96,7 +99,7 @@ public sealed class LiveFeed(LiveFeedOptions options, TimeProvider time) : ILive
 
             Lost("The gateway ended the subscription.");
         }
-        catch (Exception exception) when (IsConnectionFailure(exception) && !cancellation.IsCancellationRequested)
+        catch (Exception exception) when (!cancellation.IsCancellationRequested)
         {
             Lost(exception.Message);
         }
@@ -104,15 +107,14 @@ public sealed class LiveFeed(LiveFeedOptions options, TimeProvider time) : ILive
         return false;
     }
 
-    /// <summary>A payload that does not parse counts too: a newer gateway must not end the feed of an older client.</summary>
-    private static bool IsConnectionFailure(Exception exception) =>
-        exception is OperationCanceledException or HubException or IOException or InvalidOperationException
-            or WebSocketException or HttpRequestException or JsonException or InvalidDataException;
-
     private void Lost(string error)
     {
         var since = Status.State == FeedState.Reconnecting ? Status.Since : time.GetUtcNow();
         SetStatus(new FeedStatus(FeedState.Reconnecting, since, null, error));
+        if (StatusChanged is null)
+        {
+            Errors.Report(new HttpRequestException(error));
+        }
     }
 
     private async Task WaitAsync(TimeSpan delay, CancellationToken cancellation)
@@ -146,10 +148,10 @@ public sealed class LiveFeed(LiveFeedOptions options, TimeProvider time) : ILive
     private void SetStatus(FeedStatus status)
     {
         Status = status;
-        StatusChanged?.Invoke(status);
+        Errors.Raise(StatusChanged, status);
     }
 
-    private HubConnection Build()
+    private HubConnection Build(Uri gateway)
     {
         // Another region may be behind a link that carries requests and no sockets.
         var region = options.Region();
@@ -160,7 +162,7 @@ public sealed class LiveFeed(LiveFeedOptions options, TimeProvider time) : ILive
             ("maxWaiters", options.MaxWaiters?.ToString(CultureInfo.InvariantCulture)),
             ("maxHolders", options.MaxHolders?.ToString(CultureInfo.InvariantCulture)));
         return new HubConnectionBuilder()
-            .WithUrl(Routes.At(options.GatewayUrl(), hub), ways, http =>
+            .WithUrl(Routes.At(gateway, hub), ways, http =>
             {
                 http.SkipNegotiation = region is null;
                 http.AccessTokenProvider = () => Task.FromResult(options.AccessToken());

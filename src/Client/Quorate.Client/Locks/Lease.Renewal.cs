@@ -58,6 +58,10 @@ public abstract partial class Lease
         catch (OperationCanceledException) when (_ended.IsCancellationRequested)
         {
             // It is lost, or given back.
+            if (ReportsLoss && _lost.IsCancellationRequested)
+            {
+                Errors.Report(Loss());
+            }
         }
 
         Task PauseAsync(TimeSpan pause) => Task.Delay(pause > TimeSpan.Zero ? pause : TimeSpan.Zero, _clock, _ended.Token);
@@ -87,8 +91,10 @@ public abstract partial class Lease
                     return false;
             }
         }
-        catch (OperationCanceledException) when (patience.IsCancellationRequested)
+        catch (Exception error)
         {
+            _ended.Token.ThrowIfCancellationRequested();
+            Errors.Report(patience.IsCancellationRequested ? new TimeoutException("The renewal got no response in time.", error) : error);
             return false;
         }
     }

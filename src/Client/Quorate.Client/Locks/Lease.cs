@@ -49,6 +49,12 @@ public abstract partial class Lease : IAsyncDisposable
         Released,
     }
 
+    /// <summary>Receives failed renewals, and the loss.</summary>
+    internal ErrorReporter Errors { get; init; } = new("Renewing a lease");
+
+    /// <summary>False if the owner reports a loss itself, or if a loss is an ordinary outcome.</summary>
+    internal bool ReportsLoss { get; init; } = true;
+
     /// <summary>Cancelled when it is lost; not when it is given back.</summary>
     public CancellationToken LostToken => _lost.Token;
 
@@ -128,6 +134,12 @@ public abstract partial class Lease : IAsyncDisposable
         return Loss();
     }
 
+    private protected Renewal Unanswered(Exception error)
+    {
+        Errors.Report(error);
+        return Renewal.Unanswered;
+    }
+
     private long DeadlineFrom(long sentAt) =>
         sentAt + (long)((_timing.Ttl - _timing.Margin).TotalSeconds * _clock.TimestampFrequency);
 
@@ -139,7 +151,8 @@ public abstract partial class Lease : IAsyncDisposable
             _state = State.Lost;
 
             // Cancelled as of now; what is registered runs elsewhere, not under the gate.
-            _ = _lost.CancelAsync();
+            _ = _lost.CancelAsync().ContinueWith(
+                callbacks => Errors.Report(callbacks.Exception!), CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
             _ = _ended.CancelAsync();
         }
     }

@@ -71,6 +71,18 @@ public sealed class LockClient
     public Task<LockSetHandle> AcquireAllAsync(IEnumerable<string> names, LockOptions? options = null, CancellationToken cancellation = default) =>
         AcquireAllAsync([.. names.Select(name => new LockRequestPart(name))], options, cancellation);
 
+    /// <summary>Campaigns once, and keeps the term until the handle is disposed. Null: another candidate still leads.</summary>
+    internal async Task<LockHandle?> TryWinAsync(Candidacy candidate, LockOptions options, CancellationToken cancellation)
+    {
+        var sentAt = _clock.GetTimestamp();
+        if (await candidate.TryAcquireAsync(cancellation) is not { } term)
+        {
+            return null;
+        }
+
+        return await StartedAsync(new LockHandle(_client, candidate, term, options, sentAt), cancellation);
+    }
+
     private async Task<T> GrantedAsync<T>(Task<T> answer, string name)
     {
         try

@@ -1,6 +1,6 @@
 namespace Quorate.Client;
 
-/// <summary>A lock that is held. It renews itself in the background and is given back when disposed.</summary>
+/// <summary>A lock that is held, or the term of an election that a leader service has won. It renews itself in the background and is given back when disposed.</summary>
 public sealed class LockHandle : Lease
 {
     private readonly QuorateClient _client;
@@ -8,6 +8,7 @@ public sealed class LockHandle : Lease
     private readonly TimeSpan _atLeast;
     private readonly TimeProvider _clock;
     private readonly long _grantedBy;
+    private readonly Candidacy? _candidate;
     private long? _longerMs;
 
     internal LockHandle(QuorateClient client, TimeProvider clock, AcquireLockResponse granted, LockOptions options, long sentAt)
@@ -16,6 +17,18 @@ public sealed class LockHandle : Lease
         (_client, _ttl, _atLeast, _clock, _grantedBy) = (client, options.Ttl, options.AtLeast, clock, clock.GetTimestamp());
         Owner = granted.Owner;
         Fence = new LockFence(granted.Name, granted.FencingToken);
+        Errors = client.ReporterFor($"Renewing the lock '{Name}'");
+    }
+
+    internal LockHandle(QuorateClient client, Candidacy candidate, SyncLock term, LockOptions options, long sentAt)
+        : base(options.Timing, BootClock.Instance, sentAt)
+    {
+        _client = client;
+        _clock = BootClock.Instance;
+        _candidate = candidate;
+        Owner = term.Owner;
+        Fence = new LockFence(term.Name, term.Token);
+        Errors = client.ReporterFor($"Renewing the term of '{Name}'");
     }
 
     public string Name => Fence.Lock;
@@ -33,8 +46,14 @@ public sealed class LockHandle : Lease
 
     /// <summary>Renews it now, and from now on, for longer than it was taken for. A shorter time renews it for as long as before: somebody may count on that.</summary>
     /// <exception cref="LockLostException">It is not held any more.</exception>
+    /// <exception cref="NotSupportedException">It is the term of an election.</exception>
     public async Task ExtendAsync(TimeSpan ttl, CancellationToken cancellation = default)
     {
+        if (_candidate is not null)
+        {
+            throw new NotSupportedException("The TTL of an election's term cannot be changed.");
+        }
+
         new LeaseTiming(ttl).Validate();
         ThrowIfLost();
         _longerMs = ttl > _ttl ? (long)ttl.TotalMilliseconds : null;
@@ -52,6 +71,11 @@ public sealed class LockHandle : Lease
     {
         try
         {
+            if (_candidate is not null)
+            {
+                return await _candidate.RenewAsync(new SyncLock(Name, Owner, Fence.Token), cancellation) ? Renewal.Renewed : Renewal.Refused;
+            }
+
             var ttlMs = _atLeast > _ttl ? Math.Max(MinimumMs, _longerMs ?? (long)_ttl.TotalMilliseconds) : _longerMs;
             await _client.RenewLockAsync(Name, new RenewLockRequest(Owner, Fence.Token, ttlMs), cancellation);
             return Renewal.Renewed;
@@ -62,7 +86,7 @@ public sealed class LockHandle : Lease
         }
         catch (Exception error) when (error is QuorateException or HttpRequestException or IOException)
         {
-            return Renewal.Unanswered;
+            return Unanswered(error);
         }
     }
 
@@ -70,6 +94,12 @@ public sealed class LockHandle : Lease
     {
         try
         {
+            if (_candidate is not null)
+            {
+                await _candidate.ReleaseAsync(new SyncLock(Name, Owner, Fence.Token), cancellation);
+                return;
+            }
+
             await (WasHandedOut && MinimumMs is > 0 and var leftMs
                 ? _client.RenewLockAsync(Name, new RenewLockRequest(Owner, Fence.Token, leftMs), cancellation)
                 : (Task)_client.ReleaseLockAsync(Name, new ReleaseLockRequest(Owner, Fence.Token), cancellation));

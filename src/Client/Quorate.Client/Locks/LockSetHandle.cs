@@ -15,6 +15,7 @@ public sealed class LockSetHandle : Lease
     {
         _client = client;
         Owner = granted.Owner;
+        Errors = client.ReporterFor($"Renewing the locks of '{Owner}'");
         Fences = [.. granted.Locks.Select(each => new LockFence(each.Name, each.FencingToken))];
         _held = new HeldLocksRequest(Owner, [.. Fences.Select(fence => new HeldLockPart(fence.Lock, fence.Token))]);
     }
@@ -48,7 +49,7 @@ public sealed class LockSetHandle : Lease
         }
         catch (Exception error) when (error is QuorateException or HttpRequestException or IOException)
         {
-            return Renewal.Unanswered;
+            return Unanswered(error);
         }
     }
 

@@ -15,7 +15,18 @@ internal sealed class RenewedLease(LockFence fence, TimeSpan ttl, long sentAt, F
         catch (Exception error) when (error is QuorateException || Outages.IsTransient(error))
         {
             cancellation.ThrowIfCancellationRequested();
-            return Outages.IsTransient(error) ? Renewal.Unanswered : Renewal.Refused;
+            if (Outages.IsTransient(error))
+            {
+                return Unanswered(error);
+            }
+
+            // These two statuses are the loss itself. Any other, as for a revoked token, is its cause.
+            if (error is not QuorateException { Problem.Status: 404 or 409 })
+            {
+                Errors.Report(error);
+            }
+
+            return Renewal.Refused;
         }
     }
 

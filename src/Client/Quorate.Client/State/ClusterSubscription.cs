@@ -4,12 +4,15 @@ using System.Text.Json;
 namespace Quorate.Client;
 
 /// <summary>Messages as events of the cluster. A lost connection is opened again and goes on where it ended, as far back as events are kept.</summary>
-internal sealed class ClusterSubscription(ClusterSyncOptions options, string topic, long after) : ISyncSubscription
+internal sealed class ClusterSubscription(IReadOnlyList<Uri> gateways, string? token, string topic, long after) : ISyncSubscription
 {
     private readonly CancellationTokenSource _left = new();
 
     /// <summary>Called when messages were missed, as after a restore. No message is delivered until it has completed.</summary>
     public Func<CancellationToken, Task>? OnMissed { get; set; }
+
+    /// <summary>Receives the cause of each lost connection and failed attempt.</summary>
+    public ErrorReporter Errors { get; set; } = new($"Subscribing to '{topic}'");
 
     /// <summary>One segment, whatever the topic: dots and the characters of patterns are escaped.</summary>
     public static string EventTopic(string topic) => "sync." + Uri.EscapeDataString(topic).Replace(".", "%2E", StringComparison.Ordinal);
@@ -17,7 +20,13 @@ internal sealed class ClusterSubscription(ClusterSyncOptions options, string top
     public async IAsyncEnumerable<JsonElement> ReadAllAsync([EnumeratorCancellation] CancellationToken cancellation = default)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _left.Token);
-        var feed = new LiveFeed(new LiveFeedOptions { GatewayUrl = () => options.GatewayUrl, AccessToken = () => options.AccessToken });
+
+        // The feed requests the address once for each attempt, so every failure leads to the next gateway.
+        var attempts = 0;
+        var feed = new LiveFeed(new LiveFeedOptions { GatewayUrl = () => gateways[attempts++ % gateways.Count], AccessToken = () => token })
+        {
+            Errors = Errors,
+        };
         var name = Topics.Bus + EventTopic(topic);
         var last = after;
         await using var messages = feed.Subscribe([name], new Dictionary<string, long> { [name] = after }, either.Token).GetAsyncEnumerator();

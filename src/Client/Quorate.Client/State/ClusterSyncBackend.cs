@@ -8,18 +8,54 @@ namespace Quorate.Client;
 /// </summary>
 public sealed class ClusterSyncBackend : ISyncBackend
 {
-    private readonly ClusterSyncOptions _options;
+    private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(5);
+
+    private readonly IReadOnlyList<Uri> _gateways;
+    private readonly string? _token;
+    private readonly TimeSpan _timeout;
     private readonly HttpClient _http;
     private readonly QuorateClient _client;
 
+    /// <summary>For one gateway. <see cref="Connect"/> fails over between several.</summary>
     public ClusterSyncBackend(ClusterSyncOptions options)
+        : this(
+            new HttpClient { BaseAddress = options.GatewayUrl, Timeout = Timeout.InfiniteTimeSpan },
+            [options.GatewayUrl], options.AccessToken, options.Timeout)
     {
-        _options = options;
-        _http = new HttpClient { BaseAddress = options.GatewayUrl, Timeout = Timeout.InfiniteTimeSpan };
-        _client = new QuorateClient(_http, options.AccessToken);
+    }
+
+    private ClusterSyncBackend(HttpClient http, IReadOnlyList<Uri> gateways, string? token, TimeSpan timeout)
+    {
+        _http = http;
+        _gateways = gateways;
+        _token = token;
+        _timeout = timeout;
+        _client = new QuorateClient(http, token);
     }
 
     public string Name => StateBackends.Cluster;
+
+    internal QuorateClient Client => _client;
+
+    /// <summary>Takes the arguments of <c>AddQuorate</c>. Requests and subscriptions fail over between the gateways.</summary>
+    /// <param name="connection">See <see cref="QuorateConnection.Parse"/>.</param>
+    /// <exception cref="FormatException">The connection string is not valid.</exception>
+    /// <exception cref="ArgumentException">An option is not valid.</exception>
+    public static ClusterSyncBackend Connect(string connection, Action<QuorateOptions>? configure = null)
+    {
+        QuorateConnection.Parse(connection);
+        var options = new QuorateOptions { Connection = connection };
+        configure?.Invoke(options);
+        if (options.Errors() is [_, ..] errors)
+        {
+            throw new ArgumentException(string.Join(' ', errors), nameof(configure));
+        }
+
+        // The limit leaves the retries time to end, so that the caller gets their error and not a timeout.
+        var parsed = QuorateConnection.Parse(options.Connection!);
+        var timeout = options.RetryFor + (parsed.Gateways.Count * AttemptTimeout);
+        return new ClusterSyncBackend(parsed.CreateHttpClient(options), parsed.Gateways, options.EffectiveToken, timeout);
+    }
 
     public Task<SyncValue?> GetAsync(string key, CancellationToken cancellation = default) => AskAsync(
         async cancel =>
@@ -43,7 +79,7 @@ public sealed class ClusterSyncBackend : ISyncBackend
     {
         // Events are numbered and kept for a while: reading on from the newest one misses none, however long connecting takes.
         var statistics = await AskAsync(_client.GetEventStatisticsAsync, refusal: null, cancellation);
-        return new ClusterSubscription(_options, topic, statistics!.LastId);
+        return new ClusterSubscription(_gateways, _token, topic, statistics!.LastId);
     }
 
     /// <remarks>Each request has an owner of its own, because the cluster's locks are reentrant by owner.</remarks>
@@ -80,7 +116,7 @@ public sealed class ClusterSyncBackend : ISyncBackend
         where T : class
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        patience.CancelAfter(_options.Timeout);
+        patience.CancelAfter(_timeout);
         try
         {
             return await ask(patience.Token);
@@ -91,7 +127,7 @@ public sealed class ClusterSyncBackend : ISyncBackend
         }
         catch (OperationCanceledException error) when (!cancellation.IsCancellationRequested)
         {
-            throw new SyncBackendException(Name, $"no response within {_options.Timeout.TotalSeconds} s", error);
+            throw new SyncBackendException(Name, $"no response within {_timeout.TotalSeconds} s", error);
         }
         catch (Exception error) when (error is QuorateException or HttpRequestException or IOException)
         {

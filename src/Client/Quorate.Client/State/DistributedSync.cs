@@ -16,6 +16,7 @@ public sealed partial class DistributedSync<T> : IAsyncDisposable
     private readonly string _key;
     private readonly SyncOptions _options;
     private readonly TimeProvider _time;
+    private readonly ErrorReporter _errors;
     private readonly CancellationTokenSource _stop = new();
     private readonly Lock _gate = new();
     private Moment _now = new(null, 0);
@@ -24,8 +25,11 @@ public sealed partial class DistributedSync<T> : IAsyncDisposable
     private ISyncSubscription? _subscription;
     private Task _following = Task.CompletedTask;
 
-    internal DistributedSync(ISyncBackend backend, string key, SyncOptions options, TimeProvider time) =>
+    internal DistributedSync(ISyncBackend backend, string key, SyncOptions options, TimeProvider time)
+    {
         (_backend, _key, _options, _time) = (backend, key, options, time);
+        _errors = new ErrorReporter($"Following the state '{key}'", options.OnError);
+    }
 
     /// <summary>The value; default where nothing was ever written.</summary>
     public T? Current => State is { } state ? state.Value : default;

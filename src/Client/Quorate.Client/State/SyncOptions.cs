@@ -9,6 +9,9 @@ public sealed record SyncOptions
     /// <summary>How often each value is read again in case a message was missed; default 5 s.</summary>
     public TimeSpan RefreshInterval { get; init; } = TimeSpan.FromSeconds(5);
 
+    /// <summary>Receives failed refreshes, lost subscriptions and values that cannot be read. The handle continues. Null (default): standard error.</summary>
+    public Action<Exception>? OnError { get; init; }
+
     /// <summary>How often an update is tried while other processes change the value; default 32.</summary>
     public int MaxAttempts { get; init; } = 32;
 

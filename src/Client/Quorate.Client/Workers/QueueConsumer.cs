@@ -10,7 +10,7 @@ public static class QueueConsumer
     /// <summary>Handles a queue's messages until <paramref name="stop"/>, over any outage, each within the trace in which it was sent.</summary>
     /// <param name="handler">
     /// When it returns the message is acked. When it throws the message comes again after 1, 2, 4 … 64 seconds, until the queue counts it as dead. Its token is cancelled on a stop, which gives the
-    /// message back at once and uncounted, and when the message may have gone to somebody else.
+    /// message back at once and uncounted, and when the message may have gone to somebody else. See also <see cref="WorkerOptions.FinishOnStop"/>.
     /// </param>
     /// <exception cref="QuorateException">There is no such queue, or the caller may not take from it.</exception>
     public static Task ConsumeAsync(this QuorateClient client, string queue, Func<DeliveredMessage, CancellationToken, Task> handler, WorkerOptions? options = null, CancellationToken stop = default) =>
@@ -20,48 +20,52 @@ public static class QueueConsumer
     internal static Task ConsumeAsync(
         this QuorateClient client, string queue, Func<DeliveredMessage, Lease, CancellationToken, Task> handler, WorkerOptions options, CancellationToken stop, Action? settled = null)
     {
-        return options.RunAsync(TakeAsync, stop);
+        var errors = client.ReporterFor($"Consuming '{queue}'", options.OnError);
+        return options.RunAsync(TakeAsync, errors, stop);
 
         async Task TakeAsync(CancellationToken cancel)
         {
             var sentAt = BootClock.Instance.GetTimestamp();
-            try
+            var request = new DequeueRequest(Max: 1, options.LeaseMs, Outages.LongPollMs, options.Name);
+            if (await Outages.OutlastAsync(each => client.DequeueAsync(queue, request, each), cancel, errors.Report) is { Messages: [var message] })
             {
-                if (await Outages.OutlastAsync(each => client.DequeueAsync(queue, new(Max: 1, options.LeaseMs, Outages.LongPollMs, options.Name), each), cancel, options.OnError) is { Messages: [var message] })
-                {
-                    await HandleAsync(message, sentAt, cancel);
-                    settled?.Invoke();
-                }
-            }
-            catch (QuorateException lost) when (lost.Problem.Status == 409)
-            {
-                // The answer was lost, and what it had has gone to somebody else since.
-                options.OnError?.Invoke(lost);
+                await HandleAsync(message, sentAt, cancel);
+                settled?.Invoke();
             }
         }
 
         async Task HandleAsync(DeliveredMessage message, long sentAt, CancellationToken cancel)
         {
             string[] receipts = [message.Receipt];
-            await using var lease = new RenewedLease(new(queue, message.Id), options.Lease, sentAt, async each => (await client.ExtendAsync(queue, new(receipts, options.LeaseMs), each)).Count > 0);
-            using var interrupted = CancellationTokenSource.CreateLinkedTokenSource(cancel, lease.LostToken);
+            await using var lease = new RenewedLease(new(queue, message.Id), options.Lease, sentAt, async each => (await client.ExtendAsync(queue, new(receipts, options.LeaseMs), each)).Count > 0)
+            {
+                Errors = errors,
+                ReportsLoss = false, // The handler's exception or the rejected ack reports it.
+            };
+            var interruption = options.InterruptionBy(cancel);
+            using var interrupted = CancellationTokenSource.CreateLinkedTokenSource(interruption, lease.LostToken);
             using var span = StartSpan(queue, message);
             try
             {
-                await lease.StartAsync(cancel);
+                await lease.StartAsync(interruption);
                 await handler(message, lease, interrupted.Token);
             }
             catch (Exception error)
             {
                 span?.SetStatus(ActivityStatusCode.Error, error.Message);
-                options.OnError?.Invoke(error);
+                var isOrdinaryStop = error is OperationCanceledException && interruption.IsCancellationRequested;
+                if (!isOrdinaryStop || options.OnError is not null)
+                {
+                    errors.Report(error);
+                }
+
                 var delayMs = (int)RetryDelay.After(message.Deliveries - 1, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(64)).TotalMilliseconds;
                 await options.ReportAsync(
-                    each => client.NackAsync(queue, cancel.IsCancellationRequested ? new(receipts, Uncounted: true) : new(receipts, delayMs), each), cancel);
+                    each => client.NackAsync(queue, interruption.IsCancellationRequested ? new(receipts, Uncounted: true) : new(receipts, delayMs), each), errors, cancel);
                 return;
             }
 
-            await options.ReportAsync(each => client.AckAsync(queue, receipts, each), cancel);
+            await options.ReportAsync(each => client.AckAsync(queue, receipts, each), errors, cancel);
         }
     }
 

@@ -11,60 +11,74 @@ public static class TaskWorker
     /// <summary>Works on a queue's tasks until <paramref name="stop"/>, over any outage. A task that is interrupted is given back.</summary>
     /// <param name="handler">
     /// Returns the step's output, if it has one. An exception fails the attempt. Its token is cancelled on a stop, at the time limit, and when a renewal finds that the run has stopped or the lease has ended.
+    /// See also <see cref="WorkerOptions.FinishOnStop"/>.
     /// </param>
     /// <exception cref="QuorateException">The caller may not take tasks there.</exception>
     public static Task WorkAsync(
         this QuorateClient client, string queue, Func<WorkflowTask, CancellationToken, Task<JsonElement?>> handler, WorkerOptions? options = null, CancellationToken stop = default)
     {
         options ??= new WorkerOptions();
+        var errors = client.ReporterFor($"Working on '{queue}'", options.OnError);
         return options.RunAsync(
             async cancel =>
             {
                 var sentAt = BootClock.Instance.GetTimestamp();
-                if (await Outages.OutlastAsync(each => client.TakeTaskAsync(queue, new(options.Name, options.LeaseMs, Outages.LongPollMs), each), cancel, options.OnError) is { } task)
+                if (await Outages.OutlastAsync(each => client.TakeTaskAsync(queue, new(options.Name, options.LeaseMs, Outages.LongPollMs), each), cancel, errors.Report) is { } task)
                 {
-                    await WorkOnAsync(client, task, sentAt, handler, options, cancel);
+                    await WorkOnAsync(client, task, sentAt, handler, options, errors, cancel);
                 }
             },
+            errors,
             stop);
     }
 
     private static async Task WorkOnAsync(
-        QuorateClient client, WorkflowTask task, long sentAt, Func<WorkflowTask, CancellationToken, Task<JsonElement?>> handler, WorkerOptions options, CancellationToken stop)
+        QuorateClient client, WorkflowTask task, long sentAt, Func<WorkflowTask, CancellationToken, Task<JsonElement?>> handler, WorkerOptions options,
+        ErrorReporter errors, CancellationToken stop)
     {
         var (queue, token) = (task.Queue, task.FencingToken);
-        await using var lease = new RenewedLease(new(queue, token), options.Lease, sentAt, async cancel => await client.RenewTaskAsync(queue, new(token, options.LeaseMs), cancel) is not null);
-        using var interrupted = CancellationTokenSource.CreateLinkedTokenSource(stop, lease.LostToken);
+        await using var lease = new RenewedLease(new(queue, token), options.Lease, sentAt, async cancel => await client.RenewTaskAsync(queue, new(token, options.LeaseMs), cancel) is not null)
+        {
+            Errors = errors,
+            ReportsLoss = false, // A run that is cancelled ends the lease too.
+        };
+        var interruption = options.InterruptionBy(stop);
+        using var interrupted = CancellationTokenSource.CreateLinkedTokenSource(interruption, lease.LostToken);
         interrupted.CancelAfter(task.TimeoutMs is <= int.MaxValue and { } limit ? (int)limit : Timeout.Infinite);
         JsonElement? output;
         try
         {
-            await lease.StartAsync(stop);
+            await lease.StartAsync(interruption);
             output = (await handler(task, interrupted.Token))?.Clone();
         }
-        catch (Exception) when (stop.IsCancellationRequested || !lease.IsHeld)
+        catch (Exception error) when (interruption.IsCancellationRequested || !lease.IsHeld)
         {
-            await options.ReportAsync(cancel => client.ReleaseTaskAsync(queue, new(token), cancel), stop);
+            if (error is not OperationCanceledException)
+            {
+                errors.Report(error);
+            }
+
+            await options.ReportAsync(cancel => client.ReleaseTaskAsync(queue, new(token), cancel), errors, stop);
             return;
         }
         catch (Exception error)
         {
-            options.OnError?.Invoke(error);
+            errors.Report(error);
             var isUnforeseen = error is not PermanentFailureException;
             var failure = new FailTaskRequest(token, error.Message[..Math.Min(error.Message.Length, 1000)], Retry: isUnforeseen, HadEffect: isUnforeseen);
-            await options.ReportAsync(cancel => client.FailTaskAsync(queue, failure, cancel), stop);
+            await options.ReportAsync(cancel => client.FailTaskAsync(queue, failure, cancel), errors, stop);
             return;
         }
 
         try
         {
-            await options.ReportAsync(cancel => client.CompleteTaskAsync(queue, new(token, output), cancel), stop);
+            await options.ReportAsync(cancel => client.CompleteTaskAsync(queue, new(token, output), cancel), errors, stop);
         }
         catch (QuorateException refused) when (refused.Problem.Status is 400 or 413)
         {
             // The work is done, and only its output is of no use.
-            options.OnError?.Invoke(refused);
-            await options.ReportAsync(cancel => client.FailTaskAsync(queue, new(token, refused.Message, Retry: false, HadEffect: true), cancel), stop);
+            errors.Report(refused);
+            await options.ReportAsync(cancel => client.FailTaskAsync(queue, new(token, refused.Message, Retry: false, HadEffect: true), cancel), errors, stop);
         }
     }
 }

@@ -12,13 +12,22 @@ public sealed record WorkerOptions
     /// <summary>Handlers that run at a time, from 1.</summary>
     public int Concurrency { get; init; } = 1;
 
-    /// <summary>Is told what a handler throws and what cannot be reached. The worker goes on.</summary>
+    /// <summary>
+    /// Whether a stop lets running handlers finish. Their tokens are then not cancelled by the stop, their leases are renewed, and their outcomes are
+    /// reported as usual. Default false: a stop cancels them.
+    /// </summary>
+    public bool FinishOnStop { get; init; }
+
+    /// <summary>Receives the exceptions of handlers, and failed requests. The worker continues. Null (default): see <see cref="QuorateClient.WithErrorHandler"/>.</summary>
     public Action<Exception>? OnError { get; init; }
 
     internal long LeaseMs => (long)Lease.TotalMilliseconds;
 
+    /// <summary>The stop as a running handler observes it.</summary>
+    internal CancellationToken InterruptionBy(CancellationToken stop) => FinishOnStop ? CancellationToken.None : stop;
+
     /// <summary>Repeats a turn in each lane until it is stopped. What one lane throws stops the others.</summary>
-    internal async Task RunAsync(Func<CancellationToken, Task> turn, CancellationToken stop)
+    internal async Task RunAsync(Func<CancellationToken, Task> turn, ErrorReporter errors, CancellationToken stop)
     {
         new LeaseTiming(Lease).Validate();
         ArgumentOutOfRangeException.ThrowIfLessThan(Concurrency, 1);
@@ -28,7 +37,15 @@ public sealed record WorkerOptions
             {
                 while (!cancel.IsCancellationRequested)
                 {
-                    await turn(cancel);
+                    try
+                    {
+                        await turn(cancel);
+                    }
+                    catch (QuorateException lost) when (lost.Problem.Status == 409)
+                    {
+                        // The answer was lost, and what it had has gone to another worker since.
+                        errors.Report(lost);
+                    }
                 }
             });
         }
@@ -39,17 +56,17 @@ public sealed record WorkerOptions
     }
 
     /// <summary>Delivers a report, if that can be done within a lease's time, or within five seconds of a stop. Otherwise the work goes to another worker.</summary>
-    internal async Task ReportAsync<T>(Func<CancellationToken, Task<T>> report, CancellationToken stop)
+    internal async Task ReportAsync<T>(Func<CancellationToken, Task<T>> report, ErrorReporter errors, CancellationToken stop)
     {
         using var patience = new CancellationTokenSource(Lease);
         using var hurry = stop.Register(() => patience.CancelAfter(TimeSpan.FromSeconds(5)));
         try
         {
-            await Outages.OutlastAsync(report, patience.Token, OnError);
+            await Outages.OutlastAsync(report, patience.Token, errors.Report);
         }
         catch (Exception error) when (error is OperationCanceledException or QuorateException { Problem.Status: 409 })
         {
-            OnError?.Invoke(error);
+            errors.Report(error);
         }
     }
 }

@@ -45,6 +45,8 @@ public sealed partial class ClusterState
         SourceCopy = new SourceCopy(Sync, Documents, Blobs);
         Events = new EventTable(GatewayRecords);
         Grants = new GrantTable(Elections);
+        Locks.NewestTermToken = name => Elections.Get(name)?.NewestToken ?? 0;
+        Elections.NewestLockToken = name => Locks.Get(name)?.NewestToken ?? 0;
         Workflows = new WorkflowTable(Approvals);
         Consortium = new ConsortiumTable(this);
         ClusterLinks = new ClusterLinkTable(this);

@@ -6,6 +6,7 @@ using Quorate.Core.StateMachine.Elections;
 using Quorate.Core.StateMachine.Formats;
 using Quorate.Core.StateMachine.GatewayRecords;
 using Quorate.Core.StateMachine.Grants;
+using Quorate.Core.StateMachine.Locks;
 using Quorate.Core.StateMachine.Procedures;
 using Quorate.Core.StateMachine.Sessions;
 
@@ -223,7 +224,23 @@ public sealed partial class ClusterState
 
     /// <summary>A fence is checked in the step that writes: nothing comes between.</summary>
     private CommandResult ApplyFenced(CommandEnvelope envelope, in ApplyContext context) =>
-        envelope.Fence is { } fence && Locks.Check(fence, context) is { } stale ? stale : AdmitFor(Signer, envelope.Command, context);
+        envelope.Fence is { } fence && Check(fence, context) is { } stale ? stale : AdmitFor(Signer, envelope.Command, context);
+
+    /// <summary>The result of a write whose fence is stale; null while the lock is held, or the election is led, with the token.</summary>
+    internal CommandResult.FenceStale? Check(Fence fence, in ApplyContext context)
+    {
+        var term = TermTokenOf(fence.Lock);
+        if (term == fence.Token)
+        {
+            return null;
+        }
+
+        var stale = Locks.Check(fence, context);
+        return stale is { Newest: null } ? stale with { Newest = term } : stale;
+    }
+
+    /// <summary>The token of an election's current term; null if it has no leader, or if the format does not accept it in a fence.</summary>
+    internal long? TermTokenOf(string election) => Formats.Version >= FormatTable.FencesTerms ? Elections.Get(election)?.Leader?.Token : null;
 
     /// <summary>Carries a command out, whatever room there is.</summary>
     internal CommandResult Carry(Command command, in ApplyContext context) => Rules.Apply(command, this, context);

@@ -79,7 +79,7 @@ public abstract partial record CommandResult
     /// <param name="Newest">The newest token granted for the lock; null when nobody holds it.</param>
     public sealed record LockStale(long? Newest) : CommandResult;
 
-    /// <summary>The write came with a fence, and the lock is not held with its token.</summary>
+    /// <summary>The write came with a fence, and no lock is held, and no election is led, with its token.</summary>
     /// <param name="Newest">As in <see cref="LockStale"/>.</param>
     public sealed record FenceStale(string Lock, long Token, long? Newest) : CommandResult;
 

@@ -26,6 +26,9 @@ public sealed partial class ElectionTable : StateTable
     /// <summary>What elections with their candidates and past terms count for; see <see cref="StateSize"/>.</summary>
     internal override long Size => _elections.Bytes;
 
+    /// <summary>The newest token of the lock with a name. A fence names either, so an election must not issue that token too.</summary>
+    internal Func<string, long> NewestLockToken { get; set; } = _ => 0;
+
     public ElectionState? Get(string name) => _elections.TryGet(name, out var state) ? state : null;
 
     /// <summary>Elections by name with a prefix, from <paramref name="from"/> (excluded) on. The table must not change meanwhile.</summary>
@@ -196,10 +199,12 @@ public sealed partial class ElectionTable : StateTable
         return next is null ? vacant : Elect(Dequeue(vacant, next, context), next, context);
     }
 
-    private static ElectionState Elect(ElectionState state, Candidate candidate, in ApplyContext context)
+    private ElectionState Elect(ElectionState state, Candidate candidate, in ApplyContext context)
     {
+        var newestLock = context.Format >= FormatTable.FencesTerms ? NewestLockToken(state.Name) : 0;
+
         // Two terms may begin in one entry, when a term and the next one's session end together: the token still grows.
-        var token = Math.Max(context.Index, state.NewestToken + 1);
+        var token = Math.Max(context.Index, Math.Max(state.NewestToken, newestLock) + 1);
         var fresh = candidate with { ExpiresAt = Due(candidate.TtlMs, context) };
         return state with { Leader = new Incumbent(fresh, token, context.Time), NewestToken = token };
     }

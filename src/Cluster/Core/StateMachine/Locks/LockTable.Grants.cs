@@ -44,12 +44,17 @@ public sealed partial class LockTable
             : again;
     }
 
-    private static LockHold NewHold(LockState state, LockHold? before, LockPart part, Terms terms, in ApplyContext context)
+    /// <summary>The newest token of the election with a name. A fence names either, so a lock must not issue that token too.</summary>
+    internal Func<string, long> NewestTermToken { get; set; } = _ => 0;
+
+    private LockHold NewHold(LockState state, LockHold? before, LockPart part, Terms terms, in ApplyContext context)
     {
+        var newestTerm = context.Format >= FormatTable.FencesTerms ? NewestTermToken(state.Name) : 0;
+
         // Several grants may fall into one entry, as when an operator forces a lock that just expired: the token still grows.
         var token = part.Mode == LockMode.Shared && state.Holds.Count > 0 && state.NewestToken >= context.Index
             ? state.NewestToken
-            : Math.Max(context.Index, state.NewestToken + 1);
+            : Math.Max(context.Index, Math.Max(state.NewestToken, newestTerm) + 1);
         return new LockHold(
             terms.Owner, part.Mode, token, context.Time, Due(terms.TtlMs, context), terms.TtlMs, (before?.Count ?? 0) + 1, terms.Session, part.Take);
     }

@@ -72,13 +72,17 @@ public sealed record ProcedureCommit(
     /// <summary>The rejection that a stale fencing token or an operation would cause now; null if there is none. Changes nothing.</summary>
     public CommandResult? Preview(ClusterState state)
     {
-        if (Fences.Where(fence => !new LockCondition(fence.Lock, null, fence.Token).Holds(state)).ToList() is [var stale, ..])
+        if (Fences.Where(fence => !IsValid(fence)).ToList() is [var stale, ..])
         {
-            return new CommandResult.FenceStale(stale.Lock, stale.Token, state.Locks.Get(stale.Lock)?.Holds.Max(hold => (long?)hold.Token));
+            var newest = state.Locks.Get(stale.Lock)?.Holds.Max(hold => (long?)hold.Token);
+            return new CommandResult.FenceStale(stale.Lock, stale.Token, newest ?? state.TermTokenOf(stale.Lock));
         }
 
         var context = new ApplyContext(state.AppliedIndex.Value, state.Time, state.Lease, state.Lease, Reason: null, [], state.Formats.Version);
         return Transaction.RefusalOf(Effects.Then, succeeded: true, state, context);
+
+        bool IsValid(Fence fence) =>
+            state.TermTokenOf(fence.Lock) == fence.Token || new LockCondition(fence.Lock, null, fence.Token).Holds(state);
     }
 
     internal override CommandResult Apply(ClusterState state, in ApplyContext context)
@@ -92,7 +96,7 @@ public sealed record ProcedureCommit(
 
         foreach (var fence in Fences)
         {
-            if (state.Locks.Check(fence, context) is { } stale)
+            if (state.Check(fence, context) is { } stale)
             {
                 return stale;
             }

@@ -192,6 +192,10 @@ internal sealed class AccessGuard(RequestDelegate next, AccessDirectory director
     /// <summary>The headers of a write can use a session, and tell how a lock stands.</summary>
     private static ProblemResult? Refuse(IHeaderDictionary headers, Rights rights) =>
         headers.ContainsKey(Headers.SessionId) && rights.PartsOf(AccessAreas.Sessions, AccessLevels.Write).Count == 0 ? AccessProblems.Forbidden(AccessAreas.Sessions, AccessLevels.Write, null)
-        : FencingHeader.Read(headers) is { } fence && !rights.Reads(AccessAreas.Locks, fence.Lock) ? AccessProblems.Forbidden(AccessAreas.Locks, AccessLevels.Read, fence.Lock)
+        : FencingHeader.Read(headers) is { } fence && !MayUseFence(rights, fence.Lock) ? AccessProblems.Forbidden(AccessAreas.Locks, AccessLevels.Read, fence.Lock)
         : null;
+
+    /// <summary>A fence does not specify whether it names a lock or an election.</summary>
+    private static bool MayUseFence(Rights rights, string name) =>
+        rights.Reads(AccessAreas.Locks, name) || rights.Reads(AccessAreas.Elections, name);
 }

@@ -38,7 +38,9 @@ internal static class LockProblems
                 ApiProblems.StaleToken, "The owner does not hold the lock with this fencing token: the lock was released, expired or force-released.")
             .With("newestToken", stale.Newest),
         CommandResult.FenceStale stale => new ProblemResult(
-                ApiProblems.StaleToken, $"'{stale.Lock}' is not held with fencing token {stale.Token}, so the write was rejected. Acquire the lock again.")
+                ApiProblems.StaleToken,
+                $"'{stale.Lock}' is not held with fencing token {stale.Token}, so the write was rejected. "
+                + "Acquire the lock again, or campaign again. The fence of an election requires log format 9.")
             .With("newestToken", stale.Newest),
         _ => null,
     };

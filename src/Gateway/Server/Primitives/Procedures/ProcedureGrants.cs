@@ -15,7 +15,7 @@ internal static class ProcedureGrants
     /// <exception cref="RefusedRequestException">The procedure declares grants, and none of them allows the access.</exception>
     public static void RequireAccess(Procedure procedure, string area, string level, string name)
     {
-        if (procedure.Grants.Count > 0 && !Parsed.GetValue(procedure, static each => new Rights(null, [], ViewOf(each))).Allows(area, level, name))
+        if (!Allow(procedure, area, level, name))
         {
             throw new RefusedRequestException(new ProblemResult(
                 AccessProblems.NotAllowed,
@@ -24,6 +24,9 @@ internal static class ProcedureGrants
                 .With("area", area).With("level", level));
         }
     }
+
+    public static bool Allow(Procedure procedure, string area, string level, string name) =>
+        procedure.Grants.Count == 0 || Parsed.GetValue(procedure, static each => new Rights(null, [], ViewOf(each))).Allows(area, level, name);
 
     public static AccessGrant[] ViewOf(Procedure procedure) => [.. procedure.Grants.Select(Rights.Parse)];
 

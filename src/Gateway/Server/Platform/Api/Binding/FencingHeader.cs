@@ -4,14 +4,14 @@ using Quorate.Gateway.Api.OpenApi;
 
 namespace Quorate.Gateway.Api.Binding;
 
-/// <summary>The lock and token that a write depends on: <c>&lt;lock&gt;:&lt;token&gt;</c>, the name percent-encoded.</summary>
+/// <summary>The lock or election, and the token, that a write depends on: <c>&lt;lock&gt;:&lt;token&gt;</c>, the name percent-encoded.</summary>
 internal static class FencingHeader
 {
     public static readonly ParameterDoc Doc = new(
         Headers.Fencing,
         ParameterLocation.Header,
-        "A percent-encoded lock name and a fencing token, such as `orders%2F7:1234`. "
-        + "The write fails with `stale_token` unless the lock is held with this token.");
+        "A percent-encoded lock or election name and a fencing token, such as `orders%2F7:1234`. "
+        + "The write fails with `stale_token` unless the lock is held, or the election is led, with this token.");
 
     /// <exception cref="InvalidArgumentException">The header is not a lock and a token.</exception>
     public static Fence? Read(IHeaderDictionary headers)

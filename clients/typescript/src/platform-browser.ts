@@ -1,0 +1,14 @@
+// The exports of platform-node.ts for browsers. They also work on pages without HTTPS, which lack `crypto.randomUUID` and `crypto.subtle`.
+import { fetchKeepingMethod } from "./fetch.js";
+import type * as node from "./platform-node.js";
+import { Sha256, toHex } from "./sha256.js";
+
+export const randomUUID = (): string => toHex(crypto.getRandomValues(new Uint8Array(16)));
+
+export const httpFetch: typeof node.httpFetch = (address, request) => fetchKeepingMethod(new URL(address), request);
+
+export const defaults: typeof node.defaults = () => ({});
+
+export const processName: typeof node.processName = () => "browser";
+
+export const newChecksum: typeof node.newChecksum = () => new Sha256();

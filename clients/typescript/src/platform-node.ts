@@ -1,0 +1,16 @@
+// What the client needs from Node.js. The `imports` of package.json select this file, or platform-browser.ts, as `#platform`.
+import { createHash } from "node:crypto";
+import { hostname } from "node:os";
+import type { Checksum } from "./sha256.js";
+
+export { randomUUID } from "node:crypto";
+export { fetchBypassingProxy as httpFetch } from "./proxy.js";
+
+export const defaults = (): { url?: string; token?: string } => ({ url: process.env.QUORATE_URL, token: process.env.QUORATE_TOKEN });
+
+export const processName = (): string => `${hostname()}:${process.pid}`;
+
+export function newChecksum(): Checksum {
+  const hash = createHash("sha256");
+  return { update: bytes => void hash.update(bytes), hex: () => hash.digest("hex") };
+}
